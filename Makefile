@@ -41,10 +41,10 @@ CFLAGS := -std=c11 -ffp-contract=off $(WARN) $(CFLAGS_$(MODE)) $(strip $(EXTRA))
 CPPFLAGS := -I. -D_GNU_SOURCE
 LDFLAGS := $(LDFLAGS_$(MODE))
 
-# Rooms: an archive each, in link order. Only the rooms outside the pure zone see glib and friends.
+# Rooms: an archive each. Only the rooms outside the pure zone see glib and friends.
 PURE  := models/base models/detector models/raft models/node models/broker models/journal models/client models/oracle sim/world sim/run sim/run/faults sim/check
-HOSTED := sim/scenario analysis sim/program
-LIBS_HOSTED := glib-2.0 gsl yaml-0.1
+HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*.c analysis/*/*.c)))))
+LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c
 LIBS_TESTS  := cmocka
 
 PKG_CFLAGS = $(shell pkg-config --cflags $(LIBS_HOSTED) 2>/dev/null)
@@ -58,8 +58,7 @@ SRC  = $(filter-out $(HOST),$(wildcard $(1)/*.c))
 OBJ  = $(patsubst %.c,$(BUILD)/%.o,$(call SRC,$(1)))
 LIB  = $(BUILD)/lib$(subst /,_,$(1)).a
 ROOMS := $(HOSTED) $(PURE)
-LINK_ORDER := sim/program sim/scenario analysis sim/check sim/run/faults sim/run sim/world models/oracle models/client models/journal models/broker models/node models/raft models/detector models/base
-ARCHIVES := $(foreach room,$(LINK_ORDER),$(if $(call SRC,$(room)),$(call LIB,$(room))))
+ARCHIVES := $(foreach room,$(ROOMS),$(if $(call SRC,$(room)),$(call LIB,$(room))))
 
 TESTS   := $(wildcard tests/*/test_*.c)
 TEST_BINS := $(patsubst tests/%.c,$(BUILD)/tests/%,$(TESTS))
@@ -93,10 +92,10 @@ $(BUILD)/%.o: %.c
 	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(CC) $(CPPFLAGS) $(CFLAGS) $(LTO_COMPILE) -MMD -MP -c $< -o $@
 
 $(BUILD)/crashq: $(BUILD)/sim/program/main.o $(HOST:%.c=$(BUILD)/%.o) $(ARCHIVES)
-	@echo "  LINK  $@"; $(CC) $(CFLAGS) $(LTO_LINK) $(LDFLAGS) $^ -o $@ $(PKG_LIBS) -lpthread
+	@echo "  LINK  $@"; $(CC) $(CFLAGS) $(LTO_LINK) $(LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) -lpthread
 
 $(BUILD)/tests/%: $(BUILD)/tests/%.o $(SUPPORT_OBJ) $(ARCHIVES)
-	@echo "  LINK  $@"; $(CC) $(CFLAGS) $(LTO_APART) $(LDFLAGS) $^ -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
+	@echo "  LINK  $@"; $(CC) $(CFLAGS) $(LTO_APART) $(LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
 
 # the one benchmark that must be able to leave the fingerprint out
 $(BUILD)/tests/bench/bench_run: LDFLAGS += -Wl,--wrap=history_outputs,--wrap=history_fold

@@ -337,7 +337,7 @@ char *checked_json(const struct checked *checked, gboolean wall)
     g_autofree char *vacuous = checked_vacuous(checked);
     struct json json = {.text = g_string_new(NULL)};
     json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", 1);
+    json_unsigned(&json, "schema", CRASHQ_FORMAT);
     json_string(&json, "crashq", CRASHQ_VERSION);
     json_string(&json, "scenario", checked->scenario->name);
     json_string(&json, "verdict",

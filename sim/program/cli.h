@@ -7,8 +7,7 @@
 #include <stdio.h>
 
 #include "sim/scenario/scenario.h"
-
-#define CRASHQ_VERSION "0.1.0"
+#include "sim/scenario/version.h"
 
 /* Exit statuses. If several apply, the first in this list is returned. */
 enum exit_status {
@@ -29,7 +28,7 @@ struct options {      /* of all commands; the help of a command lists the option
     GPtrArray *files; /* char* */
     GPtrArray *sets;  /* char*, of --set and --vary as in sim/scenario/load.h; NULL-terminated */
     guint64 seed;
-    gboolean seed_given;
+    gboolean seed_given, runs_given;
     guint64 runs;     /* default: 1; hunt, and with --precision: 1000 */
     double precision; /* --precision: half-width of intervals relative to their centres; 0: not given */
     guint jobs;    /* 0: all cores */
@@ -44,6 +43,8 @@ struct options {      /* of all commands; the help of a command lists the option
     char *around;   /* trace: --around */
     char *as;       /* trace: --as */
     gboolean all;   /* trace: --all */
+    gboolean swarm; /* hunt: --swarm */
+    gint64 for_ns;  /* hunt: --for; 0: not given */
     guint64 memory; /* check: --memory, bytes; 0: three quarters of the free memory */
 };
 
@@ -116,6 +117,8 @@ int command_shrink(int argc, char **argv);
 int command_hunt(int argc, char **argv);
 int command_validate(int argc, char **argv);
 int command_import(int argc, char **argv);
+int command_example(int argc, char **argv);
+int command_describe(int argc, char **argv);
 int command_list(int argc, char **argv);
 int command_stream(int argc, char **argv); /* hidden command, used by --verify-determinism */
 

@@ -135,7 +135,7 @@ static char *hunt_json(const struct hunt *hunt)
 {
     struct json json = {.text = g_string_new(NULL)};
     json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", 1);
+    json_unsigned(&json, "schema", CRASHQ_FORMAT);
     json_string(&json, "crashq", CRASHQ_VERSION);
     json_string(&json, "scenario", hunt->shape->scenario->name);
     json_string(&json, "digest", hunt->digest);

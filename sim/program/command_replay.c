@@ -204,7 +204,7 @@ static void replay_json(const struct replay *replay)
     const struct repro *recorded = replay->recorded;
     struct json json = {.text = g_string_new(NULL)};
     json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", 1);
+    json_unsigned(&json, "schema", CRASHQ_FORMAT);
     json_string(&json, "crashq", CRASHQ_VERSION);
     json_string(&json, "reproducer", recorded->file);
     json_string(&json, "scheduler", recorded->scheduler == REPRO_TIMED ? "timed" : "listed");

@@ -7,7 +7,7 @@
 
 static const struct command commands[] = {
     {"run", command_run, "FILE...",
-     "seed runs precision set vary only jobs out force json quiet explain show-faults verify-determinism",
+     "seed runs resume precision set vary only jobs out force json quiet explain show-faults verify-determinism",
      "simulate scenarios, and print measures and a verdict",
      "Simulates each scenario, and prints its measures and a verdict.\n"
      "\n"
@@ -21,7 +21,7 @@ static const struct command commands[] = {
      "durations in seconds. --set chooses one value of a path: crashq run FILE --set cluster.nodes=3\n"
      "\n"
      "Ctrl-C stops a single run without a result. Of several runs, the results of the finished ones are kept."},
-    {"compare", command_compare, "FILE", "seed runs precision set vary only jobs out force json quiet",
+    {"compare", command_compare, "FILE", "seed runs resume precision set vary only jobs out force json quiet",
      "run the variants of a scenario with the same seeds, side by side",
      "Runs each variant of the scenario with the same seeds, so all variants meet the same arrivals, latencies and\n"
      "faults. Prints each measure with its 95 % confidence interval: the mean over the runs, or the median for\n"
@@ -61,7 +61,7 @@ static const struct command commands[] = {
      "--as svg draws a diagram in which time runs down: crashq trace out/latest web.1/1988 --as svg >story.svg\n"
      "\n"
      "In a counterexample of 'crashq check', times are numbers of actions, and --around 12 shows actions 7 to 17."},
-    {"hunt", command_hunt, "FILE", "seed runs resume set only jobs out force json quiet",
+    {"hunt", command_hunt, "FILE", "swarm for seed runs resume set only jobs out force json quiet",
      "search many seeds for failures, and reduce one of each cause",
      "Runs the scenario with many seeds, and groups the failures by their cause: the broken property or the failed\n"
      "expectation, and the action of the last fault before it. Prints how many seeds failed for each cause, and\n"

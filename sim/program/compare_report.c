@@ -247,7 +247,7 @@ char *compare_json(const struct comparing *comparing, int status)
 {
     struct json json = {.text = g_string_new(NULL)};
     json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", 1);
+    json_unsigned(&json, "schema", CRASHQ_FORMAT);
     json_string(&json, "crashq", CRASHQ_VERSION);
     json_string(&json, "scenario", comparing->base->name);
     json_unsigned(&json, "seed", comparing->seed);

@@ -18,6 +18,8 @@ static const char *const option_help[][4] = {
     {"only", "NAME,NAME,...", "compare these variants, in this order; 'base' is the scenario without a variant",
      "compare"},
     {"runs", "N", "search N seeds, starting at --seed (default: 1000)", "hunt"},
+    {"swarm", NULL, "draw a whole scenario from each seed; FILE is optional, and its keys stay fixed", "hunt"},
+    {"for", "TIME", "search for this long, such as 60s, or until --runs seeds are done", "hunt"},
     {"only", "NAME,NAME,...", "only events of these nodes and clients", "trace"},
     {"json", NULL, "print the problems as a JSON array with one object per file", "validate"},
     {"kind", "KIND", "the kind of figure; 'crashq list plots' lists them (default: depends on the results)", "plot"},
@@ -44,7 +46,7 @@ static const char *const option_help[][4] = {
     {"explain", NULL, "print the scenario with all defaults, and run nothing"},
     {"show-faults", NULL, "print the faults of this seed as a list with fixed times and targets, and write no result"},
     {"verify-determinism", NULL, "run twice in separate processes and compare all events; print and write no result"},
-    {"resume", NULL, "continue the search where it stopped, up to --runs seeds in all"},
+    {"resume", NULL, "continue from the seeds that this command has finished, up to --runs seeds in all"},
     {"force", NULL, "replace the results in an existing directory"},
 };
 
@@ -113,6 +115,15 @@ static gboolean parse_size(const char *option, const char *text, guint64 *ret_by
     return FALSE;
 }
 
+static gboolean parse_duration(const char *option, const char *text, gint64 *ret_ns)
+{
+    g_autofree char *problem = value_duration(text, ret_ns);
+    if (problem == NULL && *ret_ns > 0)
+        return TRUE;
+    fprintf(stderr, "crashq: --%s takes a duration above 0, such as 60s or 10m, not '%s'\n", option, text);
+    return FALSE;
+}
+
 /* A commit hash counts with its first 7 digits, so that a short one is the same seed. Decimal digits are a number. */
 static gboolean parse_seed(const char *text, guint64 *ret_seed)
 {
@@ -167,7 +178,9 @@ static gboolean option_take(struct options *options, const char *name, const cha
     if (strcmp(name, "seed") == 0)
         return options->seed_given = parse_seed(value, &options->seed);
     if (strcmp(name, "runs") == 0)
-        return parse_number(name, value, 1, RUNS_MAX, &options->runs);
+        return options->runs_given = parse_number(name, value, 1, RUNS_MAX, &options->runs);
+    if (strcmp(name, "for") == 0)
+        return parse_duration(name, value, &options->for_ns);
     if (strcmp(name, "precision") == 0)
         return parse_precision(value, &options->precision);
     if (strcmp(name, "memory") == 0)
@@ -223,6 +236,8 @@ static gboolean option_take(struct options *options, const char *name, const cha
         options->force = TRUE;
     } else if (strcmp(name, "resume") == 0) {
         options->resume = TRUE;
+    } else if (strcmp(name, "swarm") == 0) {
+        options->swarm = TRUE;
     }
     return TRUE;
 }

@@ -452,7 +452,7 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     int status = experiment_status(experiment, &vacuous);
     digest_text(result->totals.fingerprint, fingerprint);
     json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", 1);
+    json_unsigned(&json, "schema", CRASHQ_FORMAT);
     json_string(&json, "crashq", CRASHQ_VERSION);
     json_string(&json, "scenario", experiment->scenario->name);
     json_unsigned(&json, "seed", result->seed);

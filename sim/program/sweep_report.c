@@ -451,7 +451,7 @@ char *sweep_json(const struct sweep *sweep, int status)
     const struct experiment *first = sweep->experiments->pdata[0];
     struct json json = {.text = g_string_new(NULL)};
     json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", 1);
+    json_unsigned(&json, "schema", CRASHQ_FORMAT);
     json_string(&json, "crashq", CRASHQ_VERSION);
     json_string(&json, "scenario", sweep->base->name);
     json_unsigned(&json, "seed", sweep->seed);
