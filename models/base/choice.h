@@ -27,6 +27,7 @@ struct tape {
     uint8_t ran_off;          /* the list was too short */
     uint32_t ran_off_n;       /* number of alternatives of the first missing pick */
     uint32_t picks[PICKS_MAX];
+    uint64_t marks;           /* bits of enum mark (marks.h): rare situations that the steps with this tape reached */
 };
 
 void tape_draw(struct tape *tape, uint64_t key);

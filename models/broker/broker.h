@@ -104,6 +104,16 @@ enum partition_handling {
     PARTITION_IGNORE,         /* a replica that misses the primary takes over, and needs no majority */
 };
 
+/* Internal sizes. Small ones make rare paths common. 0: the default. The host applies the first two. */
+struct core_sizes {
+    uint32_t operations;      /* see operations_max in struct broker_config */
+    uint32_t window_frames;   /* frames on their way in one direction, before the sender is blocked; at least 2 */
+    uint32_t log_slack_bytes; /* dead bytes in a log that are not worth a trim; at least RECORD_MESSAGE_BYTES */
+    uint32_t step_work;       /* messages that one step moves: 2 to STEP_WORK_MAX */
+    uint32_t forwarded;       /* unconfirmed publishes that a node forwards for a connection, before it must wait */
+    uint32_t raft_window;     /* unacknowledged entries of a Raft group on their way to a node */
+};
+
 struct broker_config {
     uint16_t node;  /* this node's number */
     uint16_t nodes; /* in the cluster */
@@ -118,6 +128,7 @@ struct broker_config {
     struct queue_config *queue;
     const struct route_config *route;
     const uint16_t *queue_number; /* see struct route_config */
+    struct core_sizes sizes;
 };
 
 /* The timers of a node. */

@@ -36,6 +36,7 @@
 
 #include "models/base/arena.h"
 #include "models/base/bitset.h"
+#include "models/base/marks.h"
 #include "models/base/omap.h"
 #include "models/base/ring.h"
 #include "models/base/seqset.h"
@@ -526,6 +527,8 @@ struct node {
     uint16_t work_counts[WORK_SEND + NODES_MAX]; /* number of queues in each set */
     uint16_t met;                                /* bit per peer that was connected since the boot */
     uint16_t reserved4[2];
+    uint32_t step_work, forwarded_many; /* see struct core_sizes */
+    uint64_t marks;                     /* of the running step; 0 between steps */
 };
 
 static_assert(sizeof(struct entry) == 32, "no padding in stored structs");

@@ -1,7 +1,7 @@
 /* The functions of the core, file by file, and the step that they work on. Private to this folder.
  *
  * A step handles its input, then continues the work that earlier steps left (broker_step.c). It stops when it has moved
- * STEP_WORK_MAX messages or when its outputs run out, and requests INPUT_CONTINUE if work remains. Functions with
+ * `step_work` messages or when its outputs run out, and requests INPUT_CONTINUE if work remains. Functions with
  * "backlog" in their comment do such work. */
 #ifndef CRASHQ_BROKER_CORE_H
 #define CRASHQ_BROKER_CORE_H

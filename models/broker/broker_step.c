@@ -162,12 +162,15 @@ int broker_step(struct node *node, const struct broker_input *in, struct broker_
         .node = node,
         .in = in,
         .out.list = ret_outputs,
-        .work = STEP_WORK_MAX,
+        .work = node->step_work,
         .picks = in->kind == INPUT_BLOCKED ? 0 : PICKS_MAX, /* the step before it may have made all choices */
     };
     recv_input(&step, in);
     if (node->phase == PHASE_SERVING)
         step_backlog(&step);
     step_end(&step);
+    if (in->tape != NULL)
+        in->tape->marks |= node->marks;
+    node->marks = 0;
     return (int)step.out.count;
 }

@@ -101,6 +101,7 @@ void channel_close(struct node *node, uint16_t slot, struct channel_ref ref)
         dispatch_leave(node, of);
     if (channel->forwarded > 0)
         forward_forget(node, ref);
+    mark_if(&node->marks, MARK_LOST_WHILE_SETTLING, channel->first_job.at != 0);
     channel->slot = SLOT_NONE;
     if (channel->unacked.count > 0)
         settle_add(node, ref);

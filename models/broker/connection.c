@@ -47,6 +47,7 @@ static void connection_forget(struct node *node, uint16_t slot)
             node->first_discarded = connection->first_unsent;
         else
             unsent_at(node, node->last_discarded)->next = connection->first_unsent;
+        mark_hit(&node->marks, MARK_WAITING_FRAMES_LOST);
         node->last_discarded = connection->last_unsent;
     }
     *connection = (struct connection){.relay = connection->relay, .relayed = connection->relayed};
@@ -113,6 +114,7 @@ void connection_send(struct step *step, uint16_t slot, const struct frame *frame
         return;
     }
     struct unsent_ref ref = {node_take(node, UNITS_OF(struct unsent))};
+    mark_hit(&node->marks, MARK_FRAME_WAITS);
     unsent_at(node, ref)->frame = *frame;
     if (connection->unsent++ == 0)
         connection->first_unsent = ref;

@@ -89,6 +89,7 @@ static void copy_begin(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
+    mark_hit(&node->marks, MARK_COPY_BEGINS);
     replica->sweeping = SWEEP_RECEIVES;
     follow_withdraw(node, queue);
     forward_skipped(node, queue);
@@ -124,6 +125,7 @@ static bool copy_enter(struct step *step, uint16_t queue, const struct frame *fr
             failures_follow(step, queue, frame->hint, frame->message.failures, 0);
         return true;
     }
+    mark_if(&node->marks, MARK_COPY_REPLACES, ref.at != 0);
     if (ref.at != 0)
         follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
     return follow_again(step, queue, content_new(node, &frame->message), frame->hint, frame->message.failures);
@@ -134,6 +136,7 @@ bool copy_received(struct step *step, uint16_t queue, const struct frame *frame)
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
     if (frame->flags & FRAME_FIRST) {
+        mark_if(&node->marks, MARK_COPY_OVERTAKEN, replica->sweeping != SWEEP_NONE);
         if (replica->sweeping != SWEEP_NONE) /* the primary begins again, which needs a new connection here */
             return false;
         copy_begin(step, queue);
@@ -141,6 +144,7 @@ bool copy_received(struct step *step, uint16_t queue, const struct frame *frame)
     }
     if (replica->sweeping != SWEEP_RECEIVES)
         return false;
+    mark_if(&node->marks, MARK_COPY_KEEPS, frame->kind == FRAME_KEEP);
     if (frame->kind == FRAME_KEEP)
         return copy_keep(node, queue, frame->hint, frame->tag);
     if (!(frame->flags & FRAME_LAST))

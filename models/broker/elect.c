@@ -92,6 +92,7 @@ static void history_restart(struct node *node, uint16_t queue)
 {
     struct replica *replica = replica_at(node, queue);
     uint64_t index = replica->view.data_index, place = replica_last_place(node, queue);
+    mark_hit(&node->marks, MARK_ELECTED_WITHOUT_POSITION);
     replica->unplaced = 0;
     history_reset(node, queue, replica->promised, index > place ? index : place);
 }
@@ -199,6 +200,7 @@ void elect_asked(struct step *step, uint16_t queue, uint16_t peer, uint64_t epoc
     if (replica->has_primary && queue_at(node, queue)->hasty)
         follow_lost(node, queue);
     if (replica->has_primary) {
+        mark_hit(&node->marks, MARK_VOTE_DEFERRED);
         replica->asked_node = peer;
         replica->asked_epoch = epoch;
         replica->asked = *view;
@@ -212,6 +214,7 @@ void elect_asked(struct step *step, uint16_t queue, uint16_t peer, uint64_t epoc
         return;
     }
     remote_notify(node, queue, peer, NOTICE_REFUSAL);
+    mark_if(&node->marks, MARK_CANDIDATE_BEHIND, behind);
     if (eligible)
         replica->candidacy = CANDIDACY_NOW;
     replica_changed(node, queue);
@@ -229,6 +232,7 @@ void elect_answered(struct step *step, uint16_t queue, uint16_t peer, const stru
         view_learn(step, queue, &frame->view);
         if (frame->hint > epoch &&
             !replica->retried) { /* only its epoch was too low. Two nodes must not race for ever */
+            mark_hit(&node->marks, MARK_CANDIDACY_REPEATED);
             replica->retried = 1;
             replica->candidacy = CANDIDACY_NOW;
         }

@@ -41,6 +41,7 @@ void failures_return(struct step *step, struct entry_ref ref)
         return;
     }
     if (entry->failures >= queue->delivery_limit) {
+        mark_hit(&node->marks, MARK_DELIVERY_LIMIT_REACHED);
         queue_end(step, ref, OBSERVE_EXHAUSTED);
         return;
     }

@@ -39,6 +39,7 @@ void follow_lost(struct node *node, uint16_t queue)
     if (replica->candidacy == CANDIDACY_NONE)
         replica->candidacy = CANDIDACY_IN_TURN;
     if (replica->sweeping == SWEEP_RECEIVES) {
+        mark_hit(&node->marks, MARK_COPY_INTERRUPTED);
         replica->sweeping = SWEEP_FORGETS;
         work_add(node, WORK_SWEEP, queue);
     }
@@ -147,6 +148,7 @@ void follow_leave(struct step *step, uint16_t queue, struct entry_ref ref, uint6
         return;
     }
     queue_at(node, queue)->unacked--;
+    mark_hit(&node->marks, MARK_HELD_MESSAGE_GONE);
     content_release(node, entry->content);
     *entry = (struct entry){.place = entry->place, .queue = queue, .state = ENTRY_GONE, .consumer = entry->consumer};
 }
@@ -252,8 +254,10 @@ bool follow_shipped(struct step *step, uint16_t queue, const struct frame *frame
     case SWEEP_NONE:
         return follow_in_order(step, queue, frame);
     case SWEEP_RECEIVES:
+        mark_hit(&step->node->marks, MARK_CHANGE_DURING_COPY);
         return follow_during_copy(step, queue, frame);
     case SWEEP_REMOVES:
+        mark_hit(&step->node->marks, MARK_CHANGE_AFTER_COPY);
         return follow_after_copy(step, queue, frame);
     case SWEEP_FORGETS:
     case SWEEP_REWINDS:
@@ -304,6 +308,7 @@ static bool rewind_sweep(struct step *step, uint16_t queue)
     struct replica *replica = replica_at(node, queue);
     while (replica->view.data_index > replica->target.index || replica->view.data_epoch > replica->target.epoch) {
         if (replica->ring.count == 0) { /* too long ago: it needs a copy */
+            mark_hit(&node->marks, MARK_UNDO_TOO_LONG);
             replica->target.epoch = 0;
             return true;
         }
@@ -311,6 +316,9 @@ static bool rewind_sweep(struct step *step, uint16_t queue)
         if (!step_afford(step, next->failures > 0 ? 4 : 2))
             return false;
         struct operation last = history_remove_last(node, queue);
+        mark_if(&node->marks, MARK_PUBLISH_UNDONE, last.kind == OPERATION_ENTER);
+        mark_if(&node->marks, MARK_SETTLEMENT_UNDONE, last.kind == OPERATION_LEAVE);
+        mark_if(&node->marks, MARK_FAILURE_UNDONE, last.kind == OPERATION_FAIL);
         if (!operation_undo(step, queue, &last))
             replica->target.epoch = 0;
         if (last.content.at != 0)

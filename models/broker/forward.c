@@ -33,15 +33,13 @@ static void forward_wakes(struct node *node, uint16_t queue)
  * A client that publishes faster than the queue confirms is told to wait (AMQP channel.flow). RabbitMQ stops reading
  * from its connection instead, at the same limit (rabbit.app: quorum_commands_soft_limit). */
 
-#define FORWARDED_MANY 32u /* unconfirmed publishes of a connection */
-
 /* Stops or continues the publisher on a channel if necessary. */
 static void flow_review(struct step *step, struct channel_ref ref)
 {
     struct node *node = step->node;
     const struct channel *channel = channel_at(node, ref);
     struct connection *connection = connection_at(node, channel->slot);
-    uint32_t limit = connection->stopped ? FORWARDED_MANY / 2 + 1 : FORWARDED_MANY;
+    uint32_t limit = connection->stopped ? node->forwarded_many / 2 + 1 : node->forwarded_many;
     bool stops = connection->forwarded >= limit;
     if (stops == connection->stopped)
         return;
@@ -50,6 +48,7 @@ static void flow_review(struct step *step, struct channel_ref ref)
         connection_close(step, channel->slot);
         return;
     }
+    mark_if(&node->marks, MARK_PUBLISHER_STOPPED, stops);
     connection->stopped = stops;
     connection_send(step, channel->slot,
                     &(struct frame){.kind = FRAME_FLOW, .count = !stops, .channel = channel->number});
@@ -153,6 +152,7 @@ static void forward_forget_unsent(struct node *node, uint16_t queue, struct chan
             continue;
         }
         struct forwarded forgotten = forward_take(node, queue, before);
+        mark_hit(&node->marks, MARK_FORWARD_FORGOTTEN);
         forwarded_release(node, &forgotten);
     }
 }
@@ -244,6 +244,7 @@ void forward_undone(struct node *node, uint16_t queue)
         if (publish->index != 0)
             last = at;
     }
+    mark_if(&node->marks, MARK_FORWARD_UNDONE, forward->entered.at != last.at);
     forward->entered = last;
 }
 
@@ -298,6 +299,7 @@ static void forward_enter(struct step *step, uint16_t queue, const struct forwar
 {
     struct node *node = step->node;
     struct batch waits = {.queue = queue, .index = publish->index};
+    mark_if(&node->marks, MARK_FORWARDER_ELECTED, publish->index != 0);
     if (publish->index == 0)
         publish_enter(step, content_share(node, publish->content), queue, 0, &waits);
     if (forwarded_slot(node, publish) != SLOT_NONE)
@@ -315,6 +317,7 @@ static void forward_finish_first(struct step *step, uint16_t queue)
     if (committed) {
         forward_confirm(step, &publish, &(struct batch){.queue = QUEUE_NONE});
     } else if (skipped) {
+        mark_hit(&node->marks, MARK_FORWARD_ABANDONED);
         forward_abandon(step, &publish);
     } else if (full) {
         node->full = 1;
@@ -351,6 +354,7 @@ bool forward_received(struct step *step, uint16_t queue, uint16_t peer, const st
     if (replica->role != ROLE_PRIMARY || frame->term != replica->promised || remote->state != REMOTE_FOLLOWS)
         return true; /* the sender will send it again after its next JOIN */
     if (!queue_at(node, queue)->serves) {
+        mark_hit(&node->marks, MARK_FORWARD_REFUSED);
         primary_restart(node, queue, peer);
         peer_sends(node, queue, peer);
         return true;
@@ -404,11 +408,12 @@ static struct frame committed_frame(const struct replica *replica, uint16_t queu
     return frame;
 }
 
-static struct frame forward_frame(const struct node *node, uint16_t queue)
+static struct frame forward_frame(struct node *node, uint16_t queue)
 {
     struct forward *forward = forward_at(node, queue);
     forward->sent = forwarded_next(node, queue, forward->sent);
     struct forwarded *publish = forwarded_at(node, forward->sent);
+    mark_if(&node->marks, MARK_FORWARD_REPEATED, publish->sent);
     publish->sent = 1;
     return (struct frame){.kind = FRAME_FORWARD, .queue = queue, .message = content_message(node, publish->content)};
 }

@@ -52,6 +52,7 @@ void hand_over(struct step *step, uint16_t queue)
         role_serve(node, queue);
         return;
     }
+    mark_hit(&node->marks, MARK_LEADERSHIP_HANDED_OVER);
     role_step_down(step, queue);
     remote_at(node, queue, successor)->flags |= REMOTE_SUCCEEDS;
 }

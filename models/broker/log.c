@@ -208,6 +208,7 @@ static void log_move_oldest(struct step *step)
     struct log *log = &step->node->log;
     struct entry_ref ref = log->first;
     log_unlink(step->node, ref);
+    mark_hit(&step->node->marks, MARK_RECORD_MOVED);
     log_write_message(step, ref, 0);
     step_observe(step, OBSERVE_MOVED, entry_at(step->node, ref));
     log->moved = log->end;
@@ -222,6 +223,7 @@ static void log_trim_replicated(struct step *step, uint64_t could_start)
     struct log *log = &step->node->log;
     if (log->trim_to != 0 && log->trim_after == 0) {
         step_output(step, OUTPUT_TRIM)->position = log->trim_to;
+        mark_hit(&step->node->marks, MARK_LOG_TRIMMED);
         log->start = log->trim_to;
         log->trim_to = 0;
     }

@@ -20,6 +20,8 @@
  * a block with less free space than this full. */
 #define SPARE_UNITS (3 * ARENA_SIZES)
 
+#define FORWARDED_MANY 32u /* unconfirmed publishes of a connection, see forward.c */
+
 #define LOG_SLACK_BYTES_MAX 65536u
 #define LOG_SLACK_QUEUE_BYTES 1024u  /* so that many idle queues do not write their views all the time */
 #define LOG_SLACK_SHARE 256          /* of the block */
@@ -243,6 +245,15 @@ static void queue_init(struct node *node, uint16_t index, const struct queue_con
     queue->leads = queue->serves = leads;
 }
 
+static void sizes_configure(struct node *node, const struct core_sizes *sizes)
+{
+    CHECK(sizes->step_work <= STEP_WORK_MAX);
+    node->step_work = sizes->step_work != 0 ? sizes->step_work : STEP_WORK_MAX;
+    node->forwarded_many = sizes->forwarded != 0 ? sizes->forwarded : FORWARDED_MANY;
+    if (sizes->log_slack_bytes != 0)
+        node->log.slack_bytes = sizes->log_slack_bytes;
+}
+
 void broker_init(struct node *node, const struct broker_config *config, uint64_t block_bytes)
 {
     struct layout layout = layout_of(config);
@@ -260,6 +271,7 @@ void broker_init(struct node *node, const struct broker_config *config, uint64_t
         peers->first_slot = node->peer_slots;
     }
     log_configure(&node->log, config, block_bytes);
+    sizes_configure(node, &config->sizes);
     routes_init(node, config);
     uint32_t passive = 0;
     for (uint32_t i = 0; i < config->queues; i++) {

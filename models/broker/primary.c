@@ -197,6 +197,8 @@ void primary_send(struct step *step, uint16_t queue, uint16_t peer, uint16_t slo
     struct node *node = step->node;
     struct remote *remote = remote_at(node, queue, peer);
     struct frame frame;
+    mark_if(&node->marks, MARK_FOLLOWER_OVERTAKEN,
+            remote->state == REMOTE_FOLLOWS && remote->next < history_first(node, queue));
     if (remote->state == REMOTE_FOLLOWS && remote->next < history_first(node, queue))
         primary_restart(node, queue, peer); /* the operations that it needs next are not in memory any more */
     if (remote->state == REMOTE_REWINDS)

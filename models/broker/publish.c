@@ -93,6 +93,7 @@ static void routing_begin(struct node *node, struct channel_ref channel, uint64_
 {
     struct routing_ref ref = {node_take(node, UNITS_OF(struct routing))};
     *routing_at(node, ref) = (struct routing){.channel = channel, .content = content_new(node, message), .tag = tag};
+    mark_if(&node->marks, MARK_ROUTING_WAITS, node->first_routing.at != 0);
     if (node->first_routing.at == 0)
         node->first_routing = ref;
     else

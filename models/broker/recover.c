@@ -56,6 +56,7 @@ static void recover_view(struct node *node, const struct record *record)
 static void recover_failure(struct node *node, const struct record *record)
 {
     struct entry_ref ref = {omap_get(&node->arena, &queue_at(node, record->queue)->returned, record->place)};
+    mark_if(&node->marks, MARK_FAILURE_RECOVERED, ref.at != 0);
     if (ref.at != 0) /* otherwise, the record of its message was trimmed before */
         failures_set(node, entry_at(node, ref), record->message.failures);
 }
@@ -85,6 +86,7 @@ static bool recover_message(struct node *node, const struct record *record)
     struct entry_ref ref = {omap_get(&node->arena, &queue->returned, record->place)};
     if (ref.at != 0) {
         log_unlink(node, ref);
+        mark_hit(&node->marks, MARK_MOVED_RECORD_RECOVERED);
         node->log.moved = node->log.end;
     } else {
         if (!node_has_room(node)) {
@@ -167,6 +169,7 @@ static void recover_search(struct step *step)
     }
     if (node->search < disk->end)
         return;
+    mark_hit(&node->marks, MARK_TORN_RECORD_CUT);
     step_output(step, OUTPUT_TRUNCATE)->position = node->log.end;
     node->search = 0;
     node->phase = PHASE_REBUILD;

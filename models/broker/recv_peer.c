@@ -16,6 +16,7 @@ static void recv_promise(struct step *step, uint16_t queue, uint64_t epoch)
 {
     struct replica *replica = replica_at(step->node, queue);
     epoch_seen(replica, epoch);
+    mark_if(&step->node->marks, MARK_LEADER_FENCED, role_leads(replica) && epoch > replica->promised);
     if (role_leads(replica) && epoch > replica->promised)
         role_step_down(step, queue);
 }

@@ -172,6 +172,7 @@ static void relay_ended(struct step *step, uint16_t slot)
     struct connection *connection = connection_at(step->node, slot);
     forward_at(step->node, connection->relayed - 1u)->relays--;
     connection->relayed = 0;
+    mark_if(&step->node->marks, MARK_RELAY_SLOT_REUSED, (connection->relay & RELAY_WANTED) != 0);
     connection->relay &= RELAY_WANTED;
     relay_work(step, slot);
 }
@@ -194,6 +195,7 @@ static struct entry_ref relay_entry(struct node *node, uint16_t queue, uint64_t 
         return (struct entry_ref){0};
     ref.at = node_take(node, UNITS_OF(struct entry));
     *entry_at(node, ref) = (struct entry){.place = place & COUNTER_MASK, .queue = queue, .state = ENTRY_GONE};
+    mark_hit(&node->marks, MARK_DELIVERY_BEFORE_MESSAGE);
     node->messages++;
     return ref;
 }
@@ -233,6 +235,7 @@ static void relay_answer(struct step *step, const struct channel *channel, uint6
     bool open = client != NULL && (client->relay & RELAY_OPEN) != 0;
     bool known = open && ((client->relay & RELAY_REPORTS) == 0 || tag < client->reported);
     bool requeues = (flags & FRAME_REQUEUE) != 0;
+    mark_if(&step->node->marks, MARK_ANSWER_DURING_REPORT, open && (client->relay & RELAY_REPORTS) != 0);
     if (known || (!requeues && forward_at(node, entry->queue)->accepts))
         relay_to_primary(step, entry->queue, open ? channel->slot : 0,
                          (struct frame){.kind = FRAME_ACK,
@@ -294,6 +297,7 @@ static bool answers_report(struct step *step, uint16_t queue)
     while (omap_ceiling(&node->arena, &forward->answered, forward->reported, &place, &ref.at)) {
         if (!step_afford(step, 3))
             return false;
+        mark_hit(&node->marks, MARK_ANSWER_REPORTED);
         forward->reported = place + 1;
         uint8_t flags = FRAME_FIRST | (entry_at(node, ref)->dropped ? FRAME_NEGATIVE : 0);
         if (queue_at(node, queue)->leads)
@@ -402,6 +406,7 @@ static void relay_held(struct step *step, uint16_t slot, const struct frame *fra
     struct entry_ref ref = relay_find(node, frame->queue, frame->tag);
     if (ref.at == 0 || !queue_claim(step, ref))
         return;
+    mark_hit(&node->marks, MARK_HELD_MESSAGE_REPORTED);
     entry_at(node, ref)->consumer = channel->consumers;
     bool put = omap_put(&node->arena, &channel->unacked, frame->tag, ref.at);
     CHECK(put);

@@ -77,8 +77,10 @@ void replica_boot(struct step *step, uint16_t queue)
     if (replica->view_end == 0 && node->first_boot) {
         replica_boot_first(step, queue);
     } else if (replica->view_end == 0) {
+        mark_hit(&node->marks, MARK_DISK_LOST);
         replica->lost = 1;
     } else { /* the records that were read may not be safe yet */
+        mark_if(&node->marks, MARK_RECOVERED_WITHOUT_POSITION, replica->unplaced);
         history_reset(node, queue, replica->view.data_epoch, replica->view.data_index);
         replica->view_unsafe = replica->data_unsafe = node->log.end;
         work_add(node, WORK_SYNC, queue);

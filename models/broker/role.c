@@ -99,6 +99,8 @@ static void primary_end(struct node *node, uint16_t queue)
 {
     struct replica *replica = replica_at(node, queue);
     queue_at(node, queue)->next_place = 1;
+    mark_if(&node->marks, MARK_DEPOSED_BEFORE_SERVING, replica->role == ROLE_ELECT);
+    mark_if(&node->marks, MARK_DEPOSED_WHILE_PROPOSING, replica->proposes);
     replica->withdraws = 1;
     replica->paused = replica->leaves = replica->proposes = replica->prepared = 0;
     replica->due_ns = 0;

@@ -118,6 +118,7 @@ void view_regained(struct step *step, uint16_t queue)
     if (replica->lost != LOST_MESSAGES || replica->unplaced || position_behind(&replica->view, &reached))
         return;
     replica->lost = LOST_NOTHING;
+    mark_hit(&step->node->marks, MARK_LOST_DISK_REGAINED);
     replica->reached = (struct position){0};
     log_append_view(step, queue);
 }
@@ -278,6 +279,7 @@ void view_replicated(struct node *node, uint16_t queue)
         return;
     }
     if (!view_suffices(node, queue)) {
+        mark_hit(&node->marks, MARK_TOO_FEW_IN_SYNC);
         replica->replicated = 0;
         return;
     }
@@ -345,6 +347,8 @@ static void view_pause(struct step *step, uint16_t queue, bool minority)
     bool pauses = minority && (replica->unsure || replica->paused);
     if (pauses == replica->paused)
         return;
+    mark_if(&node->marks, MARK_LEADER_PAUSES, pauses);
+    mark_if(&node->marks, MARK_LEADER_RESUMES, !pauses);
     replica->paused = pauses;
     role_serve(node, queue);
     if (replica->role == ROLE_PRIMARY)

@@ -90,7 +90,7 @@ void journal_canonical(const struct node *node, const struct anchor *anchors, in
                        uint64_t block_bytes)
 {
     struct copying copying = {.from = node, .to = ret_node, .anchors = anchors, .count = count};
-    journal_lay_out(ret_node, node, block_bytes);
+    journal_lay_out(ret_node, node, 0, block_bytes); /* raft_canonical() copies the window */
     struct arena arena = ret_node->arena;
     *ret_node = *node;
     ret_node->arena = arena;

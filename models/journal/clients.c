@@ -38,6 +38,7 @@ void journal_client_confirm(struct step *step, uint16_t slot, uint64_t tag)
 {
     struct connection *client = connection_at(step->node, slot);
     CHECK(client->open && tag > client->confirm);
+    mark_if(&step->marks, MARK_JOURNAL_CONFIRM_WAITS, client->blocked);
     if (client->blocked)
         client->confirm = tag;
     else

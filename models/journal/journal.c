@@ -63,7 +63,7 @@ static uint32_t table_reserve(struct node *node, uint64_t bytes)
     return at;
 }
 
-void journal_lay_out(struct node *node, const struct node *from, uint64_t block_bytes)
+void journal_lay_out(struct node *node, const struct node *from, uint32_t window, uint64_t block_bytes)
 {
     uint64_t fixed = fixed_bytes(from->queues, from->connections, from->nodes);
     CHECK(from->queues >= 1 && block_bytes > fixed);
@@ -77,6 +77,8 @@ void journal_lay_out(struct node *node, const struct node *from, uint64_t block_
     node->connection_table = table_reserve(node, from->connections * sizeof(struct connection));
     node->peer_table = table_reserve(node, peers_bytes(from->nodes));
     struct raft_config raft = raft_config(node->self, node->nodes, node->entries_max);
+    if (window != 0)
+        raft.window = window;
     for (uint16_t queue = 0; queue < from->queues; queue++) {
         group_at(node, queue)->raft = raft_init(&node->arena, &raft);
         CHECK(group_at(node, queue)->raft != 0);
@@ -87,7 +89,9 @@ void journal_init(struct node *node, const struct broker_config *config, uint64_
 {
     struct node numbers = {
         .queues = config->queues, .connections = config->connections, .nodes = config->nodes, .self = config->node};
-    journal_lay_out(node, &numbers, block_bytes);
+    journal_lay_out(node, &numbers, config->sizes.raft_window, block_bytes);
+    uint32_t outputs = config->sizes.step_work * (OUTPUTS_MAX / STEP_WORK_MAX), most = OUTPUTS_MAX - STEP_TAIL_OUTPUTS;
+    node->outputs = (uint8_t)(outputs != 0 && outputs < most ? outputs : most);
     struct peers *peers = peers_at(node);
     peers->self = config->node;
     peers->nodes = config->nodes > 1 ? config->nodes : 0;
@@ -268,7 +272,7 @@ static void election_arm(struct step *step)
 
 bool journal_has_room(struct step *step, uint32_t outputs)
 {
-    bool room = step->out.count + outputs + STEP_TAIL_OUTPUTS <= OUTPUTS_MAX;
+    bool room = step->out.count == 0 || step->out.count + outputs <= step->node->outputs;
     step->more |= !room;
     return room;
 }
@@ -279,6 +283,14 @@ struct observation *journal_observe(struct step *step, enum observation_kind kin
     seen->kind = (uint8_t)kind;
     seen->queue = queue;
     return seen;
+}
+
+static void marks_report(struct step *step)
+{
+    for (uint16_t queue = 0; queue < step->node->queues; queue++)
+        step->marks |= raft_take_marks(group_raft(step->node, group_at(step->node, queue)));
+    if (step->in->tape != NULL)
+        step->in->tape->marks |= step->marks;
 }
 
 int journal_step(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs)
@@ -296,6 +308,7 @@ int journal_step(struct node *node, const struct broker_input *in, struct broker
         node->continues = 1;
         outputs_add(&step.out, OUTPUT_CONTINUE);
     }
+    marks_report(&step);
     return (int)step.out.count;
 }
 

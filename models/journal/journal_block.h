@@ -13,6 +13,7 @@
 #include <stddef.h>
 
 #include "models/base/arena.h"
+#include "models/base/marks.h"
 #include "models/journal/journal.h"
 #include "models/node/peers.h"
 #include "models/node/raft_io.h"
@@ -75,7 +76,8 @@ struct node {
     uint8_t full;      /* a line was refused, because the memory is full */
     uint8_t syncing;   /* an fsync is running */
     uint8_t election;  /* BROKER_TIMER_ELECTION is armed */
-    uint8_t reserved[2];
+    uint8_t outputs;   /* the most outputs of a step, except those at its end */
+    uint8_t reserved;
 };
 
 static_assert(sizeof(struct line) == 64, "no padding in stored structs");
@@ -112,8 +114,9 @@ static inline struct line *line_at(const struct node *node, struct line_ref ref)
     return arena_at(&node->arena, ref.at);
 }
 
-/* journal.c: lays out the tables in a zeroed block. `from` has the numbers that determine their sizes. */
-void journal_lay_out(struct node *node, const struct node *from, uint64_t block_bytes);
+/* journal.c: lays out the tables in a zeroed block. `from` has the numbers that determine their sizes.
+ * `window`: of the Raft groups; 0: the default. */
+void journal_lay_out(struct node *node, const struct node *from, uint32_t window, uint64_t block_bytes);
 
 /* lines.c */
 struct line *journal_line_add(struct node *node, struct line_list *list);                /* a zeroed one, at the end */
@@ -128,6 +131,7 @@ struct step {
     struct node *node;
     const struct broker_input *in;
     struct outputs out;
+    uint64_t marks;
     bool more; /* work remains for the next step */
 };
 

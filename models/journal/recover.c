@@ -68,6 +68,7 @@ static void recover_read(struct step *step)
                 recover_end(step, PHASE_REFUSED, REFUSE_CORRUPT);
                 return;
             }
+            mark_hit(&step->marks, MARK_JOURNAL_TORN_RECORD_CUT);
             outputs_add(&step->out, OUTPUT_TRUNCATE)->position = node->log_end;
             break;
         }

@@ -75,6 +75,7 @@ static void raft_recover_entry(struct raft *raft, struct arena *block, const str
 {
     struct raft_log *log = &raft->log;
     CHECK(record->index > log->stored.index && record->index <= raft_log_last(log) + 1);
+    mark_if(&raft->marks, MARK_RAFT_REPLACEMENT_RECOVERED, record->index <= raft_log_last(log));
     if (record->index <= raft_log_last(log))
         raft_log_truncate(log, block, record->index);
     CHECK(raft_log_push(log, block, &record->entry) != 0);

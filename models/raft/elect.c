@@ -48,6 +48,7 @@ bool raft_may_stand(const struct raft *raft)
 static void raft_step_down(struct raft *raft)
 {
     raft->leader = 0;
+    mark_hit(&raft->marks, MARK_RAFT_LEADER_STEPS_DOWN);
     raft->transfer = 0;
     for (uint16_t node = 0; node < raft->nodes; node++) {
         struct raft_peer *peer = &raft->peers[node];
@@ -170,6 +171,7 @@ void raft_receive_request(struct raft *raft, struct arena *block, uint16_t peer,
         raft->vote = RAFT_CHANGED;
         raft->timer_anew = 1;
     }
+    mark_if(&raft->marks, MARK_RAFT_VOTE_TAKEN, raft->voted != 1 + peer);
     if (raft->voted == 1 + peer)
         raft->peers[peer].due |= RAFT_DUE_VOTED;
 }

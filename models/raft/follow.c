@@ -32,6 +32,7 @@ static void raft_follow(struct raft *raft, uint16_t peer)
 static void raft_miss(struct raft *raft, uint64_t possible)
 {
     raft->phase = RAFT_PHASE_MISSES;
+    mark_hit(&raft->marks, MARK_RAFT_MISMATCH);
     raft->possible = possible;
 }
 
@@ -42,6 +43,7 @@ static bool raft_accept(struct raft *raft, struct arena *block, uint64_t index, 
         return true;
     if (index <= raft_log_last(&raft->log)) {
         CHECK(index > raft->committed);
+        mark_hit(&raft->marks, MARK_RAFT_ENTRY_REPLACED);
         raft_log_truncate(&raft->log, block, index);
     }
     return raft_log_push(&raft->log, block, entry) != 0;

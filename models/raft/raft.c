@@ -223,11 +223,19 @@ struct raft_view raft_view(const struct raft *raft, const struct arena *block)
     };
 }
 
+uint64_t raft_take_marks(struct raft *raft)
+{
+    uint64_t marks = raft->marks;
+    raft->marks = 0;
+    return marks;
+}
+
 void raft_canonical(const struct raft *raft, const struct arena *block, struct raft *ret_raft, struct arena *ret_block)
 {
     struct ring entries = ret_raft->log.entries;
     memcpy(ret_raft, raft, sizeof *raft + raft->nodes * sizeof raft->peers[0]);
     ret_raft->log.entries = entries;
+    ret_raft->marks = 0;
     for (uint32_t i = 0; i < raft->log.entries.count; i++) {
         struct raft_entry *copy = ring_push(ret_block, &ret_raft->log.entries);
         *copy = *(const struct raft_entry *)ring_item(block, &raft->log.entries, i);

@@ -210,6 +210,8 @@ struct raft_view {
     uint8_t leaves;  /* leader: it transfers its leadership */
 };
 struct raft_view raft_view(const struct raft *raft, const struct arena *block);
+/* The rare situations since the last call (models/base/marks.h). A host need not ask. */
+uint64_t raft_take_marks(struct raft *raft);
 
 /* Copies a group into zeroed memory of another block, which raft_init() has laid out, so that equivalent states are
  * equal bytes. */

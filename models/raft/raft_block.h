@@ -21,6 +21,7 @@
 #ifndef CRASHQ_RAFT_BLOCK_H
 #define CRASHQ_RAFT_BLOCK_H
 
+#include "models/base/marks.h"
 #include "models/base/ring.h"
 #include "models/raft/raft.h"
 
@@ -165,7 +166,7 @@ struct raft {
     uint8_t lost;       /* the disk was lost, and the node is not a new member yet */
     uint8_t timer_anew; /* the election timer must start again */
     uint8_t reserved[9];
-    uint64_t reserved2;
+    uint64_t marks; /* since raft_take_marks() */
     struct raft_log log;
     struct raft_peer peers[];
 };

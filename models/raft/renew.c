@@ -41,6 +41,7 @@ void raft_renew(struct raft *raft)
 {
     if (!raft->lost)
         return;
+    mark_hit(&raft->marks, MARK_RAFT_MEMBER_RENEWED);
     raft->lost = 0;
     raft->voted = raft->leader;
     raft->vote = RAFT_CHANGED;

@@ -59,6 +59,7 @@ void raft_advance_commit(struct raft *raft, struct arena *block)
     }
     if (committed > raft->committed && raft_log_term(&raft->log, block, committed) == raft->term)
         raft->committed = committed;
+    mark_if(&raft->marks, MARK_RAFT_OLD_TERM_WAITS, committed > raft->committed);
     raft_review_members(raft, block);
 }
 
@@ -129,6 +130,7 @@ bool raft_next_leader_message(struct raft *raft, const struct arena *block, uint
     }
     bool asks = peer->stream == RAFT_STREAM_ASK;
     bool entry = peer->next <= last && (asks || peer->next <= peer->matched + raft->window);
+    mark_if(&raft->marks, MARK_RAFT_WINDOW_FULL, !entry && peer->next <= last);
     if (asks || entry || peer->told < raft->committed) {
         raft_fill_append(raft, block, peer, entry, message);
         if (asks) {
@@ -139,6 +141,7 @@ bool raft_next_leader_message(struct raft *raft, const struct arena *block, uint
     }
     if (raft->transfer != 1 + node || raft->handed || peer->matched < last)
         return false;
+    mark_hit(&raft->marks, MARK_RAFT_HANDED_OVER);
     raft->handed = 1;
     message->kind = RAFT_TAKE_OVER;
     return true;

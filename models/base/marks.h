@@ -1,0 +1,100 @@
+/* Marks: names for rare situations of a model, so that a hunt can say which ones it never reached.
+ *
+ * A step collects its marks as bits, and adds them to the tape of its input before it returns (choice.h). Marks are
+ * neither outputs nor state, so they change no fingerprint and no state of a check. No decision of a model may depend
+ * on them. A model need not set any. */
+#ifndef CRASHQ_BASE_MARKS_H
+#define CRASHQ_BASE_MARKS_H
+
+#include <assert.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+/* marks.c describes each one. */
+enum mark {
+    MARK_LOG_TRIMMED,
+    MARK_RECORD_MOVED,
+    MARK_TORN_RECORD_CUT,
+    MARK_MOVED_RECORD_RECOVERED,
+    MARK_FAILURE_RECOVERED,
+    MARK_RECOVERED_WITHOUT_POSITION,
+    MARK_DISK_LOST,
+    MARK_LOST_DISK_REGAINED,
+    MARK_FRAME_WAITS,
+    MARK_WAITING_FRAMES_LOST,
+    MARK_ROUTING_WAITS,
+    MARK_LOST_WHILE_SETTLING,
+    MARK_DELIVERY_LIMIT_REACHED,
+    MARK_TOO_FEW_IN_SYNC,
+    MARK_LEADER_PAUSES,
+    MARK_LEADER_RESUMES,
+    MARK_LEADER_FENCED,
+    MARK_DEPOSED_BEFORE_SERVING,
+    MARK_DEPOSED_WHILE_PROPOSING,
+    MARK_LEADERSHIP_HANDED_OVER,
+    MARK_VOTE_DEFERRED,
+    MARK_CANDIDATE_BEHIND,
+    MARK_CANDIDACY_REPEATED,
+    MARK_ELECTED_WITHOUT_POSITION,
+    MARK_FOLLOWER_OVERTAKEN,
+    MARK_PUBLISH_UNDONE,
+    MARK_SETTLEMENT_UNDONE,
+    MARK_FAILURE_UNDONE,
+    MARK_UNDO_TOO_LONG,
+    MARK_COPY_BEGINS,
+    MARK_COPY_KEEPS,
+    MARK_COPY_REPLACES,
+    MARK_COPY_OVERTAKEN,
+    MARK_COPY_INTERRUPTED,
+    MARK_CHANGE_DURING_COPY,
+    MARK_CHANGE_AFTER_COPY,
+    MARK_PUBLISHER_STOPPED,
+    MARK_FORWARD_REPEATED,
+    MARK_FORWARD_UNDONE,
+    MARK_FORWARD_ABANDONED,
+    MARK_FORWARD_FORGOTTEN,
+    MARK_FORWARD_REFUSED,
+    MARK_FORWARDER_ELECTED,
+    MARK_HELD_MESSAGE_REPORTED,
+    MARK_HELD_MESSAGE_GONE,
+    MARK_ANSWER_REPORTED,
+    MARK_ANSWER_DURING_REPORT,
+    MARK_DELIVERY_BEFORE_MESSAGE,
+    MARK_RELAY_SLOT_REUSED,
+    MARK_RAFT_ENTRY_REPLACED,
+    MARK_RAFT_MISMATCH,
+    MARK_RAFT_OLD_TERM_WAITS,
+    MARK_RAFT_WINDOW_FULL,
+    MARK_RAFT_VOTE_TAKEN,
+    MARK_RAFT_LEADER_STEPS_DOWN,
+    MARK_RAFT_HANDED_OVER,
+    MARK_RAFT_MEMBER_RENEWED,
+    MARK_RAFT_REPLACEMENT_RECOVERED,
+    MARK_JOURNAL_TORN_RECORD_CUT,
+    MARK_JOURNAL_CONFIRM_WAITS,
+    MARK_COUNT
+};
+static_assert(MARK_COUNT <= 64, "a set of marks is one word");
+
+/* The model that can reach a mark. Only the journal runs models/raft. */
+enum mark_area { MARK_AREA_BROKER, MARK_AREA_JOURNAL };
+
+struct mark_row {
+    const char *name;
+    enum mark_area area;
+    const char *help;
+};
+extern const struct mark_row mark_rows[MARK_COUNT];
+
+static inline void mark_if(uint64_t *marks, enum mark mark, bool reached)
+{
+    if (reached)
+        *marks |= UINT64_C(1) << mark;
+}
+
+static inline void mark_hit(uint64_t *marks, enum mark mark)
+{
+    mark_if(marks, mark, true);
+}
+
+#endif
