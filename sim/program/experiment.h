@@ -46,6 +46,8 @@ char *run_stopped(const struct simulator *sim);
 struct run_result *run_one(const struct world_shape *shape, guint64 seed, gboolean may_cut, gint64 *ret_cut_ns);
 /* The same, with may_cut. The result is also NULL if the run has not ended after about this many events. */
 struct run_result *run_one_short(const struct world_shape *shape, guint64 seed, guint64 events_max);
+/* The same without may_cut. After about this many events, the run ends early as at a limit of the simulator. */
+struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed, guint64 events_max);
 void run_result_free(struct run_result *result);
 
 /* NULL: interrupted before the first run was finished; an error was printed. After an interrupt, several runs finish

@@ -96,9 +96,12 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
     struct simulator *sim = simulator_new(shape, &options);
     enum simulator_status status = run_simulate(sim, may_cut, events_max);
     result->totals = *simulator_totals(sim);
-    if (status == SIMULATOR_FULL || status == SIMULATOR_BROKEN)
+    gboolean endless = status == SIMULATOR_RUNNING && !may_cut;
+    if (status == SIMULATOR_FULL || status == SIMULATOR_BROKEN || endless)
         run_end_early(result, &observer, sim);
-    if (status == SIMULATOR_RUNNING) {
+    if (endless && result->failure == NULL)
+        result->failure = g_strdup("too many events");
+    if (status == SIMULATOR_RUNNING && may_cut) {
         *ret_cut_ns = simulator_now(sim);
         g_clear_pointer(&result, run_result_free);
     } else {
@@ -119,6 +122,12 @@ struct run_result *run_one_short(const struct world_shape *shape, guint64 seed, 
 {
     gint64 cut_ns;
     return run_within(shape, seed, TRUE, events_max, &cut_ns);
+}
+
+struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed, guint64 events_max)
+{
+    gint64 cut_ns;
+    return run_within(shape, seed, FALSE, events_max, &cut_ns);
 }
 
 /* Reports need all details of only a few runs. runs_restore() repeats these. */
