@@ -24,12 +24,16 @@ static double standard_error(const double *values, size_t count, double *ret_mea
 struct interval statistics_mean(const double *values, size_t count, double confidence)
 {
     struct interval interval = {.centre = count == 0 ? NAN : values[0], .low = NAN, .high = NAN, .count = count};
+    interval.mean = interval.centre;
+    interval.half_width = NAN;
     if (count < 2)
         return interval;
     double error = standard_error(values, count, &interval.centre);
     double half_width = gsl_cdf_tdist_Pinv(0.5 + confidence / 2, (double)(count - 1)) * error;
     interval.low = interval.centre - half_width;
     interval.high = interval.centre + half_width;
+    interval.mean = interval.centre;
+    interval.half_width = half_width;
     return interval;
 }
 
@@ -80,6 +84,9 @@ static size_t median_outside(size_t count, double confidence)
 struct interval statistics_median(const double *values, size_t count, double confidence)
 {
     struct interval interval = {.centre = NAN, .low = NAN, .high = NAN, .count = count, .of_median = true};
+    struct interval of_mean = statistics_mean(values, count, confidence);
+    interval.mean = of_mean.mean;
+    interval.half_width = of_mean.half_width;
     size_t outside = median_outside(count, confidence);
     g_autofree double *sorted = g_memdup2(values, count * sizeof *values);
     if (count == 0)

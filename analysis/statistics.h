@@ -12,6 +12,7 @@ struct interval {
     double low, high; /* NAN: too few values for this confidence */
     size_t count;
     bool of_median;
+    double mean, half_width; /* with Student's interval, also beside a median; NAN as above */
 };
 
 /* The mean with Student's interval, which requires two values. */
