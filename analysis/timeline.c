@@ -1,5 +1,6 @@
 #include "analysis/timeline.h"
 
+#include "analysis/csv.h"
 #include "models/base/units.h"
 
 #define ROWS_MAX 10000
@@ -165,16 +166,16 @@ static void csv_latency(GString *text, int64_t latency_ns)
         csv_number(text, (double)latency_ns / (double)NS_PER_S);
 }
 
-/* The names of the active faults, separated by spaces. The loader does not allow spaces in names. */
+/* The names of the active faults, separated by spaces. Names can contain spaces: faults.csv has one in a row. */
 static void csv_faults(GString *text, const struct scenario *scenario, uint64_t faults)
 {
-    char separator = ',';
+    g_autoptr(GString) names = g_string_new(NULL);
     for (uint32_t fault = 0; fault < scenario->fault_count && fault < 64; fault++)
-        if ((faults >> fault & 1) != 0) {
-            g_string_append_printf(text, "%c%s", separator, scenario->faults[fault].name);
-            separator = ' ';
-        }
-    g_string_append(text, separator == ',' ? ",\n" : "\n");
+        if ((faults >> fault & 1) != 0)
+            g_string_append_printf(names, "%s%s", names->len > 0 ? " " : "", scenario->faults[fault].name);
+    g_string_append_c(text, ',');
+    csv_append(text, names->str);
+    g_string_append_c(text, '\n');
 }
 
 void timeline_csv(GString *text, const char *variant, const struct scenario *scenario, const GArray *rows)
@@ -182,7 +183,7 @@ void timeline_csv(GString *text, const char *variant, const struct scenario *sce
     double row_s = (double)timeline_row_ns(scenario) / (double)NS_PER_S;
     for (guint i = 0; i < rows->len; i++) {
         const struct timeline_row *row = &g_array_index(rows, struct timeline_row, i);
-        g_string_append(text, variant);
+        csv_append(text, variant);
         csv_number(text, i * row_s);
         csv_number(text, row->offered / row_s);
         csv_number(text, row->confirmed / row_s);
@@ -198,12 +199,15 @@ void faults_csv(GString *text, const char *variant, const struct scenario *scena
 {
     for (guint i = 0; i < spans->len; i++) {
         const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
-        g_string_append(text, variant);
-        g_string_append_printf(text, ",%s", scenario->faults[span->fault].name);
+        csv_append(text, variant);
+        g_string_append_c(text, ',');
+        csv_append(text, scenario->faults[span->fault].name);
         csv_number(text, (double)span->begin_ns / (double)NS_PER_S);
         csv_number(text, (double)span->end_ns / (double)NS_PER_S);
         g_string_append_c(text, ',');
-        fault_targets_text(text, scenario, span, " ");
+        g_autoptr(GString) targets = g_string_new(NULL);
+        fault_targets_text(targets, scenario, span, " ");
+        csv_append(text, targets->str);
         g_string_append_c(text, '\n');
     }
 }

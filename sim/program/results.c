@@ -65,14 +65,6 @@ static char *csv_split(char *line, char **fields, guint most, guint *ret_count)
     }
 }
 
-void csv_append(GString *text, const char *field)
-{
-    g_auto(GStrv) parts = g_strsplit(field, "\"", -1);
-    g_autofree char *doubled = g_strjoinv("\"\"", parts);
-    bool plain = strpbrk(field, ",\"\n") == NULL;
-    g_string_append_printf(text, plain ? "%s" : "\"%s\"", doubled);
-}
-
 int csv_read(const char *path, const char *head, csv_row *row, void *context)
 {
     enum { FIELDS_MAX = 64 };

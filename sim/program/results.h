@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 
+#include "analysis/csv.h"
 #include "analysis/statistics.h"
 #include "sim/program/cli.h"
 
@@ -47,7 +48,5 @@ size_t results_seeds(const struct results *results);
  * error was printed. */
 typedef bool csv_row(void *context, char **fields, guint count);
 int csv_read(const char *path, const char *head, csv_row *row, void *context);
-/* Appends a field of a CSV file, in quotes if necessary. */
-void csv_append(GString *text, const char *field);
 
 #endif
