@@ -39,8 +39,12 @@ enum property {
     PROPERTY_LEADER_RETURNS,
     PROPERTY_SERVES,
     PROPERTY_REDUNDANCY_RETURNS,
+    /* safety, judged by the audit of a run (audit.h). Results list the properties in this order, so new ones follow */
+    PROPERTY_REDELIVERY_CAUSE,
+    PROPERTY_ENQUEUED_ONCE,
     PROPERTY_COUNT,
 };
+#define PROPERTIES_OF_LIVENESS ((2u << PROPERTY_REDUNDANCY_RETURNS) - (1u << PROPERTY_DELIVERED))
 
 struct oracle_config {
     uint16_t nodes, queues;
@@ -53,7 +57,8 @@ struct oracle_config {
     /* A verdict about several messages names this one if it is among them; sequence 0: always the first */
     uint32_t followed_producer;
     uint32_t further;   /* number of `further` entries behind the clients, see struct oracle_client */
-    uint32_t groups;    /* 1: at least one queue has a Raft group (CONFIRM_AFTER_MAJORITY) */
+    uint16_t groups;    /* 1: at least one queue has a Raft group (CONFIRM_AFTER_MAJORITY) */
+    uint16_t audits;    /* 1: the host reports what passes the connections of nodes (audit.h) */
     uint16_t histories; /* 1: at least one queue is replicated passively */
     uint16_t continues; /* 1: all properties are judged after a violation, too */
     uint64_t followed_sequence;
@@ -73,7 +78,9 @@ struct oracle_queue {
     uint8_t min_in_sync;    /* PASSIVE: no publish is confirmed with fewer replicas in sync */
     uint8_t drops;          /* messages are confirmed and discarded while no node serves the queue */
     uint8_t delivery_limit; /* a message is removed when its delivery fails more often; 0: never */
-    uint8_t reserved;
+    /* for the audit */
+    uint8_t dispatch : 7; /* enum dispatch_policy */
+    uint8_t rejects : 1;  /* publishes are rejected while no node serves the queue */
 };
 
 /* The configuration of the client with number actor - nodes.
@@ -95,6 +102,18 @@ struct oracle_client {
     };
 };
 
+/* The `value` of OBSERVE_WIRE: what the host saw at the slot `connection` of a node. */
+enum wire_event {
+    WIRE_OPENED,
+    WIRE_LOST,     /* the node learnt that the connection is gone */
+    WIRE_CLOSED,   /* the node closed it */
+    WIRE_BLOCKED,  /* the send window to a client is full */
+    WIRE_DELIVERY, /* the node sent `message` to a client, with the delivery tag `tag` */
+    WIRE_ANSWER,   /* it received the answer of a client to the delivery `tag` */
+    WIRE_COPY,     /* it received the part of a copy of `queue` that begins at place `tag` */
+    WIRE_VOTE,     /* it sent its vote for node `position` in term `tag` of `queue`; a candidate votes for itself */
+};
+
 struct oracle; /* begins with a struct arena */
 
 /* Bits of enum property. */
@@ -104,8 +123,11 @@ struct verdict {
     uint32_t violated;  /* ... and that are promised there */
     uint32_t pending;   /* liveness: an obligation is open, but its time is not over yet */
     uint32_t breaches;  /* number of breaches (7 when a crash loses seven confirmed messages) */
-    uint32_t reserved;
-    struct message message; /* of the first breach, or the followed one */
+    uint32_t violations; /* ... of promises among them */
+    /* The subject of a breach is a message, or with sequence 0 the client `producer` (0: none). `route` is its queue.
+     * The followed message precedes the first one */
+    struct message message;   /* of the first finding; without one, of the first violation */
+    struct message violation; /* of the first violation */
 };
 
 uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t messages_max);
@@ -141,6 +163,7 @@ struct promise_question {
     uint8_t dedupe;       /* at least one consumer removes duplicates */
     uint8_t logs;         /* the nodes report their Raft logs */
     uint8_t dedupe_short; /* ... with a window that may be too short */
+    uint8_t audits;       /* see struct oracle_config */
     /* faults */
     uint8_t power_loss; /* of a node's machine */
     uint8_t crash;      /* of a node's process */

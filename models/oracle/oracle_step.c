@@ -101,20 +101,34 @@ static bool is_promised(const struct oracle *oracle, enum property property, uin
     return (promised >> property & 1) != 0;
 }
 
+/* A review looks at all queues, but its verdict has one subject. So it names one violated property. */
+static bool review_is_decided(const struct judgement *judgement, enum property property)
+{
+    bool review = judgement->seen->kind == OBSERVE_REVIEW || judgement->seen->kind == OBSERVE_QUIET;
+    return review && (judgement->verdict->violated & ~(1u << property)) != 0;
+}
+
 void judge_breach(struct judgement *judgement, enum property property, const struct message *message)
 {
     struct oracle *oracle = judgement->oracle;
-    if (!judged(oracle, property))
+    struct verdict *verdict = judgement->verdict;
+    if (!judged(oracle, property) || review_is_decided(judgement, property))
         return;
     bool followed = message->sequence == oracle->config.followed_sequence &&
                     message->producer == oracle->config.followed_producer && message->sequence != 0;
-    if (judgement->verdict->breaches++ == 0 || followed)
-        judgement->verdict->message = *message;
-    judgement->verdict->breached |= 1u << property;
-    judgement->verdict->exercised |= 1u << property;
-    if (!is_promised(oracle, property, message->route))
+    bool no_finding = verdict->breaches++ == verdict->violations;
+    verdict->breached |= 1u << property;
+    verdict->exercised |= 1u << property;
+    if (!is_promised(oracle, property, message->route)) {
+        if (no_finding || followed)
+            verdict->message = *message;
         return;
-    judgement->verdict->violated |= 1u << property;
+    }
+    if (verdict->violations++ == 0 || followed)
+        verdict->violation = *message;
+    if (no_finding)
+        verdict->message = verdict->violation;
+    verdict->violated |= 1u << property;
     oracle->frozen = (uint8_t)(1 + property);
 }
 

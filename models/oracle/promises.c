@@ -36,6 +36,10 @@ static const struct {
                                  "a queue has a leader again soon after a fault while a majority works"},
     [PROPERTY_SERVES] = {"serves", "publishes are answered while a replica is down, if a majority works"},
     [PROPERTY_REDUNDANCY_RETURNS] = {"redundancy-returns", "all replicas are in sync again soon after the last fault"},
+    [PROPERTY_REDELIVERY_CAUSE] = {"redelivery-cause",
+                                   "a message is delivered again only for a permitted cause, such as a requeue"},
+    [PROPERTY_ENQUEUED_ONCE] = {"enqueued-once",
+                                "a publish enters a queue at most once, and in the order of its connection"},
 };
 
 const char *property_name(enum property property)

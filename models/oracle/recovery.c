@@ -1,5 +1,6 @@
 /* Recovery: a restarted node accepts exactly the whole records that survived the crash: all of them, and no torn one.
- * It must not refuse to start as long as these records are undamaged.
+ * It must not refuse to start as long as these records are undamaged. Its log must end with them, because records
+ * behind a torn one would be unreadable.
  *
  * Bounded disk: a log shrinks when its messages are gone. Some dead records may remain, because a node trims its log in
  * batches. */
@@ -43,7 +44,7 @@ void recovery_done(struct judgement *judgement)
         judge_exercise(judgement, PROPERTY_RECOVERY);
         judge_exercise(judgement, PROPERTY_SETTLED_STAYS_SETTLED);
     }
-    if (node->refused || seen->position != node->log_end)
+    if (node->refused || seen->position != node->log_end || seen->tag != 0)
         judge_breach(judgement, PROPERTY_RECOVERY, &none);
     node->log_end = 0;
     node->crashed = 0;
