@@ -4,6 +4,7 @@
 #include "analysis/json.h"
 #include "sim/program/cli.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/text_file.h"
 
 static void json_problem(struct json *json, const struct scenario_problem *problem)
 {
@@ -50,8 +51,9 @@ static int validate_file(const char *file, const struct options *options, struct
         json_file(json, file, problems, scenarios != NULL);
     else
         cli_problems_print(problems);
+    g_autofree char *shown = text_escaped(file, "");
     if (scenarios != NULL && !options->json && !options->quiet)
-        printf("%s: valid\n", file);
+        printf("%s: valid\n", shown);
     return scenarios != NULL ? EXIT_HELD : io_error ? EXIT_IO : EXIT_USAGE;
 }
 

@@ -3,17 +3,16 @@
  * of keys, and the load_* files read the others. Loading continues after a problem, in order to report all of them. */
 #include "sim/scenario/load.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
+#include "sim/scenario/formats.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/pasted.h"
+#include "sim/scenario/source.h"
+#include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
 
 enum {
-    READ_MAX_BYTES = (1 << 20) + 4, /* the limit, a byte order mark, and one byte more to detect longer files */
     VARIANTS_MAX = 32,
     VARIANTS_VALUES_MAX = 400000, /* of all variants together */
     WINDOWS_MAX = 1 << 25,        /* all windows are kept in memory; a year has this many seconds */
@@ -62,7 +61,7 @@ static void name_read(struct loading *loading, const struct tree_node *root)
     const struct tree_node *node = tree_get(root, "name");
     const char *given = node ? bind_text(loading, node, "name") : NULL;
     struct scenario *scenario = loading->scenario;
-    g_autofree char *name = given ? g_strdup(given) : g_path_get_basename(scenario->file);
+    g_autofree char *base = g_path_get_basename(scenario->file), *name = text_escaped(given ? given : base, "");
     char *ending = given ? NULL : strrchr(name, '.');
     if (ending && ending != name)
         *ending = '\0';
@@ -87,23 +86,6 @@ static void scenario_read(struct loading *loading, const struct tree_node *root)
     load_check(loading, root);
     load_unused(loading, root);
     contradictions_check(loading, root);
-}
-
-static struct tree_node *tree_with_sets(struct loading *loading, const char *bytes, gsize length,
-                                        const char *const *sets)
-{
-    static const char mark[] = {'\xef', '\xbb', '\xbf'}; /* UTF-8 byte order mark, which some editors write */
-    struct place start = {0, 1, 1};
-    gsize skipped = length >= sizeof mark && memcmp(bytes, mark, sizeof mark) == 0 ? sizeof mark : 0;
-    struct tree_node *root = tree_read(bytes + skipped, length - skipped, start, &loading->problems);
-    if (!root && !problems_any(&loading->problems))
-        problem_add(&loading->problems, start, "the file is empty: a scenario needs at least queues and producers");
-    for (uint32_t i = 0; root && root->kind == TREE_MAP && sets && sets[i]; i++)
-        if (g_str_has_prefix(sets[i], SCENARIO_VARY))
-            vary_lay(root, sets[i] + strlen(SCENARIO_VARY), i + 1, &loading->problems);
-        else
-            set_lay(root, sets[i], i + 1, &loading->problems);
-    return root;
 }
 
 /* ---- variants ---- */
@@ -147,6 +129,7 @@ static void points_load(struct loading *loading, const struct tree_node *root, c
         loading->problems.point = loading->scenario;
         loading->problems.varied = places;
         guint before = loading->problems.items->len;
+        format_translate_changes(tree, &loading->problems);
         scenario_read(loading, tree);
         problems_drop_consequences(&loading->problems, before);
         loading->problems.point = NULL;
@@ -183,6 +166,21 @@ static bool variant_read(struct loading *loading, const struct tree_node *root, 
     return !own && !vary;
 }
 
+/* The tree of a variant. Returns NULL after a problem. */
+static struct tree_node *variant_merge(struct loading *loading, const struct tree_node *root,
+                                       const struct tree_node *name, struct tree_node *overlay, const char *const *sets)
+{
+    if (!variant_read(loading, root, name, overlay))
+        return NULL;
+    for (uint32_t set = 0; sets && sets[set]; set++)
+        if (!g_str_has_prefix(sets[set], SCENARIO_VARY))
+            set_lay_over(overlay, sets[set], set + 1);
+    source_escape(overlay);
+    struct tree_node *merged = overlay_laid(root, overlay);
+    format_translate_changes(merged, &loading->problems);
+    return merged;
+}
+
 static guint values_count(const struct tree_node *node)
 {
     guint count = 1;
@@ -207,12 +205,9 @@ static void variants_load(struct loading *loading, const struct tree_node *root,
     for (guint i = 0; i < variants->items->len && !problems_full(&loading->problems); i += 2) {
         const struct tree_node *name = g_ptr_array_index(variants->items, i);
         struct tree_node *overlay = g_ptr_array_index(variants->items, i + 1);
-        if (!variant_read(loading, root, name, overlay))
+        struct tree_node *merged = variant_merge(loading, root, name, overlay, sets);
+        if (!merged)
             continue;
-        for (uint32_t set = 0; sets && sets[set]; set++)
-            if (!g_str_has_prefix(sets[set], SCENARIO_VARY))
-                set_lay_over(overlay, sets[set], set + 1);
-        struct tree_node *merged = overlay_laid(root, overlay);
         struct scenario *scenario = scenario_bind(loading, merged, name->text);
         points_load(loading, merged, dimensions, scenario);
         g_ptr_array_add(scenarios, scenario);
@@ -257,14 +252,28 @@ static void scenario_release(void *scenario)
 
 /* ---- files ---- */
 
-GPtrArray *scenario_load_all_bytes(const char *file, const char *bytes, gsize length, const char *const *sets,
-                               GPtrArray **ret_problems)
+/* A list with one problem that has no place. */
+static GPtrArray *one_problem(const char *file, char *message)
+{
+    struct problems problems;
+    problems_init(&problems, file);
+    problem_take(&problems, (struct place){0}, message);
+    GPtrArray *list = problems_list(&problems);
+    problems_clear(&problems);
+    return list;
+}
+
+/* `repaired`: the first place at which pasted text was repaired, or NULL. */
+static GPtrArray *scenarios_load(const char *file, const char *bytes, gsize length, const char *const *sets,
+                                 const struct place *repaired, GPtrArray **ret_problems)
 {
     GPtrArray *scenarios = g_ptr_array_new_with_free_func(scenario_release);
     struct loading loading = {.directory = g_path_get_dirname(file)};
     problems_init(&loading.problems, file);
     loading.problems.sets = sets;
-    struct tree_node *root = tree_with_sets(&loading, bytes, length, sets);
+    if (repaired)
+        problem_note(&loading.problems, *repaired, true, PASTED_NOTE);
+    struct tree_node *root = source_read(bytes, length, sets, &loading.problems);
     struct tree_node *vary = root && root->kind == TREE_MAP ? tree_take(root, "vary") : NULL;
     struct dimensions *dimensions = vary_read(&loading, root, vary);
     struct tree_node *variants = root ? tree_get(root, "variants") : NULL;
@@ -296,6 +305,32 @@ GPtrArray *scenario_load_all_bytes(const char *file, const char *bytes, gsize le
     return scenarios;
 }
 
+/* Names and descriptions can contain typographic characters on purpose, so only an invalid file is repaired. */
+GPtrArray *scenario_load_all_bytes(const char *file, const char *bytes, gsize length, const char *const *sets,
+                               GPtrArray **ret_problems)
+{
+    GPtrArray *scenarios = scenarios_load(file, bytes, length, sets, NULL, ret_problems);
+    struct place first;
+    g_autofree char *text = scenarios ? NULL : text_decode(bytes, length, &length, NULL);
+    g_autofree char *repaired = text ? pasted_repaired(text, length, &first) : NULL;
+    if (!repaired)
+        return scenarios;
+    g_autoptr(GPtrArray) remaining = NULL;
+    scenarios = scenarios_load(file, repaired, strlen(repaired), sets, &first, &remaining);
+    if (scenarios) {
+        g_ptr_array_unref(*ret_problems);
+        *ret_problems = g_steal_pointer(&remaining);
+        return scenarios;
+    }
+    const struct scenario_problem *before = (*ret_problems)->pdata[0], *after = remaining->pdata[0];
+    if (remaining->len != (*ret_problems)->len || !g_str_equal(before->message, after->message))
+        g_ptr_array_extend_and_steal(
+            *ret_problems, one_problem(file, g_strdup_printf("from line %u on, the file has " PASTED_CHARACTERS
+                                                             ": type plain ones",
+                                                             first.line)));
+    return NULL;
+}
+
 struct scenario *scenario_load_bytes(const char *file, const char *bytes, gsize length, const char *const *sets,
                              GPtrArray **ret_problems)
 {
@@ -303,50 +338,17 @@ struct scenario *scenario_load_bytes(const char *file, const char *bytes, gsize 
     return scenarios ? g_ptr_array_steal_index(scenarios, 0) : NULL;
 }
 
-/* Reads at most READ_MAX_BYTES. Returns NULL and sets errno if the file cannot be read. */
-static char *file_read(const char *file, gsize *ret_length)
-{
-    int descriptor = g_str_equal(file, "-") ? dup(STDIN_FILENO) : open(file, O_RDONLY | O_CLOEXEC);
-    if (descriptor < 0)
-        return NULL;
-    g_autofree char *bytes = g_malloc(READ_MAX_BYTES);
-    gsize length = 0;
-    ssize_t got = 1;
-    while (got > 0 && length < READ_MAX_BYTES) {
-        got = read(descriptor, bytes + length, READ_MAX_BYTES - length);
-        if (got > 0)
-            length += (gsize)got;
-        else if (got < 0 && errno == EINTR)
-            got = 1;
-    }
-    int error = errno;
-    close(descriptor);
-    errno = error;
-    *ret_length = length;
-    return got < 0 ? NULL : g_steal_pointer(&bytes);
-}
-
-/* A list with one problem that has no place. */
-static GPtrArray *one_problem(const char *file, char *message)
-{
-    struct problems problems;
-    problems_init(&problems, file);
-    problem_take(&problems, (struct place){0}, message);
-    GPtrArray *list = problems_list(&problems);
-    problems_clear(&problems);
-    return list;
-}
-
 GPtrArray *scenario_load_all(const char *file, const char *const *sets, GPtrArray **ret_problems, bool *ret_io_error)
 {
     gsize length;
-    g_autofree char *bytes = file_read(file, &length);
-    *ret_io_error = bytes == NULL;
+    g_autoptr(GError) error = NULL;
+    g_autofree char *bytes = text_file_read(file, &length, &error);
+    *ret_io_error = g_error_matches(error, TEXT_FILE_ERROR, TEXT_FILE_UNREADABLE);
     if (g_str_equal(file, "-"))
         file = "stdin"; /* for messages, and the name of a scenario without `name` */
     if (bytes)
         return scenario_load_all_bytes(file, bytes, length, sets, ret_problems);
-    *ret_problems = one_problem(file, g_strdup_printf("cannot be read: %s", g_strerror(errno)));
+    *ret_problems = one_problem(file, g_strdup(error->message));
     return NULL;
 }
 
@@ -390,6 +392,62 @@ struct scenario *scenario_load_variant(const char *file, const char *variant, co
 struct scenario *scenario_load(const char *file, const char *const *sets, GPtrArray **ret_problems, bool *ret_io_error)
 {
     return scenario_load_variant(file, NULL, sets, ret_problems, ret_io_error);
+}
+
+/* ---- trees ---- */
+
+/* Replaces `root` by the tree of one variant. Returns NULL after a problem. */
+static struct tree_node *variant_choose(struct loading *loading, struct tree_node *root, const char *variant)
+{
+    struct tree_node *variants = tree_take(root, "variants"), *merged = NULL;
+    struct tree_node *overlay = variants && variant ? tree_get(variants, variant) : NULL;
+    tree_remove(root, "vary");
+    if (!variant || g_str_equal(variant, SCENARIO_BASE))
+        merged = g_steal_pointer(&root);
+    else if (overlay)
+        merged = variant_merge(loading, root, tree_key(variants, variant), overlay, loading->problems.sets);
+    else
+        problem_add(&loading->problems, (struct place){0}, "there is no variant '%s'", variant);
+    tree_free(variants);
+    tree_free(root);
+    return merged;
+}
+
+struct tree_node *scenario_read_tree(const char *file, const char *variant, const char *const *sets,
+                                     GPtrArray **ret_problems, bool *ret_io_error)
+{
+    gsize length = strlen("{}");
+    g_autoptr(GError) error = NULL;
+    g_autofree char *bytes = file ? text_file_read(file, &length, &error) : g_strdup("{}");
+    *ret_io_error = g_error_matches(error, TEXT_FILE_ERROR, TEXT_FILE_UNREADABLE);
+    struct loading loading = {0};
+    problems_init(&loading.problems, !file ? "crashq" : g_str_equal(file, "-") ? "stdin" : file);
+    loading.problems.sets = sets;
+    if (error)
+        problem_add(&loading.problems, (struct place){0}, "%s", error->message);
+    struct tree_node *root = bytes ? source_read(bytes, length, sets, &loading.problems) : NULL;
+    if (root && bind_is_map(&loading, root, "scenario"))
+        root = variant_choose(&loading, root, variant);
+    if (problems_any(&loading.problems))
+        g_clear_pointer(&root, tree_free);
+    *ret_problems = problems_list(&loading.problems);
+    problems_clear(&loading.problems);
+    return root;
+}
+
+struct scenario *scenario_load_tree(const char *file, const struct tree_node *root, const char *const *sets,
+                                    GPtrArray **ret_problems)
+{
+    struct loading loading = {.directory = g_path_get_dirname(file)};
+    problems_init(&loading.problems, file);
+    loading.problems.sets = sets;
+    struct scenario *scenario = scenario_bind(&loading, root, NULL);
+    if (problems_any(&loading.problems))
+        g_clear_pointer(&scenario, scenario_free);
+    *ret_problems = scenario ? problems_notes(&loading.problems) : problems_list(&loading.problems);
+    problems_clear(&loading.problems);
+    g_free(loading.directory);
+    return scenario;
 }
 
 /* ---- release ---- */

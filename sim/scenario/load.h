@@ -42,6 +42,16 @@ struct scenario *scenario_load_bytes(const char *file, const char *bytes, gsize 
                              GPtrArray **ret_problems);
 void scenario_free(struct scenario *scenario);
 
+/* The tree of a file (NULL: an empty mapping) with every --set, with `variant` (or NULL) merged into it, and without
+ * `variants` and `vary`. Its values are not checked, so it can be a part of a scenario. Returns NULL after a problem.
+ * The caller frees it with tree_free(). */
+struct tree_node *scenario_read_tree(const char *file, const char *variant, const char *const *sets,
+                                     GPtrArray **ret_problems, bool *ret_io_error);
+/* Loads such a tree; the scenario has no `source`. `sets` only names the places of problems. Threads can call it at
+ * the same time, each with a tree of its own. */
+struct scenario *scenario_load_tree(const char *file, const struct tree_node *root, const char *const *sets,
+                                    GPtrArray **ret_problems);
+
 /* The scenario, or the variant as a scenario of its own, as YAML with every default and this seed. It gives the same
  * run if it is stored in the same directory, because names of trace files stay relative. The caller frees it. */
 char *scenario_explain(const struct scenario *scenario, uint64_t seed);

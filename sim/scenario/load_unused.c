@@ -184,7 +184,7 @@ static const struct {
     {IN_CLUSTER, NULL, "routing", NULL, has_no_quorum, "only queues with 'replication: quorum' use it"},
     {IN_CLUSTER, NULL, "boot-time", NULL, restarts_no_node, "no fault restarts a node"},
     {IN_CHECK, NULL, "stops", "0", has_no_peers, no_peers},
-    {IN_CHECK, NULL, "suspicions", NULL, has_no_peers, no_peers},
+    {IN_CHECK, NULL, "suspicions", "0", has_no_peers, no_peers},
     {IN_CHECK, NULL, "reconnects", "0", has_no_peers, no_peers},
 };
 

@@ -8,6 +8,7 @@
  * the rest of the path is the path of a measure. */
 #include <string.h>
 
+#include "sim/scenario/formats.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/path.h"
 
@@ -109,6 +110,8 @@ static bool fault_is(const struct tree_node *fault, guint number, const char *na
     const struct tree_node *given = tree_get(fault, "name");
     if (given)
         return given->kind == TREE_TEXT && path_names_equal(given->text, name);
+    if (format_fault_is(fault, number, name))
+        return true;
     for (size_t i = 0; fault_kinds[i]; i++) {
         const char *action = fault_kinds[i]->keys[0].name;
         g_autofree char *made = g_strdup_printf("%s%u", action, number);
@@ -175,7 +178,10 @@ static void walk_keys(struct walk *walk, enum key_place place, struct tree_node 
     const struct key *key = key_find_loosely(place, part(walk)->text);
     struct place at = place_at(walk, part(walk)->offset);
     g_autofree char *shown = problem_shown(part(walk)->text);
-    if (!key) {
+    const char *renamed = is_last(walk) ? format_key(place, map, part(walk)->text) : NULL;
+    if (renamed) {
+        put(walk, map, renamed);
+    } else if (!key) {
         g_autofree char *hint = key_hint(place, part(walk)->text);
         problem_add(walk->problems, at, "unknown key '%s'%s", shown, hint);
     } else if (is_last(walk)) {
@@ -398,6 +404,11 @@ static void overlay_merge(struct tree_node *base, const struct tree_node *overla
         struct below under = below(here, name->text);
         if (old && old->kind == TREE_MAP && value->kind == TREE_MAP && under.merges) {
             overlay_merge(old, value, under);
+            continue;
+        }
+        const char *renamed = here.named ? NULL : format_key(here.place, base, name->text);
+        if (renamed && !old && tree_get(base, renamed) && !tree_get(overlay, renamed)) {
+            tree_put(base, renamed, tree_copy(value));
             continue;
         }
         tree_remove(base, name->text);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/scenario/load.h"
+#include "sim/scenario/text_file.h"
 
 enum { PROBLEMS_MAX = 200, SHOWN_MAX = 40 };
 
@@ -189,10 +190,10 @@ static GPtrArray *list_of(const struct problems *problems, GArray *found, bool a
     for (guint i = 0; i < found->len; i++) {
         const struct found *it = &g_array_index(found, struct found, i);
         struct scenario_problem *problem = g_new0(struct scenario_problem, 1);
-        *problem = (struct scenario_problem){.file = g_strdup(source_name(problems, it->at.source)),
+        *problem = (struct scenario_problem){.file = text_escaped(source_name(problems, it->at.source), ""),
                                          .line = it->at.line,
                                          .column = it->at.column,
-                                         .message = g_strdup(it->message),
+                                         .message = text_escaped(it->message, ""),
                                          .is_note = are_notes};
         g_ptr_array_add(list, problem);
     }
@@ -223,13 +224,14 @@ char *problem_shown(const char *text)
 {
     GString *shown = g_string_new(NULL);
     unsigned count = 0;
-    for (const char *at = text; *at; at = g_utf8_next_char(at), count++) {
+    g_autofree char *valid = g_utf8_make_valid(text, -1);
+    for (const char *at = valid; *at; at = g_utf8_next_char(at), count++) {
         if (count == SHOWN_MAX) {
             g_string_append(shown, "...");
             break;
         }
         gunichar c = g_utf8_get_char(at);
-        if (g_unichar_isprint(c))
+        if (g_unichar_isprint(c) && (c == ' ' || !g_unichar_isspace(c)))
             g_string_append_unichar(shown, c);
         else
             g_string_append_printf(shown, "\\u%04X", c);

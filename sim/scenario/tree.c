@@ -162,3 +162,11 @@ void tree_remove(struct tree_node *map, const char *key)
 {
     tree_free(tree_take(map, key));
 }
+
+void tree_rename(struct tree_node *map, const char *key, const char *name)
+{
+    struct tree_node *node = g_ptr_array_index(map->items, map_find(map, key));
+    g_free(node->text);
+    node->text = g_strdup(name);
+    index_forget(map->index);
+}

@@ -39,6 +39,8 @@ void tree_put(struct tree_node *map, const char *key, struct tree_node *value);
 /* Removes a key and returns its value, which the caller owns; NULL if there is none. */
 struct tree_node *tree_take(struct tree_node *map, const char *key);
 void tree_remove(struct tree_node *map, const char *key);
+/* Renames an existing key, which keeps its position and its place. The mapping must not have the new name. */
+void tree_rename(struct tree_node *map, const char *key, const char *name);
 
 static inline bool tree_null(const struct tree_node *node)
 {

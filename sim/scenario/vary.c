@@ -7,6 +7,7 @@
 
 #include "models/base/units.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
 
 enum { POINTS_MAX = 1000 };
@@ -97,7 +98,7 @@ static char **numbers_of(const struct tree_node *values)
     numbers = g_new0(char *, values->items->len + 1);
     for (guint i = 0; i < values->items->len; i++) {
         const struct tree_node *value = g_ptr_array_index(values->items, i);
-        numbers[i] = value->kind == TREE_TEXT ? g_strdup(value->text) : tree_inline(value);
+        numbers[i] = value->kind == TREE_TEXT ? text_escaped(value->text, "") : tree_inline(value);
     }
     return numbers;
 }
@@ -143,7 +144,7 @@ static void dimension_read(struct loading *loading, const struct tree_node *root
             problem_add(problems, path->at, "this path is listed twice");
     path_check(loading, root, path, g_ptr_array_index(values->items, 0));
     struct dimension dimension = {.path = path, .values = values, .numbers = numbers_of(values)};
-    for (guint i = 1; i < values->items->len; i++)
+    for (guint i = 1; i < MIN(values->items->len, POINTS_MAX); i++) /* a longer list is refused anyway */
         for (guint before = 0; before < i; before++)
             if (g_str_equal(dimension.numbers[before], dimension.numbers[i]))
                 problem_add(problems, ((const struct tree_node *)g_ptr_array_index(values->items, i))->at,
@@ -215,7 +216,7 @@ struct tree_node *point_lay(const struct dimensions *dimensions, uint32_t index,
         uint32_t which = index % dimension->values->items->len;
         const struct tree_node *value = g_ptr_array_index(dimension->values->items, which);
         index /= dimension->values->items->len;
-        point->varied[i] = (struct scenario_varied){.path = g_strdup(dimension->path->text),
+        point->varied[i] = (struct scenario_varied){.path = text_escaped(dimension->path->text, ""),
                                                     .value = tree_inline(value),
                                                     .number = g_strdup(dimension->numbers[which])};
         g_array_append_val(ret_places, value->at);

@@ -1,8 +1,8 @@
 /* Builds a tree from the events of libyaml, within limits, and writes trees as YAML.
  *
- * Dangerous or confusing input is rejected here: binary data, tabs, deep nesting, large files, tags, merge keys,
+ * Dangerous or confusing input is rejected here: binary data, tabs, deep nesting, too many values, tags, merge keys,
  * duplicate keys and a second document. An alias copies the value of its anchor, and every copy counts towards
- * VALUES_MAX. Ten levels of ten aliases each therefore stop at VALUES_MAX values instead of ten billion.
+ * COPIES_MAX. Ten levels of ten aliases each therefore stop at COPIES_MAX values instead of ten billion.
  *
  * Common mistakes are recognised by the byte at which the scanner stopped, and have their own messages. All others get
  * the message of libyaml, such as "did not find expected alphabetic or numeric character".
@@ -15,8 +15,9 @@
 #include <yaml.h>
 
 #include "sim/scenario/load.h"
+#include "sim/scenario/pasted.h"
 
-enum { DEPTH_MAX = 24, VALUES_MAX = 500000, BYTES_MAX = 1 << 22, ANCHORS_MAX_COUNT = 1000 };
+enum { DEPTH_MAX = 24, VALUES_MAX = 4000000, COPIES_MAX = 500000, ANCHORS_MAX_COUNT = 1000 };
 
 struct reader {
     yaml_parser_t parser;
@@ -27,7 +28,7 @@ struct reader {
     GHashTable *anchors; /* name -> copy of the value */
     const char *cursor;  /* position of text_at(), which starts from here because marks mostly ascend */
     size_t cursor_index;
-    unsigned nodes;
+    unsigned nodes, copies;
     bool failed; /* the text cannot be read */
 };
 
@@ -58,8 +59,6 @@ static bool printable(gunichar c)
 static bool bytes_check(struct reader *reader)
 {
     struct place at = reader->origin;
-    if (reader->length > BYTES_MAX)
-        return fail(reader, at, "the file is too large: a scenario can have at most 4 MiB"), false;
     const char *end = reader->bytes + reader->length;
     for (const char *c = reader->bytes; c < end;) {
         gunichar code = g_utf8_get_char_validated(c, end - c);
@@ -99,6 +98,8 @@ static const char *trap(struct reader *reader)
     const char *context = parser->context ? parser->context : "";
     const char *at = text_at(reader, parser->problem_mark);
     char stopped = at < reader->bytes + reader->length ? *at : '\0';
+    if (g_strstr_len(reader->bytes, (gssize)reader->length, "\n```"))
+        return PASTED_FENCE_PROBLEM;
     if (strstr(context, "an alias"))
         return "an unquoted '*' starts an alias in YAML: write \"*\" in quotes";
     if (strstr(context, "an anchor"))
@@ -151,12 +152,15 @@ static void node_free(void *data)
 static bool node_counts(struct reader *reader, struct place at)
 {
     if (++reader->nodes > VALUES_MAX)
-        fail(reader, at, "too many values (each use of an alias counts)");
+        fail(reader, at, "too many values: a file can have at most 4,000,000 keys and values");
     return !reader->failed;
 }
 
 static struct tree_node *node_copy(struct reader *reader, const struct tree_node *node, struct place at)
 {
+    reader->copies += 1 + (unsigned)(node->text ? strlen(node->text) / 256 : 0); /* long texts need memory, too */
+    if (reader->copies > COPIES_MAX)
+        return fail(reader, at, "too many values (each use of an alias counts)");
     if (!node_counts(reader, at))
         return NULL;
     if (node->kind == TREE_TEXT) {
@@ -215,6 +219,10 @@ static struct tree_node *text_read(struct reader *reader, const yaml_event_t *ev
             rest++;
         node->commented = rest < end && *rest == '#';
     }
+    if (style == YAML_PLAIN_SCALAR_STYLE && *value && pasted_is_typographic(g_utf8_get_char(value)))
+        problem_note(reader->problems, at, true,
+                     "the typographic character U+%04X is a part of this text: remove it, or use straight quotes",
+                     g_utf8_get_char(value));
     if (event->data.scalar.tag)
         problem_add(reader->problems, at, "tags (!) are not supported: write only the value");
     if (strlen(value) != event->data.scalar.length)
@@ -418,7 +426,8 @@ char *scenario_quoted(const char *text)
         gunichar c = g_utf8_get_char(at);
         if (c == '"' || c == '\\')
             g_string_append_printf(out, "\\%c", (char)c);
-        else if (c < 0x20 || (c >= 0x7f && c < 0xa0) || c == 0x2028 || c == 0x2029 || c == 0xfeff)
+        else if (c < 0x20 || (c >= 0x7f && c < 0xa0) || (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069) ||
+                 c == 0xfeff || c == 0xfffe || c == 0xffff)
             g_string_append_printf(out, "\\u%04X", c);
         else
             g_string_append_unichar(out, c);

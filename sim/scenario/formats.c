@@ -1,0 +1,214 @@
+/* Files of formats 1 and 2 do not state their format, and some defaults differ between them. A key that only format 1
+ * had identifies that format. Its defaults are then written into the tree, so the file keeps its meaning. */
+#include "sim/scenario/formats.h"
+
+#include <string.h>
+
+#include "sim/scenario/path.h"
+#include "sim/scenario/value.h"
+#include "sim/scenario/version.h"
+
+static const struct renamed_key {
+    enum key_place place;
+    const char *old, *now;
+} renamed_keys[] = {
+    {IN_FAULT, "crash", "kill"},
+    {IN_FAULT, "crash", "power-off"},
+    {IN_FAULT, "kind", "kind"}, /* chooses between these two */
+    {IN_CHECK, "crashes", "kills"},
+    {IN_CHECK, "power-losses", "power-offs"},
+};
+
+/* A check of format 1 visited every state within its bounds. */
+static const struct {
+    const char *key, *value;
+} check_defaults[] = {
+    {"kills", "1"},       {"power-offs", "0"},    {"disconnects", "1"},    {"suspicions", "0"},
+    {"from", "boot"},     {"clients", "all"},     {"faults", "unlimited"}, {"reorderings", "unlimited"},
+    {"reduced", "false"}, {"states", "10000000"},
+};
+
+static const char *const check_keys_since_format_2[] = {"kills",  "power-offs",  "stops", "clients",
+                                                        "faults", "reorderings", "for",   "reduced"};
+
+/* The value of a line `schema: N`, or NULL. */
+static struct tree_node *schema_search(const char *text)
+{
+    static const char key[] = "schema: ";
+    struct place at = {.line = 1, .column = sizeof key};
+    for (; strncmp(text, key, strlen(key)) != 0; text++, at.line++) {
+        text = strchr(text, '\n');
+        if (!text)
+            return NULL;
+    }
+    text += strlen(key);
+    g_autofree char *number = g_strndup(text, strspn(text, G_CSET_DIGITS));
+    return *number ? tree_text(number, at) : NULL;
+}
+
+bool format_accept(struct tree_node *root, const char *text, struct problems *problems)
+{
+    struct tree_node *schema = root && root->kind == TREE_MAP ? tree_take(root, "schema") : schema_search(text);
+    guint64 format = 0;
+    if (!schema)
+        return true;
+    if (schema->kind != TREE_TEXT || !g_ascii_string_to_unsigned(schema->text, 10, 1, G_MAXUINT64, &format, NULL))
+        problem_add(problems, schema->at, "'schema' is the number of the file's format: write %d", CRASHQ_FORMAT);
+    if (format > CRASHQ_FORMAT) {
+        const char *file = problems->file;
+        problems_clear(problems);
+        problems_init(problems, file);
+        problem_add(problems, schema->at,
+                    "the file has format %" G_GUINT64_FORMAT ", but crashq " CRASHQ_VERSION
+                    " reads formats up to %d: install a newer crashq",
+                    format, CRASHQ_FORMAT);
+    }
+    tree_free(schema);
+    return format <= CRASHQ_FORMAT;
+}
+
+static const char *text_under(const struct tree_node *map, const char *key)
+{
+    const struct tree_node *node = tree_get(map, key);
+    return node && node->kind == TREE_TEXT ? node->text : "";
+}
+
+static void text_replace(struct tree_node *node, const char *text)
+{
+    g_free(node->text);
+    node->text = g_strdup(text);
+}
+
+static void default_put(struct tree_node *map, const char *key, const char *value)
+{
+    if (map && map->kind == TREE_MAP && !tree_get(map, key))
+        tree_put(map, key, tree_text(value, (struct place){0}));
+}
+
+static void key_rename(struct tree_node *map, const char *old, const char *now, struct problems *problems)
+{
+    if (g_str_equal(old, now) || !tree_get(map, old))
+        return;
+    if (!tree_get(map, now)) {
+        tree_rename(map, old, now);
+        return;
+    }
+    problem_add(problems, tree_key(map, old)->at, "'%s' stands for '%s' here: remove one of them", old, now);
+    tree_remove(map, old);
+}
+
+/* The key with the target of a crash, in any spelling. NULL for other faults. */
+static const char *crash_key(const struct tree_node *fault)
+{
+    static const char *const actions[] = {"crash", "kill", "power-off"};
+    for (size_t i = 0; i < G_N_ELEMENTS(actions); i++)
+        if (tree_get(fault, actions[i]))
+            return actions[i];
+    return NULL;
+}
+
+static void crash_translate(struct tree_node *fault, guint number, struct problems *problems)
+{
+    const char *action = crash_key(fault), *target = text_under(fault, action);
+    const struct tree_node *kind = tree_get(fault, "kind");
+    uint8_t power = 0;
+    char *problem = kind ? value_word(text_under(fault, "kind"), "process|power", &power) : NULL;
+    if (problem)
+        problem_take(problems, kind->at, problem);
+    tree_remove(fault, "kind");
+    bool of_client = g_str_has_prefix(target, "producer ") || g_str_has_prefix(target, "consumer ");
+    if (of_client && g_str_equal(text_under(fault, "disk"), "keep"))
+        tree_remove(fault, "disk");
+    g_autofree char *name = g_strdup_printf("%s%u", action, number); /* paths and results refer to it */
+    if (!tree_get(fault, "name"))
+        tree_put(fault, "name", tree_text(name, fault->at));
+    key_rename(fault, action, power ? "power-off" : "kill", problems);
+}
+
+/* Returns whether there was an old spelling. `changed`: a `kind` can also belong to a crash that is translated. */
+static bool faults_translate(struct tree_node *faults, bool changed, struct problems *problems)
+{
+    bool found = false;
+    for (guint i = 0; faults && faults->kind == TREE_LIST && i < faults->items->len; i++) {
+        struct tree_node *fault = faults->items->pdata[i];
+        if (tree_get(fault, "crash") || (changed && crash_key(fault) && tree_get(fault, "kind"))) {
+            crash_translate(fault, i + 1, problems);
+            found = true;
+        }
+    }
+    return found;
+}
+
+static void check_values_translate(struct tree_node *check)
+{
+    if (g_str_equal(text_under(check, "reconnects"), "unlimited"))
+        text_replace(tree_get(check, "reconnects"), "any");
+    const char *states = text_under(check, "states");
+    size_t digits = strspn(states, G_CSET_DIGITS);
+    if (digits > 0 && g_str_equal(states + digits, "M")) {
+        g_autofree char *count = g_strdup_printf("%.*s000000", (int)digits, states);
+        text_replace(tree_get(check, "states"), count);
+    }
+}
+
+/* `old`: the file is known to have format 1. Returns the same, after a look at this section. */
+static bool check_translate(struct tree_node *check, bool old, struct problems *problems)
+{
+    if (!check || check->kind != TREE_MAP)
+        return old;
+    bool newer = false;
+    for (size_t i = 0; i < G_N_ELEMENTS(check_keys_since_format_2); i++)
+        newer = newer || tree_get(check, check_keys_since_format_2[i]);
+    for (size_t i = 0; i < G_N_ELEMENTS(renamed_keys); i++)
+        if (renamed_keys[i].place == IN_CHECK && tree_get(check, renamed_keys[i].old)) {
+            key_rename(check, renamed_keys[i].old, renamed_keys[i].now, problems);
+            old = true;
+        }
+    check_values_translate(check);
+    for (size_t i = 0; old && !newer && i < G_N_ELEMENTS(check_defaults); i++)
+        default_put(check, check_defaults[i].key, check_defaults[i].value);
+    return old && !newer;
+}
+
+void format_translate_file(struct tree_node *root, struct problems *problems)
+{
+    bool old = faults_translate(tree_get(root, "faults"), false, problems);
+    old = check_translate(tree_get(root, "check"), old, problems);
+    const struct tree_node *consumers = tree_get(root, "consumers");
+    for (guint i = 1; old && consumers && consumers->kind == TREE_MAP && i < consumers->items->len; i += 2) {
+        struct tree_node *dedupe = tree_get(consumers->items->pdata[i], "dedupe");
+        if (dedupe && !tree_get(dedupe, "window"))
+            problem_note(problems, dedupe->at, true,
+                         "'dedupe' has no effect: in a file with the keys of format 1, it needs a 'window'");
+        default_put(dedupe, "window", "0");
+    }
+}
+
+void format_translate_changes(struct tree_node *root, struct problems *problems)
+{
+    faults_translate(tree_get(root, "faults"), true, problems);
+    check_translate(tree_get(root, "check"), false, problems);
+}
+
+const char *format_key(enum key_place place, const struct tree_node *map, const char *name)
+{
+    const char *absent = NULL;
+    for (size_t i = 0; i < G_N_ELEMENTS(renamed_keys); i++) {
+        const struct renamed_key *key = &renamed_keys[i];
+        bool old = path_names_equal(name, key->old);
+        if (key->place != place || (!old && !path_names_equal(name, key->now)))
+            continue;
+        if (tree_get(map, key->now))
+            return key->now;
+        if (tree_get(map, key->old))
+            return key->old;
+        absent = old ? key->old : key->now;
+    }
+    return absent;
+}
+
+bool format_fault_is(const struct tree_node *fault, guint number, const char *name)
+{
+    g_autofree char *old = g_strdup_printf("crash%u", number);
+    return crash_key(fault) && g_str_equal(name, old);
+}

@@ -1,0 +1,57 @@
+#include "sim/scenario/source.h"
+
+#include <string.h>
+
+#include "sim/scenario/formats.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/loading.h"
+#include "sim/scenario/pasted.h"
+#include "sim/scenario/text_file.h"
+
+/* Reports print names as they are loaded. A refusal would lock users out of stored results with such names. Routing
+ * keys keep their bytes, which decide where messages go. `key` is the key or the path above the node. */
+static void controls_escape(struct tree_node *node, const char *key)
+{
+    if (node->kind == TREE_TEXT && !g_str_has_suffix(key, "routing-key") && !g_str_has_suffix(key, "routing_key")) {
+        g_autofree char *written = node->text;
+        node->text = text_escaped(written, g_str_equal(key, "description") ? "\n\t" : "");
+    }
+    for (guint i = 0; node->kind == TREE_LIST && i < node->items->len; i++)
+        controls_escape(node->items->pdata[i], key);
+    for (guint i = 0; node->kind == TREE_MAP && i < node->items->len; i += 2)
+        controls_escape(node->items->pdata[i + 1], ((const struct tree_node *)node->items->pdata[i])->text);
+}
+
+void source_escape(struct tree_node *root)
+{
+    controls_escape(root, "");
+}
+
+struct tree_node *source_read(const char *bytes, gsize length, const char *const *sets, struct problems *problems)
+{
+    struct place start = {0, 1, 1};
+    g_autoptr(GError) error = NULL;
+    g_autofree char *text = text_decode(bytes, length, &length, &error);
+    if (!text) {
+        problem_add(problems, start, "%s", error->message);
+        return NULL;
+    }
+    pasted_fence_blank(text);
+    struct tree_node *root = tree_read(text, length, start, problems);
+    if (!format_accept(root, text, problems))
+        g_clear_pointer(&root, tree_free);
+    if (!root && !problems_any(problems))
+        problem_add(problems, start, "the file is empty: a scenario needs at least queues and producers");
+    if (!root || root->kind != TREE_MAP)
+        return root;
+    format_translate_file(root, problems);
+    for (uint32_t i = 0; sets && sets[i]; i++)
+        if (g_str_has_prefix(sets[i], SCENARIO_VARY))
+            vary_lay(root, sets[i] + strlen(SCENARIO_VARY), i + 1, problems);
+        else
+            set_lay(root, sets[i], i + 1, problems);
+    if (sets && sets[0])
+        format_translate_changes(root, problems);
+    source_escape(root);
+    return root;
+}

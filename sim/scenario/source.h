@@ -1,0 +1,13 @@
+/* Turns the bytes of a scenario and the arguments of --set and --vary into the tree that the loader reads. */
+#ifndef CRASHQ_SCENARIO_SOURCE_H
+#define CRASHQ_SCENARIO_SOURCE_H
+
+#include "sim/scenario/tree.h"
+
+/* In the tree, old spellings outside of variants are translated, and values have visible escapes in place of control
+ * characters. Returns NULL if the text is unreadable. The caller frees the tree. */
+struct tree_node *source_read(const char *bytes, gsize length, const char *const *sets, struct problems *problems);
+/* Escapes the control characters of values that were added later. */
+void source_escape(struct tree_node *root);
+
+#endif

@@ -1,0 +1,27 @@
+/* Reads the text files of users, whole or not at all, and makes their text safe to print. */
+#ifndef CRASHQ_SCENARIO_TEXT_FILE_H
+#define CRASHQ_SCENARIO_TEXT_FILE_H
+
+#include <glib.h>
+
+enum { TEXT_FILE_MAX_MIB = 256, TEXT_FILE_MAX_BYTES = TEXT_FILE_MAX_MIB << 20 };
+
+#define TEXT_FILE_ERROR g_quark_from_static_string("crashq-text-file")
+enum text_file_error {
+    TEXT_FILE_UNREADABLE, /* the system cannot open or read it */
+    TEXT_FILE_REFUSED,    /* too large, or not a text */
+};
+
+/* Reads a file, a pipe or standard input ("-") and decodes it with text_decode(). The message of an error does not
+ * name the file. `ret_length` can be NULL. The caller frees the text. */
+char *text_file_read(const char *path, gsize *ret_length, GError **error);
+
+/* Converts UTF-16 and UTF-32 to UTF-8, removes a byte order mark and appends a zero. All other bytes stay, even invalid
+ * ones and zeros, so that a parser can report their place. The caller frees the text. */
+char *text_decode(const char *bytes, gsize length, gsize *ret_length, GError **error);
+
+/* A copy in valid UTF-8 with control characters as \u001B and invalid bytes as \xFF. The control characters in `kept`
+ * stay. The caller frees it. */
+char *text_escaped(const char *text, const char *kept);
+
+#endif
