@@ -334,6 +334,7 @@ enum sweep {
     SWEEP_REMOVES,  /* the copy is complete: messages that it does not contain are removed */
     SWEEP_FORGETS,  /* the copy was interrupted */
     SWEEP_REWINDS,  /* the last operations are undone */
+    SWEEP_MERGES,   /* messages that an interrupted copy has left twice are removed (merge.c) */
 };
 
 /* A replicated queue on this node, as a voter, a follower or the primary. */
@@ -420,7 +421,8 @@ struct forward {
     uint8_t state;         /* enum forward_state */
     uint8_t skipped;       /* it is not known which publishes are in the history */
     uint8_t accepts;       /* the primary accepts frames about consumers (relay.c) */
-    uint8_t reserved[5];
+    uint8_t merged;        /* no copy has begun since the last SWEEP_MERGES */
+    uint8_t reserved[4];
     /* consumers (relay.c) */
     uint32_t relays; /* those that the primary serves or must forget */
     uint32_t reserved2;

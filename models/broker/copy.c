@@ -12,11 +12,12 @@
  * The replica may be a member of the in-sync set, and the last one that is left. So it forgets nothing before the copy
  * is complete: it adds new messages to its own and collects the places that exist. Then it removes all messages at
  * other places, a few in each step. Until that is done, its messages correspond to no position. It can still vote and
- * be elected with the last position that it had, but after an interruption it needs a whole copy.
+ * be elected with the last position that it had (merge.c), but after an interruption it needs a whole copy.
  *
  * The set of places has one element for each run of consecutive places, so a queue with millions of messages needs only
  * little memory, and a few frames if no messages left out of order. */
 #include "models/broker/broker_core.h"
+#include "models/broker/merge.h"
 
 /* ---- at the primary ---- */
 
@@ -93,6 +94,7 @@ static void copy_begin(struct step *step, uint16_t queue)
     replica->sweeping = SWEEP_RECEIVES;
     follow_withdraw(node, queue);
     forward_skipped(node, queue);
+    merge_expire(node, queue);
     relay_reports(node, queue);
     if (replica->unplaced)
         return;

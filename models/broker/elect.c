@@ -25,6 +25,7 @@
  * also waits while a connected node follows a primary. Otherwise two nodes that reach a third, but not each other,
  * would depose each other for ever. */
 #include "models/broker/broker_core.h"
+#include "models/broker/merge.h"
 
 bool elect_is_possible(const struct node *node, uint16_t queue)
 {
@@ -137,6 +138,8 @@ void elect_stand(struct step *step, uint16_t queue)
     if (replica->has_primary || role_leads(replica))
         replica->candidacy = CANDIDACY_NONE;
     if (replica->candidacy == CANDIDACY_NONE || !elect_is_possible(node, queue) || !elect_may_stand(node, queue))
+        return;
+    if (merge_begin(node, queue))
         return;
     replica->candidacy = CANDIDACY_NONE;
     replica->suspects = 0;

@@ -13,6 +13,7 @@
  * An acknowledgement covers all messages up to its operation. The last settlements need not be safe, because a lost one
  * only causes a redelivery. */
 #include "models/broker/broker_core.h"
+#include "models/broker/merge.h"
 
 /* ---- the primary comes and goes ---- */
 
@@ -261,6 +262,7 @@ bool follow_shipped(struct step *step, uint16_t queue, const struct frame *frame
         return follow_after_copy(step, queue, frame);
     case SWEEP_FORGETS:
     case SWEEP_REWINDS:
+    case SWEEP_MERGES:
         break;
     }
     return false;
@@ -357,6 +359,8 @@ void follow_sweep(struct step *step)
 {
     struct node *node = step->node;
     for (uint32_t queue; (queue = work_next(node, WORK_SWEEP, 0)) != BITSET_NONE;) {
+        if (replica_at(node, queue)->sweeping == SWEEP_MERGES && !merge_sweep(step, (uint16_t)queue))
+            return;
         bool rewinds = replica_at(node, queue)->sweeping == SWEEP_REWINDS;
         if (!(rewinds ? rewind_sweep(step, (uint16_t)queue) : copy_sweep(step, (uint16_t)queue)) ||
             !step_afford(step, 3))

@@ -30,7 +30,6 @@ struct judge {
     bool confirmed[CLUSTER_SEQUENCES];
     uint8_t answers[CLUSTER_NODES][CLUSTER_SEQUENCES]; /* by publish number, for the current connection */
     bool safe;                                         /* confirmed messages must not be lost */
-    bool mixed; /* a candidate had a part of a copy, so its queue can have the messages of two histories */
     unsigned elections, confirms;
 };
 
@@ -120,8 +119,6 @@ static void judge_observed(struct cluster *cluster, uint16_t node, const struct 
         judge_primary(cluster, node, seen->tag);
     if (seen->kind == OBSERVE_EXHAUSTED)
         judge_of(cluster)->schedule.acked[seen->message.sequence] = true;
-    if (seen->kind == OBSERVE_ROLE && seen->value == ROLE_CANDIDATE)
-        judge_of(cluster)->mixed |= replica_at(cluster->node[node].node, 0)->unplaced;
     if (counts)
         judge_view(cluster, node, seen->tag);
     if (seen->kind == OBSERVE_RECOVERY_DONE)
@@ -317,7 +314,7 @@ static void judge_publishes(struct cluster *cluster)
     fire_time_outs(cluster); /* the last publishes wait for an fsync */
     for (uint16_t node = 0; node < cluster->config.nodes; node++) {
         for (uint64_t sequence = 1; sequence <= judge->schedule.sequence; sequence++)
-            if (cluster->node[node].held[sequence] > 1 && !judge->mixed)
+            if (cluster->node[node].held[sequence] > 1)
                 fail_msg("message %u is in the queue twice", (unsigned)sequence);
         for (uint64_t tag = 1; tag <= judge->schedule.client[node][0].published; tag++)
             if (judge->answers[node][tag] == 0)
@@ -411,6 +408,7 @@ static void seeds_that_once_failed_pass(void **state)
         3333,   /* a replica without data after a power loss could never vote again */
         5879,   /* an acknowledgement of the history before a copy counted for the new one */
         6461,   /* a primary asked a replica to undo the beginning of its history, again and again */
+        12069,  /* a replica with half a copy was elected, and had a message twice; see test_merge.c */
         106343, /* a primary was left alone in its in-sync set before its first record was safe, and lost it */
     };
     for (size_t i = 0; i < sizeof seeds / sizeof *seeds; i++)
