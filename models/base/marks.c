@@ -95,6 +95,8 @@ const struct mark_row mark_rows[MARK_COUNT] = {
     [MARK_RAFT_HANDED_OVER] = {"raft-handed-over", MARK_AREA_JOURNAL, "a leader asks a follower to take over"},
     [MARK_RAFT_MEMBER_RENEWED] = {"raft-member-renewed", MARK_AREA_JOURNAL,
                                   "a node that lost its disk becomes a new member"},
+    [MARK_RAFT_BEGUN_ANEW] = {"raft-begun-anew", MARK_AREA_JOURNAL,
+                              "a node with an empty disk learns that no election has begun"},
     [MARK_RAFT_REPLACEMENT_RECOVERED] = {"raft-replacement-recovered", MARK_AREA_JOURNAL,
                                          "a recovery reads an entry that replaces earlier ones"},
     [MARK_JOURNAL_TORN_RECORD_CUT] = {"journal-torn-record-cut", MARK_AREA_JOURNAL,

@@ -13,7 +13,7 @@ bool journal_group_publish(struct step *step, uint16_t slot, const struct frame 
     struct raft *raft = group_raft(node, group);
     uint64_t command[4];
     memcpy(command, &frame->message, sizeof command);
-    if (raft_view(raft, &node->arena).last >= node->entries_max / 2) {
+    if (raft_wants_room(raft)) {
         node->full = 1;
         return false;
     }

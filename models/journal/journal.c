@@ -10,10 +10,10 @@
 
 /* ---- memory ---- */
 
-#define LINES_MAX (UINT32_C(1) << 17) /* in each queue */
+#define LINES_MAX (UINT32_C(1) << 27) /* of all queues together: a block must stay below 2^32 units */
 #define WINDOW 64                     /* unacknowledged entries on their way to a node */
 #define SPARE_UNITS (2 * ARENA_SIZES) /* the host considers a block with less free space than ARENA_SIZES full */
-#define ENTRY_BYTES (sizeof(struct raft_entry) + sizeof(struct line))
+#define ENTRY_BYTES (2 * sizeof(struct raft_entry) + sizeof(struct line)) /* see raft_units() */
 
 static uint32_t units_for(uint64_t bytes)
 {
@@ -27,6 +27,7 @@ static struct raft_config raft_config(uint16_t node, uint16_t nodes, uint32_t en
         .nodes = nodes,
         .members = (uint16_t)((1u << nodes) - 1),
         .pre_vote = 1,
+        .grows = 1,
         .entries_max = entries_max,
         .window = WINDOW,
     };
@@ -44,7 +45,7 @@ static uint64_t fixed_bytes(uint16_t queues, uint16_t connections, uint16_t node
 /* Lines can fill half of the entries. The others are for the first entries of new leaders. */
 uint64_t journal_block_bytes(const struct broker_config *config, uint64_t messages_max)
 {
-    uint64_t entries = 2 * (messages_max < LINES_MAX ? messages_max : LINES_MAX) + 2;
+    uint64_t share = LINES_MAX / config->queues, entries = 2 * (messages_max < share ? messages_max : share) + 4;
     return fixed_bytes(config->queues, config->connections, config->nodes) + config->queues * entries * ENTRY_BYTES;
 }
 

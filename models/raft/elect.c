@@ -78,6 +78,7 @@ void raft_enter_term(struct raft *raft, uint64_t term)
     if (raft->leader != 0)
         raft->peers[raft->leader - 1].due = RAFT_DUE_TERM;
     raft_leave_leader(raft);
+    raft->blank = 0;
     raft->term = term;
     raft->voted = 0;
     raft->vote = RAFT_CHANGED;
@@ -193,6 +194,7 @@ bool raft_next_election_message(struct raft *raft, const struct arena *block, ui
     switch (due) {
     case RAFT_DUE_TERM:
         message->kind = RAFT_TERM;
+        message->flags = raft_is_blank(raft) ? RAFT_LOST : 0;
         return true;
     case RAFT_DUE_PRE_VOTED:
         message->kind = RAFT_PRE_VOTED;

@@ -5,6 +5,8 @@
 
 /* ---- start ---- */
 
+#define FIRST_ENTRIES_MAX 1024u /* of a log that grows */
+
 static uint32_t raft_fixed_units(const struct raft_config *config)
 {
     return (uint32_t)((sizeof(struct raft) + config->nodes * sizeof(struct raft_peer)) / UNIT_BYTES);
@@ -12,7 +14,7 @@ static uint32_t raft_fixed_units(const struct raft_config *config)
 
 uint32_t raft_units(const struct raft_config *config)
 {
-    return raft_fixed_units(config) + config->entries_max * (uint32_t)RAFT_ENTRY_UNITS;
+    return raft_fixed_units(config) + (config->grows ? 2u : 1u) * config->entries_max * (uint32_t)RAFT_ENTRY_UNITS;
 }
 
 uint32_t raft_init(struct arena *block, const struct raft_config *config)
@@ -31,7 +33,9 @@ uint32_t raft_init(struct arena *block, const struct raft_config *config)
     raft->log.stored = raft->log.start;
     raft->log.members = raft->log.start.members;
     raft->log.start_recorded = 1;
-    CHECK(ring_init(block, &raft->log.entries, RAFT_ENTRY_UNITS, config->entries_max));
+    while (config->grows && config->entries_max >> raft->log.doublings > FIRST_ENTRIES_MAX)
+        raft->log.doublings++;
+    CHECK(ring_init(block, &raft->log.entries, RAFT_ENTRY_UNITS, config->entries_max >> raft->log.doublings));
     return at;
 }
 
@@ -46,6 +50,8 @@ void raft_connected(struct raft *raft, uint16_t peer)
 {
     CHECK(peer < raft->nodes && peer != raft->node && !raft->peers[peer].connected);
     raft->peers[peer].connected = 1;
+    if (raft_is_blank(raft))
+        raft->peers[peer].due |= RAFT_DUE_TERM;
     if (raft->role == RAFT_LEADER)
         raft_begin_streams(raft);
     else
@@ -107,6 +113,7 @@ void raft_receive(struct raft *raft, struct arena *block, uint16_t peer, const s
         return;
     switch (message->kind) {
     case RAFT_TERM:
+        raft_receive_term(raft, peer, message);
         break;
     case RAFT_PRE_VOTE:
     case RAFT_VOTE:
@@ -233,10 +240,13 @@ uint64_t raft_take_marks(struct raft *raft)
 void raft_canonical(const struct raft *raft, const struct arena *block, struct raft *ret_raft, struct arena *ret_block)
 {
     struct ring entries = ret_raft->log.entries;
+    uint8_t doublings = ret_raft->log.doublings;
     memcpy(ret_raft, raft, sizeof *raft + raft->nodes * sizeof raft->peers[0]);
     ret_raft->log.entries = entries;
+    ret_raft->log.doublings = doublings;
     ret_raft->marks = 0;
     for (uint32_t i = 0; i < raft->log.entries.count; i++) {
+        raft_log_grow(&ret_raft->log, ret_block);
         struct raft_entry *copy = ring_push(ret_block, &ret_raft->log.entries);
         *copy = *(const struct raft_entry *)ring_item(block, &raft->log.entries, i);
     }

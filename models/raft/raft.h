@@ -64,7 +64,7 @@ enum raft_message_kind {
 };
 enum raft_message_flag {
     RAFT_TRANSFER = 1, /* VOTE: the leader asked for this election */
-    RAFT_LOST = 2,     /* APPENDED, MISMATCH: the sender's disk was lost, see raft_recovered() */
+    RAFT_LOST = 2,     /* TERM, APPENDED, MISMATCH: the sender's disk was lost, see raft_recovered() */
     RAFT_QUESTION = 4, /* APPEND, ENTRY: the leader sends nothing more before the answer */
     RAFT_RENEWED = 8,  /* APPEND, ENTRY: the receiver, whose disk was lost, is a new member now */
 };
@@ -113,7 +113,9 @@ struct raft_config {
     uint16_t node, nodes;
     uint16_t members; /* voters of the first configuration: bit per node */
     uint8_t pre_vote; /* 0: an election needs no pre-vote */
-    uint8_t reserved;
+    /* 1: the log takes its memory from the block while it grows, so the host must leave raft_units() free for it. An
+     * entries_max above 1,024 is rounded down by up to 0.2 %. */
+    uint8_t grows;
     /* Entries that are kept in memory, the same on all nodes. Half of them are reserved for the first entries of new
      * leaders and for changes of the members, so that a log full of uncommitted commands cannot prevent an election. */
     uint32_t entries_max;
@@ -130,7 +132,8 @@ struct raft *raft_at(const struct arena *block, uint32_t at);
 /* Recovery. The records need not be synced: the node asks for an fsync before it sends anything.
  *
  * `lost`: the node was a member before, but its disk is empty or incomplete. It neither votes nor counts until the
- * others have removed it and added it as a new member, which the leader does by itself (renew.c). */
+ * others have removed it and added it as a new member, which the leader does by itself, or until all nodes
+ * report that no election has begun yet (renew.c). */
 void raft_recover(struct raft *raft, struct arena *block, const struct raft_record *record);
 void raft_recovered(struct raft *raft, bool lost);
 

@@ -51,7 +51,7 @@ struct raft_log {
     struct raft_members members; /* since then */
     uint16_t former_voters;      /* before that; 0: forgotten */
     uint8_t start_recorded;      /* raft_next_record() returned `stored` */
-    uint8_t reserved;
+    uint8_t doublings;           /* how often the ring can still double its capacity */
 };
 static_assert(sizeof(struct raft_log) == 144, "no padding in stored structs");
 
@@ -61,9 +61,13 @@ static inline uint64_t raft_log_last(const struct raft_log *log)
 {
     return log->start.index + log->entries.count;
 }
+static inline uint32_t raft_log_capacity(const struct raft_log *log)
+{
+    return log->entries.capacity << log->doublings;
+}
 static inline bool raft_log_has_room(const struct raft_log *log)
 {
-    return log->entries.count < log->entries.capacity || log->start.index < log->stored.index;
+    return log->entries.count < raft_log_capacity(log) || log->start.index < log->stored.index;
 }
 /* start.index < index ≤ last */
 const struct raft_entry *raft_log_entry(const struct raft_log *log, const struct arena *block, uint64_t index);
@@ -76,6 +80,8 @@ bool raft_log_has(const struct raft_log *log, const struct arena *block, uint64_
 bool raft_log_match(const struct raft_log *log, const struct arena *block, uint64_t index, uint64_t term,
                     uint64_t *ret_index);
 uint64_t raft_log_push(struct raft_log *log, struct arena *block, const struct raft_entry *entry); /* 0: no room */
+/* Doubles the ring if it is full and may still grow. */
+void raft_log_grow(struct raft_log *log, struct arena *block);
 /* Removes the entries from there on. */
 void raft_log_truncate(struct raft_log *log, struct arena *block, uint64_t from);
 /* The start of a log that begins behind `index`. */
@@ -165,7 +171,8 @@ struct raft {
     uint8_t pre_vote;
     uint8_t lost;       /* the disk was lost, and the node is not a new member yet */
     uint8_t timer_anew; /* the election timer must start again */
-    uint8_t reserved[9];
+    uint8_t reserved[7];
+    uint16_t blank; /* lost, in term 0: nodes that have reported term 0 since the boot */
     uint64_t marks; /* since raft_take_marks() */
     struct raft_log log;
     struct raft_peer peers[];
@@ -218,6 +225,8 @@ void raft_review_members(struct raft *raft, struct arena *block);
 void raft_note_loss(struct raft *raft, uint16_t node, const struct raft_message *message);
 void raft_end_renewals(struct raft *raft);
 void raft_renew(struct raft *raft);
+bool raft_is_blank(const struct raft *raft);
+void raft_receive_term(struct raft *raft, uint16_t node, const struct raft_message *message);
 
 /* ---- copy.c ---- */
 

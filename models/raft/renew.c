@@ -13,7 +13,12 @@
  *   4. Like every learner, it becomes a voter when it has caught up.
  *
  * The change must be newer than the loss, so the leader makes one for each loss, even if the node was a learner. The
- * flags belong to one connection, so they cannot concern an earlier loss. */
+ * flags belong to one connection, so they cannot concern an earlier loss.
+ *
+ * A power loss before the first fsync also leaves an empty disk, and can hit so many nodes that no leader is elected.
+ * So a lost node that knows no term (it is "blank") asks all other nodes for theirs. A candidate stores its term before
+ * it asks for votes. If all are still in term 0, the node has never voted or reported an entry, and takes part. */
+#include "models/base/bits.h"
 #include "models/raft/raft_block.h"
 
 void raft_note_loss(struct raft *raft, uint16_t node, const struct raft_message *message)
@@ -47,4 +52,26 @@ void raft_renew(struct raft *raft)
     raft->vote = RAFT_CHANGED;
     if (raft->phase == RAFT_PHASE_FLOWS)
         raft->phase = RAFT_PHASE_MATCHES; /* so it answers again, without the flag */
+}
+
+bool raft_is_blank(const struct raft *raft)
+{
+    return raft->lost && raft->term == 0;
+}
+
+/* The sender is in the same term. Between two blank nodes, the question of each one answers that of the other. */
+void raft_receive_term(struct raft *raft, uint16_t node, const struct raft_message *message)
+{
+    if (!raft_is_blank(raft)) {
+        if ((message->flags & RAFT_LOST) != 0)
+            raft->peers[node].due |= RAFT_DUE_TERM;
+        return;
+    }
+    raft->blank |= raft_bit(node);
+    if (bits_count(raft->blank) + 1 < raft->nodes)
+        return;
+    mark_hit(&raft->marks, MARK_RAFT_BEGUN_ANEW);
+    raft->blank = 0;
+    raft->lost = 0;
+    raft->vote = RAFT_CHANGED;
 }
