@@ -273,7 +273,8 @@ enum observation_kind {
     OBSERVE_REQUEUED,   /* the message is ready again. FRAME_NEGATIVE: because its delivery has failed, which counts
                            (failures.c); tag as in SETTLED */
     OBSERVE_RECOVERED,  /* the message is in the queue again after a boot; position as in APPENDED */
-    OBSERVE_RECOVERY_DONE, /* the boot is complete. position: the end of the accepted log; value: enum refuse_reason */
+    OBSERVE_RECOVERY_DONE, /* the boot is complete. position: the end of the accepted log; value: enum refuse_reason;
+                              tag, set by the host: 1: the log on the disk ends elsewhere */
     OBSERVE_MOVED,         /* the record of a waiting message was written again at the end of the log (position) */
     OBSERVE_QUEUE,         /* the length of the queue changed. value: ready, tag: unacknowledged */
     OBSERVE_ROLE,   /* replicated queues. value: the new enum broker_role; tag: epoch; position: the in-sync set (bits),
@@ -323,6 +324,7 @@ enum observation_kind {
     /* by a node, about a message (failures.c); otherwise as SETTLED */
     OBSERVE_EXHAUSTED, /* it left the queue, because its delivery has failed too often */
     OBSERVE_FAILED,    /* a replica has counted a failed delivery */
+    OBSERVE_WIRE,      /* by the host of a run, about a connection of a node. value: enum wire_event (oracle.h) */
 };
 
 /* REVIEW: circumstances that excuse a queue without progress. */
@@ -332,6 +334,7 @@ enum review_flag {
     REVIEW_PRODUCERS = 4, /* a fault hits a producer or its connections */
     REVIEW_CONSUMERS = 8, /* ... a consumer */
     REVIEW_LAST = 16,     /* the run ends here, before the interval is over */
+    REVIEW_PARTIAL = 32,  /* a node outside the set still reaches one inside: it is slow, or only some links are cut */
 };
 
 /* The role of a node in a queue. */

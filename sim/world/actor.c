@@ -5,6 +5,7 @@
 
 #include "models/base/check.h"
 #include "sim/world/blocks.h"
+#include "sim/world/wire.h"
 
 bool part_actor_up(const void *actor_block)
 {
@@ -321,8 +322,13 @@ void actor_step(const struct part_context *context, struct actor *actor, const s
     CHECK(count >= 0 && count <= OUTPUTS_MAX);
     effects->outputs = (uint32_t)count;
     uint32_t performed = outputs_performed(context, outputs, (uint32_t)count);
-    for (uint32_t i = 0; i < performed; i++)
+    if (is_node)
+        wire_input(shape, in, effects);
+    for (uint32_t i = 0; i < performed; i++) {
         output_perform(context, actor, in->part, &outputs[i], effects);
+        if (is_node)
+            wire_output(context, in->part, outputs, i, (uint32_t)count, effects);
+    }
     if (context->cut == 0)
         outputs_end(effects);
     effects->digest = history_outputs(outputs, performed);

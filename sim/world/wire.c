@@ -1,0 +1,88 @@
+#include "sim/world/wire.h"
+
+#include "sim/world/blocks.h"
+
+static struct observation *wire_report(const struct world_shape *shape, uint32_t node, uint16_t slot,
+                                       enum wire_event event, struct part_effects *effects)
+{
+    struct observation *seen = &effect_input(effects, shape_part_monitor(shape), PART_MONITOR_OBSERVE)->u.observation;
+    seen->kind = OBSERVE_WIRE;
+    seen->actor = (uint16_t)node;
+    seen->connection = slot;
+    seen->value = event;
+    return seen;
+}
+
+static bool slot_is_of_client(const struct world_shape *shape, uint16_t slot)
+{
+    return slot < 2 * shape->client_count;
+}
+
+static void frame_received(const struct world_shape *shape, const struct part_input *in, struct part_effects *effects)
+{
+    const struct frame *frame = &in->u.frame;
+    if (frame->kind == FRAME_ACK && slot_is_of_client(shape, in->connection)) {
+        wire_report(shape, in->part, in->connection, WIRE_ANSWER, effects)->tag = frame->tag;
+    } else if (frame->kind == FRAME_COPY || frame->kind == FRAME_KEEP) {
+        struct observation *seen = wire_report(shape, in->part, in->connection, WIRE_COPY, effects);
+        seen->queue = frame->queue;
+        seen->tag = frame->hint;
+    }
+}
+
+void wire_input(const struct world_shape *shape, const struct part_input *in, struct part_effects *effects)
+{
+    if (!shape->oracle.audits)
+        return;
+    if (in->kind == PART_ACTOR_FRAME)
+        frame_received(shape, in, effects);
+    else if (in->kind == PART_ACTOR_OPENED)
+        wire_report(shape, in->part, in->connection, WIRE_OPENED, effects);
+    else if (in->kind == PART_ACTOR_LOST)
+        wire_report(shape, in->part, in->connection, WIRE_LOST, effects);
+    else if (in->kind == PART_ACTOR_BLOCKED && slot_is_of_client(shape, in->connection))
+        wire_report(shape, in->part, in->connection, WIRE_BLOCKED, effects);
+}
+
+static void frame_sent(const struct world_shape *shape, uint32_t node, const struct broker_output *output,
+                       struct part_effects *effects)
+{
+    const struct frame *frame = &output->u.frame;
+    if (frame->kind == FRAME_DELIVER && slot_is_of_client(shape, output->connection)) {
+        struct observation *seen = wire_report(shape, node, output->connection, WIRE_DELIVERY, effects);
+        seen->queue = frame->queue;
+        seen->tag = frame->tag;
+        seen->message = frame->message;
+    } else if (frame->kind == FRAME_ASK_VOTE || (frame->kind == FRAME_VOTE && !(frame->flags & FRAME_NEGATIVE))) {
+        struct observation *seen = wire_report(shape, node, output->connection, WIRE_VOTE, effects);
+        seen->queue = frame->queue;
+        seen->tag = frame->term;
+        seen->position = frame->kind == FRAME_VOTE ? output->connection / 2U - shape->client_count : node;
+    }
+}
+
+/* The end of the log that the node has read, after the truncations of this step. */
+static uint64_t log_end(const struct disk_view *disk, const struct broker_output *outputs, uint32_t count)
+{
+    uint64_t end = disk->end;
+    for (uint32_t i = 0; i < count; i++)
+        if (outputs[i].kind == OUTPUT_TRUNCATE)
+            end = outputs[i].position;
+    return end;
+}
+
+void wire_output(const struct part_context *context, uint32_t node, const struct broker_output *outputs, uint32_t index,
+                 uint32_t count, struct part_effects *effects)
+{
+    const struct world_shape *shape = context->shape;
+    const struct broker_output *output = &outputs[index];
+    if (output->kind == OUTPUT_SEND && shape->oracle.audits) {
+        frame_sent(shape, node, output, effects);
+    } else if (output->kind == OUTPUT_CLOSE && shape->oracle.audits) {
+        wire_report(shape, node, output->connection, WIRE_CLOSED, effects);
+    } else if (context->disk != NULL && output->kind == OUTPUT_OBSERVE &&
+               output->u.observation.kind == OBSERVE_RECOVERY_DONE) {
+        struct observation *done = &effects->inputs[effects->input_count - 1].u.observation;
+        done->tag = log_end(context->disk, outputs, count) != done->position;
+    }
+}

@@ -1,0 +1,15 @@
+/* What the host tells the oracle about a node, apart from the node's own observations: the frames and connections that
+ * the audit of a run needs (models/oracle/audit.h), and the end of its log. These reports are no outputs, so a faulty
+ * node cannot leave them out, and they do not change the fingerprint of a run. */
+#ifndef CRASHQ_WIRE_H
+#define CRASHQ_WIRE_H
+
+#include "sim/world/part.h"
+
+/* Before the outputs of the step that has this input. */
+void wire_input(const struct world_shape *shape, const struct part_input *in, struct part_effects *effects);
+/* After the host has performed outputs[index], one of the `count` outputs of a step of this node. */
+void wire_output(const struct part_context *context, uint32_t node, const struct broker_output *outputs, uint32_t index,
+                 uint32_t count, struct part_effects *effects);
+
+#endif
