@@ -305,8 +305,11 @@ void fault_over(struct simulator *sim, const struct due *due)
     if (sim->scenario->faults[fault].kind->of_process && due->generation != sim->host_slots[actor].generation)
         return; /* it applied to an earlier process, which has died */
     struct fault_target target = *(const struct fault_target *)vector_at(&sim->targets, index);
+    uint32_t generation = sim->host_slots[actor].generation;
     fault_undo(sim, &target);
     fault_ended(sim, index);
+    if (sim->host_slots[actor].generation != generation) /* a shutdown was completed only now */
+        fault_end_of_process(sim, actor);
     if (sim->scenario->faults[fault].kind->replaces)
         link_degrade(sim, &target);
     if (sim->faults[fault].waiting != 0)
@@ -336,6 +339,19 @@ bool faults_slow_any(const struct simulator *sim, uint32_t actor)
     return false;
 }
 
+/* The end of a `stop` can complete the shutdown. The pauses of the process then die with it. */
+static void faults_heal_actor(struct simulator *sim, uint32_t actor)
+{
+    uint32_t generation = sim->host_slots[actor].generation;
+    for (uint64_t i = 0; i < sim->targets.count; i++) {
+        const struct fault_target *target = vector_at(&sim->targets, i);
+        bool died =
+            sim->scenario->faults[target->fault].kind->of_process && sim->host_slots[actor].generation != generation;
+        if (target->actor == actor && target->other == actor && !died)
+            fault_undo(sim, target);
+    }
+}
+
 /* Ends all faults at the end of the load phase: first those of links, then those of nodes and clients. */
 void faults_heal(struct simulator *sim)
 {
@@ -345,11 +361,7 @@ void faults_heal(struct simulator *sim)
             fault_undo(sim, target);
     }
     for (uint32_t actor = 0; actor < sim->shape->actor_count; actor++)
-        for (uint64_t i = 0; i < sim->targets.count; i++) {
-            const struct fault_target *target = vector_at(&sim->targets, i);
-            if (target->actor == actor && target->other == actor)
-                fault_undo(sim, target);
-        }
+        faults_heal_actor(sim, actor);
     while (sim->targets.count > 0)
         fault_ended(sim, sim->targets.count - 1);
     for (uint32_t fault = 0; fault < sim->scenario->fault_count; fault++)
@@ -388,12 +400,25 @@ void fault_crash(struct simulator *sim, uint32_t fault, uint32_t actor, bool pow
     simulator_apply(sim, &action);
 }
 
+/* A node can be killed during its shutdown. It then stays down until both faults have ended. */
+static bool another_keeps_down(const struct simulator *sim, uint32_t fault, uint32_t actor)
+{
+    if (sim->load_over && sim->scenario->heal)
+        return false;
+    for (uint64_t i = 0; i < sim->targets.count; i++) {
+        const struct fault_target *target = vector_at(&sim->targets, i);
+        if (target->actor == actor && target->fault != fault &&
+            (sim->scenario->faults[target->fault].kind->effects & FAULT_CRASHES) != 0)
+            return true;
+    }
+    return false;
+}
+
 void fault_restart(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     struct action action = {.kind = ACTION_RESTART, .actor = (uint16_t)actor};
     bool silent = sim->host_slots[actor].silent != 0;
-    (void)fault;
-    if (!world_is_enabled(sim->world, &action))
+    if (!world_is_enabled(sim->world, &action) || another_keeps_down(sim, fault, actor))
         return;
     sim->host_slots[actor].silent = 0;
     simulator_apply(sim, &action);
