@@ -229,6 +229,7 @@ void simulator_apply(struct simulator *sim, struct action *action)
         return;
     }
     sim->totals.events++;
+    sim->totals.marks |= tape.marks;
     sim->totals.fingerprint = history_fold(sim->totals.fingerprint, sim->now_ns, action, effects->digest);
     simulator_observe(sim, effects);
     if (sim->awaited != 0)

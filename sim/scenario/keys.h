@@ -14,6 +14,7 @@ enum key_place {
     IN_DRAIN,
     IN_MEASURES,
     IN_CLUSTER,
+    IN_SIZES,
     IN_DISK,
     IN_DETECTOR,
     IN_CLIENT_DETECTOR,
@@ -77,6 +78,10 @@ struct key {
     const char *with;       /* "active|passive": needs this `replication`, or one of these keys beside it */
     const char *fallback;   /* default, as written in a file; NULL: none, or computed by the section */
     const char *line;
+    /* The values that `hunt --swarm` draws (sim/search/range.h). NAMED, LIST: the number of entries. NULL: they follow
+     * from the shape and the default. */
+    const char *range;
+    const char *not_drawn; /* why the swarm leaves out this key and those below it; NULL: it takes part */
 };
 
 /* In the order of `--explain`. Ends with a NULL name. */

@@ -8,6 +8,7 @@
 
 #include "models/base/limits.h"
 #include "models/base/variate.h"
+#include "models/broker/broker.h"
 #include "models/detector/detector.h"
 
 enum model_kind { /* sim/world/models.h */
@@ -351,6 +352,7 @@ struct scenario {
     int64_t connect_ns;           /* CPU time of a node to accept a connection */
     struct variate disk_append, disk_fsync;
     uint64_t disk_bandwidth;      /* bytes per second, 0 = unlimited */
+    struct core_sizes sizes;
 
     uint8_t partition_handling;   /* enum partition_handling */
     bool forwards;                /* routing: forward, and there are quorum queues */

@@ -7,18 +7,19 @@
 
 /* clang-format off */
 #define CHAOS_WEIGHT(number, action, text)                                                                             \
-    {IN_WEIGHTS, action, KEY_COUNT, FAULT_FIELD(weights[number]), .max = 1000, .fallback = "0", .line = text}
+    {IN_WEIGHTS, action, KEY_COUNT, FAULT_FIELD(weights[number]), .max = 1000, .fallback = "0", .line = text,     \
+     .range = "-|<1..4>"}
 
 static const struct key chaos_keys[] = {
     {IN_FAULT, "chaos", KEY_MAP, .inner = IN_CHAOS, .line = "random faults on random nodes, one after the other"},
     {IN_CHAOS, "weights", KEY_MAP, .inner = IN_WEIGHTS, .optional = true,
      .line = "{kill: 2, pause: 1} draws only these, 'kill' twice as often; default: all equally"},
     {IN_CHAOS, "rate", KEY_RATE, FAULT_FIELD(at.a), .fallback = "2/m",
-     .line = "mean number of faults per time, including those that 'quiet' omits"},
+     .line = "mean number of faults per time, including those that 'quiet' omits", .range = "<1..8>/s"},
     {IN_CHAOS, "duration", KEY_DISTRIBUTION, FAULT_FIELD(length), .fallback = "5s",
-     .line = "how long each fault lasts"},
+     .line = "how long each fault lasts", .range = "exponential(<20..2000>ms)"},
     {IN_CHAOS, "quiet", KEY_DURATION, FAULT_FIELD(gap_ns), .fallback = "10s",
-     .line = "least time from the end of a fault to the next one"},
+     .line = "least time from the end of a fault to the next one", .range = "<1..1000>ms"},
     {IN_CHAOS, "keep-majority", KEY_BOOL, FAULT_FIELD(keep_majority), .fallback = "true",
      .line = "true: a fault hits less than half of the nodes (at least one), and only if no other fault hits a node"},
     {IN_CHAOS, "swarm", KEY_BOOL, FAULT_FIELD(swarm), .fallback = "false",
