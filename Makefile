@@ -1,16 +1,30 @@
-# Targets
-#   make            build ./crashq                make demo       install libraries, build, run the example of README.md
-#   make test       run all tests                 make bench      measure the speed
-#   make mutants    test the tests: known bugs    make fuzz       fuzz each parser for 60 s
-#   make studies    repeat scenarios/studies, with their figures and numbers
-#   make fidelity   compare predictions with recordings of a real cluster
-# Variables
-MODE    ?= release# release | debug | san | fuzz (used by `make fuzz`)
-SAN     ?= 0#      1: the same as MODE=san
-CC      ?= gcc
-EXTRA   ?=#        more compiler flags, e.g. EXTRA='-O3 -march=native'
-LTO     ?= 1#      0: no optimisation across files: the program links in a second and runs a fifth slower
-V       ?= 0#      1: print the commands
+## Targets
+##   make               build ./crashq
+##   make demo          install the libraries, build, and run the example of README.md
+##   make install       install below PREFIX (and DESTDIR); `make uninstall` removes it
+##   make deb           build a Debian package in build/
+##   make test          install the tools of the tests, and run the tests
+##   make test-install  install the last commit from a clone and from a package, and use it
+##   make lint          clang-format, clang-tidy and shellcheck
+##   make fuzz          fuzz each parser for SECONDS_EACH (60) seconds
+##   make mutants       test the tests: known bugs
+##   make bench         measure the speed; `make benches` only builds the benchmarks
+##   make studies       repeat scenarios/studies, with their figures and numbers
+##   make fidelity      compare predictions with recordings of a real cluster
+##   make clean         remove all builds
+## Variables (after a change of flags: make clean)
+##   PREFIX=/usr/local, DESTDIR, CC, CFLAGS, CPPFLAGS, LDFLAGS   as usual
+##   MODE=release       or debug, or san (sanitizers; also SAN=1)
+##   EXTRA=             more compiler flags, such as EXTRA=-march=native
+##   LTO=1              0: no optimisation across files: the program links in a second and runs a fifth slower
+##   WERROR=0           1: warnings are errors, as in CI and in the other modes
+##   JOBS=              cores for builds and tests (default: all)
+##   V=0                1: print the commands
+MODE   ?= release
+SAN    ?= 0
+LTO    ?= 1
+V      ?= 0
+JOBS   ?= $(shell nproc)
 
 ifeq ($(origin CC),default)
 CC := gcc
@@ -36,10 +50,19 @@ LTO_COMPILE := -flto -ffat-lto-objects
 LTO_LINK    := -flto=auto -Wno-maybe-uninitialized -Wno-stringop-overflow
 endif
 
-WARN   := -Wall -Wextra -Wconversion -Wshadow -Werror
-CFLAGS := -std=c11 -ffp-contract=off $(WARN) $(CFLAGS_$(MODE)) $(strip $(EXTRA))
-CPPFLAGS := -I. -D_GNU_SOURCE
-LDFLAGS := $(LDFLAGS_$(MODE))
+WERROR ?= $(if $(filter release,$(MODE)),0,1)
+WARN   := -Wall -Wextra -Wconversion -Wshadow $(if $(filter 1,$(WERROR)),-Werror)
+
+# A seed gives the same bytes with every build, so flags that change floating-point results are removed or overruled.
+INEXACT := -ffast-math -funsafe-math-optimizations -fsingle-precision-constant -mfpmath=387% -mfpmath=both -mfpmath=%387 -ffp-model=%
+exact    = $(patsubst -Ofast,-O3,$(filter-out $(INEXACT),$(1)))
+ALL_CFLAGS   := $(WARN) $(CFLAGS_$(MODE)) $(call exact,$(CFLAGS) $(EXTRA)) -std=c11 -fno-fast-math -ffp-contract=off
+ALL_CPPFLAGS := -I. -D_GNU_SOURCE $(CPPFLAGS)
+ALL_LDFLAGS  := $(LDFLAGS_$(MODE)) $(call exact,$(LDFLAGS))
+
+COMMIT := $(if $(wildcard .git),$(shell git rev-parse --short=7 HEAD 2>/dev/null))
+# Follows $(MAKE): all cores, unless the caller gave -j.
+PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 
 # Rooms: an archive each. Only the rooms outside the pure zone see glib and friends.
 PURE  := models/base models/detector models/raft models/node models/broker models/journal models/client models/oracle sim/world sim/run sim/run/faults sim/check
@@ -67,7 +90,7 @@ FUZZERS := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/fuzz/%,$(wildcard tests/fuzz
 SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/support/*.c)) $(HOST:%.c=$(BUILD)/%.o)
 
 .DEFAULT_GOAL := all
-.PHONY: all crashq tests fuzzers setup test demo studies fidelity bench mutants fuzz clean format
+.PHONY: all crashq tests fuzzers benches help setup test test-install lint demo studies fidelity bench mutants fuzz clean always
 .PRECIOUS: $(BUILD)/%.o
 .DELETE_ON_ERROR:
 
@@ -76,6 +99,7 @@ crashq: $(BUILD)/crashq # of the mode asked for now, whatever was built before
 	@cmp -s $< $@ || cp -f $< $@
 tests: $(TEST_BINS)
 fuzzers: $(FUZZERS)
+benches: $(BENCHES)
 
 define archive
 $(call LIB,$(1)): $(call OBJ,$(1))
@@ -84,54 +108,67 @@ $(call LIB,$(1)): $(call OBJ,$(1))
 endef
 $(foreach room,$(ROOMS),$(if $(call SRC,$(room)),$(eval $(call archive,$(room)))))
 
-$(foreach room,$(HOSTED),$(call OBJ,$(room))): CPPFLAGS += $(PKG_CFLAGS)
-$(BUILD)/tests/%.o: CPPFLAGS += $(PKG_CFLAGS)
+$(foreach room,$(HOSTED),$(call OBJ,$(room))): ALL_CPPFLAGS += $(PKG_CFLAGS)
+$(BUILD)/tests/%.o: ALL_CPPFLAGS += $(PKG_CFLAGS)
 
 $(BUILD)/%.o: %.c
 	@mkdir -p $(@D)
-	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(CC) $(CPPFLAGS) $(CFLAGS) $(LTO_COMPILE) -MMD -MP -c $< -o $@
+	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) $(LTO_COMPILE) -MMD -MP -c $< -o $@
 
 $(BUILD)/crashq: $(BUILD)/sim/program/main.o $(HOST:%.c=$(BUILD)/%.o) $(ARCHIVES)
-	@echo "  LINK  $@"; $(CC) $(CFLAGS) $(LTO_LINK) $(LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) -lpthread
+	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_LDFLAGS) $(ALL_CFLAGS) $(LTO_LINK) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) -lpthread
 
 $(BUILD)/tests/%: $(BUILD)/tests/%.o $(SUPPORT_OBJ) $(ARCHIVES)
-	@echo "  LINK  $@"; $(CC) $(CFLAGS) $(LTO_APART) $(LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
+	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(LTO_APART) $(ALL_LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
 
 # the one benchmark that must be able to leave the fingerprint out
-$(BUILD)/tests/bench/bench_run: LDFLAGS += -Wl,--wrap=history_outputs,--wrap=history_fold
+$(BUILD)/tests/bench/bench_run: ALL_LDFLAGS += -Wl,--wrap=history_outputs,--wrap=history_fold
+
+# `crashq --version` names the commit. The stamp changes only with it.
+$(BUILD)/sim/program/main.o: ALL_CPPFLAGS += -DCRASHQ_COMMIT='"$(COMMIT)"'
+$(BUILD)/sim/program/main.o: $(BUILD)/commit
+$(BUILD)/commit: always
+	@mkdir -p $(@D); echo '$(COMMIT)' | cmp -s - $@ || echo '$(COMMIT)' >$@
+
+help:
+	@sed -n 's/^## //p' Makefile
 
 setup:
-	@tests/setup
+	@tests/setup test
 
 test: setup
-	@$(MAKE) --no-print-directory crashq tests
-	@tests/run $(BUILD)
+	@$(MAKE) $(PARALLEL) crashq tests
+	@JOBS=$(JOBS) tests/run $(BUILD)
+
+test-install:
+	@tests/setup test deb
+	@$(MAKE) $(PARALLEL) crashq
+	@tests/install/run $(BUILD)
+
+lint:
+	@tests/setup lint
+	@tests/house/lint_bites
+	@tests/lint
 
 bench: setup
-	@$(MAKE) --no-print-directory crashq $(BENCHES)
+	@$(MAKE) $(PARALLEL) crashq benches
 	@for b in $(BENCHES); do $$b || exit 1; done
 
 mutants: setup
 	@tests/mutants/run
 
-fuzz: setup
-	@command -v clang >/dev/null || { echo "make fuzz needs clang" >&2; exit 2; }
-	@$(MAKE) --no-print-directory MODE=fuzz CC=clang fuzzers
+fuzz:
+	@tests/setup fuzz
+	@$(MAKE) $(PARALLEL) MODE=fuzz CC=clang fuzzers
 	@tests/fuzz/run build/fuzz
 
-demo: setup
-	@$(MAKE) --no-print-directory crashq
-	@tests/demo
-
-studies: setup
-	@$(MAKE) --no-print-directory crashq
-	@tests/studies
-
-fidelity: setup
-	@$(MAKE) --no-print-directory crashq
-	@tests/fidelity
+demo studies fidelity:
+	@tests/setup demo
+	@$(MAKE) $(PARALLEL) crashq
+	@tests/$@
 
 clean:
 	rm -rf build crashq
 
--include $(shell find $(BUILD) -name '*.d' 2>/dev/null)
+include sim/package/install.mk
+-include $(shell find $(BUILD) -name '*.d' -type f 2>/dev/null)
