@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "models/oracle/oracle.h"
+#include "sim/program/describe.h"
 #include "sim/program/figure.h"
 #include "sim/program/story.h"
 #include "sim/scenario/distribution.h"
@@ -158,6 +159,11 @@ static const struct list {
              {"events", list_events},
              {"plots", list_plots},
              {"keys", list_keys}};
+
+const char *list_topic_at(size_t index)
+{
+    return index < G_N_ELEMENTS(lists) ? lists[index].name : NULL;
+}
 
 static const struct list *list_find(const char *name)
 {

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/program/cli.h"
+#include "sim/program/describe.h"
 #include "sim/scenario/keys.h"
 
 static const struct command commands[] = {
@@ -35,7 +36,7 @@ static const struct command commands[] = {
      "\n"
      "The exit status is 1 only if a variant violates its own expectations. After Ctrl-C, the comparison covers the\n"
      "seeds that all variants have finished."},
-    {"check", command_check, "FILE", "set only jobs memory out force json quiet",
+    {"check", command_check, "FILE", "set only jobs memory states out force json quiet",
      "let faults strike at every moment, and look for broken promises",
      "Tries every moment for a fault, instead of the times that the scenario sets under 'faults:'. First there is\n"
      "one fault, and everything else happens in its usual order. Then one action is out of order, then there are two\n"
@@ -48,6 +49,8 @@ static const struct command commands[] = {
      "Repeats the repro.yaml that 'crashq run' or 'crashq check' wrote, and reports whether the same violation "
      "occurs.\n"
      "RESULT is that file or its directory. Of a comparison, give the directory of one variant.\n"
+     "A reproducer of another release is repeated with today's simulation. If its actions no longer apply, replay\n"
+     "searches again within its bounds.\n"
      "\n"
      "Exit status: 1 if a violation occurred, 0 if the outcome is the same and no violation, 3 if the outcome differs\n"
      "and is no violation."},
@@ -61,7 +64,7 @@ static const struct command commands[] = {
      "--as svg draws a diagram in which time runs down: crashq trace out/latest web.1/1988 --as svg >story.svg\n"
      "\n"
      "In a counterexample of 'crashq check', times are numbers of actions, and --around 12 shows actions 7 to 17."},
-    {"hunt", command_hunt, "FILE", "swarm for seed runs resume set only jobs out force json quiet",
+    {"hunt", command_hunt, "[FILE]", "swarm for seed runs resume set only jobs out force json quiet",
      "search many seeds for failures, and reduce one of each cause",
      "Runs the scenario with many seeds, and groups the failures by their cause: the broken property or the failed\n"
      "expectation, and the action of the last fault before it. Prints how many seeds failed for each cause, and\n"
@@ -97,6 +100,14 @@ static const struct command commands[] = {
     {"list", command_list, "TOPIC...", "", "explain keys, faults, measures, properties, events, distributions or plots",
      "Explains the entries of a topic, one per line. Topics: keys, faults, measures, properties, events,\n"
      "distributions, plots."},
+    {"example", command_example, "[NAME]", "", "list the shipped scenarios, or print one",
+     "Lists the scenarios that ship with crashq. With a name, with or without its folder, it prints that scenario:\n"
+     "\n"
+     "  crashq example primary-crash >crash.yaml\n"
+     "  crashq compare crash.yaml --runs 30"},
+    {"describe", command_describe, "TOPIC", "", "print the man page, the bash completion or a JSON Schema of scenarios",
+     "Prints a description of crashq for another program. Topics: man (the man page), completion (for bash), schema\n"
+     "(a JSON Schema of scenarios, for editors). 'make install' installs all three."},
     {"stream-events", command_stream, "FILE", "seed set only", NULL,
      "Writes the events that --verify-determinism compares."},
 };
@@ -105,6 +116,14 @@ const struct command *command_find(const char *name)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(commands); i++)
         if (strcmp(name, commands[i].name) == 0)
+            return &commands[i];
+    return NULL;
+}
+
+const struct command *command_at(size_t index)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(commands); i++)
+        if (commands[i].line != NULL && index-- == 0)
             return &commands[i];
     return NULL;
 }
@@ -128,7 +147,7 @@ void commands_usage(FILE *to)
     for (size_t i = 0; i < G_N_ELEMENTS(commands); i++)
         if (commands[i].line != NULL)
             fprintf(to, "  %-10s %s\n", commands[i].name, commands[i].line);
-    fprintf(to, "\n'crashq COMMAND --help' describes a command. To start: crashq run scenarios/one-node.yaml\n\n"
+    fprintf(to, "\n'crashq COMMAND --help' describes a command. To start: crashq example one-node | crashq run -\n\n"
                 "exit status  0 everything held, 1 an expectation or a promised property was violated, 2 bad input,\n"
                 "             3 vacuous: something was not tested, 4 input or output error, 70 internal error,\n"
                 "             130 interrupted\n");

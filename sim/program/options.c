@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/program/cli.h"
+#include "sim/program/describe.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/value.h"
@@ -37,6 +38,7 @@ static const char *const option_help[][4] = {
     {"jobs", "N", "use N cores (default: all); the results do not depend on it"},
     {"out", "DIR", "write the results to DIR, which must not exist unless --force is given"},
     {"memory", "SIZE", "use at most this much memory, such as 4GB (default: three quarters of the free memory)"},
+    {"states", "N", "stop after N states; the same as --set check.states=N"},
     {"around", "TIME", "everything that happened within 100 ms of this time"},
     {"all", NULL, "every event, also those of all messages"},
     {"as", "FORMAT", "text (default), jsonl (an object per event), svg (a diagram) or perfetto (for ui.perfetto.dev)"},
@@ -65,18 +67,28 @@ static const char *const *option_row(const struct command *command, const char *
     return NULL;
 }
 
+bool option_at(const struct command *command, size_t index, struct option_text *ret_option)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(option_help); i++) {
+        const char *const *row = option_help[i];
+        if (command_takes(command, row[0]) && option_row(command, row[0]) == row && index-- == 0) {
+            *ret_option = (struct option_text){.name = row[0], .value = row[1], .line = row[2]};
+            return true;
+        }
+    }
+    return false;
+}
+
 void options_help(const struct command *command)
 {
     printf("usage: crashq %s [options] %s\n\n%s\n\n", command->name, command->takes, command->about);
-    for (size_t i = 0; i < G_N_ELEMENTS(option_help); i++) {
-        if (!command_takes(command, option_help[i][0]) || option_row(command, option_help[i][0]) != option_help[i])
-            continue;
-        g_autofree char *word = g_strdup_printf("--%s%s%s", option_help[i][0], option_help[i][1] != NULL ? " " : "",
-                                                option_help[i][1] != NULL ? option_help[i][1] : "");
-        printf("  %-22s %s\n", word, option_help[i][2]);
+    struct option_text option;
+    for (size_t i = 0; option_at(command, i, &option); i++) {
+        g_autofree char *word = g_strconcat("--", option.name, option.value != NULL ? " " : "", option.value, NULL);
+        printf("  %-22s %s\n", word, option.line);
     }
     printf("  %-22s %s\n", "--help", "print this help");
-    if (g_str_has_prefix(command->takes, "FILE"))
+    if (strstr(command->takes, "FILE") != NULL)
         printf("  %-22s %s\n", "-", "as FILE: read the scenario from standard input");
 }
 
@@ -195,6 +207,10 @@ static gboolean option_take(struct options *options, const char *name, const cha
         options->jobs = (guint)number;
     } else if (strcmp(name, "set") == 0) {
         g_ptr_array_insert(options->sets, (gint)options->sets->len - 1, g_strdup(value));
+    } else if (strcmp(name, "states") == 0) {
+        if (!parse_number(name, value, 1, G_MAXUINT64, &number))
+            return FALSE;
+        g_ptr_array_insert(options->sets, (gint)options->sets->len - 1, g_strconcat("check.states=", value, NULL));
     } else if (strcmp(name, "vary") == 0) {
         g_ptr_array_insert(options->sets, (gint)options->sets->len - 1, g_strconcat(SCENARIO_VARY, value, NULL));
     } else if (strcmp(name, "out") == 0) {

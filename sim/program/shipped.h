@@ -1,0 +1,9 @@
+/* The data that ships with the program: the folders `plots` and `scenarios`. */
+#ifndef CRASHQ_SHIPPED_H
+#define CRASHQ_SHIPPED_H
+
+/* The absolute path of a file or folder such as "plots/style.gp", in the checkout or in the installation of this
+ * program. The caller frees it. NULL: it is missing; an error was printed. */
+char *shipped_path(const char *name);
+
+#endif
