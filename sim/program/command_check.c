@@ -71,7 +71,7 @@ static guint64 number_after(const char *file, const char *name)
 }
 
 /* Three quarters of the free memory of the machine, or of the container if it has less. */
-static guint64 memory_default(void)
+guint64 check_memory_default(void)
 {
     guint64 machine = number_after("/proc/meminfo", "MemAvailable:");
     guint64 most = number_after("/sys/fs/cgroup/memory.max", ""),
@@ -151,7 +151,7 @@ static void checked_run(struct checked *checked, const struct options *options)
     struct check_options check = {
         .start = checked->start,
         .jobs = options->jobs != 0 ? options->jobs : g_get_num_processors(),
-        .memory_max_bytes = options->memory != 0 ? options->memory : memory_default(),
+        .memory_max_bytes = options->memory != 0 ? options->memory : check_memory_default(),
         .expected = checked->expected,
         .expected_without_faults = properties_without_faults(checked->scenario),
         .progress = check_progress,
