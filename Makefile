@@ -9,6 +9,7 @@
 ##   make fuzz          fuzz each parser for SECONDS_EACH (60) seconds
 ##   make mutants       test the tests: known bugs
 ##   make bench         measure the speed; `make benches` only builds the benchmarks
+##   make answers       test the figures in the answers of scenarios/questions
 ##   make studies       repeat scenarios/studies, with their figures and numbers
 ##   make fidelity      compare predictions with recordings of a real cluster
 ##   make clean         remove all builds
@@ -90,7 +91,7 @@ FUZZERS := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/fuzz/%,$(wildcard tests/fuzz
 SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/support/*.c)) $(HOST:%.c=$(BUILD)/%.o)
 
 .DEFAULT_GOAL := all
-.PHONY: all crashq tests fuzzers benches help setup test test-install lint demo studies fidelity bench mutants fuzz clean always
+.PHONY: all crashq tests fuzzers benches help setup test test-install lint demo answers studies fidelity bench mutants fuzz clean always
 .PRECIOUS: $(BUILD)/%.o
 .DELETE_ON_ERROR:
 
@@ -162,7 +163,8 @@ fuzz:
 	@$(MAKE) $(PARALLEL) MODE=fuzz CC=clang fuzzers
 	@tests/fuzz/run build/fuzz
 
-demo studies fidelity:
+answers: setup
+demo studies fidelity answers:
 	@tests/setup demo
 	@$(MAKE) $(PARALLEL) crashq
 	@tests/$@

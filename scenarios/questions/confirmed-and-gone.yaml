@@ -1,9 +1,9 @@
 name: The node of my queue is down, and publishing still seems to work. Where are the messages?
 description: >
-  Gone, if it is a classic queue of RabbitMQ. The other nodes confirm messages that they cannot route, and discard them. Here
-  the node is killed and starts again after 15 s. It boots for 4 to 11 s, and 4,500 confirmed messages are lost on average. A
-  real cluster of RabbitMQ 3.10.8 lost 4,458 in the same test. If the broker rejects them (`unavailable: reject`, as NATS
-  JetStream does), your producers notice it. If the client keeps them, they arrive late.
+  Gone, if it is a classic queue of RabbitMQ up to 3.10. The other nodes confirm messages that they cannot route, and discard
+  them. Here the node is killed and starts again after 15 s. It boots for 4 to 11 s, and 4,500 confirmed messages are lost on
+  average. If the broker rejects them (`unavailable: reject`, as RabbitMQ 4.2 and NATS JetStream do), your producers notice
+  it. If the client keeps them, they arrive late.
 duration: 60s
 cluster: {nodes: 3, boot-time: uniform(4s..11s)}
 queues: {orders: {unavailable: drop}}

@@ -1,8 +1,8 @@
 name: The leader of my queue died. Did I lose confirmed messages, and for how long could nothing be published?
 description: >
   Nothing is lost, because a message is confirmed when all in-sync replicas have it. If the process dies, publishing is
-  interrupted for 0.1 s. If the machine dies, no connection is closed, and the producer notices it only after two to three
-  times `cluster.client-detector.timeout` (5s), on average 13 s. If the leader confirms alone (`acks=1`) and its followers
+  interrupted for 0.1 s. If the machine dies, no connection is closed, and the producer notices it only when its
+  `retry.timeout` (10s) expires: the interruption lasts 10.2 s. If the leader confirms alone (`acks=1`) and its followers
   are 100 ms behind, 20 messages are lost.
 duration: 40s
 measures: {deadline: 50ms, window: 100ms}

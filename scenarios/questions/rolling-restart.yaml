@@ -2,7 +2,7 @@ name: What do clients notice of a rolling restart?
 description: >
   The queue changes its leader twice. Each time, publishing is interrupted for 0.1 s, and nothing is lost. A node that is
   stopped closes its connections, so its clients reconnect at once. If you switch the machines off instead, clients notice it
-  only by missing heartbeats, and the interruptions last up to 14 s.
+  only by their timeouts, and publishing is interrupted for 10.2 s.
 duration: 80s
 measures: {deadline: 50ms, window: 100ms}
 cluster: {nodes: 3}
