@@ -1,7 +1,8 @@
 name: RabbitMQ 3, classic queue
 description: >
-  A durable classic queue without mirrors, with the default settings of RabbitMQ 3.13.7 and its Java client. While its node is
-  down, the other nodes confirm messages that they cannot route, and these are lost. In RabbitMQ, clients use any node; here
+  A durable classic queue without mirrors, with the timeouts of RabbitMQ 3.13.7 and its Java client. While its node is down,
+  the other nodes confirm messages that they cannot route, and these are lost. That is true only up to RabbitMQ 3.10; for
+  later versions, set `unavailable: reject`. In RabbitMQ, clients use any node; here
   they connect to the node of the queue while it is up. RabbitMQ calls fsync when the queue is idle, and every 200 ms under
   load; here each message has its own.
 duration: 40s
