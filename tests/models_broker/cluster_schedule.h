@@ -268,6 +268,8 @@ static inline struct broker_config schedule_config(uint64_t seed)
     config.queue[0].delivery_limit = seed % 9 == 4 ? 2 : 0;
     config.queue[0].hasty = confirm_after == CONFIRM_AFTER_MAJORITY && seed / 4 % 3 == 1;
     config.operations_max = seed % 7 == 0 ? 3 : seed % 7 == 1 ? 16 : 200;
+    if (seed % 19 >= 14)
+        config.sizes = (struct core_sizes){.step_work = 2 + (uint32_t)(seed / 19 % 3), .log_slack_bytes = 128};
     return config;
 }
 

@@ -1,0 +1,88 @@
+/* The internal sizes of a node take effect, and a step reports its marks on the tape. */
+#include "cluster_host.h"
+#include "models/broker/broker_block.h"
+
+static struct broker_config quorum_with(struct core_sizes sizes)
+{
+    struct broker_config config = cluster_config(3, 3, CONFIRM_AFTER_MAJORITY);
+    config.forwards = 1;
+    config.sizes = sizes;
+    return config;
+}
+
+/* Node 1 steps on a publish. The outputs go nowhere. */
+static uint64_t marks_of_publish(struct cluster *cluster, uint64_t tag)
+{
+    struct tape tape;
+    struct broker_output outputs[OUTPUTS_MAX];
+    tape_draw(&tape, 1);
+    struct frame frame = {.kind = FRAME_PUBLISH, .tag = tag, .message = host_message(0, tag)};
+    struct broker_input in = {.kind = INPUT_FRAME, .frame = frame, .tape = &tape};
+    broker_step(cluster->node[1].node, &in, outputs);
+    return tape.marks;
+}
+
+static void only_the_step_that_reaches_the_forwarding_limit_has_its_mark(void **state)
+{
+    (void)state;
+    struct cluster *cluster = cluster_new(quorum_with((struct core_sizes){.forwarded = 2}));
+    cluster_open(cluster, 1, 0);
+    assert_int_equal(marks_of_publish(cluster, 1), 0);
+    assert_int_equal(marks_of_publish(cluster, 2), UINT64_C(1) << MARK_PUBLISHER_STOPPED);
+    assert_int_equal(cluster->node[1].node->marks, 0);
+    assert_int_equal(marks_of_publish(cluster, 3), 0);
+    cluster_free(cluster);
+}
+
+static void a_step_delivers_no_more_than_its_work_permits(void **state)
+{
+    (void)state;
+    struct cluster *cluster = cluster_with_messages(quorum_with((struct core_sizes){.step_work = 3}), 10);
+    cluster_open(cluster, 0, 1);
+    cluster_consume(cluster, 0, 1, 0);
+    assert_int_equal(cluster_view(cluster, 0).unacknowledged, 3);
+    cluster_run(cluster);
+    assert_int_equal(cluster_view(cluster, 0).unacknowledged, 10);
+    cluster_free(cluster);
+}
+
+static bool ten_settled_messages_are_trimmed(uint32_t slack_bytes)
+{
+    struct cluster *cluster =
+        cluster_with_messages(quorum_with((struct core_sizes){.log_slack_bytes = slack_bytes}), 10);
+    cluster_open(cluster, 0, 1);
+    cluster_consume(cluster, 0, 1, 0);
+    cluster_say(cluster, 0, 1, (struct frame){.kind = FRAME_ACK, .flags = FRAME_MULTIPLE, .tag = 10});
+    cluster_run(cluster);
+    bool trimmed = cluster->node[0].start > 0;
+    cluster_free(cluster);
+    return trimmed;
+}
+
+static void the_slack_decides_when_a_log_is_trimmed(void **state)
+{
+    (void)state;
+    assert_true(ten_settled_messages_are_trimmed(256));
+    assert_false(ten_settled_messages_are_trimmed(4096));
+}
+
+static void each_mark_has_a_description_and_a_name_of_its_own(void **state)
+{
+    (void)state;
+    for (int mark = 0; mark < MARK_COUNT; mark++) {
+        assert_non_null(mark_rows[mark].help);
+        for (int other = 0; other < mark; other++)
+            assert_string_not_equal(mark_rows[mark].name, mark_rows[other].name);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_the_step_that_reaches_the_forwarding_limit_has_its_mark),
+        cmocka_unit_test(a_step_delivers_no_more_than_its_work_permits),
+        cmocka_unit_test(the_slack_decides_when_a_log_is_trimmed),
+        cmocka_unit_test(each_mark_has_a_description_and_a_name_of_its_own),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
