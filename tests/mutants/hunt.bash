@@ -1,0 +1,57 @@
+# shellcheck shell=bash
+# The part of tests/mutants/run that hunts: does 'crashq hunt --swarm' find a bug without a scenario file?
+
+# Prints the processor time that a process has used, in tenths of a second. Fails when the process has ended.
+processor_tenths() { # process, clock ticks per second
+  local -a stat
+  read -r -a stat 2>/dev/null <"/proc/$1/stat" && [ "${stat[2]}" != Z ] || return 1
+  echo $(((stat[13] + stat[14]) * 10 / $2))
+}
+
+# Hunts until the first broken property, or until the processor time is used up, so the load of the machine does not
+# matter. Prints the time in tenths of a second.
+hunt_for() { # program, seconds, output
+  local pid now used=0 ticks
+  ticks=$(getconf CLK_TCK)
+  ( # a run that never ends would ignore the interrupt
+    ulimit -t $(($2 + 10))
+    exec "$1" hunt --swarm --first --for 24h --jobs 1 --quiet --force --out "$3.d"
+  ) >"$3" 2>"$3.err" &
+  pid=$!
+  while now=$(processor_tenths $pid "$ticks"); do
+    used=$now
+    [ "$used" -lt $(($2 * 10)) ] || { kill -INT $pid; break; }
+    sleep 0.1
+  done
+  wait $pid
+  echo "$used"
+}
+
+# Whether the scenario that the hunt has written for a property keeps all promises without the bug.
+find_is_sound() { # program without the bug, output of the hunt, property
+  local scenarios=("$2.d/$3"-broken*/scenario.yaml)
+  timeout 300 "$1" run "${scenarios[0]}" --quiet --force --out "$2.sound.d" >"$2.sound" 2>&1
+  case $? in 0 | 3) ;; *) return 1 ;; esac # 3: the run has not tested every promise
+}
+
+# Prints the result in words. Returns 0: a property names the bug; 1: the hunt found nothing; 2: neither.
+judge_hunt() { # program, program without the bug, seconds
+  local out=$1.hunt used time seed property
+  used=$(hunt_for "$1" "$3" "$out")
+  time="$((used / 10)).$((used % 10)) s"
+  read -r seed property < <(awk '$1 ~ /^[0-9]+$/ && $4 == "broken" { print $2, $3 }' "$out" | sort -n)
+  if [ -n "$property" ] && find_is_sound "$2" "$out" "$property"; then
+    echo "$property, seed $seed, $time"
+    return 0
+  elif [ -n "$property" ]; then
+    echo "seed $seed fails without any bug"
+  elif grep -q "the check '.*' failed" "$out"; then
+    echo "only a CHECK, $time"
+  elif grep -q '^[0-9]* of [1-9][0-9]* .*failed' "$out"; then
+    echo "nothing, $time"
+    return 1
+  else
+    echo "no verdict, $time"
+  fi
+  return 2
+}
