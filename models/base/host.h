@@ -7,8 +7,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Reserves a zeroed, page-aligned range of addresses, whose memory is committed when it is first used. If the system
- * refuses, the program ends with a message. */
+/* Reserves a zeroed range of addresses, whose memory is committed when it is first used. If the system
+ * refuses, the program ends with a message. Unused parts of a large range do not count against `ulimit -v`, and must
+ * not be passed to a system call. A range is aligned to 64 bytes, and to a page if it is larger than 32 KiB. */
 void *host_reserve(uint64_t bytes);
 /* The same for a range that will be used completely. The system may commit large pages, which makes access faster.
  * Release it with host_release() too. */
@@ -16,6 +17,14 @@ void *host_reserve_dense(uint64_t bytes);
 void host_release(void *range, uint64_t bytes);
 /* Gives the memory of whole pages back, but keeps their addresses, which then read as zero. */
 void host_forget(void *pages, uint64_t bytes);
+
+#define HOST_UNLIMITED UINT64_MAX
+/* The lower one of `ulimit -v` and `ulimit -d`, or HOST_UNLIMITED. */
+uint64_t host_limit_bytes(void);
+/* How many of the wanted threads have room to work within that limit; at least one. */
+uint32_t host_threads(uint32_t wanted);
+/* Ends the program with a message and exit status 4. A signal handler may call it. */
+_Noreturn void host_out_of_memory(void);
 
 struct host_failure { /* the place of a failed CHECK */
     const char *file, *fact;

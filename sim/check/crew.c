@@ -59,7 +59,10 @@ struct crew *crew_new(uint32_t count, void (*work)(void *context, uint32_t membe
     pthread_cond_init(&crew->ends, NULL);
     for (uint32_t i = 1; i < count; i++) {
         crew->members[i] = (struct member){.crew = crew, .number = i};
-        CHECK(pthread_create(&crew->members[i].thread, NULL, member_run, &crew->members[i]) == 0);
+        if (pthread_create(&crew->members[i].thread, NULL, member_run, &crew->members[i]) != 0) {
+            crew->count = i; /* a limit of memory or processes: the others take the work */
+            break;
+        }
     }
     return crew;
 }

@@ -98,7 +98,7 @@ static void explorer_open(struct explorer *explorer, const struct world_shape *s
                           const struct check_options *options)
 {
     struct memory *memory = &explorer->memory;
-    memory->bytes_max = options->memory_max_bytes;
+    memory_limit(memory, options->memory_max_bytes);
     explorer->shape = shape;
     explorer->options = options;
     explorer->checked = shape->scenario->check.properties;
@@ -106,7 +106,7 @@ static void explorer_open(struct explorer *explorer, const struct world_shape *s
     catalogue_init(&explorer->catalogue, shape, memory);
     contents_init(&explorer->contents, &explorer->catalogue);
     memo_init(&explorer->memo, &explorer->contents, options->memo_off);
-    explorer->worker_count = options->jobs == 0 || options->exact ? 1 : options->jobs;
+    explorer->worker_count = options->exact ? 1 : host_threads(options->jobs);
     explorer->workers = memory_allocate(memory, explorer->worker_count * sizeof *explorer->workers);
     for (uint32_t i = 0; i < explorer->worker_count; i++) {
         struct worker *worker = &explorer->workers[i];

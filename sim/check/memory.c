@@ -21,7 +21,8 @@ static void *piece_allocate(size_t bytes)
     if (bytes >= DENSE_LEAST)
         return host_reserve_dense(bytes);
     void *piece = calloc(1, bytes ? bytes : 1);
-    CHECK(piece != NULL);
+    if (piece == NULL)
+        host_out_of_memory();
     return piece;
 }
 
@@ -89,6 +90,17 @@ void memory_settle(struct memory *memory)
         memory_free(memory, retired->piece, retired->bytes);
         memory_free(memory, retired, sizeof *retired);
     }
+}
+
+#define PROGRAM_BYTES (UINT64_C(64) << 20) /* addresses for the code, the libraries and the scenario */
+
+/* A third is left for stacks, heaps, and tables that grow between two looks at the limit. */
+void memory_limit(struct memory *memory, uint64_t bytes_max)
+{
+    uint64_t limit = host_limit_bytes();
+    uint64_t room = limit > 2 * PROGRAM_BYTES ? (limit - PROGRAM_BYTES) / 3 * 2 : limit / 3;
+    bool lower = limit != HOST_UNLIMITED && (bytes_max == 0 || room < bytes_max);
+    memory->bytes_max = lower ? room : bytes_max;
 }
 
 bool memory_fits(const struct memory *memory, uint64_t more)

@@ -24,6 +24,8 @@ void memory_free(struct memory *memory, void *old, size_t bytes);
 void memory_retire(struct memory *memory, void *old, size_t bytes);
 /* Frees the retired memory. No other thread may read. */
 void memory_settle(struct memory *memory);
+/* Sets the limit (0: none), or a lower one that fits into `ulimit -v`. */
+void memory_limit(struct memory *memory, uint64_t bytes_max);
 /* Whether `more` bytes are within the limit. */
 bool memory_fits(const struct memory *memory, uint64_t more);
 

@@ -1,5 +1,7 @@
 #include "sim/program/parallel.h"
 
+#include "models/base/host.h"
+
 #define WATCH_EVERY_US 50000 /* how often progress is shown and interrupts are noticed */
 
 struct pool {
@@ -46,12 +48,18 @@ static guint64 pool_wait(struct pool *pool)
 guint64 parallel_run(const struct parallel *parallel)
 {
     struct pool pool = {.parallel = parallel};
-    guint jobs = parallel->jobs != 0 ? parallel->jobs : g_get_num_processors();
+    guint jobs = host_threads(parallel->jobs != 0 ? parallel->jobs : g_get_num_processors());
     g_mutex_init(&pool.mutex);
     g_cond_init(&pool.finished);
     g_autoptr(GPtrArray) threads = g_ptr_array_new();
-    for (guint i = 0; i < jobs && i < parallel->tasks; i++)
-        g_ptr_array_add(threads, g_thread_new("run", pool_thread, &pool));
+    for (guint i = 0; i < jobs && i < parallel->tasks; i++) {
+        GThread *thread = g_thread_try_new("run", pool_thread, &pool, NULL);
+        if (thread == NULL) /* a limit of memory or processes: fewer threads give the same results */
+            break;
+        g_ptr_array_add(threads, thread);
+    }
+    if (threads->len == 0)
+        pool_thread(&pool);
     for (gboolean over = FALSE; !over;) {
         guint64 done = pool_wait(&pool);
         gboolean interrupted = cli_interrupted();
