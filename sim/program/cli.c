@@ -1,12 +1,12 @@
-/* Functions that several commands share: loading a scenario, progress, interrupts. */
+/* Functions that several commands share: loading a scenario, progress. */
 #include "sim/program/cli.h"
 
 #include <errno.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/program/process.h"
 #include "sim/scenario/load.h"
 
 int exit_worst(int a, int b)
@@ -44,25 +44,11 @@ struct scenario *cli_load(const char *file, const struct options *options, int *
 
 int cli_finish(int status)
 {
-    if (fflush(stdout) == 0 && !ferror(stdout))
+    errno = EIO; /* if only an earlier write has failed */
+    if ((fflush(stdout) == 0 && !ferror(stdout)) || process_reader_left())
         return status;
     fprintf(stderr, "crashq: cannot write to standard output: %s\n", g_strerror(errno));
     return exit_worst(status, EXIT_IO);
-}
-
-static volatile sig_atomic_t interrupted;
-
-gboolean cli_interrupted(void)
-{
-    return interrupted != 0;
-}
-
-static void cli_on_interrupt(int signal_number)
-{
-    (void)signal_number;
-    if (interrupted != 0)
-        _exit(EXIT_INTERRUPTED);
-    interrupted = 1;
 }
 
 #define BAR_WIDTH 24
@@ -71,8 +57,7 @@ void progress_begin(struct progress *progress, gboolean quiet)
 {
     *progress = (struct progress){.quiet = quiet, .terminal = isatty(STDERR_FILENO) != 0};
     progress->began_us = progress->last_us = g_get_monotonic_time();
-    struct sigaction action = {.sa_handler = cli_on_interrupt, .sa_flags = SA_RESTART};
-    sigaction(SIGINT, &action, NULL);
+    process_catch_interrupts();
 }
 
 void progress_show(struct progress *progress, guint64 done, guint64 whole, const char *text)

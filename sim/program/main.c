@@ -5,6 +5,11 @@
 #include <gsl/gsl_errno.h>
 
 #include "sim/program/cli.h"
+#include "sim/program/process.h"
+
+#ifndef CRASHQ_COMMIT
+#define CRASHQ_COMMIT ""
+#endif
 
 static gboolean is_help(const char *word)
 {
@@ -26,7 +31,8 @@ static int command_named(int argc, char **argv)
         return EXIT_HELD;
     }
     if (strcmp(argv[1], "--version") == 0) {
-        printf("crashq %s\n", CRASHQ_VERSION);
+        printf("crashq %s (%s%sfile format %d)\n", CRASHQ_VERSION, CRASHQ_COMMIT, *CRASHQ_COMMIT != '\0' ? ", " : "",
+               CRASHQ_FORMAT);
         return EXIT_HELD;
     }
     const struct command *command = command_find(argv[1]);
@@ -39,6 +45,7 @@ static int command_named(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
+    process_prepare(argc > 1 && strcmp(argv[1], "trace") == 0);
     gsl_set_error_handler_off();
     return cli_finish(command_named(argc, argv));
 }
