@@ -21,7 +21,8 @@ enum exit_status {
 };
 /* The status for two results together. */
 int exit_worst(int a, int b);
-/* Returns the exit status of the program: `status`, or EXIT_IO if standard output could not be written. */
+/* Returns the exit status of the program: `status`, or EXIT_IO if standard output could not be written. A reader
+ * that has left is no failure. */
 int cli_finish(int status);
 
 struct options {      /* of all commands; the help of a command lists the options that it accepts */
@@ -94,13 +95,13 @@ struct result_file {
 /* The directory for a result: --out, or out/NAME-SUFFIX with additions for --runs and --set. Free it with
  * g_free(). */
 char *result_directory(const struct options *options, const char *scenario, const char *suffix);
-/* False: --out exists and --force is missing; an error was printed. */
+/* False: --out exists, and both --force and --resume are missing; an error was printed. */
 gboolean result_directory_available(const struct options *options);
-/* Called before a run, so that its result cannot be lost. False: the directory is not writable; an error was
- * printed. */
+/* Called before a run, so that its result cannot be lost. Creates and locks the directory. False: it is not writable,
+ * or another process writes into it; an error was printed. */
 gboolean result_directory_usable(const char *directory);
-/* Writes the files of a result and its recordings. Each file is written completely or not at all; in a new directory,
- * this applies to all files together. Files of an earlier result that the new one does not have are deleted. Links
+/* Writes the files of a result and its recordings. They are all written before the first one takes its place, and
+ * result.json is the last of them. Files of an earlier result that the new one does not have are deleted. Links
  * out/latest to the directory unless --out was given. False: an error was printed. */
 gboolean result_write(const struct options *options, const char *directory, const struct result_file *files,
                       size_t count, const GPtrArray *recordings);
@@ -132,7 +133,7 @@ void progress_begin(struct progress *progress, gboolean quiet);
 void progress_show(struct progress *progress, guint64 done, guint64 whole, const char *text);
 void progress_end(struct progress *progress);
 
-/* True after the first SIGINT: finish the current work and stop. */
+/* True after the first SIGINT, SIGTERM or SIGHUP: finish the current work and stop. */
 gboolean cli_interrupted(void);
 
 #endif

@@ -73,7 +73,7 @@ static void files_add_variant(GArray *files, const struct experiment *experiment
 /* Writes result.json and runs.csv of all runs, timeline.csv and faults.csv of the first seed, and a directory for each
  * variant. Returns the exit status. */
 static int compare_write(const struct comparing *comparing, const struct options *options, const char *directory,
-                         const char *json)
+                         const char *json, struct result_file stamp)
 {
     GString *timeline = g_string_new(TIMELINE_CSV_HEAD),
             *faults = g_string_new(FAULTS_CSV_HEAD);
@@ -86,6 +86,7 @@ static int compare_write(const struct comparing *comparing, const struct options
         files_add_variant(files, experiment);
     }
     files_add(files, g_strdup("result.json"), g_strdup(json));
+    files_add(files, g_strdup(stamp.name), g_strdup(stamp.text));
     struct result_file runs = {
         .name = g_strdup("runs.csv"), .write = result_runs_csv, .content = comparing->experiments};
     g_array_append_val(files, runs);
@@ -168,34 +169,34 @@ static char *compare_directory(const struct options *options, const char *name, 
 }
 
 static int compare_scenarios(const GPtrArray *chosen, const char *file, const struct options *options,
-                             const struct scenario *base, guint64 seed)
+                             const struct scenario *base, guint64 seed, struct resume *resume)
 {
     struct comparing comparing = {.base = base, .seed = seed};
     g_autofree char *directory = compare_directory(options, base->name, seed);
-    if (!result_directory_usable(directory))
-        return EXIT_IO;
-    comparing.experiments = experiments_run_precisely(chosen, seed, options);
+    int status;
+    comparing.experiments = resume_run(resume, chosen, seed, options, directory, &status);
     if (comparing.experiments == NULL)
-        return EXIT_INTERRUPTED;
+        return status;
     compare_begin(&comparing);
-    int status = compare_status(comparing.experiments);
+    status = compare_status(comparing.experiments);
     g_autofree char *json = compare_json(&comparing, status);
     if (options->json)
         fputs(json, stdout);
     else
         compare_table(&comparing, options, file);
-    status = exit_worst(status, compare_write(&comparing, options, directory, json));
+    status = exit_worst(status, compare_write(&comparing, options, directory, json, resume_stamp(resume)));
     compare_end(&comparing);
     g_ptr_array_unref(comparing.experiments);
     return cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
 
 static int compare_sweep(const GPtrArray *chosen, const char *file, const struct options *options,
-                         const struct scenario *base, guint64 seed)
+                         const struct scenario *base, guint64 seed, struct resume *resume)
 {
     struct sweep sweep = {.command = "compare",
                           .file = file,
                           .options = options,
+                          .resume = resume,
                           .base = base,
                           .seed = seed,
                           .variants = chosen,
@@ -229,9 +230,12 @@ static int compare_file(const struct options *options)
     g_autoptr(GPtrArray) chosen = g_ptr_array_new();
     int status = EXIT_USAGE;
     guint64 seed = options->seed_given ? options->seed : base->seed;
+    struct resume resume = {0};
     if (variants_choose(scenarios, options->only, chosen) &&
         (options->precision <= 0 || estimate_possible(chosen)))
-        status = (base->point_count > 0 ? compare_sweep : compare_scenarios)(chosen, file, options, base, seed);
+        status =
+            (base->point_count > 0 ? compare_sweep : compare_scenarios)(chosen, file, options, base, seed, &resume);
+    resume_end(&resume, status);
     g_ptr_array_unref(scenarios);
     return status;
 }

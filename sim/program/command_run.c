@@ -11,7 +11,7 @@
 #include "sim/scenario/yaml_tree.h"
 
 static int run_write(const GPtrArray *experiments, const struct options *options, const char *directory,
-                     guint64 seed)
+                     guint64 seed, const struct resume *resume)
 {
     const struct experiment *experiment = experiments->pdata[0];
     const struct scenario *scenario = experiment->scenario;
@@ -25,6 +25,9 @@ static int run_write(const GPtrArray *experiments, const struct options *options
     g_array_append_val(files, runs);
     struct result_file whole = {.name = "scenario.yaml", .text = scenario_source(scenario, seed)};
     g_array_append_val(files, whole);
+    struct result_file stamp = resume_stamp(resume);
+    stamp.text = g_strdup(stamp.text);
+    g_array_append_val(files, stamp);
     if (!result_write(options, directory, (const struct result_file *)(void *)files->data, files->len, recordings))
         return EXIT_IO;
     if (!options->json)
@@ -32,26 +35,26 @@ static int run_write(const GPtrArray *experiments, const struct options *options
     return EXIT_HELD;
 }
 
-static int run_experiment(const GPtrArray *scenarios, const char *file, const struct options *options, guint64 seed)
+static int run_experiment(const GPtrArray *scenarios, const char *file, const struct options *options, guint64 seed,
+                          struct resume *resume)
 {
     const struct scenario *scenario = scenarios->pdata[0];
     g_autofree char *suffix = g_strdup_printf("%" G_GUINT64_FORMAT, seed);
     g_autofree char *directory = result_directory(options, scenario->name, suffix);
-    if (!result_directory_usable(directory))
-        return EXIT_IO;
-    GPtrArray *experiments = experiments_run_precisely(scenarios, seed, options);
+    int status;
+    GPtrArray *experiments = resume_run(resume, scenarios, seed, options, directory, &status);
     if (experiments == NULL)
-        return EXIT_INTERRUPTED;
+        return status;
     const struct experiment *experiment = experiments->pdata[0];
     g_autofree char *vacuous = NULL;
-    int status = experiment_status(experiment, &vacuous);
+    status = experiment_status(experiment, &vacuous);
     if (options->json) {
         g_autofree char *json = report_json(experiment, experiment_telling_run(experiment), TRUE);
         fputs(json, stdout);
     } else {
         report_table(experiment, options, file);
     }
-    status = exit_worst(status, run_write(experiments, options, directory, seed));
+    status = exit_worst(status, run_write(experiments, options, directory, seed, resume));
     g_ptr_array_unref(experiments);
     return cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
@@ -66,12 +69,14 @@ static int run_judge(const GPtrArray *experiments)
     return status;
 }
 
-static int run_sweep(const GPtrArray *scenarios, const char *file, const struct options *options, guint64 seed)
+static int run_sweep(const GPtrArray *scenarios, const char *file, const struct options *options, guint64 seed,
+                     struct resume *resume)
 {
     const struct scenario *scenario = scenarios->pdata[0];
     struct sweep sweep = {.command = "run",
                           .file = file,
                           .options = options,
+                          .resume = resume,
                           .base = scenario,
                           .seed = seed,
                           .variants = scenarios,
@@ -105,7 +110,8 @@ static int run_show_faults(const struct scenario *scenario, guint64 seed)
     return EXIT_HELD;
 }
 
-static int run_scenario(struct scenario *scenario, const char *file, const struct options *options)
+static int run_scenario(struct scenario *scenario, const char *file, const struct options *options,
+                        struct resume *resume)
 {
     guint64 seed = options->seed_given ? options->seed : scenario->seed;
     gboolean varies = scenario->point_count > 0;
@@ -129,7 +135,7 @@ static int run_scenario(struct scenario *scenario, const char *file, const struc
     g_ptr_array_add(scenarios, scenario);
     if (options->precision > 0 && !estimate_possible(scenarios))
         return EXIT_USAGE;
-    return (varies ? run_sweep : run_experiment)(scenarios, file, options, seed);
+    return (varies ? run_sweep : run_experiment)(scenarios, file, options, seed, resume);
 }
 
 static gboolean run_words_good(const struct options *options)
@@ -138,10 +144,11 @@ static gboolean run_words_good(const struct options *options)
         fprintf(stderr, "crashq: run needs a scenario. Try: crashq run scenarios/one-node.yaml\n");
     else if (options->out != NULL && options->files->len > 1)
         fprintf(stderr, "crashq: --out works with one scenario only; run the others separately\n");
-    else if (options->verify_determinism && (options->out != NULL || options->force || options->json))
+    else if (options->verify_determinism && (options->out != NULL || options->force || options->json || options->resume))
         fprintf(stderr, "crashq: --verify-determinism writes no result; remove %s\n",
                 options->out != NULL ? "--out"
                 : options->force     ? "--force"
+                : options->resume    ? "--resume"
                                      : "--json");
     else if (options->verify_determinism && g_ptr_array_find_with_equal_func(options->files, "-", g_str_equal, NULL))
         fprintf(stderr, "crashq: --verify-determinism reads the scenario twice: give a file, not standard input\n");
@@ -172,12 +179,16 @@ int command_run(int argc, char **argv)
         g_ptr_array_add(scenarios, cli_load(options.files->pdata[i], &options, &loaded));
         status = exit_worst(status, loaded);
     }
+    struct resume resume = {0};
     gboolean good = status == EXIT_HELD; /* if one of several files has an error, nothing is run */
     for (guint i = 0; good && i < scenarios->len && !cli_interrupted(); i++) {
         if (i > 0 && !options.json)
             printf("\n");
-        status = exit_worst(status, run_scenario(scenarios->pdata[i], options.files->pdata[i], &options));
+        status = exit_worst(status, run_scenario(scenarios->pdata[i], options.files->pdata[i], &options, &resume));
     }
+    if (cli_interrupted())
+        status = EXIT_INTERRUPTED;
+    resume_end(&resume, status);
     options_clear(&options);
     return status;
 }

@@ -8,6 +8,8 @@
 #include "sim/program/cli.h"
 #include "sim/run/simulator.h"
 
+struct seed_journal;
+
 struct breach {      /* the first breach of a property */
     int64_t time_ns; /* NS_NEVER: no breach */
     struct message message;
@@ -19,7 +21,7 @@ struct skipped_fault { /* the first occurrence without effect */
     int64_t time_ns;
 };
 
-struct run_result {
+struct run_result { /* run_record.c stores each member for --resume */
     guint64 seed;
     struct measures *measures;
     struct history_totals totals;
@@ -58,8 +60,10 @@ struct experiment *experiment_run(const struct scenario *scenario, guint64 seed,
  * seeds that are finished for every scenario. Free it with g_ptr_array_unref(). */
 GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 runs, guint jobs, gboolean quiet);
 /* The same with the --runs, --jobs and --quiet of a command. With --precision, it adds seeds until the intervals of the
- * measures in `expect` are narrow enough in all scenarios, or --runs is reached. */
-GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct options *options);
+ * measures in `expect` are narrow enough in all scenarios, or --runs is reached. It takes finished runs from the
+ * journal, and adds the others to it. */
+GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct options *options,
+                                     struct seed_journal *journal);
 void experiment_free(struct experiment *experiment);
 
 /* The exit status for this experiment. *ret_vacuous is the reason why it is vacuous, or NULL; free it with g_free(). */

@@ -7,6 +7,8 @@
 #include "models/base/units.h"
 #include "sim/program/estimate.h"
 #include "sim/program/parallel.h"
+#include "sim/program/run_record.h"
+#include "sim/program/seed_journal.h"
 
 struct observer {
     struct recorder *recorder;
@@ -145,6 +147,7 @@ struct pool {
     struct run_result **results; /* for each seed, one for each experiment; NULL: not finished */
     guint64 seed, runs;          /* first seed; number of runs of all experiments */
     gint64 cut_ns;               /* time at which the only run was interrupted */
+    struct seed_journal *journal; /* NULL: none */
     struct progress progress;
     GMutex mutex; /* protects the names of measures, which the first run of each experiment adds */
 };
@@ -156,16 +159,46 @@ static gboolean pool_may_cut(const struct pool *pool)
     return pool->runs == 1;
 }
 
+/* Results have the timeline of the first seed, except those of sweeps. */
+static gboolean pool_needs_details(const struct pool *pool, guint64 index)
+{
+    guint scenarios = pool->experiments->len;
+    const struct experiment *experiment = pool->experiments->pdata[index % scenarios];
+    gboolean first = index < scenarios && experiment->results->len == 0;
+    return first && (scenarios == 1 || experiment->scenario->varied_count == 0);
+}
+
+/* Takes the runs that an earlier command has finished. The journal holds no details. */
+static void pool_recall(struct pool *pool)
+{
+    guint scenarios = pool->experiments->len;
+    for (guint64 index = 0; index < pool->runs; index++) {
+        guint64 seed = pool->seed + index / scenarios;
+        guint part = (guint)(index % scenarios);
+        g_autofree char *record = seed_journal_find(pool->journal, seed, part);
+        if (record != NULL && !pool_needs_details(pool, index))
+            pool->results[index] = run_record_read(pool->experiments->pdata[part], seed, record);
+    }
+}
+
 static void pool_run_one(void *context, guint64 index)
 {
     struct pool *pool = context;
-    guint scenarios = pool->experiments->len;
-    struct experiment *experiment = pool->experiments->pdata[index % scenarios];
+    if (pool->results[index] != NULL)
+        return;
+    guint scenarios = pool->experiments->len, part = (guint)(index % scenarios);
+    struct experiment *experiment = pool->experiments->pdata[part];
     struct run_result *result =
         run_one(experiment->shape, pool->seed + index / scenarios, pool_may_cut(pool), &pool->cut_ns);
-    gboolean first = index < scenarios && experiment->results->len == 0;
-    if (result != NULL && (!first || (scenarios > 1 && experiment->scenario->varied_count > 0)))
+    if (result == NULL)
+        return;
+    gboolean compact = !pool_needs_details(pool, index);
+    if (compact)
         run_compact(experiment, result, &pool->mutex);
+    if (pool->journal != NULL) {
+        g_autofree char *record = compact ? run_record_text(experiment, result) : g_strdup("");
+        seed_journal_add(pool->journal, result->seed, part, record);
+    }
     pool->results[index] = result;
 }
 
@@ -264,11 +297,14 @@ static void experiment_unref(gpointer experiment)
 }
 
 /* Runs more seeds. Returns the number of seeds that were finished for all experiments. */
-static guint64 experiments_extend(const GPtrArray *experiments, guint64 seed, guint64 runs, guint jobs, gboolean quiet)
+static guint64 experiments_extend(const GPtrArray *experiments, guint64 seed, guint64 runs, const struct options *options,
+                                  struct seed_journal *journal)
 {
-    struct pool pool = {.experiments = experiments, .seed = seed, .runs = runs * experiments->len};
+    struct pool pool = {.experiments = experiments, .seed = seed, .runs = runs * experiments->len, .journal = journal};
     pool.results = g_new0(struct run_result *, pool.runs);
-    pool_run(&pool, jobs, quiet);
+    if (journal != NULL)
+        pool_recall(&pool);
+    pool_run(&pool, options->jobs, options->quiet);
     guint64 seeds = pool_collect_results(&pool);
     if (seeds == 0 && ((const struct experiment *)experiments->pdata[0])->results->len == 0)
         pool_report_no_result(&pool);
@@ -337,12 +373,8 @@ static void experiments_judge(const GPtrArray *experiments, guint64 asked, gint6
 
 GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 runs, guint jobs, gboolean quiet)
 {
-    g_autoptr(GPtrArray) experiments = experiments_new(scenarios);
-    gint64 began_us = g_get_monotonic_time();
-    if (experiments_extend(experiments, seed, runs, jobs, quiet) == 0)
-        return NULL;
-    experiments_judge(experiments, runs, began_us);
-    return g_steal_pointer(&experiments);
+    struct options options = {.runs = runs, .jobs = jobs, .quiet = quiet};
+    return experiments_run_precisely(scenarios, seed, &options, NULL);
 }
 
 /* ---- --precision ---- */
@@ -357,18 +389,17 @@ static guint64 seeds_wanted(guint64 seeds, double excess, guint64 most)
     return MIN(MAX((guint64)estimate, seeds + SEEDS_STEP), most);
 }
 
-GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct options *options)
+GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct options *options,
+                                     struct seed_journal *journal)
 {
-    if (options->precision <= 0)
-        return experiments_run(scenarios, seed, options->runs, options->jobs, options->quiet);
     g_autoptr(GPtrArray) experiments = experiments_new(scenarios);
     gint64 began_us = g_get_monotonic_time();
-    guint64 seeds = 0, wanted = MIN(SEEDS_STEP, options->runs);
+    guint64 seeds = 0, wanted = options->precision > 0 ? MIN(SEEDS_STEP, options->runs) : options->runs;
     while (seeds < wanted) {
-        guint64 more = experiments_extend(experiments, seed + seeds, wanted - seeds, options->jobs, options->quiet);
+        guint64 more = experiments_extend(experiments, seed + seeds, wanted - seeds, options, journal);
         gboolean cut = seeds + more < wanted;
         seeds += more;
-        if (cut)
+        if (cut || options->precision <= 0)
             break;
         struct estimate_widest widest = estimate_widest(experiments);
         if (widest.share > options->precision)

@@ -3,6 +3,7 @@
  * Each file is written completely or not at all. The file .crashq lists the files of the result. When a new result
  * replaces an old one, exactly the listed files are deleted; files of the user are kept. */
 #include <errno.h>
+#include <ftw.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -12,8 +13,10 @@
 #include "analysis/timeline.h"
 #include "models/base/digest.h"
 #include "sim/program/cli.h"
+#include "sim/program/directory_lock.h"
 #include "sim/program/experiment.h"
 #include "sim/program/repro.h"
+#include "sim/program/seed_journal.h"
 #include "sim/scenario/load.h"
 
 /* Options that change the result are part of the name, so that different results have different directories:
@@ -30,11 +33,25 @@ static void name_add_words(GString *name, const struct options *options)
     g_string_append_printf(name, "-set-%.8s", digest);
 }
 
+/* Another command may move the link out/latest while this one writes through it. */
+static char *latest_resolved(const char *directory)
+{
+    g_auto(GStrv) parts = g_strsplit(directory, "/", -1);
+    g_autoptr(GString) path = g_string_new(NULL);
+    for (char **part = parts; *part != NULL; part++) {
+        g_autofree char *link = g_strconcat(path->str, *part, NULL);
+        g_autofree char *target = g_str_equal(*part, "latest") ? g_file_read_link(link, NULL) : NULL;
+        g_string_append(path, target != NULL && !g_path_is_absolute(target) ? target : *part);
+        g_string_append(path, part[1] != NULL ? "/" : "");
+    }
+    return g_strdup(path->str);
+}
+
 /* The scenario "power loss of a node" has the directory "out/power-loss-of-a-node-1". */
 char *result_directory(const struct options *options, const char *scenario, const char *suffix)
 {
     if (options->out != NULL) {
-        char *directory = g_strdup(options->out);
+        char *directory = latest_resolved(options->out);
         for (gsize length = strlen(directory); length > 1 && directory[length - 1] == '/'; length--)
             directory[length - 1] = '\0';
         return directory;
@@ -58,27 +75,45 @@ char *result_directory(const struct options *options, const char *scenario, cons
 }
 
 #define CONTENTS ".crashq" /* lists the files of a result, one name per line */
+#define STAGE ".crashq-stage" /* a directory that holds the files of a result until all are written */
+#define SUMMARY "result.json"
 
-/* A directory with files that no earlier result wrote: --force could destroy them. */
+static gboolean directory_has(const char *directory, const char *name)
+{
+    g_autofree char *path = g_build_filename(directory, name, NULL);
+    return g_file_test(path, G_FILE_TEST_EXISTS);
+}
+
+/* A directory with files that no earlier command wrote: --force could destroy them. */
 static gboolean directory_is_foreign(const char *path)
 {
-    g_autofree char *contents = g_build_filename(path, CONTENTS, NULL);
+    static const char *const ours[] = {DIRECTORY_LOCK_FILE, SEED_JOURNAL_FILE, STAGE, NULL};
     g_autoptr(GDir) directory = g_dir_open(path, 0, NULL);
-    return directory != NULL && g_dir_read_name(directory) != NULL && !g_file_test(contents, G_FILE_TEST_EXISTS);
+    for (const char *name; directory != NULL && (name = g_dir_read_name(directory)) != NULL;)
+        if (!g_strv_contains(ours, name))
+            return !directory_has(path, CONTENTS);
+    return FALSE;
 }
 
 gboolean result_directory_available(const struct options *options)
 {
-    if (options->out == NULL || !g_file_test(options->out, G_FILE_TEST_EXISTS))
+    const char *out = options->out;
+    if (out == NULL || !g_file_test(out, G_FILE_TEST_EXISTS))
         return TRUE;
-    if (options->force && directory_is_foreign(options->out)) {
-        fprintf(stderr, "crashq: %s contains files that are not results of crashq: choose another directory\n",
-                options->out);
+    gboolean wanted = options->force || options->resume, unfinished = directory_has(out, SEED_JOURNAL_FILE);
+    gboolean foreign = directory_is_foreign(out);
+    if (wanted && foreign && !(options->resume && unfinished)) {
+        fprintf(stderr, "crashq: %s contains files that are not results of crashq: choose another directory\n", out);
         return FALSE;
     }
-    if (options->force)
+    if (wanted)
         return TRUE;
-    fprintf(stderr, "crashq: %s exists; add --force to replace the results in it\n", options->out);
+    if (directory_lock_is_taken(out))
+        return FALSE;
+    if (directory_has(out, DIRECTORY_LOCK_FILE) && !unfinished && !foreign && !directory_has(out, CONTENTS))
+        return TRUE; /* a killed command left nothing of value */
+    fprintf(stderr, "crashq: %s exists; add --force to replace the results in it%s\n", out,
+            unfinished ? ", or --resume to continue them" : "");
     return FALSE;
 }
 
@@ -90,18 +125,7 @@ static gboolean failed(const char *what, const char *path)
 
 gboolean result_directory_usable(const char *directory)
 {
-    g_autofree char *existing = g_strdup(directory), *trial = g_strdup_printf("%s/.%d.new", directory, (int)getpid());
-    while (!g_file_test(existing, G_FILE_TEST_EXISTS)) {
-        g_free(trial);
-        trial = g_strdup_printf("%s.%d.new", existing, (int)getpid());
-        char *parent = g_path_get_dirname(existing);
-        g_free(existing);
-        existing = parent;
-    }
-    if (g_mkdir(trial, 0755) != 0)
-        return failed("write results into", directory);
-    g_rmdir(trial);
-    return TRUE;
+    return directory_lock(directory);
 }
 
 static gboolean file_exists(const struct result_file *file)
@@ -109,42 +133,25 @@ static gboolean file_exists(const struct result_file *file)
     return file->text != NULL || file->write != NULL;
 }
 
-/* Writes to a temporary file and renames it. */
-static gboolean file_stream(const char *path, const struct result_file *file)
+/* False: see errno. */
+static gboolean parent_create(const char *path)
 {
-    g_autofree char *filling = g_strdup_printf("%s.%d.new", path, (int)getpid());
-    FILE *to = fopen(filling, "w");
-    if (to == NULL)
-        return failed("create", filling);
-    file->write(to, file->content);
-    gboolean written = fflush(to) == 0 && ferror(to) == 0 && fsync(fileno(to)) == 0;
-    written = fclose(to) == 0 && written;
-    if (written && g_rename(filling, path) == 0)
-        return TRUE;
-    failed("write", path);
-    g_unlink(filling);
-    return FALSE;
+    g_autofree char *parent = g_path_get_dirname(path);
+    return g_mkdir_with_parents(parent, 0755) == 0;
 }
 
-static gboolean files_write(const char *directory, const struct result_file *files, size_t count)
+/* False: see errno. */
+static gboolean file_write(const char *path, const struct result_file *file)
 {
-    for (size_t i = 0; i < count; i++) {
-        g_autofree char *path = g_build_filename(directory, files[i].name, NULL);
-        g_autofree char *parent = g_path_get_dirname(path);
-        g_autoptr(GError) error = NULL;
-        if (!file_exists(&files[i])) {
-            g_unlink(path);
-        } else if (g_mkdir_with_parents(parent, 0755) != 0) {
-            return failed("create", parent);
-        } else if (files[i].write != NULL) {
-            if (!file_stream(path, &files[i]))
-                return FALSE;
-        } else if (!g_file_set_contents_full(path, files[i].text, -1, G_FILE_SET_CONTENTS_CONSISTENT, 0644, &error)) {
-            fprintf(stderr, "crashq: %s\n", error->message);
-            return FALSE;
-        }
-    }
-    return TRUE;
+    FILE *to = parent_create(path) ? fopen(path, "we") : NULL;
+    if (to == NULL)
+        return FALSE;
+    if (file->write != NULL)
+        file->write(to, file->content);
+    else
+        fputs(file->text, to);
+    gboolean written = fflush(to) == 0 && ferror(to) == 0 && fsync(fileno(to)) == 0;
+    return fclose(to) == 0 && written;
 }
 
 /* ---- deleting an earlier result ---- */
@@ -209,28 +216,71 @@ void result_remove(const char *directory)
 
 /* ---- writing ---- */
 
-/* Writes the files to a temporary directory and renames it. */
-static gboolean directory_create(const char *directory, const struct result_file *files, size_t count)
+static int stage_entry_remove(const char *path, const struct stat *status, int kind, struct FTW *place)
 {
-    g_autofree char *parent = g_path_get_dirname(directory);
-    g_autofree char *filling = g_strdup_printf("%s.%d.new", directory, (int)getpid());
-    if (g_mkdir_with_parents(parent, 0755) != 0)
-        return failed("create", parent);
-    if (g_mkdir(filling, 0755) != 0)
-        return failed("create", filling);
-    gboolean filled = files_write(filling, files, count);
-    if (filled && g_rename(filling, directory) == 0)
-        return TRUE;
-    if (filled)
-        failed("create", directory);
+    (void)status, (void)kind, (void)place;
+    return remove(path);
+}
+
+static void stage_remove(const char *stage)
+{
+    nftw(stage, stage_entry_remove, 4, FTW_DEPTH | FTW_PHYS);
+}
+
+static gboolean stage_fill(const char *stage, const char *directory, const struct result_file *files, size_t count)
+{
     for (size_t i = 0; i < count; i++) {
-        g_autofree char *path = g_build_filename(filling, files[i].name, NULL);
-        g_autofree char *inside = g_path_get_dirname(path);
-        g_unlink(path);
-        g_rmdir(inside);
+        g_autofree char *staged = g_build_filename(stage, files[i].name, NULL);
+        g_autofree char *path = g_build_filename(directory, files[i].name, NULL);
+        if (file_exists(&files[i]) && !file_write(staged, &files[i]))
+            return failed("write", path);
     }
-    g_rmdir(filling);
-    return FALSE;
+    return TRUE;
+}
+
+static gboolean file_is_stored(const char *directory, const struct result_file *file)
+{
+    g_autofree char *path = g_build_filename(directory, file->name, NULL), *text = NULL;
+    return file->text != NULL && g_file_get_contents(path, &text, NULL, NULL) && g_str_equal(text, file->text);
+}
+
+/* The old summary never stands beside new files. It stays if nothing else changes, as when a hunt saves its state. */
+static void summary_withdraw(const char *directory, const struct result_file *files, size_t count)
+{
+    g_autofree char *summary = g_build_filename(directory, SUMMARY, NULL);
+    for (size_t i = 0; i < count; i++) {
+        if (file_exists(&files[i]) && !g_str_equal(files[i].name, SUMMARY) && !file_is_stored(directory, &files[i])) {
+            g_unlink(summary);
+            return;
+        }
+    }
+}
+
+static gboolean file_move(const char *stage, const char *directory, const struct result_file *file)
+{
+    g_autofree char *staged = g_build_filename(stage, file->name, NULL);
+    g_autofree char *path = g_build_filename(directory, file->name, NULL);
+    if (!file_exists(file))
+        g_unlink(path);
+    else if (!parent_create(path) || g_rename(staged, path) != 0)
+        return failed("write", path);
+    return TRUE;
+}
+
+static gboolean stage_move(const char *stage, const char *directory, const struct result_file *files, size_t count)
+{
+    if (!g_file_test(directory, G_FILE_TEST_EXISTS))
+        return g_rename(stage, directory) == 0 || failed("create", directory);
+    summary_withdraw(directory, files, count);
+    earlier_result_remove(directory, files, count);
+    const struct result_file *summary = NULL;
+    for (size_t i = 0; i < count; i++) {
+        if (g_str_equal(files[i].name, SUMMARY))
+            summary = &files[i];
+        else if (!file_move(stage, directory, &files[i]))
+            return FALSE;
+    }
+    return summary == NULL || file_move(stage, directory, summary);
 }
 
 static void latest_link(const char *directory)
@@ -257,10 +307,15 @@ static void earlier_result_report(const char *directory, const struct result_fil
 
 static gboolean result_place(const char *directory, const struct result_file *files, size_t count)
 {
-    if (!g_file_test(directory, G_FILE_TEST_IS_DIR))
-        return directory_create(directory, files, count);
-    earlier_result_remove(directory, files, count);
-    return files_write(directory, files, count);
+    g_autofree char *parent = g_path_get_dirname(directory);
+    const char *locked = directory_lock_is_ours(parent) ? parent : directory;
+    if (!directory_lock(locked))
+        return FALSE;
+    g_autofree char *stage = g_build_filename(locked, STAGE, NULL);
+    stage_remove(stage); /* of a killed command */
+    gboolean placed = stage_fill(stage, directory, files, count) && stage_move(stage, directory, files, count);
+    stage_remove(stage);
+    return placed;
 }
 
 gboolean result_write(const struct options *options, const char *directory, const struct result_file *files,

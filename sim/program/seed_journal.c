@@ -30,6 +30,7 @@ struct seed_journal {
     GMutex mutex;    /* protects the following members */
     gboolean added, failed;
     gint64 synced_us;
+    guint64 asked_end; /* 1 + the highest seed that a resumed command has asked for; 0: none */
 };
 
 static char *line_new(const char *body)
@@ -186,7 +187,6 @@ struct seed_journal *seed_journal_open(const char *directory, const char *identi
                                      .entries = g_array_new(FALSE, FALSE, sizeof(struct entry)),
                                      .synced_us = g_get_monotonic_time()};
     g_mutex_init(&journal->mutex);
-    g_mkdir_with_parents(directory, 0755);
     g_autofree char *head = head_new(identity);
     off_t end;
     *ret_status = journal_read(journal, head, &end);
@@ -204,10 +204,17 @@ struct seed_journal *seed_journal_open(const char *directory, const char *identi
     return journal;
 }
 
+static gboolean journal_is_ahead(const struct seed_journal *journal)
+{
+    const GArray *entries = journal->entries;
+    return journal->asked_end > 0 && entries->len > 0 &&
+           g_array_index(entries, struct entry, entries->len - 1).seed >= journal->asked_end;
+}
+
 void seed_journal_close(struct seed_journal *journal, gboolean complete)
 {
     if (journal->file >= 0) {
-        if (complete || (journal->entries->len == 0 && !journal->added))
+        if ((complete && !journal_is_ahead(journal)) || (journal->entries->len == 0 && !journal->added))
             unlink(journal->path);
         else
             fdatasync(journal->file);
@@ -219,9 +226,14 @@ void seed_journal_close(struct seed_journal *journal, gboolean complete)
     g_free(journal);
 }
 
-char *seed_journal_find(const struct seed_journal *journal, guint64 seed, guint part)
+char *seed_journal_find(struct seed_journal *journal, guint64 seed, guint part)
 {
-    const struct entry *entry = journal->resume ? entry_find(journal, seed, part) : NULL;
+    if (!journal->resume)
+        return NULL;
+    g_mutex_lock(&journal->mutex);
+    journal->asked_end = MAX(journal->asked_end, seed + 1);
+    g_mutex_unlock(&journal->mutex);
+    const struct entry *entry = entry_find(journal, seed, part);
     if (entry == NULL)
         return NULL;
     g_autofree char *escaped = g_malloc0(entry->text_bytes + 1);

@@ -22,12 +22,13 @@ struct seed_journal;
  * NULL: an error was printed, and *ret_status is the exit status. */
 struct seed_journal *seed_journal_open(const char *directory, const char *identity, const struct options *options,
                                        int *ret_status);
-/* With `complete`, the written result holds all the work, and the file is deleted. So is a file without records. */
+/* With `complete`, the result is written, and the file is deleted unless it has later seeds than a resumed command
+ * asked for. A file without records is always deleted. */
 void seed_journal_close(struct seed_journal *journal, gboolean complete);
 
 /* The text that an earlier command has added; free it with g_free(). NULL: there is none, or --resume was not given.
  * Any thread may call it. */
-char *seed_journal_find(const struct seed_journal *journal, guint64 seed, guint part);
+char *seed_journal_find(struct seed_journal *journal, guint64 seed, guint part);
 /* Records a finished run; the text may be empty. Any thread may call it. A failure prints one warning and does not stop
  * the command, which may still be able to write its result. */
 void seed_journal_add(struct seed_journal *journal, guint64 seed, guint part, const char *text);

@@ -12,6 +12,7 @@ static int sweep_write(const struct sweep *sweep, const char *directory, const c
     g_autofree char *source = scenario_source(sweep->base, sweep->seed);
     const struct result_file files[] = {{.name = "result.json", .text = json},
                                         {.name = "scenario.yaml", .text = source},
+                                        resume_stamp(sweep->resume),
                                         {.name = "runs.csv", .write = result_runs_csv, .content = sweep->experiments}};
     if (!result_write(sweep->options, directory, files, G_N_ELEMENTS(files), recordings))
         return EXIT_IO;
@@ -28,13 +29,12 @@ int sweep_run(struct sweep *sweep, const char *directory)
         for (uint32_t point = 0; point < variant->point_count; point++)
             g_ptr_array_add(points, variant->points[point]);
     }
-    if (!result_directory_usable(directory))
-        return EXIT_IO;
-    sweep->experiments = experiments_run_precisely(points, sweep->seed, sweep->options);
+    int status;
+    sweep->experiments = resume_run(sweep->resume, points, sweep->seed, sweep->options, directory, &status);
     if (sweep->experiments == NULL)
-        return EXIT_INTERRUPTED;
+        return status;
     sweep->paths = estimate_paths(sweep->experiments, &sweep->expected);
-    int status = sweep->judge(sweep->experiments);
+    status = sweep->judge(sweep->experiments);
     g_autofree char *json = sweep_json(sweep, status);
     if (sweep->options->json)
         fputs(json, stdout);

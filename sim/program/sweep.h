@@ -2,11 +2,12 @@
 #ifndef CRASHQ_SWEEP_H
 #define CRASHQ_SWEEP_H
 
-#include "sim/program/experiment.h"
+#include "sim/program/resume.h"
 
 struct sweep {
     const char *command, *file; /* as on the command line, for commands that repeat a run */
     const struct options *options;
+    struct resume *resume;
     const struct scenario *base; /* has the source of the file */
     guint64 seed;
     const GPtrArray *variants;                  /* struct scenario; all have the same points */
