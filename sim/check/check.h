@@ -10,6 +10,7 @@
 /* The way to a broken property or to a failed CHECK. */
 struct check_trace {
     uint32_t property; /* enum property; PROPERTY_COUNT: a CHECK failed in the last action */
+    uint32_t differs;  /* the action, from 1, at which a replay of the trace differs from the search; 0: none */
     uint32_t broken;   /* bits of all properties that the last action breaks */
     bool stops;        /* the property is promised, or expected by the scenario */
     struct action *actions;

@@ -10,9 +10,10 @@
 
 struct seed_journal;
 
-struct breach {      /* the first breach of a property */
+struct breach {      /* the first violation of a property; without one, its first breach */
     int64_t time_ns; /* NS_NEVER: no breach */
     struct message message;
+    guint64 violations; /* of this property in the whole run */
 };
 
 struct skipped_fault { /* the first occurrence without effect */

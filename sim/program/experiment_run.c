@@ -26,7 +26,12 @@ static void observer_sink(void *context, const struct history_event *event)
         return;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
         struct breach *first = &observer->result->first[property];
-        if ((event->verdict->breached >> property & 1) != 0 && first->time_ns == NS_NEVER)
+        bool violated = (event->verdict->violated >> property & 1) != 0;
+        if (violated && first->violations == 0)
+            *first = (struct breach){.time_ns = event->time_ns, .message = event->verdict->violation};
+        if (violated)
+            first->violations += event->verdict->violations;
+        else if ((event->verdict->breached >> property & 1) != 0 && first->time_ns == NS_NEVER)
             *first = (struct breach){.time_ns = event->time_ns, .message = event->verdict->message};
     }
 }
