@@ -86,6 +86,8 @@ static void level_run(struct wave_work *work, uint32_t level)
         sources_find(work, level, depth);
         if (work->states == 0 && depth > depth_max)
             break;
+        if (explorer->result->largest_level < work->states)
+            explorer->result->largest_level = work->states;
         states_begin_wave(states);
         if (work->states > 0)
             wave_run(work);

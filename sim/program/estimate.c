@@ -88,6 +88,9 @@ void estimate_json(struct json *json, const char *key, const struct interval *in
     json_number(json, "low", interval->low);
     json_number(json, "high", interval->high);
     json_unsigned(json, "count", interval->count);
+    json_number(json, "mean", interval->mean);
+    json_number(json, "half_width", interval->half_width);
+    json_string(json, "method", "student"); /* of half_width */
     json_close(json, '}');
 }
 
