@@ -10,6 +10,7 @@
 
 #include <glib/gstdio.h>
 
+#include "analysis/csv.h"
 #include "analysis/timeline.h"
 #include "models/base/digest.h"
 #include "sim/program/cli.h"
@@ -368,22 +369,15 @@ static char *result_repro(const struct experiment *experiment, const struct run_
     return text;
 }
 
-/* Appends a comma and a field, in quotes if necessary. */
-static void csv_append(GString *line, const char *text)
-{
-    g_auto(GStrv) parts = g_strsplit(text, "\"", -1);
-    g_autofree char *doubled = g_strjoinv("\"\"", parts);
-    gboolean plain = text[strcspn(text, "\",\n\r")] == '\0';
-    g_string_append_printf(line, plain ? ",%s" : ",\"%s\"", doubled);
-}
-
 static void runs_csv_measures(FILE *to, const char *begin, const struct run_result *result)
 {
     guint count = measures_count(result->measures);
+    g_autoptr(GString) path = g_string_new(NULL);
     for (guint i = 0; i < count; i++) {
         struct measure measure = measures_at(result->measures, i);
         char digits[G_ASCII_DTOSTR_BUF_SIZE];
-        fprintf(to, "%s,%" G_GUINT64_FORMAT ",%s,%s\n", begin, result->seed, measure.path,
+        csv_append(g_string_truncate(path, 0), measure.path);
+        fprintf(to, "%s,%" G_GUINT64_FORMAT ",%s,%s\n", begin, result->seed, path->str,
                 measure.unit == MEASURE_NULL ? "" : g_ascii_formatd(digits, sizeof digits, "%.9g", measure.value));
     }
 }
@@ -394,13 +388,14 @@ void result_runs_csv(FILE *to, const void *experiments)
     const struct scenario *first = ((const struct experiment *)all->pdata[0])->scenario;
     g_autoptr(GString) head = g_string_new("variant");
     for (uint32_t i = 0; i < first->varied_count; i++)
-        csv_append(head, first->varied[i].path);
+        csv_append(g_string_append_c(head, ','), first->varied[i].path);
     fprintf(to, "%s,seed,measure,value\n", head->str);
     for (guint i = 0; i < all->len; i++) {
         const struct experiment *experiment = all->pdata[i];
-        g_autoptr(GString) begin = g_string_new(experiment_variant(experiment));
+        g_autoptr(GString) begin = g_string_new(NULL);
+        csv_append(begin, experiment_variant(experiment));
         for (uint32_t path = 0; path < experiment->scenario->varied_count; path++)
-            csv_append(begin, experiment->scenario->varied[path].number);
+            csv_append(g_string_append_c(begin, ','), experiment->scenario->varied[path].number);
         for (guint run = 0; run < experiment->results->len; run++)
             runs_csv_measures(to, begin->str, experiment->results->pdata[run]);
     }
