@@ -45,6 +45,7 @@ struct options {      /* of all commands; the help of a command lists the option
     char *as;       /* trace: --as */
     gboolean all;   /* trace: --all */
     gboolean swarm; /* hunt: --swarm */
+    gboolean first; /* hunt: --first */
     gint64 for_ns;  /* hunt: --for; 0: not given */
     guint64 memory; /* check: --memory, bytes; 0: three quarters of the free memory */
 };

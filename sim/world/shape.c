@@ -245,6 +245,8 @@ static void shape_configure_node(struct world_shape *shape, uint32_t node)
     uint32_t operations = shape->purpose == SHAPE_RUN        ? RUN_OPERATIONS
                           : is_run(scenario, shape->purpose) ? START_OPERATIONS
                                                              : CHECK_OPERATIONS;
+    if (scenario->sizes.operations != 0)
+        operations = scenario->sizes.operations;
     struct broker_config *config = &shape->broker[node];
     *config = (struct broker_config){
         .node = (uint16_t)node,
@@ -254,6 +256,7 @@ static void shape_configure_node(struct world_shape *shape, uint32_t node)
         .peer_slots = (uint16_t)shape_peer_slots(shape),
         .partition_handling = scenario->partition_handling,
         .forwards = scenario->forwards,
+        .sizes = scenario->sizes,
         .operations_max = shape->pair_count == 0 ? 0 : operations,
         .unconfirmed_max = (uint32_t)messages_room(shape, RUN_UNCONFIRMED_MAX),
     };
@@ -449,6 +452,8 @@ static void shape_configure_oracle(struct world_shape *shape)
         .reviews = shape->purpose == SHAPE_RUN,
         .log_slack_bytes = shape->model->log_slack_bytes(shape->actors[0].block_bytes, scenario->queue_count),
     };
+    if (scenario->sizes.log_slack_bytes > shape->oracle.log_slack_bytes)
+        shape->oracle.log_slack_bytes = scenario->sizes.log_slack_bytes;
     shape_promise(shape);
     uint64_t messages = messages_room(shape, RUN_ORACLE_MESSAGES);
     shape->oracle_bytes = block_bytes(oracle_block_bytes(&shape->oracle, messages));
@@ -529,6 +534,8 @@ static void shape_count(struct world_shape *shape)
     shape->connection_count = shape->client_connections + 2 * shape->pair_count;
     shape->part_count = shape_part_budget(shape) + 1;
     shape->window_frames = is_run(scenario, shape->purpose) ? RUN_WINDOW_FRAMES : CHECK_WINDOW_FRAMES;
+    if (scenario->sizes.window_frames != 0)
+        shape->window_frames = scenario->sizes.window_frames;
     shape->connection_frames = shape->window_frames + OUTPUTS_MAX;
     shape->disk_bytes = shape->purpose == SHAPE_RUN        ? RUN_DISK_BYTES
                         : is_run(scenario, shape->purpose) ? START_DISK_BYTES
