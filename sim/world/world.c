@@ -279,6 +279,10 @@ static void text_put_full_actor(struct text_writer *writer, const struct world_s
     const struct scenario *scenario = shape->scenario;
     const struct shape_actor *full = &shape->actors[actor];
     text_put(writer, full->name);
+    if (full->is_node && scenario->model == MODEL_JOURNAL) {
+        text_put(writer, " has no room for more lines, and a journal never removes one: shorten duration");
+        return;
+    }
     text_put(writer, " holds ");
     text_put_number(writer, full->messages_max);
     text_put(writer, " messages, the limit of the simulator: ");
@@ -318,8 +322,10 @@ static void text_put_bound(struct text_writer *writer, const struct world *world
         text_put_key(writer, "producers.", only_producer(shape->scenario), ".size, or shorten duration");
         return;
     case BOUND_MONITOR:
-        text_put(writer, "all nodes together hold more messages than the simulator can track: increase ");
-        text_put_key(writer, "consumers.", only_consumer(shape->scenario), ".count, or shorten duration");
+        text_put(writer, "all nodes together hold more messages than the simulator can track: ");
+        if (shape->scenario->model != MODEL_JOURNAL)
+            text_put_key(writer, "increase consumers.", only_consumer(shape->scenario), ".count, or ");
+        text_put(writer, "shorten duration");
         return;
     case BOUND_NONE:
         break;
