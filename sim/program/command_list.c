@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "models/base/marks.h"
 #include "models/oracle/oracle.h"
 #include "sim/program/describe.h"
 #include "sim/program/figure.h"
@@ -76,6 +77,12 @@ static void list_plots(void)
 {
     for (size_t i = 0; figure_kinds[i].name != NULL; i++)
         printf("  %-34s %s\n", figure_kinds[i].name, figure_kinds[i].line);
+}
+
+static void list_marks(void)
+{
+    for (size_t i = 0; i < MARK_COUNT; i++)
+        printf("  %-34s %s\n", mark_rows[i].name, mark_rows[i].help);
 }
 
 static void list_events(void)
@@ -157,6 +164,7 @@ static const struct list {
              {"measures", list_measures},
              {"distributions", list_distributions},
              {"events", list_events},
+             {"marks", list_marks},
              {"plots", list_plots},
              {"keys", list_keys}};
 
@@ -192,8 +200,8 @@ int command_list(int argc, char **argv)
         return EXIT_USAGE;
     int status = options.files->len > 0 ? EXIT_HELD : EXIT_USAGE;
     if (options.files->len == 0)
-        fprintf(stderr, "crashq: list needs a topic: keys, faults, measures, properties, events, distributions or "
-                        "plots\n");
+        fprintf(stderr, "crashq: list needs a topic: keys, faults, measures, properties, events, marks, distributions "
+                        "or plots\n");
     for (guint i = 0; i < options.files->len; i++)
         if (list_find(options.files->pdata[i]) == NULL) {
             list_unknown(options.files->pdata[i]);

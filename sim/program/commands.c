@@ -64,7 +64,7 @@ static const struct command commands[] = {
      "--as svg draws a diagram in which time runs down: crashq trace out/latest web.1/1988 --as svg >story.svg\n"
      "\n"
      "In a counterexample of 'crashq check', times are numbers of actions, and --around 12 shows actions 7 to 17."},
-    {"hunt", command_hunt, "[FILE]", "swarm for seed runs resume set only jobs out force json quiet",
+    {"hunt", command_hunt, "[FILE]", "swarm for first seed runs resume set only jobs out force json quiet",
      "search many seeds for failures, and reduce one of each cause",
      "Runs the scenario with many seeds, and groups the failures by their cause: the broken property or the failed\n"
      "expectation, and the action of the last fault before it. Prints how many seeds failed for each cause, and\n"
@@ -97,9 +97,10 @@ static const struct command commands[] = {
      "examples.\n"
      "\n"
      "Settings without an equivalent are listed as notes, and as comments in the scenario."},
-    {"list", command_list, "TOPIC...", "", "explain keys, faults, measures, properties, events, distributions or plots",
+    {"list", command_list, "TOPIC...", "",
+     "explain keys, faults, measures, properties, events, marks, distributions or plots",
      "Explains the entries of a topic, one per line. Topics: keys, faults, measures, properties, events,\n"
-     "distributions, plots."},
+     "marks (rare situations that a hunt looks for), distributions, plots."},
     {"example", command_example, "[NAME]", "", "list the shipped scenarios, or print one",
      "Lists the scenarios that ship with crashq. With a name, with or without its folder, it prints that scenario:\n"
      "\n"

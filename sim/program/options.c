@@ -20,6 +20,7 @@ static const char *const option_help[][4] = {
      "compare"},
     {"runs", "N", "search N seeds, starting at --seed (default: 1000)", "hunt"},
     {"swarm", NULL, "draw a whole scenario from each seed; FILE is optional, and its keys stay fixed", "hunt"},
+    {"first", NULL, "stop at the first seed that breaks a property or an expectation, and do not reduce it", "hunt"},
     {"for", "TIME", "search for this long, such as 60s, or until --runs seeds are done", "hunt"},
     {"only", "NAME,NAME,...", "only events of these nodes and clients", "trace"},
     {"json", NULL, "print the problems as a JSON array with one object per file", "validate"},
@@ -254,6 +255,8 @@ static gboolean option_take(struct options *options, const char *name, const cha
         options->resume = TRUE;
     } else if (strcmp(name, "swarm") == 0) {
         options->swarm = TRUE;
+    } else if (strcmp(name, "first") == 0) {
+        options->first = TRUE;
     }
     return TRUE;
 }
