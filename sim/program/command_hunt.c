@@ -1,67 +1,17 @@
-/* crashq hunt: searches seeds for failures, groups them by cause, and reduces one run of each group.
- *
- * Only the number of seeds and the first seed of each cause are kept, so memory does not grow with the number of runs.
- * result.json contains them, and is also the state from which `--resume` continues. */
+/* crashq hunt: searches seeds for failures (hunt.h), reduces one run of each cause, and prints the report. */
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/json.h"
 #include "models/base/digest.h"
-#include "sim/program/parallel.h"
-#include "sim/program/repro.h"
+#include "sim/program/hunt.h"
 #include "sim/program/shrink.h"
-#include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 
-#define SLICE 1000u /* seeds between two possible writes of the state */
-#define WRITE_EVERY_US (30 * 1000000)
-#define LIMIT "a limit of the simulator was reached"
+#define NAME_BYTES_MAX 230 /* of a directory; the text of a CHECK can be longer than file systems permit */
+#define REPORT_COLUMNS 110
 
-struct group {
-    char *cause;
-    guint64 seeds, first;
-};
-
-struct hunt {
-    const struct world_shape *shape;
-    const char *directory;
-    char digest[33];            /* of the scenario */
-    guint64 from, runs, wanted; /* first seed; finished runs, of so many */
-    guint64 began;              /* runs that an earlier hunt has finished */
-    gint64 began_us;
-    struct progress progress;
-    GMutex mutex;   /* protects the groups while runs are in progress */
-    GArray *groups; /* struct group */
-};
-
-/* ---- groups ---- */
-
-static void group_clear(void *group)
-{
-    g_free(((struct group *)group)->cause);
-}
-
-static void group_add(struct hunt *hunt, const char *cause, guint64 seeds, guint64 first)
-{
-    guint i = 0;
-    while (i < hunt->groups->len && !g_str_equal(g_array_index(hunt->groups, struct group, i).cause, cause))
-        i++;
-    if (i == hunt->groups->len) {
-        struct group group = {.cause = g_strdup(cause), .first = first};
-        g_array_append_val(hunt->groups, group);
-    }
-    struct group *group = &g_array_index(hunt->groups, struct group, i);
-    group->seeds += seeds;
-    group->first = MIN(group->first, first);
-}
-
-/* The most frequent cause first. */
-static gint groups_compare(gconstpointer a, gconstpointer b)
-{
-    const struct group *x = a, *y = b;
-    return x->seeds != y->seeds ? (x->seeds < y->seeds ? 1 : -1) : x->first < y->first ? -1 : x->first > y->first;
-}
+/* ---- reduced scenarios ---- */
 
 /* The directory of the reduced scenario: "lost-0-failed-after-kill". */
 static char *group_directory(const struct hunt *hunt, const struct group *group)
@@ -72,12 +22,15 @@ static char *group_directory(const struct hunt *hunt, const struct group *group)
             g_string_append_c(name, *at);
         else if (name->len > 0 && name->str[name->len - 1] != '-')
             g_string_append_c(name, '-');
+    if (hunt->swarm != NULL && g_str_has_suffix(name->str, "-"))
+        g_string_truncate(name, name->len - 1);
+    g_string_truncate(name, MIN(name->len, NAME_BYTES_MAX));
     return g_build_filename(hunt->directory, name->str, NULL);
 }
 
 static gboolean group_is_failure(const struct group *group)
 {
-    return !g_str_equal(group->cause, LIMIT);
+    return !g_str_equal(group->cause, HUNT_LIMIT) && !g_str_equal(group->cause, HUNT_NOT_DRAWN);
 }
 
 static gboolean group_is_reduced(const struct hunt *hunt, const struct group *group)
@@ -86,163 +39,23 @@ static gboolean group_is_reduced(const struct hunt *hunt, const struct group *gr
     return g_file_test(repro, G_FILE_TEST_EXISTS);
 }
 
-/* ---- runs ---- */
-
-static void hunt_run(void *context, guint64 task)
-{
-    struct hunt *hunt = context;
-    guint64 seed = hunt->from + hunt->runs + task;
-    int64_t cut_ns;
-    struct failure failure = {0};
-    struct run_result *result = run_one(hunt->shape, seed, FALSE, &cut_ns);
-    g_autofree char *cause = result->failure != NULL && !result->broken           ? g_strdup(LIMIT)
-                             : failure_find(hunt->shape, result, FALSE, &failure) ? failure_text(&failure)
-                                                                                  : NULL;
-    g_mutex_lock(&hunt->mutex);
-    if (cause != NULL)
-        group_add(hunt, cause, 1, seed);
-    g_mutex_unlock(&hunt->mutex);
-    failure_clear(&failure);
-    run_result_free(result);
-}
-
-static guint64 hunt_failures(const struct hunt *hunt)
-{
-    guint64 failures = 0;
-    for (guint i = 0; i < hunt->groups->len; i++)
-        failures += g_array_index(hunt->groups, struct group, i).seeds;
-    return failures;
-}
-
-static void hunt_watch(void *context, guint64 done, gboolean interrupted)
-{
-    struct hunt *hunt = context;
-    g_mutex_lock(&hunt->mutex);
-    g_autofree char *text = g_strdup_printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds, %" G_GUINT64_FORMAT
-                                            " failed, causes: %u",
-                                            hunt->runs + done, hunt->wanted, hunt_failures(hunt), hunt->groups->len);
-    g_mutex_unlock(&hunt->mutex);
-    progress_show(&hunt->progress, hunt->runs + done, hunt->wanted, text);
-    if (interrupted && !hunt->progress.quiet) {
-        progress_end(&hunt->progress);
-        fprintf(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
-    }
-}
-
-/* ---- the state ---- */
-
-static char *hunt_json(const struct hunt *hunt)
-{
-    struct json json = {.text = g_string_new(NULL)};
-    json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", CRASHQ_FORMAT);
-    json_string(&json, "crashq", CRASHQ_VERSION);
-    json_string(&json, "scenario", hunt->shape->scenario->name);
-    json_string(&json, "digest", hunt->digest);
-    json_unsigned(&json, "seed", hunt->from);
-    json_unsigned(&json, "runs", hunt->runs);
-    json_open(&json, "causes", '[');
-    for (guint i = 0; i < hunt->groups->len; i++) {
-        const struct group *group = &g_array_index(hunt->groups, struct group, i);
-        json_open(&json, NULL, '{');
-        json_string(&json, "cause", group->cause);
-        json_unsigned(&json, "seeds", group->seeds);
-        json_unsigned(&json, "first", group->first);
-        json_close(&json, '}');
-    }
-    json_close(&json, ']');
-    json_close(&json, '}');
-    g_string_append_c(json.text, '\n');
-    return g_string_free(json.text, FALSE);
-}
-
-static gboolean number_get(const struct tree_node *map, const char *key, guint64 *ret)
-{
-    const struct tree_node *node = tree_get(map, key);
-    return node != NULL && node->kind == TREE_TEXT &&
-           g_ascii_string_to_unsigned(node->text, 10, 0, G_MAXUINT64, ret, NULL);
-}
-
-static gboolean state_take(struct hunt *hunt, const struct tree_node *root)
-{
-    const struct tree_node *digest = tree_get(root, "digest"), *causes = tree_get(root, "causes");
-    gboolean good = digest != NULL && digest->kind == TREE_TEXT && g_str_equal(digest->text, hunt->digest) &&
-                    number_get(root, "seed", &hunt->from) && number_get(root, "runs", &hunt->runs) && causes != NULL;
-    for (guint i = 0; good && causes->kind == TREE_LIST && i < causes->items->len; i++) {
-        const struct tree_node *cause = tree_get(causes->items->pdata[i], "cause");
-        guint64 seeds, first;
-        good = cause != NULL && cause->kind == TREE_TEXT && number_get(causes->items->pdata[i], "seeds", &seeds) &&
-               number_get(causes->items->pdata[i], "first", &first);
-        if (good)
-            group_add(hunt, cause->text, seeds, first);
-    }
-    return good;
-}
-
-/* Reads the state of an earlier hunt. False: it is of another scenario, or unreadable. JSON is also YAML. */
-static gboolean state_read(struct hunt *hunt)
-{
-    g_autofree char *path = g_build_filename(hunt->directory, "result.json", NULL), *text = NULL;
-    gsize length;
-    if (!g_file_get_contents(path, &text, &length, NULL))
-        return TRUE; /* there is nothing to continue */
-    struct problems problems;
-    problems_init(&problems, path);
-    struct tree_node *root = tree_read(text, length, (struct place){.line = 1, .column = 1}, &problems);
-    gboolean good = root != NULL && state_take(hunt, root);
-    tree_free(root);
-    problems_clear(&problems);
-    if (!good)
-        fprintf(stderr, "crashq: %s is not a hunt of this scenario: start a new one without --resume\n",
-                hunt->directory);
-    return good;
-}
-
-static gboolean hunt_write(const struct hunt *hunt, const struct options *options)
-{
-    const struct scenario *scenario = hunt->shape->scenario;
-    g_autoptr(GPtrArray) recordings = recordings_new();
-    recordings_take(recordings, scenario, scenario->source);
-    g_autofree char *json = hunt_json(hunt), *source = scenario_source(scenario, hunt->from);
-    const struct result_file files[] = {{.name = "result.json", .text = json},
-                                        {.name = "scenario.yaml", .text = source}};
-    return result_write(options, hunt->directory, files, G_N_ELEMENTS(files), recordings);
-}
-
-/* Searches the seeds that are left. False: an error was printed. */
-static gboolean hunt_search(struct hunt *hunt, const struct options *options)
-{
-    gint64 written_us = hunt->began_us;
-    gboolean good = TRUE;
-    while (good && hunt->runs < hunt->wanted && !cli_interrupted()) {
-        hunt->runs += parallel_run(&(struct parallel){.tasks = MIN(SLICE, hunt->wanted - hunt->runs),
-                                                      .jobs = options->jobs,
-                                                      .run = hunt_run,
-                                                      .context = hunt,
-                                                      .watch = hunt_watch});
-        if (g_get_monotonic_time() - written_us < WRITE_EVERY_US)
-            continue;
-        good = hunt_write(hunt, options);
-        written_us = g_get_monotonic_time();
-    }
-    progress_end(&hunt->progress);
-    g_array_sort(hunt->groups, groups_compare);
-    return good;
-}
-
-/* ---- reduced scenarios ---- */
-
 static gboolean group_reduce(const struct hunt *hunt, const struct group *group, const struct options *options)
 {
     if (!group_is_failure(group) || group_is_reduced(hunt, group))
         return TRUE;
     g_autofree char *directory = group_directory(hunt, group);
-    struct shrunk *shrunk = shrink_run(hunt->shape->scenario, group->first, FALSE, options->jobs, options->quiet);
+    struct scenario *drawn = hunt->swarm != NULL ? swarm_draw(hunt->swarm, &group->recipe) : NULL;
+    const struct scenario *scenario = hunt->swarm != NULL ? drawn : hunt->shape->scenario;
+    if (scenario == NULL)
+        return TRUE;
+    struct shrunk *shrunk = drawn != NULL ? shrink_drawn(drawn, options->jobs, options->quiet)
+                                          : shrink_run(scenario, group->first, FALSE, options->jobs, options->quiet);
     struct options inside = *options;
     inside.out = directory;
     gboolean wanted = shrunk != NULL && !cli_interrupted();
-    g_autofree char *text = wanted ? shrunk_write(shrunk, hunt->shape->scenario->file, &inside, directory) : NULL;
+    g_autofree char *text = wanted ? shrunk_write(shrunk, scenario->file, &inside, directory) : NULL;
     shrunk_free(shrunk);
+    scenario_free(drawn);
     return !wanted || text != NULL || cli_interrupted();
 }
 
@@ -262,14 +75,38 @@ static void hunt_forget(const struct hunt *hunt, const struct options *options)
 
 /* ---- the report ---- */
 
-static void hunt_print(const struct hunt *hunt, const struct options *options)
+static gboolean mark_applies(const struct hunt *hunt, guint mark)
+{
+    return hunt->swarm != NULL ||
+           (mark_rows[mark].area == MARK_AREA_JOURNAL) == (hunt->shape->scenario->model == MODEL_JOURNAL);
+}
+
+static void marks_print(const struct hunt *hunt)
+{
+    g_autoptr(GString) missed = g_string_new(NULL);
+    guint marks = 0, reached = 0;
+    gsize column = REPORT_COLUMNS;
+    for (guint mark = 0; mark < MARK_COUNT; mark++) {
+        marks += mark_applies(hunt, mark) ? 1 : 0;
+        reached += hunt->guide.now[mark].seeds > 0;
+        if (!mark_applies(hunt, mark) || hunt->guide.now[mark].seeds > 0)
+            continue;
+        gsize width = strlen(mark_rows[mark].name) + 2;
+        gboolean wraps = column + width > REPORT_COLUMNS;
+        g_string_append(missed, missed->len == 0 ? "; never reached (see 'crashq list marks'):" : ",");
+        g_string_append_printf(missed, "%s %s", wraps ? "\n " : "", mark_rows[mark].name);
+        column = (wraps ? 0 : column) + width;
+    }
+    printf("\nreached %u of %u marks%s\n", reached, marks, missed->str);
+}
+
+static void hunt_print(const struct hunt *hunt, const struct options *options, double runs_per_s)
 {
     guint64 failures = hunt_failures(hunt);
-    double seconds = (double)(g_get_monotonic_time() - hunt->began_us) / 1e6;
     guint jobs = options->jobs != 0 ? options->jobs : g_get_num_processors();
     printf("%s\n\n%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds failed, from seed %" G_GUINT64_FORMAT "\n",
-           hunt->shape->scenario->name, failures, hunt->runs, hunt->from);
-    if (failures == 0 && hunt->runs > 0)
+           hunt->name, failures, hunt->runs, hunt->from);
+    if (failures == 0 && hunt->runs > 0 && hunt->swarm == NULL) /* the seeds of a swarm are not independent */
         printf("with 95 %% confidence, a seed fails with a probability below %.2g %%\n",
                100 * (1 - pow(0.05, 1 / (double)hunt->runs)));
     if (hunt->groups->len > 0)
@@ -280,11 +117,17 @@ static void hunt_print(const struct hunt *hunt, const struct options *options)
         printf("%8" G_GUINT64_FORMAT " %10" G_GUINT64_FORMAT "  %s\n", group->seeds, group->first, group->cause);
         reduced = reduced == NULL && group_is_reduced(hunt, group) ? group : reduced;
     }
-    printf("\nspeed    %.1f runs per second and core\n", (double)(hunt->runs - hunt->began) / seconds / jobs);
+    marks_print(hunt);
+    printf("\nspeed    %.1f runs per second and core\n", runs_per_s / jobs);
+    if (options->for_ns > 0)
+        printf("repeat   with --runs %" G_GUINT64_FORMAT " instead of --for\n", hunt->runs);
     printf("written  %s%s\n", hunt->directory, reduced != NULL ? ", with a short scenario for each cause" : "");
     g_autofree char *directory = reduced != NULL ? group_directory(hunt, reduced) : NULL;
     if (directory != NULL)
         printf("next     crashq trace %s\n", directory);
+    else if (hunt->swarm != NULL && failures > 0)
+        printf("next     crashq run %s/seed-%" G_GUINT64_FORMAT ".yaml\n", hunt->directory,
+               g_array_index(hunt->groups, struct group, 0).first);
 }
 
 static int hunt_status(const struct hunt *hunt)
@@ -298,30 +141,44 @@ static int hunt_status(const struct hunt *hunt)
 
 /* ---- the command ---- */
 
-static int hunt_scenario(struct hunt *hunt, const struct options *options)
+static int hunt_in_directory(struct hunt *hunt, const struct options *options)
 {
-    g_autofree char *explained = scenario_explain(hunt->shape->scenario, 0);
-    digest_text(digest_bytes(explained, strlen(explained), 0), hunt->digest);
     if (!result_directory_usable(hunt->directory))
         return EXIT_IO;
-    if (options->resume && !state_read(hunt))
+    if (options->resume && !hunt_read(hunt))
         return EXIT_USAGE;
     if (!options->resume)
         hunt_forget(hunt, options);
-    hunt->began = hunt->runs;
-    hunt->began_us = g_get_monotonic_time();
-    progress_begin(&hunt->progress, options->quiet);
-    gboolean good = hunt_search(hunt, options) && hunt_write(hunt, options);
-    gint64 searched_us = g_get_monotonic_time() - hunt->began_us;
-    for (guint i = 0; good && i < hunt->groups->len && !cli_interrupted(); i++)
-        good = group_reduce(hunt, &g_array_index(hunt->groups, struct group, i), options);
-    hunt->began_us = g_get_monotonic_time() - searched_us; /* the speed is that of the search */
+    guint64 began = hunt->runs;
+    gint64 began_us = g_get_monotonic_time();
+    int status = hunt_search(hunt);
+    if (status != EXIT_HELD)
+        return status;
+    double runs_per_s = (double)(hunt->runs - began) * 1e6 / (double)MAX(g_get_monotonic_time() - began_us, 1);
+    for (guint i = 0; !options->first && i < hunt->groups->len && !cli_interrupted(); i++)
+        if (!group_reduce(hunt, &g_array_index(hunt->groups, struct group, i), options))
+            return EXIT_IO;
     g_autofree char *json = hunt_json(hunt);
-    if (good && options->json)
+    if (options->json)
         fputs(json, stdout);
-    else if (good)
-        hunt_print(hunt, options);
-    return good ? hunt_status(hunt) : EXIT_IO;
+    else
+        hunt_print(hunt, options, runs_per_s);
+    return hunt_status(hunt);
+}
+
+/* `subject` is a text that decides the outcome of each seed. */
+static int hunt_start(struct hunt *hunt, const char *subject)
+{
+    struct options naming = *hunt->options;
+    naming.runs = 1; /* a hunt can be continued with more runs */
+    gboolean around_file = hunt->swarm != NULL && naming.files->len > 0;
+    g_autofree char *suffix = g_strdup_printf("%shunt-%" G_GUINT64_FORMAT, around_file ? "swarm-" : "", hunt->from);
+    g_autofree char *directory = result_directory(&naming, hunt->name, suffix);
+    g_autoptr(GArray) groups = hunt_groups_new();
+    digest_text(digest_bytes(subject, strlen(subject), 0), hunt->digest);
+    hunt->directory = directory;
+    hunt->groups = groups;
+    return hunt_in_directory(hunt, hunt->options);
 }
 
 static int hunt_file(const struct options *options)
@@ -330,22 +187,51 @@ static int hunt_file(const struct options *options)
     struct scenario *scenario = cli_load(options->files->pdata[0], options, &status);
     if (scenario == NULL)
         return status;
-    struct hunt hunt = {.from = options->seed_given ? options->seed : scenario->seed, .wanted = options->runs};
-    struct options naming = *options;
-    naming.runs = 1; /* a hunt can be continued with more runs */
-    g_autofree char *suffix = g_strdup_printf("hunt-%" G_GUINT64_FORMAT, hunt.from);
-    g_autofree char *directory = result_directory(&naming, scenario->name, suffix);
     struct world_shape *shape = failure_shape(scenario);
-    hunt.directory = directory;
-    hunt.shape = shape;
-    hunt.groups = g_array_new(FALSE, FALSE, sizeof(struct group));
-    g_array_set_clear_func(hunt.groups, group_clear);
-    g_mutex_init(&hunt.mutex);
-    status = hunt_scenario(&hunt, options);
-    g_mutex_clear(&hunt.mutex);
-    g_array_unref(hunt.groups);
+    struct hunt hunt = {.options = options,
+                        .name = scenario->name,
+                        .shape = shape,
+                        .from = options->seed_given ? options->seed : scenario->seed};
+    g_autofree char *explained = scenario_explain(scenario, 0);
+    status = hunt_start(&hunt, explained);
     shape_free(shape);
     scenario_free(scenario);
+    return status;
+}
+
+/* A first scenario shows whether the fixed keys are valid, and has their name and seed. Another release draws other
+ * scenarios, so it cannot continue this hunt. */
+static int hunt_swarm(const struct options *options, const struct swarm *swarm)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    struct scenario *sample = swarm_sample(swarm, &problems);
+    if (sample == NULL) {
+        cli_problems_print(problems);
+        return EXIT_USAGE;
+    }
+    g_autofree char *name =
+        options->only != NULL ? g_strdup_printf("%s (%s)", sample->name, options->only) : g_strdup(sample->name);
+    struct hunt hunt = {
+        .options = options, .name = name, .swarm = swarm, .from = options->seed_given ? options->seed : sample->seed};
+    g_autofree char *fixed = tree_inline(swarm->fixed), *drawn = scenario_explain(sample, 0);
+    g_autofree char *subject = g_strconcat("swarm " CRASHQ_VERSION " ", fixed, drawn, NULL);
+    scenario_free(sample);
+    return hunt_start(&hunt, subject);
+}
+
+static int hunt_fixed_keys(const struct options *options)
+{
+    const char *file = options->files->len > 0 ? options->files->pdata[0] : NULL;
+    const char *const *sets = (const char *const *)options->sets->pdata;
+    g_autoptr(GPtrArray) problems = NULL;
+    bool io_error = false;
+    struct tree_node *fixed = scenario_read_tree(file, options->only, sets, &problems, &io_error);
+    cli_problems_print(problems);
+    if (fixed == NULL)
+        return io_error ? EXIT_IO : EXIT_USAGE;
+    const struct swarm swarm = {.fixed = fixed, .file = file != NULL ? file : "swarm", .sets = sets};
+    int status = hunt_swarm(options, &swarm);
+    tree_free(fixed);
     return status;
 }
 
@@ -355,10 +241,10 @@ int command_hunt(int argc, char **argv)
     if (!options_parse(&options, "hunt", argc, argv))
         return EXIT_USAGE;
     int status = EXIT_USAGE;
-    if (options.files->len != 1)
-        fprintf(stderr, "crashq: hunt takes one scenario. Try: crashq hunt scenarios/nothing-lost.yaml --runs 1000\n");
-    else if (options.resume || result_directory_available(&options))
-        status = hunt_file(&options);
+    if (options.files->len > 1 || (options.files->len == 0 && !options.swarm))
+        fprintf(stderr, "crashq: hunt takes one scenario, or draws its own. Try: crashq hunt --swarm --for 60s\n");
+    else if (result_directory_available(&options))
+        status = options.swarm ? hunt_fixed_keys(&options) : hunt_file(&options);
     options_clear(&options);
     return status;
 }

@@ -1,183 +1,24 @@
 /* Reduces a failing run. First, the faults of the run are recorded, and replaced by explicit ones at fixed times. Then
  * parts of the scenario are removed and values are simplified, again and again, as long as the scenario still fails for
- * the same cause (delta debugging).
- *
- * Each change also changes the random values, so a candidate is tried with several seeds. Candidates run in parallel;
- * the first in their order that fails is taken, whichever run ends first. */
+ * the same cause (delta debugging). */
 #include "sim/program/shrink.h"
 
 #include <string.h>
 
 #include "models/base/units.h"
 #include "sim/program/explicit_faults.h"
-#include "sim/program/parallel.h"
+#include "sim/program/shrink_try.h"
 #include "sim/program/simpler.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/value.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/search/swarm.h"
 
 enum {
-    SEEDS_MIN = 4, /* tried for each candidate */
-    SEEDS_MAX = 24,
-    EVENTS = 100000, /* simulated for each candidate, within these bounds */
-    LONGER = 2,      /* times the events of the shortest scenario: a candidate with more is not shorter */
+    ENDLESS_EVENTS = 200000, /* assumed for a run that does not end, to bound its candidates */
     CANDIDATES = 12, /* removals that are tried together */
     ROUNDS_MAX = 6,
 };
-
-struct shrinking {
-    const char *file;
-    struct tree_node *tree; /* the shortest scenario so far that fails */
-    guint64 seed;           /* ... with this seed */
-    int64_t broke_ns;       /* ... at this time */
-    guint64 events;         /* ... after so many events in all */
-    char *explained;        /* ... and with all defaults */
-    gboolean runs_are_short;
-    struct failure failure;
-    guint jobs;
-    struct progress progress;
-    guint64 runs;
-};
-
-/* ---- trying candidates ---- */
-
-struct batch {
-    struct shrinking *shrinking;
-    GPtrArray *shapes; /* struct world_shape; NULL: not a valid scenario */
-    guint64 seeds[SEEDS_MAX];
-    guint seed_count;
-    GMutex mutex;  /* protects the following members */
-    guint64 found; /* the first task that failed for the same cause */
-    int64_t broke_ns;
-    guint64 events, runs;
-};
-
-/* NULL: the tree is not a valid scenario. */
-static struct scenario *tree_load(const char *file, const struct tree_node *tree)
-{
-    g_autofree char *yaml = tree_yaml(tree);
-    g_autoptr(GPtrArray) problems = NULL;
-    return scenario_load_bytes(file, yaml, strlen(yaml), NULL, &problems);
-}
-
-static void batch_run(void *context, guint64 task)
-{
-    struct batch *batch = context;
-    const struct world_shape *shape = batch->shapes->pdata[task / batch->seed_count];
-    g_mutex_lock(&batch->mutex);
-    gboolean wanted = shape != NULL && task < batch->found;
-    batch->runs += wanted ? 1 : 0;
-    g_mutex_unlock(&batch->mutex);
-    int64_t at_ns;
-    guint64 seed = batch->seeds[task % batch->seed_count], events_max = LONGER * batch->shrinking->events + EVENTS;
-    struct run_result *result = wanted ? run_one_short(shape, seed, events_max) : NULL;
-    gboolean repeats = result != NULL && failure_repeats(&batch->shrinking->failure, shape, result, &at_ns);
-    g_mutex_lock(&batch->mutex);
-    if (repeats && task < batch->found) {
-        batch->found = task;
-        batch->broke_ns = at_ns;
-        batch->events = result->totals.events;
-    }
-    g_mutex_unlock(&batch->mutex);
-    run_result_free(result);
-}
-
-static void batch_watch(void *context, guint64 done, gboolean interrupted)
-{
-    struct shrinking *shrinking = ((struct batch *)context)->shrinking;
-    const struct tree_node *faults = tree_get(shrinking->tree, "faults");
-    g_autofree char *text = g_strdup_printf("shrinking: %" G_GUINT64_FORMAT " runs, %u faults left", shrinking->runs,
-                                            faults != NULL ? faults->items->len : 0);
-    (void)done;
-    (void)interrupted;
-    progress_show(&shrinking->progress, 0, 0, text);
-}
-
-/* The current seed is the most likely to fail again. As soon as runs are short, the seed 1 is tried first, because it
- * needs no key. The shorter the runs are, the more seeds are tried, because rare failures need them. */
-static guint seeds_choose(const struct shrinking *shrinking, guint64 *seeds)
-{
-    guint count = 0, wanted = (guint)CLAMP(EVENTS / MAX(shrinking->events, 1), SEEDS_MIN, SEEDS_MAX);
-    seeds[count++] = shrinking->runs_are_short ? 1 : shrinking->seed;
-    if (shrinking->seed != 1)
-        seeds[count++] = shrinking->runs_are_short ? shrinking->seed : 1;
-    for (guint64 seed = 2; count < wanted; seed++)
-        if (seed != shrinking->seed)
-            seeds[count++] = seed;
-    return wanted;
-}
-
-static void shape_unref(gpointer data)
-{
-    struct world_shape *shape = data;
-    if (shape == NULL)
-        return;
-    struct scenario *scenario = (struct scenario *)(guintptr)shape->scenario;
-    shape_free(shape);
-    scenario_free(scenario);
-}
-
-static void tree_unref(gpointer tree)
-{
-    tree_free(tree);
-}
-
-static void candidate_take(struct shrinking *shrinking, struct tree_node *tree, const struct scenario *scenario,
-                           guint64 seed)
-{
-    tree_free(shrinking->tree);
-    g_free(shrinking->explained);
-    shrinking->tree = tree;
-    shrinking->seed = seed;
-    shrinking->explained = scenario_explain(scenario, 1);
-}
-
-/* Tries the candidates (struct tree_node), and takes the first one that fails for the same cause. Returns its index, or
- * -1. Frees the candidates. */
-static int candidates_try(struct shrinking *shrinking, GPtrArray *candidates)
-{
-    struct batch batch = {.shrinking = shrinking, .found = G_MAXUINT64};
-    batch.shapes = g_ptr_array_new_with_free_func(shape_unref);
-    batch.seed_count = seeds_choose(shrinking, batch.seeds);
-    for (guint i = 0; i < candidates->len; i++) {
-        struct scenario *scenario = tree_load(shrinking->file, candidates->pdata[i]);
-        g_ptr_array_add(batch.shapes, scenario != NULL ? failure_shape(scenario) : NULL);
-    }
-    g_mutex_init(&batch.mutex);
-    parallel_run(&(struct parallel){.tasks = (guint64)candidates->len * batch.seed_count,
-                                    .jobs = shrinking->jobs,
-                                    .run = batch_run,
-                                    .context = &batch,
-                                    .watch = batch_watch});
-    g_mutex_clear(&batch.mutex);
-    shrinking->runs += batch.runs;
-    int index = -1;
-    if (batch.found != G_MAXUINT64 && !cli_interrupted()) {
-        index = (int)(batch.found / batch.seed_count);
-        const struct world_shape *shape = batch.shapes->pdata[index];
-        struct tree_node *tree = candidates->pdata[index];
-        candidates->pdata[index] = NULL;
-        shrinking->broke_ns = batch.broke_ns;
-        shrinking->events = batch.events;
-        candidate_take(shrinking, tree, shape->scenario, batch.seeds[batch.found % batch.seed_count]);
-    }
-    g_ptr_array_unref(batch.shapes);
-    g_ptr_array_unref(candidates);
-    return index;
-}
-
-static GPtrArray *candidates_new(void)
-{
-    return g_ptr_array_new_with_free_func(tree_unref);
-}
-
-/* Frees the candidate. */
-static void candidate_try(struct shrinking *shrinking, struct tree_node *candidate)
-{
-    GPtrArray *candidates = candidates_new();
-    g_ptr_array_add(candidates, candidate);
-    candidates_try(shrinking, candidates);
-}
 
 /* ---- removing parts ---- */
 
@@ -563,6 +404,76 @@ struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolea
         shrunk = shrunk_new(&shrinking);
         g_free(shrinking.explained);
     }
+    progress_end(&shrinking.progress);
+    run_result_free(result);
+    shape_free(shape);
+    return shrunk;
+}
+
+/* ---- drawn scenarios ---- */
+
+/* The drawn keys, with the failed expectation. The random values of a fault depend on its name, so each gets the name
+ * of its position: the others then strike as before when one is removed. */
+static struct tree_node *tree_of_drawn(const struct scenario *scenario, const struct failure *failure)
+{
+    struct tree_node *full = tree_of_failure(scenario, failure), *tree = tree_collection(TREE_MAP, full->at);
+    g_autofree char *name = shrink_drawn_cause(failure);
+    tree_put(tree, "name", tree_text(name, tree->at));
+    for (guint i = 0; i < full->items->len; i += 2) {
+        const char *key = ((const struct tree_node *)full->items->pdata[i])->text;
+        const struct tree_node *value = tree_get(key_stays(key) ? full : scenario->source, key);
+        if (value != NULL && tree_get(tree, key) == NULL)
+            tree_put(tree, key, tree_copy(value));
+    }
+    const struct tree_node *faults = tree_get(tree, "faults");
+    for (guint i = 0; faults != NULL && i < faults->items->len; i++)
+        tree_put(faults->items->pdata[i], "name", tree_take(tree_get(full, "faults")->items->pdata[i], "name"));
+    tree_free(full);
+    return tree;
+}
+
+/* Removes halves of the list of faults, then quarters, and so on. */
+static void faults_thin(struct shrinking *shrinking)
+{
+    const struct tree_node *faults = tree_get(shrinking->tree, "faults");
+    for (guint size = faults != NULL ? faults->items->len : 0; size > 0; size /= 2)
+        for (guint from = 0; from + size <= tree_get(shrinking->tree, "faults")->items->len;) {
+            struct tree_node *copy = tree_copy(shrinking->tree);
+            g_ptr_array_remove_range(tree_get(copy, "faults")->items, from, size);
+            from += candidate_try(shrinking, copy) ? 0 : size;
+        }
+}
+
+/* Settings go while faults still recur, because such a scenario fails with many seeds. */
+static void drawn_reduce(struct shrinking *shrinking)
+{
+    drain_cut(shrinking);
+    faults_thin(shrinking);
+    parts_remove(shrinking);
+    if (shrinking->endless)
+        return;
+    shrinking_reduce(shrinking);
+}
+
+struct shrunk *shrink_drawn(const struct scenario *scenario, guint jobs, gboolean quiet)
+{
+    struct shrinking shrinking = {.file = scenario->file, .seed = scenario->seed, .jobs = jobs, .drawn = TRUE};
+    struct world_shape *shape = failure_shape(scenario);
+    struct shrunk *shrunk = NULL;
+    progress_begin(&shrinking.progress, quiet);
+    struct run_result *result = run_one_bounded(shape, scenario->seed, swarm_events_max(scenario));
+    if (failure_find(shape, result, FALSE, &shrinking.failure)) {
+        shrinking.tree = tree_of_drawn(scenario, &shrinking.failure);
+        shrinking.explained = scenario_explain(scenario, 1);
+        shrinking.endless = result->failure != NULL && !result->broken;
+        shrinking.broke_ns = shrinking.failure.broke_ns;
+        shrinking.events = shrinking.endless ? ENDLESS_EVENTS : result->totals.events;
+        drawn_reduce(&shrinking);
+        shrunk = shrunk_new(&shrinking);
+        g_free(shrinking.explained);
+    }
+    if (shrinking.endless)
+        g_clear_pointer(&shrunk, shrunk_free);
     progress_end(&shrinking.progress);
     run_result_free(result);
     shape_free(shape);

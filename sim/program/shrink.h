@@ -15,6 +15,11 @@ struct shrunk {
  * failures. After an interrupt later on, the result is the shortest scenario so far. The result does not depend on
  * `jobs`. */
 struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolean findings, guint jobs, gboolean quiet);
+/* The same for a scenario of the swarm, with its seed. Its faults overlap, so the last one before the failure is no
+ * part of the cause. The result is also NULL if the run never ends, and no shorter one that ends fails. */
+struct shrunk *shrink_drawn(const struct scenario *scenario, guint jobs, gboolean quiet);
+/* This cause, such as "durability broken"; free it with g_free(). */
+char *shrink_drawn_cause(const struct failure *failure);
 void shrunk_free(struct shrunk *shrunk);
 /* command_shrink.c: runs the short scenario, and writes its results. `file` is the file of the original scenario.
  * Returns its text, which names the copies of recorded traffic; free it with g_free(). NULL: an error was printed, or

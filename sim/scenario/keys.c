@@ -59,6 +59,8 @@
      .line = "monitor: time between polls; failed when the last heartbeat is older than 1.5 intervals"}
 
 const struct key keys[] = {
+    {IN_SCENARIO, "schema", KEY_OWN, .line = "format of the file; an older crashq refuses a newer format by its number",
+     .not_drawn = NO_EFFECT},
     {IN_SCENARIO, "name", KEY_OWN, .line = "title in reports (default: the name of the file)", .not_drawn = NO_EFFECT},
     {IN_SCENARIO, "description", KEY_TEXT, FIELD(scenario, description),
      .line = "purpose of the scenario; can span lines after > or |", .not_drawn = NO_EFFECT},
@@ -68,7 +70,7 @@ const struct key keys[] = {
     {IN_SCENARIO, "seed", KEY_COUNT, FIELD(scenario, seed), .fallback = "1",
      .line = "seed of all random values; --seed overrides it", .not_drawn = "it is the seed of the hunt"},
     {IN_SCENARIO, "duration", KEY_DURATION, FIELD(scenario, duration_ns), .min = 1, .fallback = "60s",
-     .line = "length of the load phase, in which producers publish", .range = "<2..30>s"},
+     .line = "length of the load phase, in which producers publish", .range = "4*<2..20>s|<30..60>s"},
     {IN_SCENARIO, "warm-up", KEY_DURATION, FIELD(scenario, warm_up_ns), .fallback = "0s",
      .line = "first part of the load phase, which is not measured", .not_drawn = ONLY_MEASURES},
     {IN_SCENARIO, "drain", KEY_MAP, .inner = IN_DRAIN, .line = "time after the load phase"},
@@ -97,7 +99,7 @@ const struct key keys[] = {
      .not_drawn = ONE_SCENARIO},
 
     {IN_DRAIN, "for", KEY_DURATION, FIELD(scenario, drain_ns), .fallback = "30s",
-     .line = "time to deliver the remaining messages; undelivered ones then count as missing", .range = "5*-|60s"},
+     .line = "time to deliver the remaining messages; undelivered ones then count as missing", .range = "<15..30>s"},
     {IN_DRAIN, "heal", KEY_WORD, FIELD(scenario, heal), .words = "none|all", .fallback = "all",
      .line = "all: faults end and nodes restart after the load phase; none: they stay", .range = "5*-|none"},
 
@@ -271,7 +273,7 @@ const struct key keys[] = {
     {IN_PRODUCER, "closed-loop", KEY_OWN, .inner = IN_CLOSED_LOOP, .line = "a new message as soon as one is answered",
      .range = "{}"},
     {IN_PRODUCER, "messages", KEY_COUNT, FIELD(scenario_producer, messages), .min = 1, .zero = "unlimited",
-     .fallback = "unlimited", .line = "each client stops after this number of messages", .range = "-|<messages>"},
+     .fallback = "unlimited", .line = "each client stops after this number of messages", .range = "5*-|<messages>"},
     {IN_PRODUCER, "size", KEY_SIZE, FIELD(scenario_producer, size_bytes), .min = 1, .max = 1 << 27, .fallback = "256B",
      .line = "size of a message", .range = "3*-|<1..8000>B"},
     {IN_PRODUCER, "confirms", KEY_BOOL, FIELD(scenario_producer, confirms), .fallback = "true",
@@ -295,7 +297,7 @@ const struct key keys[] = {
 
     {IN_RETRY, "timeout", KEY_DURATION, FIELD(scenario_producer, retry_timeout_ns), .min = MS, .zero = "never",
      .fallback = "10s", .line = "without an answer for this long, the client reconnects and sends again",
-     .range = "3*-|2*never|2*<500..5000>ms"},
+     .range = "-|4*never|<500..5000>ms"},
     {IN_RETRY, "attempts", KEY_COUNT, FIELD(scenario_producer, attempts_max), .min = 1, .zero = "unlimited",
      .fallback = "unlimited", .line = "limit of sends per message; 1: it is never sent again", .range = "8*-|<1..3>"},
     {IN_RETRY, "backoff", KEY_RANGE, .offset = offsetof(struct scenario_producer, backoff_min_ns), .bytes = 16,
@@ -361,7 +363,7 @@ const struct key keys[] = {
     {IN_WHEN, "of", KEY_OWN,
      .line = "the nodes or clients (S) that it happens to, or its queue: queue Q (default any)"},
     {IN_WHEN, "nth", KEY_COUNT, FIELD(scenario_trigger, nth), .min = 1, .fallback = "1",
-     .line = "which of these events, counted since the cluster started (0 s)", .range = "<1..12>"},
+     .line = "which of these events, counted since the cluster started (0 s)", .range = "2*1|<1..6>"},
 
     {IN_JUDGE, "every-run", KEY_OWN, .line = "condition that each run must meet; {lost: 0} is short for it"},
     {IN_JUDGE, "mean", KEY_OWN, .line = "expected mean over the runs, with its tolerance: 2s +- 1%"},
@@ -534,8 +536,6 @@ static char *keys_named(enum key_place place)
 
 char *key_hint(enum key_place place, const char *name)
 {
-    if (place == IN_FAULT && g_str_equal(name, "crash"))
-        return g_strdup(": write 'kill' (the process dies) or 'power-off' (the machine dies)");
     struct nearest nearest = {.text = name};
     const struct key *elsewhere = NULL;
     for (const struct key *key = keys_of(place); key->name; key++)

@@ -29,7 +29,7 @@ static void kind_missing(struct loading *loading, const struct tree_node *map)
     g_autoptr(GString) all = g_string_new(NULL);
     for (size_t i = 0; fault_kinds[i]; i++)
         enumerate(all, fault_kinds[i]->keys[0].name, !fault_kinds[i + 1], " or ");
-    if (!bind_has_unknown(IN_FAULT, map) && !tree_get(map, "crash"))
+    if (!bind_has_unknown(IN_FAULT, map))
         problem_add(&loading->problems, map->at, "a fault needs its action: %s", all->str);
 }
 

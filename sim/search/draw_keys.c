@@ -1,0 +1,81 @@
+/* Walks through the table of keys, and draws each key that the scenario does not have yet. The order of the table
+ * matters: clients can name only the nodes and queues before them. */
+#include "sim/search/drawing.h"
+
+/* Queues are named q1, q2, ..., producers p1, p2, ... */
+static struct tree_node *entries_new(const struct key *key, uint32_t count, struct place at)
+{
+    struct tree_node *entries = tree_collection(key->shape == KEY_NAMED ? TREE_MAP : TREE_LIST, at);
+    for (uint32_t i = 0; i < count; i++) {
+        g_autofree char *name = g_strdup_printf("%c%u", key->name[0], i + 1);
+        if (key->shape == KEY_NAMED)
+            tree_put(entries, name, tree_collection(TREE_MAP, at));
+        else
+            g_ptr_array_add(entries->items, tree_collection(TREE_MAP, at));
+    }
+    return entries;
+}
+
+static void entries_draw(struct drawing *drawing, const struct key *key, struct tree_node *entries, uint64_t path)
+{
+    guint step = entries->kind == TREE_MAP ? 2 : 1;
+    for (guint i = 0; i < entries->items->len / step; i++) {
+        struct tree_node *entry = entries->items->pdata[i * step + step - 1];
+        drawing->entry = i;
+        if (entry->kind == TREE_MAP)
+            keys_draw(drawing, key->inner, entry, path_below(path, "entry", i));
+    }
+    drawing->entry = 0;
+}
+
+static void inside_draw(struct drawing *drawing, const struct key *key, struct tree_node *value, uint64_t path)
+{
+    if (key->shape == KEY_NAMED || key->shape == KEY_LIST)
+        entries_draw(drawing, key, value, path);
+    else if (key->inner != IN_SCENARIO)
+        keys_draw(drawing, key->inner, value, path);
+}
+
+/* NULL: the key is left out. */
+static struct tree_node *value_draw(struct drawing *drawing, const struct key *key, const char *range, uint64_t path)
+{
+    struct stream dice = drawing_dice(drawing, path);
+    struct place at = drawing_place(path);
+    if (key->shape == KEY_NAMED || key->shape == KEY_LIST) {
+        uint32_t count = drawing_count(drawing, range, &dice);
+        if (key->inner != IN_FAULT)
+            return entries_new(key, count, at);
+        struct tree_node *list = tree_collection(TREE_LIST, at);
+        faults_draw(drawing, list, count, path);
+        return list;
+    }
+    g_autofree char *text = drawing_text(drawing, range, &dice);
+    return text == NULL ? NULL : g_str_equal(text, "{}") ? tree_collection(TREE_MAP, at) : tree_text(text, at);
+}
+
+void key_draw(struct drawing *drawing, const struct key *key, struct tree_node *map, uint64_t path)
+{
+    uint64_t own = path_below(path, key->name, 0);
+    struct tree_node *value = tree_get(map, key->name);
+    if (value != NULL) {
+        if (value->kind == TREE_MAP && key->shape != KEY_LIST && key->not_drawn == NULL)
+            inside_draw(drawing, key, value, own);
+        return;
+    }
+    g_autofree char *range = drawing_gave_up(drawing, own) ? NULL : rules_range(drawing, key, map, path);
+    value = range != NULL ? value_draw(drawing, key, range, own) : NULL;
+    if (value == NULL)
+        return;
+    tree_put(map, key->name, value);
+    if (value->kind != TREE_TEXT && key->inner != IN_FAULT)
+        inside_draw(drawing, key, value, own);
+    if (value->kind != TREE_TEXT && value->items->len == 0 && !key->optional)
+        tree_remove(map, key->name);
+}
+
+void keys_draw(struct drawing *drawing, enum key_place place, struct tree_node *map, uint64_t path)
+{
+    for (const struct key *key = keys_of(place); key->name != NULL; key++)
+        if (key->place == place)
+            key_draw(drawing, key, map, path);
+}

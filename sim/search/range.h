@@ -1,0 +1,33 @@
+/* The language in which the table of keys says what the swarm draws, such as "3*-|never|exponential(<1..50>ms)":
+ *
+ *     a|b       one of these alternatives
+ *     3*a       this alternative has the weight 3 instead of 1
+ *     -         the key is left out, and has its default
+ *     {}        a mapping, whose keys are drawn in turn
+ *     <1..50>   a whole number; each order of magnitude is equally likely
+ *     <node>    a value that depends on the scenario; draw_names.c lists these names */
+#ifndef CRASHQ_SEARCH_RANGE_H
+#define CRASHQ_SEARCH_RANGE_H
+
+#include <glib.h>
+
+#include "models/base/draw.h"
+#include "sim/scenario/keys.h"
+
+/* Appends the value of <name>. False: the scenario has none, so the key is left out. */
+typedef bool (*range_namer)(const void *context, const char *name, struct stream *dice, GString *to);
+
+/* Draws a value, which the caller frees. NULL: the key is left out. */
+char *range_draw(const char *range, struct stream *dice, range_namer namer, const void *context);
+/* <least..most>, with least >= 1. */
+uint64_t range_number(struct stream *dice, uint64_t least, uint64_t most);
+/* The range of a key, which the caller frees. If its row has none: all its words, or a quarter to four times its
+ * default. NULL: the key is not drawn, or its row does not say enough. */
+char *range_of_key(const struct key *key);
+
+static inline uint32_t dice_below(struct stream *dice, uint32_t count)
+{
+    return (uint32_t)draw_below(stream_next(dice), count);
+}
+
+#endif
