@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "sim/program/cli.h"
-#include "sim/program/definitions.h"
+#include "sim/import/definitions.h"
 
 int command_import(int argc, char **argv)
 {

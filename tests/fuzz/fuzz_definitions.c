@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "sim/program/definitions.h"
+#include "sim/import/definitions.h"
 #include "sim/scenario/load.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

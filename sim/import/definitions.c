@@ -3,7 +3,7 @@
  * Each queue gets a consumer, and each binding a producer whose key matches it. Queues that receive no message then get
  * a producer of their own. To find them, the scenario is loaded once without replication, because messages cannot enter
  * several queues of a cluster yet. */
-#include "sim/program/definitions.h"
+#include "sim/import/definitions.h"
 
 #include <string.h>
 
