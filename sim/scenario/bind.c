@@ -74,13 +74,23 @@ static struct scenario_table *table_find(struct scenario *scenario, const char *
     return NULL;
 }
 
+char *bind_columns(struct loading *loading, const char *file, struct columns *ret)
+{
+    char *problem = columns_read(loading->directory, file, ret);
+    if (!problem && ret->note) {
+        problem_note(&loading->problems, (struct place){0}, true, "%s", ret->note);
+        g_clear_pointer(&ret->note, g_free);
+    }
+    return problem;
+}
+
 static char *table_read(struct loading *loading, const char *file, struct variate *variate)
 {
     struct scenario *scenario = loading->scenario;
     struct scenario_table *table = table_find(scenario, file);
     if (!table) {
         struct columns columns;
-        char *problem = columns_read(loading->directory, file, &columns);
+        char *problem = bind_columns(loading, file, &columns);
         if (problem)
             return problem;
         g_free(columns.sizes);

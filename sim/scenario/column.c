@@ -4,127 +4,238 @@
 #include "sim/scenario/column.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <glib.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
-#include "models/base/units.h"
+#include "sim/scenario/pasted.h"
+#include "sim/scenario/sheet.h"
+#include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
 
-__extension__ typedef unsigned __int128 wide;
+enum { TITLE_LINES_MAX = 20, SIZE_DECIMALS = 6, SIZE_ONE = 1000000 };
 
-enum { FILE_MAX_BYTES = 256 << 20 };
+#define NO_COLUMN G_MAXUINT
 
-static char *file_map(const char *path, const char *name, GMappedFile **ret)
+struct table {
+    const char *name;
+    struct sheet rows; /* after the header */
+    guint width, time, size;
+    int decimals; /* of a time in nanoseconds */
+    char mark;    /* before decimals; 0: no number proves it */
+};
+
+/* The text with a line feed after each line, and without typographic spaces. */
+static char *file_read(const char *path, const char *name, char **ret_text)
 {
-    int file = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
     struct stat about;
-    if (file < 0 || fstat(file, &about) < 0 || !S_ISREG(about.st_mode)) {
-        if (file >= 0)
-            close(file);
-        return g_strdup_printf("cannot read '%s': %s", name, file < 0 ? g_strerror(errno) : "not a regular file");
-    }
-    bool fits = about.st_size > 0 && about.st_size <= FILE_MAX_BYTES;
-    *ret = fits ? g_mapped_file_new_from_fd(file, FALSE, NULL) : NULL;
-    close(file);
-    return *ret ? NULL : g_strdup_printf("cannot read '%s': the file is empty or larger than 256 MiB", name);
+    int failed = stat(path, &about);
+    if (failed || !S_ISREG(about.st_mode))
+        return g_strdup_printf("cannot read '%s': %s", name, failed ? g_strerror(errno) : "not a regular file");
+    gsize length;
+    g_autoptr(GError) error = NULL;
+    g_autofree char *text = text_file_read(path, &length, &error);
+    if (!text)
+        return g_strdup_printf("'%s': %s", name, error->message);
+    if (strlen(text) < length)
+        return g_strdup_printf("'%s' is not a text file: it contains a zero byte", name);
+    if (!strchr(text, '\n'))
+        g_strdelimit(text, "\r", '\n');
+    pasted_fence_blank(text);
+    struct place first;
+    char *repaired = pasted_repaired(text, length, &first);
+    *ret_text = repaired ? repaired : g_steal_pointer(&text);
+    return NULL;
 }
 
-/* The unit of a column name such as `time_ms`, in nanoseconds; 0 if the name has no unit. */
-static uint64_t header_unit(const char *name, size_t length)
+/* ---- the header ---- */
+
+/* Whether the name of a column ends with this unit: time_ms, Time (ms) or time [ms], but not messages/s. */
+static bool name_has_unit(const char *name, const char *unit)
+{
+    size_t end = strlen(name), length = strlen(unit);
+    end -= end > 0 && strchr(")]", name[end - 1]);
+    return end > length + 1 && g_ascii_strncasecmp(name + end - length, unit, length) == 0 &&
+           strchr("_- ([", name[end - length - 1]);
+}
+
+/* The digits between the unit of a column and nanoseconds; -1 if it is no column of times. */
+static int time_decimals(const char *name)
 {
     static const struct {
-        const char *ending;
-        uint64_t factor;
-    } units[] = {{"_ns", 1}, {"_us", NS_PER_US}, {"_ms", NS_PER_MS}, {"_s", NS_PER_S}};
-    for (size_t i = 0; i < G_N_ELEMENTS(units); i++) {
-        size_t ending = strlen(units[i].ending);
-        if (length > ending && strncmp(name + length - ending, units[i].ending, ending) == 0)
-            return units[i].factor;
+        const char *unit;
+        int decimals;
+    } units[] = {{"ns", 0}, {"us", 3}, {"\u00b5s", 3}, {"ms", 6}, {"s", 9}, {"sec", 9}, {"seconds", 9}};
+    for (size_t i = 0; i < G_N_ELEMENTS(units); i++)
+        if (name_has_unit(name, units[i].unit))
+            return units[i].decimals;
+    return -1;
+}
+
+/* Reads a row with the separator that gives the most cells. */
+static char **widest_row(struct sheet *sheet)
+{
+    const struct sheet start = *sheet;
+    size_t length = strcspn(start.next, "\n");
+    sheet->separator = '\0';
+    char **widest = sheet_row(sheet);
+    for (const char *separator = ",;\t|"; widest && *separator; separator++) {
+        struct sheet tried = {.next = start.next, .line = start.line, .separator = *separator};
+        g_auto(GStrv) cells = memchr(start.next, *separator, length) ? sheet_row(&tried) : NULL;
+        if (cells && (!sheet->separator || g_strv_length(cells) > g_strv_length(widest))) {
+            g_strfreev(widest);
+            widest = g_steal_pointer(&cells);
+            *sheet = tried;
+        }
     }
-    return 0;
+    return widest;
 }
 
-/* Reads a number and multiplies it by `factor`, rounded to nearest. Returns false if the time exceeds 100 years. */
-static bool time_read(const char **at, uint64_t factor, int64_t *ret_ns)
+/* Skips titles, but no numbers. Returns NULL if there is no header. */
+static char **header_find(struct sheet *sheet)
 {
-    struct decimal number;
-    if (!decimal_scan(at, &number))
-        return false;
-    wide product = (wide)number.digits * factor;
-    for (; number.scale > 1; number.scale--)
-        product /= 10;
-    if (number.scale == 1)
-        product = (product + 5) / 10;
-    *ret_ns = (int64_t)product;
-    return product <= (uint64_t)DURATION_MAX_NS;
+    while (*sheet->next && sheet->line <= TITLE_LINES_MAX) {
+        g_auto(GStrv) cells = widest_row(sheet);
+        for (guint i = 0; cells && cells[i]; i++)
+            if (time_decimals(cells[i]) >= 0)
+                return g_steal_pointer(&cells);
+        int64_t number;
+        if (!cells || (cells[0] && sheet_number(cells[0], '.', 0, &number)))
+            break;
+    }
+    return NULL;
 }
 
-static bool size_read(const char **at, uint32_t *ret)
+static char *header_read(struct table *table, GString *unused)
 {
-    struct decimal number;
-    if (**at != ',')
-        return false;
-    (*at)++;
-    if (!decimal_scan(at, &number) || number.scale > 0 || number.digits == 0 || number.digits > UINT32_MAX)
-        return false;
-    *ret = (uint32_t)number.digits;
-    return true;
+    g_auto(GStrv) names = header_find(&table->rows);
+    if (!names)
+        return g_strdup_printf("'%s' needs a header line with columns and units, such as time_s, latency_ms "
+                               "or time_s,size_bytes",
+                               table->name);
+    table->width = g_strv_length(names);
+    for (guint i = 0; names[i]; i++) {
+        g_autofree char *shown = problem_shown(names[i]);
+        bool time = time_decimals(names[i]) >= 0, size = !time && g_ascii_strncasecmp(names[i], "size", 4) == 0;
+        guint *column = time ? &table->time : &table->size;
+        if (size && !name_has_unit(names[i], "bytes"))
+            return g_strdup_printf("'%s': the column '%s' needs sizes in bytes, and the name size_bytes", table->name,
+                                   shown);
+        if ((time || size) && *column != NO_COLUMN)
+            return g_strdup_printf("'%s': '%s' is a second column of %s: keep only one", table->name, shown,
+                                   time ? "times" : "sizes");
+        if (time || size)
+            *column = i;
+        else if (*shown)
+            g_string_append_printf(unused, "%s'%s'", unused->len > 0 ? ", " : "", shown);
+    }
+    table->decimals = time_decimals(names[table->time]);
+    return NULL;
 }
 
-static char *rows_read(const char *name, char *text, uint64_t factor, bool sized, struct columns *ret)
+/* ---- rows ---- */
+
+static const char *cell_at(char **cells, guint column)
+{
+    return column < g_strv_length(cells) ? cells[column] : "";
+}
+
+/* A file has one decimal mark. The first number that proves one decides. */
+static char mark_find(const struct table *table)
+{
+    char mark = '\0';
+    for (struct sheet rows = table->rows; *rows.next && !mark;) {
+        g_auto(GStrv) cells = sheet_row(&rows);
+        if (!cells)
+            break;
+        mark = sheet_number_mark(cell_at(cells, table->time));
+        if (!mark)
+            mark = sheet_number_mark(cell_at(cells, table->size));
+    }
+    return mark;
+}
+
+/* Without a proof, a point is a decimal mark, except where semicolons suggest a country that writes 1.250,5. */
+static char *number_read(const struct table *table, const char *cell, bool is_size, int64_t *ret)
+{
+    bool doubtful = !table->mark && sheet_number_is_ambiguous(cell) &&
+                    (is_size || strchr(cell, ',') || table->rows.separator == ';');
+    bool read = sheet_number(cell, table->mark ? table->mark : '.', is_size ? SIZE_DECIMALS : table->decimals, ret);
+    if (read && is_size) {
+        read = *ret > 0 && *ret % SIZE_ONE == 0 && *ret / SIZE_ONE <= UINT32_MAX;
+        *ret /= SIZE_ONE;
+    }
+    if (read && !doubtful && *ret <= DURATION_MAX_NS)
+        return NULL;
+    g_autofree char *shown = problem_shown(cell);
+    if (doubtful)
+        return g_strdup_printf("'%s' can have decimals or thousands: write no separators of thousands, or more "
+                               "decimals",
+                               shown);
+    if (!*cell)
+        return g_strdup_printf("the %s is missing", is_size ? "size" : "time");
+    if (is_size)
+        return g_strdup_printf("'%s' is not a size: write a whole number of bytes above 0", shown);
+    return g_strdup_printf("'%s' is not a time: write a number such as 0%c25, from 0 to 100 years", shown,
+                           table->mark ? table->mark : '.');
+}
+
+static char *row_read(const struct table *table, char **cells, GArray *times, GArray *sizes)
+{
+    if (!cells)
+        return g_strdup("a closing double quote is missing");
+    if (!cells[0])
+        return NULL;
+    if (g_strv_length(cells) > table->width)
+        return g_strdup_printf("the row has %u columns, but the header has %u", g_strv_length(cells), table->width);
+    int64_t ns = 0, bytes = 0;
+    char *problem = number_read(table, cell_at(cells, table->time), false, &ns);
+    if (!problem && table->size != NO_COLUMN)
+        problem = number_read(table, cell_at(cells, table->size), true, &bytes);
+    uint32_t size = (uint32_t)bytes;
+    g_array_append_val(times, ns);
+    g_array_append_val(sizes, size);
+    return problem;
+}
+
+static char *rows_read(const struct table *table, struct columns *ret)
 {
     g_autoptr(GArray) times = g_array_new(FALSE, FALSE, sizeof(int64_t));
     g_autoptr(GArray) sizes = g_array_new(FALSE, FALSE, sizeof(uint32_t));
-    unsigned line = 2;
-    for (char *row = text, *end; row && *row; row = end, line++) {
-        end = strchr(row, '\n');
-        if (end)
-            *end++ = '\0';
-        const char *at = row;
-        int64_t ns;
-        uint32_t size = 0;
-        bool good = time_read(&at, factor, &ns) && (!sized || size_read(&at, &size));
-        at += good && *at == '\r';
-        if (!good || *at != '\0')
-            return g_strdup_printf("'%s', line %u: expected %s", name, line, sized ? "TIME,SIZE" : "one number");
-        g_array_append_val(times, ns);
-        g_array_append_val(sizes, size);
+    for (struct sheet rows = table->rows; *rows.next;) {
+        unsigned line = rows.line;
+        g_auto(GStrv) cells = sheet_row(&rows);
+        g_autofree char *problem = row_read(table, cells, times, sizes);
+        if (problem)
+            return g_strdup_printf("'%s', line %u: %s", table->name, line, problem);
     }
     if (times->len == 0)
-        return g_strdup_printf("'%s' has no rows after its header", name);
-    ret->count = times->len;
+        return g_strdup_printf("'%s' has no rows after its header", table->name);
+    *ret = (struct columns){.count = times->len};
     ret->times_ns = (int64_t *)(void *)g_array_free(g_steal_pointer(&times), FALSE);
-    ret->sizes = sized ? (uint32_t *)(void *)g_array_free(g_steal_pointer(&sizes), FALSE) : NULL;
+    ret->sizes = table->size != NO_COLUMN ? (uint32_t *)(void *)g_array_free(g_steal_pointer(&sizes), FALSE) : NULL;
     return NULL;
 }
 
 char *columns_read(const char *directory, const char *name, struct columns *ret)
 {
     g_autofree char *path = g_path_is_absolute(name) ? g_strdup(name) : g_build_filename(directory, name, NULL);
-    g_autoptr(GMappedFile) file = NULL;
-    char *problem = file_map(path, name, &file);
+    g_autofree char *text = NULL;
+    g_autoptr(GString) unused = g_string_new(NULL);
+    char *problem = file_read(path, name, &text);
+    struct table table = {.name = name, .rows = {.next = text, .line = 1}, .time = NO_COLUMN, .size = NO_COLUMN};
+    if (!problem)
+        problem = header_read(&table, unused);
     if (problem)
         return problem;
-    gsize length = g_mapped_file_get_length(file);
-    g_autofree char *text = g_strndup(g_mapped_file_get_contents(file), length);
-    if (strlen(text) < length)
-        return g_strdup_printf("'%s' is not a text file: it contains a zero byte", name);
-    size_t header = strcspn(text, "\r\n"), first = strcspn(text, ",\r\n");
-    uint64_t factor = header_unit(text, first);
-    bool sized = first < header;
-    static const char size_name[] = ",size_bytes";
-    bool known =
-        !sized || (header - first == strlen(size_name) && strncmp(text + first, size_name, strlen(size_name)) == 0);
-    if (factor == 0 || !known)
-        return g_strdup_printf("'%s' needs a header line with columns and units, such as time_s, latency_ms "
-                               "or time_s,size_bytes",
-                               name);
-    char *rows = strchr(text, '\n');
-    return rows_read(name, rows ? rows + 1 : text + strlen(text), factor, sized, ret);
+    table.mark = mark_find(&table);
+    problem = rows_read(&table, ret);
+    if (!problem && unused->len > 0)
+        ret->note = g_strdup_printf("these columns of '%s' have no effect: %s", name, unused->str);
+    else if (!problem && table.mark == ',' && !table.rows.separator)
+        ret->note = g_strdup_printf("the header of '%s' has one column, so its commas are decimal marks", name);
+    return problem;
 }
 
 static int time_compare(const void *left, const void *right)

@@ -1,5 +1,5 @@
-/* Recorded traffic: CSV files with one or two columns. The header names the unit: `latency_ms` or
- * `time_s,size_bytes`. */
+/* Recorded traffic: CSV files with a column of times, and maybe one of sizes. The header names the unit:
+ * `latency_ms` or `time_s,size_bytes`. */
 #ifndef CRASHQ_SCENARIO_COLUMN_H
 #define CRASHQ_SCENARIO_COLUMN_H
 
@@ -8,12 +8,13 @@
 
 struct columns {
     int64_t *times_ns;
-    uint32_t *sizes; /* NULL if the file has only one column */
+    uint32_t *sizes; /* NULL if the file has no sizes */
     uint32_t count;
+    char *note; /* about a part of the file that is not used, or a guess; or NULL */
 };
 
 /* Reads the file `name`, relative to `directory`. Returns NULL, or the problem (the caller frees it). On success the
- * caller frees the arrays with g_free. */
+ * caller frees the arrays and the note with g_free. */
 char *columns_read(const char *directory, const char *name, struct columns *ret);
 void columns_sort(struct columns *columns);
 bool columns_ascend(const struct columns *columns);

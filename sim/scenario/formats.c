@@ -12,11 +12,9 @@ static const struct renamed_key {
     enum key_place place;
     const char *old, *now;
 } renamed_keys[] = {
-    {IN_FAULT, "crash", "kill"},
-    {IN_FAULT, "crash", "power-off"},
+    {IN_FAULT, "crash", "kill"},    {IN_FAULT, "crash", "power-off"},
     {IN_FAULT, "kind", "kind"}, /* chooses between these two */
-    {IN_CHECK, "crashes", "kills"},
-    {IN_CHECK, "power-losses", "power-offs"},
+    {IN_CHECK, "crashes", "kills"}, {IN_CHECK, "power-losses", "power-offs"},
 };
 
 /* A check of format 1 visited every state within its bounds. */
@@ -55,9 +53,7 @@ bool format_accept(struct tree_node *root, const char *text, struct problems *pr
     if (schema->kind != TREE_TEXT || !g_ascii_string_to_unsigned(schema->text, 10, 1, G_MAXUINT64, &format, NULL))
         problem_add(problems, schema->at, "'schema' is the number of the file's format: write %d", CRASHQ_FORMAT);
     if (format > CRASHQ_FORMAT) {
-        const char *file = problems->file;
-        problems_clear(problems);
-        problems_init(problems, file);
+        problems_forget(problems);
         problem_add(problems, schema->at,
                     "the file has format %" G_GUINT64_FORMAT ", but crashq " CRASHQ_VERSION
                     " reads formats up to %d: install a newer crashq",
@@ -81,7 +77,7 @@ static void text_replace(struct tree_node *node, const char *text)
 
 static void default_put(struct tree_node *map, const char *key, const char *value)
 {
-    if (map && map->kind == TREE_MAP && !tree_get(map, key))
+    if (!tree_get(map, key))
         tree_put(map, key, tree_text(value, (struct place){0}));
 }
 
@@ -151,11 +147,11 @@ static void check_values_translate(struct tree_node *check)
     }
 }
 
-/* `old`: the file is known to have format 1. Returns the same, after a look at this section. */
-static bool check_translate(struct tree_node *check, bool old, struct problems *problems)
+/* `old`: the file is known to have format 1. */
+static void check_translate(struct tree_node *check, bool old, struct problems *problems)
 {
     if (!check || check->kind != TREE_MAP)
-        return old;
+        return;
     bool newer = false;
     for (size_t i = 0; i < G_N_ELEMENTS(check_keys_since_format_2); i++)
         newer = newer || tree_get(check, check_keys_since_format_2[i]);
@@ -167,21 +163,12 @@ static bool check_translate(struct tree_node *check, bool old, struct problems *
     check_values_translate(check);
     for (size_t i = 0; old && !newer && i < G_N_ELEMENTS(check_defaults); i++)
         default_put(check, check_defaults[i].key, check_defaults[i].value);
-    return old && !newer;
 }
 
 void format_translate_file(struct tree_node *root, struct problems *problems)
 {
     bool old = faults_translate(tree_get(root, "faults"), false, problems);
-    old = check_translate(tree_get(root, "check"), old, problems);
-    const struct tree_node *consumers = tree_get(root, "consumers");
-    for (guint i = 1; old && consumers && consumers->kind == TREE_MAP && i < consumers->items->len; i += 2) {
-        struct tree_node *dedupe = tree_get(consumers->items->pdata[i], "dedupe");
-        if (dedupe && !tree_get(dedupe, "window"))
-            problem_note(problems, dedupe->at, true,
-                         "'dedupe' has no effect: in a file with the keys of format 1, it needs a 'window'");
-        default_put(dedupe, "window", "0");
-    }
+    check_translate(tree_get(root, "check"), old, problems);
 }
 
 void format_translate_changes(struct tree_node *root, struct problems *problems)

@@ -5,17 +5,19 @@
 
 #include <string.h>
 
+#include "models/base/limits.h"
 #include "sim/scenario/formats.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/pasted.h"
 #include "sim/scenario/source.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
+#include "sim/scenario/version.h"
 
 enum {
     VARIANTS_MAX = 32,
-    VARIANTS_VALUES_MAX = 400000, /* of all variants together */
-    WINDOWS_MAX = 1 << 25,        /* all windows are kept in memory; a year has this many seconds */
+    VARIANTS_VALUES_MAX = 2000000, /* of all variants together */
+    WINDOWS_MAX = 1 << 25,         /* all windows are kept in memory; a year has this many seconds */
 };
 
 static void windows_check(struct loading *loading, const struct tree_node *root)
@@ -68,12 +70,28 @@ static void name_read(struct loading *loading, const struct tree_node *root)
     scenario->name = scenario->variant ? g_strdup_printf("%s (%s)", name, scenario->variant) : g_strdup(name);
 }
 
+/* A section above its limit is the only problem to report, because each reference to it would be another one. */
+static bool section_fits(struct loading *loading, const struct tree_node *root, const char *key, guint most)
+{
+    const struct tree_node *section = tree_get(root, key);
+    guint beyond = section && section->kind == TREE_MAP ? 2 * most : most;
+    if (!section || !section->items || section->items->len <= beyond)
+        return true;
+    const struct tree_node *entry = g_ptr_array_index(section->items, beyond);
+    problem_add(&loading->problems, entry->at, "a scenario can have at most %u %s", most, key);
+    return false;
+}
+
 static void scenario_read(struct loading *loading, const struct tree_node *root)
 {
     if (root->kind != TREE_MAP) {
         problem_add(&loading->problems, root->at, "a scenario consists of keys and values, such as 'duration: 60s'");
         return;
     }
+    if (!section_fits(loading, root, "queues", QUEUES_MAX) ||
+        !section_fits(loading, root, "exchanges", EXCHANGES_MAX) ||
+        !section_fits(loading, root, "bindings", BINDINGS_MAX))
+        return;
     bind_fields(loading, IN_SCENARIO, root, loading->scenario);
     name_read(loading, root);
     load_cluster(loading, root);
@@ -97,11 +115,16 @@ static void scenario_begin(struct loading *loading, const char *variant)
     loading->scenario->variant = g_strdup(variant);
     loading->problems.variant = variant;
     loading->actors = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    loading->queues = g_hash_table_new(g_str_hash, g_str_equal);
+    loading->exchanges = g_hash_table_new(g_str_hash, g_str_equal);
 }
 
 static void scenario_end(struct loading *loading)
 {
     g_hash_table_unref(loading->actors);
+    g_hash_table_unref(loading->queues);
+    g_hash_table_unref(loading->exchanges);
+    g_clear_pointer(&loading->bindings, g_hash_table_unref);
     loading->problems.variant = NULL;
 }
 
@@ -221,6 +244,7 @@ static struct tree_node *source_tree(const struct scenario *scenario, const stru
                                      const struct tree_node *variants, const struct tree_node *vary)
 {
     struct tree_node *source = tree_collection(TREE_MAP, root->at);
+    tree_put(source, "schema", tree_text(G_STRINGIFY(CRASHQ_FORMAT), root->at));
     tree_put(source, "name", tree_text(scenario->name, root->at));
     tree_put(source, "seed", tree_text("1", root->at)); /* replaced by the seed of the run */
     for (guint i = 0; i < root->items->len; i += 2) {

@@ -57,6 +57,8 @@ struct scenario *scenario_load_tree(const char *file, const struct tree_node *ro
 char *scenario_explain(const struct scenario *scenario, uint64_t seed);
 /* The file as YAML, with its variants, every --set and this seed, but without defaults. The caller frees it. */
 char *scenario_source(const struct scenario *scenario, uint64_t seed);
+/* Whether `number` is the form that runs.csv has for this value of `vary`, such as 0.1 for 100ms. */
+bool vary_number_is_of(const char *number, const char *value);
 /* Text as YAML, in double quotes where YAML could read it as another type. The caller frees it. */
 char *scenario_quoted(const char *text);
 

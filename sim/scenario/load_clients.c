@@ -11,8 +11,6 @@
 #include "sim/scenario/loading.h"
 #include "sim/scenario/value.h"
 
-enum { CLIENTS_MAX = 10000 };
-
 #define CONNECT_TIMEOUT_NS (5 * NS_PER_S)
 #define BACKOFF_MIN_NS (100 * NS_PER_MS)
 #define BACKOFF_MAX_NS (5 * NS_PER_S)
@@ -42,7 +40,7 @@ static uint32_t queue_read(struct loading *loading, enum key_place place, const 
 static void routing_key_read(struct loading *loading, const struct tree_node *map, struct scenario_producer *producer)
 {
     const char *key = producer->routing_key;
-    uint32_t queue = key ? scenario_queue_find(loading->scenario, key) : 0;
+    uint32_t queue = key ? scenario_queue_find(loading, key) : 0;
     producer->queue = queue == UINT32_MAX ? SCENARIO_UNROUTABLE : queue;
     if (tree_get(map, "queue"))
         problem_add(&loading->problems, tree_key(map, "routing-key")->at,
@@ -91,7 +89,7 @@ static void exchange_read(struct loading *loading, const struct tree_node *map, 
     producer->exchange = exchange;
     if (!producer->routing_key && loading->scenario->exchanges[exchange].type != EXCHANGE_FANOUT)
         problem_add(&loading->problems, node->at, "'exchange' needs a 'routing-key', unless it is a fanout exchange");
-    routes_find(loading->scenario, producer);
+    routes_find(loading, producer);
     route_check(loading, node, producer);
 }
 
@@ -142,7 +140,7 @@ static void trace_read(struct loading *loading, const struct tree_node *node, st
     if (!text)
         return;
     struct columns columns = {0};
-    char *problem = columns_read(loading->directory, text, &columns);
+    char *problem = bind_columns(loading, text, &columns);
     if (!problem && !columns_ascend(&columns))
         problem = g_strdup_printf("the times in '%s' are not in ascending order", text);
     if (problem)
@@ -200,7 +198,6 @@ static void arrivals_read(struct loading *loading, const struct tree_node *name,
 static void producer_read(struct loading *loading, const struct tree_node *name, const struct tree_node *node)
 {
     struct scenario *scenario = loading->scenario;
-    scenario->producers = g_renew(struct scenario_producer, scenario->producers, scenario->producer_count + 1);
     struct scenario_producer *producer = &scenario->producers[scenario->producer_count++];
     *producer = (struct scenario_producer){
         .name = g_strdup(name->text), .exchange = SCENARIO_NO_EXCHANGE, .connect_timeout_ns = CONNECT_TIMEOUT_NS};
@@ -239,7 +236,6 @@ static void ack_every_check(struct loading *loading, const struct tree_node *nod
 static void consumer_read(struct loading *loading, const struct tree_node *name, const struct tree_node *node)
 {
     struct scenario *scenario = loading->scenario;
-    scenario->consumers = g_renew(struct scenario_consumer, scenario->consumers, scenario->consumer_count + 1);
     struct scenario_consumer *consumer = &scenario->consumers[scenario->consumer_count++];
     *consumer = (struct scenario_consumer){.name = g_strdup(name->text),
                                            .connect_timeout_ns = CONNECT_TIMEOUT_NS,
@@ -270,10 +266,23 @@ static void groups_read(struct loading *loading, const struct tree_node *groups,
         read(loading, g_ptr_array_index(groups->items, i), g_ptr_array_index(groups->items, i + 1));
 }
 
+static guint groups_count(const struct tree_node *groups)
+{
+    return groups && groups->kind == TREE_MAP ? groups->items->len / 2 : 0;
+}
+
 void load_clients(struct loading *loading, const struct tree_node *root)
 {
     const struct scenario *scenario = loading->scenario;
     const struct tree_node *producers = tree_get(root, "producers"), *consumers = tree_get(root, "consumers");
+    guint groups = groups_count(producers) + groups_count(consumers);
+    if (groups > CLIENTS_MAX) {
+        problem_add(&loading->problems, (consumers ? consumers : producers)->at,
+                    "a scenario can have at most %d clients, but this one has %u groups of them", CLIENTS_MAX, groups);
+        return;
+    }
+    loading->scenario->producers = g_new0(struct scenario_producer, groups_count(producers));
+    loading->scenario->consumers = g_new0(struct scenario_consumer, groups_count(consumers));
     groups_read(loading, producers, producer_read);
     groups_read(loading, consumers, consumer_read);
     uint64_t clients = 0;

@@ -1,24 +1,17 @@
 /* exchanges.NAME and bindings. */
+#include <assert.h>
 #include <string.h>
 
 #include "models/broker/broker.h"
 #include "sim/scenario/loading.h"
 
-enum { EXCHANGES_MAX = 1000, BINDINGS_MAX = 10000 };
-
-static uint32_t exchange_find(const struct scenario *scenario, const char *name)
-{
-    for (uint32_t i = 0; i < scenario->exchange_count; i++)
-        if (g_str_equal(scenario->exchanges[i].name, name))
-            return i;
-    return SCENARIO_NO_EXCHANGE;
-}
+static_assert(SCENARIO_NO_EXCHANGE == UINT32_MAX, "a missing name gives 0 - 1");
 
 uint32_t scenario_exchange_named(struct loading *loading, const char *name, struct place at)
 {
     const struct scenario *scenario = loading->scenario;
-    uint32_t exchange = exchange_find(scenario, name);
-    if (exchange != SCENARIO_NO_EXCHANGE)
+    uint32_t exchange = GPOINTER_TO_UINT(g_hash_table_lookup(loading->exchanges, name)) - 1;
+    if (exchange != SCENARIO_NO_EXCHANGE || problems_full(&loading->problems))
         return exchange;
     struct nearest nearest = {.text = name};
     for (uint32_t i = 0; i < scenario->exchange_count; i++)
@@ -39,6 +32,7 @@ static void exchange_add(struct loading *loading, const struct tree_node *name, 
     bind_broker_name(loading, name, "an exchange");
     struct scenario_exchange *exchange = &scenario->exchanges[scenario->exchange_count++];
     *exchange = (struct scenario_exchange){.name = g_strdup(name->text), .alternate = SCENARIO_NO_EXCHANGE};
+    g_hash_table_insert(loading->exchanges, exchange->name, GUINT_TO_POINTER(scenario->exchange_count));
     bind_is_map(loading, node, name->text);
     bind_fields(loading, IN_EXCHANGE, node, exchange);
 }
@@ -136,10 +130,8 @@ void load_exchanges(struct loading *loading, const struct tree_node *root)
     struct scenario *scenario = loading->scenario;
     if (exchanges && exchanges->kind == TREE_MAP) {
         guint count = exchanges->items->len / 2;
-        if (count > EXCHANGES_MAX)
-            problem_add(&loading->problems, exchanges->at, "a scenario can have at most %d exchanges", EXCHANGES_MAX);
         scenario->exchanges = g_new0(struct scenario_exchange, count + 1);
-        for (guint i = 0; i < count && count <= EXCHANGES_MAX; i++)
+        for (guint i = 0; i < count; i++)
             exchange_add(loading, g_ptr_array_index(exchanges->items, 2 * i),
                          g_ptr_array_index(exchanges->items, 2 * i + 1));
         alternates_read(loading, exchanges);
@@ -148,10 +140,6 @@ void load_exchanges(struct loading *loading, const struct tree_node *root)
         return;
     if (bindings->kind != TREE_LIST) {
         problem_add(&loading->problems, bindings->at, "'bindings' is a list: start each binding with '- '");
-        return;
-    }
-    if (bindings->items->len > BINDINGS_MAX) {
-        problem_add(&loading->problems, bindings->at, "a scenario can have at most %d bindings", BINDINGS_MAX);
         return;
     }
     scenario->bindings = g_new0(struct scenario_binding, bindings->items->len + 1);

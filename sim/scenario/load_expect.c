@@ -180,7 +180,7 @@ static void reference_check(struct loading *loading, const char *path, struct pl
         return;
     const char *name = path_at(parts, 1)->text;
     g_autofree char *shown = problem_shown(name);
-    if ((queue ? scenario_queue_find(loading->scenario, name) : scenario_consumer_find(loading->scenario, name)) ==
+    if ((queue ? scenario_queue_find(loading, name) : scenario_consumer_find(loading->scenario, name)) ==
         UINT32_MAX)
         problem_add(&loading->problems, at, "there is no %s '%s'", queue ? "queue" : "consumer", shown);
 }

@@ -248,17 +248,14 @@ void load_queues(struct loading *loading, const struct tree_node *root)
     scenario->forwards = false; /* without quorum queues */
     if (!queues || queues->kind != TREE_MAP)
         return;
+    scenario->queues = g_new0(struct scenario_queue, queues->items->len / 2);
     for (guint i = 0; i < queues->items->len; i += 2) {
         const struct tree_node *name = g_ptr_array_index(queues->items, i),
                                *node = g_ptr_array_index(queues->items, i + 1);
-        if (scenario->queue_count == QUEUES_MAX) {
-            problem_add(&loading->problems, name->at, "a scenario can have at most %d queues", QUEUES_MAX);
-            return;
-        }
         name_check(loading, name);
-        scenario->queues = g_renew(struct scenario_queue, scenario->queues, scenario->queue_count + 1);
         struct scenario_queue *queue = &scenario->queues[scenario->queue_count++];
         *queue = (struct scenario_queue){.name = g_strdup(name->text)};
+        g_hash_table_insert(loading->queues, queue->name, GUINT_TO_POINTER(scenario->queue_count));
         bool is_map = bind_is_map(loading, node, name->text);
         bind_fields(loading, IN_QUEUE, node, queue);
         const struct tree_node *fsync = is_map ? tree_get(node, "fsync") : NULL;
@@ -269,19 +266,16 @@ void load_queues(struct loading *loading, const struct tree_node *root)
     }
 }
 
-uint32_t scenario_queue_find(const struct scenario *scenario, const char *name)
+uint32_t scenario_queue_find(const struct loading *loading, const char *name)
 {
-    for (uint32_t i = 0; i < scenario->queue_count; i++)
-        if (g_str_equal(scenario->queues[i].name, name))
-            return i;
-    return UINT32_MAX;
+    return GPOINTER_TO_UINT(g_hash_table_lookup(loading->queues, name)) - 1;
 }
 
 uint32_t scenario_queue_named(struct loading *loading, const char *name, struct place at)
 {
     const struct scenario *scenario = loading->scenario;
-    uint32_t queue = scenario_queue_find(scenario, name);
-    if (queue != UINT32_MAX)
+    uint32_t queue = scenario_queue_find(loading, name);
+    if (queue != UINT32_MAX || problems_full(&loading->problems))
         return queue;
     struct nearest nearest = {.text = name};
     for (uint32_t i = 0; i < scenario->queue_count; i++)

@@ -6,140 +6,122 @@
  * Consumers that process duplicates of an active queue are noted as well. */
 #include "models/broker/broker.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/usage.h"
 
-static bool takes_all(const struct scenario *scenario, uint32_t consumer)
+static bool takes_all(const struct usage *usage, uint32_t consumer)
 {
-    return scenario->consumers[consumer].auto_ack;
+    return usage->scenario->consumers[consumer].auto_ack;
 }
 
-static bool shares_equally(const struct scenario *scenario, uint32_t consumer)
+static bool shares_equally(const struct usage *usage, uint32_t consumer)
 {
-    return scenario->queues[scenario->consumers[consumer].queue].dispatch != DISPATCH_WEIGHTED;
+    return usage->scenario->queues[usage->scenario->consumers[consumer].queue].dispatch != DISPATCH_WEIGHTED;
 }
 
-static bool asks_for_no_answer(const struct scenario *scenario, uint32_t producer)
+static bool asks_for_no_answer(const struct usage *usage, uint32_t producer)
 {
-    return !scenario->producers[producer].confirms;
+    return !usage->scenario->producers[producer].confirms;
 }
 
-static bool keeps_nothing(const struct scenario *scenario, uint32_t queue)
+static bool keeps_nothing(const struct usage *usage, uint32_t queue)
 {
-    return !scenario->queues[queue].durable;
+    return !usage->scenario->queues[queue].durable;
 }
 
-static bool writes_all(const struct scenario *scenario, uint32_t producer)
+static bool writes_all(const struct usage *usage, uint32_t producer)
 {
-    uint32_t queue = scenario->producers[producer].queue;
-    return queue < scenario->queue_count && scenario->queues[queue].quorum;
+    uint32_t queue = usage->scenario->producers[producer].queue;
+    return queue < usage->scenario->queue_count && usage->scenario->queues[queue].quorum;
 }
 
-static bool returns_nothing(const struct scenario *scenario, uint32_t queue)
+static bool returns_nothing(const struct usage *usage, uint32_t queue)
 {
-    for (uint32_t i = 0; i < scenario->consumer_count; i++)
-        if (scenario->consumers[i].queue == queue && !scenario->consumers[i].auto_ack)
-            return false;
-    return true;
+    return !usage->acknowledged[queue];
 }
 
-static bool answers_for_itself(const struct scenario *scenario, uint32_t queue)
+static bool answers_for_itself(const struct usage *usage, uint32_t queue)
 {
-    return scenario->node_count == 1 || scenario->queues[queue].replication == REPLICATION_ACTIVE;
+    return usage->scenario->node_count == 1 || usage->scenario->queues[queue].replication == REPLICATION_ACTIVE;
 }
 
-static bool reaches_a_queue(const struct scenario *scenario, uint32_t producer)
+static bool reaches_a_queue(const struct usage *usage, uint32_t producer)
 {
-    return scenario->producers[producer].queue < scenario->queue_count;
-}
-
-static bool exchange_needs_key(const struct scenario *scenario, uint32_t exchange, bool *visited)
-{
-    if (exchange == SCENARIO_NO_EXCHANGE || visited[exchange])
-        return false;
-    visited[exchange] = true;
-    bool needs = scenario->exchanges[exchange].type != EXCHANGE_FANOUT ||
-                 exchange_needs_key(scenario, scenario->exchanges[exchange].alternate, visited);
-    for (uint32_t i = 0; i < scenario->binding_count && !needs; i++)
-        needs = scenario->bindings[i].exchange == exchange && scenario->bindings[i].to_exchange &&
-                exchange_needs_key(scenario, scenario->bindings[i].to, visited);
-    return needs;
+    return usage->scenario->producers[producer].queue < usage->scenario->queue_count;
 }
 
 /* A fanout exchange can still lead to other exchanges, which need the key. */
-static bool publishes_to_all(const struct scenario *scenario, uint32_t producer)
+static bool publishes_to_all(const struct usage *usage, uint32_t producer)
 {
-    uint32_t exchange = scenario->producers[producer].exchange;
-    g_autofree bool *visited = g_new0(bool, scenario->exchange_count + 1);
-    return exchange != SCENARIO_NO_EXCHANGE && !exchange_needs_key(scenario, exchange, visited);
+    uint32_t exchange = usage->scenario->producers[producer].exchange;
+    return exchange != SCENARIO_NO_EXCHANGE && !usage->needs_key[exchange];
 }
 
-static bool matches_all(const struct scenario *scenario, uint32_t binding)
+static bool matches_all(const struct usage *usage, uint32_t binding)
 {
-    return scenario->exchanges[scenario->bindings[binding].exchange].type == EXCHANGE_FANOUT;
+    return usage->scenario->exchanges[usage->scenario->bindings[binding].exchange].type == EXCHANGE_FANOUT;
 }
 
 /* The queues of a node share a log, which is synced as their strictest `fsync` requires. */
-static bool shares_a_log(const struct scenario *scenario, uint32_t queue)
+static bool shares_a_log(const struct usage *usage, uint32_t queue)
 {
-    const struct scenario_queue *it = &scenario->queues[queue];
-    for (uint32_t i = 0; i < scenario->queue_count; i++) {
-        const struct scenario_queue *other = &scenario->queues[i];
-        if (i != queue && other->durable && (other->replicas & it->replicas) != 0 && other->fsync < it->fsync)
+    const struct scenario_queue *it = &usage->scenario->queues[queue];
+    for (uint32_t node = 0; node < usage->scenario->node_count; node++)
+        if ((it->replicas >> node & 1) != 0 && usage->strictest_fsync[node] < it->fsync)
             return true;
-    }
     return false;
 }
 
-static bool has_no_peers(const struct scenario *scenario, uint32_t cluster)
+static bool has_no_peers(const struct usage *usage, uint32_t cluster)
 {
     (void)cluster;
-    return !scenario_nodes_talk(scenario);
+    return !scenario_nodes_talk(usage->scenario);
 }
 
-static bool always_needs_a_majority(const struct scenario *scenario, uint32_t cluster)
+static bool always_needs_a_majority(const struct usage *usage, uint32_t cluster)
 {
     (void)cluster;
-    for (uint32_t i = 0; i < scenario->queue_count; i++)
-        if (scenario->queues[i].replication == REPLICATION_PASSIVE && !scenario->queues[i].quorum)
+    for (uint32_t i = 0; i < usage->scenario->queue_count; i++)
+        if (usage->scenario->queues[i].replication == REPLICATION_PASSIVE && !usage->scenario->queues[i].quorum)
             return false;
     return true;
 }
 
-static bool has_no_quorum(const struct scenario *scenario, uint32_t cluster)
+static bool has_no_quorum(const struct usage *usage, uint32_t cluster)
 {
     (void)cluster;
-    for (uint32_t i = 0; i < scenario->queue_count; i++)
-        if (scenario->queues[i].quorum)
+    for (uint32_t i = 0; i < usage->scenario->queue_count; i++)
+        if (usage->scenario->queues[i].quorum)
             return false;
     return true;
 }
 
-static bool restarts_no_node(const struct scenario *scenario, uint32_t cluster)
+static bool restarts_no_node(const struct usage *usage, uint32_t cluster)
 {
     (void)cluster;
-    for (uint32_t i = 0; i < scenario->fault_count; i++) {
-        const struct scenario_fault *fault = &scenario->faults[i];
+    for (uint32_t i = 0; i < usage->scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &usage->scenario->faults[i];
         bool of_node = fault->target.kind < SELECT_PRODUCER && (fault_effects(fault) & FAULT_CRASHES) != 0;
-        if (of_node && (fault->ends || scenario->heal))
+        if (of_node && (fault->ends || usage->scenario->heal))
             return false;
     }
     return true;
 }
 
-static bool closes_connections_only(const struct scenario *scenario, uint32_t queue)
+static bool closes_connections_only(const struct usage *usage, uint32_t queue)
 {
     (void)queue;
-    return scenario->detector.kind == DETECTOR_HEARTBEAT;
+    return usage->scenario->detector.kind == DETECTOR_HEARTBEAT;
 }
 
-static bool waits_for_silence(const struct scenario *scenario, uint32_t queue)
+static bool waits_for_silence(const struct usage *usage, uint32_t queue)
 {
-    return !closes_connections_only(scenario, queue) && variate_at(&scenario->queues[queue].timeout, 0) > 0;
+    return !closes_connections_only(usage, queue) && variate_at(&usage->scenario->queues[queue].timeout, 0) > 0;
 }
 
-static bool closes_silent_connections(const struct scenario *scenario, uint32_t cluster)
+static bool closes_silent_connections(const struct usage *usage, uint32_t cluster)
 {
     (void)cluster;
-    return scenario_silence_ns(scenario) > 0;
+    return scenario_silence_ns(usage->scenario) > 0;
 }
 
 static const char no_peers[] = "nodes exchange messages only if a queue has 'replication: passive' or 'quorum'";
@@ -148,7 +130,7 @@ static const struct {
     enum key_place place;
     const char *inner, *key; /* inner: the mapping within the place that contains the key, or NULL */
     const char *truth;       /* a value that describes the actual behaviour, or NULL */
-    bool (*idle)(const struct scenario *scenario, uint32_t index);
+    bool (*idle)(const struct usage *usage, uint32_t index);
     const char *why;
 } rules[] = {
     {IN_CONSUMER, NULL, "prefetch", "unlimited", takes_all,
@@ -211,7 +193,7 @@ static void rule_apply(struct loading *loading, size_t rule, const struct tree_n
     const char *fallback = key_find(rule_place(rule), rules[rule].key)->fallback;
     if (!value || text_is(value, fallback) || text_is(value, rules[rule].truth))
         return;
-    bool idle = rules[rule].idle(loading->scenario, index);
+    bool idle = rules[rule].idle(loading->usage, index);
     problem_note(&loading->problems, value->at, idle, "'%s%s%s' has no effect: %s", inner ? inner : "",
                  inner ? "." : "", rules[rule].key, rules[rule].why);
 }
@@ -229,25 +211,12 @@ static void named_apply(struct loading *loading, enum key_place place, const str
         rules_apply(loading, place, g_ptr_array_index(named->items, i + 1), i / 2);
 }
 
-/* Whether a producer, a binding or another exchange leads to the exchange. */
-static bool exchange_is_used(const struct scenario *scenario, uint32_t exchange)
-{
-    bool used = false;
-    for (uint32_t i = 0; i < scenario->producer_count; i++)
-        used = used || scenario->producers[i].exchange == exchange;
-    for (uint32_t i = 0; i < scenario->binding_count; i++)
-        used = used || (scenario->bindings[i].to_exchange && scenario->bindings[i].to == exchange);
-    for (uint32_t i = 0; i < scenario->exchange_count; i++)
-        used = used || scenario->exchanges[i].alternate == exchange;
-    return used;
-}
-
 static void exchanges_note(struct loading *loading, const struct tree_node *exchanges)
 {
     for (uint32_t i = 0; i < loading->scenario->exchange_count; i++) {
         const struct tree_node *name = g_ptr_array_index(exchanges->items, 2 * i);
         g_autofree char *shown = problem_shown(name->text);
-        problem_note(&loading->problems, name->at, !exchange_is_used(loading->scenario, i),
+        problem_note(&loading->problems, name->at, !loading->usage->fed[i],
                      "the exchange '%s' has no effect: no producer publishes to it", shown);
     }
 }
@@ -272,6 +241,7 @@ void load_unused(struct loading *loading, const struct tree_node *root)
 {
     if (problems_any(&loading->problems))
         return; /* notes are not shown after a problem, and the scenario may be incomplete */
+    loading->usage = usage_new(loading->scenario);
     rules_apply(loading, IN_CLUSTER, tree_get(root, "cluster"), 0);
     rules_apply(loading, IN_CHECK, tree_get(root, "check"), 0);
     named_apply(loading, IN_QUEUE, tree_get(root, "queues"));
@@ -282,4 +252,5 @@ void load_unused(struct loading *loading, const struct tree_node *root)
     named_apply(loading, IN_PRODUCER, tree_get(root, "producers"));
     named_apply(loading, IN_CONSUMER, tree_get(root, "consumers"));
     duplicates_note(loading, tree_get(root, "queues"));
+    g_clear_pointer(&loading->usage, usage_free);
 }

@@ -4,7 +4,9 @@
 
 #include <glib.h>
 
+#include "sim/scenario/column.h"
 #include "sim/scenario/keys.h"
+#include "sim/scenario/load_limits.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/problem.h"
 #include "sim/scenario/yaml_tree.h"
@@ -14,6 +16,9 @@ struct loading {
     struct problems problems;
     char *directory;    /* directory of the file, in which relative names of trace files start */
     GHashTable *actors; /* name of a node or group of clients -> "node", "producer" or "consumer"; names must differ */
+    GHashTable *queues, *exchanges; /* name, borrowed from the scenario -> 1 + its index */
+    GHashTable *bindings;           /* see binding_index.h; NULL until a producer needs it */
+    struct usage *usage;            /* during load_unused() */
 };
 
 /* ---- bind.c ---- */
@@ -29,6 +34,8 @@ const char *bind_text(struct loading *loading, const struct tree_node *node, con
 bool bind_distribution(struct loading *loading, const struct tree_node *node, const char *name, struct variate *ret);
 /* The same for a part of a value, whose place is `at`. */
 bool bind_distribution_text(struct loading *loading, const char *text, struct place at, struct variate *ret);
+/* Reads a file of recorded traffic and reports its note. Returns NULL, or the problem. */
+char *bind_columns(struct loading *loading, const char *file, struct columns *ret);
 bool bind_duration(struct loading *loading, const struct tree_node *node, const char *name, int64_t *ret_ns);
 /* Whether `node` is a mapping. Otherwise reports that `name` needs one. */
 bool bind_is_map(struct loading *loading, const struct tree_node *node, const char *name);
@@ -41,7 +48,6 @@ bool bind_name_check(struct loading *loading, struct place at, const char *kind,
 void bind_actor_name(struct loading *loading, struct place at, const char *kind, const char *name);
 /* Reports an invalid name of a queue or exchange. `kind`: "a queue". */
 void bind_broker_name(struct loading *loading, const struct tree_node *name, const char *kind);
-#define BROKER_NAME_MAX_BYTES 255 /* of queues, exchanges and routing keys: short strings of AMQP 0-9-1 */
 
 /* ---- explain.c ---- */
 
@@ -112,11 +118,12 @@ void trigger_read(struct loading *loading, const struct tree_node *map, const ch
 /* Whether the words of a routing key match the pattern of a topic exchange. */
 bool topic_matches(const char *pattern, const char *key);
 /* Sets the queues that the messages of a producer enter, from its exchange and routing key. */
-void routes_find(const struct scenario *scenario, struct scenario_producer *producer);
+void routes_find(struct loading *loading, struct scenario_producer *producer);
 
 /* ---- selector.c ---- */
 
-/* Splits a selector into words and removes their quotes. The caller frees them with g_strfreev(). */
+/* Splits a selector into words and removes their quotes. The name of a queue is one word, even with spaces. The
+ * caller frees them with g_strfreev(). */
 char **selector_words(const char *text);
 /* Reports a selector of nodes or clients that are not among `targets` (enum fault_targets), those of `name`. */
 void selector_check(struct loading *loading, struct place at, const char *name, uint8_t targets,
@@ -140,7 +147,7 @@ static inline bool selector_is_random(const struct scenario_selector *selector)
 /* ---- find by name: return an index, or UINT32_MAX ---- */
 
 uint32_t scenario_node_find(const struct scenario *scenario, const char *name);
-uint32_t scenario_queue_find(const struct scenario *scenario, const char *name);
+uint32_t scenario_queue_find(const struct loading *loading, const char *name);
 /* The same, but reports a problem at `at` if the queue does not exist. */
 uint32_t scenario_queue_named(struct loading *loading, const char *name, struct place at);
 uint32_t scenario_exchange_named(struct loading *loading, const char *name, struct place at);

@@ -23,6 +23,8 @@ static char *part_take(const char **at, struct path_part *ret)
         return NULL;
     }
     size_t length = strspn(start, PLAIN);
+    while (length > 0 && start[length] == ' ' && strspn(start + length + 1, PLAIN) > 0) /* queues.my orders.fsync */
+        length += 1 + strspn(start + length + 1, PLAIN);
     if (length == 0)
         return g_strdup(*start ? "expected a name; put names with characters other than letters, digits, '_' and '-' "
                                  "in double quotes"

@@ -1,5 +1,5 @@
 /* Paths of keys, joined by dots: `queues."orders.eu".fsync`. Names with characters other than letters, digits, `_` and
- * `-` need double quotes. */
+ * `-` need double quotes, but a space between two words does not. */
 #ifndef CRASHQ_SCENARIO_PATH_H
 #define CRASHQ_SCENARIO_PATH_H
 

@@ -47,6 +47,13 @@ void problems_clear(struct problems *problems)
     g_clear_pointer(&problems->notes, g_hash_table_unref);
 }
 
+void problems_forget(struct problems *problems)
+{
+    const char *file = problems->file;
+    problems_clear(problems);
+    problems_init(problems, file);
+}
+
 bool problems_full(const struct problems *problems)
 {
     return problems->items->len > PROBLEMS_MAX;

@@ -26,6 +26,8 @@ struct problems {
 
 void problems_init(struct problems *problems, const char *file);
 void problems_clear(struct problems *problems);
+/* Starts again without problems and notes, for the same file. */
+void problems_forget(struct problems *problems);
 void problem_add(struct problems *problems, struct place at, const char *format, ...) G_GNUC_PRINTF(3, 4);
 /* The same, but takes ownership of `message`. */
 void problem_take(struct problems *problems, struct place at, char *message);

@@ -1,10 +1,11 @@
-/* The queues that the messages of a producer enter, found by trying each binding (AMQP 0-9-1, 3.1.3).
+/* The queues that the messages of a producer enter, found by trying the bindings (AMQP 0-9-1, 3.1.3).
  *
  * The judge and the measures expect the messages in these queues. The broker finds its queues in another way
  * (models/broker/exchange.c), so a mistake in one of the two breaks the property `routing`. */
 #include <string.h>
 
 #include "models/broker/broker.h"
+#include "sim/scenario/binding_index.h"
 #include "sim/scenario/loading.h"
 
 bool topic_matches(const char *pattern, const char *key)
@@ -36,49 +37,48 @@ static bool binding_matches(const struct scenario *scenario, const struct scenar
     }
 }
 
-struct routing {
-    const struct scenario *scenario;
-    const char *key;
-    bool *exchanges, *queues; /* reached */
-};
-
-/* An exchange that routes a message in a cycle receives it only once. */
-static void exchange_visit(const struct routing *routing, uint32_t exchange)
+/* Adds the queues and the exchanges that one exchange passes a message to. */
+static void exchange_visit(const struct loading *loading, uint32_t exchange, const char *key, GArray *exchanges,
+                           GArray *queues)
 {
-    const struct scenario *scenario = routing->scenario;
+    g_autoptr(GPtrArray) candidates = binding_index_find(loading->bindings, exchange, key);
+    uint32_t alternate = loading->scenario->exchanges[exchange].alternate;
     bool matched = false;
-    if (exchange == SCENARIO_NO_EXCHANGE || routing->exchanges[exchange])
-        return;
-    routing->exchanges[exchange] = true;
-    for (uint32_t i = 0; i < scenario->binding_count; i++) {
-        const struct scenario_binding *binding = &scenario->bindings[i];
-        if (binding->exchange != exchange || !binding_matches(scenario, binding, routing->key))
+    for (guint i = 0; i < candidates->len; i++) {
+        const struct scenario_binding *binding = candidates->pdata[i];
+        if (!binding_matches(loading->scenario, binding, key))
             continue;
         matched = true;
-        if (binding->to_exchange)
-            exchange_visit(routing, binding->to);
-        else
-            routing->queues[binding->to] = true;
+        g_array_append_val(binding->to_exchange ? exchanges : queues, binding->to);
     }
-    if (!matched)
-        exchange_visit(routing, scenario->exchanges[exchange].alternate);
+    if (!matched && alternate != SCENARIO_NO_EXCHANGE)
+        g_array_append_val(exchanges, alternate);
 }
 
-void routes_find(const struct scenario *scenario, struct scenario_producer *producer)
+static int queue_compare(const void *left, const void *right)
 {
-    g_autofree bool *exchanges = g_new0(bool, scenario->exchange_count + 1);
-    g_autofree bool *queues = g_new0(bool, scenario->queue_count + 1);
-    struct routing routing = {scenario, producer->routing_key ? producer->routing_key : "", exchanges, queues};
-    exchange_visit(&routing, producer->exchange);
-    producer->queue = SCENARIO_UNROUTABLE;
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
-        if (!queues[queue])
-            continue;
-        if (producer->queue == SCENARIO_UNROUTABLE) {
-            producer->queue = queue;
-            continue;
-        }
-        producer->further = g_renew(uint32_t, producer->further, producer->further_count + 1);
-        producer->further[producer->further_count++] = queue;
+    uint32_t a = *(const uint32_t *)left, b = *(const uint32_t *)right;
+    return (a > b) - (a < b);
+}
+
+/* An exchange that routes a message in a cycle receives it only once. */
+void routes_find(struct loading *loading, struct scenario_producer *producer)
+{
+    if (!loading->bindings)
+        loading->bindings = binding_index_new(loading->scenario);
+    g_autoptr(GHashTable) visited = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GArray) exchanges = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    g_autoptr(GArray) queues = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    g_array_append_val(exchanges, producer->exchange);
+    for (guint i = 0; i < exchanges->len; i++) {
+        uint32_t exchange = g_array_index(exchanges, uint32_t, i);
+        if (g_hash_table_add(visited, loading->scenario->exchanges[exchange].name))
+            exchange_visit(loading, exchange, producer->routing_key ? producer->routing_key : "", exchanges, queues);
     }
+    g_array_sort(queues, queue_compare);
+    producer->queue = queues->len > 0 ? g_array_index(queues, uint32_t, 0) : SCENARIO_UNROUTABLE;
+    producer->further = queues->len > 1 ? g_new(uint32_t, queues->len - 1) : NULL;
+    for (guint i = 1; i < queues->len; i++)
+        if (g_array_index(queues, uint32_t, i) != g_array_index(queues, uint32_t, i - 1))
+            producer->further[producer->further_count++] = g_array_index(queues, uint32_t, i);
 }

@@ -1,6 +1,6 @@
 /* Reads the targets of faults: selectors, links (`a <-> b`, `a -> b`) and the groups of a partition. A selector is
- * split at its spaces and compared with the known forms. The name of a queue needs double quotes if it contains spaces
- * or arrows. */
+ * split at its spaces and compared with the known forms. The name of a queue needs double quotes if it contains an
+ * arrow, or begins or ends with a space. */
 #include <string.h>
 
 #include "models/base/bits.h"
@@ -8,12 +8,20 @@
 #include "sim/scenario/loading.h"
 #include "sim/scenario/value.h"
 
+/* Whether the rest of a selector is the name of a queue: after `ROLE of`, or after `queue` in a trigger. */
+static bool queue_follows(const GPtrArray *words)
+{
+    return words->len > 0 && g_str_equal(words->pdata[words->len - 1], words->len == 1 ? "queue" : "of");
+}
+
 char **selector_words(const char *text)
 {
     GPtrArray *words = g_ptr_array_new();
     for (const char *at = text + strspn(text, " "); *at; at += strspn(at, " ")) {
         const char *close = *at == '"' ? strchr(at + 1, '"') : NULL;
-        size_t length = strcspn(at, " ");
+        size_t length = queue_follows(words) ? strlen(at) : strcspn(at, " ");
+        while (at[length - 1] == ' ')
+            length--;
         g_ptr_array_add(words, close ? g_strndup(at + 1, (size_t)(close - at - 1)) : g_strndup(at, length));
         at = close ? close + 1 : at + length;
     }

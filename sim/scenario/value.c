@@ -21,15 +21,19 @@ static const struct unit durations[] = {{"ns", 1},
                                         {"nanoseconds", 1},
                                         {"us", NS_PER_US},
                                         {"microseconds", NS_PER_US},
+                                        {"usec", NS_PER_US},
+                                        {"msec", NS_PER_MS},
                                         {"ms", NS_PER_MS},
                                         {"milliseconds", NS_PER_MS},
                                         {"s", NS_PER_S},
-                                        {"sec", NS_PER_S},
+                                        {"secs", NS_PER_S},
                                         {"seconds", NS_PER_S},
                                         {"m", 60 * NS_PER_S},
-                                        {"min", 60 * NS_PER_S},
+                                        {"mins", 60 * NS_PER_S},
                                         {"minutes", 60 * NS_PER_S},
                                         {"h", 3600 * NS_PER_S},
+                                        {"hr", 3600 * NS_PER_S},
+                                        {"hrs", 3600 * NS_PER_S},
                                         {"hours", 3600 * NS_PER_S},
                                         {"d", 86400 * NS_PER_S},
                                         {"days", 86400 * NS_PER_S},
@@ -50,6 +54,10 @@ static const struct unit *unit_find(const struct unit *units, const char *name)
 static const struct unit *duration_unit(const char **at)
 {
     const char *name = *at + (**at == ' ');
+    if (g_str_has_prefix(name, "\u00b5s") || g_str_has_prefix(name, "\u03bcs")) { /* the micro sign, or a Greek mu */
+        *at = g_utf8_next_char(name) + 1;
+        return unit_find(durations, "us");
+    }
     size_t length = strspn(name, G_CSET_a_2_z);
     g_autofree char *exact = g_strndup(name, length), *plural = g_strconcat(exact, "s", NULL);
     const struct unit *unit = unit_find(durations, exact);
@@ -57,6 +65,17 @@ static const struct unit *duration_unit(const char **at)
         unit = unit_find(durations, plural);
     *at = name + length;
     return unit;
+}
+
+/* The unit of time in the rest of a rate or a bandwidth: /s, /sec, " / min" or " per second". NULL: there is none. */
+static const struct unit *per_unit(const char *at)
+{
+    at += *at == ' ';
+    if (*at != '/' && !g_str_has_prefix(at, "per "))
+        return NULL;
+    at += *at == '/' ? 1 : strlen("per");
+    const struct unit *unit = duration_unit(&at);
+    return *at == '\0' ? unit : NULL;
 }
 
 static char *wrong(const char *text, const char *what)
@@ -192,9 +211,11 @@ char *value_bandwidth(const char *text, uint64_t *ret_bytes_per_s)
 {
     uint64_t bytes_per_s = 0;
     if (!g_str_equal(text, "unlimited")) {
-        if (!g_str_has_suffix(text, "/s"))
+        const char *per = strchr(text, '/') ? strchr(text, '/') : strstr(text, " per ");
+        const struct unit *time = per ? per_unit(per) : NULL;
+        if (!time || time->factor != NS_PER_S)
             return wrong(text, "a bandwidth: write a size per second, such as 100MB/s, or unlimited");
-        g_autofree char *size = g_strndup(text, strlen(text) - 2);
+        g_autofree char *size = g_strchomp(g_strndup(text, (size_t)(per - text)));
         char *problem = value_size(size, &bytes_per_s);
         if (problem)
             return problem;
@@ -224,7 +245,7 @@ char *value_share(const char *text, uint32_t *ret_ppm)
         return no_number(text, "a share: write a percentage, such as 0.1%");
     if (*at == '\0' && number.digits > 0)
         return share_without_sign(text, number);
-    if (*at != '\0' && !g_str_equal(at, "%"))
+    if (*at != '\0' && !g_str_equal(at + (*at == ' '), "%"))
         return wrong(text, "a share: write a percentage, such as 0.1%");
     uint64_t ppm;
     if (number.digits / power_of_ten(number.scale) > 100)
@@ -248,10 +269,6 @@ char *value_count(const char *text, uint64_t *ret)
     return NULL;
 }
 
-static const struct unit rate_units[] = {
-    {"/s", NS_PER_S},        {"/m", 60 * NS_PER_S},    {"/min", 60 * NS_PER_S},
-    {"/h", 3600 * NS_PER_S}, {"/d", 86400 * NS_PER_S}, {NULL, 0}};
-
 #define RATE_INTERVAL_MAX_NS (INT64_C(100) * 86400 * NS_PER_S)
 
 char *value_rate(const char *text, int64_t *ret_interval_ns)
@@ -262,7 +279,12 @@ char *value_rate(const char *text, int64_t *ret_interval_ns)
         return no_number(text, "a rate: write a number and a unit, such as 200/s or 10/m");
     if (*at == '\0')
         return g_strdup_printf("a rate needs a unit: write %s/s, %s/m or %s/h", text, text, text);
-    const struct unit *unit = unit_find(rate_units, at);
+    if (*at == ',')
+        return wrong(text, "a rate: write its number without a comma, such as 1500/s or 1.5/s");
+    static const char *const nouns[] = {" messages", " msgs", " msg"};
+    for (size_t i = 0; i < G_N_ELEMENTS(nouns); i++)
+        at += g_str_has_prefix(at, nouns[i]) ? strlen(nouns[i]) : 0;
+    const struct unit *unit = per_unit(at);
     if (!unit)
         return wrong(text, "a rate: use /s, /m, /h or /d");
     wide nearest = (wide)unit->factor * power_of_ten(number.scale) + number.digits / 2;
@@ -287,7 +309,9 @@ char *value_number(const char *text, int64_t *ret_ppm)
 char *value_bool(const char *text, bool *ret)
 {
     uint8_t index;
-    char *problem = value_word(text, "true|false", &index);
+    g_autofree char *lower = g_ascii_strdown(text, -1);
+    bool known = g_str_equal(lower, "true") || g_str_equal(lower, "false");
+    char *problem = value_word(known ? lower : text, "true|false", &index);
     if (!problem)
         *ret = index == 0;
     return problem;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "models/base/units.h"
+#include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
@@ -86,10 +87,24 @@ static char **numbers_by(char *(*convert)(const char *text), const struct tree_n
     return endless == values->items->len ? NULL : g_steal_pointer(&numbers);
 }
 
+static char *(*const converters[])(const char *text) = {number_of_count, number_of_duration,  number_of_share,
+                                                        number_of_size,  number_of_bandwidth, number_of_rate};
+
+bool vary_number_is_of(const char *number, const char *value)
+{
+    char *end;
+    double stored = g_ascii_strtod(number, &end);
+    for (size_t i = 0; i < G_N_ELEMENTS(converters) && end > number && *end == '\0'; i++) {
+        g_autofree char *own = converters[i](value);
+        if (own && g_ascii_strtod(own, NULL) == stored)
+            return true;
+    }
+    bool endless = g_str_equal(value, "never") || g_str_equal(value, "unlimited");
+    return g_str_equal(number, value) || (endless && g_str_equal(number, "inf"));
+}
+
 static char **numbers_of(const struct tree_node *values)
 {
-    static char *(*const converters[])(const char *text) = {number_of_count, number_of_duration,  number_of_share,
-                                                            number_of_size,  number_of_bandwidth, number_of_rate};
     char **numbers = NULL;
     for (size_t i = 0; i < G_N_ELEMENTS(converters) && !numbers; i++)
         numbers = numbers_by(converters[i], values);

@@ -1,4 +1,4 @@
-/* Recorded traffic: any input gives columns or one problem. In valid files, every line after the header is a row, no
+/* Recorded traffic: any input gives columns or one problem. In valid files, there are fewer rows than lines, no
  * time is negative, and no size is zero. */
 #include <string.h>
 
@@ -11,7 +11,7 @@ static uint32_t lines_of(const uint8_t *data, size_t size)
 {
     uint32_t lines = size > 0 && data[size - 1] != '\n';
     for (size_t i = 0; i < size; i++)
-        lines += data[i] == '\n';
+        lines += data[i] == '\n' || data[i] == '\r';
     return lines;
 }
 
@@ -22,7 +22,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     char *problem = columns_read("/", file.path, &columns);
     bytes_file_close(&file);
     CHECK((problem == NULL) == (columns.count > 0));
-    CHECK(problem != NULL || columns.count + 1 == lines_of(data, size));
+    CHECK(problem != NULL || columns.count < lines_of(data, size));
     for (uint32_t i = 0; i < columns.count; i++)
         CHECK(columns.times_ns[i] >= 0 && (columns.sizes == NULL || columns.sizes[i] > 0));
     if (columns.count > 0) {
@@ -31,6 +31,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     g_free(columns.times_ns);
     g_free(columns.sizes);
+    g_free(columns.note);
     g_free(problem);
     return 0;
 }

@@ -158,18 +158,15 @@ static void hostile_texts_end_within_bounds(void **state)
     }
 }
 
-static void more_than_four_mebibytes_are_refused(void **state)
+static void a_key_after_four_mebibytes_is_read(void **state)
 {
     (void)state;
-    char *text = g_malloc((1 << 22) + 1);
-    memset(text, '#', (1 << 22) + 1);
-    GPtrArray *problems;
-    assert_null(scenario_load_bytes("a-test.yaml", text, (1 << 22) + 1, NULL, &problems));
-    char *messages = problems_text(problems);
-    assert_string_equal(messages, "1:1: the file is too large: a scenario can have at most 4 MiB\n");
-    g_free(messages);
-    g_ptr_array_unref(problems);
+    char *comment = g_strnfill(1 << 22, '#'), *text = g_strconcat(SMALLEST, comment, "\nseed: 7\n", NULL);
+    struct scenario *scenario = loaded(text);
+    assert_int_equal(scenario->seed, 7);
+    scenario_free(scenario);
     g_free(text);
+    g_free(comment);
 }
 
 int main(void)
@@ -184,7 +181,7 @@ int main(void)
         cmocka_unit_test(one_of_many_keys_is_found_however_it_is_spelt_but_best_as_it_is),
         cmocka_unit_test(a_mark_of_the_byte_order_may_begin_a_file),
         cmocka_unit_test(hostile_texts_end_within_bounds),
-        cmocka_unit_test(more_than_four_mebibytes_are_refused),
+        cmocka_unit_test(a_key_after_four_mebibytes_is_read),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -377,7 +377,7 @@ static void many_variants_of_a_large_scenario_are_refused(void **state)
     for (unsigned i = 1; i <= 30; i++)
         g_string_append_printf(text, "  v%u: {}\n", i);
     g_string_append(text, "faults:\n");
-    for (unsigned i = 0; i < 2000; i++)
+    for (unsigned i = 0; i < 10000; i++)
         g_string_append(text, "  - {at: 1s, pause: n1, for: 1s}\n");
     assert_problems(text->str, "4:3: the variants of this scenario need too much memory: use fewer\n");
     g_string_free(text, TRUE);

@@ -1,0 +1,12 @@
+/* Limits of a scenario that an import must respect, too. docs/input-files.md lists all limits. */
+#ifndef CRASHQ_SCENARIO_LOAD_LIMITS_H
+#define CRASHQ_SCENARIO_LOAD_LIMITS_H
+
+enum {
+    EXCHANGES_MAX = 50000,
+    BINDINGS_MAX = 200000,
+    CLIENTS_MAX = 10000,
+    BROKER_NAME_MAX_BYTES = 255, /* of queues, exchanges and routing keys: short strings of AMQP 0-9-1 */
+};
+
+#endif

@@ -1,0 +1,19 @@
+/* How a valid scenario uses its queues, exchanges and nodes. One pass finds this for all notes of load_unused.c. */
+#ifndef CRASHQ_SCENARIO_USAGE_H
+#define CRASHQ_SCENARIO_USAGE_H
+
+#include "models/base/limits.h"
+#include "sim/scenario/scenario.h"
+
+struct usage {
+    const struct scenario *scenario;
+    bool *acknowledged;                 /* [queue]: it has a consumer with `ack: manual` */
+    bool *fed;                          /* [exchange]: a producer, a binding or another exchange leads to it */
+    bool *needs_key;                    /* [exchange]: it reads routing keys, or leads to an exchange that does */
+    uint8_t strictest_fsync[NODES_MAX]; /* of the durable queues of a node; UINT8_MAX: it has none */
+};
+
+struct usage *usage_new(const struct scenario *scenario);
+void usage_free(struct usage *usage);
+
+#endif
