@@ -1,37 +1,20 @@
-/* JSON is read as YAML, which contains it, so errors and notes have a place in the file.
- *
- * Each queue gets a consumer, and each binding a producer whose key matches it. Queues that receive no message then get
- * a producer of their own. To find them, the scenario is loaded once without replication, because messages cannot enter
- * several queues of a cluster yet. */
+/* Maps the queues, exchanges and bindings of the definitions to those of a scenario, and notes all other settings. */
 #include "sim/import/definitions.h"
 
 #include <string.h>
 
 #include "models/base/limits.h"
-#include "models/broker/broker.h"
-#include "sim/scenario/load.h"
+#include "sim/import/clients.h"
+#include "sim/import/json_tree.h"
+#include "sim/import/policies.h"
+#include "sim/scenario/load_limits.h"
+#include "sim/scenario/pasted.h"
+#include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"
 
 enum { REPLICAS_USUAL = 3 /* of a quorum queue */ };
 
-struct import {
-    const struct tree_node *root;
-    struct problems problems;
-    bool several_hosts; /* names begin with their virtual host */
-    uint32_t nodes;
-    struct tree_node *queues, *exchanges, *bindings, *producers, *consumers;
-};
-
-static const struct place nowhere;
-
 /* ---- reading ---- */
-
-/* The text of a value; `otherwise`: there is none. `map` can be NULL. */
-static const char *text_of(const struct tree_node *map, const char *key, const char *otherwise)
-{
-    const struct tree_node *node = map != NULL && map->kind == TREE_MAP ? tree_get(map, key) : NULL;
-    return node != NULL && node->kind == TREE_TEXT && !tree_null(node) ? node->text : otherwise;
-}
 
 static guint list_length(const struct tree_node *map, const char *key)
 {
@@ -68,41 +51,16 @@ static void note_others(struct import *import, const char *kind, const char *nam
     }
 }
 
-/* Queues and exchanges of different virtual hosts can have the same name. Names of queues must not begin with
- * `amq.`. */
-static char *full_name(const struct import *import, const struct tree_node *entry, const char *name, bool of_queue)
+static void declaration_put(struct import *import, struct tree_node *section, const char *name, struct tree_node *value,
+                            struct place at)
 {
-    if (import->several_hosts)
-        return g_strdup_printf("%s:%s", text_of(entry, "vhost", "/"), name);
-    return g_strdup(of_queue && g_str_has_prefix(name, "amq.") ? name + strlen("amq.") : name);
+    if (tree_get(section, name) != NULL)
+        problem_note(&import->problems, at, true, "'%s' is declared again: only the last declaration is imported",
+                     name);
+    tree_put(section, name, value);
 }
 
 /* ---- policies ---- */
-
-static bool policy_applies(const struct tree_node *policy, const struct tree_node *entry, const char *kind)
-{
-    g_auto(GStrv) kinds = g_strsplit(kind, "|", -1);
-    return g_str_equal(text_of(policy, "vhost", "/"), text_of(entry, "vhost", "/")) &&
-           g_strv_contains((const char *const *)kinds, text_of(policy, "apply-to", "all")) &&
-           g_regex_match_simple(text_of(policy, "pattern", ""), text_of(entry, "name", ""), 0, 0);
-}
-
-/* The definition of the policy with the highest priority that applies to a queue or exchange, or NULL. `kind`: the
- * values of `apply-to` that include it. */
-static const struct tree_node *policy_of(const struct import *import, const struct tree_node *entry, const char *kind)
-{
-    const struct tree_node *best = NULL;
-    gint64 highest = G_MININT64;
-    for (guint i = 0; i < list_length(import->root, "policies"); i++) {
-        const struct tree_node *policy = list_entry(import->root, "policies", i);
-        gint64 priority = g_ascii_strtoll(text_of(policy, "priority", "0"), NULL, 10);
-        if (priority > highest && policy_applies(policy, entry, kind)) {
-            best = tree_get(policy, "definition");
-            highest = priority;
-        }
-    }
-    return best != NULL && best->kind == TREE_MAP ? best : NULL;
-}
 
 static void policies_note(struct import *import)
 {
@@ -115,14 +73,6 @@ static void policies_note(struct import *import)
 }
 
 /* ---- queues ---- */
-
-/* Also a text that YAML could read as no value, such as an empty routing key. */
-static void put_text(struct tree_node *map, const char *key, const char *text)
-{
-    struct tree_node *node = tree_text(text, nowhere);
-    node->quoted = tree_null(node);
-    tree_put(map, key, node);
-}
 
 /* `replicas` 0: all nodes */
 static void queue_replicate(struct import *import, struct tree_node *queue, guint64 replicas, const char *replication)
@@ -161,8 +111,8 @@ static void queue_add(struct import *import, const struct tree_node *entry)
     const char *own = text_of(entry, "name", "");
     const struct tree_node *arguments = tree_get(entry, "arguments");
     const char *type = text_of(arguments, "x-queue-type", text_of(entry, "type", "classic"));
-    g_autofree char *name = full_name(import, entry, own, true);
-    struct tree_node *queue = tree_collection(TREE_MAP, nowhere);
+    const char *name = names_declare(import->queue_names, host_of(import, entry), own, entry->at);
+    struct tree_node *queue = tree_collection(TREE_MAP, NOWHERE);
     const char *read = "";
     if (g_str_equal(text_of(entry, "durable", "true"), "false"))
         put_text(queue, "durable", "false");
@@ -170,13 +120,13 @@ static void queue_add(struct import *import, const struct tree_node *entry)
         queue_elect(import, queue, entry);
         read = "x-queue-type|x-quorum-initial-group-size";
     } else if (g_str_equal(type, "classic")) {
-        queue_mirror(import, queue, policy_of(import, entry, "all|queues|classic_queues"));
+        queue_mirror(import, queue, policy_find(import, entry, NAMES_OF_QUEUES));
         read = "x-queue-type";
     }
     note_others(import, "queue", own, entry,
                 *read != '\0' ? "name|vhost|durable|arguments|type" : "name|vhost|durable|arguments");
     note_others(import, "queue", own, arguments, read);
-    tree_put(import->queues, name, queue);
+    declaration_put(import, import->queues, name, queue, entry->at);
 }
 
 /* ---- exchanges and bindings ---- */
@@ -189,158 +139,119 @@ static bool type_is_known(const char *type)
 static void exchange_add(struct import *import, const struct tree_node *entry)
 {
     const char *own = text_of(entry, "name", ""), *type = text_of(entry, "type", "direct");
-    const struct tree_node *arguments = tree_get(entry, "arguments"),
-                           *policy = policy_of(import, entry, "all|exchanges");
-    g_autofree char *name = full_name(import, entry, own, false);
+    if (*own == '\0') /* the default exchange */
+        return;
+    const char *name = names_declare(import->exchange_names, host_of(import, entry), own, entry->at);
     if (!type_is_known(type)) {
         g_autofree char *shown = problem_shown(own), *unknown = problem_shown(type);
         problem_note(&import->problems, entry->at, true,
                      "exchange '%s' and its bindings are left out: its type '%s' has no equivalent", shown, unknown);
         return;
     }
-    struct tree_node *exchange = tree_collection(TREE_MAP, nowhere);
+    struct tree_node *exchange = tree_collection(TREE_MAP, NOWHERE);
     put_text(exchange, "type", type);
-    const char *alternate = text_of(arguments, "alternate-exchange", text_of(policy, "alternate-exchange", NULL));
-    if (alternate != NULL) {
-        g_autofree char *full = full_name(import, entry, alternate, false);
-        put_text(exchange, "alternate", full);
-    }
     note_others(import, "exchange", own, entry, "name|vhost|type|durable|internal|arguments");
-    note_others(import, "exchange", own, arguments, "alternate-exchange");
-    tree_put(import->exchanges, name, exchange);
+    note_others(import, "exchange", own, tree_get(entry, "arguments"), "alternate-exchange");
+    declaration_put(import, import->exchanges, name, exchange, entry->at);
 }
 
-/* Every broker has these exchanges, so an export does not declare them. */
-static void exchange_declare_own(struct import *import, const char *own, const char *name)
+/* The name in the scenario of an exchange that `entry` refers to, or NULL. Every broker has amq.direct and its like,
+ * so an export does not declare them. */
+static const char *exchange_resolve(struct import *import, const struct tree_node *entry, const char *own)
 {
-    static const char *const types[] = {"direct", "fanout", "topic"};
-    for (size_t i = 0; i < G_N_ELEMENTS(types) && g_str_has_prefix(own, "amq."); i++)
-        if (g_str_equal(own + strlen("amq."), types[i]) && tree_get(import->exchanges, name) == NULL) {
-            struct tree_node *exchange = tree_collection(TREE_MAP, nowhere);
-            put_text(exchange, "type", types[i]);
-            tree_put(import->exchanges, name, exchange);
-        }
+    const char *name = names_find(import->exchange_names, host_of(import, entry), own);
+    if (name == NULL && g_str_has_prefix(own, "amq.") && type_is_known(own + strlen("amq."))) {
+        struct tree_node *exchange = tree_collection(TREE_MAP, NOWHERE);
+        name = names_declare(import->exchange_names, host_of(import, entry), own, entry->at);
+        put_text(exchange, "type", own + strlen("amq."));
+        tree_put(import->exchanges, name, exchange);
+    }
+    return name != NULL && tree_get(import->exchanges, name) != NULL ? name : NULL;
+}
+
+/* Why the scenario lacks a queue or an exchange that `entry` refers to. */
+static char *absence_text(const struct import *import, const struct tree_node *entry, const char *own, bool of_queue)
+{
+    static const char *const of_headers[] = {"amq.headers", "amq.match", NULL};
+    const char *host = host_of(import, entry), *kind = of_queue ? "queue" : "exchange";
+    g_autofree char *shown = problem_shown(own), *where = problem_shown(host);
+    if (!of_queue && (names_find(import->exchange_names, host, own) != NULL || g_strv_contains(of_headers, own)))
+        return g_strdup_printf("the type of exchange '%s' has no equivalent", shown);
+    if (import->several_hosts || g_strcmp0(host, import->first_host) != 0)
+        return g_strdup_printf("there is no %s '%s' in the virtual host '%s'", kind, shown, where);
+    return g_strdup_printf("there is no %s '%s'", kind, shown);
+}
+
+static void binding_put(struct import *import, const char *from, bool to_queue, const char *to, const char *key)
+{
+    struct tree_node *binding = tree_collection(TREE_MAP, NOWHERE);
+    put_text(binding, "exchange", from);
+    put_text(binding, to_queue ? "queue" : "to-exchange", to);
+    if (!g_str_equal(text_of(tree_get(import->exchanges, from), "type", ""), "fanout"))
+        put_text(binding, "routing-key", key);
+    g_ptr_array_add(import->bindings->items, binding);
 }
 
 static void binding_add(struct import *import, const struct tree_node *entry)
 {
     const char *source = text_of(entry, "source", ""), *destination = text_of(entry, "destination", "");
+    const char *key = text_of(entry, "routing_key", "");
     bool to_queue = g_str_equal(text_of(entry, "destination_type", "queue"), "queue");
-    g_autofree char *from = full_name(import, entry, source, false),
-                    *to = full_name(import, entry, destination, to_queue);
     if (*source == '\0') /* the default exchange binds each queue by itself */
         return;
-    exchange_declare_own(import, source, from);
-    if (!to_queue)
-        exchange_declare_own(import, destination, to);
-    const struct tree_node *exchange = tree_get(import->exchanges, from);
-    if (exchange == NULL || tree_get(to_queue ? import->queues : import->exchanges, to) == NULL) {
+    const char *from = exchange_resolve(import, entry, source);
+    const char *to = to_queue ? names_find(import->queue_names, host_of(import, entry), destination)
+                              : exchange_resolve(import, entry, destination);
+    g_autofree char *reason = from == NULL                  ? absence_text(import, entry, source, false)
+                              : to == NULL                  ? absence_text(import, entry, destination, to_queue)
+                              : strstr(key, JSON_TREE_ZERO) ? g_strdup("its routing key contains a zero byte")
+                                                            : NULL;
+    if (reason != NULL) {
         g_autofree char *one = problem_shown(source), *two = problem_shown(destination);
-        problem_note(&import->problems, entry->at, true, "the binding from '%s' to '%s' is left out", one, two);
+        problem_note(&import->problems, entry->at, true, "the binding from '%s' to '%s' is left out: %s", one, two,
+                     reason);
         return;
     }
-    struct tree_node *binding = tree_collection(TREE_MAP, nowhere);
-    put_text(binding, "exchange", from);
-    put_text(binding, to_queue ? "queue" : "to-exchange", to);
-    if (!g_str_equal(text_of(exchange, "type", ""), "fanout"))
-        put_text(binding, "routing-key", text_of(entry, "routing_key", ""));
+    binding_put(import, from, to_queue, to, key);
     note_others(import, "binding of exchange", source, entry,
                 "source|vhost|destination|destination_type|routing_key|properties_key");
-    g_ptr_array_add(import->bindings->items, binding);
 }
 
-/* An exchange of a type without equivalent can still be the alternate of another one. */
-static void alternates_check(struct import *import)
+/* An alternate exchange can be declared after the exchange that uses it. */
+static void alternate_add(struct import *import, const struct tree_node *entry)
 {
-    for (guint i = 0; i < import->exchanges->items->len; i += 2) {
-        const struct tree_node *name = g_ptr_array_index(import->exchanges->items, i);
-        struct tree_node *exchange = g_ptr_array_index(import->exchanges->items, i + 1);
-        const char *alternate = text_of(exchange, "alternate", NULL);
-        if (alternate == NULL || tree_get(import->exchanges, alternate) != NULL)
-            continue;
-        g_autofree char *shown = problem_shown(name->text), *missing = problem_shown(alternate);
-        problem_note(&import->problems, nowhere, true, "exchange '%s': its alternate exchange '%s' is left out", shown,
-                     missing);
-        tree_remove(exchange, "alternate");
+    const char *of_policy = text_of(policy_find(import, entry, NAMES_OF_EXCHANGES), "alternate-exchange", NULL);
+    const char *own = text_of(tree_get(entry, "arguments"), "alternate-exchange", of_policy);
+    const char *name = exchange_resolve(import, entry, text_of(entry, "name", ""));
+    if (name == NULL || own == NULL)
+        return;
+    const char *alternate = exchange_resolve(import, entry, own);
+    if (alternate == NULL) {
+        g_autofree char *reason = absence_text(import, entry, own, false);
+        problem_note(&import->problems, entry->at, true, "exchange '%s': its alternate exchange is left out: %s", name,
+                     reason);
+    } else if (!g_str_equal(alternate, name)) { /* a policy for all exchanges also matches the alternate one */
+        put_text(tree_get(import->exchanges, name), "alternate", alternate);
     }
 }
 
-/* ---- example clients ---- */
-
-static void client_add(struct tree_node *clients, const char *kind, struct tree_node *client)
+/* For definitions without queues, whose clients declare them. */
+static void example_queue_add(struct import *import)
 {
-    guint number = clients->items->len / 2 + 1;
-    g_autofree char *name = g_strdup_printf("%s%u", kind, number);
-    while (tree_get(clients, name) != NULL) { /* another client was removed */
-        g_free(name);
-        name = g_strdup_printf("%s%u", kind, ++number);
+    static const char name[] = "example";
+    const struct tree_node *policy = policy_find_mirroring(import, import->first_host ? import->first_host : "/");
+    struct tree_node *queue = tree_collection(TREE_MAP, NOWHERE);
+    tree_put(import->queues, name, queue);
+    problem_note(&import->problems, NOWHERE, true,
+                 "the file has no queues: replace the queue '%s'%s by those that your clients declare", name,
+                 import->exchanges->items->len > 0 ? " and its bindings" : "");
+    if (policy != NULL) {
+        g_autofree char *shown = problem_shown(text_of(policy, "name", ""));
+        queue_mirror(import, queue, tree_get(policy, "definition"));
+        problem_note(&import->problems, policy->at, true, "queue '%s' follows the policy '%s'", name, shown);
     }
-    tree_put(clients, name, client);
-}
-
-/* A key that matches the pattern of a binding. */
-static char *key_for(const char *pattern)
-{
-    g_auto(GStrv) words = g_strsplit(pattern, ".", -1);
-    for (guint i = 0; words[i] != NULL; i++)
-        if (g_str_equal(words[i], "*") || g_str_equal(words[i], "#")) {
-            g_free(words[i]);
-            words[i] = g_strdup("any");
-        }
-    return g_strjoinv(".", words);
-}
-
-/* Whether messages come from another exchange. Clients seldom publish to such an exchange themselves. */
-static bool exchange_is_fed(const struct import *import, const char *name)
-{
-    bool fed = false;
-    for (guint i = 0; i < import->bindings->items->len; i++)
-        fed = fed || g_str_equal(text_of(g_ptr_array_index(import->bindings->items, i), "to-exchange", ""), name);
-    for (guint i = 1; i < import->exchanges->items->len; i += 2)
-        fed = fed || g_str_equal(text_of(g_ptr_array_index(import->exchanges->items, i), "alternate", ""), name);
-    return fed;
-}
-
-static void binding_producer_add(struct import *import, const char *exchange, const char *key)
-{
-    struct tree_node *producer = tree_collection(TREE_MAP, nowhere);
-    put_text(producer, "exchange", exchange);
-    if (key != NULL)
-        put_text(producer, "routing-key", key);
-    put_text(producer, "rate", "10/s");
-    client_add(import->producers, "producer", producer);
-}
-
-/* One producer for each exchange and key. */
-static void binding_producers_add(struct import *import)
-{
-    g_autoptr(GHashTable) done = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    for (guint i = 0; i < import->bindings->items->len; i++) {
-        const struct tree_node *binding = g_ptr_array_index(import->bindings->items, i);
-        const char *exchange = text_of(binding, "exchange", ""), *pattern = text_of(binding, "routing-key", NULL);
-        const char *type = text_of(tree_get(import->exchanges, exchange), "type", "");
-        g_autofree char *key = g_str_equal(type, "topic") ? key_for(pattern) : g_strdup(pattern);
-        bool first = g_hash_table_add(done, g_strdup_printf("%s\n%s", exchange, key != NULL ? key : ""));
-        if (first && !exchange_is_fed(import, exchange))
-            binding_producer_add(import, exchange, key);
-    }
-}
-
-static void queue_producer_add(struct import *import, const char *queue)
-{
-    struct tree_node *producer = tree_collection(TREE_MAP, nowhere);
-    put_text(producer, "queue", queue);
-    put_text(producer, "rate", "10/s");
-    client_add(import->producers, "producer", producer);
-}
-
-static void consumers_add(struct import *import)
-{
-    for (guint i = 0; i < import->queues->items->len; i += 2) {
-        struct tree_node *consumer = tree_collection(TREE_MAP, nowhere);
-        put_text(consumer, "queue", ((const struct tree_node *)g_ptr_array_index(import->queues->items, i))->text);
-        client_add(import->consumers, "consumer", consumer);
-    }
+    for (guint i = 0; i < import->exchanges->items->len; i += 2)
+        binding_put(import, ((const struct tree_node *)import->exchanges->items->pdata[i])->text, true, name, name);
 }
 
 /* ---- the scenario ---- */
@@ -351,50 +262,27 @@ static void put_copy(struct tree_node *map, const char *key, const struct tree_n
         tree_put(map, key, tree_copy(value));
 }
 
-/* `plain`: one node, and queues without settings. */
-static char *scenario_text(const struct import *import, const char *name, bool plain)
+/* NULL after a problem. */
+static char *scenario_text(struct import *import, const char *name)
 {
-    struct tree_node *scenario = tree_collection(TREE_MAP, nowhere), *queues = tree_copy(import->queues);
-    for (guint i = 1; plain && i < queues->items->len; i += 2) {
-        tree_free(g_ptr_array_index(queues->items, i));
-        g_ptr_array_index(queues->items, i) = tree_collection(TREE_MAP, nowhere);
-    }
+    struct tree_node *scenario = tree_collection(TREE_MAP, NOWHERE);
     put_text(scenario, "name", name);
-    if (!plain && import->nodes > 1) {
+    if (import->nodes > 1) {
         g_autofree char *count = g_strdup_printf("%u", import->nodes);
-        struct tree_node *cluster = tree_collection(TREE_MAP, nowhere);
+        struct tree_node *cluster = tree_collection(TREE_MAP, NOWHERE);
         put_text(cluster, "nodes", count);
         tree_put(scenario, "cluster", cluster);
     }
-    tree_put(scenario, "queues", queues);
+    put_copy(scenario, "queues", import->queues);
     put_copy(scenario, "exchanges", import->exchanges);
     put_copy(scenario, "bindings", import->bindings);
     put_copy(scenario, "producers", import->producers);
     put_copy(scenario, "consumers", import->consumers);
-    char *text = tree_yaml_short(scenario);
+    struct scenario *loaded = import_load(import, scenario);
+    char *text = loaded != NULL ? tree_yaml_short(scenario) : NULL;
+    scenario_free(loaded);
     tree_free(scenario);
     return text;
-}
-
-/* Keeps the producers of exchanges that the cluster supports, and adds one for each queue without messages. */
-static void producers_complete(struct import *import, const struct scenario *scenario)
-{
-    g_autofree bool *reached = g_new0(bool, scenario->queue_count + 1);
-    for (uint32_t i = 0; i < scenario->producer_count; i++) {
-        const struct scenario_producer *producer = &scenario->producers[i];
-        if (producer->exchange != SCENARIO_NO_EXCHANGE && producer->further_count > 0 && import->nodes > 1) {
-            g_autofree char *shown = problem_shown(scenario->exchanges[producer->exchange].name);
-            problem_note(&import->problems, nowhere, true,
-                         "exchange '%s' has no producer: messages cannot enter several queues of a cluster yet", shown);
-            tree_remove(import->producers, producer->name);
-            continue;
-        }
-        for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-            reached[queue] = reached[queue] || scenario_producer_enters(producer, queue);
-    }
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-        if (!reached[queue])
-            queue_producer_add(import, scenario->queues[queue].name);
 }
 
 /* ---- the import ---- */
@@ -402,19 +290,64 @@ static void producers_complete(struct import *import, const struct scenario *sce
 static void entries_visit(struct import *import, const char *key,
                           void (*visit)(struct import *import, const struct tree_node *entry))
 {
-    for (guint i = 0; i < list_length(import->root, key); i++) {
+    for (guint i = 0; i < list_length(import->root, key); i++)
+        visit(import, list_entry(import->root, key, i));
+}
+
+/* `needed`: a key that each entry has. */
+static void section_check(struct import *import, const char *key, const char *needed, guint most)
+{
+    const struct tree_node *list = tree_get(import->root, key);
+    guint count = list_length(import->root, key);
+    if (list != NULL && list->kind != TREE_LIST && !is_empty(list))
+        problem_add(&import->problems, list->at, "'%s' must be a list: put its entries in [ ]", key);
+    if (count > most)
+        problem_add(&import->problems, list->at,
+                    "the file has %u %s, but a scenario can have at most %u: export one virtual host, or remove some",
+                    count, key, most);
+    for (guint i = 0; i < count; i++) {
         const struct tree_node *entry = list_entry(import->root, key, i);
-        if (entry->kind == TREE_MAP)
-            visit(import, entry);
-        else
+        if (entry->kind != TREE_MAP)
             problem_add(&import->problems, entry->at, "an entry of '%s' needs keys and values", key);
+        else if (needed != NULL && text_of(entry, needed, NULL) == NULL)
+            problem_add(&import->problems, entry->at, "an entry of '%s' needs a '%s'", key, needed);
     }
+}
+
+static void definitions_check(struct import *import)
+{
+    static const char *const sections[] = {"queues", "exchanges",   "bindings",   "policies",      "vhosts",
+                                           "users",  "permissions", "parameters", "rabbit_version"};
+    bool known = false;
+    for (size_t i = 0; import->root != NULL && i < G_N_ELEMENTS(sections); i++)
+        known = known || tree_get(import->root, sections[i]) != NULL;
+    if (!known) {
+        problem_add(&import->problems, (struct place){0, 1, 1},
+                    "the file has no definitions of a broker: export them with 'rabbitmqctl export_definitions FILE'");
+        return;
+    }
+    section_check(import, "queues", "name", QUEUES_MAX);
+    section_check(import, "exchanges", "name", EXCHANGES_MAX);
+    section_check(import, "bindings", NULL, BINDINGS_MAX);
+    section_check(import, "policies", NULL, G_MAXUINT);
 }
 
 static void host_compare(struct import *import, const struct tree_node *entry)
 {
-    const char *first = text_of(list_entry(import->root, "queues", 0), "vhost", "/");
-    import->several_hosts = import->several_hosts || !g_str_equal(text_of(entry, "vhost", "/"), first);
+    const char *host = text_of(entry, "vhost", "/");
+    if (import->first_host == NULL)
+        import->first_host = host;
+    import->several_hosts = import->several_hosts || !g_str_equal(host, import->first_host);
+}
+
+static void queue_reserve(struct import *import, const struct tree_node *entry)
+{
+    names_reserve(import->queue_names, host_of(import, entry), text_of(entry, "name", ""));
+}
+
+static void exchange_reserve(struct import *import, const struct tree_node *entry)
+{
+    names_reserve(import->exchange_names, host_of(import, entry), text_of(entry, "name", ""));
 }
 
 /* The names of the entries of a list. */
@@ -447,51 +380,63 @@ static void definitions_read(struct import *import)
 {
     entries_visit(import, "queues", host_compare);
     entries_visit(import, "exchanges", host_compare);
+    if (import->first_host == NULL)
+        entries_visit(import, "policies", host_compare);
+    import->queue_names = names_new(NAMES_OF_QUEUES, import->several_hosts, &import->problems);
+    import->exchange_names = names_new(NAMES_OF_EXCHANGES, import->several_hosts, &import->problems);
+    import->policies = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_array_unref);
+    entries_visit(import, "queues", queue_reserve);
+    entries_visit(import, "exchanges", exchange_reserve);
+    entries_visit(import, "policies", policy_add);
     sections_note(import);
     policies_note(import);
     entries_visit(import, "queues", queue_add);
     entries_visit(import, "exchanges", exchange_add);
     entries_visit(import, "bindings", binding_add);
-    alternates_check(import);
+    entries_visit(import, "exchanges", alternate_add);
+    if (import->queues->items->len == 0)
+        example_queue_add(import);
+    g_clear_pointer(&import->policies, g_hash_table_unref);
+    g_clear_pointer(&import->exchange_names, names_free);
+    g_clear_pointer(&import->queue_names, names_free);
 }
 
-/* Loads a text that this file has written. Its problems are those of the definitions, such as a cycle of alternate
- * exchanges. */
-static struct scenario *scenario_reload(struct import *import, const char *text)
+/* Whether a section has a key without quotes. Earlier releases accepted definitions in YAML. */
+static bool is_yaml(const char *text)
 {
-    GPtrArray *problems;
-    struct scenario *scenario = scenario_load_bytes("imported", text, strlen(text), NULL, &problems);
-    for (guint i = 0; scenario == NULL && i < problems->len; i++)
-        problem_add(&import->problems, nowhere, "%s", ((const struct scenario_problem *)problems->pdata[i])->message);
-    g_ptr_array_unref(problems);
-    return scenario;
+    return g_regex_match_simple("\\A---|^[ {]*queues:|, queues: \\[", text, G_REGEX_MULTILINE | G_REGEX_RAW, 0);
 }
 
-static void clients_make(struct import *import)
+static struct tree_node *definitions_parse(const char *bytes, gsize length, struct problems *problems)
 {
-    consumers_add(import);
-    binding_producers_add(import);
-    if (import->producers->items->len == 0) {
-        for (guint i = 0; i < import->queues->items->len; i += 2)
-            queue_producer_add(import, ((const struct tree_node *)g_ptr_array_index(import->queues->items, i))->text);
-        return;
+    struct place first = {0, 1, 1};
+    g_autoptr(GError) error = NULL;
+    g_autofree char *text = text_decode(bytes, length, &length, &error);
+    if (text == NULL) {
+        problem_add(problems, first, "%s", error->message);
+        return NULL;
     }
-    g_autofree char *plain = scenario_text(import, "plain", true);
-    struct scenario *scenario = scenario_reload(import, plain);
-    if (scenario != NULL)
-        producers_complete(import, scenario);
-    scenario_free(scenario);
+    pasted_fence_blank(text);
+    struct tree_node *root = json_tree_read(text, length, problems);
+    if (root == NULL && is_yaml(text)) {
+        problems_forget(problems);
+        return tree_read(text, length, first, problems);
+    }
+    g_autofree char *repaired = root == NULL ? pasted_repaired(text, length, &first) : NULL;
+    if (repaired == NULL)
+        return root;
+    problems_forget(problems);
+    problem_note(problems, first, true, PASTED_NOTE);
+    return json_tree_read(repaired, strlen(repaired), problems);
 }
 
 /* The scenario behind its notes as comments. NULL after a problem. */
 static char *definitions_write(struct import *import, const char *file)
 {
-    g_autofree char *name = g_path_get_basename(file), *title = g_strdup_printf("imported from %s", name);
-    g_autofree char *text = scenario_text(import, title, false);
-    struct scenario *scenario = scenario_reload(import, text);
-    if (scenario == NULL)
+    g_autofree char *base = g_path_get_basename(file), *name = text_escaped(base, "");
+    g_autofree char *title = g_strdup_printf("imported from %s", name), *text = scenario_text(import, title);
+    if (text == NULL)
         return NULL;
-    scenario_free(scenario);
     GString *written =
         g_string_new("# The producers and consumers are examples: set their numbers, rates and service times.\n");
     g_autoptr(GPtrArray) notes = problems_notes(&import->problems);
@@ -506,23 +451,21 @@ static char *definitions_write(struct import *import, const char *file)
 char *definitions_import(const char *file, const char *bytes, gsize length, GPtrArray **ret_notes)
 {
     struct import import = {.nodes = 1,
-                            .queues = tree_collection(TREE_MAP, nowhere),
-                            .exchanges = tree_collection(TREE_MAP, nowhere),
-                            .bindings = tree_collection(TREE_LIST, nowhere),
-                            .producers = tree_collection(TREE_MAP, nowhere),
-                            .consumers = tree_collection(TREE_MAP, nowhere)};
+                            .queues = tree_collection(TREE_MAP, NOWHERE),
+                            .exchanges = tree_collection(TREE_MAP, NOWHERE),
+                            .bindings = tree_collection(TREE_LIST, NOWHERE),
+                            .producers = tree_collection(TREE_MAP, NOWHERE),
+                            .consumers = tree_collection(TREE_MAP, NOWHERE)};
     problems_init(&import.problems, file);
-    struct tree_node *root = tree_read(bytes, length, (struct place){0, 1, 1}, &import.problems);
+    struct tree_node *root = definitions_parse(bytes, length, &import.problems);
     import.root = root;
     char *text = NULL;
-    bool has_queues = root != NULL && root->kind == TREE_MAP && list_length(root, "queues") > 0;
-    if (!has_queues && !problems_any(&import.problems))
-        problem_add(&import.problems, (struct place){0, 1, 1},
-                    "the file has no queues: export it with 'rabbitmqctl export_definitions FILE'");
+    if (!problems_any(&import.problems))
+        definitions_check(&import);
     if (!problems_any(&import.problems))
         definitions_read(&import);
     if (!problems_any(&import.problems))
-        clients_make(&import);
+        example_clients_add(&import);
     if (!problems_any(&import.problems))
         text = definitions_write(&import, file);
     *ret_notes = text != NULL ? problems_notes(&import.problems) : problems_list(&import.problems);

@@ -1,8 +1,9 @@
 /* crashq import: prints the definitions of a RabbitMQ broker as a scenario. */
 #include <stdio.h>
 
-#include "sim/program/cli.h"
 #include "sim/import/definitions.h"
+#include "sim/program/cli.h"
+#include "sim/scenario/text_file.h"
 
 int command_import(int argc, char **argv)
 {
@@ -17,11 +18,13 @@ int command_import(int argc, char **argv)
     if (options.files->len != 1) {
         fprintf(stderr, "crashq: import takes one file. Try: rabbitmqctl export_definitions definitions.json\n");
         status = EXIT_USAGE;
-    } else if (!g_file_get_contents(options.files->pdata[0], &bytes, &length, &error)) {
-        fprintf(stderr, "crashq: %s\n", error->message);
-        status = EXIT_IO;
+    } else if ((bytes = text_file_read(options.files->pdata[0], &length, &error)) == NULL) {
+        g_autofree char *shown = text_escaped(options.files->pdata[0], "");
+        fprintf(stderr, "crashq: %s: %s\n", shown, error->message);
+        status = error->code == TEXT_FILE_UNREADABLE ? EXIT_IO : EXIT_USAGE;
     } else {
-        text = definitions_import(options.files->pdata[0], bytes, length, &notes);
+        const char *file = options.files->pdata[0];
+        text = definitions_import(g_str_equal(file, "-") ? "stdin" : file, bytes, length, &notes);
         if (text == NULL || !options.quiet)
             cli_problems_print(notes);
         status = text != NULL ? EXIT_HELD : EXIT_USAGE;

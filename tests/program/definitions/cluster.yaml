@@ -1,7 +1,7 @@
 # The producers and consumers are examples: set their numbers, rates and service times.
 # Not imported, or changed:
-#   exchange '/:x': its alternate exchange '/:gone' is left out
 #   exchange '/:all' has no producer: messages cannot enter several queues of a cluster yet
+#   exchange '/:x': its alternate exchange is left out: there is no exchange 'gone' in the virtual host '/'
 name: imported from cluster.json
 cluster: {nodes: 5}
 queues:

@@ -9,7 +9,7 @@
 #   queue 'orders': 'x-message-ttl: 60000' has no equivalent
 #   queue 'mail': 'auto_delete: true' has no equivalent
 #   exchange 'by-header' and its bindings are left out: its type 'headers' has no equivalent
-#   the binding from 'by-header' to 'mail' is left out
+#   the binding from 'by-header' to 'mail' is left out: the type of exchange 'by-header' has no equivalent
 name: imported from shop.json
 queues: {orders: {}, invoices.eu: {}, audit: {durable: false}, failed: {}, mail: {}, unrouted: {}}
 exchanges:

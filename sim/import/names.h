@@ -1,0 +1,20 @@
+/* Gives each queue, or each exchange, of a broker its name in a scenario. Different names stay different. */
+#ifndef CRASHQ_IMPORT_NAMES_H
+#define CRASHQ_IMPORT_NAMES_H
+
+#include "sim/scenario/problem.h"
+
+enum names_kind { NAMES_OF_QUEUES, NAMES_OF_EXCHANGES };
+
+/* `with_hosts`: names begin with their virtual host. `problems` receives a note for each changed name. */
+struct names *names_new(enum names_kind kind, bool with_hosts, struct problems *problems);
+void names_free(struct names *names);
+
+/* Reserves a name that needs no change, so that no changed name takes it. Call it for all names first. */
+void names_reserve(struct names *names, const char *host, const char *name);
+/* Returns the name in the scenario, which `names` owns. */
+const char *names_declare(struct names *names, const char *host, const char *name, struct place at);
+/* The same, but NULL if the name is neither reserved nor declared. */
+const char *names_find(const struct names *names, const char *host, const char *name);
+
+#endif
