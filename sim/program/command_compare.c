@@ -174,7 +174,7 @@ static int compare_scenarios(const GPtrArray *chosen, const char *file, const st
     struct comparing comparing = {.base = base, .seed = seed};
     g_autofree char *directory = compare_directory(options, base->name, seed);
     int status;
-    comparing.experiments = resume_run(resume, chosen, seed, options, directory, &status);
+    comparing.experiments = resume_run(resume, chosen, NULL, seed, options, directory, &status);
     if (comparing.experiments == NULL)
         return status;
     compare_begin(&comparing);

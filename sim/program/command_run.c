@@ -42,7 +42,7 @@ static int run_experiment(const GPtrArray *scenarios, const char *file, const st
     g_autofree char *suffix = g_strdup_printf("%" G_GUINT64_FORMAT, seed);
     g_autofree char *directory = result_directory(options, scenario->name, suffix);
     int status;
-    GPtrArray *experiments = resume_run(resume, scenarios, seed, options, directory, &status);
+    GPtrArray *experiments = resume_run(resume, scenarios, NULL, seed, options, directory, &status);
     if (experiments == NULL)
         return status;
     const struct experiment *experiment = experiments->pdata[0];

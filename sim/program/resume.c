@@ -13,27 +13,39 @@ static void checksum_add(GChecksum *checksum, const char *text)
     g_checksum_update(checksum, (const guchar *)text, (gssize)strlen(text) + 1);
 }
 
-char *resume_scenario_digest(const struct scenario *scenario)
+static void checksum_add_tree(GChecksum *checksum, const struct scenario *scenario, const struct tree_node *tree)
 {
-    g_autoptr(GChecksum) checksum = g_checksum_new(G_CHECKSUM_SHA256);
     g_autoptr(GPtrArray) recordings = recordings_new();
     struct scenario copy = *scenario;
-    copy.tree = tree_copy(scenario->tree);
+    copy.tree = tree_copy(tree);
     recordings_take(recordings, scenario, copy.tree);
     g_autofree char *settings = scenario_explain(&copy, 0);
     tree_free(copy.tree);
     checksum_add(checksum, settings);
     for (guint i = 0; i < recordings->len; i++)
         checksum_add(checksum, ((const struct recording *)recordings->pdata[i])->text);
+}
+
+char *resume_scenario_digest(const struct scenario *scenario)
+{
+    g_autoptr(GChecksum) checksum = g_checksum_new(G_CHECKSUM_SHA256);
+    checksum_add_tree(checksum, scenario, scenario->tree);
     return g_strdup(g_checksum_get_string(checksum));
 }
 
-static char *identity_new(const GPtrArray *scenarios, guint64 seed)
+/* The points of a sweep have no trees: the source, their variants and their values describe them. */
+static char *identity_new(const GPtrArray *scenarios, const struct scenario *swept, guint64 seed)
 {
     g_autoptr(GChecksum) checksum = g_checksum_new(G_CHECKSUM_SHA256);
+    if (swept != NULL)
+        checksum_add_tree(checksum, swept, swept->source);
     for (guint i = 0; i < scenarios->len; i++) {
-        g_autofree char *digest = resume_scenario_digest(scenarios->pdata[i]);
-        checksum_add(checksum, digest);
+        const struct scenario *scenario = scenarios->pdata[i];
+        checksum_add(checksum, scenario_variant(scenario));
+        if (swept == NULL)
+            checksum_add_tree(checksum, scenario, scenario->tree);
+        for (uint32_t path = 0; path < scenario->varied_count; path++)
+            checksum_add(checksum, scenario->varied[path].value);
     }
     return g_strdup_printf("%s %" G_GUINT64_FORMAT " ", g_checksum_get_string(checksum), seed);
 }
@@ -81,10 +93,10 @@ static struct seed_journal *journal_claim(const char *directory, const char *ide
     return NULL;
 }
 
-GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, guint64 seed, const struct options *options,
-                      const char *directory, int *ret_status)
+GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, guint64 seed,
+                      const struct options *options, const char *directory, int *ret_status)
 {
-    g_autofree char *identity = identity_new(scenarios, seed);
+    g_autofree char *identity = identity_new(scenarios, swept, seed);
     struct seed_journal *journal = journal_claim(directory, identity, options, ret_status);
     if (journal == NULL)
         return NULL;

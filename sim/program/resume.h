@@ -12,10 +12,11 @@ struct resume { /* one for each command; begins zeroed */
     char *stamp;
 };
 
-/* Claims the directory, and calls experiments_run_precisely() with its journal. NULL: an error was printed, and
+/* Claims the directory, and calls experiments_run_precisely() with its journal. If the scenarios are the points of a
+ * sweep, `swept` has its source; otherwise it is NULL. Returns NULL if an error was printed;
  * *ret_status is the exit status. */
-GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, guint64 seed, const struct options *options,
-                      const char *directory, int *ret_status);
+GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, guint64 seed,
+                      const struct options *options, const char *directory, int *ret_status);
 /* The stamp of the last resume_run(), which belongs into its result. `resume` owns the text. */
 struct result_file resume_stamp(const struct resume *resume);
 /* Deletes the journals if the exit status of the command shows that all results are complete. */
