@@ -27,10 +27,9 @@ hunt_for() { # program, seconds, output
   echo "$used"
 }
 
-# Whether the scenario that the hunt has written for a property keeps all promises without the bug.
-find_is_sound() { # program without the bug, output of the hunt, property
-  local scenarios=("$2.d/$3"-broken*/scenario.yaml)
-  timeout 300 "$1" run "${scenarios[0]}" --quiet --force --out "$2.sound.d" >"$2.sound" 2>&1
+# Whether the scenario that the hunt has written for a seed keeps all promises without the bug.
+find_is_sound() { # program without the bug, output of the hunt, seed
+  timeout 300 "$1" run "$2.d/seed-$3.yaml" --quiet --force --out "$2.sound.d" >"$2.sound" 2>&1
   case $? in 0 | 3) ;; *) return 1 ;; esac # 3: the run has not tested every promise
 }
 
@@ -40,7 +39,7 @@ judge_hunt() { # program, program without the bug, seconds
   used=$(hunt_for "$1" "$3" "$out")
   time="$((used / 10)).$((used % 10)) s"
   read -r seed property < <(awk '$1 ~ /^[0-9]+$/ && $4 == "broken" { print $2, $3 }' "$out" | sort -n)
-  if [ -n "$property" ] && find_is_sound "$2" "$out" "$property"; then
+  if [ -n "$property" ] && find_is_sound "$2" "$out" "$seed"; then
     echo "$property, seed $seed, $time"
     return 0
   elif [ -n "$property" ]; then
