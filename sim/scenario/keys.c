@@ -232,7 +232,7 @@ const struct key keys[] = {
     {IN_ELECTION, "on-disconnect", KEY_DISTRIBUTION, FIELD(scenario_queue, on_disconnect),
      .fallback = "uniform(100ms..600ms)",
      .line = "the same after this connection has closed for another reason (passive: at once)",
-     .range = "-|uniform(<1..20>ms..<40..400>ms)"},
+     .range = "6*-|3*uniform(<1..100>ms..<300..2000>ms)|uniform(<1..20>ms..<40..400>ms)"},
     {IN_ELECTION, "timeout", KEY_DISTRIBUTION, FIELD(scenario_queue, timeout), .zero = "never", .fallback = "never",
      .line = "quorum: the same after the last message from the leader, as in Raft. Nodes close connections that are "
              "silent for the shortest timeout of all queues, and cluster.detector only sends heartbeats",
@@ -273,7 +273,7 @@ const struct key keys[] = {
     {IN_PRODUCER, "closed-loop", KEY_OWN, .inner = IN_CLOSED_LOOP, .line = "a new message as soon as one is answered",
      .range = "{}"},
     {IN_PRODUCER, "messages", KEY_COUNT, FIELD(scenario_producer, messages), .min = 1, .zero = "unlimited",
-     .fallback = "unlimited", .line = "each client stops after this number of messages", .range = "5*-|<messages>"},
+     .fallback = "unlimited", .line = "each client stops after this number of messages", .range = "5*<400..800>|<messages>"},
     {IN_PRODUCER, "size", KEY_SIZE, FIELD(scenario_producer, size_bytes), .min = 1, .max = 1 << 27, .fallback = "256B",
      .line = "size of a message", .range = "3*-|<1..8000>B"},
     {IN_PRODUCER, "confirms", KEY_BOOL, FIELD(scenario_producer, confirms), .fallback = "true",

@@ -129,12 +129,22 @@ static void fault_key_draw(const struct plan *plan, struct tree_node *fault, con
     key_draw(plan->drawing, key_find(IN_FAULT, key), fault, path);
 }
 
+/* The factors of overlapping overloads multiply, and three of them make millions of messages. */
+static bool overloads_twice(const struct plan *plan, const struct fault_kind *kind)
+{
+    for (guint i = 0; kind->slows == FAULT_SPEEDS_ARRIVALS && i < plan->list->items->len; i++)
+        if (tree_get(plan->list->items->pdata[i], kind->keys[0].name) != NULL)
+            return true;
+    return false;
+}
+
 /* Completes a fault that has its time, and moves it to the list. `targets` is a range, or NULL for any. */
 static void fault_add(const struct plan *plan, struct tree_node *fault, const struct fault_kind *kind,
                       const char *targets, uint64_t path)
 {
     struct tree_node *value = targets_draw(plan->drawing, kind, targets, path_below(path, "targets", 0));
-    if (value == NULL) {
+    if (value == NULL || overloads_twice(plan, kind)) {
+        tree_free(value);
         tree_free(fault);
         return;
     }

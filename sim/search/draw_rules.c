@@ -105,6 +105,13 @@ static bool is_closed_loop(const struct context *context)
     return setting(context->map, "closed-loop") != NULL;
 }
 
+/* A limit of messages would end them early. */
+static bool has_fixed_arrivals(const struct context *context)
+{
+    return value_is_fixed(setting(context->map, "rate")) || value_is_fixed(setting(context->map, "every")) ||
+           value_is_fixed(setting(context->map, "arrivals"));
+}
+
 static bool acknowledges_nothing(const struct context *context)
 {
     return setting_is(context->map, "ack", "auto");
@@ -152,6 +159,7 @@ static const struct {
     {IN_ELECTION, "timeout", is_passive, NULL},
     {IN_ELECTION, "pre-vote", is_passive, NULL},
     {IN_PRODUCER, "messages", is_closed_loop, "<messages>"},
+    {IN_PRODUCER, "messages", has_fixed_arrivals, NULL},
     {IN_CONSUMER, "reject", acknowledges_nothing, NULL},
     {IN_CONSUMER, "dedupe", consumes_active_queue, "-|5*{}"},
     {IN_REJECT, "poison-every", has_no_delivery_limit, "100*-|<20..200>"},

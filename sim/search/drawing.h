@@ -23,6 +23,8 @@ uint64_t path_below(uint64_t path, const char *name, uint32_t number);
 struct stream drawing_dice(const struct drawing *drawing, uint64_t path);
 /* A place that no file has. By it, a problem leads back to its decision. */
 struct place drawing_place(uint64_t path);
+/* False: it is drawn, or NULL. */
+bool value_is_fixed(const struct tree_node *value);
 /* Whether the loader refused this decision so often that its key is left out. */
 bool drawing_gave_up(const struct drawing *drawing, uint64_t path);
 

@@ -30,6 +30,11 @@ struct place drawing_place(uint64_t path)
     return (struct place){.line = DRAWN_LINES_FROM + (uint32_t)(path % DRAWN_LINES_FROM), .column = 1};
 }
 
+bool value_is_fixed(const struct tree_node *value)
+{
+    return value != NULL && value->at.line < DRAWN_LINES_FROM;
+}
+
 static uint32_t refusals(const struct drawing *drawing, uint64_t path)
 {
     uint32_t count = 0;
@@ -70,7 +75,7 @@ static bool problems_learn(struct drawing *drawing, GPtrArray *problems)
 static bool drain_extend(struct tree_node *root, const struct scenario *scenario)
 {
     const struct tree_node *length = setting(setting(root, "drain"), "for");
-    if (length == NULL || length->at.line < DRAWN_LINES_FROM)
+    if (length == NULL || value_is_fixed(length))
         return false;
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
     int64_t down = scenario->heal ? 0 : (scenario->node_count - 1) / 2;
