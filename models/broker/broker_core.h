@@ -316,6 +316,8 @@ bool relays_evict(struct step *step, uint16_t slot);
 bool relay_received(struct step *step, uint16_t peer, const struct frame *frame); /* false: it does not fit */
 
 /* copy.c */
+/* This operation leaves the memory. Copies that do not need it go on; the others will begin again. */
+void copies_pass(struct node *node, uint16_t queue, uint64_t index);
 /* The next frame of a copy. False: nothing to send now. */
 bool copy_next(const struct node *node, uint16_t queue, struct remote *remote, struct frame *ret_frame);
 bool copy_received(struct step *step, uint16_t queue, const struct frame *frame); /* false: the frame does not fit */

@@ -28,12 +28,28 @@ static struct frame copy_frame(const struct node *node, uint16_t queue, enum fra
     return frame;
 }
 
-/* Only changes of messages that were copied are news. False: this operation is none. */
+/* Only changes of messages that were copied are news. */
+static bool copy_needs(const struct remote *remote, const struct operation *operation)
+{
+    bool changes = operation->kind == OPERATION_LEAVE || operation->kind == OPERATION_FAIL;
+    return changes && operation->place <= remote->copied;
+}
+
+void copies_pass(struct node *node, uint16_t queue, uint64_t index)
+{
+    for (uint16_t peer = 0; peer < node->nodes; peer++) {
+        struct remote *remote = remote_at(node, queue, peer);
+        if (remote->state == REMOTE_COPIES && remote->next == index &&
+            !copy_needs(remote, operation_at(node, queue, index)))
+            remote->next++;
+    }
+}
+
+/* False: the next operation is no news. */
 static bool copy_change(const struct node *node, uint16_t queue, struct remote *remote, struct frame *ret_frame)
 {
     const struct operation *operation = operation_at(node, queue, remote->next++);
-    bool changes = operation->kind == OPERATION_LEAVE || operation->kind == OPERATION_FAIL;
-    if (!changes || operation->place > remote->copied)
+    if (!copy_needs(remote, operation))
         return false;
     *ret_frame = operation_frame(node, queue, remote->next - 1);
     return true;

@@ -46,6 +46,8 @@ static void primary_add(struct step *step, uint16_t queue, struct operation oper
         replica->released = replica->view.data_index + 1;
     else
         operation_schedule(step, queue, &operation);
+    if (replica->ring.count == replica->ring.capacity)
+        copies_pass(node, queue, history_first(node, queue));
     history_append(node, queue, &operation);
     peers_send(node, queue);
     if (replica_is_quorum(replica))

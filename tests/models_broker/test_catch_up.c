@@ -242,6 +242,24 @@ static void messages_that_are_settled_during_a_copy_leave_the_copy(void **state)
     cluster_free(cluster);
 }
 
+static void publishes_during_a_copy_do_not_make_it_begin_again(void **state)
+{
+    (void)state;
+    struct broker_config config = cluster_config(3, 3, CONFIRM_AFTER_PRIMARY);
+    config.operations_max = 2;
+    struct cluster *cluster = cluster_past_confirms(config, 0);
+    goes_on_without(cluster, 2, 1, 40);
+    cluster->window = 6;
+    cluster_boot(cluster, 2, false);
+    cluster_run_until_heard(cluster, 2, FRAME_COPY, 3);
+    for (uint64_t i = 41; i <= 50; i++)
+        cluster_publish(cluster, 0, 0, i);
+    cluster_run(cluster);
+    assert_int_equal(cluster->shipped[2][FRAME_COPY], 1 + 50 + 1);
+    expect_equal(cluster, 2, 0);
+    cluster_free(cluster);
+}
+
 static void an_interrupted_copy_removes_nothing(void **state)
 {
     (void)state;
@@ -435,6 +453,7 @@ int main(void)
         cmocka_unit_test(a_gap_in_the_queue_costs_one_more_frame),
         cmocka_unit_test(a_primary_that_returns_undoes_its_last_operations),
         cmocka_unit_test(messages_that_are_settled_during_a_copy_leave_the_copy),
+        cmocka_unit_test(publishes_during_a_copy_do_not_make_it_begin_again),
         cmocka_unit_test(an_interrupted_copy_removes_nothing),
         cmocka_unit_test(a_copy_begins_again_after_its_connection_breaks),
         cmocka_unit_test(a_leader_with_half_a_copy_begins_a_new_history),
