@@ -168,34 +168,65 @@ static struct cause outage_cause(const struct availability *availability, int64_
     return found;
 }
 
-static void common_outages(const struct common *common, struct availability_report *report)
+static void queue_outages(const struct availability *queue, GArray *outages)
 {
-    int64_t window_ns = common->window_ns;
-    guint counted = 0, up = 0;
+    const struct common alone = {.queues = &queue, .count = 1};
     struct outage *open = NULL;
-    for (guint i = 0; i < common->windows; i++) {
-        struct common_window window = common_at(common, i);
+    for (guint i = 0; i < queue->windows->len; i++) {
+        struct common_window window = common_at(&alone, i);
         if (window.attempted == 0)
             continue;
-        counted++;
         if (window.down == NULL) {
-            up++;
             open = NULL;
             continue;
         }
         if (open == NULL) {
-            struct cause cause = outage_cause(window.down, window.failed_ns);
-            struct outage outage = {.start_ns = (int64_t)i * window_ns,
+            struct cause cause = outage_cause(queue, window.failed_ns);
+            struct outage outage = {.start_ns = (int64_t)i * queue->window_ns,
                                     .cause = cause.fault == NULL ? "none" : cause.fault,
                                     .cause_since_ns = cause.since_ns};
-            g_array_append_val(report->outages, outage);
-            open = &g_array_index(report->outages, struct outage, report->outages->len - 1);
+            g_array_append_val(outages, outage);
+            open = &g_array_index(outages, struct outage, outages->len - 1);
         }
-        open->end_ns = (int64_t)(i + 1) * window_ns;
+        open->end_ns = (int64_t)(i + 1) * queue->window_ns;
+    }
+}
+
+static gint earlier_then_longer(gconstpointer a, gconstpointer b)
+{
+    const struct outage *one = a, *other = b;
+    if (one->start_ns != other->start_ns)
+        return one->start_ns < other->start_ns ? -1 : 1;
+    return one->end_ns > other->end_ns ? -1 : one->end_ns < other->end_ns;
+}
+
+/* Each outage is that of one queue: no client waits for two outages that follow each other in different queues. An
+ * outage within another one is left out, so that a node with many queues counts once. */
+static void common_outages(const struct common *common, GArray *outages)
+{
+    guint kept = 0;
+    for (size_t i = 0; i < common->count; i++)
+        queue_outages(common->queues[i], outages);
+    g_array_sort(outages, earlier_then_longer);
+    for (guint i = 0; i < outages->len; i++) {
+        struct outage outage = g_array_index(outages, struct outage, i);
+        if (kept == 0 || outage.end_ns > g_array_index(outages, struct outage, kept - 1).end_ns)
+            g_array_index(outages, struct outage, kept++) = outage;
+    }
+    g_array_set_size(outages, kept);
+}
+
+static void common_up_time(const struct common *common, struct availability_report *report)
+{
+    guint counted = 0, up = 0;
+    for (guint i = 0; i < common->windows; i++) {
+        struct common_window window = common_at(common, i);
+        counted += window.attempted > 0;
+        up += window.attempted > 0 && window.down == NULL;
     }
     report->time = counted == 0 ? NAN : (double)up / counted;
     if (report->outages->len > 0)
-        report->mttf_s = (double)up * (double)window_ns / (double)NS_PER_S / report->outages->len;
+        report->mttf_s = (double)up * (double)common->window_ns / (double)NS_PER_S / report->outages->len;
 }
 
 static void report_lengths(struct availability_report *report)
@@ -230,7 +261,8 @@ void availability_judge(const struct availability *const *queues, size_t count, 
     report.worst_second = common_worst(&common, NS_PER_S);
     report.worst_minute = common_worst(&common, 60 * NS_PER_S);
     report.worst_hour = common_worst(&common, 3600 * NS_PER_S);
-    common_outages(&common, &report);
+    common_outages(&common, report.outages);
+    common_up_time(&common, &report);
     report_lengths(&report);
     *ret_report = report;
 }

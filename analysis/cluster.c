@@ -108,7 +108,8 @@ static void watch_leader_changes(struct recorder *recorder, int64_t now_ns, stru
                                     .detected_ns = watch_detected(recorder, watch, cause->since_ns, now_ns),
                                     .elected_ns = now_ns,
                                     .first_confirm_ns = NS_NEVER,
-                                    .recovery_ns = NS_NEVER};
+                                    .recovery_ns = NS_NEVER,
+                                    .earlier = watch->failover};
         g_array_append_val(recorder->failovers, failover);
         watch->failover = recorder->failovers->len;
     }
@@ -146,6 +147,31 @@ static bool watch_is_redundant(const struct queue_watch *watch, const struct sce
     return ((queue->quorum ? follow : watch->in_sync) & queue->replicas) == queue->replicas;
 }
 
+/* A node keeps its role while it shuts down, is paused or is cut off. */
+static bool watch_reaches_all(const struct recorder *recorder, const struct queue_watch *watch, uint32_t replicas)
+{
+    for (uint32_t node = 0; node < recorder->nodes; node++)
+        if ((replicas >> node & 1) != 0 &&
+            (silence_is_total(recorder, node, watch->primary) || silence_is_total(recorder, watch->primary, node)))
+            return false;
+    return true;
+}
+
+/* Ends all failovers of the queue that still wait for its replicas. */
+static void watch_recovery(struct recorder *recorder, int64_t now_ns, uint32_t index)
+{
+    const struct queue_watch *watch = &recorder->watches[index];
+    const struct scenario_queue *queue = &recorder->scenario->queues[index];
+    for (guint open = watch->failover; open != 0;) {
+        struct failover *failover = &g_array_index(recorder->failovers, struct failover, open - 1);
+        if (failover->recovery_ns != NS_NEVER || !watch_is_redundant(watch, queue) ||
+            !watch_reaches_all(recorder, watch, queue->replicas))
+            return;
+        failover->recovery_ns = now_ns;
+        open = failover->earlier;
+    }
+}
+
 /* A node that boots has not lost a primary. When a node follows the primary again, the cause is cleared. */
 static void watch_role(struct recorder *recorder, int64_t now_ns, struct queue_watch *watch,
                        const struct observation *seen)
@@ -178,10 +204,7 @@ void cluster_role(struct recorder *recorder, int64_t now_ns, const struct observ
     watch_role(recorder, now_ns, watch, seen);
     if (role == ROLE_PRIMARY)
         watch_primary(recorder, now_ns, seen);
-    struct failover *failover = watch_failover(recorder, watch);
-    if (failover != NULL && failover->recovery_ns == NS_NEVER &&
-        watch_is_redundant(watch, &recorder->scenario->queues[seen->queue]))
-        failover->recovery_ns = now_ns;
+    watch_recovery(recorder, now_ns, seen->queue);
     watch_two_primaries(recorder, now_ns);
 }
 
@@ -230,6 +253,11 @@ void cluster_fault(struct recorder *recorder, const struct history_event *event)
     uint8_t effects = fault_effects(&recorder->scenario->faults[event->fault]);
     cluster_watched(recorder, event->time_ns);
     silence_fault(recorder, event);
+    /* After a crash, the node reports its new role. After other faults, it may have kept the old one. */
+    if (event->kind == HISTORY_FAULT_ENDS && !(effects & FAULT_CRASHES) &&
+        MAX(event->actor, event->value) < recorder->nodes)
+        for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++)
+            watch_recovery(recorder, event->time_ns, queue);
     if (event->actor >= recorder->nodes || event->actor != event->value)
         return;
     watch_two_primaries(recorder, event->time_ns);

@@ -75,6 +75,21 @@ static void faults_count(struct recorder *recorder, const struct history_event *
         recorder->down[event->actor] = begins;
 }
 
+/* A fault of a node, or of a link between nodes, puts the waiting messages of its queues to the test. */
+static void faults_strike_queues(struct recorder *recorder, const struct history_event *event)
+{
+    if (MAX(event->actor, event->value) >= recorder->nodes ||
+        (fault_effects(&recorder->scenario->faults[event->fault]) & ~FAULT_DELAYS) == 0)
+        return;
+    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
+        struct message_counts *counts = &recorder->traffic[queue].counts;
+        if ((recorder->scenario->queues[queue].replicas & (1u << event->actor | 1u << event->value)) == 0)
+            continue;
+        counts->strikes++;
+        counts->at_risk = MAX(counts->at_risk, counts->acknowledged - counts->acknowledged_delivered);
+    }
+}
+
 void faults_change(struct recorder *recorder, const struct history_event *event)
 {
     bool begins = event->kind == HISTORY_FAULT_BEGINS;
@@ -85,6 +100,8 @@ void faults_change(struct recorder *recorder, const struct history_event *event)
     else
         active_fault_end(recorder, event);
     faults_count(recorder, event, begins);
+    if (begins)
+        faults_strike_queues(recorder, event);
     cluster_fault(recorder, event);
     for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++) {
         const struct queue_traffic *traffic = &recorder->traffic[queue];
@@ -132,6 +149,11 @@ void silence_fault(struct recorder *recorder, const struct history_event *event)
     }
     for (uint32_t listener = 0; listener < recorder->nodes; listener++)
         silence_change(recorder, event, from, listener);
+}
+
+bool silence_is_total(const struct recorder *recorder, uint32_t speaker, uint32_t listener)
+{
+    return silence_of(recorder, speaker, listener, false)->faults > 0;
 }
 
 const struct cause *silence_cause(const struct recorder *recorder, uint32_t speaker, uint32_t listener)

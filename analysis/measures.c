@@ -92,6 +92,11 @@ static double messages_exhausted(const struct measured_run *run)
     return (double)run->traffic->counts.exhausted;
 }
 
+static double messages_at_risk(const struct measured_run *run)
+{
+    return run->traffic->counts.strikes == 0 ? NAN : (double)run->traffic->counts.at_risk;
+}
+
 static double error_rate(const struct measured_run *run)
 {
     const struct message_counts *messages = &run->traffic->counts;
@@ -467,6 +472,8 @@ const struct measure_row measure_rows[] = {
      "delivered, not processed completely, and no longer in a queue", messages_unprocessed},
     {"messages.exhausted", MEASURE_COUNT, BARE_EXACTLY,
      "removed, because their delivery failed too often (delivery-limit)", messages_exhausted},
+    {"messages.at_risk", MEASURE_COUNT, BARE_AT_LEAST,
+     "the most that were confirmed and not delivered when a fault hit a node of their queue", messages_at_risk},
     {"error_rate." CLIENT_SIDES, MEASURE_SHARE, BARE_AT_MOST, "share of messages not acknowledged; not delivered",
      error_rate},
     {"availability." CLIENT_SIDES ".requests", MEASURE_SHARE, BARE_AT_LEAST,
@@ -482,7 +489,7 @@ const struct measure_row measure_rows[] = {
      outage_time},
     {"availability." CLIENT_SIDES ".mttf", MEASURE_SECONDS, BARE_AT_LEAST, "up time per outage", availability_mttf},
     {"availability." CLIENT_SIDES ".mttr|max_outage", MEASURE_SECONDS, BARE_AT_MOST,
-     "down time per outage; the longest outage", availability_outage},
+     "down time per outage; the longest outage of one queue", availability_outage},
     {"availability.service.up", MEASURE_SHARE, BARE_AT_LEAST,
      "share of time in which the queue has a leader that can confirm; needs no messages", service_up},
     {"availability.service.by_cause.no_majority|election", MEASURE_SHARE, BARE_AT_MOST,

@@ -42,6 +42,7 @@ struct outages { /* of one side of a queue */
 struct failover {      /* NS_NEVER: did not happen */
     const char *fault; /* its name in the scenario */
     int64_t at_ns, detected_ns, elected_ns, first_confirm_ns, recovery_ns;
+    guint earlier; /* index + 1 of the previous failover of its queue; 0: none */
 };
 
 /* Computes the measures from the history of one run. */
@@ -84,6 +85,9 @@ void measures_free(struct measures *measures);
 struct measure measures_get(const struct measures *measures, const char *path);
 struct measure measures_at(const struct measures *measures, guint index);
 guint measures_count(const struct measures *measures);
+
+/* The beginning of the paths of a queue or a group, such as queues.orders or queues."mail.eu". The caller frees it. */
+char *measures_subject(const char *kind, const char *name);
 
 /* The paths that runs of the same scenario share. */
 struct measure_names *measure_names_new(const struct measures *measures);

@@ -190,7 +190,7 @@ static const GArray *columns_all(void)
 }
 
 /* Such as queues.orders. Names with other characters than letters, digits, '_' and '-' are quoted. */
-static char *subject_path(const char *kind, const char *name)
+char *measures_subject(const char *kind, const char *name)
 {
     bool plain = name[strspn(name, G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "_-")] == '\0';
     return g_strdup_printf(plain ? "%s.%s" : "%s.\"%s\"", kind, name);
@@ -206,13 +206,13 @@ static GPtrArray *subject_paths(const struct scenario *scenario, const struct co
     } else if (strcmp(names, "*") != 0) {
         g_auto(GStrv) each = g_strsplit(names, "|", -1);
         for (guint i = 0; each[i] != NULL; i++)
-            g_ptr_array_add(paths, subject_path(kind, each[i]));
+            g_ptr_array_add(paths, measures_subject(kind, each[i]));
     } else if (strcmp(kind, "queues") == 0) {
         for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-            g_ptr_array_add(paths, subject_path(kind, scenario->queues[queue].name));
+            g_ptr_array_add(paths, measures_subject(kind, scenario->queues[queue].name));
     } else {
         for (uint32_t group = 0; group < scenario->consumer_count; group++)
-            g_ptr_array_add(paths, subject_path(kind, scenario->consumers[group].name));
+            g_ptr_array_add(paths, measures_subject(kind, scenario->consumers[group].name));
     }
     return paths;
 }
@@ -261,7 +261,8 @@ static void columns_measure(struct measures *measures, struct measured_run *run,
         for (guint i = 0; i < count; i++) {
             const char *last = columns[i].parts[1] != NULL ? columns[i].parts[2] : NULL;
             char *path = g_strconcat(beginning, subjects->pdata[subject], last != NULL ? "." : NULL, last, NULL);
-            char *mark = strstr(path, "[]");
+            /* The name of a queue can contain the mark of a list, too. */
+            char *mark = strstr(columns[i].pattern, "[]") != NULL ? g_strrstr(path, "[]") : NULL;
             run->name = columns[i].name;
             if (mark != NULL)
                 entries_add(measures, path, mark, columns[i].row, run);
@@ -363,7 +364,7 @@ static void measures_add_witnesses(struct measures *measures, const struct recor
 {
     witnesses_add(measures, "", all);
     for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
-        g_autofree char *path = subject_path("queues", recorder->scenario->queues[queue].name);
+        g_autofree char *path = measures_subject("queues", recorder->scenario->queues[queue].name);
         g_autofree char *beginning = g_strconcat(path, ".", NULL);
         witnesses_add(measures, beginning, &recorder->traffic[queue]);
     }

@@ -45,6 +45,7 @@ struct message_counts { /* only members of type uint64_t: see traffic_merge() */
         unexpected, returned, exhausted;
     uint64_t acknowledged_delivered;  /* both, in either order */
     uint64_t lost, kept, unprocessed; /* determined at the end of the run */
+    uint64_t strikes, at_risk;        /* faults of its nodes; the most confirmed messages that waited at one */
 };
 
 enum service_state {
@@ -185,6 +186,8 @@ void faults_change(struct recorder *recorder, const struct history_event *event)
 void silence_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */
 /* Why `listener` cannot hear `speaker`; NULL: it can. With the same node twice: why that node does not run. */
 const struct cause *silence_cause(const struct recorder *recorder, uint32_t speaker, uint32_t listener);
+/* Whether a fault keeps `listener` from hearing `speaker` at all. */
+bool silence_is_total(const struct recorder *recorder, uint32_t speaker, uint32_t listener);
 
 /* cluster.c */
 void cluster_role(struct recorder *recorder, int64_t now_ns, const struct observation *seen);

@@ -8,8 +8,8 @@
 #include "analysis/text_value.h"
 #include "analysis/timeline.h"
 #include "models/base/units.h"
+#include "sim/program/at_risk.h"
 #include "sim/scenario/keys.h"
-#include "sim/scenario/path.h"
 
 static const struct run_result *result_at(const struct experiment *experiment, guint run)
 {
@@ -82,8 +82,8 @@ static char *over_runs_text(const struct experiment *experiment, const struct ov
 /* Such as "queues.orders.messages.lost". Free it with g_free(). */
 static char *queue_path(const struct experiment *experiment, uint32_t queue, const char *measure)
 {
-    const char *name = experiment->scenario->queues[queue].name;
-    return g_strdup_printf(path_name_is_plain(name) ? "queues.%s.%s" : "queues.\"%s\".%s", name, measure);
+    g_autofree char *subject = measures_subject("queues", experiment->scenario->queues[queue].name);
+    return g_strconcat(subject, ".", measure, NULL);
 }
 
 /* Why or where the messages were lost, such as ", all in orders"; empty if there is nothing to add. */
@@ -254,8 +254,7 @@ static char *span_text(const struct experiment *experiment, uint32_t fault, cons
     }
     if (scenario->when.given)
         g_string_append_printf(text, " %s", scenario->when.text);
-    g_string_append_c(text, ')');
-    return g_string_free(text, FALSE);
+    return g_string_free(g_string_append_c(text, ')'), FALSE);
 }
 
 static bool queue_has_consumers(const struct scenario *scenario, uint32_t queue)
@@ -418,6 +417,7 @@ void answers_print(const struct experiment *experiment)
         answer_lost_over_runs(experiment);
     answer_outages(experiment);
     note_warm_up(experiment);
+    at_risk_print(experiment);
 }
 
 /* ---- lists ---- */

@@ -4,7 +4,7 @@
 
 #include "sim/program/experiment.h"
 
-/* One to six lines: losses, outages of publishing and of delivery, and notes about things that they do not cover. */
+/* A few lines: losses, outages of publishing and of delivery, and notes about things that they do not cover. */
 void answers_print(const struct experiment *experiment);
 /* Each outage with its queue and cause. Of several runs, only the longest ones. */
 void outages_print(const struct experiment *experiment);

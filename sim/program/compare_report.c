@@ -5,6 +5,7 @@
 
 #include "analysis/json.h"
 #include "analysis/text_value.h"
+#include "sim/program/at_risk.h"
 #include "sim/program/compare.h"
 #include "sim/program/estimate.h"
 
@@ -181,6 +182,7 @@ void compare_table(const struct comparing *comparing, const struct options *opti
     table_values(comparing);
     table_differences(comparing);
     table_rarities(comparing);
+    at_risk_print_all(comparing->experiments);
     table_verdicts(comparing);
     g_autofree char *again = options_command_line("compare", options, file, comparing->seed);
     printf("\nrepeat   %s\n", again);

@@ -8,6 +8,7 @@
 
 #include "analysis/json.h"
 #include "analysis/text_value.h"
+#include "sim/program/at_risk.h"
 #include "sim/program/estimate.h"
 #include "sim/program/sweep.h"
 #include "sim/scenario/load.h"
@@ -417,6 +418,7 @@ void sweep_table(const struct sweep *sweep)
     if (seeds > 1)
         estimate_legend(seeds < 6);
     table_measures(sweep);
+    at_risk_print_all(sweep->experiments);
     table_verdicts(sweep);
     g_autofree char *again = options_command_line(sweep->command, sweep->options, sweep->file, sweep->seed);
     printf("\nrepeat   %s\n", again);

@@ -270,6 +270,7 @@ static void a_failover_is_told_from_its_fault_to_all_in_sync(void **state)
     struct tale *tale = *state;
     fail_over(tale);
     publish(tale, 6000, 3, 1u << N2 | 1u << N3);
+    fault(tale, 8900, HISTORY_FAULT_ENDS, CRASH, N1);
     role(tale, 9000, N2, ROLE_PRIMARY, 2, ALL);
     assert_int_equal(measures(tale)->failovers->len, 1);
     const struct failover *failover = &g_array_index(measures(tale)->failovers, struct failover, 0);
@@ -302,6 +303,7 @@ static void a_failover_of_a_quorum_queue_ends_when_all_replicas_follow(void **st
     role(tale, 5310, N2, ROLE_PRIMARY, 2, ALL);
     role(tale, 5320, N3, ROLE_BACKUP, 2, ALL);
     publish(tale, 6000, 3, 1u << N3); /* a follower forwards the message */
+    fault(tale, 8900, HISTORY_FAULT_ENDS, CRASH, N1);
     role(tale, 9000, N1, ROLE_BACKUP, 2, ALL);
     assert_near(failover_value(tale, "failover.first_confirm"), 1.0);
     assert_near(failover_value(tale, "failover.recovery"), 4.0);

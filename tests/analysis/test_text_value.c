@@ -45,21 +45,23 @@ static void interval_reads(enum measure_unit unit, struct interval interval, con
 static void a_mean_stands_before_half_of_its_interval(void **state)
 {
     (void)state;
-    interval_reads(MEASURE_SECONDS, (struct interval){4.0713, 4.0671, 4.0755, 9, false}, "4.0713 +- 0.0042 s");
-    interval_reads(MEASURE_COUNT, (struct interval){7, 4, 10, 9, false}, "+7.0 +- 3.0");
-    interval_reads(MEASURE_SECONDS, (struct interval){3.4, 3.4 - 1e-15, 3.4 + 1e-15, 9, false}, "3.4 s");
-    interval_reads(MEASURE_SHARE, (struct interval){1, 1, 1, 9, false}, "100 %");
+    interval_reads(MEASURE_SECONDS, (struct interval){4.0713, 4.0671, 4.0755, 9, false, 0, 0}, "4.0713 +- 0.0042 s");
+    interval_reads(MEASURE_COUNT, (struct interval){7, 4, 10, 9, false, 0, 0}, "+7.0 +- 3.0");
+    interval_reads(MEASURE_SECONDS, (struct interval){3.4, 3.4 - 1e-15, 3.4 + 1e-15, 9, false, 0, 0}, "3.4 s");
+    interval_reads(MEASURE_SHARE, (struct interval){1, 1, 1, 9, false, 0, 0}, "100 %");
 }
 
 static void a_median_stands_before_both_ends_of_its_interval(void **state)
 {
     (void)state;
-    interval_reads(MEASURE_SECONDS, (struct interval){0.35, 0.24, 1.63, 9, true}, "0.35 [0.24, 1.63] s");
-    interval_reads(MEASURE_SECONDS, (struct interval){2.84756, 2.84651, 2.84856, 9, true}, "2.848 [2.847, 2.849] s");
-    interval_reads(MEASURE_SECONDS, (struct interval){0.00045, -0.00012, 0.0006, 9, true}, "+450 [-120, +600] us");
-    interval_reads(MEASURE_SECONDS, (struct interval){2.5, 2.5, 2.5, 9, true}, "2.500 [2.500, 2.500] s");
-    interval_reads(MEASURE_SECONDS, (struct interval){2.5, NAN, NAN, 5, true}, "2.5 s"); /* too few values */
-    interval_reads(MEASURE_SECONDS, (struct interval){NAN, NAN, NAN, 0, true}, "-");
+    interval_reads(MEASURE_SECONDS, (struct interval){0.35, 0.24, 1.63, 9, true, 0, 0}, "0.35 [0.24, 1.63] s");
+    interval_reads(MEASURE_SECONDS, (struct interval){2.84756, 2.84651, 2.84856, 9, true, 0, 0},
+                   "2.848 [2.847, 2.849] s");
+    interval_reads(MEASURE_SECONDS, (struct interval){0.00045, -0.00012, 0.0006, 9, true, 0, 0},
+                   "+450 [-120, +600] us");
+    interval_reads(MEASURE_SECONDS, (struct interval){2.5, 2.5, 2.5, 9, true, 0, 0}, "2.500 [2.500, 2.500] s");
+    interval_reads(MEASURE_SECONDS, (struct interval){2.5, NAN, NAN, 5, true, 0, 0}, "2.5 s"); /* too few values */
+    interval_reads(MEASURE_SECONDS, (struct interval){NAN, NAN, NAN, 0, true, 0, 0}, "-");
 }
 
 static void nothing_is_no_fraction_of_a_second(void **state)
