@@ -1,30 +1,14 @@
 /* crashq plot: draws results with gnuplot. The program provides the data and their ranges, a template in plots/ the
  * appearance. */
-#include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
-
-#include <glib/gstdio.h>
 
 #include "sim/program/figure.h"
+#include "sim/program/figure_files.h"
+#include "sim/program/shipped.h"
 #include "sim/scenario/keys.h"
-
-/* Searches next to the program, in the source directory and in the installation directory. NULL: not found. */
-static char *template_find(const char *name)
-{
-    static const char *const places[] = {"plots", "../../plots", "../share/crashq/plots"};
-    g_autofree char *program = g_file_read_link("/proc/self/exe", NULL);
-    g_autofree char *directory = g_path_get_dirname(program != NULL ? program : ".");
-    for (size_t i = 0; i < G_N_ELEMENTS(places); i++) {
-        g_autofree char *path = g_build_filename(directory, places[i], name, NULL);
-        if (g_file_test(path, G_FILE_TEST_IS_REGULAR))
-            return g_steal_pointer(&path);
-    }
-    fprintf(stderr, "crashq: plots/%s is missing; it must be in the same directory as %s\n", name,
-            program != NULL ? program : "the program");
-    return NULL;
-}
+#include "sim/scenario/text_file.h"
 
 /* The format of a figure, from the name of its file. NULL: none. */
 static const char *figure_format(const char *file)
@@ -37,32 +21,10 @@ static const char *figure_format(const char *file)
     return NULL;
 }
 
-/* Runs gnuplot with the script in a temporary file. False: an error was printed. */
-static gboolean gnuplot_run(const char *program, const char *script)
-{
-    g_autoptr(GError) error = NULL;
-    g_autofree char *path = NULL, *errors = NULL;
-    int status = 0;
-    gint in = g_file_open_tmp(NULL, &path, &error);
-    if (in < 0 || !g_file_set_contents(path, script, -1, &error)) {
-        fprintf(stderr, "crashq: %s\n", error->message);
-        return FALSE;
-    }
-    close(in);
-    char *words[] = {(char *)(guintptr)program, path, NULL};
-    gboolean ran =
-        g_spawn_sync(NULL, words, NULL, G_SPAWN_STDOUT_TO_DEV_NULL, NULL, NULL, NULL, &errors, &status, &error);
-    gboolean good = ran && g_spawn_check_wait_status(status, NULL);
-    g_unlink(path);
-    if (!good)
-        fprintf(stderr, "crashq: gnuplot failed: %s\n", ran ? errors : error->message);
-    return good;
-}
-
 /* The text of a file in plots/. NULL: an error was printed. */
 static char *template_text(const char *name)
 {
-    g_autofree char *path = template_find(name);
+    g_autofree char *relative = g_build_filename("plots", name, NULL), *path = shipped_path(relative);
     g_autoptr(GError) error = NULL;
     char *text = NULL;
     if (path != NULL && !g_file_get_contents(path, &text, NULL, &error))
@@ -72,15 +34,18 @@ static char *template_text(const char *name)
 
 /* The complete gnuplot script: variables and data, the common style, and the file of the kind. NULL: an error was
  * printed. */
-static char *script_text(const struct drawing *drawing, const struct figure_kind *kind, const char *file)
+static char *script_whole(const struct drawing *drawing, const struct figure_kind *kind, const char *format,
+                          const char *file)
 {
     g_autofree char *name = g_strconcat(kind->name, ".gp", NULL);
     g_autofree char *style = template_text("style.gp"), *template = style != NULL ? template_text(name) : NULL;
     if (template == NULL)
         return NULL;
     GString *script = g_string_new("figure = ");
-    script_string(script, file);
-    g_string_append_printf(script, "kind = \"%s\"\nwidth = ", figure_format(file));
+    /* For gnuplot, "|name" is a command and "~/name" is in the home directory. */
+    g_autofree char *output = g_strconcat(file[0] == '|' || file[0] == '~' ? "./" : "", file, NULL);
+    script_quote(script, output);
+    g_string_append_printf(script, "\nkind = \"%s\"\nwidth = ", format);
     script_number(script, drawing->size.width_px);
     g_string_append(script, "\nem = ");
     script_number(script, drawing->size.font_px);
@@ -88,49 +53,39 @@ static char *script_text(const struct drawing *drawing, const struct figure_kind
     return g_string_free(script, FALSE);
 }
 
-/* Draws to a temporary file and renames it. */
-static int figure_draw(const struct drawing *drawing, const struct figure_kind *kind, const char *file)
+/* Whether the file belongs to a result, as the timeline.csv beside a figure timeline.svg does. */
+static bool file_is_of_result(const char *path)
 {
-    g_autofree char *program = g_find_program_in_path("gnuplot");
-    if (program == NULL) {
-        fprintf(stderr, "crashq: plot needs gnuplot. Install it: apt-get install gnuplot-nox\n");
-        return EXIT_IO;
-    }
-    g_autofree char *unfinished = g_strdup_printf("%s.%d.new.%s", file, (int)getpid(), figure_format(file));
-    g_autofree char *script = script_text(drawing, kind, unfinished);
-    if (script == NULL)
-        return EXIT_IO;
-    FILE *place = fopen(unfinished, "wx"); /* checked here, because gnuplot's error message would repeat the script */
-    if (place == NULL) {
-        fprintf(stderr, "crashq: cannot write %s: %s\n", file, g_strerror(errno));
-        return EXIT_IO;
-    }
-    fclose(place);
-    gboolean drawn = gnuplot_run(program, script);
-    if (drawn && g_rename(unfinished, file) == 0)
-        return EXIT_HELD;
-    if (drawn)
-        fprintf(stderr, "crashq: cannot write %s: %s\n", file, g_strerror(errno));
-    g_unlink(unfinished);
-    return EXIT_IO;
+    g_autofree char *directory = g_path_get_dirname(path), *name = g_path_get_basename(path);
+    g_autofree char *result = g_build_filename(directory, "result.json", NULL);
+    static const char *const tables[] = {"timeline.csv", "faults.csv", "runs.csv", NULL};
+    return g_strv_contains(tables, name) && g_file_test(result, G_FILE_TEST_EXISTS);
 }
 
-/* Writes the numbers to FILE.csv, and to FILE.gp a script that draws the figure without crashq. */
-static int figure_write_data(const struct drawing *drawing, const struct figure_kind *kind, const char *file,
-                             gboolean quiet)
+/* With --data, FILE.csv gets the numbers, and FILE.gp a script that draws the figure without crashq. */
+static int figure_write(const struct drawing *drawing, const struct figure_kind *kind, const struct options *options)
 {
+    const char *file = options->figure, *format = figure_format(file);
     g_autofree char *stem = g_strndup(file, (gsize)(strrchr(file, '.') - file));
     g_autofree char *table = g_strconcat(stem, ".csv", NULL), *gp = g_strconcat(stem, ".gp", NULL);
-    g_autofree char *script = script_text(drawing, kind, file);
-    g_autoptr(GError) error = NULL;
-    if (script == NULL)
-        return EXIT_IO;
-    if (!g_file_set_contents(table, drawing->table->str, -1, &error) || !g_file_set_contents(gp, script, -1, &error)) {
-        fprintf(stderr, "crashq: %s\n", error->message);
-        return EXIT_IO;
+    if (options->data && file_is_of_result(table)) {
+        fprintf(stderr, "crashq: --data would replace %s, a file of a result. Choose another name with -o\n", table);
+        return EXIT_USAGE;
     }
-    if (!quiet)
-        printf("written  %s\nwritten  %s\n", table, gp);
+    signal(SIGXFSZ, SIG_IGN); /* a limit of the file size is an error like a full disk */
+    g_autofree char *script = script_whole(drawing, kind, format, file);
+    g_autofree char *piped = script != NULL ? script_whole(drawing, kind, format, GNUPLOT_OUTPUT) : NULL;
+    g_autoptr(GString) figure = piped != NULL ? gnuplot_draw(piped) : NULL;
+    if (figure == NULL)
+        return EXIT_IO;
+    const struct figure_file files[] = {{file, figure->str, figure->len},
+                                        {table, drawing->table->str, drawing->table->len},
+                                        {gp, script, strlen(script)}};
+    size_t count = options->data ? G_N_ELEMENTS(files) : 1;
+    if (!figure_files_write(files, count))
+        return EXIT_IO;
+    for (size_t i = 0; i < count && !options->quiet; i++)
+        printf("written  %s\n", files[i].path);
     return EXIT_HELD;
 }
 
@@ -172,10 +127,23 @@ static gboolean plot_arguments_valid(const struct options *options)
     return FALSE;
 }
 
+/* Splits at the commas outside of quoted names. */
+static GStrv measures_split(const char *written)
+{
+    g_autofree char *lines = g_strdup(written);
+    bool quoted = false;
+    for (char *at = lines; *at != '\0'; at++) {
+        quoted ^= *at == '"';
+        if (*at == ',' && !quoted)
+            *at = '\n';
+    }
+    return g_strsplit(lines, "\n", -1);
+}
+
 /* The full paths of the measures. NULL: one does not exist; an error was printed. */
 static GStrv measures_parse(const char *written)
 {
-    g_auto(GStrv) paths = g_strsplit(written, ",", -1);
+    g_auto(GStrv) paths = measures_split(written);
     for (guint i = 0; paths[i] != NULL; i++) {
         const struct measure_row *row;
         g_autofree char *problem = NULL;
@@ -202,13 +170,10 @@ static int results_draw(struct drawing *drawing, const struct results *results, 
     }
     int status = kind->draw(drawing, results);
     if (status == EXIT_HELD)
-        status = figure_draw(drawing, kind, options->figure);
-    if (status == EXIT_HELD && !options->quiet)
-        printf("written  %s\n", options->figure);
-    if (status == EXIT_HELD && options->data)
-        status = figure_write_data(drawing, kind, options->figure, options->quiet);
+        status = figure_write(drawing, kind, options);
+    g_autofree char *caption = text_escaped(drawing->caption->str, "");
     if (status == EXIT_HELD && !options->quiet && drawing->caption->len > 0)
-        printf("caption  %s\n", drawing->caption->str);
+        printf("caption  %s\n", caption);
     return status;
 }
 

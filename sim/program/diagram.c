@@ -6,6 +6,7 @@
 
 #include "models/base/units.h"
 #include "sim/program/diagram_layout.h"
+#include "sim/scenario/text_file.h"
 
 static void row_clear(gpointer row)
 {
@@ -59,7 +60,7 @@ static void draw_box(struct diagram *diagram, const char *style, double left, do
 
 static void draw_text(struct diagram *diagram, const char *style, double x, double y, const char *text)
 {
-    g_autofree char *escaped = g_markup_escape_text(text, -1);
+    g_autofree char *shown = text_escaped(text, ""), *escaped = g_markup_escape_text(shown, -1);
     g_string_append_printf(diagram->svg, "<text class=\"%s\" x=\"%.1f\" y=\"%.1f\">%s</text>\n", style, x, y, escaped);
 }
 

@@ -42,7 +42,11 @@ int figure_latency(struct drawing *drawing, const struct results *results);
 
 /* ---- variables of the script ---- */
 
-/* A string in single quotes, in which gnuplot interprets only the quote itself, and a line break. */
+/* A string in double quotes that gnuplot reads back byte by byte, in a command or in a data block. */
+void script_quote(GString *script, const char *bytes);
+/* The same for a text to draw: control characters become visible. */
+void script_text(GString *script, const char *text);
+/* A text as the value of a variable, and a line break. */
 void script_string(GString *script, const char *text);
 /* An array of strings and its length, in the variable NAME_count. */
 void script_strings(GString *script, const char *name, const GPtrArray *texts);

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "analysis/text_value.h"
-#include "analysis/timeline.h"
 #include "sim/program/figure.h"
-#include "sim/program/json_values.h"
+#include "sim/program/stored_csv.h"
+#include "sim/program/stored_json.h"
 
 /* The rows that fit on a page. */
 enum { FAILOVERS_MAX = 50, LANES_MAX = 14 };
@@ -114,13 +114,10 @@ static void outages_write(struct lanes *lanes, GHashTable *values)
     }
 }
 
-static bool fault_row(void *context, char **fields, guint count)
+static const char *fault_row(void *context, const struct csv_row *row)
 {
-    if (count < 4)
-        return false;
-    double begin = g_ascii_strtod(fields[2], NULL);
-    lane_bar(context, 0, "fault", fields[1], begin, *fields[3] != '\0' ? g_ascii_strtod(fields[3], NULL) : begin);
-    return true;
+    lane_bar(context, 0, "fault", row->texts[FAULTS_FAULT], row->numbers[FAULTS_BEGIN], row->numbers[FAULTS_END]);
+    return NULL;
 }
 
 /* The share of requests that succeeded, as text next to each lane. */
@@ -144,12 +141,12 @@ int figure_availability(struct drawing *drawing, const struct results *results)
     table_begin(drawing, "bars", "variant,kind,begin,end,cause");
     for (guint i = 0; i < results->variants->len && status == EXIT_HELD; i++) {
         const struct result_variant *variant = results->variants->pdata[i];
-        g_autofree char *faults = g_build_filename(variant->directory, "faults.csv", NULL);
         lanes.variant = variant->name;
         lanes.first = i * LANES;
         g_ptr_array_add(names, variant->name);
         shares_write(shares, variant->values);
-        status = csv_read(faults, FAULTS_CSV_HEAD, fault_row, &lanes);
+        status = stored_csv_read(variant->directory, stored_json_format(variant->values), &faults_layout, fault_row,
+                                 &lanes);
         outages_write(&lanes, variant->values);
         axis_value(&lanes.axis, json_number_at(variant->values, "time.load"));
     }

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "sim/program/figure.h"
-#include "sim/program/json_values.h"
+#include "sim/program/stored_json.h"
 
 #define STYLES 8 /* colours and marks that a reader can tell apart */
 #define PANELS_MAX 4
@@ -93,8 +93,12 @@ int figure_tradeoff(struct drawing *drawing, const struct results *results)
     }
     trades_legend(drawing, results, trades, trades_style(trades, count));
     g_autoptr(GString) head = g_string_new("variant");
+    static const char *const ends[] = {"", ".low", ".high"};
     for (size_t i = 0; i < TRADES; i++)
-        g_string_append_printf(head, ",%s,%s.low,%s.high", paths[i], paths[i], paths[i]);
+        for (size_t end = 0; end < G_N_ELEMENTS(ends); end++) {
+            g_autofree char *name = g_strconcat(paths[i], ends[end], NULL);
+            csv_append(g_string_append_c(head, ','), name);
+        }
     table_begin(drawing, "points", head->str);
     for (guint variant = 0; variant < count; variant++) {
         table_text(drawing, variant_at(results, variant)->name);
@@ -163,6 +167,18 @@ struct difference {
     bool significant;
 };
 
+/* Format 1 has only a mean and the half-width of its interval. */
+static struct interval difference_interval(GHashTable *comparison, guint index)
+{
+    if (json_value_at(comparison, "differences.%u.difference.statistic", index) != NULL)
+        return (struct interval){.centre = json_number_at(comparison, "differences.%u.difference.value", index),
+                                 .low = json_number_at(comparison, "differences.%u.difference.low", index),
+                                 .high = json_number_at(comparison, "differences.%u.difference.high", index)};
+    double mean = json_number_at(comparison, "differences.%u.difference.mean", index);
+    double half_width = json_number_at(comparison, "differences.%u.difference.half_width", index);
+    return (struct interval){.centre = mean, .low = mean - half_width, .high = mean + half_width};
+}
+
 static struct difference difference_find(GHashTable *comparison, const char *path, const char *variant)
 {
     const char *measure;
@@ -170,9 +186,7 @@ static struct difference difference_find(GHashTable *comparison, const char *pat
         if (strcmp(measure, path) == 0 &&
             g_strcmp0(json_value_at(comparison, "differences.%u.variant", i), variant) == 0)
             return (struct difference){
-                .interval = {.centre = json_number_at(comparison, "differences.%u.difference.value", i),
-                             .low = json_number_at(comparison, "differences.%u.difference.low", i),
-                             .high = json_number_at(comparison, "differences.%u.difference.high", i)},
+                .interval = difference_interval(comparison, i),
                 .significant = g_strcmp0(json_value_at(comparison, "differences.%u.real", i), "true") == 0};
     return (struct difference){.interval = {.centre = NAN, .low = NAN, .high = NAN}};
 }

@@ -3,13 +3,35 @@
 #include <string.h>
 
 #include "sim/program/figure.h"
+#include "sim/scenario/text_file.h"
+
+/* gnuplot runs `commands` and expands @macros before it reads a line, and loses track of quotes in this pass. It reads
+ * four octal digits if the first is 0, and otherwise three. */
+void script_quote(GString *script, const char *bytes)
+{
+    g_string_append_c(script, '"');
+    for (const guchar *at = (const guchar *)bytes; *at != '\0'; at++)
+        if (*at < ' ' || strchr("\"\\`@", *at) != NULL)
+            g_string_append_printf(script, *at < 0100 ? "\\%04o" : "\\%o", *at);
+        else
+            g_string_append_c(script, (char)*at);
+    g_string_append_c(script, '"');
+}
+
+/* gnuplot copies "&#x" and "]]>" into SVG files as they are. An invisible word joiner keeps them text. */
+void script_text(GString *script, const char *text)
+{
+    g_autofree char *printable = text_escaped(text, "");
+    g_autoptr(GString) shown = g_string_new(printable);
+    g_string_replace(shown, "&#", "&\u2060#", 0);
+    g_string_replace(shown, "]]>", "]]\u2060>", 0);
+    script_quote(script, shown->str);
+}
 
 void script_string(GString *script, const char *text)
 {
-    g_auto(GStrv) parts = g_strsplit(text, "'", -1);
-    g_autofree char *doubled = g_strjoinv("''", parts);
-    g_strdelimit(doubled, "\n\r", ' ');
-    g_string_append_printf(script, "'%s'\n", doubled);
+    script_text(script, text);
+    g_string_append_c(script, '\n');
 }
 
 void script_strings(GString *script, const char *name, const GPtrArray *texts)
@@ -240,7 +262,7 @@ void script_axis(GString *script, char letter, const struct axis *axis)
         axis_logarithmic(text, letter, axis);
     else
         axis_linear(text, letter, axis);
-    script_string(script, text->str);
+    g_string_append_printf(script, "'%s'\n", text->str);
 }
 
 /* ---- measures ---- */

@@ -195,9 +195,11 @@ static void places_write(struct drawing *drawing, const struct swept *swept)
     for (guint i = 0; i < swept->places->len; i++) {
         char digits[G_ASCII_DTOSTR_BUF_SIZE];
         double place = g_array_index(swept->places, double, i);
-        g_autofree char *plain = g_strdelimit(g_strdup(swept->values->pdata[i]), "\"\\%`", ' ');
-        g_ascii_formatd(digits, sizeof digits, "%.9g", place);
-        g_string_append_printf(text, "%stick_x(\"%s\") %s", i > 0 ? ", " : "", i % step == 0 ? plain : "", digits);
+        g_autoptr(GString) label = g_string_new(i % step == 0 ? swept->values->pdata[i] : "");
+        g_string_replace(label, "%", "%%", 0); /* the text of a tick is a format */
+        g_string_append_printf(text, "%stick_x(", i > 0 ? ", " : "");
+        script_text(text, label->str);
+        g_string_append_printf(text, ") %s", g_ascii_formatd(digits, sizeof digits, "%.9g", place));
         least = fmin(least, place);
         most = fmax(most, place);
     }
@@ -214,8 +216,12 @@ static void places_write(struct drawing *drawing, const struct swept *swept)
 
 static char *table_head(const struct results *results, const char *rest)
 {
-    g_autofree char *varied = g_strjoinv(",", results->varied);
-    return g_strdup_printf("%s,%s", varied, rest);
+    GString *head = g_string_new(NULL);
+    for (guint i = 0; results->varied[i] != NULL; i++) {
+        csv_append(head, results->varied[i]);
+        g_string_append_c(head, ',');
+    }
+    return g_string_free(g_string_append(head, rest), FALSE);
 }
 
 /* The values of a point in the CSV file; its line and position for gnuplot. */

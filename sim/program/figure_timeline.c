@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/timeline.h"
-#include "sim/program/json_values.h"
+#include "sim/program/stored_csv.h"
+#include "sim/program/stored_json.h"
 
 #define COLUMNS_MAX 8
 
@@ -56,46 +56,39 @@ static struct timeline_column *column_make(const struct timeline_reading *readin
     return column;
 }
 
-static bool number_read(const char *text, double *ret_number)
-{
-    char *end;
-    *ret_number = *text == '\0' ? NAN : g_ascii_strtod(text, &end);
-    return *text == '\0' || *end == '\0';
-}
-
 static bool reading_wants(const struct timeline_reading *reading, const char *variant)
 {
     return reading->only == NULL || g_strv_contains((const char *const *)reading->only, variant);
 }
 
-static bool timeline_row(void *context, char **fields, guint count)
+static const char *timeline_row(void *context, const struct csv_row *row)
 {
     const struct timeline_reading *reading = context;
-    struct timeline_point row;
-    if (count != ROW_VALUES + 2)
-        return false;
-    for (guint i = 0; i < ROW_VALUES; i++)
-        if (!number_read(fields[i + 1], &row.values[i]))
-            return false;
-    if (reading_wants(reading, fields[0]))
-        g_array_append_val(column_make(reading, fields[0])->rows, row);
-    return true;
+    struct timeline_point point;
+    if (!reading_wants(reading, row->texts[TIMELINE_VARIANT]))
+        return NULL;
+    memcpy(point.values, &row->numbers[TIMELINE_NUMBERS], sizeof point.values);
+    GArray *rows = column_make(reading, row->texts[TIMELINE_VARIANT])->rows;
+    if (rows->len > 0 &&
+        g_array_index(rows, struct timeline_point, rows->len - 1).values[ROW_TIME] >= point.values[ROW_TIME])
+        return "is not in the order of time";
+    g_array_append_val(rows, point);
+    return NULL;
 }
 
-static bool faults_row(void *context, char **fields, guint count)
+static const char *faults_row(void *context, const struct csv_row *row)
 {
     const struct timeline_reading *reading = context;
-    struct timeline_fault fault;
-    if (count < 4 || !number_read(fields[2], &fault.begin) || !number_read(fields[3], &fault.end))
-        return false;
-    if (!reading_wants(reading, fields[0]))
-        return true;
-    struct timeline_column *column = column_find(reading, fields[0]);
+    if (!reading_wants(reading, row->texts[FAULTS_VARIANT]))
+        return NULL;
+    struct timeline_column *column = column_find(reading, row->texts[FAULTS_VARIANT]);
     if (column == NULL)
-        return false;
-    fault.name = g_strdup(fields[1]);
+        return "has a variant that timeline.csv does not have";
+    struct timeline_fault fault = {.name = g_strdup(row->texts[FAULTS_FAULT]),
+                                   .begin = row->numbers[FAULTS_BEGIN],
+                                   .end = row->numbers[FAULTS_END]};
     g_array_append_val(column->faults, fault);
-    return true;
+    return NULL;
 }
 
 static void title_add(GPtrArray *titles, GHashTable *values)
@@ -144,11 +137,14 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
     int status = EXIT_HELD;
     for (guint i = 0; i < results->directories->len && status == EXIT_HELD; i++) {
         reading.directory = results->directories->pdata[i];
-        g_autofree char *timeline = g_build_filename(reading.directory, "timeline.csv", NULL);
-        g_autofree char *faults = g_build_filename(reading.directory, "faults.csv", NULL);
-        status = csv_read(timeline, TIMELINE_CSV_HEAD, timeline_row, &reading);
+        guint first;
+        g_ptr_array_find_with_equal_func(results->directories, reading.directory, g_str_equal, &first);
+        if (first < i) /* it was given twice */
+            continue;
+        guint64 format = g_array_index(results->formats, guint64, i);
+        status = stored_csv_read(reading.directory, format, &timeline_layout, timeline_row, &reading);
         if (status == EXIT_HELD)
-            status = csv_read(faults, FAULTS_CSV_HEAD, faults_row, &reading);
+            status = stored_csv_read(reading.directory, format, &faults_layout, faults_row, &reading);
     }
     if (status != EXIT_HELD)
         return status;
@@ -229,15 +225,6 @@ static struct ranges figure_ranges(const GPtrArray *columns)
 }
 
 /* ---- data ---- */
-
-/* A string in a data block. */
-static void script_text(GString *script, const char *text)
-{
-    g_string_append_c(script, '"');
-    for (const char *at = text; *at != '\0'; at++)
-        g_string_append_c(script, *at == '"' || *at == '\\' || (guchar)*at < 0x20 ? ' ' : *at);
-    g_string_append_c(script, '"');
-}
 
 static void script_ranges(GString *script, const struct ranges *ranges)
 {

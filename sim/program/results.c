@@ -5,8 +5,11 @@
 #include <string.h>
 
 #include "analysis/comparison.h"
-#include "sim/program/json_values.h"
+#include "sim/program/stored.h"
+#include "sim/program/stored_csv.h"
+#include "sim/program/stored_json.h"
 #include "sim/scenario/keys.h"
+#include "sim/scenario/load.h"
 
 static void variant_free(gpointer data)
 {
@@ -27,64 +30,10 @@ void results_free(struct results *results)
     g_ptr_array_unref(results->variants);
     g_ptr_array_unref(results->comparisons);
     g_ptr_array_unref(results->directories);
+    g_array_unref(results->formats);
     g_strfreev(results->only);
     g_strfreev(results->varied);
     g_free(results);
-}
-
-static int foreign_file(const char *path)
-{
-    fprintf(stderr, "crashq: %s was not written by this version of crashq\n", path);
-    return EXIT_USAGE;
-}
-
-/* ---- CSV ---- */
-
-/* Splits a line in place and returns its end. Quotes around a field are removed; "" in it becomes ". */
-static char *csv_split(char *line, char **fields, guint most, guint *ret_count)
-{
-    char *at = line;
-    *ret_count = 0;
-    for (;;) {
-        char *to = at, *field = at;
-        bool quoted = *at == '"';
-        for (at += quoted; *at != '\0' && (quoted || (*at != ',' && *at != '\n')); at++) {
-            if (quoted && *at == '"' && *++at != '"')
-                quoted = false;
-            if (!quoted && (*at == ',' || *at == '\n' || *at == '\0'))
-                break;
-            *to++ = *at;
-        }
-        char end = *at;
-        *to = '\0';
-        if (*ret_count < most)
-            fields[(*ret_count)++] = field;
-        if (end != ',')
-            return end == '\n' ? at + 1 : at;
-        at++;
-    }
-}
-
-int csv_read(const char *path, const char *head, csv_row *row, void *context)
-{
-    enum { FIELDS_MAX = 64 };
-    g_autofree char *text = NULL;
-    g_autoptr(GError) error = NULL;
-    char *fields[FIELDS_MAX];
-    guint count;
-    if (!g_file_get_contents(path, &text, NULL, &error)) {
-        fprintf(stderr, "crashq: %s\n", error->message);
-        return EXIT_IO;
-    }
-    if (head != NULL && !g_str_has_prefix(text, head))
-        return foreign_file(path);
-    char *line = text + (head != NULL ? strlen(head) : 0);
-    while (*line != '\0') {
-        line = csv_split(line, fields, FIELDS_MAX, &count);
-        if (!row(context, fields, count))
-            return foreign_file(path);
-    }
-    return EXIT_HELD;
 }
 
 /* ---- runs.csv ---- */
@@ -100,68 +49,43 @@ static void measure_add(struct result_variant *variant, const char *path, guint6
     g_array_append_val(list, entry);
 }
 
-enum { RUNS_VARIANT, RUNS_SEED, RUNS_MEASURE, RUNS_VALUE, RUNS_COLUMNS };
-
-/* Finds the columns by their names, because a sweep adds columns of its own. */
-static bool runs_head(char **names, guint count, guint column[RUNS_COLUMNS])
+/* A variant of NULL is not wanted. */
+static const char *run_row(void *variant, const struct csv_row *row)
 {
-    static const char *const wanted[] = {"variant", "seed", "measure", "value"};
-    for (guint i = 0; i < RUNS_COLUMNS; i++) {
-        for (column[i] = 0; column[i] < count && strcmp(names[column[i]], wanted[i]) != 0;)
-            column[i]++;
-        if (column[i] == count)
-            return false;
-    }
-    return true;
+    guint64 seed;
+    if (!g_ascii_string_to_unsigned(row->texts[RUNS_SEED], 10, 0, G_MAXUINT64, &seed, NULL))
+        return "has a seed that is not a whole number";
+    if (variant != NULL && !isnan(row->numbers[RUNS_VALUE]))
+        measure_add(variant, row->texts[RUNS_MEASURE], seed, row->numbers[RUNS_VALUE]);
+    return NULL;
 }
 
-struct runs_reading {
-    struct result_variant *single; /* the only variant; its name in runs.csv can differ */
-    GHashTable *variants;          /* by name */
-    guint column[RUNS_COLUMNS];
-    bool begun;
-};
-
-static bool runs_row(void *context, char **fields, guint count)
+static const char *comparison_row(void *variants, const struct csv_row *row)
 {
-    struct runs_reading *reading = context;
-    const guint *column = reading->column;
-    if (!reading->begun) {
-        reading->begun = true;
-        return runs_head(fields, count, reading->column);
+    gpointer variant;
+    if (!g_hash_table_lookup_extended(variants, row->texts[RUNS_VARIANT], NULL, &variant))
+        return "has a variant that result.json does not list";
+    return run_row(variant, row);
+}
+
+/* Reads runs.csv for the variants from number `first` on. A file that has lost rows would give other means. */
+static int runs_read(struct results *results, guint first, const char *directory, GHashTable *values,
+                     csv_reader *reader, void *context)
+{
+    g_autofree char *path = g_build_filename(directory, runs_layout.file, NULL);
+    int status = stored_csv_read(directory, stored_json_format(values), &runs_layout, reader, context);
+    double runs = json_number_at(values, "runs");
+    for (guint i = first; i < results->variants->len && status == EXIT_HELD && !isnan(runs); i++) {
+        const struct result_variant *variant = results->variants->pdata[i];
+        const GArray *list = g_hash_table_lookup(variant->measures, "cost.frames"); /* each run has it, near its end */
+        guint found = list != NULL ? list->len : 0;
+        if (found != runs)
+            status = stored_refuse(path, "it has %u of the %.0f runs of %s", found, runs, variant->name);
     }
-    if (count <= MAX(column[RUNS_VALUE], column[RUNS_MEASURE]))
-        return false;
-    struct result_variant *variant = reading->single != NULL
-                                         ? reading->single
-                                         : g_hash_table_lookup(reading->variants, fields[column[RUNS_VARIANT]]);
-    const char *value = fields[column[RUNS_VALUE]];
-    if (variant != NULL && *value != '\0')
-        measure_add(variant, fields[column[RUNS_MEASURE]], g_ascii_strtoull(fields[column[RUNS_SEED]], NULL, 10),
-                    g_ascii_strtod(value, NULL));
-    return true;
+    return status;
 }
 
 /* ---- result.json ---- */
-
-/* NULL: an error was printed. */
-static GHashTable *result_json(const char *directory, int *ret_status)
-{
-    g_autofree char *path = g_build_filename(directory, "result.json", NULL), *text = NULL;
-    g_autoptr(GError) error = NULL;
-    if (!g_file_get_contents(path, &text, NULL, &error)) {
-        fprintf(stderr, "crashq: %s\n", error->message);
-        *ret_status = EXIT_IO;
-        return NULL;
-    }
-    GHashTable *values = json_values(text);
-    if (values != NULL && json_value_at(values, "scenario") != NULL)
-        return values;
-    *ret_status = foreign_file(path);
-    if (values != NULL)
-        g_hash_table_unref(values);
-    return NULL;
-}
 
 static struct result_variant *variant_new(struct results *results, const char *name, const char *directory,
                                           GHashTable *values)
@@ -195,7 +119,7 @@ static int run_read(struct results *results, const char *directory, GHashTable *
     g_autofree char *runs = g_build_filename(directory, "runs.csv", NULL);
     struct result_variant *variant = variant_new(results, name, directory, values);
     if (g_file_test(runs, G_FILE_TEST_EXISTS))
-        return csv_read(runs, NULL, runs_row, &(struct runs_reading){.single = variant});
+        return runs_read(results, results->variants->len - 1, directory, values, run_row, variant);
     run_measures(variant);
     return EXIT_HELD;
 }
@@ -210,17 +134,17 @@ static int comparison_read(struct results *results, const char *directory, GHash
     const char *name;
     int status = EXIT_HELD;
     g_autoptr(GHashTable) variants = g_hash_table_new(g_str_hash, g_str_equal);
+    guint first = results->variants->len;
     g_ptr_array_add(results->comparisons, values);
     for (guint i = 0; (name = json_value_at(values, "variants.%u.name", i)) != NULL; i++) {
         g_autofree char *own = g_build_filename(directory, name, NULL);
-        GHashTable *run = variant_wanted(results, name) ? result_json(own, &status) : NULL;
+        GHashTable *run = variant_wanted(results, name) ? stored_json_read(own, &status) : NULL;
         if (status != EXIT_HELD)
             return status;
-        if (run != NULL)
-            g_hash_table_insert(variants, (char *)(guintptr)name, variant_new(results, name, own, run));
+        g_hash_table_insert(variants, (char *)(guintptr)name,
+                            run != NULL ? variant_new(results, name, own, run) : NULL);
     }
-    g_autofree char *runs = g_build_filename(directory, "runs.csv", NULL);
-    return csv_read(runs, NULL, runs_row, &(struct runs_reading){.variants = variants});
+    return runs_read(results, first, directory, values, comparison_row, variants);
 }
 
 /* ---- sweeps ---- */
@@ -228,8 +152,8 @@ static int comparison_read(struct results *results, const char *directory, GHash
 struct sweep_reading {
     struct results *results;
     GHashTable *values; /* of result.json */
-    GHashTable *points; /* first fields of a row -> struct result_variant; NULL: not wanted */
-    struct runs_reading runs;
+    GHashTable *points; /* varied fields of a row -> struct result_variant; NULL: not wanted */
+    GArray *columns;    /* guint: the position of each varied path */
 };
 
 /* Such as "round-robin, 500ms", and with the name of the variant if there is one. */
@@ -258,45 +182,69 @@ static struct result_variant *point_new(struct sweep_reading *reading, char **fi
     return point;
 }
 
-static bool sweep_row(void *context, char **fields, guint count)
+/* The varied paths are the columns that result.json knows. */
+static void sweep_head(struct sweep_reading *reading, const GPtrArray *names)
+{
+    GStrv varied = reading->results->varied = g_new0(char *, names->len + 2);
+    *varied++ = g_strdup("variant");
+    for (guint i = 0; i < names->len; i++)
+        if (json_value_at(reading->values, "points.0.values.%s", (const char *)names->pdata[i]) != NULL) {
+            *varied++ = g_strdup(names->pdata[i]);
+            g_array_append_val(reading->columns, i);
+        }
+}
+
+/* A point gets its name from its position, so a file in another order must be refused. result.json has the values as
+ * YAML, where a text can have quotes and escapes. */
+static bool point_is_next(const struct sweep_reading *reading, char **fields)
+{
+    guint index = g_hash_table_size(reading->points);
+    for (guint i = 1; fields[i] != NULL; i++) {
+        const char *value = json_value_at(reading->values, "points.%u.values.%s", index, reading->results->varied[i]);
+        if (value == NULL)
+            return false;
+        g_autofree char *bare = g_strdup(value + (value[0] == '"'));
+        if (value[0] == '"')
+            g_strdelimit(bare, "\"", '\0');
+        if (strchr(value, '\\') == NULL && !vary_number_is_of(fields[i], bare))
+            return false;
+    }
+    return g_strcmp0(json_value_at(reading->values, "points.%u.variant", index), fields[0]) == 0;
+}
+
+static const char *sweep_row(void *context, const struct csv_row *row)
 {
     struct sweep_reading *reading = context;
-    struct results *results = reading->results;
-    if (!reading->runs.begun) {
-        if (!runs_row(&reading->runs, fields, count))
-            return false;
-        guint varied = reading->runs.column[RUNS_SEED];
-        g_strfreev(results->varied);
-        results->varied = g_new0(char *, varied + 1);
-        for (guint i = 0; i < varied; i++)
-            results->varied[i] = g_strdup(fields[i]);
-        return varied > 0 && reading->runs.column[RUNS_VARIANT] == 0;
-    }
-    if (count <= reading->runs.column[RUNS_VALUE])
-        return false;
-    g_autoptr(GString) key = g_string_new(NULL);
-    for (guint i = 0; results->varied[i] != NULL; i++)
-        g_string_append_printf(key, "%s\n", fields[i]);
+    if (reading->results->varied == NULL)
+        sweep_head(reading, row->names);
+    g_autofree char **fields = g_new0(char *, reading->columns->len + 2);
+    fields[0] = (char *)(guintptr)row->texts[RUNS_VARIANT];
+    for (guint i = 0; i < reading->columns->len; i++)
+        fields[i + 1] = row->fields->pdata[g_array_index(reading->columns, guint, i)];
+    g_autofree char *key = g_strjoinv("\n", fields);
     gpointer point;
-    if (!g_hash_table_lookup_extended(reading->points, key->str, NULL, &point)) {
+    if (!g_hash_table_lookup_extended(reading->points, key, NULL, &point)) {
+        if (!point_is_next(reading, fields))
+            return "is not the next combination of result.json";
         point = point_new(reading, fields);
-        g_hash_table_insert(reading->points, g_strdup(key->str), point);
+        g_hash_table_insert(reading->points, g_steal_pointer(&key), point);
     }
-    reading->runs.single = point;
-    return point == NULL || runs_row(&reading->runs, fields, count);
+    return run_row(point, row);
 }
 
 static int sweep_read(struct results *results, const char *directory, GHashTable *values)
 {
-    g_autofree char *runs = g_build_filename(directory, "runs.csv", NULL);
-    struct sweep_reading reading = {.results = results, .values = values};
+    g_autofree char *runs = g_build_filename(directory, runs_layout.file, NULL);
+    g_autoptr(GHashTable) points = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GArray) columns = g_array_new(FALSE, FALSE, sizeof(guint));
+    struct sweep_reading reading = {.results = results, .values = values, .points = points, .columns = columns};
     if (results->varied != NULL) {
         fprintf(stderr, "crashq: a figure shows only one sweep\n");
         return EXIT_USAGE;
     }
-    reading.points = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    int status = csv_read(runs, NULL, sweep_row, &reading);
-    g_hash_table_unref(reading.points);
+    int status = runs_read(results, results->variants->len, directory, values, sweep_row, &reading);
+    if (status == EXIT_HELD && json_value_at(values, "points.%u.variant", g_hash_table_size(points)) != NULL)
+        return stored_refuse(runs, "it has only %u of the combinations of result.json", g_hash_table_size(points));
     return status;
 }
 
@@ -305,9 +253,11 @@ static int sweep_read(struct results *results, const char *directory, GHashTable
 static int result_read(struct results *results, const char *directory)
 {
     int status = EXIT_HELD;
-    GHashTable *values = result_json(directory, &status);
+    GHashTable *values = stored_json_read(directory, &status);
     if (values == NULL)
         return status;
+    guint64 format = stored_json_format(values);
+    g_array_append_val(results->formats, format);
     if (json_value_at(values, "variants.0.name") != NULL)
         return comparison_read(results, directory, values);
     if (json_value_at(values, "messages.attempted") != NULL)
@@ -361,6 +311,7 @@ struct results *results_read(const GPtrArray *directories, const char *only, int
     results->variants = g_ptr_array_new_with_free_func(variant_free);
     results->comparisons = g_ptr_array_new_with_free_func((GDestroyNotify)g_hash_table_unref);
     results->directories = g_ptr_array_new_with_free_func(g_free);
+    results->formats = g_array_new(FALSE, FALSE, sizeof(guint64));
     *ret_status = EXIT_HELD;
     for (guint i = 0; i < directories->len && *ret_status == EXIT_HELD; i++) {
         g_ptr_array_add(results->directories, g_strdup(directories->pdata[i]));

@@ -17,7 +17,7 @@ struct result_variant {   /* or a combination of values in a sweep */
     char *name;           /* of the variant; for a run without one, of its directory */
     char *directory;      /* has the result.json of one run; NULL in a sweep */
     GStrv texts, numbers; /* in a sweep: for each of `varied`, the value as written and as a number, if it is one */
-    GHashTable *values;   /* of this result.json, see json_values.h */
+    GHashTable *values;   /* of this result.json, see stored_json.h */
     GHashTable *measures; /* path -> GArray of struct run_value: one for each seed that measured it */
 };
 
@@ -25,6 +25,7 @@ struct results {
     GPtrArray *variants;    /* struct result_variant */
     GPtrArray *comparisons; /* GHashTable: the values of each result.json that compares variants */
     GPtrArray *directories; /* char*, as given */
+    GArray *formats;        /* guint64: of each directory */
     GStrv varied;           /* of a sweep: "variant" and the varied paths; NULL: there is no sweep */
     GStrv only;             /* names of the chosen variants; NULL: all */
 };
@@ -42,11 +43,5 @@ struct interval result_interval(const struct result_variant *variant, const char
 bool results_differ(const struct results *results, const char *path);
 /* The largest number of seeds of a variant. */
 size_t results_seeds(const struct results *results);
-
-/* Reads a CSV file and calls `row` for each line. `head` is the first line, which is not passed to `row`; NULL: the
- * first line is passed, too. `row` returns false if the file is not one of crashq. Returns the exit status; an
- * error was printed. */
-typedef bool csv_row(void *context, char **fields, guint count);
-int csv_read(const char *path, const char *head, csv_row *row, void *context);
 
 #endif

@@ -5,7 +5,15 @@
 #include <cmocka.h>
 #include <math.h>
 
-#include "sim/program/json_values.h"
+#include "sim/program/stored_json.h"
+
+static GHashTable *json_values(const char *text)
+{
+    g_autofree char *problem = NULL;
+    GHashTable *values = stored_json_parse(text, &problem);
+    assert_true((values == NULL) == (problem != NULL));
+    return values;
+}
 
 static void each_value_has_the_path_of_its_keys_and_list_entries(void **state)
 {
@@ -33,7 +41,7 @@ static void incomplete_texts_are_refused(void **state)
 {
     (void)state;
     static const char *const texts[] = {"",      "{",      "{\"a\"", "{\"a\": ", "{\"a\": \"b", "{\"a\": \"\\",
-                                        "[1, 2", "{a: 1}", "[1 2]"};
+                                        "[1, 2", "{a: 1}", "[1 2]",  "{} {}"};
     for (size_t i = 0; i < G_N_ELEMENTS(texts); i++)
         assert_null(json_values(texts[i]));
 }
