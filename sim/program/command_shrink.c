@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/program/repro.h"
+#include "sim/program/replay.h"
 #include "sim/program/shrink.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
@@ -49,6 +49,17 @@ static int shrink_scenario(const struct scenario *scenario, guint64 seed, const 
     return text != NULL ? EXIT_HELD : EXIT_IO;
 }
 
+/* The failure to reduce is that of today's simulation, which can differ from the stored one. */
+static int change_report(const struct repro *repro, const struct scenario *scenario, gboolean quiet)
+{
+    struct replay replay;
+    int status = replay_run(&replay, repro, scenario, quiet);
+    if (status == EXIT_HELD)
+        replay_print_change(&replay, stderr, "crashq: ");
+    replay_clear(&replay);
+    return status;
+}
+
 static int shrink_timed(const struct repro *repro, const struct options *options)
 {
     struct scenario *scenario = repro_scenario(repro);
@@ -56,8 +67,10 @@ static int shrink_timed(const struct repro *repro, const struct options *options
         return EXIT_USAGE;
     g_autofree char *suffix = g_strdup_printf("shrink-%" G_GUINT64_FORMAT, repro->seed);
     g_autofree char *directory = result_directory(options, scenario->name, suffix);
-    int status = EXIT_IO;
-    if (result_directory_usable(directory))
+    int status = result_directory_usable(directory) ? EXIT_HELD : EXIT_IO;
+    if (status == EXIT_HELD && repro_is_foreign(repro))
+        status = change_report(repro, scenario, options->quiet);
+    if (status == EXIT_HELD)
         status = shrink_scenario(scenario, repro->seed, options, directory);
     scenario_free(scenario);
     return cli_interrupted() ? EXIT_INTERRUPTED : status;

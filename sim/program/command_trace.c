@@ -5,7 +5,7 @@
 #include "models/base/units.h"
 #include "sim/program/checked.h"
 #include "sim/program/cli.h"
-#include "sim/program/repro.h"
+#include "sim/program/replay.h"
 #include "sim/program/trace_formats.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
@@ -179,20 +179,45 @@ static void failure_note(void *context, const struct event *event)
         *message = event->message;
 }
 
-static int trace_counterexample(struct request *request)
+static int trace_counterexample(struct request *request, const struct action *actions, guint count)
 {
     struct world_snapshot *start = NULL;
-    g_autofree struct action *actions = repro_actions(request->repro, request->shape);
-    if (actions == NULL || !check_start(request->scenario, &start))
+    if (!check_start(request->scenario, &start))
         return EXIT_USAGE;
-    struct trace_source source = {
-        .shape = request->shape, .actions = actions, .action_count = request->repro->actions->len, .start = start};
+    struct trace_source source = {.shape = request->shape, .actions = actions, .action_count = count, .start = start};
     if (request->filter.scope == TRACE_SETTLED) /* which message is it about? */
         g_free(trace_play(&source, &(struct trace_filter){.scope = TRACE_ALL},
                           &(struct trace_listener){.event = failure_note, .context = &request->filter.message}));
     int status = trace_source_print(request, &source);
     if (start != NULL)
         world_snapshot_free(start);
+    return status;
+}
+
+static int trace_stored(struct request *request)
+{
+    const struct repro *repro = request->repro;
+    if (!request->listed)
+        return trace_source_print(request, &(struct trace_source){.shape = request->shape, .seed = repro->seed});
+    g_autofree struct action *actions = repro_actions(repro, request->shape);
+    return actions != NULL ? trace_counterexample(request, actions, repro->actions->len) : EXIT_USAGE;
+}
+
+/* A trace is always simulated, so the reader must learn if it is not the run that another release has stored. */
+static int trace_foreign(struct request *request)
+{
+    struct replay replay;
+    int status = replay_run(&replay, request->repro, request->scenario, FALSE);
+    if (status == EXIT_HELD) {
+        replay_print_change(&replay, stderr, "crashq: ");
+        if (replay.outdated == NULL)
+            status = trace_stored(request);
+        else if (replay.steps > 0)
+            status = trace_counterexample(request, replay.actions, (guint)replay.steps);
+        else
+            status = EXIT_VACUOUS;
+    }
+    replay_clear(&replay);
     return status;
 }
 
@@ -203,10 +228,7 @@ static int trace_result(const struct options *options, const struct repro *repro
     request.shape = shape_new(scenario, request.listed ? SHAPE_CHECK : SHAPE_RUN);
     int status = EXIT_USAGE;
     if (request_read(&request))
-        status =
-            request.listed
-                ? trace_counterexample(&request)
-                : trace_source_print(&request, &(struct trace_source){.shape = request.shape, .seed = repro->seed});
+        status = repro_is_foreign(repro) ? trace_foreign(&request) : trace_stored(&request);
     g_strfreev(request.filter.only);
     shape_free(request.shape);
     return status;

@@ -6,14 +6,17 @@
 #include <string.h>
 
 #include "sim/program/cli.h"
+#include "sim/program/stored.h"
+#include "sim/program/stored_json.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/text_file.h"
 #include "sim/scenario/tree.h"
 #include "sim/scenario/yaml_tree.h"
 
 char *repro_text(const struct repro *repro)
 {
     GString *text = g_string_new("# A crashq reproducer. Repeat it with: crashq replay FILE\n");
-    g_string_append_printf(text, "crashq: %s\nscheduler: %s\n", CRASHQ_VERSION,
+    g_string_append_printf(text, "crashq: %s\nschema: %d\nscheduler: %s\n", CRASHQ_VERSION, CRASHQ_FORMAT,
                            repro->scheduler == REPRO_TIMED ? "timed" : "listed");
     if (repro->scheduler == REPRO_TIMED)
         g_string_append_printf(text, "seed: %" G_GUINT64_FORMAT "\n", repro->seed);
@@ -41,7 +44,7 @@ char *repro_text(const struct repro *repro)
 static gboolean text_read(const struct tree_node *node, char **ret)
 {
     g_free(*ret);
-    *ret = node->kind == TREE_TEXT ? g_strdup(node->text) : NULL;
+    *ret = node->kind == TREE_TEXT ? text_escaped(node->text, "") : NULL;
     return *ret != NULL;
 }
 
@@ -71,7 +74,7 @@ static gboolean actions_read(const struct tree_node *node, struct repro *repro)
         const struct tree_node *action = node->items->pdata[i];
         if (action->kind != TREE_TEXT)
             return FALSE;
-        g_ptr_array_add(repro->actions, g_strdup(action->text));
+        g_ptr_array_add(repro->actions, text_escaped(action->text, ""));
         g_array_append_val(repro->places, action->at);
     }
     return node->kind == TREE_LIST;
@@ -82,14 +85,18 @@ static gboolean scenario_read(const struct tree_node *node, struct repro *repro)
     if (node->block)
         /* The position that repro_text() uses. */
         repro->begins = (struct place){.line = node->at.line + 1, .column = 3};
-    return text_read(node, &repro->scenario);
+    g_free(repro->scenario);
+    repro->scenario = node->kind == TREE_TEXT ? g_strdup(node->text) : NULL;
+    return repro->scenario != NULL;
 }
 
 /* False: unknown key or invalid value. */
 static gboolean key_read(struct repro *repro, const char *key, const struct tree_node *value)
 {
     if (g_str_equal(key, "crashq"))
-        return value->kind == TREE_TEXT;
+        return text_read(value, &repro->version);
+    if (g_str_equal(key, "schema"))
+        return number_read(value, &repro->format) && repro->format > 0;
     if (g_str_equal(key, "scheduler"))
         return scheduler_read(value, &repro->scheduler);
     if (g_str_equal(key, "seed"))
@@ -118,6 +125,20 @@ static const char *repro_missing(const struct repro *repro)
     return repro->scenario == NULL ? "scenario" : repro->fingerprint == NULL ? "fingerprint" : NULL;
 }
 
+/* The format comes first, because a newer one may have other keys. */
+static gboolean format_is_known(const struct tree_node *root, struct problems *problems)
+{
+    const struct tree_node *schema = tree_get(root, "schema"), *version = tree_get(root, "crashq");
+    guint64 format;
+    if (schema == NULL || !number_read(schema, &format))
+        return TRUE;
+    char *too_new = stored_too_new(version != NULL && version->kind == TREE_TEXT ? version->text : NULL, format);
+    if (too_new == NULL)
+        return TRUE;
+    problem_take(problems, schema->at, too_new);
+    return FALSE;
+}
+
 static void repro_read(struct repro *repro, const struct tree_node *root, struct problems *problems)
 {
     if (root == NULL || root->kind != TREE_MAP) {
@@ -125,6 +146,8 @@ static void repro_read(struct repro *repro, const struct tree_node *root, struct
         problem_add(problems, at, "this is not a reproducer: expected keys such as 'scheduler' and 'scenario'");
         return;
     }
+    if (!format_is_known(root, problems))
+        return;
     if (tree_get(root, "scheduler") == NULL && tree_get(root, "scenario") == NULL) {
         problem_add(problems, root->at, "this is not a reproducer. To simulate a scenario, use 'crashq run'");
         return;
@@ -139,6 +162,14 @@ static void repro_read(struct repro *repro, const struct tree_node *root, struct
     const char *missing = problems_any(problems) ? NULL : repro_missing(repro);
     if (missing != NULL)
         problem_add(problems, root->at, "the reproducer lacks '%s'", missing);
+    /* Formats 1 and 2 have no number. Both list all keys of the scenario, and `model` came with format 2. */
+    if (repro->format == 0 && repro->scenario != NULL)
+        repro->format = strstr(repro->scenario, "\nmodel:") != NULL ? 2 : 1;
+}
+
+gboolean repro_is_foreign(const struct repro *repro)
+{
+    return repro->format != CRASHQ_FORMAT || g_strcmp0(repro->version, CRASHQ_VERSION) != 0;
 }
 
 struct repro *repro_load_bytes(const char *file, const char *bytes, gsize length, GPtrArray **ret_problems)
@@ -189,6 +220,10 @@ static gboolean directory_repeats(const char *directory)
 {
     if (directory_has(directory, "repro.yaml") || !directory_has(directory, "result.json"))
         return TRUE;
+    int status;
+    g_autoptr(GHashTable) result = stored_json_read(directory, &status); /* a newer format may have other files */
+    if (result == NULL)
+        return FALSE;
     g_autofree char *variant = variant_with_repro(directory);
     if (variant != NULL)
         fprintf(stderr, "crashq: %s holds several results. Choose one of them, such as %s\n", directory, variant);
@@ -207,21 +242,16 @@ static gboolean directory_repeats(const char *directory)
 
 struct repro *repro_load(const char *file, int *ret_status)
 {
-    g_autofree char *bytes = NULL;
-    gsize length = 0;
-    g_autoptr(GError) error = NULL;
     *ret_status = EXIT_USAGE;
     gboolean in_directory = g_file_test(file, G_FILE_TEST_IS_DIR);
     if (in_directory && !directory_repeats(file))
         return NULL;
-    *ret_status = EXIT_IO;
     g_autofree char *path = in_directory ? g_build_filename(file, "repro.yaml", NULL) : g_strdup(file);
-    if (!g_file_get_contents(path, &bytes, &length, &error)) {
-        fprintf(stderr, "crashq: %s\n", error->message);
+    g_autofree char *bytes = stored_read(path, ret_status);
+    if (bytes == NULL)
         return NULL;
-    }
     g_autoptr(GPtrArray) problems = NULL;
-    struct repro *repro = repro_load_bytes(path, bytes, length, &problems);
+    struct repro *repro = repro_load_bytes(path, bytes, strlen(bytes), &problems);
     cli_problems_print(problems);
     *ret_status = repro != NULL ? EXIT_HELD : EXIT_USAGE;
     return repro;
@@ -234,6 +264,7 @@ void repro_free(struct repro *repro)
     g_ptr_array_unref(repro->actions);
     g_array_unref(repro->places);
     g_free(repro->file);
+    g_free(repro->version);
     g_free(repro->fingerprint);
     g_free(repro->property);
     g_free(repro->expectation);
@@ -277,7 +308,8 @@ static const struct recording *recording_read(GPtrArray *recordings, const char 
         g_free(recording->name);
         recording->name = g_strdup_printf("%u-%s", number, base);
     }
-    if (!g_file_get_contents(path, &recording->text, NULL, NULL))
+    recording->text = text_file_read(path, NULL, NULL);
+    if (recording->text == NULL)
         recording->text = g_strdup(""); /* it was there when the scenario was loaded */
     g_ptr_array_add(recordings, recording);
     return recording;
@@ -340,8 +372,11 @@ void recordings_take(GPtrArray *recordings, const struct scenario *scenario, str
 struct scenario *repro_scenario(const struct repro *repro)
 {
     g_autoptr(GPtrArray) problems = NULL;
-    struct scenario *scenario =
-        scenario_load_bytes(repro->file, repro->scenario, strlen(repro->scenario), NULL, &problems);
+    /* Format 1 did not write the bounds of a check if all were defaults. One of its keys selects these defaults. */
+    static const char *const old_bounds[] = {"check.crashes=1", NULL};
+    bool implied = repro->format == 1 && repro->scheduler == REPRO_LISTED && !strstr(repro->scenario, "\ncheck:");
+    struct scenario *scenario = scenario_load_bytes(repro->file, repro->scenario, strlen(repro->scenario),
+                                                    implied ? old_bounds : NULL, &problems);
     for (guint i = 0; repro->begins.line > 0 && i < problems->len; i++) {
         struct scenario_problem *problem = problems->pdata[i];
         if (problem->line == 0)

@@ -11,6 +11,8 @@ enum repro_scheduler { REPRO_UNKNOWN, REPRO_TIMED, REPRO_LISTED };
 
 struct repro {
     char *file; /* the file from which it was loaded */
+    char *version;  /* of the program that wrote it; NULL: unknown */
+    guint64 format; /* see CRASHQ_FORMAT */
     enum repro_scheduler scheduler;
     guint64 seed;      /* TIMED */
     gboolean seed_given;
@@ -31,6 +33,8 @@ struct repro *repro_load(const char *file, int *ret_status);
 /* Loads a reproducer from memory. NULL: there are problems, which the caller owns as with scenario_load_bytes(). */
 struct repro *repro_load_bytes(const char *file, const char *bytes, gsize length, GPtrArray **ret_problems);
 void repro_free(struct repro *repro);
+/* Whether another release wrote it. */
+gboolean repro_is_foreign(const struct repro *repro);
 /* Loads its scenario. NULL: an error was printed. */
 struct scenario *repro_scenario(const struct repro *repro);
 /* LISTED: parses the names of the actions. NULL: one is invalid; an error was printed. Free them with g_free(). */
