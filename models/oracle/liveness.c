@@ -13,9 +13,7 @@
  * queues cost almost nothing. */
 #include <string.h>
 
-#include "models/oracle/oracle_block.h"
-
-#define REVIEWS 4
+#include "models/oracle/audit.h"
 
 /* ---- the nodes that work ---- */
 
@@ -91,6 +89,18 @@ static bool queue_confirms(const struct queue_state *state, uint32_t nodes)
            bits_count(state->config.replicas & nodes) >= (needed > least ? needed : least);
 }
 
+uint32_t liveness_leader(const struct oracle *oracle, uint16_t queue, uint32_t nodes)
+{
+    const struct queue_state *state = queue_state(oracle, queue);
+    uint32_t leaders = queue_leaders(state, nodes);
+    return bits_count(leaders) == 1 && queue_works(oracle, state, nodes) ? (uint32_t)__builtin_ctz(leaders) : NODES_MAX;
+}
+
+bool liveness_confirms(const struct oracle *oracle, uint16_t queue, uint32_t nodes)
+{
+    return queue_confirms(queue_state(oracle, queue), nodes);
+}
+
 static bool queue_lacks_replicas(const struct queue_state *state, uint32_t nodes)
 {
     return state->config.replication == REPLICATION_PASSIVE && state->config.catch_up &&
@@ -121,7 +131,7 @@ static void live_at_rest(struct judgement *judgement, struct live *live, const s
     bool owed = (live->flags & (LIVE_CONFIRMED | LIVE_DONE | LIVE_LOST)) == LIVE_CONFIRMED;
     if (message->route >= oracle->config.queues || !queue_is_whole(oracle, message->route, nodes_up(oracle)))
         return;
-    replicas_agree_at_rest(judgement, live, message);
+    replicas_agree_at_rest(judgement, live, message, nodes_all(oracle));
     if (!owed || queue_state(oracle, message->route)->config.consumers == 0)
         return;
     judge_exercise(judgement, PROPERTY_DELIVERED);
@@ -370,15 +380,33 @@ static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t n
                           (excused & PROGRESS_REPLICAS) == 0 && queue_lacks_replicas(state, nodes));
 }
 
-/* At the end of a run, the replicas of a queue without traffic must have the same messages. */
+/* Whether a queue has a leader and no traffic at the end of a run. The last review may have been a moment ago. */
+static bool queue_ends_idle(const struct judgement *judgement, uint16_t queue, uint32_t nodes)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct queue_state *state = queue_state(oracle, queue);
+    if (state->progress != 0 || queue_is_whole(oracle, queue, nodes))
+        return state->progress == 0;
+    return !state->stirred && (judgement->seen->flags & REVIEW_PARTIAL) == 0 &&
+           liveness_leader(oracle, queue, nodes) == state->primary &&
+           (state->config.promised >> PROPERTY_REPLICAS_AGREE & 1) != 0;
+}
+
+/* Then its working replicas must have the same messages, also if a minority is down. */
 static void live_at_end(struct judgement *judgement, struct live *live, const struct message *message)
 {
     const struct oracle *oracle = judgement->oracle;
-    if (message->route >= oracle->config.queues || queue_state(oracle, message->route)->progress != 0 ||
-        !queue_is_whole(oracle, message->route, (uint32_t)judgement->seen->position))
-        return;
-    judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);
-    replicas_agree_at_rest(judgement, live, message);
+    uint32_t nodes = nodes_with_a_log(oracle, (uint32_t)judgement->seen->position);
+    if (message->route < oracle->config.queues && queue_ends_idle(judgement, message->route, nodes))
+        replicas_agree_at_rest(judgement, live, message, nodes);
+}
+
+static void queues_at_end(struct judgement *judgement, uint32_t nodes)
+{
+    for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++)
+        if (queue_state(judgement->oracle, queue)->epoch != 0 && queue_ends_idle(judgement, queue, nodes))
+            judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);
+    live_foreach(judgement, live_at_end);
 }
 
 void liveness_led(struct judgement *judgement)
@@ -428,6 +456,7 @@ static void queues_review(struct judgement *judgement, uint32_t nodes)
             memset(state->overdue, 0, sizeof state->overdue);
         else
             queue_review_anew(judgement, queue, nodes);
+        state->stirred = state->progress != 0 || (judgement->seen->flags & REVIEW_DISTURBED) != 0;
         state->progress = state->waits = 0;
     }
     judgement->verdict->exercised |= oracle->calm;
@@ -437,8 +466,10 @@ void liveness_review(struct judgement *judgement)
 {
     uint32_t nodes = nodes_with_a_log(judgement->oracle, (uint32_t)judgement->seen->position);
     if ((judgement->seen->flags & (REVIEW_LAST | REVIEW_BUSY)) == REVIEW_LAST)
-        live_foreach(judgement, live_at_end);
+        queues_at_end(judgement, nodes);
     if ((judgement->seen->flags & (REVIEW_DISTURBED | REVIEW_BUSY)) == 0)
         clients_review(judgement->oracle, nodes);
     queues_review(judgement, nodes);
+    if (judgement->oracle->config.audits)
+        starvation_review(judgement, nodes);
 }

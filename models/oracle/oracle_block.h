@@ -72,6 +72,8 @@ struct unacked_delivery {  /* a message that a consumer holds, or that is on its
     uint64_t sequence;
 };
 
+#define REVIEWS 4 /* in the time that recovery may take */
+
 enum overdue { OVERDUE_LEADER, OVERDUE_ANSWERS, OVERDUE_DELIVERIES, OVERDUE_REPLICAS, OVERDUE_KINDS };
 enum progress { PROGRESS_ANSWERS = 1, PROGRESS_DELIVERIES = 2, PROGRESS_REPLICAS = 4 };
 
@@ -91,7 +93,8 @@ struct queue_state {
     uint8_t overdue[OVERDUE_KINDS]; /* points of the reviews that found this obligation open, without progress */
     uint8_t waits;                  /* bits of enum wait, only during a review */
     uint8_t calm;                   /* the last review found nothing open; see liveness.c */
-    uint8_t reserved2[5];
+    uint8_t stirred;                /* the last review found progress or a change of the faults */
+    uint8_t reserved2[4];
 };
 
 /* An entry in the logs of a Raft group. Several entries with the same index are ordered by term and digest. */
@@ -158,7 +161,7 @@ struct client_view {
         struct omap completed; /* consumer, `once`: producer (client + 1) -> struct seqset of the messages that it has
                                   processed */
         struct seqset sent;    /* producer, `bound`: messages that it has sent, and those that it has sent again, whose
-                                  numbers are raised by SENT_AGAIN */
+                                  numbers are raised by SENT_AGAIN. The audit adds the latter for all producers */
     };
 };
 
@@ -174,7 +177,8 @@ struct oracle {
     uint32_t log_table;     /* 0: no queue has a Raft group */
     uint32_t history_table; /* 0: no queue is replicated passively */
     uint32_t calm;          /* bit per property that was tested on calm queues */
-    uint32_t reserved[3];
+    uint32_t audit_table;   /* 0: there is no audit (audit.h) */
+    uint32_t reserved[2];
 };
 
 static_assert(sizeof(struct live) == 8 && sizeof(struct live_copies) == 6, "no padding in stored structs");
@@ -318,6 +322,12 @@ static inline uint32_t view_client(const struct oracle *oracle, uint32_t view)
     return view < oracle->clients ? view : client_view(oracle, view)->config.further;
 }
 
+/* The view of a client for its queue number `nth`, from 0 to further_count. */
+static inline uint32_t view_of_queue(const struct oracle *oracle, const struct client_view *client, uint32_t nth)
+{
+    return nth == 0 ? view_number(oracle, client) : client->config.further + nth - 1;
+}
+
 /* A message with only its producer, sequence number and queue. */
 static inline struct message view_message(const struct oracle *oracle, uint32_t view, uint64_t sequence)
 {
@@ -354,7 +364,8 @@ void durability_crashed(struct judgement *judgement);
 void durability_recovered(struct judgement *judgement);
 void durability_recovery_done(struct judgement *judgement);
 void replicas_agree_answered(struct judgement *judgement, struct live *live, const struct message *message);
-void replicas_agree_at_rest(struct judgement *judgement, struct live *live, const struct message *message);
+void replicas_agree_at_rest(struct judgement *judgement, struct live *live, const struct message *message,
+                            uint32_t nodes);
 void no_phantom_delivered(struct judgement *judgement);
 void fifo_delivered(struct judgement *judgement);
 void fifo_exhausted(struct judgement *judgement);
@@ -393,6 +404,9 @@ void detection_check(struct judgement *judgement);
 void liveness_progress(struct judgement *judgement, uint16_t queue, enum progress progress);
 void liveness_copied(struct judgement *judgement); /* a copy was added or removed */
 void liveness_led(struct judgement *judgement);    /* the leader or in-sync set of a queue may have changed */
+/* The only one of these nodes that serves the queue, if they suffice to follow it; otherwise NODES_MAX. */
+uint32_t liveness_leader(const struct oracle *oracle, uint16_t queue, uint32_t nodes);
+bool liveness_confirms(const struct oracle *oracle, uint16_t queue, uint32_t nodes); /* they suffice for a confirm */
 void liveness_review(struct judgement *judgement);
 void liveness_quiet(struct judgement *judgement);
 

@@ -3,7 +3,7 @@
  * in use. Sequence numbers identify messages and stay as they are. */
 #include <string.h>
 
-#include "models/oracle/oracle_block.h"
+#include "models/oracle/audit.h"
 
 static void anchor_lowest(struct anchor *anchor, uint64_t value)
 {
@@ -218,6 +218,8 @@ void oracle_canonical(const struct oracle *oracle, const struct anchor *anchors,
     oracle_lay_out(ret_oracle, &oracle->config, oracle->clients, block_bytes);
     ret_oracle->frozen = oracle->frozen;
     ret_oracle->full = oracle->full;
+    if (oracle->config.audits) /* only in runs, whose states need not be compared */
+        memcpy(audit_of(ret_oracle), audit_of(oracle), audit_bytes(&oracle->config));
     for (uint32_t node = 0; node < oracle->config.nodes; node++)
         copy_node(oracle, node, anchors, count, ret_oracle);
     for (uint16_t queue = 0; queue < oracle->config.queues; queue++)

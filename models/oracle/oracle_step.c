@@ -1,11 +1,11 @@
 /* One step of the judge: it passes the observation to the properties that it concerns. */
 #include <string.h>
 
-#include "models/oracle/oracle_block.h"
+#include "models/oracle/audit.h"
 
 static uint64_t live_bytes(const struct oracle_config *config)
 {
-    return sizeof(struct live) + config->nodes * sizeof(struct live_copies);
+    return sizeof(struct live) + config->nodes * sizeof(struct live_copies) + config->audits * sizeof(struct claim);
 }
 
 uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t messages_max)
@@ -21,7 +21,8 @@ uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t message
     uint64_t logs = config->groups == 0 ? 0 : config->queues * (log_view_bytes(config) + LOG_ENTRIES_MAX * entry);
     uint64_t histories = config->histories == 0 ? 0 : config->queues * config->nodes * sizeof(struct history_view);
     uint64_t pairs = clients * clients * 3 * UNIT_BYTES; /* pairs of a deduplicating consumer and a producer */
-    return sizeof(struct oracle) + UNIT_BYTES + config->nodes * sizeof(struct node_view) +
+    uint64_t audit = config->audits == 0 ? 0 : audit_bytes(config) + UNIT_BYTES;
+    return sizeof(struct oracle) + UNIT_BYTES + audit + config->nodes * sizeof(struct node_view) +
            config->queues * sizeof(struct queue_state) + logs + histories + links + pairs +
            views * (sizeof(struct client_view) + 4 * UNIT_BYTES) + messages_max * message;
 }
@@ -52,6 +53,9 @@ void oracle_lay_out(struct oracle *oracle, const struct oracle_config *config, u
     if (config->histories != 0)
         oracle->history_table = arena_reserve(
             &oracle->arena, units_of((uint64_t)config->queues * config->nodes * sizeof(struct history_view)));
+    if (config->audits != 0)
+        oracle->audit_table = arena_reserve(&oracle->arena, units_of(audit_bytes(config)));
+    CHECK(config->audits == 0 || oracle->audit_table != 0);
     CHECK(oracle->node_table != 0 && (config->queues == 0 || oracle->queue_table != 0));
     CHECK(config->groups == 0 || oracle->log_table != 0);
     CHECK(clients == 0 || oracle->client_table != 0);
@@ -460,5 +464,7 @@ bool oracle_step(struct oracle *oracle, const struct observation *seen, struct v
     struct judgement judgement = {.oracle = oracle, .seen = seen, .verdict = ret_verdict};
     memset(ret_verdict, 0, sizeof *ret_verdict);
     seen_at_client(&judgement);
+    if (oracle->config.audits)
+        audit_step(&judgement);
     return !oracle->full;
 }

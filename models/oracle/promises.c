@@ -30,11 +30,11 @@ static const struct {
                                          "check after its last byte"},
     [PROPERTY_DELIVERY_LIMIT] = {"delivery-limit", "a message is removed when its delivery has failed more often than "
                                                    "the limit of its queue, and not before"},
-    [PROPERTY_DELIVERED] = {"delivered", "every confirmed message reaches a consumer"},
+    [PROPERTY_DELIVERED] = {"delivered", "every confirmed message reaches a consumer, and no consumer starves"},
     [PROPERTY_ANSWERED] = {"answered", "every publish on an open connection is answered"},
     [PROPERTY_LEADER_RETURNS] = {"leader-returns",
                                  "a queue has a leader again soon after a fault while a majority works"},
-    [PROPERTY_SERVES] = {"serves", "publishes are answered while a replica is down, if a majority works"},
+    [PROPERTY_SERVES] = {"serves", "publishes are accepted and answered while a majority works"},
     [PROPERTY_REDUNDANCY_RETURNS] = {"redundancy-returns", "all replicas are in sync again soon after the last fault"},
     [PROPERTY_REDELIVERY_CAUSE] = {"redelivery-cause",
                                    "a message is delivered again only for a permitted cause, such as a requeue"},
@@ -162,10 +162,29 @@ static uint32_t promises_of_replicas(const struct promise_question *question)
     return promised;
 }
 
+/* The audit needs no confirms. It follows a message from leader to leader only if their histories agree. */
+static uint32_t promises_of_audit(const struct promise_question *question)
+{
+    struct promise_question keeping = *question;
+    keeping.drops = 0;
+    bool agree = question->replication == REPLICATION_NONE ||
+                 (promises_of_replicas(&keeping) >> PROPERTY_REPLICAS_AGREE & 1) != 0;
+    uint32_t promised = 0, consumed = question->consumers > 0;
+    if (!question->audits || !question->producers || question->replication == REPLICATION_ACTIVE)
+        return 0;
+    if (agree)
+        promised |= 1u << PROPERTY_ENQUEUED_ONCE | consumed << PROPERTY_REDELIVERY_CAUSE;
+    if (keeps_answering(question) && (agree || question->confirm_after != CONFIRM_AFTER_MAJORITY))
+        promised |= 1u << PROPERTY_SERVES | consumed << PROPERTY_DELIVERED;
+    if (agree && question->replication == REPLICATION_PASSIVE && question->confirm_after == CONFIRM_AFTER_MAJORITY)
+        promised |= 1u << PROPERTY_REDUNDANCY_RETURNS;
+    return promised;
+}
+
 uint32_t oracle_promises(const struct promise_question *question)
 {
-    uint32_t promised =
-        promises_to_producers(question) | promises_to_consumers(question) | promises_of_replicas(question);
+    uint32_t promised = promises_to_producers(question) | promises_to_consumers(question) |
+                        promises_of_replicas(question) | promises_of_audit(question);
     bool stores = question->durable && question->persistent && question->producers;
     if ((question->crash || question->power_loss) && stores && question->consumers > 0)
         promised |= 1u << PROPERTY_SETTLED_STAYS_SETTLED;

@@ -112,7 +112,8 @@ void replicas_agree_answered(struct judgement *judgement, struct live *live, con
     }
 }
 
-void replicas_agree_at_rest(struct judgement *judgement, struct live *live, const struct message *message)
+void replicas_agree_at_rest(struct judgement *judgement, struct live *live, const struct message *message,
+                            uint32_t nodes)
 {
     const struct queue_state *state = queue_state(judgement->oracle, message->route);
     if (state->epoch == 0 || (live->flags & LIVE_UNEVEN) != 0)
@@ -120,7 +121,8 @@ void replicas_agree_at_rest(struct judgement *judgement, struct live *live, cons
     const struct live_copies *primary = &live->at[state->primary];
     for (uint32_t node = 0; node < judgement->oracle->config.nodes; node++) {
         const struct live_copies *copies = &live->at[node];
-        if ((state->in_sync >> node & 1) == 0 || copies->written + copies->memory == primary->written + primary->memory)
+        if (((state->in_sync & nodes) >> node & 1) == 0 ||
+            copies->written + copies->memory == primary->written + primary->memory)
             continue;
         live->flags |= LIVE_UNEVEN;
         judge_breach(judgement, PROPERTY_REPLICAS_AGREE, message);

@@ -82,6 +82,27 @@ static uint32_t nodes_together(const struct simulator *sim)
     return most;
 }
 
+/* Whether a frame can pass between two nodes in at least one direction, however slowly. */
+static bool nodes_touch(const struct simulator *sim, uint32_t one, uint32_t other)
+{
+    uint32_t connection = shape_connection_between(sim->shape, one, other, 0);
+    return connection != SHAPE_NO_CONNECTION &&
+           (lane_of(sim, connection, 0)->cuts == 0 || lane_of(sim, connection, 1)->cuts == 0);
+}
+
+/* Whether a running node outside the set can still disturb it, or make it wait. */
+static bool nodes_are_touched(const struct simulator *sim, uint32_t nodes)
+{
+    for (uint32_t other = 0; other < sim->shape->node_count; other++) {
+        if ((nodes >> other & 1) != 0 || !world_actor_up(sim->world, other) || sim->host_slots[other].pauses > 0)
+            continue;
+        for (uint32_t left = nodes; left != 0; left &= left - 1)
+            if (nodes_touch(sim, other, (uint32_t)__builtin_ctz(left)))
+                return true;
+    }
+    return false;
+}
+
 static uint32_t clients_hit(const struct simulator *sim, uint32_t nodes)
 {
     uint32_t flags = 0;
@@ -129,6 +150,7 @@ static void review(struct simulator *sim, uint32_t flags)
     uint32_t nodes = nodes_together(sim);
     flags |= clients_hit(sim, nodes);
     flags |= sim->disturbed ? REVIEW_DISTURBED : 0;
+    flags |= nodes_are_touched(sim, nodes) ? REVIEW_PARTIAL : 0;
     flags |= is_overloaded(sim) ? REVIEW_BUSY : 0;
     sim->disturbed = false;
     sim->totals.pending = 0;

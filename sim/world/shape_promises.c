@@ -260,6 +260,7 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
     const struct promise_question faults = {
         .partition_handling = scenario->partition_handling,
         .logs = scenario->model == MODEL_JOURNAL,
+        .audits = (uint8_t)shape->oracle.audits,
         .power_loss = may_crash(shape, true),
         .crash = may_crash(shape, false),
         .disconnect = may_disconnect(shape),
@@ -299,7 +300,7 @@ static struct oracle_queue queue_promise(const struct scenario_queue *scenario, 
     if (!restarts)
         promised &= ~(1u << PROPERTY_SETTLED_STAYS_SETTLED);
     if (elections_may_not_end(scenario))
-        promised &= (1u << PROPERTY_DELIVERED) - 1; /* without the liveness properties */
+        promised &= ~PROPERTIES_OF_LIVENESS;
     return (struct oracle_queue){
         .promised = promised,
         .replicas = (uint16_t)(scenario->replication == REPLICATION_NONE ? 1u << scenario->first : scenario->replicas),
@@ -312,6 +313,8 @@ static struct oracle_queue queue_promise(const struct scenario_queue *scenario, 
         .min_in_sync = question->min_in_sync,
         .drops = question->drops,
         .delivery_limit = question->delivery_limit,
+        .dispatch = (uint8_t)(question->audits * scenario->dispatch) & 0x7fu,
+        .rejects = question->audits && scenario->unavailable == UNAVAILABLE_REJECT,
     };
 }
 
@@ -338,6 +341,7 @@ void shape_promise(struct world_shape *shape)
     bool stored = false, confirms = false, restarts = may_restart(shape);
     uint64_t bytes = (scenario->queue_count + 1) * sizeof(struct asked);
     struct asked *asked = host_reserve(bytes);
+    shape->oracle.audits = shape->purpose == SHAPE_RUN && scenario->model == MODEL_BROKER;
     queues_ask(shape, asked);
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
         const struct promise_question *question = &asked[queue].question;

@@ -1,0 +1,240 @@
+/* The audit follows the connections, terms and votes of the nodes, and passes observations on to its judgements. */
+#include "models/oracle/audit.h"
+
+uint64_t audit_bytes(const struct oracle_config *config)
+{
+    uint64_t clients = (uint64_t)config->actors - config->nodes;
+    uint64_t queue = sizeof(struct audit_queue) + config->nodes * sizeof(struct audit_replica);
+    return sizeof(struct audit) + config->queues * queue + (clients + config->further) * sizeof(struct audit_client) +
+           2 * clients * config->nodes * sizeof(struct audit_end);
+}
+
+uint32_t audit_next_moment(const struct oracle *oracle)
+{
+    return ++audit_of(oracle)->moment;
+}
+
+/* ---- connections ---- */
+
+static bool nodes_are_connected(const struct audit *audit, uint32_t one, uint32_t other)
+{
+    return (audit->peers[one] >> 2 * other & audit->peers[other] >> 2 * one & 3) != 0;
+}
+
+/* Notes the nodes that have no connection to the leader now, or had none until now. */
+static void queue_note_apart(const struct oracle *oracle, uint16_t number, uint32_t moment)
+{
+    struct audit_queue *queue = audit_queue(oracle, number);
+    uint32_t leader = queue_state(oracle, number)->primary;
+    uint32_t apart = 0;
+    for (uint32_t node = 0; node < oracle->config.nodes && queue->led; node++)
+        apart |= (uint32_t)(node != leader && !nodes_are_connected(audit_of(oracle), node, leader)) << node;
+    for (uint32_t left = apart | queue->apart; left != 0; left &= left - 1)
+        audit_replica(oracle, number, (uint32_t)__builtin_ctz(left))->apart = moment;
+    queue->apart = (uint16_t)apart;
+}
+
+static void peer_changed(const struct oracle *oracle, const struct observation *seen, bool open)
+{
+    uint32_t *peers = &audit_of(oracle)->peers[seen->actor];
+    uint32_t bit = 1U << (seen->connection - 2 * oracle->clients);
+    if (open == ((*peers & bit) != 0)) /* an attempt to connect has failed */
+        return;
+    *peers ^= bit;
+    uint32_t moment = audit_next_moment(oracle);
+    for (uint16_t queue = 0; queue < oracle->config.queues; queue++)
+        queue_note_apart(oracle, queue, moment);
+}
+
+static void end_changed(const struct oracle *oracle, const struct observation *seen, enum end_state state)
+{
+    if (seen->connection >= 2 * oracle->clients) {
+        peer_changed(oracle, seen, state == END_IS_OPEN);
+        return;
+    }
+    const struct oracle_client *client = &client_view(oracle, seen->connection / 2U)->config;
+    struct audit_end *end = audit_end(oracle, seen->actor, seen->connection);
+    if (state == END_IS_OPEN)
+        *end = (struct audit_end){.opened = audit_next_moment(oracle)};
+    else if (client->kind == ORACLE_CONSUMER && queue_state(oracle, client->queue)->primary != seen->actor)
+        audit_queue(oracle, client->queue)->cancelled = 1;
+    end->state = state;
+}
+
+static void client_opened(const struct judgement *judgement)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct client_view *view = observer_view(judgement);
+    for (uint32_t i = 0; i <= view->config.further_count; i++) {
+        struct audit_client *client = audit_client(oracle, view_of_queue(oracle, view, i));
+        client->openings++;
+        client->reopened = 1;
+        if (view->config.kind == ORACLE_PRODUCER)
+            client->producer.first = client->producer.oldest = 0;
+    }
+}
+
+/* ---- terms and votes ----
+ *
+ * Two leaders in one term need a second vote and two candidates at the right moment, which few runs contain. So the
+ * second vote alone breaks single-leader, and so does a restart in a term before the node's last vote. */
+
+static void vote_judge(struct judgement *judgement, bool kept)
+{
+    uint16_t queue = judgement->seen->queue;
+    if (!kept && audit_judges(judgement->oracle, queue, PROPERTY_SINGLE_LEADER))
+        judge_breach(judgement, PROPERTY_SINGLE_LEADER, &(struct message){.route = queue});
+}
+
+static void vote_sent(struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    struct audit_replica *replica = audit_replica(judgement->oracle, seen->queue, seen->actor);
+    vote_judge(judgement, seen->tag != replica->vote_term || seen->position == replica->vote);
+    replica->vote_term = (uint32_t)seen->tag;
+    replica->vote = (uint8_t)seen->position;
+}
+
+static void role_changed(struct judgement *judgement)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct observation *seen = judgement->seen;
+    struct audit_queue *queue = audit_queue(oracle, seen->queue);
+    struct audit_replica *replica = audit_replica(oracle, seen->queue, seen->actor);
+    vote_judge(judgement, seen->tag >= replica->vote_term);
+    replica->term = (uint32_t)seen->tag;
+    if (seen->actor != queue_state(oracle, seen->queue)->primary)
+        return;
+    queue->led = seen->value == ROLE_PRIMARY || (queue->led && seen->value == ROLE_SEEKING); /* it may only pause */
+    queue->changed = audit_next_moment(oracle);
+    queue_note_apart(oracle, seen->queue, queue->changed);
+}
+
+static void node_crashed(const struct oracle *oracle, const struct observation *seen)
+{
+    uint32_t moment = audit_next_moment(oracle);
+    audit_of(oracle)->crashed[seen->actor] = moment;
+    audit_of(oracle)->peers[seen->actor] = 0;
+    for (uint32_t slot = 0; slot < 2 * oracle->clients; slot++)
+        audit_end(oracle, seen->actor, slot)->state = END_IS_LOST;
+    for (uint16_t queue = 0; queue < oracle->config.queues; queue++) {
+        if (queue_state(oracle, queue)->primary == seen->actor)
+            audit_queue(oracle, queue)->led = 0;
+        queue_note_apart(oracle, queue, moment);
+    }
+}
+
+/* ---- the progress of replicas ---- */
+
+static void replica_performed(struct judgement *judgement)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct observation *seen = judgement->seen;
+    if (queue_state(oracle, seen->queue)->config.replication != REPLICATION_PASSIVE)
+        return;
+    struct audit_replica *replica = audit_replica(oracle, seen->queue, seen->actor);
+    audit_queue(oracle, seen->queue)->active = 1;
+    replica->moved |= seen->tag == 0 || seen->tag != replica->operation;
+    if (seen->tag == 0)
+        return;
+    if (replica->operation == 0 && audit_judges(oracle, seen->queue, PROPERTY_REDUNDANCY_RETURNS) &&
+        queue_state(oracle, seen->queue)->config.confirm_after == CONFIRM_AFTER_MAJORITY)
+        judge_exercise(judgement, PROPERTY_REDUNDANCY_RETURNS);
+    replica->operation = seen->tag;
+    if (replica->term < seen->tag >> 32)
+        replica->term = (uint32_t)(seen->tag >> 32);
+}
+
+/* A copy that begins again and again is no progress. */
+static void replica_copies(struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    struct audit_replica *replica = audit_replica(judgement->oracle, seen->queue, seen->actor);
+    if (seen->tag <= replica->copied)
+        return;
+    replica->copied = seen->tag;
+    replica->moved = 1;
+    audit_queue(judgement->oracle, seen->queue)->active = 1;
+    liveness_progress(judgement, seen->queue, PROGRESS_REPLICAS);
+}
+
+/* ---- the observations ---- */
+
+static void wire_seen(struct judgement *judgement)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct observation *seen = judgement->seen;
+    CHECK(seen->queue < oracle->config.queues || seen->queue == 0);
+    switch ((enum wire_event)seen->value) {
+    case WIRE_OPENED:
+        end_changed(oracle, seen, END_IS_OPEN);
+        break;
+    case WIRE_LOST:
+        end_changed(oracle, seen, END_IS_LOST);
+        break;
+    case WIRE_CLOSED:
+        end_changed(oracle, seen, END_IS_CLOSED);
+        break;
+    case WIRE_BLOCKED:
+        if (audit_end(oracle, seen->actor, seen->connection)->blocked == 0)
+            audit_end(oracle, seen->actor, seen->connection)->blocked = audit_of(oracle)->moment;
+        break;
+    case WIRE_DELIVERY:
+        redeliveries_delivered(judgement);
+        break;
+    case WIRE_ANSWER:
+        audit_end(oracle, seen->actor, seen->connection)->answered = (uint32_t)seen->tag;
+        break;
+    case WIRE_COPY:
+        replica_copies(judgement);
+        break;
+    case WIRE_VOTE:
+        vote_sent(judgement);
+        break;
+    }
+}
+
+void audit_step(struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    switch ((enum observation_kind)seen->kind) {
+    case OBSERVE_WIRE:
+        wire_seen(judgement);
+        break;
+    case OBSERVE_OPENED:
+        client_opened(judgement);
+        break;
+    case OBSERVE_SENT:
+        publishes_sent(judgement);
+        break;
+    case OBSERVE_ACKED:
+        if (seen->flags & FRAME_REQUEUE)
+            redeliveries_requeued(judgement);
+        break;
+    case OBSERVE_APPENDED:
+        publishes_entered(judgement);
+        replica_performed(judgement);
+        break;
+    case OBSERVE_SETTLED:
+    case OBSERVE_DROPPED:
+    case OBSERVE_DISCARDED:
+    case OBSERVE_EXHAUSTED:
+        redeliveries_removed(judgement);
+        replica_performed(judgement);
+        break;
+    case OBSERVE_REQUEUED:
+    case OBSERVE_FAILED:
+    case OBSERVE_PLACED:
+        replica_performed(judgement);
+        break;
+    case OBSERVE_ROLE:
+        role_changed(judgement);
+        break;
+    case OBSERVE_CRASHED:
+        if (seen->actor < judgement->oracle->config.nodes)
+            node_crashed(judgement->oracle, seen);
+        break;
+    default:
+        break;
+    }
+}

@@ -1,0 +1,154 @@
+/* The audit: judgements that only runs make. They need the history of each connection, delivery and replica, which
+ * would multiply the states of a check. Private to this folder.
+ *
+ *   audit.c         what the host reports about the connections of nodes (enum wire_event), terms and votes
+ *   redeliveries.c  each further delivery of a message has a permitted cause
+ *   publishes.c     each publish enters its queue once and in order
+ *   starvation.c    liveness of each consumer, producer and replica
+ *
+ * The audit judges a property only in queues that promise it, so it has no findings.
+ *
+ * It orders events by moments. A rare event, such as a crash, begins the next moment, and a delivery notes the present
+ * one. So one comparison tells whether the event came after the delivery, and no event has to visit the messages. */
+#ifndef CRASHQ_AUDIT_H
+#define CRASHQ_AUDIT_H
+
+#include "models/oracle/oracle_block.h"
+
+/* The last delivery of a message. It fills the last unit of the message's struct live. */
+struct claim {
+    uint32_t moment; /* 0: the message was not delivered */
+    uint32_t tag;    /* the low half */
+    uint16_t node, slot;
+    uint8_t failures; /* as the delivery says */
+    uint8_t requeued; /* by its consumer */
+    uint8_t fragile;  /* only the leader will know its acknowledgement: the node leads, or lacks the message */
+    uint8_t shared;   /* several consumers may hold the message, so it is not judged any more */
+};
+static_assert(sizeof(struct claim) == UNIT_BYTES, "no padding in stored structs");
+
+enum end_state { END_IS_LOST, END_IS_CLOSED, END_IS_OPEN };
+
+/* A node's end of the newest connection in the slot of a client. */
+struct audit_end {
+    uint32_t opened;    /* moment */
+    uint32_t blocked;   /* the moment at which its window was full for the first time; 0: never */
+    uint32_t delivered; /* the low half of the last delivery tag */
+    uint32_t answered;  /* ... whose answer has arrived. Consumers answer in order */
+    uint32_t state;     /* enum end_state */
+    uint32_t reserved;
+};
+
+struct audit_replica {
+    uint64_t operation; /* the last one that it has performed, named as in OBSERVE_APPENDED */
+    uint64_t copied;    /* the highest place that a copy has reached since the faults have changed */
+    uint32_t term;      /* the highest one that it is known to have entered */
+    uint32_t vote_term; /* of the last vote that it has sent */
+    uint32_t apart;     /* the last moment at which it had no connection to the leader */
+    uint8_t vote;       /* node */
+    uint8_t moved;      /* since the last review */
+    uint8_t overdue;    /* reviews in a row that found it stuck */
+    uint8_t reserved;
+};
+
+struct audit_queue {
+    uint64_t deliveries;
+    uint64_t operation; /* the leader's last one at the last review */
+    uint32_t changed;   /* the last moment at which a leader began, paused or ended */
+    uint16_t apart;     /* bit per node without a connection to the leader */
+    uint8_t led;        /* the leader of the newest term has neither crashed nor taken another role */
+    uint8_t cancelled;  /* a follower has lost the connection of a consumer */
+    uint32_t found;     /* only during a review, see starvation.c */
+    uint32_t active;    /* a replica has moved since the last review, or was behind in it */
+};
+
+struct audit_producer { /* sequence numbers, for one queue */
+    uint64_t sent;      /* the highest one */
+    uint64_t first;     /* the first one that was new on its connection; 0: none yet */
+    uint64_t awaited;   /* the oldest one since then that has not entered the queue; beyond `sent`: none */
+    uint64_t entered;   /* the last one that has entered */
+    uint64_t term;      /* ... in this term */
+    uint64_t waiting;   /* a message that waited for a consumer at the last review; 0: none */
+    uint64_t oldest;    /* the oldest unanswered publish tag at the last review; 0: none */
+};
+
+struct audit_client {
+    union {
+        struct audit_producer producer;
+        uint64_t deliveries; /* consumer: those of its queue when it began to wait */
+    };
+    uint32_t openings;  /* of connections, since it began to wait */
+    uint8_t served;     /* since the last review */
+    uint8_t reopened;   /* ... */
+    uint8_t overdue;    /* reviews in a row that found it waiting */
+    uint8_t steady;     /* ... on the same connection */
+    uint8_t stuck; /* reviews in a row with the same `oldest`, or with a message that waits for a consumer */
+    uint8_t reserved[7];
+};
+
+/* The queues, replicas, clients and ends follow it. */
+struct audit {
+    uint32_t moment;
+    uint32_t reviewed;           /* moment */
+    uint32_t crashed[NODES_MAX]; /* moment */
+    uint32_t peers[NODES_MAX];   /* bit 2 * peer + turn: the node's end of this connection is open */
+};
+
+static inline struct audit *audit_of(const struct oracle *oracle)
+{
+    return arena_at(&oracle->arena, oracle->audit_table);
+}
+
+static inline struct audit_queue *audit_queue(const struct oracle *oracle, uint32_t queue)
+{
+    return (struct audit_queue *)(audit_of(oracle) + 1) + queue;
+}
+
+static inline struct audit_replica *audit_replica(const struct oracle *oracle, uint32_t queue, uint32_t node)
+{
+    struct audit_replica *first = (struct audit_replica *)audit_queue(oracle, oracle->config.queues);
+    return first + (size_t)queue * oracle->config.nodes + node;
+}
+
+static inline struct audit_client *audit_client(const struct oracle *oracle, uint32_t view)
+{
+    return (struct audit_client *)audit_replica(oracle, oracle->config.queues, 0) + view;
+}
+
+static inline struct audit_end *audit_end(const struct oracle *oracle, uint32_t node, uint32_t slot)
+{
+    return (struct audit_end *)audit_client(oracle, oracle->views) + (size_t)slot * oracle->config.nodes + node;
+}
+
+static inline struct claim *live_claim(const struct oracle *oracle, struct live *live)
+{
+    return (struct claim *)live + live_units(oracle) - 1;
+}
+
+/* Whether the audit judges this property in this queue. The clients of an active queue replicate it themselves. */
+static inline bool audit_judges(const struct oracle *oracle, uint16_t queue, enum property property)
+{
+    return queue < oracle->config.queues && queue_state(oracle, queue)->config.replication != REPLICATION_ACTIVE &&
+           (queue_state(oracle, queue)->config.promised >> property & 1) != 0;
+}
+
+uint64_t audit_bytes(const struct oracle_config *config);
+uint32_t audit_next_moment(const struct oracle *oracle);
+/* Follows the other judgements of an observation. */
+void audit_step(struct judgement *judgement);
+
+void redeliveries_delivered(struct judgement *judgement); /* WIRE_DELIVERY */
+void redeliveries_requeued(struct judgement *judgement);  /* by a consumer */
+void redeliveries_removed(struct judgement *judgement);   /* from a replica */
+/* Whether the node of the consumer still waits for the answer to this delivery. */
+bool claim_is_open(const struct oracle *oracle, const struct claim *claim);
+
+void publishes_sent(struct judgement *judgement);
+void publishes_entered(struct judgement *judgement);
+/* Whether its producer has sent this message more than once. */
+bool publishes_repeated(const struct oracle *oracle, const struct message *message);
+
+/* `nodes` work and reach each other. */
+void starvation_review(struct judgement *judgement, uint32_t nodes);
+
+#endif

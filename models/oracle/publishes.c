@@ -1,0 +1,78 @@
+/* enqueued-once: a message that its producer has sent once enters its queue at most once, and not behind a later
+ * message of the same connection. So a node that forwards publishes must find out which ones the next leader has.
+ *
+ * A message may enter at a second leader if the first one took it along. Then the second one has no copy of it, and
+ * no consumer has received it. */
+#include "models/oracle/audit.h"
+
+bool publishes_repeated(const struct oracle *oracle, const struct message *message)
+{
+    return seqset_has(&oracle->arena, &message_sender(oracle, message)->sent, SENT_AGAIN + message->sequence);
+}
+
+static void producer_sent(struct audit_producer *producer, uint64_t sequence)
+{
+    if (producer->first == 0 || sequence != producer->sent + 1) /* it gave messages up */
+        producer->awaited = sequence;
+    if (producer->first == 0)
+        producer->first = sequence;
+    producer->sent = sequence;
+}
+
+void publishes_sent(struct judgement *judgement)
+{
+    struct oracle *oracle = judgement->oracle;
+    struct client_view *view = observer_view(judgement);
+    uint64_t sequence = judgement->seen->message.sequence;
+    if (view->config.links > 1)
+        return;
+    if (sequence <= audit_client(oracle, view_number(oracle, view))->producer.sent) {
+        oracle->full |= !seqset_add(&oracle->arena, &view->sent, SENT_AGAIN + sequence, NULL);
+        return;
+    }
+    for (uint32_t i = 0; i <= view->config.further_count; i++)
+        producer_sent(&audit_client(oracle, view_of_queue(oracle, view, i))->producer, sequence);
+}
+
+static bool enters_again(const struct oracle *oracle, const struct client_view *view, const struct observation *seen)
+{
+    const struct live *live = producer_live(oracle, view, seen->message.sequence);
+    return (live != NULL && live->at[seen->actor].written + live->at[seen->actor].memory > 1) ||
+           seqset_has(&oracle->arena, &view->delivered, seen->message.sequence);
+}
+
+static void entry_judge(struct judgement *judgement, const struct client_view *view,
+                        const struct audit_producer *producer)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct observation *seen = judgement->seen;
+    uint64_t sequence = seen->message.sequence;
+    bool same_term = producer->term == seen->tag >> 32;
+    bool late = same_term && producer->first != 0 && producer->first <= sequence && sequence <= producer->entered;
+    judge_exercise(judgement, PROPERTY_ENQUEUED_ONCE);
+    if ((late || enters_again(oracle, view, seen)) && !publishes_repeated(oracle, &seen->message))
+        judge_breach(judgement, PROPERTY_ENQUEUED_ONCE, &seen->message);
+}
+
+void publishes_entered(struct judgement *judgement)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct observation *seen = judgement->seen;
+    const struct queue_state *state = queue_state(oracle, seen->queue);
+    const struct client_view *view = message_producer(oracle, &seen->message);
+    if (view == NULL || (state->config.replication == REPLICATION_PASSIVE && (state->leading >> seen->actor & 1) == 0))
+        return;
+    struct audit_client *client = audit_client(oracle, view_number(oracle, view));
+    struct audit_producer *producer = &client->producer;
+    uint64_t sequence = seen->message.sequence;
+    if (producer->entered == 0 && audit_judges(oracle, seen->queue, PROPERTY_SERVES))
+        judge_exercise(judgement, PROPERTY_SERVES);
+    client->served |= sequence <= producer->awaited || producer->first == 0;
+    producer->awaited += sequence == producer->awaited;
+    if (seen->tag >> 32 < state->epoch) /* the others do not follow a deposed leader */
+        return;
+    if (audit_judges(oracle, seen->queue, PROPERTY_ENQUEUED_ONCE))
+        entry_judge(judgement, view, producer);
+    producer->entered = sequence;
+    producer->term = seen->tag >> 32;
+}
