@@ -12,7 +12,7 @@ static void detection_judge(struct judgement *judgement, bool as_it_should)
 {
     judge_exercise(judgement, PROPERTY_DETECTION);
     if (!as_it_should)
-        judge_breach(judgement, PROPERTY_DETECTION, &judgement->seen->message);
+        judge_breach(judgement, PROPERTY_DETECTION, &(struct message){.route = UINT16_MAX});
 }
 
 /* Heartbeats on a busy connection are allowed. */

@@ -105,6 +105,12 @@ static bool is_promised(const struct oracle *oracle, enum property property, uin
     return (promised >> property & 1) != 0;
 }
 
+static bool is_followed(const struct oracle *oracle, const struct message *message)
+{
+    return message->sequence == oracle->config.followed_sequence &&
+           message->producer == oracle->config.followed_producer && message->sequence != 0;
+}
+
 /* A review looks at all queues, but its verdict has one subject. So it names one violated property. */
 static bool review_is_decided(const struct judgement *judgement, enum property property)
 {
@@ -118,8 +124,7 @@ void judge_breach(struct judgement *judgement, enum property property, const str
     struct verdict *verdict = judgement->verdict;
     if (!judged(oracle, property) || review_is_decided(judgement, property))
         return;
-    bool followed = message->sequence == oracle->config.followed_sequence &&
-                    message->producer == oracle->config.followed_producer && message->sequence != 0;
+    bool followed = is_followed(oracle, message);
     bool no_finding = verdict->breaches++ == verdict->violations;
     verdict->breached |= 1u << property;
     verdict->exercised |= 1u << property;
@@ -128,7 +133,7 @@ void judge_breach(struct judgement *judgement, enum property property, const str
             verdict->message = *message;
         return;
     }
-    if (verdict->violations++ == 0 || followed)
+    if (verdict->violations++ == 0 || (followed && !is_followed(oracle, &verdict->violation)))
         verdict->violation = *message;
     if (no_finding)
         verdict->message = verdict->violation;

@@ -136,6 +136,8 @@ void checked_print_found(const struct checked *checked, const struct check_trace
         printf("BUG         a check in the code fails at %s:%d: '%s'", trace->file, trace->line, trace->fact);
     else
         printf("%s %s can break", trace->stops ? "VIOLATED   " : "finding    ", trace_name(trace));
+    if (promised && !trace->stops)
+        printf(" in a queue that does not promise it");
     if (trace->property < PROPERTY_COUNT && !promised)
         printf(!trace->stops ? ", which this configuration does not promise"
                : (checked->expected >> trace->property & 1) != 0 ? ", although the scenario expects it"
@@ -147,13 +149,12 @@ void checked_print_found(const struct checked *checked, const struct check_trace
 enum { LINE_WIDTH = 110 };
 
 /* Prints the properties with this state, after a label; nothing if there is none. */
-static void properties_print(const char *label, const struct checked *checked, bool tested)
+static void properties_print(const char *label, const struct checked *checked, bool broken, bool tested)
 {
     const struct check_result *result = &checked->result;
     int column = 0;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
-        bool broken = (result->found >> property & 1) != 0;
-        if (broken || (result->exercised[property] > 0) != tested)
+        if ((result->found >> property & 1) != broken || (broken || result->exercised[property] > 0) != tested)
             continue;
         const char *name = property_name((enum property)property);
         bool next_line = column + (int)strlen(name) + 2 > LINE_WIDTH;
@@ -221,8 +222,9 @@ void checked_print_end(const struct checked *checked)
     for (uint32_t i = 0; i < result->trace_count; i++)
         counterexample_print(checked, &result->traces[i]);
     printf("\n");
-    properties_print("held", checked, true);
-    properties_print("not tested", checked, false);
+    properties_print("broken", checked, true, true);
+    properties_print("held", checked, false, true);
+    properties_print("not tested", checked, false, false);
     printf("explored    %" G_GUINT64_FORMAT " states, %" G_GUINT64_FORMAT
            " transitions, %.2f million/s, %.1f MB; a state was missed with a probability of %.1g\n",
            result->states, result->transitions, (double)result->transitions / checked->seconds / 1e6,
@@ -249,6 +251,8 @@ static void json_bounds(struct json *json, const struct scenario_check *bounds)
     json_bound(json, "clients", bounds->clients);
     json_bound(json, "kills", bounds->kills);
     json_bound(json, "power_offs", bounds->power_offs);
+    json_bound(json, "crashes", bounds->kills); /* the names of format 1 */
+    json_bound(json, "power_losses", bounds->power_offs);
     json_bound(json, "stops", bounds->stops);
     json_bound(json, "disconnects", bounds->disconnects);
     json_bound(json, "suspicions", bounds->suspicions);
@@ -310,25 +314,36 @@ static void json_check_properties(struct json *json, const struct checked *check
     json_close(json, ']');
 }
 
+static void json_trace(struct json *json, const char *name, const struct checked *checked,
+                       const struct check_trace *trace)
+{
+    g_autoptr(GPtrArray) actions = trace_texts(checked->shape, trace);
+    char fingerprint[33];
+    digest_text(trace->fingerprints[trace->length - 1], fingerprint);
+    json_open(json, name, '{');
+    json_string(json, "property", trace_name(trace));
+    json_bool(json, "violation", trace->stops);
+    json_string(json, "fingerprint", fingerprint);
+    json_open(json, "actions", '[');
+    for (guint action = 0; action < actions->len; action++)
+        json_string(json, NULL, actions->pdata[action]);
+    json_close(json, ']');
+    json_close(json, '}');
+}
+
+/* "trace" is the one of repro.yaml. */
 static void json_traces(struct json *json, const struct checked *checked)
 {
+    const struct check_result *result = &checked->result;
     json_open(json, "traces", '[');
-    for (uint32_t i = 0; i < checked->result.trace_count; i++) {
-        const struct check_trace *trace = &checked->result.traces[i];
-        g_autoptr(GPtrArray) actions = trace_texts(checked->shape, trace);
-        char fingerprint[33];
-        digest_text(trace->fingerprints[trace->length - 1], fingerprint);
-        json_open(json, NULL, '{');
-        json_string(json, "property", trace_name(trace));
-        json_bool(json, "violation", trace->stops);
-        json_string(json, "fingerprint", fingerprint);
-        json_open(json, "actions", '[');
-        for (guint action = 0; action < actions->len; action++)
-            json_string(json, NULL, actions->pdata[action]);
-        json_close(json, ']');
-        json_close(json, '}');
-    }
+    for (uint32_t i = 0; i < result->trace_count; i++)
+        json_trace(json, NULL, checked, &result->traces[i]);
     json_close(json, ']');
+    if (result->trace_count == 0)
+        json_string(json, "trace", NULL);
+    else
+        json_trace(json, "trace", checked,
+                   &result->traces[result->verdict == CHECK_VIOLATION ? result->trace_count - 1 : 0]);
 }
 
 char *checked_json(const struct checked *checked, gboolean wall)
@@ -353,6 +368,7 @@ char *checked_json(const struct checked *checked, gboolean wall)
     json_unsigned(&json, "states", result->states);
     json_unsigned(&json, "transitions", result->transitions);
     json_unsigned(&json, "depth", result->depth);
+    json_unsigned(&json, "largest_level", result->largest_level);
     json_number(&json, "omission_probability", result->omission_probability);
     json_check_properties(&json, checked);
     json_traces(&json, checked);

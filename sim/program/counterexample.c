@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "sim/program/checked.h"
+#include "sim/program/listed.h"
 #include "sim/program/story.h"
 
 #define NO_NODE UINT32_MAX
@@ -84,9 +85,12 @@ static void effects_clear(void *effects)
     g_string_free(((struct effects *)effects)->text, TRUE);
 }
 
-/* The effects (struct effects) of the first actions of a counterexample. */
-static GArray *effects_of(const struct checked *checked, const struct action *actions, guint count)
+/* The effects (struct effects) of the first actions of a counterexample. They are unknown from the action on at which
+ * the replay differs. Those of the last action include the properties that are broken in the quiet state after it. */
+static GArray *effects_of(const struct checked *checked, const struct check_trace *trace, guint count)
 {
+    const struct action *actions = trace->actions;
+    g_autofree char *stopped = NULL;
     GArray *all = g_array_new(FALSE, FALSE, sizeof(struct effects));
     g_array_set_clear_func(all, effects_clear);
     struct reader reader = {.shape = checked->shape};
@@ -95,16 +99,21 @@ static GArray *effects_of(const struct checked *checked, const struct action *ac
     if (checked->start != NULL)
         world_restore(world, checked->start);
     for (guint i = 0; i < count; i++) {
-        const struct world_effects *seen;
+        const struct world_effects *seen = NULL;
+        bool known = stopped == NULL && (trace->differs == 0 || i < trace->differs);
         gboolean has_message = FALSE;
-        g_autofree char *content = delivered_text(checked->shape, world, &actions[i], &has_message);
+        g_autofree char *content = known ? delivered_text(checked->shape, world, &actions[i], &has_message) : NULL;
         struct effects effects = {.text = g_string_new(NULL),
                                   .calm = action_is_calm(checked->shape, &actions[i]) && !has_message,
                                   .candidate = NO_NODE,
                                   .elected = event_new(EVENT_ELECTED, NO_NODE)};
         reader.effects = &effects;
-        if (world_is_enabled(world, &actions[i]) && world_apply(world, &actions[i], 0, NULL, NULL, &seen))
+        known = known && (stopped = listed_apply(world, &actions[i], i + 1, &seen)) == NULL;
+        if (known)
             story_applied(story, i, &actions[i], world, seen);
+        if (known && i + 1 == trace->length && !listed_breaks(checked->shape, seen, trace_name(trace)) &&
+            (stopped = listed_apply(world, NULL, i + 1, &seen)) == NULL)
+            story_applied(story, i, &(struct action){0}, world, seen);
         if (effects.text->len == 0 && content != NULL)
             g_string_append(effects.text, content);
         g_array_append_val(all, effects);
@@ -189,7 +198,7 @@ void counterexample_print(const struct checked *checked, const struct check_trac
 {
     gboolean failed = trace->property == PROPERTY_COUNT; /* the last action cannot be executed */
     g_autoptr(GPtrArray) actions = trace_texts(checked->shape, trace);
-    g_autoptr(GArray) all = effects_of(checked, trace->actions, trace->length - (failed ? 1 : 0));
+    g_autoptr(GArray) all = effects_of(checked, trace, trace->length - (failed ? 1 : 0));
     print_head(checked, trace);
     for (guint i = trace->settled; i < all->len; i++) {
         guint last = election_end(all, i);
@@ -202,4 +211,8 @@ void counterexample_print(const struct checked *checked, const struct check_trac
                     *fact = g_strdup_printf("'%s' is false", trace->fact);
     if (failed)
         print_line(length, actions->pdata[trace->length - 1], fact);
+    if (trace->differs != 0)
+        printf("  A replay differs from the search at action %u: a step depends on state that its canonical form "
+               "lacks,\n  or it is not deterministic.\n",
+               trace->differs);
 }

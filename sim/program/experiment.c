@@ -54,9 +54,12 @@ const char *run_failed_expectation(const struct experiment *experiment, const st
 const struct run_result *experiment_telling_run(const struct experiment *experiment)
 {
     const struct run_result *finding = NULL;
+    for (guint i = 0; i < experiment->results->len; i++) /* a broken promise precedes a failed expectation */
+        if (run_violated(experiment, experiment->results->pdata[i]) != 0)
+            return experiment->results->pdata[i];
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
-        if (run_violated(experiment, result) != 0 || run_failed_expectation(experiment, result) != NULL)
+        if (run_failed_expectation(experiment, result) != NULL)
             return result;
         if (finding == NULL && run_findings(experiment, result) != 0)
             finding = result;
@@ -180,11 +183,20 @@ static const char *nothing_happened(const struct experiment *experiment, enum pr
         return "no publish was answered, so ";
     if (property == PROPERTY_REPLICAS_AGREE)
         return "the run ended before its queues were idle (increase drain.for), so ";
-    return messages_counted(experiment, "messages.delivered") == 0 ? "nothing was delivered, so " : "";
+    if (property == PROPERTY_LOG_MATCHING || property == PROPERTY_STATE_MACHINE)
+        return "no two replicas had the same entry, so ";
+    if (property == PROPERTY_LEADER_COMPLETENESS)
+        return "no leader was elected after a commit, so ";
+    bool consumers = experiment->scenario->consumer_count > 0;
+    return consumers && messages_counted(experiment, "messages.delivered") == 0 ? "nothing was delivered, so " : "";
 }
 
+/* After a violation, the oracle tests no other property. */
 static char *vacuous_promise(const struct experiment *experiment)
 {
+    for (guint i = 0; i < experiment->results->len; i++)
+        if (result_at(experiment, i)->totals.violated != 0)
+            return NULL;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
         if ((experiment->shape->promised >> property & 1) == 0 || property_judged(experiment, property) > 0)
             continue;
@@ -238,7 +250,7 @@ int experiment_status(const struct experiment *experiment, char **ret_vacuous)
         const struct run_result *result = experiment->results->pdata[i];
         if (run_violated(experiment, result) != 0)
             status = exit_worst(status, EXIT_VIOLATED);
-        if (result->broken)
+        if (result->broken && result->totals.violated == 0) /* otherwise the failed CHECK is a consequence */
             status = exit_worst(status, EXIT_INTERNAL);
     }
     return status;

@@ -5,6 +5,7 @@
 #include "analysis/timeline.h"
 #include "models/base/units.h"
 #include "sim/program/explicit_faults.h"
+#include "sim/program/violation.h"
 #include "sim/scenario/keys.h"
 
 /* ---- when it broke ---- */
@@ -73,7 +74,7 @@ static guint32 promise_broken(const struct experiment *experiment, const struct 
 {
     const guint32 durability = UINT32_C(1) << PROPERTY_DURABILITY;
     gboolean lost = run_lost_promised(experiment, result);
-    guint32 violated = run_violated(experiment, result), first = lost ? durability : 0;
+    guint32 violated = result->totals.violated, first = lost ? durability : 0;
     int64_t first_ns = NS_NEVER;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
         if ((violated >> property & 1) != 0 && result->first[property].time_ns < first_ns) {
@@ -83,11 +84,12 @@ static guint32 promise_broken(const struct experiment *experiment, const struct 
     return lost && first == UINT32_C(1) << PROPERTY_REPLICAS_AGREE ? durability : first;
 }
 
-static struct failure failure_of_property(const struct scenario *scenario, const struct run_result *result,
+static struct failure failure_of_property(const struct experiment *experiment, const struct run_result *result,
                                           uint32_t property)
 {
+    const struct scenario *scenario = experiment->scenario;
     struct failure failure = {.property = property_name((enum property)property),
-                              .broke_ns = result->first[property].time_ns};
+                              .broke_ns = violation_first(experiment, result, (enum property)property).time_ns};
     if (failure.broke_ns == NS_NEVER) /* only the analysis found the loss */
         failure.broke_ns = result->totals.simulated_ns;
     failure.action = action_before(scenario, result, failure.broke_ns);
@@ -136,7 +138,7 @@ gboolean failure_find(const struct world_shape *shape, const struct run_result *
     if (!promised && findings)
         violated = broken;
     if (violated != 0)
-        *ret = failure_of_property(shape->scenario, result, (uint32_t)__builtin_ctz(violated));
+        *ret = failure_of_property(&experiment, result, (uint32_t)__builtin_ctz(violated));
     ret->promised = promised;
     return violated != 0;
 }
@@ -155,7 +157,7 @@ gboolean failure_repeats(const struct failure *failure, const struct world_shape
     }
     for (uint32_t property = 0; failure->property != NULL && property < PROPERTY_COUNT; property++)
         if ((broken >> property & 1) != 0 && g_str_equal(failure->property, property_name((enum property)property))) {
-            now = failure_of_property(shape->scenario, result, property);
+            now = failure_of_property(&experiment, result, property);
             found = TRUE;
         }
     *ret_broke_ns = now.broke_ns;

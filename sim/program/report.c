@@ -10,6 +10,7 @@
 #include "sim/program/answers.h"
 #include "sim/program/estimate.h"
 #include "sim/program/trace.h"
+#include "sim/program/violation.h"
 
 /* The mean of a measure over the runs; NAN if it is null in one of them. */
 static double report_mean(const struct experiment *experiment, const char *format, const char *name)
@@ -114,19 +115,6 @@ struct broken { /* a property over all runs */
     const struct run_result *first; /* of these */
 };
 
-static struct broken broken_in(const struct experiment *experiment, enum property property)
-{
-    struct broken broken = {0};
-    for (guint i = 0; i < experiment->results->len; i++) {
-        const struct run_result *result = experiment->results->pdata[i];
-        broken.breaches += result->totals.breaches[property];
-        if (((run_violated(experiment, result) | run_findings(experiment, result)) >> property & 1) == 0)
-            continue;
-        broken.first = broken.runs++ == 0 ? result : broken.first;
-    }
-    return broken;
-}
-
 static guint32 violated_properties(const struct experiment *experiment)
 {
     guint32 violated = 0;
@@ -135,25 +123,28 @@ static guint32 violated_properties(const struct experiment *experiment)
     return violated;
 }
 
-/* The message of the first breach. The analysis can find losses that the oracle did not see; only such a run has its
- * details in all cases (run_restore_loss()). NULL: none. */
-static const struct message *broken_message(const struct broken *broken, enum property property)
+/* If a promise is broken, the breaches in queues without this promise do not count. */
+static struct broken broken_in(const struct experiment *experiment, enum property property)
 {
-    const struct breach *breach = &broken->first->first[property];
-    if (breach->time_ns == NS_NEVER && property == PROPERTY_DURABILITY) {
-        const struct witness *lost = measures_witness(broken->first->measures, "messages.lost");
-        return lost != NULL ? &lost->message : NULL;
+    struct broken broken = {0};
+    bool violated = (violated_properties(experiment) >> property & 1) != 0;
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = experiment->results->pdata[i];
+        if (((violated ? run_violated(experiment, result) : run_findings(experiment, result)) >> property & 1) == 0)
+            continue;
+        broken.breaches +=
+            violated ? violation_first(experiment, result, property).violations : result->totals.breaches[property];
+        broken.first = broken.runs++ == 0 ? result : broken.first;
     }
-    return breach->message.sequence != 0 ? &breach->message : NULL;
+    return broken;
 }
 
-/* Such as "durability  in 2 of 30 runs, first in seed 4, at 10.000625 s, message web.1/1988 (16 breaches)". */
+/* Such as "durability  in 2 of 30 runs, first in seed 4, at 10.000625 s, message web.1/1988, queue orders". */
 static void property_print(const struct experiment *experiment, const char *word, enum property property)
 {
     struct broken broken = broken_in(experiment, property);
-    const struct breach *breach = &broken.first->first[property];
-    const struct message *message = broken_message(&broken, property);
-    g_autofree char *name = message != NULL ? report_message(experiment, message) : NULL;
+    struct breach breach = violation_first(experiment, broken.first, property);
+    g_autofree char *subject = violation_subject(experiment->shape, &breach.message);
     const char *between = "";
     printf("  %-8s %-22s ", word, property_name(property));
     if (experiment->results->len > 1) {
@@ -161,12 +152,12 @@ static void property_print(const struct experiment *experiment, const char *word
                broken.first->seed);
         between = ", ";
     }
-    if (breach->time_ns != NS_NEVER) {
-        printf("%sat %.6f s", between, (double)breach->time_ns / (double)NS_PER_S);
+    if (breach.time_ns != NS_NEVER) {
+        printf("%sat %.6f s", between, (double)breach.time_ns / (double)NS_PER_S);
         between = ", ";
     }
-    if (name != NULL)
-        printf("%smessage %s", between, name);
+    if (subject[0] != '\0')
+        printf("%s%s", between, subject);
     if (broken.breaches > 1)
         printf(" (%" G_GUINT64_FORMAT " breaches)", broken.breaches);
     printf("\n");
@@ -232,8 +223,8 @@ static void breach_append(GString *text, const struct experiment *experiment, co
     const struct breach *first = &result->first[property];
     g_string_append_printf(text, "  seed %" G_GUINT64_FORMAT ": %s first broken at %.6f s", result->seed,
                            property_name(property), (double)first->time_ns / (double)NS_PER_S);
-    g_autofree char *message = report_message(experiment, &first->message);
-    g_string_append_printf(text, "%s%s\n", message != NULL ? ", message " : "", message != NULL ? message : "");
+    g_autofree char *subject = violation_subject(experiment->shape, &first->message);
+    g_string_append_printf(text, "%s%s\n", subject[0] != '\0' ? ", " : "", subject);
 }
 
 char *report_breaches(const struct experiment *experiment, const struct run_result *result)
@@ -290,25 +281,20 @@ static guint expectations_print(const struct experiment *experiment, bool failed
     return count;
 }
 
-/* Broken promises and failed expectations, and the story of at least one message. */
+/* Broken promises and failed expectations, each with its own story. */
 static void table_failures(const struct experiment *experiment)
 {
     guint32 violated = violated_properties(experiment);
     printf("%s", violated != 0 ? "\nfailed\n" : "");
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        if ((violated >> property & 1) != 0)
-            property_print(experiment, "VIOLATED", (enum property)property);
-    guint broken = expectations_print(experiment, true, violated != 0 ? "" : "\nfailed\n");
-    for (uint32_t property = 0; property < PROPERTY_COUNT && broken == 0; property++) {
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
         if ((violated >> property & 1) == 0)
             continue;
-        struct broken first = broken_in(experiment, (enum property)property);
-        const struct message *message = broken_message(&first, (enum property)property);
-        if (message == NULL)
-            continue;
-        story_print(experiment, first.first->seed, message);
-        return;
+        const struct run_result *first = broken_in(experiment, (enum property)property).first;
+        struct breach breach = violation_first(experiment, first, (enum property)property);
+        property_print(experiment, "VIOLATED", (enum property)property);
+        violation_print_story(experiment->scenario, first->seed, (enum property)property, &breach.message);
     }
+    expectations_print(experiment, true, violated != 0 ? "" : "\nfailed\n");
 }
 
 /* ---- the last lines ---- */
@@ -317,11 +303,12 @@ static void table_failures(const struct experiment *experiment)
 static void table_repeat(const struct experiment *experiment, const struct options *options, const char *file)
 {
     struct options again = *options;
+    bool violated = violated_properties(experiment) != 0;
     guint64 seed = ((const struct run_result *)experiment->results->pdata[0])->seed;
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
-        if (run_violated(experiment, result) == 0 && run_failed_expectation(experiment, result) == NULL &&
-            result->failure == NULL)
+        if (run_violated(experiment, result) == 0 &&
+            (violated || (run_failed_expectation(experiment, result) == NULL && result->failure == NULL)))
             continue;
         seed = result->seed;
         again.runs = 1;
@@ -371,10 +358,13 @@ void report_table(const struct experiment *experiment, const struct options *opt
     int status = experiment_status(experiment, &vacuous);
     table_head(experiment);
     printf("\n");
-    if (vacuous != NULL)
+    bool harmed = status == EXIT_VIOLATED || (status == EXIT_VACUOUS && report_mean(experiment, "messages", "lost") > 0);
+    if (vacuous != NULL && !harmed)
         printf("%s: %s\n", status == EXIT_INTERNAL ? "BUG" : "VACUOUS", vacuous);
     answers_print(experiment);
     table_failures(experiment);
+    if (vacuous != NULL && harmed)
+        printf("\n%s: %s\n", status == EXIT_VACUOUS ? "VACUOUS" : "note", vacuous);
     outages_print(experiment);
     faults_print(experiment);
     table_messages(experiment);
@@ -439,6 +429,11 @@ static void json_properties(struct json *json, const struct experiment *experime
         json_unsigned(json, "steps", result->totals.exercised[property]);
         json_unsigned(json, "breaches", result->totals.breaches[property]);
         json_number(json, "first", first->time_ns == NS_NEVER ? NAN : (double)first->time_ns / (double)NS_PER_S);
+        bool violated = (run_violated(experiment, result) >> property & 1) != 0;
+        uint32_t queue = violation_first(experiment, result, property).message.route;
+        bool named = (violated || first->time_ns != NS_NEVER) && queue < experiment->scenario->queue_count;
+        json_bool(json, "violated", violated);
+        json_string(json, "queue", named ? experiment->scenario->queues[queue].name : NULL);
         json_close(json, '}');
     }
     json_close(json, ']');

@@ -140,19 +140,31 @@ static void tell_observation(struct story *story, const struct observation *seen
         tell_synced(story, seen);
 }
 
-static void tell_verdict(struct story *story, const struct observation *seen, const struct verdict *verdict)
+static void tell_breaches(struct story *story, const struct observation *seen, uint32_t broken, uint32_t breaches,
+                          const struct message *subject)
 {
-    for (uint32_t properties = verdict->breached; properties != 0; properties &= properties - 1) {
+    uint32_t told = story->shape->purpose == SHAPE_CHECK ? story->shape->scenario->check.properties : UINT32_MAX;
+    for (uint32_t properties = broken & told; properties != 0; properties &= properties - 1) {
         uint32_t property = (uint32_t)__builtin_ctz(properties);
         bool anywhere = seen->kind == OBSERVE_REVIEW || seen->kind == OBSERVE_QUIET;
         struct event event =
             event_new(property == PROPERTY_DURABILITY ? EVENT_LOST : EVENT_BROKEN, anywhere ? UINT32_MAX : seen->actor);
-        event.message = verdict->message;
-        event.queue = verdict->message.route;
+        event.message = *subject;
+        event.queue = subject->route;
         event.value = event.kind == EVENT_BROKEN ? property : 0;
-        event.lost = (verdict->breached & (verdict->breached - 1)) == 0 ? verdict->breaches : 1;
+        event.lost = (broken & (broken - 1)) == 0 ? breaches : 1;
         tell(story, event);
     }
+}
+
+/* One crash can break a promise in one queue, and the same property in another queue that does not promise it. */
+static void tell_verdict(struct story *story, const struct observation *seen, const struct verdict *verdict)
+{
+    uint32_t found = verdict->breached & ~verdict->violated;
+    tell_breaches(story, seen, verdict->violated, verdict->violations, &verdict->violation);
+    if (verdict->breaches > verdict->violations)
+        tell_breaches(story, seen, found != 0 ? found : verdict->breached, verdict->breaches - verdict->violations,
+                      &verdict->message);
 }
 
 /* ---- frames and fsyncs ---- */

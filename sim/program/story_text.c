@@ -3,6 +3,7 @@
 
 #include "models/base/check.h"
 #include "sim/program/story.h"
+#include "sim/scenario/text_file.h"
 
 /* ---- frames ---- */
 
@@ -149,8 +150,23 @@ static void put_exchange(GString *text, const struct world_shape *shape, const s
     if (producer->exchange == SCENARIO_NO_EXCHANGE)
         return;
     g_string_append_printf(text, " for exchange %s", shape->scenario->exchanges[producer->exchange].name);
-    if (producer->routing_key != NULL)
-        g_string_append_printf(text, ", key %s", producer->routing_key);
+    if (producer->routing_key == NULL)
+        return;
+    g_autofree char *key = text_escaped(producer->routing_key, "");
+    g_string_append_printf(text, ", key %s", key);
+}
+
+/* The message or the client that a broken property is about, and its queue if there are several. */
+static void put_subject(GString *text, const struct world_shape *shape, const struct event *event)
+{
+    uint32_t client = event->message.producer;
+    g_autofree char *name = message_name(shape, &event->message);
+    if (shape->scenario->queue_count > 1 && event->queue < shape->scenario->queue_count)
+        g_string_append_printf(text, " in %s", shape->scenario->queues[event->queue].name);
+    if (event->message.sequence > 0)
+        g_string_append_printf(text, " (%s)", name);
+    else if (client >= shape->node_count && client < shape->actor_count)
+        g_string_append_printf(text, " (%s)", shape->actors[client].name);
 }
 
 static void put_item(GString *text, const struct world_shape *shape, const struct event *event, char item)
@@ -164,7 +180,9 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
     } else if (item == 'e') {
         put_exchange(text, shape, event);
     } else if (item == 'i') {
-        if (event_producer(shape, event)->further_count > 0 && event->queue < shape->scenario->queue_count)
+        bool several = event->kind == EVENT_LOST ? shape->scenario->queue_count > 1
+                                                 : event_producer(shape, event)->further_count > 0;
+        if (several && event->queue < shape->scenario->queue_count)
             g_string_append_printf(text, " in %s", shape->scenario->queues[event->queue].name);
     } else if (item == 'p') {
         g_string_append(text, event->peer < shape->actor_count ? shape->actors[event->peer].name : "?");
@@ -192,9 +210,7 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
     } else if (item == 'x') {
         g_string_append(text, event->value ? ", because its delivery failed too often" : "");
     } else if (item == 'o') {
-        g_autofree char *name = event->message.sequence > 0 ? message_name(shape, &event->message) : NULL;
-        g_string_append_printf(text, "%s%s%s", name != NULL ? " (" : "", name != NULL ? name : "",
-                               name != NULL ? ")" : "");
+        put_subject(text, shape, event);
     } else if (item == 'l') {
         put_loss(text, shape, event);
     } else if (item == 'f') {

@@ -5,6 +5,7 @@
 
 #include "models/base/units.h"
 #include "sim/program/experiment.h"
+#include "sim/program/listed.h"
 #include "sim/program/trace_formats.h"
 #include "sim/run/simulator.h"
 
@@ -271,9 +272,21 @@ static bool event_is_wanted(const struct selection *selection, const struct even
     }
 }
 
+/* What a producer does with a message concerns all queues of the message. */
+static bool event_is_of_other_queue(const struct selection *selection, const struct event *event)
+{
+    uint32_t only = selection->filter->queue;
+    bool by_producer = event->actor == event->message.producer && event->message.sequence > 0 &&
+                       event->kind != EVENT_LOST && event->kind != EVENT_BROKEN;
+    return only != 0 && event->queue < selection->shape->scenario->queue_count && event->queue != only - 1 &&
+           !by_producer;
+}
+
 static void selection_event(void *context, const struct event *event)
 {
     struct selection *selection = context;
+    if (event_is_of_other_queue(selection, event))
+        return;
     if (selection->filter->message.sequence > 0)
         all_copies_note(selection, event);
     if (event_is_wanted(selection, event)) {
@@ -362,9 +375,10 @@ static char *play_run(struct player *player, const struct trace_source *source)
     return failure;
 }
 
+/* A counterexample whose last action breaks nothing ends in a quiet state, in which a liveness property is broken. */
 static char *play_actions(struct player *player, const struct trace_source *source)
 {
-    const struct world_effects *effects;
+    const struct world_effects *effects = NULL;
     char *failure = NULL;
     struct world *world = world_new(source->shape);
     if (source->start != NULL)
@@ -372,14 +386,14 @@ static char *play_actions(struct player *player, const struct trace_source *sour
     player_begin(player, world);
     for (guint i = 0; i < source->action_count && failure == NULL; i++) {
         const struct action *action = &source->actions[i];
-        if (world_is_enabled(world, action) && world_apply(world, action, 0, NULL, NULL, &effects))
+        failure = listed_apply(world, action, i + 1, &effects);
+        if (failure == NULL)
             player_applied(player, i + 1, action, world, effects);
-        else
-            failure = g_strdup_printf("action %u is impossible", i + 1);
     }
-    if (failure == NULL) { /* liveness properties are broken in the quiet state at the end */
-        world_judge_quiet(world, &effects);
-        player_applied(player, source->action_count, &(struct action){0}, world, effects);
+    if (failure == NULL && (effects == NULL || !listed_breaks(source->shape, effects, source->property))) {
+        failure = listed_apply(world, NULL, source->action_count, &effects);
+        if (failure == NULL)
+            player_applied(player, source->action_count, &(struct action){0}, world, effects);
     }
     if (player->transfers != NULL)
         transfers_end(player->transfers, source->action_count);
@@ -393,7 +407,7 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
     struct player player = {.selection = {.shape = source->shape, .filter = filter, .listener = listener}};
     player.selection.earlier = g_array_new(FALSE, FALSE, sizeof(struct event));
     player.selection.waiting = g_array_new(FALSE, FALSE, sizeof(struct event));
-    source->shape->oracle.continues = 1;
+    source->shape->oracle.continues = source->actions == NULL; /* a counterexample is judged as in its check */
     if (filter->message.sequence > 0) {
         uint32_t queues = 1 + message_producer(source->shape, &filter->message)->further_count;
         player.selection.copies = g_new0(struct copies, queues);

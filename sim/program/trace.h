@@ -21,6 +21,7 @@ struct trace_filter {
     /* Sequence 0: none. In a PERIOD, events of other messages are left out. In every scope, the event of its loss names
      * the nodes that had it */
     struct message message;
+    uint32_t queue; /* 1 + the only queue whose events are selected; 0: all */
     int64_t from_ns, to_ns;
     char **only; /* names of nodes and clients, or of groups of clients; NULL: all. Failures are always selected */
 };
@@ -37,6 +38,7 @@ struct trace_source {
     guint64 seed;
     const struct action *actions; /* NULL: a run */
     guint action_count;
+    const char *property;               /* that the counterexample breaks; NULL: any */
     const struct world_snapshot *start; /* of the counterexample; NULL: a new world */
 };
 
