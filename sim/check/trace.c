@@ -1,6 +1,7 @@
 /* Makes the trace to a broken property and proves it: the actions are executed again on a concrete world, and after
  * each one its fingerprint is compared with that of the interned contents. A difference means that a step is not
- * deterministic, and a CHECK fails. */
+ * deterministic, or depends on state outside the canonical form. The trace is kept all the same, because it leads to
+ * that bug. It counts as a failed CHECK, unless the concrete world breaks the same promise. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -29,8 +30,8 @@ static void trace_fill(const struct explorer *explorer, const struct trace_end *
     trace->settled = explorer->first;
 }
 
-/* Applies an action with its picks and its crash in the middle. Returns the bits of the broken properties. */
-static uint32_t tuple_apply(struct explorer *explorer, uint32_t *tuple, const struct action *action)
+/* Applies an action with its picks and its crash in the middle. */
+static void tuple_apply(struct explorer *explorer, uint32_t *tuple, const struct action *action)
 {
     struct action whole = *action;
     whole.pick_count = 0;
@@ -48,7 +49,6 @@ static uint32_t tuple_apply(struct explorer *explorer, uint32_t *tuple, const st
         successor_crash(&successor, &explorer->memo, catalogue_action(&explorer->catalogue, &crash));
     }
     CHECK(successor.kind == SUCCESSOR_DONE && successor.picks_used == successor.pick_count);
-    return successor.breached;
 }
 
 static uint32_t breached_by(const struct world_effects *effects)
@@ -67,27 +67,65 @@ static uint32_t world_apply_again(struct world *world, const struct action *acti
     return breached_by(effects);
 }
 
-struct last_step {
+struct proof {
+    struct explorer *explorer;
+    const struct trace_end *end;
+    struct check_trace *trace;
     struct world *world;
-    const struct action *action; /* NULL: the judgement of the quiet state */
+    uint32_t whole;   /* actions that can be executed to their end */
+    uint32_t applied; /* ... and those that the world has executed */
 };
 
-static void last_step_run(void *context)
+static void trace_differs(struct check_trace *trace, uint32_t action)
 {
-    const struct last_step *last = context;
-    const struct world_effects *effects;
-    if (last->action != NULL)
-        world_apply(last->world, last->action, 0, NULL, NULL, &effects);
-    else
-        world_judge_quiet(last->world, &effects);
+    if (trace->differs == 0)
+        trace->differs = action < trace->length ? action + 1 : trace->length;
 }
 
-/* The world must fail in the same place. */
-static void world_fail_again(struct last_step last, const struct host_failure *failure)
+/* A CHECK can also fail while a state gets its canonical form. */
+static void proof_run(void *context)
 {
-    struct host_failure again;
-    CHECK(!host_try(last_step_run, &last, &again));
-    CHECK(again.line == failure->line && strcmp(again.file, failure->file) == 0);
+    struct proof *proof = context;
+    struct check_trace *trace = proof->trace;
+    const struct world_effects *effects;
+    uint32_t breached = 0;
+    for (; proof->applied < trace->length; proof->applied++) {
+        breached = world_apply_again(proof->world, &trace->actions[proof->applied]);
+        if (!digest_equal(world_fingerprint(proof->world), trace->fingerprints[proof->applied]))
+            trace_differs(trace, proof->applied);
+    }
+    if (proof->end->action == 0) {
+        world_judge_quiet(proof->world, &effects);
+        breached = breached_by(effects);
+    }
+    CHECK(proof->end->failure != NULL || (breached >> trace->property & 1) != 0);
+    CHECK(trace->differs == 0 || trace->stops);
+}
+
+static void trace_fails(struct check_trace *trace, const struct host_failure *failure)
+{
+    trace->property = PROPERTY_COUNT;
+    trace->stops = true;
+    trace->file = failure->file;
+    trace->line = failure->line;
+    trace->fact = failure->fact;
+}
+
+/* The world must break the same property, or fail in the same place. */
+static void trace_prove(struct proof *proof)
+{
+    const struct host_failure *failure = proof->end->failure;
+    struct host_failure again = {0};
+    bool ended = host_try(proof_run, proof, &again);
+    bool same = failure == NULL ? ended
+                                : !ended && proof->applied == proof->whole && again.line == failure->line &&
+                                      strcmp(again.file, failure->file) == 0;
+    if (!same)
+        trace_differs(proof->trace, proof->applied);
+    if (failure == NULL && same)
+        return;
+    trace_fails(proof->trace, failure != NULL ? failure : &again);
+    explorer_stop(proof->explorer, NULL);
 }
 
 void trace_rebuild(struct explorer *explorer, const struct trace_end *end, struct check_trace *ret_trace)
@@ -107,27 +145,15 @@ void trace_rebuild(struct explorer *explorer, const struct trace_end *end, struc
     trace_fill(explorer, end, ret_trace);
 
     struct worker *worker = &explorer->workers[0];
-    uint32_t tuple[explorer->states.width], breached = 0;
+    uint32_t tuple[explorer->states.width];
     uint32_t whole = length - (failure != NULL && end->action != 0); /* actions that can be executed to their end */
     explorer_start_tuple(explorer, tuple);
-    struct world *world = explorer_start_world(explorer);
-    for (uint32_t i = 0; i < whole; i++) {
-        breached = tuple_apply(explorer, tuple, &ret_trace->actions[i]);
-        CHECK(world_apply_again(world, &ret_trace->actions[i]) == breached);
+    for (uint32_t i = 0; i < length; i++) {
+        if (i < whole)
+            tuple_apply(explorer, tuple, &ret_trace->actions[i]);
         ret_trace->fingerprints[i] = worker_fingerprint(worker, tuple);
-        CHECK(digest_equal(world_fingerprint(world), ret_trace->fingerprints[i]));
     }
-    if (failure != NULL) {
-        world_fail_again((struct last_step){world, end->action != 0 ? &ret_trace->actions[whole] : NULL}, failure);
-        ret_trace->fingerprints[length - 1] = worker_fingerprint(worker, tuple);
-        ret_trace->file = failure->file;
-        ret_trace->line = failure->line;
-        ret_trace->fact = failure->fact;
-    } else if (end->action == 0) {
-        const struct world_effects *effects;
-        world_judge_quiet(world, &effects);
-        breached = breached_by(effects);
-    }
-    CHECK(failure != NULL || (breached >> ret_trace->property & 1) != 0);
+    struct world *world = explorer_start_world(explorer);
+    trace_prove(&(struct proof){.explorer = explorer, .end = end, .trace = ret_trace, .world = world, .whole = whole});
     world_free(world);
 }
