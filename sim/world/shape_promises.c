@@ -10,6 +10,8 @@
 
 #define FRAME_BYTES_ABOUT 65                  /* size of a frame without the message body */
 #define ONE_IN_2_40 (UINT64_MAX << (64 - 40)) /* a draw that is exceeded once in 2^40 times, which no run reaches */
+#define NINE_IN_TEN (UINT64_MAX / 10 * 9)
+#define ELECTION_WAIT_NS (150 * NS_PER_MS) /* without a configured wait, candidates wait once to twice as long */
 
 /* ---- the faults that can happen: in a run those of the scenario, in a check those that `check:` permits ---- */
 
@@ -293,13 +295,34 @@ static bool elections_may_not_end(const struct scenario_queue *queue)
     return queue->quorum && variate_at(&queue->on_disconnect, 0) == variate_at(&queue->on_disconnect, UINT64_MAX);
 }
 
+/* Raft's timing requirement (Ongaro 2014, 3.9): a candidate must usually get its votes before its wait is over, and
+ * the others must usually hear of it before they stand themselves. The queues of a node share the timer. */
+static bool elections_are_too_slow(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    int64_t way_ns = ns_later(variate_at(&scenario->latency, NINE_IN_TEN), variate_at(&scenario->cpu, NINE_IN_TEN));
+    way_ns = ns_later(way_ns, variate_at(&scenario->disk_fsync, NINE_IN_TEN));
+    for (uint32_t i = 0; i < scenario->queue_count && shape->purpose == SHAPE_RUN; i++) {
+        const struct scenario_queue *queue = &scenario->queues[i];
+        int64_t least_ns = variate_at(&queue->on_disconnect, 0), most_ns = variate_at(&queue->on_disconnect, UINT64_MAX);
+        if (most_ns == 0 || scenario->model != MODEL_BROKER) {
+            least_ns = ELECTION_WAIT_NS;
+            most_ns = 2 * ELECTION_WAIT_NS;
+        }
+        if (queue->replication == REPLICATION_PASSIVE && scenario->node_count > 1 &&
+            (way_ns > least_ns / 4 + most_ns / 4 || (least_ns < most_ns && way_ns > (most_ns - least_ns) / 2)))
+            return true;
+    }
+    return false;
+}
+
 static struct oracle_queue queue_promise(const struct scenario_queue *scenario, const struct promise_question *question,
-                                         bool restarts)
+                                         bool restarts, bool slow_elections)
 {
     uint32_t promised = oracle_promises(question);
     if (!restarts)
         promised &= ~(1u << PROPERTY_SETTLED_STAYS_SETTLED);
-    if (elections_may_not_end(scenario))
+    if (elections_may_not_end(scenario) || (slow_elections && scenario->replication == REPLICATION_PASSIVE))
         promised &= ~PROPERTIES_OF_LIVENESS;
     return (struct oracle_queue){
         .promised = promised,
@@ -339,6 +362,7 @@ void shape_promise(struct world_shape *shape)
     const struct scenario *scenario = shape->scenario;
     uint32_t promised = 0;
     bool stored = false, confirms = false, restarts = may_restart(shape);
+    bool slow_elections = elections_are_too_slow(shape);
     uint64_t bytes = (scenario->queue_count + 1) * sizeof(struct asked);
     struct asked *asked = host_reserve(bytes);
     shape->oracle.audits = shape->purpose == SHAPE_RUN && scenario->model == MODEL_BROKER;
@@ -346,7 +370,7 @@ void shape_promise(struct world_shape *shape)
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
         const struct promise_question *question = &asked[queue].question;
         stored |= question->durable && question->producers && question->persistent;
-        shape->oracle_queue[queue] = queue_promise(&scenario->queues[queue], question, restarts);
+        shape->oracle_queue[queue] = queue_promise(&scenario->queues[queue], question, restarts, slow_elections);
         promised |= shape->oracle_queue[queue].promised;
         bool passive = scenario->queues[queue].replication == REPLICATION_PASSIVE;
         shape->oracle.groups |= passive && scenario->model == MODEL_JOURNAL;
