@@ -196,7 +196,11 @@ static void binding_add(struct import *import, const struct tree_node *entry)
 {
     const char *source = text_of(entry, "source", ""), *destination = text_of(entry, "destination", "");
     const char *key = text_of(entry, "routing_key", "");
-    bool to_queue = g_str_equal(text_of(entry, "destination_type", "queue"), "queue");
+    const char *type = text_of(entry, "destination_type", "queue");
+    bool to_queue = g_str_equal(type, "queue");
+    if (!to_queue && !g_str_equal(type, "exchange"))
+        problem_add(&import->problems, tree_get(entry, "destination_type")->at,
+                    "'destination_type' must be 'queue' or 'exchange'");
     if (*source == '\0') /* the default exchange binds each queue by itself */
         return;
     const char *from = exchange_resolve(import, entry, source);

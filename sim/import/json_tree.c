@@ -141,6 +141,8 @@ static json_object *text_parse(const char *text, const char *bare, gsize length,
         problem_add(problems, at, PASTED_FENCE_PROBLEM);
     else if (error == json_tokener_success)
         problem_add(problems, at, "text follows the end of the JSON: a file can contain only one export");
+    else if (strspn(bare, BLANKS) == length)
+        problem_add(problems, start, "the file is empty");
     else if (end == length)
         problem_add(problems, at, "invalid JSON: the file ends too early. Export or copy it again");
     else

@@ -1,0 +1,20 @@
+name: I publish without confirms. What does a broker restart cost?
+description: >
+  Nothing if only its process restarts: the connection is closed at once, and the producer keeps its messages until the
+  broker is back. If the machine loses power, the producer publishes into a dead connection until it misses the heartbeats.
+  These 2,300 messages never arrive: 12 s at 200/s. With confirms, the producer sends them again, and all arrive.
+duration: 50s
+queues: {orders: {}}
+producers: {web: {queue: orders, rate: 200/s, confirms: false}}
+consumers: {worker: {queue: orders}}
+faults:
+  - {name: restart, at: uniform(5s..10s), power-off: n1, restart: 30s}
+expect: {missing: 1500..3100}
+variants:
+  machine: {}
+  process:
+    faults: [{name: restart, at: uniform(5s..10s), kill: n1, restart: 30s}]
+    expect: {missing: 0}
+  machine-with-confirms:
+    producers.web.confirms: true
+    expect: {missing: 0}
