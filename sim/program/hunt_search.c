@@ -4,6 +4,7 @@
 #include "models/base/units.h"
 #include "sim/program/hunt.h"
 #include "sim/program/parallel.h"
+#include "sim/program/resume.h"
 #include "sim/program/seed_journal.h"
 #include "sim/program/shrink.h"
 
@@ -141,7 +142,8 @@ int hunt_search(struct hunt *hunt)
     const struct options *options = hunt->options;
     int status = EXIT_IO;
     gint64 written_us = g_get_monotonic_time();
-    g_autofree char *identity = g_strdup_printf("hunt %s %" G_GUINT64_FORMAT, hunt->digest, hunt->from);
+    g_autofree char *traffic = hunt->swarm == NULL ? resume_scenario_digest(hunt->shape->scenario) : g_strdup("");
+    g_autofree char *identity = g_strdup_printf("hunt %s %s %" G_GUINT64_FORMAT, hunt->digest, traffic, hunt->from);
     struct search search = {.hunt = hunt,
                             .journal = seed_journal_open(hunt->directory, identity, options, &status),
                             .wanted = options->for_ns > 0 && !options->runs_given ? G_MAXUINT64 : options->runs,

@@ -3,7 +3,7 @@
 
 #include "analysis/json.h"
 #include "sim/program/hunt.h"
-#include "sim/program/json_values.h"
+#include "sim/program/stored_json.h"
 #include "sim/scenario/yaml_tree.h"
 
 /* ---- groups ---- */
@@ -189,9 +189,12 @@ gboolean hunt_read(struct hunt *hunt)
     g_autofree char *path = g_build_filename(hunt->directory, "result.json", NULL), *text = NULL;
     if (!g_file_get_contents(path, &text, NULL, NULL))
         return TRUE; /* there is nothing to continue */
-    g_autoptr(GHashTable) values = json_values(text);
+    g_autofree char *problem = NULL;
+    g_autoptr(GHashTable) values = stored_json_parse(text, &problem);
     if (values != NULL && state_take(hunt, values))
         return TRUE;
+    if (values == NULL)
+        fprintf(stderr, "crashq: %s: %s\n", path, problem);
     fprintf(stderr, "crashq: %s is not a hunt of this scenario: start a new one without --resume\n", hunt->directory);
     return FALSE;
 }

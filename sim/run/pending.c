@@ -187,7 +187,8 @@ static void pending_continue(struct simulator *sim, const struct pending *pendin
                       .argument = ACTION_CONTINUE,
                       .actor = pending->actor,
                       .generation = sim->host_slots[pending->actor].generation};
-    event_queue_push(&sim->queue, sim->now_ns, &due);
+    int64_t gap_ns = shape_is_node(sim->shape, pending->actor) ? sim->scenario->step_gap_ns : 0;
+    event_queue_push(&sim->queue, sim->now_ns + gap_ns, &due);
 }
 
 /* An end learns that its connection is gone. After a process crash or a reset, the packet leaves at once. A machine

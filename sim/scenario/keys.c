@@ -147,6 +147,9 @@ const struct key keys[] = {
      .range = "-|2*<64..4000>B"},
     {IN_SIZES, "step-work", KEY_COUNT, FIELD(scenario, sizes.step_work), .min = 2, .max = STEP_WORK_MAX,
      .line = "messages that a node moves in one step (default: 16)", .range = "-|<2..6>"},
+    {IN_SIZES, "step-gap", KEY_DURATION, FIELD(scenario, step_gap_ns), .max = 10 * MS,
+     .line = "time between two steps of longer work, in which other inputs and faults can come (default: 0s)",
+     .range = "-|<100..5000>us"},
     {IN_SIZES, "forwarded", KEY_COUNT, FIELD(scenario, sizes.forwarded), .min = 1, .max = 65535,
      .line = "a producer waits while so many of its forwarded messages are unconfirmed (default: 32)",
      .range = "-|<1..8>"},
@@ -156,7 +159,7 @@ const struct key keys[] = {
     {IN_DISK, "append", KEY_DISTRIBUTION, FIELD(scenario, disk_append), .fallback = "5us",
      .line = "latency of a write to the operating system", .range = "5*-|exponential(<10..500>us)"},
     {IN_DISK, "fsync", KEY_DISTRIBUTION, FIELD(scenario, disk_fsync), .fallback = "lognormal(median 124us p99 447us)",
-     .line = "latency of an fsync", .range = "2*-|<1..30>ms|4*exponential(<1..50>ms)|uniform(0s..<10..300>ms)"},
+     .line = "latency of an fsync", .range = "3*-|2*<1..20>ms|3*exponential(<1..40>ms)|4*uniform(0s..<2..40>ms)|uniform(0s..<40..300>ms)"},
     {IN_DISK, "bandwidth", KEY_BANDWIDTH, FIELD(scenario, disk_bandwidth), .fallback = "500MB/s",
      .line = "bytes per second", .range = "8*-|<1..50>MB/s"},
 
@@ -165,7 +168,7 @@ const struct key keys[] = {
 
     {IN_NETWORK, "latency", KEY_DISTRIBUTION, FIELD(scenario, latency), .fallback = "lognormal(median 25us p99 300us)",
      .line = "one-way latency of each frame",
-     .range = "2*-|<1..30>ms|3*exponential(<1..50>ms)|2*uniform(0s..<2..150>ms)"},
+     .range = "2*-|2*<1..30>ms|3*exponential(<1..50>ms)|4*uniform(0s..<2..100>ms)"},
     {IN_NETWORK, "bandwidth", KEY_BANDWIDTH, FIELD(scenario, bandwidth), .fallback = "1250MB/s",
      .line = "bandwidth of each link, per direction", .range = "8*-|<1..50>MB/s"},
     {IN_NETWORK, "loss", KEY_SHARE, FIELD(scenario, loss_ppm), .max = 990000, .fallback = "0%",

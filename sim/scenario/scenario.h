@@ -353,6 +353,7 @@ struct scenario {
     struct variate disk_append, disk_fsync;
     uint64_t disk_bandwidth;      /* bytes per second, 0 = unlimited */
     struct core_sizes sizes;
+    int64_t step_gap_ns; /* before a node continues its work */
 
     uint8_t partition_handling;   /* enum partition_handling */
     bool forwards;                /* routing: forward, and there are quorum queues */

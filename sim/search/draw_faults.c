@@ -247,6 +247,18 @@ static void backlog_draw(const struct plan *plan, uint64_t path)
     fault_add(plan, fault, &fault_stall, "consumer <consumer>", path);
 }
 
+/* A single lost disk, which a quorum must survive. */
+static void lost_disk_draw(const struct plan *plan, uint64_t path)
+{
+    struct stream dice = drawing_dice(plan->drawing, path);
+    if (drawing_nodes(plan->drawing) < 3 || dice_below(&dice, 12) != 0)
+        return;
+    struct tree_node *fault = fault_new(path);
+    fault_key_draw(plan, fault, "at", path);
+    text_put(fault, "disk", g_strdup("wipe"));
+    fault_add(plan, fault, &fault_kill, "random|leader of <queue>", path);
+}
+
 /* Up to a minority of the nodes never returns. The fault recurs, because it cannot hit a node that is down. */
 static void farewell_draw(const struct plan *plan, uint64_t path)
 {
@@ -276,6 +288,7 @@ void faults_draw(struct drawing *drawing, struct tree_node *list, uint32_t patte
         struct stream dice = drawing_dice(drawing, path_below(path, "which", i));
         kinds[dice_below(&dice, i == 0 ? 3 : G_N_ELEMENTS(kinds))](&plan, path_below(path, "pattern", i));
     }
+    lost_disk_draw(&plan, path_below(path, "lost disk", 0));
     backlog_draw(&plan, path_below(path, "backlog", 0));
     if (setting_is(setting(drawing->root, "drain"), "heal", "none"))
         farewell_draw(&plan, path_below(path, "farewell", 0));
