@@ -179,12 +179,13 @@ static void failure_note(void *context, const struct event *event)
         *message = event->message;
 }
 
-static int trace_counterexample(struct request *request, const struct action *actions, guint count)
+static int trace_counterexample(struct request *request, const struct action *actions, guint count, const char *property)
 {
     struct world_snapshot *start = NULL;
     if (!check_start(request->scenario, &start))
         return EXIT_USAGE;
     struct trace_source source = {.shape = request->shape, .actions = actions, .action_count = count, .start = start};
+    source.property = property;
     if (request->filter.scope == TRACE_SETTLED) /* which message is it about? */
         g_free(trace_play(&source, &(struct trace_filter){.scope = TRACE_ALL},
                           &(struct trace_listener){.event = failure_note, .context = &request->filter.message}));
@@ -200,7 +201,7 @@ static int trace_stored(struct request *request)
     if (!request->listed)
         return trace_source_print(request, &(struct trace_source){.shape = request->shape, .seed = repro->seed});
     g_autofree struct action *actions = repro_actions(repro, request->shape);
-    return actions != NULL ? trace_counterexample(request, actions, repro->actions->len) : EXIT_USAGE;
+    return actions != NULL ? trace_counterexample(request, actions, repro->actions->len, repro->property) : EXIT_USAGE;
 }
 
 /* A trace is always simulated, so the reader must learn if it is not the run that another release has stored. */
@@ -213,7 +214,7 @@ static int trace_foreign(struct request *request)
         if (replay.outdated == NULL)
             status = trace_stored(request);
         else if (replay.steps > 0)
-            status = trace_counterexample(request, replay.actions, (guint)replay.steps);
+            status = trace_counterexample(request, replay.actions, (guint)replay.steps, replay.property);
         else
             status = EXIT_VACUOUS;
     }

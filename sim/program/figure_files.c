@@ -88,8 +88,8 @@ static bool file_prepare(const struct figure_file *file, GPtrArray *unfinished)
 {
     if (g_file_test(file->path, G_FILE_TEST_IS_DIR))
         return write_failed(file->path, EISDIR);
-    g_autofree char *path = g_strconcat(file->path, ".XXXXXX.new", NULL);
-    int to = g_mkstemp_full(path, O_WRONLY, 0666);
+    g_autofree char *path = g_strdup_printf("%s.%d.new", file->path, (int)getpid());
+    int to = open(path, O_WRONLY | O_CREAT | O_EXCL, 0666);
     if (to < 0)
         return write_failed(file->path, errno);
     g_ptr_array_add(unfinished, g_steal_pointer(&path));

@@ -35,7 +35,8 @@ int figure_latency(struct drawing *drawing, const struct results *results)
 {
     enum { VARIANTS_MAX = 8 };
     const char *measure = drawing->measures != NULL ? drawing->measures[0] : "latency.confirm.p99";
-    g_autofree char *kind = g_strndup(measure, (gsize)(strrchr(measure, '.') - measure));
+    const char *dot = strrchr(measure, '.');
+    g_autofree char *kind = g_strndup(measure, dot != NULL ? (gsize)(dot - measure) : strlen(measure));
     struct axis axis = {.unit = MEASURE_SECONDS};
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     if (results->variants->len > VARIANTS_MAX) {

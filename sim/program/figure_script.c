@@ -112,6 +112,7 @@ void axis_value(struct axis *axis, double value)
 {
     if (!isfinite(value))
         return;
+    value = fabs(value) < 1e-30 ? 0 : value; /* the distance of ticks would underflow */
     double size = fabs(value);
     axis->least = axis->values ? fmin(axis->least, value) : value;
     axis->most = axis->values ? fmax(axis->most, value) : value;

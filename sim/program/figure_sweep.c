@@ -142,6 +142,10 @@ static bool swept_begin(struct swept *swept, const struct results *results)
                 "to 'crashq compare'\n");
         return false;
     }
+    if (results->directories->len > 1) {
+        fprintf(stderr, "crashq: this kind of figure shows one sweep and no other results\n");
+        return false;
+    }
     swept_choose(swept);
     swept_place(swept);
     swept_sort(swept);

@@ -69,9 +69,9 @@ static const char *timeline_row(void *context, const struct csv_row *row)
         return NULL;
     memcpy(point.values, &row->numbers[TIMELINE_NUMBERS], sizeof point.values);
     GArray *rows = column_make(reading, row->texts[TIMELINE_VARIANT])->rows;
-    if (rows->len > 0 &&
-        g_array_index(rows, struct timeline_point, rows->len - 1).values[ROW_TIME] >= point.values[ROW_TIME])
-        return "is not in the order of time";
+    double time = point.values[ROW_TIME];
+    if (rows->len == 0 ? time != 0 : time <= g_array_index(rows, struct timeline_point, rows->len - 1).values[ROW_TIME])
+        return "is not in the order of time, which begins at 0 for each variant";
     g_array_append_val(rows, point);
     return NULL;
 }

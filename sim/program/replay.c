@@ -157,17 +157,28 @@ static int replay_in_shape(struct replay *replay, const struct world_shape *shap
     return status;
 }
 
-/* Format 1 printed each value without a comparison as an equation: "availability = 100%". */
+/* Format 1 printed each value without a comparison as an equation: "availability = 100%". A web page
+ * may have put no-break spaces into the text. */
+static char *expectation_plain(const char *text, guint64 format)
+{
+    GString *plain = g_string_new(text);
+    g_string_replace(plain, "\u00a0", " ", 0);
+    if (format == 1) {
+        g_string_replace(plain, " at least ", " = ", 1);
+        g_string_replace(plain, " at most ", " = ", 1);
+    }
+    return g_string_free(plain, FALSE);
+}
+
 static bool expectation_is_recorded(const struct repro *recorded, const char *text)
 {
     if (g_strcmp0(recorded->expectation, text) == 0)
         return true;
-    if (recorded->format != 1 || text == NULL)
+    if (recorded->expectation == NULL || text == NULL)
         return false;
-    g_autoptr(GString) equation = g_string_new(text);
-    g_string_replace(equation, " at least ", " = ", 1);
-    g_string_replace(equation, " at most ", " = ", 1);
-    return g_strcmp0(recorded->expectation, equation->str) == 0;
+    g_autofree char *before = expectation_plain(recorded->expectation, recorded->format);
+    g_autofree char *now = expectation_plain(text, recorded->format);
+    return g_str_equal(before, now);
 }
 
 /* A reproducer names only the first failure of each kind. In another release, a new one can come before it. */

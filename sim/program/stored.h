@@ -4,6 +4,9 @@
 
 #include <glib.h>
 
+/* No measure is that large, and the arithmetic of figures would overflow far above it. */
+#define STORED_NUMBER_MAX 1e30
+
 /* The whole file as UTF-8. NULL: an error was printed, and *ret_status is the exit status. Free it with g_free(). */
 char *stored_read(const char *path, int *ret_status);
 /* Prints why a file cannot be understood, and returns the exit status. */

@@ -148,7 +148,9 @@ static int head_read(struct reading *reading)
         const char *name = reading->layout->columns[i].name;
         reading->positions[i] = column_find(reading->names, name);
         if (reading->positions[i] == NO_COLUMN)
-            return stored_refuse(reading->path, "line %zu names no column '%s'", reading->row_line, name);
+            return stored_refuse(reading->path, "line %zu names no column '%s'; it begins with '%.30s,%.30s'",
+                                 reading->row_line, name, (const char *)reading->names->pdata[0],
+                                 reading->names->len > 1 ? (const char *)reading->names->pdata[1] : "");
     }
     if (!reading->guarded)
         reading->unquoted = column_find(reading->names, reading->layout->unquoted);
@@ -160,9 +162,9 @@ static bool number_read(const char *text, enum csv_type type, double *ret_number
     char *end;
     *ret_number = NAN;
     if (type == CSV_TEXT || *text == '\0')
-        return type != CSV_NUMBER;
+        return true;
     *ret_number = g_ascii_strtod(text, &end);
-    return *end == '\0' && isfinite(*ret_number);
+    return *end == '\0' && fabs(*ret_number) <= STORED_NUMBER_MAX;
 }
 
 static int row_read(struct reading *reading, csv_reader *reader, void *context)
@@ -176,6 +178,9 @@ static int row_read(struct reading *reading, csv_reader *reader, void *context)
                              row.names->len);
     for (guint i = 0; reading->layout->columns[i].name != NULL; i++) {
         row.texts[i] = row.fields->pdata[reading->positions[i]];
+        if (*row.texts[i] == '\0' && reading->layout->columns[i].type != CSV_NUMBER_OR_EMPTY)
+            return stored_refuse(reading->path, "line %zu has nothing in the column '%s'", reading->row_line,
+                                 reading->layout->columns[i].name);
         if (!number_read(row.texts[i], reading->layout->columns[i].type, &row.numbers[i]))
             return stored_refuse(reading->path, "line %zu has '%.40s' in the column '%s', not a number such as 1.5",
                                  reading->row_line, row.texts[i], reading->layout->columns[i].name);

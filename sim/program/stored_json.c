@@ -111,5 +111,5 @@ double json_number_at(GHashTable *values, const char *format, ...)
     const char *text = g_hash_table_lookup(values, path);
     char *end;
     double number = text == NULL ? NAN : g_ascii_strtod(text, &end);
-    return text == NULL || end == text || *end != '\0' ? NAN : number;
+    return text == NULL || end == text || *end != '\0' || fabs(number) > STORED_NUMBER_MAX ? NAN : number;
 }

@@ -48,7 +48,7 @@ static void figure_try(const struct figure_kind *kind, const struct results *res
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    g_autofree char *directory = g_dir_make_tmp("crashq-fuzz-XXXXXX", NULL);
+    g_autofree char *directory = g_dir_make_tmp(NULL, NULL);
     g_autoptr(GPtrArray) directories = g_ptr_array_new();
     int status;
     CHECK(directory != NULL);
