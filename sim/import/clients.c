@@ -18,7 +18,7 @@ struct clients {
 
 static const char *queue_name(const struct import *import, guint queue)
 {
-    return ((const struct tree_node *)import->queues->items->pdata[2 * queue])->text;
+    return ((const struct tree_node *)import->queues->items->pdata[2 * (size_t)queue])->text;
 }
 
 /* Adds a group under the next free name, such as producer3. `number` is that of the previous one. */

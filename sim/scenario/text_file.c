@@ -128,3 +128,17 @@ char *text_escaped(const char *text, const char *kept)
     }
     return g_string_free(escaped, FALSE);
 }
+
+char *text_shell_quoted(const char *text)
+{
+    g_autofree char *escaped = text_escaped(text, "");
+    if (g_str_equal(escaped, text))
+        return g_shell_quote(text);
+    GString *quoted = g_string_new("$'");
+    for (; *text; text++)
+        if (g_ascii_isprint(*text) && *text != '\\' && *text != '\'')
+            g_string_append_c(quoted, *text);
+        else
+            g_string_append_printf(quoted, "\\%03o", (guchar)*text);
+    return g_string_free(g_string_append_c(quoted, '\''), FALSE);
+}

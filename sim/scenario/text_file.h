@@ -23,5 +23,7 @@ char *text_decode(const char *bytes, gsize length, gsize *ret_length, GError **e
 /* A copy in valid UTF-8 with control characters as \u001B and invalid bytes as \xFF. The control characters in `kept`
  * stay. The caller frees it. */
 char *text_escaped(const char *text, const char *kept);
+/* One word for a shell: '...', or $'...' if it has control characters. The caller frees it. */
+char *text_shell_quoted(const char *text);
 
 #endif

@@ -103,7 +103,7 @@ static void a_result_has_every_part_that_is_promised(void **state)
     for (size_t i = 0; i < G_N_ELEMENTS(paths); i++)
         at(&told, paths[i]);
     assert_string_equal(at(&told, "verdict"), "\"held\"");
-    assert_string_equal(at(&told, "scenario"), "\"ten \\\"messages\\\" \\\\ \\u0001 \303\274\"");
+    assert_string_equal(at(&told, "scenario"), "\"ten \\\"messages\\\" \\\\ \\\\u0001 \303\274\"");
     assert_string_equal(at(&told, "latency.confirm_during_faults.mean"), "null");
     assert_string_equal(at(&told, "availability.publish.windowed.1h"), "null");
     forget(&told);
