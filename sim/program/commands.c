@@ -94,7 +94,7 @@ static const struct command commands[] = {
     {"import", command_import, "DEFINITIONS", "quiet", "print the definitions of a RabbitMQ broker as a scenario",
      "Reads the definitions that 'rabbitmqctl export_definitions FILE' or the management plugin exported, and prints\n"
      "a scenario with the same queues, exchanges and bindings. Policies are applied. Producers and consumers are\n"
-     "examples.\n"
+     "examples. With - as DEFINITIONS, it reads standard input.\n"
      "\n"
      "Settings without an equivalent are listed as notes, and as comments in the scenario."},
     {"list", command_list, "TOPIC...", "",

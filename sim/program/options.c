@@ -7,6 +7,7 @@
 #include "sim/program/describe.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
 
 #define RUNS_MAX 1000000u
@@ -342,7 +343,7 @@ void options_clear(struct options *options)
 char *options_command_line(const char *command, const struct options *options, const char *file, guint64 seed)
 {
     GString *line = g_string_new("crashq ");
-    g_autofree char *quoted_file = g_shell_quote(file);
+    g_autofree char *quoted_file = text_shell_quoted(file);
     gboolean plain =
         strspn(file, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+") == strlen(file);
     gboolean option_like = file[0] == '-' && file[1] != '\0';
@@ -357,7 +358,7 @@ char *options_command_line(const char *command, const struct options *options, c
     for (guint i = 0; i + 1 < options->sets->len; i++) {
         const char *set = options->sets->pdata[i];
         gboolean vary = g_str_has_prefix(set, SCENARIO_VARY);
-        g_autofree char *quoted = g_shell_quote(set + (vary ? strlen(SCENARIO_VARY) : 0));
+        g_autofree char *quoted = text_shell_quoted(set + (vary ? strlen(SCENARIO_VARY) : 0));
         g_string_append_printf(line, " --%s %s", vary ? "vary" : "set", quoted);
     }
     return g_string_free(line, FALSE);
