@@ -179,7 +179,8 @@ static void failure_note(void *context, const struct event *event)
         *message = event->message;
 }
 
-static int trace_counterexample(struct request *request, const struct action *actions, guint count, const char *property)
+static int trace_counterexample(struct request *request, const struct action *actions, guint count,
+                                const char *property)
 {
     struct world_snapshot *start = NULL;
     if (!check_start(request->scenario, &start))
