@@ -120,6 +120,7 @@ static void node_crashed(const struct oracle *oracle, const struct observation *
     for (uint16_t queue = 0; queue < oracle->config.queues; queue++) {
         if (queue_state(oracle, queue)->primary == seen->actor)
             audit_queue(oracle, queue)->led = 0;
+        audit_replica(oracle, queue, seen->actor)->contents = 0;
         queue_note_apart(oracle, queue, moment);
     }
 }
@@ -134,12 +135,14 @@ static void replica_performed(struct judgement *judgement)
         return;
     struct audit_replica *replica = audit_replica(oracle, seen->queue, seen->actor);
     audit_queue(oracle, seen->queue)->active = 1;
+    liveness_progress(judgement, seen->queue, PROGRESS_OPERATIONS);
     replica->moved |= seen->tag == 0 || seen->tag != replica->operation;
     if (seen->tag == 0)
         return;
     if (replica->operation == 0 && audit_judges(oracle, seen->queue, PROPERTY_REDUNDANCY_RETURNS) &&
         queue_state(oracle, seen->queue)->config.confirm_after == CONFIRM_AFTER_MAJORITY)
         judge_exercise(judgement, PROPERTY_REDUNDANCY_RETURNS);
+    contents_compare(judgement);
     replica->operation = seen->tag;
     if (replica->term < seen->tag >> 32)
         replica->term = (uint32_t)(seen->tag >> 32);
@@ -211,7 +214,11 @@ void audit_step(struct judgement *judgement)
         if (seen->flags & FRAME_REQUEUE)
             redeliveries_requeued(judgement);
         break;
+    case OBSERVE_RECOVERED:
+        contents_changed(judgement, true);
+        break;
     case OBSERVE_APPENDED:
+        contents_changed(judgement, true);
         publishes_entered(judgement);
         replica_performed(judgement);
         break;
@@ -219,6 +226,7 @@ void audit_step(struct judgement *judgement)
     case OBSERVE_DROPPED:
     case OBSERVE_DISCARDED:
     case OBSERVE_EXHAUSTED:
+        contents_changed(judgement, false);
         redeliveries_removed(judgement);
         replica_performed(judgement);
         break;

@@ -4,6 +4,7 @@
  *   audit.c         what the host reports about the connections of nodes (enum wire_event), terms and votes
  *   redeliveries.c  each further delivery of a message has a permitted cause
  *   publishes.c     each publish enters its queue once and in order
+ *   contents.c      replicas with the same last operation hold the same messages
  *   starvation.c    liveness of each consumer, producer and replica
  *
  * The audit judges a property only in queues that promise it, so it has no findings.
@@ -41,6 +42,7 @@ struct audit_end {
 
 struct audit_replica {
     uint64_t operation; /* the last one that it has performed, named as in OBSERVE_APPENDED */
+    uint64_t contents; /* the sum of the digests of its messages */
     uint64_t copied;    /* the highest place that a copy has reached since the faults have changed */
     uint32_t term;      /* the highest one that it is known to have entered */
     uint32_t vote_term; /* of the last vote that it has sent */
@@ -59,7 +61,8 @@ struct audit_queue {
     uint8_t led;        /* the leader of the newest term has neither crashed nor taken another role */
     uint8_t cancelled;  /* a follower has lost the connection of a consumer */
     uint32_t found;     /* only during a review, see starvation.c */
-    uint32_t active;    /* a replica has moved since the last review, or was behind in it */
+    uint16_t uneven; /* different contents were reported */
+    uint16_t active;    /* a replica has moved since the last review, or was behind in it */
 };
 
 struct audit_producer { /* sequence numbers, for one queue */
@@ -147,6 +150,9 @@ void publishes_sent(struct judgement *judgement);
 void publishes_entered(struct judgement *judgement);
 /* Whether its producer has sent this message more than once. */
 bool publishes_repeated(const struct oracle *oracle, const struct message *message);
+
+void contents_changed(const struct judgement *judgement, bool added);
+void contents_compare(struct judgement *judgement); /* after an operation */
 
 /* `nodes` work and reach each other. */
 void starvation_review(struct judgement *judgement, uint32_t nodes);

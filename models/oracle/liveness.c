@@ -192,7 +192,7 @@ static void queue_at_rest(struct judgement *judgement, uint16_t queue)
         return;
     if (led || queue_can_elect(oracle, state, nodes))
         judge_exercise(judgement, PROPERTY_LEADER_RETURNS);
-    if (!led && queue_can_elect(oracle, state, nodes))
+    if (state->leading == 0 && queue_can_elect(oracle, state, nodes))
         judge_breach(judgement, PROPERTY_LEADER_RETURNS, &message);
     if (led && (state->config.replicas & ~nodes) == 0)
         judge_exercise(judgement, PROPERTY_REPLICAS_AGREE); /* judged in live_at_rest() */
@@ -357,7 +357,7 @@ static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t n
     const struct oracle *oracle = judgement->oracle;
     const struct queue_state *state = queue_state(oracle, queue);
     uint32_t flags = judgement->seen->flags;
-    bool led = queue_leaders(state, nodes) != 0;
+    bool led = queue_leaders(state, (uint32_t)judgement->seen->position) != 0; /* perhaps by one that lost its log */
     uint32_t excused = state->progress | ((flags & REVIEW_BUSY) != 0 ? UINT32_MAX : 0);
     excused |= (flags & REVIEW_PRODUCERS) != 0 ? PROGRESS_ANSWERS : 0;
     excused |= (flags & REVIEW_CONSUMERS) != 0 ? PROGRESS_DELIVERIES : 0;
@@ -380,14 +380,18 @@ static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t n
                           (excused & PROGRESS_REPLICAS) == 0 && queue_lacks_replicas(state, nodes));
 }
 
-/* Whether a queue has a leader and no traffic at the end of a run. The last review may have been a moment ago. */
+/* Whether a queue has a leader and no traffic at the end of a run. An operation can be on its way for as long as
+ * recovery may take. Without the audit, this is the only comparison of the replicas, so a whole queue waits less. */
 static bool queue_ends_idle(const struct judgement *judgement, uint16_t queue, uint32_t nodes)
 {
     const struct oracle *oracle = judgement->oracle;
     const struct queue_state *state = queue_state(oracle, queue);
-    if (state->progress != 0 || queue_is_whole(oracle, queue, nodes))
-        return state->progress == 0;
-    return !state->stirred && (judgement->seen->flags & REVIEW_PARTIAL) == 0 &&
+    if (state->progress != 0 || (state->stirred > 0 && oracle->config.audits) ||
+        (state->stirred == REVIEWS && oracle->config.groups))
+        return false;
+    if (queue_is_whole(oracle, queue, nodes))
+        return true;
+    return state->stirred == 0 && (judgement->seen->flags & REVIEW_PARTIAL) == 0 &&
            liveness_leader(oracle, queue, nodes) == state->primary &&
            (state->config.promised >> PROPERTY_REPLICAS_AGREE & 1) != 0;
 }
@@ -416,7 +420,7 @@ void liveness_led(struct judgement *judgement)
 
 static bool queue_is_quiet(const struct queue_state *state)
 {
-    uint32_t open = state->progress | state->waits;
+    uint32_t open = state->progress | state->waits | state->stirred;
     for (uint32_t kind = 0; kind < OVERDUE_KINDS; kind++)
         open |= state->overdue[kind];
     return open == 0;
@@ -456,7 +460,10 @@ static void queues_review(struct judgement *judgement, uint32_t nodes)
             memset(state->overdue, 0, sizeof state->overdue);
         else
             queue_review_anew(judgement, queue, nodes);
-        state->stirred = state->progress != 0 || (judgement->seen->flags & REVIEW_DISTURBED) != 0;
+        if (state->progress != 0 || (judgement->seen->flags & REVIEW_DISTURBED) != 0)
+            state->stirred = REVIEWS;
+        else if (state->stirred > 0)
+            state->stirred--;
         state->progress = state->waits = 0;
     }
     judgement->verdict->exercised |= oracle->calm;

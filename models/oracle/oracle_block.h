@@ -75,7 +75,7 @@ struct unacked_delivery {  /* a message that a consumer holds, or that is on its
 #define REVIEWS 4 /* in the time that recovery may take */
 
 enum overdue { OVERDUE_LEADER, OVERDUE_ANSWERS, OVERDUE_DELIVERIES, OVERDUE_REPLICAS, OVERDUE_KINDS };
-enum progress { PROGRESS_ANSWERS = 1, PROGRESS_DELIVERIES = 2, PROGRESS_REPLICAS = 4 };
+enum progress { PROGRESS_ANSWERS = 1, PROGRESS_DELIVERIES = 2, PROGRESS_REPLICAS = 4, PROGRESS_OPERATIONS = 8 };
 
 struct queue_state {
     struct oracle_queue config;
@@ -93,7 +93,7 @@ struct queue_state {
     uint8_t overdue[OVERDUE_KINDS]; /* points of the reviews that found this obligation open, without progress */
     uint8_t waits;                  /* bits of enum wait, only during a review */
     uint8_t calm;                   /* the last review found nothing open; see liveness.c */
-    uint8_t stirred;                /* the last review found progress or a change of the faults */
+    uint8_t stirred;                /* REVIEWS at progress or a change of the faults; each other review subtracts 1 */
     uint8_t reserved2[4];
 };
 

@@ -10,6 +10,7 @@
 
 #define FRAME_BYTES_ABOUT 65                  /* size of a frame without the message body */
 #define ONE_IN_2_40 (UINT64_MAX << (64 - 40)) /* a draw that is exceeded once in 2^40 times, which no run reaches */
+#define ONE_IN_1000 (UINT64_MAX / 1000 * 999)
 #define NINE_IN_TEN (UINT64_MAX / 10 * 9)
 #define ELECTION_WAIT_NS (150 * NS_PER_MS) /* without a configured wait, candidates wait once to twice as long */
 
@@ -204,6 +205,7 @@ static int64_t recovery_ns(const struct world_shape *shape)
 struct asked {
     struct promise_question question;
     uint32_t consumers;
+    bool hasty;        /* one of its producers, see is_hasty() */
     uint64_t messages; /* that the queue will ever receive; UINT64_MAX: unlimited */
 };
 
@@ -231,6 +233,21 @@ static bool is_impatient(const struct scenario *scenario, const struct scenario_
     int64_t longest_ns = variate_at(&scenario->queues[queue].on_disconnect, UINT64_MAX);
     return scenario_forwards(scenario, queue) && producer->retry_timeout_ns > 0 &&
            producer->retry_timeout_ns < longest_ns;
+}
+
+/* Whether the producer may give up its connection before a confirm can arrive, even without a fault. It then sends more
+ * and more messages at once, and each waits for the slowest frame before it. */
+static bool is_hasty(const struct world_shape *shape, const struct scenario_producer *producer, uint32_t number)
+{
+    const struct scenario *scenario = shape->scenario;
+    const struct scenario_queue *queue = &scenario->queues[number];
+    int64_t ways = queue->replication != REPLICATION_PASSIVE ? 2 : scenario_forwards(scenario, number) ? 6 : 4;
+    int64_t way_ns = ns_later(variate_at(&scenario->latency, ONE_IN_1000), variate_at(&scenario->cpu, ONE_IN_1000));
+    int64_t wait_ns = ns_later(queue->ship_delay_ns, queue->ship_every_ns);
+    wait_ns = ns_later(wait_ns, fsync_before_confirm(queue->fsync) ? queue->fsync_interval_ns : 0);
+    wait_ns = ns_later(wait_ns, ns_later(variate_mean(&scenario->disk_fsync), variate_mean(&scenario->disk_fsync)));
+    return shape->purpose == SHAPE_RUN && producer->retry_timeout_ns > 0 &&
+           (producer->retry_timeout_ns - wait_ns) / ways < way_ns;
 }
 
 static void asked_add_producer(struct asked *asked, const struct scenario_producer *producer)
@@ -281,9 +298,12 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
         if (producer->queue < scenario->queue_count) {
             asked_add_producer(&ret_asked[producer->queue], producer);
             ret_asked[producer->queue].question.impatient |= is_impatient(scenario, producer, producer->queue);
+            ret_asked[producer->queue].hasty |= is_hasty(shape, producer, producer->queue);
         }
-        for (uint32_t further = 0; further < producer->further_count; further++)
+        for (uint32_t further = 0; further < producer->further_count; further++) {
             asked_add_producer(&ret_asked[producer->further[further]], producer);
+            ret_asked[producer->further[further]].hasty |= is_hasty(shape, producer, producer->further[further]);
+        }
     }
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
         asked_add_consumer(&ret_asked[scenario->consumers[i].queue], &scenario->consumers[i]);
@@ -371,6 +391,8 @@ void shape_promise(struct world_shape *shape)
         const struct promise_question *question = &asked[queue].question;
         stored |= question->durable && question->producers && question->persistent;
         shape->oracle_queue[queue] = queue_promise(&scenario->queues[queue], question, restarts, slow_elections);
+        if (asked[queue].hasty)
+            shape->oracle_queue[queue].promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
         promised |= shape->oracle_queue[queue].promised;
         bool passive = scenario->queues[queue].replication == REPLICATION_PASSIVE;
         shape->oracle.groups |= passive && scenario->model == MODEL_JOURNAL;

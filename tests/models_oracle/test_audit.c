@@ -170,6 +170,19 @@ static void publishes_overtake_each_other_only_on_two_connections(void **state)
     host_free(host);
 }
 
+static void a_copy_must_leave_a_replica_with_the_messages_of_its_leader(void **state)
+{
+    (void)state;
+    struct oracle_host *host = audit_open(audit_prepare());
+    see_enqueued(host, 1);
+    see_operation(host, SET(N1, N2), OBSERVE_APPENDED, 2, 2);
+    see_operation(host, SET(N1, N2), OBSERVE_APPENDED, 3, 3);
+    see_copy(host, N3, 3);
+    see_operation(host, SET(N3), OBSERVE_PLACED, 3, 0);
+    expect_breach(host, PROPERTY_REPLICAS_AGREE, 1, 2);
+    host_free(host);
+}
+
 static void a_node_votes_for_one_candidate_in_a_term(void **state)
 {
     (void)state;
@@ -233,6 +246,7 @@ int main(void)
         cmocka_unit_test(exactly_the_failed_deliveries_count_towards_the_limit),
         cmocka_unit_test(only_a_repeated_publish_enters_twice),
         cmocka_unit_test(publishes_overtake_each_other_only_on_two_connections),
+        cmocka_unit_test(a_copy_must_leave_a_replica_with_the_messages_of_its_leader),
         cmocka_unit_test(a_node_votes_for_one_candidate_in_a_term),
         cmocka_unit_test(a_restarted_node_remembers_the_term_of_its_vote),
         cmocka_unit_test(a_torn_end_that_stays_in_the_log_breaks_recovery),

@@ -158,10 +158,11 @@ static void the_working_replicas_must_agree_when_a_run_ends_with_a_minority_down
     struct oracle_host *host = audit_open(audit_prepare());
     see_node_crashed(host, N3, 64);
     see_published(host, WEB, 1);
-    see_operation(host, SET(N1), OBSERVE_APPENDED, 1, 1);
+    see_copy(host, N1, 1);
+    see_handed(host, WORKER, 1);
     struct observation review = {.kind = OBSERVE_REVIEW, .position = SET(N1, N2)};
-    host_observe(host, review);
-    host_observe(host, review);
+    for (unsigned i = 0; i < 5; i++)
+        host_observe(host, review);
     review.flags = REVIEW_LAST;
     host_observe(host, review);
     expect_breach(host, PROPERTY_REPLICAS_AGREE, 1, 1);

@@ -1,0 +1,58 @@
+/* replicas-agree in the middle of a run: two replicas with the same last operation hold the same messages at the same
+ * places. A faulty copy, undo or recovery would otherwise stay unnoticed if consumers empty the queue before the run
+ * ends.
+ *
+ * The audit adds up the digests of the messages of each replica, so a comparison costs the same for any length. */
+#include "models/base/digest.h"
+#include "models/oracle/audit.h"
+
+static uint32_t copies_at(const struct live *live, uint32_t node)
+{
+    return (uint32_t)live->at[node].written + live->at[node].memory;
+}
+
+/* A message that only one of the nodes has; sequence 0: they differ in a place. */
+static struct message difference_find(const struct oracle *oracle, uint16_t queue, uint32_t one, uint32_t other)
+{
+    for (uint32_t view = 0; view < oracle->views; view++) {
+        const struct client_view *producer = client_view(oracle, view);
+        struct live_ref ref;
+        if (producer->config.queue != queue)
+            continue;
+        for (uint64_t next = 0; omap_ceiling(&oracle->arena, &producer->live, next, &next, &ref.at); next++)
+            if (copies_at(live_at(oracle, ref), one) != copies_at(live_at(oracle, ref), other))
+                return view_message(oracle, view, next);
+    }
+    return (struct message){.route = queue};
+}
+
+void contents_changed(const struct judgement *judgement, bool added)
+{
+    const struct observation *seen = judgement->seen;
+    if (!audit_judges(judgement->oracle, seen->queue, PROPERTY_REPLICAS_AGREE))
+        return;
+    uint64_t digest = digest_u64(digest_u64(seen->message.producer, seen->value), seen->message.sequence);
+    audit_replica(judgement->oracle, seen->queue, seen->actor)->contents += added ? digest : 0 - digest;
+}
+
+void contents_compare(struct judgement *judgement)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct observation *seen = judgement->seen;
+    struct audit_queue *queue = audit_queue(oracle, seen->queue);
+    if (queue->uneven || !audit_judges(oracle, seen->queue, PROPERTY_REPLICAS_AGREE))
+        return;
+    const struct history_view *histories = history_views(oracle, seen->queue);
+    const struct audit_replica *replicas = audit_replica(oracle, seen->queue, 0);
+    for (uint32_t node = 0; node < oracle->config.nodes; node++) {
+        if (node == seen->actor || histories[node].last != seen->tag)
+            continue;
+        judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);
+        if (replicas[node].contents == replicas[seen->actor].contents)
+            continue;
+        struct message subject = difference_find(oracle, seen->queue, node, seen->actor);
+        judge_breach(judgement, PROPERTY_REPLICAS_AGREE, &subject);
+        queue->uneven = 1;
+        return;
+    }
+}
