@@ -122,6 +122,8 @@ void consensus_logged(struct judgement *judgement)
     uint32_t at;
     for (; index <= *last && omap_ceiling(&oracle->arena, &view->entries, index, &index, &at); index++)
         entry_leave(oracle, view, index, observer_bit(judgement)); /* replaced, or lost in a crash */
+    if (seen->value > *last && seen->actor != queue_state(oracle, seen->queue)->primary)
+        liveness_progress(judgement, seen->queue, PROGRESS_OPERATIONS);
     *last = seen->value;
     if (seen->value == 0)
         return;

@@ -352,6 +352,31 @@ static void obligation_review(struct judgement *judgement, uint16_t queue, enum 
         judge_breach(judgement, property, &message);
 }
 
+/* Whether the followers of a Raft group receive entries, and a majority still lacks the leader's last one. */
+static bool group_catches_up(const struct oracle *oracle, uint16_t queue)
+{
+    const struct queue_state *state = queue_state(oracle, queue);
+    if (oracle->log_table == 0 || (state->progress & PROGRESS_OPERATIONS) == 0)
+        return false;
+    const struct log_view *log = log_view(oracle, queue);
+    uint32_t level = 0;
+    for (uint32_t node = 0; node < oracle->config.nodes; node++)
+        level |= (uint32_t)(log->last[node] >= log->last[state->primary]) << node;
+    return !is_majority(oracle, state, level);
+}
+
+/* While a minority is away, the other replicas must be in sync all the same. */
+static void minority_review(struct judgement *judgement, uint16_t queue, uint32_t nodes, bool excused)
+{
+    const struct queue_state *state = queue_state(judgement->oracle, queue);
+    if ((judgement->seen->flags & REVIEW_LAST) != 0) /* `serves` has taken its place */
+        judge_exercise(judgement, PROPERTY_ANSWERED);
+    if (judgement->oracle->config.audits && audit_judges(judgement->oracle, queue, PROPERTY_REDUNDANCY_RETURNS))
+        obligation_review(judgement, queue, OVERDUE_REPLICAS, PROPERTY_REDUNDANCY_RETURNS, each_review,
+                          !excused && state->config.elected && (judgement->seen->flags & REVIEW_PARTIAL) == 0 &&
+                              (state->config.replicas & nodes & ~(uint32_t)state->in_sync) != 0);
+}
+
 static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t nodes)
 {
     const struct oracle *oracle = judgement->oracle;
@@ -359,7 +384,7 @@ static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t n
     uint32_t flags = judgement->seen->flags;
     bool led = queue_leaders(state, (uint32_t)judgement->seen->position) != 0; /* perhaps by one that lost its log */
     uint32_t excused = state->progress | ((flags & REVIEW_BUSY) != 0 ? UINT32_MAX : 0);
-    excused |= (flags & REVIEW_PRODUCERS) != 0 ? PROGRESS_ANSWERS : 0;
+    excused |= (flags & REVIEW_PRODUCERS) != 0 || group_catches_up(oracle, queue) ? PROGRESS_ANSWERS : 0;
     excused |= (flags & REVIEW_CONSUMERS) != 0 ? PROGRESS_DELIVERIES : 0;
     if (queue_can_elect(oracle, state, nodes))
         obligation_review(judgement, queue, OVERDUE_LEADER, PROPERTY_LEADER_RETURNS, each_review, !led);
@@ -378,6 +403,8 @@ static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t n
     if (state->config.replication == REPLICATION_PASSIVE && whole)
         obligation_review(judgement, queue, OVERDUE_REPLICAS, PROPERTY_REDUNDANCY_RETURNS, each_review,
                           (excused & PROGRESS_REPLICAS) == 0 && queue_lacks_replicas(state, nodes));
+    if (!whole)
+        minority_review(judgement, queue, nodes, (excused & PROGRESS_REPLICAS) != 0);
 }
 
 /* Whether a queue has a leader and no traffic at the end of a run. An operation can be on its way for as long as

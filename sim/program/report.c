@@ -281,18 +281,28 @@ static guint expectations_print(const struct experiment *experiment, bool failed
     return count;
 }
 
+/* The one of these properties that broke first. The others may be its consequences. */
+static enum property violated_first(const struct experiment *experiment, guint32 violated)
+{
+    const struct run_result *result = experiment->results->pdata[0];
+    for (guint i = 1; (run_violated(experiment, result) & violated) == 0; i++)
+        result = experiment->results->pdata[i];
+    guint32 timed = result->totals.violated & violated;
+    return timed != 0 ? (enum property)__builtin_ctz(timed) : PROPERTY_DURABILITY;
+}
+
 /* Broken promises and failed expectations, each with its own story. */
 static void table_failures(const struct experiment *experiment)
 {
     guint32 violated = violated_properties(experiment);
     printf("%s", violated != 0 ? "\nfailed\n" : "");
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
-        if ((violated >> property & 1) == 0)
-            continue;
-        const struct run_result *first = broken_in(experiment, (enum property)property).first;
-        struct breach breach = violation_first(experiment, first, (enum property)property);
-        property_print(experiment, "VIOLATED", (enum property)property);
-        violation_print_story(experiment->scenario, first->seed, (enum property)property, &breach.message);
+    for (guint32 left = violated; left != 0;) {
+        enum property property = violated_first(experiment, left);
+        const struct run_result *first = broken_in(experiment, property).first;
+        struct breach breach = violation_first(experiment, first, property);
+        property_print(experiment, "VIOLATED", property);
+        violation_print_story(experiment->scenario, first->seed, property, &breach.message);
+        left &= ~(1u << property);
     }
     expectations_print(experiment, true, violated != 0 ? "" : "\nfailed\n");
 }

@@ -12,4 +12,4 @@ producers:
 consumers:
   left: {queue: orders, prefetch: 10, service: 1ms, connect: n2}
   right: {queue: orders, prefetch: 10, service: 1ms, connect: n3}
-faults: [{at: 2s, kill: leader of orders}]
+faults: [{name: crash, at: 2s, kill: leader of orders}]

@@ -120,14 +120,14 @@ static void torn_ends_stay(struct world_shape *shape)
     shape->model = &model;
 }
 
-static void a_torn_end_breaks_recovery_and_the_later_check_is_a_note(void **state)
+static void a_torn_end_is_told_before_its_consequences(void **state)
 {
     (void)state;
     g_autofree char *report = report_of("duration: 5s\ncluster: {disk: {fsync: 20ms}}\nqueues: {orders: {}}\n"
                                         "producers: {web: {queue: orders, rate: 200/s}}\n"
                                         "faults: [{every: 500ms, power-off: n1, restart: 100ms}]",
                                         torn_ends_stay);
-    expect_text(report, "(?s)VIOLATED recovery.*note: seed 1 stopped.*verdict  VIOLATED", true);
+    expect_text(report, "(?s)failed\n  VIOLATED recovery.*verdict  VIOLATED", true);
 }
 
 static int step_that_fails_once(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs)
@@ -167,7 +167,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_violation_tells_its_own_story_beside_an_earlier_permitted_loss),
         cmocka_unit_test(the_story_of_a_message_in_two_queues_is_that_of_the_promised_one),
-        cmocka_unit_test(a_torn_end_breaks_recovery_and_the_later_check_is_a_note),
+        cmocka_unit_test(a_torn_end_is_told_before_its_consequences),
         cmocka_unit_test(a_check_prints_a_failed_check_and_its_actions_although_the_replay_differs),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
