@@ -86,6 +86,8 @@ static const char *drawn_value(GRand *rand, const struct key *key)
     case KEY_WORD:
         return one_of(rand, key->words);
     case KEY_COUNT:
+        if (key->min > 1)
+            return one_of(rand, "2|16");
         return key->zero && g_rand_boolean(rand) ? key->zero
                                                  : one_of(rand, key->name[0] == 'm'             ? "1|2|17"
                                                                 : key->max > 0 && key->max < 99 ? "1|2"
@@ -93,10 +95,12 @@ static const char *drawn_value(GRand *rand, const struct key *key)
     case KEY_SHARE:
         return one_of(rand, "0.0001%|1%|33.3333%|98.7%");
     case KEY_SIZE:
-        return one_of(rand, "1B|1000B|1024B|1.5KiB|3MB");
+        return one_of(rand, key->min > 1 ? "1000B|1.5KiB|3MB" : "1B|1000B|1024B|1.5KiB|3MB");
     case KEY_BANDWIDTH:
         return one_of(rand, "unlimited|1B/s|125MB/s|3GiB/s");
     case KEY_DURATION:
+        if (key->place == IN_SIZES)
+            return one_of(rand, "1us|10ms");
         return key->zero && g_rand_boolean(rand) ? key->zero
                : key->place == IN_MEASURES       ? one_of(rand, "1ms|1.000001s|90s") /* within the load phase */
                                                  : one_of(rand, "1ms|1.000001s|90s|2m|1.5h|1d");
