@@ -239,18 +239,20 @@ static gboolean stage_fill(const char *stage, const char *directory, const struc
     return TRUE;
 }
 
-static gboolean file_is_stored(const char *directory, const struct result_file *file)
+static gboolean file_changes(const char *directory, const struct result_file *file)
 {
     g_autofree char *path = g_build_filename(directory, file->name, NULL), *text = NULL;
-    return file->text != NULL && g_file_get_contents(path, &text, NULL, NULL) && g_str_equal(text, file->text);
+    if (g_str_equal(file->name, SUMMARY) || g_str_equal(file->name, CONTENTS) || !directory_has(directory, file->name))
+        return FALSE;
+    return file->text == NULL || !g_file_get_contents(path, &text, NULL, NULL) || !g_str_equal(text, file->text);
 }
 
-/* The old summary never stands beside new files. It stays if nothing else changes, as when a hunt saves its state. */
+/* The old summary never stands beside replaced files. It stays if there are none, as when a hunt saves its state. */
 static void summary_withdraw(const char *directory, const struct result_file *files, size_t count)
 {
     g_autofree char *summary = g_build_filename(directory, SUMMARY, NULL);
     for (size_t i = 0; i < count; i++) {
-        if (file_exists(&files[i]) && !g_str_equal(files[i].name, SUMMARY) && !file_is_stored(directory, &files[i])) {
+        if (file_changes(directory, &files[i])) {
             g_unlink(summary);
             return;
         }
