@@ -144,7 +144,8 @@ static gboolean run_words_good(const struct options *options)
         fprintf(stderr, "crashq: run needs a scenario. Try: crashq run scenarios/one-node.yaml\n");
     else if (options->out != NULL && options->files->len > 1)
         fprintf(stderr, "crashq: --out works with one scenario only; run the others separately\n");
-    else if (options->verify_determinism && (options->out != NULL || options->force || options->json || options->resume))
+    else if (options->verify_determinism &&
+             (options->out != NULL || options->force || options->json || options->resume))
         fprintf(stderr, "crashq: --verify-determinism writes no result; remove %s\n",
                 options->out != NULL ? "--out"
                 : options->force     ? "--force"

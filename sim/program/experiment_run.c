@@ -302,8 +302,8 @@ static void experiment_unref(gpointer experiment)
 }
 
 /* Runs more seeds. Returns the number of seeds that were finished for all experiments. */
-static guint64 experiments_extend(const GPtrArray *experiments, guint64 seed, guint64 runs, const struct options *options,
-                                  struct seed_journal *journal)
+static guint64 experiments_extend(const GPtrArray *experiments, guint64 seed, guint64 runs,
+                                  const struct options *options, struct seed_journal *journal)
 {
     struct pool pool = {.experiments = experiments, .seed = seed, .runs = runs * experiments->len, .journal = journal};
     pool.results = g_new0(struct run_result *, pool.runs);

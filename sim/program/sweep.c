@@ -30,7 +30,8 @@ int sweep_run(struct sweep *sweep, const char *directory)
             g_ptr_array_add(points, variant->points[point]);
     }
     int status;
-    sweep->experiments = resume_run(sweep->resume, points, sweep->base, sweep->seed, sweep->options, directory, &status);
+    sweep->experiments =
+        resume_run(sweep->resume, points, sweep->base, sweep->seed, sweep->options, directory, &status);
     if (sweep->experiments == NULL)
         return status;
     sweep->paths = estimate_paths(sweep->experiments, &sweep->expected);
