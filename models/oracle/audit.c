@@ -103,8 +103,12 @@ static void role_changed(struct judgement *judgement)
     struct audit_replica *replica = audit_replica(oracle, seen->queue, seen->actor);
     vote_judge(judgement, seen->tag >= replica->vote_term);
     replica->term = (uint32_t)seen->tag;
-    if (seen->actor != queue_state(oracle, seen->queue)->primary)
+    const struct queue_state *state = queue_state(oracle, seen->queue);
+    if (seen->actor != state->primary) {
+        if (seen->value != ROLE_BACKUP && (state->leading >> state->primary & 1) != 0)
+            replica->apart = audit_next_moment(oracle); /* without pre-votes, a candidate makes it leave its leader */
         return;
+    }
     queue->led = seen->value == ROLE_PRIMARY || (queue->led && seen->value == ROLE_SEEKING); /* it may only pause */
     queue->changed = audit_next_moment(oracle);
     queue_note_apart(oracle, seen->queue, queue->changed);

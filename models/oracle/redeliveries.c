@@ -3,7 +3,7 @@
  *   - the consumer has requeued it
  *   - the consumer's connection has ended before its answer reached the node
  *   - that node has crashed
- *   - the node of either consumer had no connection to the leader, or was in an older term
+ *   - the node of either consumer had no connection to the leader, had left it, or was in an older term
  *   - the leader has changed, and only the old one knew the acknowledgement
  *
  * or if its producer has sent it more than once. A change of the leader alone is no cause: a follower that has the

@@ -133,6 +133,20 @@ static bool is_overloaded(const struct simulator *sim)
     return false;
 }
 
+/* Whether a send window between two of these nodes limits their speed. A sender continues when it is half empty. */
+static bool window_is_busy(const struct simulator *sim, uint32_t nodes)
+{
+    for (uint32_t one = 0; one < sim->shape->node_count && sim->shape->pair_count > 0; one++)
+        for (uint32_t other = 0; other < one; other++)
+            for (uint32_t lane = 0; lane < 4 && (nodes >> one & nodes >> other & 1) != 0; lane++) {
+                uint32_t connection = shape_connection_between(sim->shape, one, other, lane / 2);
+                if (world_end_is_open(sim->world, connection, lane % 2) &&
+                    world_frames_under_way(sim->world, connection, lane % 2) > sim->shape->window_frames / 2)
+                    return true;
+            }
+    return false;
+}
+
 /* ---- the observations ---- */
 
 static void review_logs(struct simulator *sim)
@@ -151,7 +165,7 @@ static void review(struct simulator *sim, uint32_t flags)
     flags |= clients_hit(sim, nodes);
     flags |= sim->disturbed ? REVIEW_DISTURBED : 0;
     flags |= nodes_are_touched(sim, nodes) ? REVIEW_PARTIAL : 0;
-    flags |= is_overloaded(sim) ? REVIEW_BUSY : 0;
+    flags |= is_overloaded(sim) || window_is_busy(sim, nodes) ? REVIEW_BUSY : 0;
     sim->disturbed = false;
     sim->totals.pending = 0;
     simulator_judge(sim, &(struct observation){.kind = OBSERVE_REVIEW, .flags = (uint8_t)flags, .position = nodes});
