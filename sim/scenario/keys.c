@@ -66,7 +66,7 @@ const struct key keys[] = {
      .line = "purpose of the scenario; can span lines after > or |", .not_drawn = NO_EFFECT},
     {IN_SCENARIO, "model", KEY_WORD, FIELD(scenario, model), .words = "broker|journal", .fallback = "broker",
      .line = "protocol of the nodes: a message broker, or a replicated journal (models/README.md)",
-     .range = "7*-|journal"},
+     .range = "9*-|journal"},
     {IN_SCENARIO, "seed", KEY_COUNT, FIELD(scenario, seed), .fallback = "1",
      .line = "seed of all random values; --seed overrides it", .not_drawn = "it is the seed of the hunt"},
     {IN_SCENARIO, "duration", KEY_DURATION, FIELD(scenario, duration_ns), .min = 1, .fallback = "60s",
@@ -198,7 +198,7 @@ const struct key keys[] = {
      .range = "12*-|true|false"},
     {IN_QUEUE, "min-in-sync", KEY_COUNT, FIELD(scenario_queue, min_in_sync), .min = 1, .with = "passive",
      .fallback = "1", .line = "passive: with fewer replicas in sync (counting the leader), publishes are rejected",
-     .range = "5*-|<2..3>"},
+     .range = "3*-|<2..3>"},
     {IN_QUEUE, "unavailable", KEY_WORD, FIELD(scenario_queue, unavailable), .words = "buffer|reject|drop",
      .fallback = "buffer",
      .line = "without a leader, or if the only node is down: publishes wait in the client (buffer), are rejected, or "

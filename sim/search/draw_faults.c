@@ -173,6 +173,21 @@ static void storm_draw(const struct plan *plan, uint64_t path)
     fault_add(plan, fault, kind, NULL, path);
 }
 
+/* False: the theme has no such storm, or this scenario goes without it. */
+static bool theme_storm_draw(const struct plan *plan, const struct theme_storm *storm, uint64_t path)
+{
+    struct stream dice = drawing_dice(plan->drawing, path);
+    g_autofree char *action = storm->action != NULL ? drawing_text(plan->drawing, storm->action, &dice) : NULL;
+    for (size_t i = 0; action != NULL && fault_kinds[i] != NULL; i++) {
+        if (!g_str_equal(fault_kinds[i]->keys[0].name, action))
+            continue;
+        struct tree_node *fault = fault_new(path);
+        fault_key_draw(plan, fault, "every", path);
+        fault_add(plan, fault, fault_kinds[i], storm->targets, path);
+    }
+    return action != NULL;
+}
+
 /* It happens once, or periodically: faults with the same period keep their distances. */
 static void pile_up_draw(const struct plan *plan, uint64_t path)
 {
@@ -247,6 +262,23 @@ static void backlog_draw(const struct plan *plan, uint64_t path)
     fault_add(plan, fault, &fault_stall, "consumer <consumer>", path);
 }
 
+/* One node is behind the others during the whole load phase, because of its disk or its links. */
+static void straggler_draw(const struct plan *plan, uint64_t path)
+{
+    struct stream dice = drawing_dice(plan->drawing, path);
+    if (drawing_nodes(plan->drawing) < 2 || dice_below(&dice, 4) != 0)
+        return;
+    struct tree_node *fault = fault_new(path);
+    text_put(fault, "at", g_strdup("1ms"));
+    text_put(fault, "for", duration_text(drawing_duration_ns(plan->drawing)));
+    if (dice_below(&dice, 2) == 0) {
+        fault_add(plan, fault, &fault_slow_disk, "<node>", path);
+        return;
+    }
+    text_put(fault, "latency", drawing_text(plan->drawing, "+<20..200>ms", &dice));
+    fault_add(plan, fault, &fault_degrade, "2*all -> <node>|<node> -> all", path);
+}
+
 /* A single lost disk, which a quorum must survive. */
 static void lost_disk_draw(const struct plan *plan, uint64_t path)
 {
@@ -266,11 +298,12 @@ static void farewell_draw(const struct plan *plan, uint64_t path)
     uint32_t nodes = drawing_nodes(plan->drawing), minority = (nodes - 1) / 2, first = dice_below(&dice, nodes);
     uint32_t count = minority > 0 ? 1 + dice_below(&dice, minority) : 0;
     for (uint32_t i = 0; i < count; i++) {
-        g_autofree char *action = drawing_text(plan->drawing, "2*kill|2*power-off|stop|isolate", &dice);
+        g_autofree char *action = drawing_text(plan->drawing, "2*kill|2*power-off|stop|isolate|2*cut", &dice);
         struct tree_node *fault = fault_new(path);
         text_put(fault, "every", g_strdup("200ms"));
         text_put(fault, "from", drawing_text(plan->drawing, "<time>", &dice));
-        text_put(fault, action, drawing_node_name(plan->drawing, (first + i) % nodes));
+        g_autofree char *node = drawing_node_name(plan->drawing, (first + i) % nodes);
+        text_put(fault, action, g_strconcat(node, g_str_equal(action, "cut") ? " <-> all" : "", NULL));
         g_ptr_array_add(plan->list->items, fault);
     }
 }
@@ -284,11 +317,17 @@ void faults_draw(struct drawing *drawing, struct tree_node *list, uint32_t patte
     struct stream calm = drawing_dice(drawing, path_below(path, "calm", 0));
     if (drawing_duration_ns(drawing) >= CALM_RUN_NS && dice_below(&calm, 4) != 0)
         drawing->calm_ns = drawing_duration_ns(drawing) / 4 * 3;
-    for (uint32_t i = 0; i < patterns; i++) {
+    uint32_t storms = 0;
+    for (uint32_t i = 0; i < G_N_ELEMENTS(drawing->theme->storms); i++)
+        storms += theme_storm_draw(&plan, &drawing->theme->storms[i], path_below(path, "theme", i));
+    for (uint32_t i = storms; i < patterns; i++) {
         struct stream dice = drawing_dice(drawing, path_below(path, "which", i));
         kinds[dice_below(&dice, i == 0 ? 3 : G_N_ELEMENTS(kinds))](&plan, path_below(path, "pattern", i));
     }
-    lost_disk_draw(&plan, path_below(path, "lost disk", 0));
+    if (patterns > 0) {
+        straggler_draw(&plan, path_below(path, "straggler", 0));
+        lost_disk_draw(&plan, path_below(path, "lost disk", 0));
+    }
     backlog_draw(&plan, path_below(path, "backlog", 0));
     if (setting_is(setting(drawing->root, "drain"), "heal", "none"))
         farewell_draw(&plan, path_below(path, "farewell", 0));

@@ -112,6 +112,12 @@ static bool has_fixed_arrivals(const struct context *context)
            value_is_fixed(setting(context->map, "arrivals"));
 }
 
+/* On a slow disk, endless retries add load faster than the node works it off, up to the limits of the simulator. */
+static bool has_short_timeout(const struct context *context)
+{
+    return setting(context->map, "timeout") != NULL && !setting_is(context->map, "timeout", "never");
+}
+
 static bool acknowledges_nothing(const struct context *context)
 {
     return setting_is(context->map, "ack", "auto");
@@ -160,6 +166,7 @@ static const struct {
     {IN_ELECTION, "pre-vote", is_passive, NULL},
     {IN_PRODUCER, "messages", is_closed_loop, "<messages>"},
     {IN_PRODUCER, "messages", has_fixed_arrivals, NULL},
+    {IN_RETRY, "attempts", has_short_timeout, "<1..3>|4*<8..16>"},
     {IN_CONSUMER, "reject", acknowledges_nothing, NULL},
     {IN_CONSUMER, "dedupe", consumes_active_queue, "-|5*{}"},
     {IN_REJECT, "poison-every", has_no_delivery_limit, "100*-|<20..200>"},
@@ -184,5 +191,5 @@ char *rules_range(const struct drawing *drawing, const struct key *key, const st
         if (rules[i].place == key->place && (rules[i].key == NULL || g_str_equal(rules[i].key, key->name)) &&
             rules[i].applies(&context))
             return g_strdup(rules[i].range);
-    return range_of_key(key);
+    return theme_range(drawing->theme, key);
 }

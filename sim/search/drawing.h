@@ -8,7 +8,21 @@
 #include "sim/search/range.h"
 #include "sim/search/swarm.h"
 
+struct theme_range {
+    enum key_place place;
+    const char *key, *range;
+};
+struct theme_storm {
+    const char *action, *targets; /* ranges; no action: no storm; no targets: any */
+};
+struct theme {
+    uint32_t weight;
+    const struct theme_range *ranges; /* NULL, or ends with a NULL key */
+    struct theme_storm storms[2];
+};
+
 struct drawing {
+    const struct theme *theme;
     const struct recipe *recipe;
     uint32_t attempt;
     GArray *refused;        /* uint32_t: the line of a drawn value, each time that the loader refused it */
@@ -43,6 +57,12 @@ char *drawing_node_name(const struct drawing *drawing, uint32_t node);
 uint32_t drawing_entries(const struct drawing *drawing, const char *section);
 /* Of the load phase, without its calm part. */
 int64_t drawing_duration_ns(const struct drawing *drawing);
+
+/* ---- draw_themes.c ---- */
+
+const struct theme *theme_draw(const struct drawing *drawing);
+/* The theme's range for a key, or else range_of_key(). */
+char *theme_range(const struct theme *theme, const struct key *key);
 
 /* ---- draw_rules.c ---- */
 

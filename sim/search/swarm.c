@@ -125,6 +125,7 @@ static struct scenario *attempts_draw(const struct swarm *swarm, const struct re
     for (uint32_t attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         g_autoptr(GArray) refused = g_array_new(FALSE, FALSE, sizeof(uint32_t));
         struct drawing drawing = {.recipe = recipe, .attempt = attempt, .refused = refused};
+        drawing.theme = theme_draw(&drawing);
         struct scenario *scenario = attempt_draw(swarm, &drawing, &fewest);
         if (scenario != NULL)
             return scenario;
