@@ -48,6 +48,7 @@ struct options {      /* of all commands; the help of a command lists the option
     gboolean first; /* hunt: --first */
     gint64 for_ns;  /* hunt: --for; 0: not given */
     guint64 memory; /* check: --memory, bytes; 0: three quarters of the free memory */
+    char *broker, *broker_dir, *against; /* live: --broker, --broker-dir, --against */
 };
 
 struct command {
@@ -117,6 +118,7 @@ int command_replay(int argc, char **argv);
 int command_trace(int argc, char **argv);
 int command_shrink(int argc, char **argv);
 int command_hunt(int argc, char **argv);
+int command_live(int argc, char **argv);
 int command_validate(int argc, char **argv);
 int command_import(int argc, char **argv);
 int command_example(int argc, char **argv);
