@@ -14,6 +14,9 @@
  * other places, a few in each step. Until that is done, its messages correspond to no position. It can still vote and
  * be elected with the last position that it had (merge.c), but after an interruption it needs a whole copy.
  *
+ * If the primary forgets a change before it could send it, the copy begins again. The replica then knows the places
+ * that were copied, so KEEP stands for them and the copy still advances.
+ *
  * The set of places has one element for each run of consecutive places, so a queue with millions of messages needs only
  * little memory, and a few frames if no messages left out of order. */
 #include "models/broker/broker_core.h"
@@ -80,6 +83,7 @@ bool copy_next(const struct node *node, uint16_t queue, struct remote *remote, s
     const struct replica *replica = replica_at(node, queue);
     if (remote->next < history_first(node, queue)) { /* departures were missed: it begins again */
         remote->next = replica->view.data_index + 1;
+        remote->known = remote->copied > remote->known ? remote->copied : remote->known;
         remote->flags &= (uint8_t)~REMOTE_BEGUN;
     }
     if (!(remote->flags & REMOTE_BEGUN)) {
@@ -154,8 +158,12 @@ bool copy_received(struct step *step, uint16_t queue, const struct frame *frame)
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
     if (frame->flags & FRAME_FIRST) {
-        mark_if(&node->marks, MARK_COPY_OVERTAKEN, replica->sweeping != SWEEP_NONE);
-        if (replica->sweeping != SWEEP_NONE) /* the primary begins again, which needs a new connection here */
+        if (replica->sweeping == SWEEP_RECEIVES) {
+            mark_hit(&node->marks, MARK_COPY_OVERTAKEN);
+            seqset_clear(&node->arena, &replica->kept);
+            return true;
+        }
+        if (replica->sweeping != SWEEP_NONE)
             return false;
         copy_begin(step, queue);
         return true;

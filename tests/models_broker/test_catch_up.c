@@ -260,6 +260,28 @@ static void publishes_during_a_copy_do_not_make_it_begin_again(void **state)
     cluster_free(cluster);
 }
 
+static void a_copy_that_missed_departures_begins_again_with_the_messages_that_it_sent(void **state)
+{
+    (void)state;
+    struct broker_config config = cluster_config(3, 3, CONFIRM_AFTER_PRIMARY);
+    config.operations_max = 2;
+    struct cluster *cluster = cluster_past_confirms(config, 0);
+    goes_on_without(cluster, 2, 1, 40);
+    cluster_open(cluster, 0, 1);
+    cluster_consume(cluster, 0, 1, 0);
+    cluster_run(cluster);
+    cluster->window = 6;
+    cluster_boot(cluster, 2, false);
+    cluster_run_until_heard(cluster, 2, FRAME_COPY, 3);
+    cluster_say(cluster, 0, 1, (struct frame){.kind = FRAME_ACK, .flags = FRAME_MULTIPLE, .tag = 5});
+    cluster_run(cluster);
+    assert_int_equal(cluster_view(cluster, 0).in_sync, 7);
+    assert_int_equal(cluster->shipped[2][FRAME_COPY], 2 + 40 + 1);
+    assert_int_equal(cluster_view(cluster, 2).ready, 35);
+    expect_equal(cluster, 2, 0);
+    cluster_free(cluster);
+}
+
 static void an_interrupted_copy_removes_nothing(void **state)
 {
     (void)state;
@@ -454,6 +476,7 @@ int main(void)
         cmocka_unit_test(a_primary_that_returns_undoes_its_last_operations),
         cmocka_unit_test(messages_that_are_settled_during_a_copy_leave_the_copy),
         cmocka_unit_test(publishes_during_a_copy_do_not_make_it_begin_again),
+        cmocka_unit_test(a_copy_that_missed_departures_begins_again_with_the_messages_that_it_sent),
         cmocka_unit_test(an_interrupted_copy_removes_nothing),
         cmocka_unit_test(a_copy_begins_again_after_its_connection_breaks),
         cmocka_unit_test(a_leader_with_half_a_copy_begins_a_new_history),
