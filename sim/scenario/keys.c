@@ -101,7 +101,7 @@ const struct key keys[] = {
     {IN_DRAIN, "for", KEY_DURATION, FIELD(scenario, drain_ns), .fallback = "30s",
      .line = "time to deliver the remaining messages; undelivered ones then count as missing", .range = "<15..30>s"},
     {IN_DRAIN, "heal", KEY_WORD, FIELD(scenario, heal), .words = "none|all", .fallback = "all",
-     .line = "all: faults end and nodes restart after the load phase; none: they stay", .range = "5*-|none"},
+     .line = "all: faults end and nodes restart after the load phase; none: they stay", .range = "7*-|none"},
 
     {IN_MEASURES, "window", KEY_DURATION, FIELD(scenario, window_ns), .min = MS, .fallback = "1s",
      .line = "availability is measured in windows of this length"},

@@ -295,7 +295,8 @@ static void lost_disk_draw(const struct plan *plan, uint64_t path)
 static void farewell_draw(const struct plan *plan, uint64_t path)
 {
     struct stream dice = drawing_dice(plan->drawing, path);
-    uint32_t nodes = drawing_nodes(plan->drawing), minority = (nodes - 1) / 2, first = dice_below(&dice, nodes);
+    uint32_t nodes = drawing_nodes(plan->drawing), minority = (nodes - 1) / 2;
+    uint32_t first = dice_below(&dice, 2) == 0 ? 0 : dice_below(&dice, nodes); /* the first node often leads */
     uint32_t count = minority > 0 ? 1 + dice_below(&dice, minority) : 0;
     for (uint32_t i = 0; i < count; i++) {
         g_autofree char *action = drawing_text(plan->drawing, "2*kill|2*power-off|stop|isolate|2*cut", &dice);

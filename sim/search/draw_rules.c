@@ -191,5 +191,5 @@ char *rules_range(const struct drawing *drawing, const struct key *key, const st
         if (rules[i].place == key->place && (rules[i].key == NULL || g_str_equal(rules[i].key, key->name)) &&
             rules[i].applies(&context))
             return g_strdup(rules[i].range);
-    return theme_range(drawing->theme, key);
+    return theme_range(drawing, key);
 }

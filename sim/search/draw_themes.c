@@ -64,19 +64,33 @@ static const struct theme_range recoveries[] = {
     {IN_SCENARIO, "duration", "<3..12>s"},
     {IN_SCENARIO, "queues", "1|2*2"},
     {IN_SCENARIO, "producers", "2"},
-    {IN_SCENARIO, "consumers", "1|2"},
-    {IN_CLUSTER, "nodes", "2*1|2|3*3"},
+    {IN_SCENARIO, "consumers", "3*1|2"},
+    {IN_CLUSTER, "nodes", "3*1|2|3*3"},
     {IN_CLUSTER, "boot-time", "-"},
     {IN_CLUSTER, "sizes", "{}"},
     {IN_SIZES, "log-slack", "<64..500>B"},
     {IN_DISK, "fsync", "exponential(<5..40>ms)|<10..50>ms"},
     {IN_NETWORK, "latency", "-|exponential(<1..5>ms)"},
-    {IN_PRODUCER, "messages", "<1..10>|<200..800>"},
+    {IN_PRODUCER, "messages", "<200..600>"},
+    {IN_PRODUCER, "messages", "<1..8>"},
+    {IN_PRODUCER, "rate", "<40..200>/s"},
     {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
     {IN_CONSUMER, "prefetch", "-|<1..8>"},
-    {IN_CONSUMER, "service", "3*-|exponential(<1..10>ms)|<500..3000>ms"},
+    {IN_CONSUMER, "service", "-|exponential(<1..5>ms)"},
+    {IN_CONSUMER, "service", "-|<500..3000>ms"},
     {IN_FAULT, "every", "exponential(<200..1500>ms)"},
     {IN_FAULT, "restart", "<1..30>ms"},
+    {0},
+};
+
+/* A minority leaves for good, and the load goes on for long enough to show a client that hangs. */
+static const struct theme_range farewells[] = {
+    {IN_SCENARIO, "duration", "<40..80>s"},
+    {IN_SCENARIO, "faults", "0|1"},
+    {IN_DRAIN, "heal", "none"},
+    {IN_CLUSTER, "nodes", "3*3|4|5"},
+    {IN_DISK, "fsync", "-|<1..10>ms"},
+    {IN_NETWORK, "latency", "-|<1..10>ms"},
     {0},
 };
 
@@ -95,7 +109,7 @@ static const struct theme_range fair_weather[] = {
 };
 
 static const struct theme themes[] = {
-    {.weight = 8},
+    {.weight = 9},
     {4, elections, {{"3*power-off|kill", "2*leader of <queue>|random"}, {"3*disconnect|power-off", "random"}}},
     {3,
      splits,
@@ -107,6 +121,7 @@ static const struct theme themes[] = {
     {2,
      recoveries,
      {{"power-off", "2*all|random|followers of <queue>"}, {"kill|-", "all|random|followers of <queue>"}}},
+    {.weight = 1, .ranges = farewells},
     {.weight = 1, .ranges = fair_weather},
 };
 
@@ -122,10 +137,13 @@ const struct theme *theme_draw(const struct drawing *drawing)
     return chosen;
 }
 
-char *theme_range(const struct theme *theme, const struct key *key)
+/* If a key has several rows, the first group of clients gets the first row, the second group the second, and so on. */
+char *theme_range(const struct drawing *drawing, const struct key *key)
 {
-    for (const struct theme_range *row = theme->ranges; row != NULL && row->key != NULL; row++)
-        if (row->place == key->place && g_str_equal(row->key, key->name))
-            return g_strdup(row->range);
-    return range_of_key(key);
+    const char *range = NULL;
+    uint32_t found = 0;
+    for (const struct theme_range *row = drawing->theme->ranges; row != NULL && row->key != NULL; row++)
+        if (row->place == key->place && g_str_equal(row->key, key->name) && found++ <= drawing->entry)
+            range = row->range;
+    return range != NULL ? g_strdup(range) : range_of_key(key);
 }

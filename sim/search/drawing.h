@@ -62,7 +62,7 @@ int64_t drawing_duration_ns(const struct drawing *drawing);
 
 const struct theme *theme_draw(const struct drawing *drawing);
 /* The theme's range for a key, or else range_of_key(). */
-char *theme_range(const struct theme *theme, const struct key *key);
+char *theme_range(const struct drawing *drawing, const struct key *key);
 
 /* ---- draw_rules.c ---- */
 
