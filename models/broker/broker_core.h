@@ -173,6 +173,7 @@ void peer_forget(struct node *node, uint16_t slot);
 void peer_sends(struct node *node, uint16_t queue, uint16_t peer);        /* there may be a frame for it */
 void peers_send(struct node *node, uint16_t queue);                       /* ... for all connected nodes */
 bool peer_awaits(const struct node *node, uint16_t queue, uint16_t peer); /* there is one */
+bool peers_await_view(const struct node *node, uint16_t queue); /* a FRAME_RECORD can be sent now */
 bool peers_wait(struct node *node);
 void peers_flush(struct step *step); /* backlog: frames to other nodes */
 

@@ -216,6 +216,15 @@ bool peer_awaits(const struct node *node, uint16_t queue, uint16_t peer)
     return notices_due(node, queue, peer) != 0 || forward_sends(node, queue, peer) || primary_sends(node, queue, peer);
 }
 
+bool peers_await_view(const struct node *node, uint16_t queue)
+{
+    uint16_t slot;
+    for (uint16_t peer = 0; peer < node->nodes; peer++)
+        if (peer_is_writable(node, peer, &slot) && (notices_due(node, queue, peer) & NOTICE_RECORD) != 0)
+            return true;
+    return false;
+}
+
 void peer_sends(struct node *node, uint16_t queue, uint16_t peer)
 {
     work_add(node, WORK_SEND + peer, queue);

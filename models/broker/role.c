@@ -186,6 +186,7 @@ static bool role_withdraw(struct step *step, uint16_t queue)
     return true;
 }
 
+/* The voters learn of the election first. A long queue takes so many steps that they would stand themselves. */
 static bool role_prepare(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
@@ -193,7 +194,7 @@ static bool role_prepare(struct step *step, uint16_t queue)
     uint64_t place;
     struct entry_ref ref;
     while (omap_ceiling(&node->arena, &replica->index, replica->sweep, &place, &ref.at)) {
-        if (!step_afford(step, 0))
+        if (peers_await_view(node, queue) || !step_afford(step, 0))
             return false;
         replica->sweep = place + 1;
         if (entry_at(node, ref)->state == ENTRY_FOLLOWED)

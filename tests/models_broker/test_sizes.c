@@ -46,6 +46,21 @@ static void a_step_delivers_no_more_than_its_work_permits(void **state)
     cluster_free(cluster);
 }
 
+/* Otherwise the voters of a long queue stand themselves, and no election ever ends. */
+static void an_elected_node_announces_itself_before_it_prepares_its_messages(void **state)
+{
+    (void)state;
+    struct cluster *cluster = cluster_with_messages(quorum_with((struct core_sizes){.step_work = 2}), 100);
+    cluster_crash(cluster, 0);
+    cluster_run(cluster);
+    cluster_fire(cluster, 1, BROKER_TIMER_ELECTION);
+    cluster_run_until_heard(cluster, 2, FRAME_RECORD, 1);
+    assert_false(replica_at(cluster->node[1].node, 0)->prepared);
+    cluster_run(cluster);
+    assert_int_equal(cluster_view(cluster, 1).role, ROLE_PRIMARY);
+    cluster_free(cluster);
+}
+
 static bool ten_settled_messages_are_trimmed(uint32_t slack_bytes)
 {
     struct cluster *cluster =
@@ -81,6 +96,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_the_step_that_reaches_the_forwarding_limit_has_its_mark),
         cmocka_unit_test(a_step_delivers_no_more_than_its_work_permits),
+        cmocka_unit_test(an_elected_node_announces_itself_before_it_prepares_its_messages),
         cmocka_unit_test(the_slack_decides_when_a_log_is_trimmed),
         cmocka_unit_test(each_mark_has_a_description_and_a_name_of_its_own),
     };
