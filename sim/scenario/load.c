@@ -22,15 +22,16 @@ enum {
 
 static void windows_check(struct loading *loading, const struct tree_node *root)
 {
-    const struct scenario *scenario = loading->scenario;
+    struct scenario *scenario = loading->scenario;
     const struct tree_node *measures = tree_get(root, "measures"), *duration = tree_get(root, "duration");
     const struct tree_node *window = measures && measures->kind == TREE_MAP ? tree_get(measures, "window") : NULL;
     bool chosen = window && window->kind == TREE_TEXT &&
                   !g_str_equal(window->text, key_find(IN_MEASURES, "window")->fallback); /* --explain writes defaults */
     if (chosen && scenario->window_ns > scenario->duration_ns) {
         g_autofree char *most = duration_text(scenario->duration_ns);
-        problem_add(&loading->problems, window->at,
-                    "the window is longer than the load phase: use at most %s, or a longer 'duration'", most);
+        problem_note(&loading->problems, window->at, true,
+                     "the window is longer than the load phase, and is shortened to %s", most);
+        scenario->window_ns = scenario->duration_ns;
     }
     if (scenario->window_ns > 0 && scenario->duration_ns / scenario->window_ns > WINDOWS_MAX)
         problem_add(&loading->problems,
