@@ -34,6 +34,7 @@ struct selection {
     const struct world_shape *shape;
     const struct trace_filter *filter;
     const struct trace_listener *listener;
+    bool blind;            /* the copies on nodes are unknown */
     bool began;            /* the first event was selected */
     struct event losses;   /* CLUSTER: lost messages without another event between them; lost 0: none */
     uint32_t broken;       /* CLUSTER: bits of the properties whose first breach was told */
@@ -294,7 +295,7 @@ static void selection_event(void *context, const struct event *event)
         events_emit(selection, selection->waiting);
         struct event told = *event;
         if (event->kind == EVENT_LOST && message_same(&event->message, &selection->filter->message)) {
-            told.value = copies_reason(copies_of(selection, event));
+            told.value = selection->blind ? 0 : copies_reason(copies_of(selection, event));
             told.lost = 1;
         }
         event_emit(selection, &told);
@@ -401,6 +402,14 @@ static char *play_actions(struct player *player, const struct trace_source *sour
     return failure;
 }
 
+static char *play_recorded(struct player *player, const struct trace_source *source)
+{
+    player->selection.blind = true;
+    for (guint i = 0; i < source->recorded->len; i++)
+        selection_event(&player->selection, &g_array_index(source->recorded, struct event, i));
+    return NULL;
+}
+
 char *trace_play(const struct trace_source *source, const struct trace_filter *filter,
                  const struct trace_listener *listener)
 {
@@ -415,7 +424,9 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
         source->shape->oracle.followed_sequence = filter->message.sequence;
     }
     player.story = story_new(source->shape, selection_event, &player.selection);
-    char *failure = source->actions != NULL ? play_actions(&player, source) : play_run(&player, source);
+    char *failure = source->recorded != NULL  ? play_recorded(&player, source)
+                    : source->actions != NULL ? play_actions(&player, source)
+                                              : play_run(&player, source);
     story_free(player.story);
     losses_emit(&player.selection);
     g_array_unref(player.selection.earlier);

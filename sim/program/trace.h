@@ -40,6 +40,7 @@ struct trace_source {
     guint action_count;
     const char *property;               /* that the counterexample breaks; NULL: any */
     const struct world_snapshot *start; /* of the counterexample; NULL: a new world */
+    const GArray *recorded;             /* struct event of a real run, which cannot be repeated; NULL: none */
 };
 
 /* Returns the reason why the repetition stopped early, or NULL. Free it with g_free(). */
