@@ -48,7 +48,7 @@ static gboolean group_reduce(const struct hunt *hunt, const struct group *group,
     const struct scenario *scenario = hunt->swarm != NULL ? drawn : hunt->shape->scenario;
     if (scenario == NULL)
         return TRUE;
-    struct shrunk *shrunk = drawn != NULL ? shrink_drawn(drawn, options->jobs, options->quiet)
+    struct shrunk *shrunk = drawn != NULL ? shrink_drawn(drawn, hunt->swarm->fixed, options->jobs, options->quiet)
                                           : shrink_run(scenario, group->first, FALSE, options->jobs, options->quiet);
     struct options inside = *options;
     inside.out = directory;
@@ -145,13 +145,14 @@ static int hunt_in_directory(struct hunt *hunt, const struct options *options)
 {
     if (!result_directory_usable(hunt->directory))
         return EXIT_IO;
-    if (options->resume && !hunt_read(hunt))
-        return EXIT_USAGE;
+    int status;
+    if (options->resume && !hunt_read(hunt, &status))
+        return status;
     if (!options->resume)
         hunt_forget(hunt, options);
     guint64 began = hunt->runs;
     gint64 began_us = g_get_monotonic_time();
-    int status = hunt_search(hunt);
+    status = hunt_search(hunt);
     if (status != EXIT_HELD)
         return status;
     double runs_per_s = (double)(hunt->runs - began) * 1e6 / (double)MAX(g_get_monotonic_time() - began_us, 1);

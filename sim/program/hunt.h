@@ -40,8 +40,9 @@ void hunt_group_add(struct hunt *hunt, const struct group *seeds);
 guint64 hunt_failures(const struct hunt *hunt);
 /* Free it with g_free(). */
 char *hunt_json(const struct hunt *hunt);
-/* Reads the state of an earlier hunt, if there is one. False: an error was printed. */
-gboolean hunt_read(struct hunt *hunt);
+/* Reads the state of an earlier hunt, if there is one. False: an error was printed, and *ret_status is the exit
+ * status. */
+gboolean hunt_read(struct hunt *hunt, int *ret_status);
 /* False: an error was printed. */
 gboolean hunt_write(const struct hunt *hunt);
 

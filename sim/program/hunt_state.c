@@ -184,17 +184,17 @@ static gboolean state_take(struct hunt *hunt, GHashTable *values)
            marks_read(hunt, values, "marks_before_round", hunt->guide.before);
 }
 
-gboolean hunt_read(struct hunt *hunt)
+gboolean hunt_read(struct hunt *hunt, int *ret_status)
 {
-    g_autofree char *path = g_build_filename(hunt->directory, "result.json", NULL), *text = NULL;
-    if (!g_file_get_contents(path, &text, NULL, NULL))
+    g_autofree char *path = g_build_filename(hunt->directory, "result.json", NULL);
+    if (!g_file_test(path, G_FILE_TEST_EXISTS))
         return TRUE; /* there is nothing to continue */
-    g_autofree char *problem = NULL;
-    g_autoptr(GHashTable) values = stored_json_parse(text, &problem);
-    if (values != NULL && state_take(hunt, values))
-        return TRUE;
+    g_autoptr(GHashTable) values = stored_json_read(hunt->directory, ret_status);
     if (values == NULL)
-        fprintf(stderr, "crashq: %s: %s\n", path, problem);
+        return FALSE;
+    if (state_take(hunt, values))
+        return TRUE;
     fprintf(stderr, "crashq: %s is not a hunt of this scenario: start a new one without --resume\n", hunt->directory);
+    *ret_status = EXIT_USAGE;
     return FALSE;
 }

@@ -455,9 +455,9 @@ static void drawn_reduce(struct shrinking *shrinking)
     shrinking_reduce(shrinking);
 }
 
-struct shrunk *shrink_drawn(const struct scenario *scenario, guint jobs, gboolean quiet)
+struct shrunk *shrink_drawn(const struct scenario *scenario, const struct tree_node *fixed, guint jobs, gboolean quiet)
 {
-    struct shrinking shrinking = {.file = scenario->file, .seed = scenario->seed, .jobs = jobs, .drawn = TRUE};
+    struct shrinking shrinking = {.file = scenario->file, .seed = scenario->seed, .jobs = jobs, .fixed = fixed};
     struct world_shape *shape = failure_shape(scenario);
     struct shrunk *shrunk = NULL;
     progress_begin(&shrinking.progress, quiet);

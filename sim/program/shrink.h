@@ -16,8 +16,9 @@ struct shrunk {
  * `jobs`. */
 struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolean findings, guint jobs, gboolean quiet);
 /* The same for a scenario of the swarm, with its seed. Its faults overlap, so the last one before the failure is no
- * part of the cause. The result is also NULL if the run never ends, and no shorter one that ends fails. */
-struct shrunk *shrink_drawn(const struct scenario *scenario, guint jobs, gboolean quiet);
+ * part of the cause. The `fixed` keys stay. The result is also NULL if the run never ends, and no shorter one that
+ * ends fails. */
+struct shrunk *shrink_drawn(const struct scenario *scenario, const struct tree_node *fixed, guint jobs, gboolean quiet);
 /* This cause, such as "durability broken"; free it with g_free(). */
 char *shrink_drawn_cause(const struct failure *failure);
 void shrunk_free(struct shrunk *shrunk);

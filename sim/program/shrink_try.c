@@ -45,7 +45,7 @@ static gboolean cause_repeats(const struct shrinking *shrinking, const struct wo
                               const struct run_result *result, int64_t *ret_broke_ns)
 {
     struct failure now = {0};
-    if (!shrinking->drawn)
+    if (shrinking->fixed == NULL)
         return failure_repeats(&shrinking->failure, shape, result, ret_broke_ns);
     if ((result->failure != NULL && !result->broken) || !failure_find(shape, result, FALSE, &now))
         return FALSE;
@@ -126,6 +126,25 @@ void candidate_take(struct shrinking *shrinking, struct tree_node *tree, const s
     shrinking->explained = scenario_explain(scenario, 1);
 }
 
+/* Whether `tree`, which has all defaults, has these values. The failure replaces some keys at the top. */
+static gboolean tree_keeps(const struct tree_node *tree, const struct tree_node *fixed, gboolean top)
+{
+    static const char *const replaced[] = {"name", "description", "seed", "expect", NULL};
+    if (tree == NULL || tree->kind != fixed->kind)
+        return FALSE;
+    if (fixed->kind == TREE_TEXT)
+        return g_str_equal(tree->text, fixed->text);
+    gboolean keeps = fixed->kind == TREE_MAP || tree->items->len == fixed->items->len;
+    for (guint i = 0; keeps && fixed->kind == TREE_LIST && i < fixed->items->len; i++)
+        keeps = tree_keeps(tree->items->pdata[i], fixed->items->pdata[i], FALSE);
+    for (guint i = 0; keeps && fixed->kind == TREE_MAP && i < fixed->items->len; i += 2) {
+        const char *key = ((const struct tree_node *)fixed->items->pdata[i])->text;
+        keeps = (top && g_strv_contains(replaced, key)) ||
+                tree_keeps(tree_get(tree, key), fixed->items->pdata[i + 1], FALSE);
+    }
+    return keeps;
+}
+
 int candidates_try(struct shrinking *shrinking, GPtrArray *candidates)
 {
     struct batch batch = {.shrinking = shrinking, .found = G_MAXUINT64};
@@ -133,6 +152,8 @@ int candidates_try(struct shrinking *shrinking, GPtrArray *candidates)
     batch.seed_count = seeds_choose(shrinking, batch.seeds);
     for (guint i = 0; i < candidates->len; i++) {
         struct scenario *scenario = tree_load(shrinking->file, candidates->pdata[i]);
+        if (scenario != NULL && shrinking->fixed != NULL && !tree_keeps(scenario->tree, shrinking->fixed, TRUE))
+            g_clear_pointer(&scenario, scenario_free);
         g_ptr_array_add(batch.shapes, scenario != NULL ? failure_shape(scenario) : NULL);
     }
     g_mutex_init(&batch.mutex);

@@ -12,8 +12,8 @@ struct shrinking {
     guint64 events;         /* ... after so many events in all */
     char *explained;        /* ... and with all defaults */
     gboolean endless;       /* ... but its run was stopped, because it had too many events */
-    gboolean drawn;         /* see shrink_drawn() */
     gboolean runs_are_short;
+    const struct tree_node *fixed; /* see shrink_drawn(); NULL: the scenario was not drawn */
     struct failure failure;
     guint jobs;
     struct progress progress;
