@@ -5,6 +5,7 @@ uint64_t audit_bytes(const struct oracle_config *config)
 {
     uint64_t clients = (uint64_t)config->actors - config->nodes;
     uint64_t queue = sizeof(struct audit_queue) + config->nodes * sizeof(struct audit_replica);
+    queue += config->histories ? SUMS_KEPT * sizeof(struct audit_sum) : 0;
     return sizeof(struct audit) + config->queues * queue + (clients + config->further) * sizeof(struct audit_client) +
            2 * clients * config->nodes * sizeof(struct audit_end);
 }
@@ -148,6 +149,7 @@ static void replica_performed(struct judgement *judgement)
         judge_exercise(judgement, PROPERTY_REDUNDANCY_RETURNS);
     contents_compare(judgement);
     replica->operation = seen->tag;
+    replica->placed = replica->contents;
     if (replica->term < seen->tag >> 32)
         replica->term = (uint32_t)(seen->tag >> 32);
 }
@@ -194,6 +196,11 @@ static void wire_seen(struct judgement *judgement)
         break;
     case WIRE_COPY:
         replica_copies(judgement);
+        break;
+    case WIRE_POSITION:
+        contents_compare(judgement);
+        break;
+    case WIRE_BACKLOG: /* liveness.c */
         break;
     case WIRE_VOTE:
         vote_sent(judgement);

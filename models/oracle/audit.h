@@ -42,7 +42,8 @@ struct audit_end {
 
 struct audit_replica {
     uint64_t operation; /* the last one that it has performed, named as in OBSERVE_APPENDED */
-    uint64_t contents; /* the sum of the digests of its messages */
+    uint64_t contents;  /* the sum of the digests of its messages */
+    uint64_t placed;    /* ... after that operation */
     uint64_t copied;    /* the highest place that a copy has reached since the faults have changed */
     uint32_t term;      /* the highest one that it is known to have entered */
     uint32_t vote_term; /* of the last vote that it has sent */
@@ -53,6 +54,12 @@ struct audit_replica {
     uint8_t reserved;
 };
 
+#define SUMS_KEPT 128 /* for each queue, if any is replicated passively */
+
+struct audit_sum {
+    uint64_t operation, contents; /* as in struct audit_replica */
+};
+
 struct audit_queue {
     uint64_t deliveries;
     uint64_t operation; /* the leader's last one at the last review */
@@ -61,7 +68,7 @@ struct audit_queue {
     uint8_t led;        /* the leader of the newest term has neither crashed nor taken another role */
     uint8_t cancelled;  /* a follower has lost the connection of a consumer */
     uint32_t found;     /* only during a review, see starvation.c */
-    uint16_t uneven; /* different contents were reported */
+    uint16_t uneven;    /* different contents were reported */
     uint16_t active;    /* a replica has moved since the last review, or was behind in it */
 };
 
@@ -80,16 +87,16 @@ struct audit_client {
         struct audit_producer producer;
         uint64_t deliveries; /* consumer: those of its queue when it began to wait */
     };
-    uint32_t openings;  /* of connections, since it began to wait */
-    uint8_t served;     /* since the last review */
-    uint8_t reopened;   /* ... */
-    uint8_t overdue;    /* reviews in a row that found it waiting */
-    uint8_t steady;     /* ... on the same connection */
-    uint8_t stuck; /* reviews in a row with the same `oldest`, or with a message that waits for a consumer */
+    uint32_t openings; /* of connections, since it began to wait */
+    uint8_t served;    /* since the last review */
+    uint8_t reopened;  /* ... */
+    uint8_t overdue;   /* reviews in a row that found it waiting */
+    uint8_t steady;    /* ... on the same connection */
+    uint8_t stuck;     /* reviews in a row with the same `oldest`, or with a message that waits for a consumer */
     uint8_t reserved[7];
 };
 
-/* The queues, replicas, clients and ends follow it. */
+/* The queues, replicas, clients, ends and sums follow it. */
 struct audit {
     uint32_t moment;
     uint32_t reviewed;           /* moment */
@@ -123,6 +130,11 @@ static inline struct audit_end *audit_end(const struct oracle *oracle, uint32_t 
     return (struct audit_end *)audit_client(oracle, oracle->views) + (size_t)slot * oracle->config.nodes + node;
 }
 
+static inline struct audit_sum *audit_sum(const struct oracle *oracle, uint32_t queue, uint64_t index)
+{
+    return (struct audit_sum *)audit_end(oracle, 0, 2 * oracle->clients) + index * oracle->config.queues + queue;
+}
+
 static inline struct claim *live_claim(const struct oracle *oracle, struct live *live)
 {
     return (struct claim *)live + live_units(oracle) - 1;
@@ -152,7 +164,7 @@ void publishes_entered(struct judgement *judgement);
 bool publishes_repeated(const struct oracle *oracle, const struct message *message);
 
 void contents_changed(const struct judgement *judgement, bool added);
-void contents_compare(struct judgement *judgement); /* after an operation */
+void contents_compare(struct judgement *judgement); /* the replica says that `tag` is its last operation */
 
 /* `nodes` work and reach each other. */
 void starvation_review(struct judgement *judgement, uint32_t nodes);

@@ -2,7 +2,8 @@
  * places. A faulty copy, undo or recovery would otherwise stay unnoticed if consumers empty the queue before the run
  * ends.
  *
- * The audit adds up the digests of the messages of each replica, so a comparison costs the same for any length. */
+ * The audit adds up the digests of the messages of each replica, so a comparison costs the same for any length. It
+ * keeps the sums after the newest operations of the queue, and after the last one of each replica. */
 #include "models/base/digest.h"
 #include "models/oracle/audit.h"
 
@@ -35,6 +36,15 @@ void contents_changed(const struct judgement *judgement, bool added)
     audit_replica(judgement->oracle, seen->queue, seen->actor)->contents += added ? digest : 0 - digest;
 }
 
+/* The message can be named only while another replica is at the same operation. */
+static struct message subject_find(const struct oracle *oracle, const struct observation *seen)
+{
+    for (uint32_t node = 0; node < oracle->config.nodes; node++)
+        if (node != seen->actor && history_views(oracle, seen->queue)[node].last == seen->tag)
+            return difference_find(oracle, seen->queue, node, seen->actor);
+    return (struct message){.route = seen->queue};
+}
+
 void contents_compare(struct judgement *judgement)
 {
     const struct oracle *oracle = judgement->oracle;
@@ -42,17 +52,17 @@ void contents_compare(struct judgement *judgement)
     struct audit_queue *queue = audit_queue(oracle, seen->queue);
     if (queue->uneven || !audit_judges(oracle, seen->queue, PROPERTY_REPLICAS_AGREE))
         return;
-    const struct history_view *histories = history_views(oracle, seen->queue);
-    const struct audit_replica *replicas = audit_replica(oracle, seen->queue, 0);
-    for (uint32_t node = 0; node < oracle->config.nodes; node++) {
-        if (node == seen->actor || histories[node].last != seen->tag)
-            continue;
-        judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);
-        if (replicas[node].contents == replicas[seen->actor].contents)
-            continue;
-        struct message subject = difference_find(oracle, seen->queue, node, seen->actor);
-        judge_breach(judgement, PROPERTY_REPLICAS_AGREE, &subject);
-        queue->uneven = 1;
+    const struct audit_replica *replica = audit_replica(oracle, seen->queue, seen->actor);
+    struct audit_sum *sum = audit_sum(oracle, seen->queue, seen->tag % SUMS_KEPT);
+    if (sum->operation != seen->tag && replica->operation != seen->tag) {
+        if (sum->operation < seen->tag)
+            *sum = (struct audit_sum){.operation = seen->tag, .contents = replica->contents};
         return;
     }
+    judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);
+    if (replica->contents == (sum->operation == seen->tag ? sum->contents : replica->placed))
+        return;
+    struct message subject = subject_find(oracle, seen);
+    judge_breach(judgement, PROPERTY_REPLICAS_AGREE, &subject);
+    queue->uneven = 1;
 }

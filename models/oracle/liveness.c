@@ -226,8 +226,26 @@ void liveness_copied(struct judgement *judgement)
     if (!judgement->oracle->config.reviews || queue >= judgement->oracle->config.queues)
         return;
     const struct queue_state *state = queue_state(judgement->oracle, queue);
+    judgement->oracle->worked |= (uint16_t)(1u << judgement->seen->actor);
     if (state->config.confirm_after == CONFIRM_AFTER_MAJORITY || (state->in_sync >> judgement->seen->actor & 1) == 0)
         liveness_progress(judgement, queue, PROGRESS_REPLICAS);
+}
+
+/* A crash lasts until the node has read its log. Other work is an excuse only if it has an effect. */
+void liveness_backlog(struct judgement *judgement)
+{
+    struct oracle *oracle = judgement->oracle;
+    if (node_view(oracle, judgement->seen->actor)->crashed)
+        oracle->excuses |= REVIEW_DISTURBED | REVIEW_BUSY;
+    else if ((oracle->worked >> judgement->seen->actor & 1) != 0)
+        oracle->excuses |= REVIEW_BUSY;
+}
+
+bool liveness_parked(const struct oracle *oracle, uint16_t queue, const struct link_view *link, uint32_t nodes)
+{
+    const struct queue_state *state = queue_state(oracle, queue);
+    return state->config.forwards && link->open && ((nodes | state->leading) >> link->slot / 2 & 1) == 0 &&
+           !node_view(oracle, link->slot / 2u)->down;
 }
 
 /* What the clients of a queue wait for. */
@@ -236,6 +254,7 @@ enum wait {
     WAIT_CONSUMER_IDLE = 2,
     WAIT_CONSUMER_AWAY = 4, /* a consumer is connected to a node that the leader does not reach */
     WAIT_DELIVERIES = 8,
+    WAIT_PRODUCER_PARKED = 16, /* see liveness_parked() */
 };
 
 static bool answers_wait(const struct oracle *oracle, uint32_t view, uint32_t nodes)
@@ -268,7 +287,7 @@ static bool consumer_is_away(const struct queue_state *state, const struct oracl
 {
     const struct link_view *link = link_view(oracle, consumer, 0);
     return state->config.replication == REPLICATION_PASSIVE && state->config.elected && link->open &&
-           (nodes >> link->slot / 2 & 1) == 0;
+           (nodes >> link->slot / 2 & 1) == 0 && !liveness_parked(oracle, consumer->config.queue, link, nodes);
 }
 
 /* Whether a confirmed message of this producer waits at a node that serves its queue, and no consumer has it. */
@@ -300,6 +319,9 @@ static void client_review(const struct oracle *oracle, uint32_t view, uint32_t n
         (state->waits & (WAIT_CONSUMER_IDLE | WAIT_CONSUMER_AWAY)) != 0 && (state->progress & PROGRESS_DELIVERIES) == 0;
     if (!second && produces && (state->waits & WAIT_ANSWERS) == 0 && answers_wait(oracle, view, nodes))
         state->waits |= WAIT_ANSWERS;
+    if (!second && produces && view < oracle->clients &&
+        liveness_parked(oracle, client->config.queue, link_view(oracle, client, 0), nodes))
+        state->waits |= WAIT_PRODUCER_PARKED;
     if (!second && !produces && (state->waits & WAIT_CONSUMER_IDLE) == 0 && consumer_is_idle(oracle, client, nodes))
         state->waits |= WAIT_CONSUMER_IDLE;
     if (!second && !produces && consumer_is_away(state, oracle, client, nodes))
@@ -382,7 +404,8 @@ static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t n
     const struct oracle *oracle = judgement->oracle;
     const struct queue_state *state = queue_state(oracle, queue);
     uint32_t flags = judgement->seen->flags;
-    bool led = queue_leaders(state, (uint32_t)judgement->seen->position) != 0; /* perhaps by one that lost its log */
+    /* The leader may have lost its log once, or be slow, or reach only some nodes. */
+    bool led = queue_leaders(state, (flags & REVIEW_PARTIAL) ? UINT32_MAX : (uint32_t)judgement->seen->position) != 0;
     uint32_t excused = state->progress | ((flags & REVIEW_BUSY) != 0 ? UINT32_MAX : 0);
     excused |= (flags & REVIEW_PRODUCERS) != 0 || group_catches_up(oracle, queue) ? PROGRESS_ANSWERS : 0;
     excused |= (flags & REVIEW_CONSUMERS) != 0 ? PROGRESS_DELIVERIES : 0;
@@ -393,7 +416,8 @@ static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t n
     bool whole = queue_is_whole(oracle, queue, nodes);
     judge_exercise(judgement, PROPERTY_SERVES);
     /* A producer that waited once still waits if nothing was answered since, even while it connects again. */
-    bool direct = (state->waits & WAIT_ANSWERS) != 0, waits = direct || state->overdue[OVERDUE_ANSWERS] > 0;
+    bool direct = (state->waits & WAIT_ANSWERS) != 0;
+    bool waits = direct || (state->overdue[OVERDUE_ANSWERS] > 0 && (state->waits & WAIT_PRODUCER_PARKED) == 0);
     obligation_review(judgement, queue, OVERDUE_ANSWERS, whole ? PROPERTY_ANSWERED : PROPERTY_SERVES,
                       patience_with_clients(oracle, nodes, direct),
                       (excused & PROGRESS_ANSWERS) == 0 && queue_confirms(state, nodes) && waits);
@@ -496,7 +520,7 @@ static void queues_review(struct judgement *judgement, uint32_t nodes)
     judgement->verdict->exercised |= oracle->calm;
 }
 
-void liveness_review(struct judgement *judgement)
+static void review_judge(struct judgement *judgement)
 {
     uint32_t nodes = nodes_with_a_log(judgement->oracle, (uint32_t)judgement->seen->position);
     if ((judgement->seen->flags & (REVIEW_LAST | REVIEW_BUSY)) == REVIEW_LAST)
@@ -506,4 +530,13 @@ void liveness_review(struct judgement *judgement)
     queues_review(judgement, nodes);
     if (judgement->oracle->config.audits)
         starvation_review(judgement, nodes);
+}
+
+void liveness_review(struct judgement *judgement)
+{
+    struct oracle *oracle = judgement->oracle;
+    struct observation review = *judgement->seen;
+    review.flags |= (uint8_t)oracle->excuses;
+    oracle->worked = oracle->excuses = 0;
+    review_judge(&(struct judgement){.oracle = oracle, .seen = &review, .verdict = judgement->verdict});
 }

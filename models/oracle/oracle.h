@@ -79,7 +79,8 @@ struct oracle_queue {
     uint8_t drops;          /* messages are confirmed and discarded while no node serves the queue */
     uint8_t delivery_limit; /* a message is removed when its delivery fails more often; 0: never */
     /* for the audit */
-    uint8_t dispatch : 7; /* enum dispatch_policy */
+    uint8_t dispatch : 6; /* enum dispatch_policy */
+    uint8_t forwards : 1; /* a follower keeps its clients, even while it reaches no leader */
     uint8_t rejects : 1;  /* publishes are rejected while no node serves the queue */
 };
 
@@ -111,6 +112,8 @@ enum wire_event {
     WIRE_DELIVERY, /* the node sent `message` to a client, with the delivery tag `tag` */
     WIRE_ANSWER,   /* it received the answer of a client to the delivery `tag` */
     WIRE_COPY,     /* it received the part of a copy of `queue` that begins at place `tag` */
+    WIRE_POSITION, /* it told a node that `tag` is its last operation of `queue`, named as in OBSERVE_APPENDED */
+    WIRE_BACKLOG,  /* before a review: the node has work left for further steps */
     WIRE_VOTE,     /* it sent its vote for node `position` in term `tag` of `queue`; a candidate votes for itself */
 };
 

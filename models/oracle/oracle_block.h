@@ -178,7 +178,9 @@ struct oracle {
     uint32_t history_table; /* 0: no queue is replicated passively */
     uint32_t calm;          /* bit per property that was tested on calm queues */
     uint32_t audit_table;   /* 0: there is no audit (audit.h) */
-    uint32_t reserved[2];
+    uint16_t worked;        /* bit per node that has added or removed a message since the last review */
+    uint16_t excuses;       /* enum review_flag: for the next review */
+    uint32_t reserved;
 };
 
 static_assert(sizeof(struct live) == 8 && sizeof(struct live_copies) == 6, "no padding in stored structs");
@@ -407,6 +409,9 @@ void liveness_led(struct judgement *judgement);    /* the leader or in-sync set 
 /* The only one of these nodes that serves the queue, if they suffice to follow it; otherwise NODES_MAX. */
 uint32_t liveness_leader(const struct oracle *oracle, uint16_t queue, uint32_t nodes);
 bool liveness_confirms(const struct oracle *oracle, uint16_t queue, uint32_t nodes); /* they suffice for a confirm */
+/* Whether a client is connected to a follower that is cut off from these nodes and keeps it waiting. */
+bool liveness_parked(const struct oracle *oracle, uint16_t queue, const struct link_view *link, uint32_t nodes);
+void liveness_backlog(struct judgement *judgement); /* WIRE_BACKLOG */
 void liveness_review(struct judgement *judgement);
 void liveness_quiet(struct judgement *judgement);
 

@@ -218,6 +218,8 @@ void oracle_canonical(const struct oracle *oracle, const struct anchor *anchors,
     oracle_lay_out(ret_oracle, &oracle->config, oracle->clients, block_bytes);
     ret_oracle->frozen = oracle->frozen;
     ret_oracle->full = oracle->full;
+    ret_oracle->worked = oracle->worked;
+    ret_oracle->excuses = oracle->excuses;
     if (oracle->config.audits) /* only in runs, whose states need not be compared */
         memcpy(audit_of(ret_oracle), audit_of(oracle), audit_bytes(&oracle->config));
     for (uint32_t node = 0; node < oracle->config.nodes; node++)

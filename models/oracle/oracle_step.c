@@ -326,6 +326,10 @@ static void seen_at_any(struct judgement *judgement)
     case OBSERVE_CHECK:
         detection_check(judgement);
         break;
+    case OBSERVE_WIRE:
+        if (judgement->seen->value == WIRE_BACKLOG)
+            liveness_backlog(judgement);
+        break;
     case OBSERVE_REVIEW:
         liveness_review(judgement);
         break;

@@ -105,6 +105,8 @@ static bool client_is_steady(const struct review *review, uint32_t view)
 static uint32_t client_count(const struct review *review, uint32_t view, bool waits)
 {
     struct audit_client *client = audit_client(review->oracle, view);
+    uint16_t queue = client_view(review->oracle, view)->config.queue;
+    waits = waits && !liveness_parked(review->oracle, queue, client_link(review->oracle, view), review->nodes);
     client->overdue = reviews_count(review, client->overdue, waits);
     client->steady = reviews_count(review, client->steady, waits && client_is_steady(review, view));
     client->openings = waits ? client->openings : 0;
@@ -125,7 +127,8 @@ static bool consumer_is_idle(const struct review *review, uint32_t view)
 {
     const struct oracle *oracle = review->oracle;
     const struct oracle_client *config = &client_view(oracle, view)->config;
-    bool room = config->auto_ack || config->prefetch == 0 || client_link(oracle, view)->unacked.count < config->prefetch;
+    bool room =
+        config->auto_ack || config->prefetch == 0 || client_link(oracle, view)->unacked.count < config->prefetch;
     return room && !audit_client(oracle, view)->served && !(review->flags & REVIEW_CONSUMERS) &&
            (audit_queue(oracle, config->queue)->found & FOUND_SERVED) &&
            audit_judges(oracle, config->queue, PROPERTY_DELIVERED);

@@ -159,6 +159,15 @@ static void review_logs(struct simulator *sim)
                                                        .value = world_log_bytes(sim->world, node)});
 }
 
+static void review_backlogs(struct simulator *sim, uint32_t nodes)
+{
+    for (uint32_t left = nodes; left != 0; left &= left - 1) {
+        uint16_t node = (uint16_t)__builtin_ctz(left);
+        if (world_is_enabled(sim->world, &(struct action){.kind = ACTION_CONTINUE, .actor = node}))
+            simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE, .actor = node, .value = WIRE_BACKLOG});
+    }
+}
+
 static void review(struct simulator *sim, uint32_t flags)
 {
     uint32_t nodes = nodes_together(sim);
@@ -168,6 +177,7 @@ static void review(struct simulator *sim, uint32_t flags)
     flags |= is_overloaded(sim) || window_is_busy(sim, nodes) ? REVIEW_BUSY : 0;
     sim->disturbed = false;
     sim->totals.pending = 0;
+    review_backlogs(sim, nodes);
     simulator_judge(sim, &(struct observation){.kind = OBSERVE_REVIEW, .flags = (uint8_t)flags, .position = nodes});
     review_logs(sim);
 }

@@ -356,7 +356,7 @@ static struct oracle_queue queue_promise(const struct scenario_queue *scenario, 
         .min_in_sync = question->min_in_sync,
         .drops = question->drops,
         .delivery_limit = question->delivery_limit,
-        .dispatch = (uint8_t)(question->audits * scenario->dispatch) & 0x7fu,
+        .dispatch = (uint8_t)(question->audits * scenario->dispatch) & 0x3fu,
         .rejects = question->audits && scenario->unavailable == UNAVAILABLE_REJECT,
     };
 }
@@ -391,6 +391,7 @@ void shape_promise(struct world_shape *shape)
         const struct promise_question *question = &asked[queue].question;
         stored |= question->durable && question->producers && question->persistent;
         shape->oracle_queue[queue] = queue_promise(&scenario->queues[queue], question, restarts, slow_elections);
+        shape->oracle_queue[queue].forwards = shape->oracle.audits && scenario_forwards(scenario, queue);
         if (asked[queue].hasty)
             shape->oracle_queue[queue].promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
         promised |= shape->oracle_queue[queue].promised;

@@ -53,6 +53,10 @@ static void frame_sent(const struct world_shape *shape, uint32_t node, const str
         seen->queue = frame->queue;
         seen->tag = frame->tag;
         seen->message = frame->message;
+    } else if (frame->kind == FRAME_JOIN && !(frame->flags & FRAME_FIRST) && frame->view.data_index != 0) {
+        struct observation *seen = wire_report(shape, node, output->connection, WIRE_POSITION, effects);
+        seen->queue = frame->queue;
+        seen->tag = frame->view.data_epoch << 32 | (uint32_t)frame->view.data_index;
     } else if (frame->kind == FRAME_ASK_VOTE || (frame->kind == FRAME_VOTE && !(frame->flags & FRAME_NEGATIVE))) {
         struct observation *seen = wire_report(shape, node, output->connection, WIRE_VOTE, effects);
         seen->queue = frame->queue;

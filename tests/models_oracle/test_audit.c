@@ -183,6 +183,20 @@ static void a_copy_must_leave_a_replica_with_the_messages_of_its_leader(void **s
     host_free(host);
 }
 
+static void a_restarted_replica_must_have_the_messages_of_the_position_that_it_reports(void **state)
+{
+    (void)state;
+    struct oracle_host *host = audit_open(audit_prepare());
+    for (uint64_t sequence = 1; sequence <= 3; sequence++)
+        see_enqueued(host, sequence);
+    node_crashed(host);
+    see_node(host, N2, OBSERVE_RECOVERED, 1, 64);
+    see_wire(host, N2, N1, WIRE_POSITION, UINT64_C(1) << 32 | 1);
+    see_wire(host, N2, N1, WIRE_POSITION, UINT64_C(1) << 32 | 2);
+    expect_breach(host, PROPERTY_REPLICAS_AGREE, 1, 0);
+    host_free(host);
+}
+
 static void a_node_votes_for_one_candidate_in_a_term(void **state)
 {
     (void)state;
@@ -247,6 +261,7 @@ int main(void)
         cmocka_unit_test(only_a_repeated_publish_enters_twice),
         cmocka_unit_test(publishes_overtake_each_other_only_on_two_connections),
         cmocka_unit_test(a_copy_must_leave_a_replica_with_the_messages_of_its_leader),
+        cmocka_unit_test(a_restarted_replica_must_have_the_messages_of_the_position_that_it_reports),
         cmocka_unit_test(a_node_votes_for_one_candidate_in_a_term),
         cmocka_unit_test(a_restarted_node_remembers_the_term_of_its_vote),
         cmocka_unit_test(a_torn_end_that_stays_in_the_log_breaks_recovery),
