@@ -159,7 +159,8 @@ const struct key keys[] = {
     {IN_DISK, "append", KEY_DISTRIBUTION, FIELD(scenario, disk_append), .fallback = "5us",
      .line = "latency of a write to the operating system", .range = "5*-|exponential(<10..500>us)"},
     {IN_DISK, "fsync", KEY_DISTRIBUTION, FIELD(scenario, disk_fsync), .fallback = "lognormal(median 124us p99 447us)",
-     .line = "latency of an fsync", .range = "3*-|2*<1..20>ms|3*exponential(<1..40>ms)|4*uniform(0s..<2..40>ms)|uniform(0s..<40..300>ms)"},
+     .line = "latency of an fsync",
+     .range = "3*-|2*<1..20>ms|3*exponential(<1..40>ms)|4*uniform(0s..<2..40>ms)|uniform(0s..<40..300>ms)"},
     {IN_DISK, "bandwidth", KEY_BANDWIDTH, FIELD(scenario, disk_bandwidth), .fallback = "500MB/s",
      .line = "bytes per second", .range = "8*-|<1..50>MB/s"},
 
@@ -178,7 +179,7 @@ const struct key keys[] = {
      .words = "none|active|passive|quorum", .fallback = "none",
      .line = "quorum: a majority of the replicas stores each message and elects the leader (Raft); passive: a leader "
              "(primary) copies to followers (backups); active: clients use all replicas",
-     .range = "-|active|6*passive|8*quorum"},
+     .range = "2*-|3*active|7*passive|7*quorum"},
     {IN_QUEUE, "replicas", KEY_OWN, .with = "active|passive|quorum",
      .line = "number of nodes that hold a replicated queue (default: all nodes)", .range = "4*-|<2..5>"},
     {IN_QUEUE, "confirm-after", KEY_OWN, .with = "active|passive", .fallback = "all",
@@ -276,7 +277,8 @@ const struct key keys[] = {
     {IN_PRODUCER, "closed-loop", KEY_OWN, .inner = IN_CLOSED_LOOP, .line = "a new message as soon as one is answered",
      .range = "{}"},
     {IN_PRODUCER, "messages", KEY_COUNT, FIELD(scenario_producer, messages), .min = 1, .zero = "unlimited",
-     .fallback = "unlimited", .line = "each client stops after this number of messages", .range = "5*<400..800>|<messages>"},
+     .fallback = "unlimited", .line = "each client stops after this number of messages",
+     .range = "5*<400..800>|<messages>"},
     {IN_PRODUCER, "size", KEY_SIZE, FIELD(scenario_producer, size_bytes), .min = 1, .max = 1 << 27, .fallback = "256B",
      .line = "size of a message", .range = "3*-|<1..8000>B"},
     {IN_PRODUCER, "confirms", KEY_BOOL, FIELD(scenario_producer, confirms), .fallback = "true",

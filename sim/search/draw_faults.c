@@ -81,7 +81,7 @@ static struct tree_node *nodes_list(const struct drawing *drawing, uint32_t firs
     return list;
 }
 
-/* Two groups. Sometimes one node is in neither, and reaches both. */
+/* Two groups. Often the leader stays with a few nodes. Sometimes one node is in neither group, and reaches both. */
 static struct tree_node *groups_draw(const struct drawing *drawing, struct stream *dice, struct place at)
 {
     uint32_t nodes = drawing_nodes(drawing), first = dice_below(dice, nodes);
@@ -90,6 +90,14 @@ static struct tree_node *groups_draw(const struct drawing *drawing, struct strea
     uint32_t members = nodes > 2 && dice_below(dice, 4) == 0 ? nodes - 1 : nodes;
     uint32_t some = 1 + dice_below(dice, members - 1);
     struct tree_node *groups = tree_collection(TREE_LIST, at);
+    g_autofree char *leader = drawing_text(drawing, "-|leader of <queue>", dice);
+    if (leader != NULL) {
+        struct tree_node *few = nodes_list(drawing, first, MAX((nodes - 1) / 2, 1) - 1, at);
+        g_ptr_array_add(few->items, tree_text(leader, at));
+        g_ptr_array_add(groups->items, few);
+        g_ptr_array_add(groups->items, tree_text("all", at));
+        return groups;
+    }
     g_ptr_array_add(groups->items, nodes_list(drawing, first, some, at));
     g_ptr_array_add(groups->items, nodes_list(drawing, first + some, members - some, at));
     return groups;
@@ -262,21 +270,22 @@ static void backlog_draw(const struct plan *plan, uint64_t path)
     fault_add(plan, fault, &fault_stall, "consumer <consumer>", path);
 }
 
-/* One node is behind the others during the whole load phase, because of its disk or its links. */
+/* One node is behind the others during the whole load phase, because of its disk or its links. Or all nodes are far
+ * from each other, and near their clients. */
 static void straggler_draw(const struct plan *plan, uint64_t path)
 {
     struct stream dice = drawing_dice(plan->drawing, path);
-    if (drawing_nodes(plan->drawing) < 2 || dice_below(&dice, 4) != 0)
+    if (drawing_nodes(plan->drawing) < 2 || dice_below(&dice, 3) != 0)
         return;
     struct tree_node *fault = fault_new(path);
     text_put(fault, "at", g_strdup("1ms"));
     text_put(fault, "for", duration_text(drawing_duration_ns(plan->drawing)));
-    if (dice_below(&dice, 2) == 0) {
+    if (dice_below(&dice, 3) == 0) {
         fault_add(plan, fault, &fault_slow_disk, "<node>", path);
         return;
     }
     text_put(fault, "latency", drawing_text(plan->drawing, "+<20..200>ms", &dice));
-    fault_add(plan, fault, &fault_degrade, "2*all -> <node>|<node> -> all", path);
+    fault_add(plan, fault, &fault_degrade, "2*all -> <node>|<node> -> all|<node> <-> all|2*all <-> all", path);
 }
 
 /* A single lost disk, which a quorum must survive. */

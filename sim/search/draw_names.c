@@ -8,7 +8,7 @@
 #include "sim/search/drawing.h"
 
 /* Messages of all producers in a run. Many short runs find more than a few long ones. */
-#define MESSAGES_RANGE "<30..900>"
+#define MESSAGES_RANGE "<3..30>|7*<30..800>"
 
 const struct tree_node *setting(const struct tree_node *map, const char *key)
 {

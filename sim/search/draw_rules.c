@@ -144,7 +144,7 @@ static bool has_no_delivery_limit(const struct context *context)
     return setting_is(queue, "delivery-limit", "unlimited");
 }
 
-/* The first rule that applies gives the range. */
+/* The first rule that applies gives the range. A theme can replace it, unless the key is left out. */
 static const struct {
     enum key_place place;
     const char *key; /* NULL: all keys */
@@ -187,9 +187,10 @@ char *rules_range(const struct drawing *drawing, const struct key *key, const st
     if ((key->with != NULL && !key_belongs(key, map)) || (key->kinds != 0 && detector_lacks(key, map)) ||
         key_loses(drawing, key, map, path))
         return NULL;
+    g_autofree char *themed = theme_range(drawing, key);
     for (size_t i = 0; i < G_N_ELEMENTS(rules); i++)
         if (rules[i].place == key->place && (rules[i].key == NULL || g_str_equal(rules[i].key, key->name)) &&
-            rules[i].applies(&context))
+            (themed == NULL || rules[i].range == NULL) && rules[i].applies(&context))
             return g_strdup(rules[i].range);
-    return theme_range(drawing, key);
+    return themed != NULL ? g_steal_pointer(&themed) : range_of_key(key);
 }

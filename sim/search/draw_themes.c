@@ -1,4 +1,4 @@
-/* Some situations need five or six settings at once, which independent draws seldom give. So about half of the
+/* Some situations need five or six settings at once, which independent draws seldom give. So two thirds of the
  * scenarios have a theme: it replaces a few ranges, and begins the faults with its own storms. All other keys keep the
  * ranges of the table. */
 #include "sim/search/drawing.h"
@@ -28,11 +28,12 @@ static const struct theme_range elections[] = {
 static const struct theme_range splits[] = {
     {IN_SCENARIO, "duration", "<8..25>s"},
     {IN_SCENARIO, "queues", "1"},
-    {IN_CLUSTER, "nodes", "4*3|4|3*5"},
+    {IN_CLUSTER, "nodes", "4*3|4|5*5"},
+    {IN_SIZES, "operations", "2*-|<2..64>"},
     {IN_DETECTOR, "timeout", "<150..400>ms"},
     {IN_NETWORK, "latency", "exponential(<1..8>ms)"},
     {IN_QUEUE, "replication", "passive|quorum"},
-    {IN_QUEUE, "replicas", "2*-|<2..3>"},
+    {IN_QUEUE, "replicas", "3*-|<2..3>"},
     {IN_FAULT, "every", "exponential(<400..3000>ms)"},
     {IN_FAULT, "for", "<600..2000>ms|exponential(<500..1500>ms)"},
     {IN_FAULT, "restart", "exponential(<20..1000>ms)"},
@@ -83,6 +84,82 @@ static const struct theme_range recoveries[] = {
     {0},
 };
 
+/* Followers that return to long queues, whose copies take long enough for the next fault. */
+static const struct theme_range copies[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<4..12>s"},
+    {IN_SCENARIO, "queues", "3*1|2"},
+    {IN_CLUSTER, "nodes", "2|6*3|5"},
+    {IN_CLUSTER, "sizes", "{}"},
+    {IN_SIZES, "operations", "<2..16>"},
+    {IN_SIZES, "window", "<2..8>"},
+    {IN_DETECTOR, "timeout", "<200..500>ms"},
+    {IN_NETWORK, "latency", "uniform(0s..<5..50>ms)"},
+    {IN_QUEUE, "replication", "passive|quorum"},
+    {IN_PRODUCER, "messages", "<20..150>"},
+    {IN_CONSUMER, "service", "exponential(<30..500>ms)"},
+    {IN_FAULT, "every", "exponential(<200..2000>ms)"},
+    {IN_FAULT, "restart", "exponential(<50..800>ms)"},
+    {0},
+};
+
+/* Clients on the followers of a quorum queue, with slow consumers beside fast ones. The load outlasts the faults. */
+static const struct theme_range relays[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<40..70>s"},
+    {IN_SCENARIO, "queues", "1"},
+    {IN_SCENARIO, "consumers", "1|2*2|3"},
+    {IN_CLUSTER, "nodes", "4*3|5"},
+    {IN_CLUSTER, "routing", "-"},
+    {IN_DISK, "fsync", "-|<1..10>ms"},
+    {IN_DETECTOR, "timeout", "<300..700>ms"},
+    {IN_NETWORK, "latency", "-|uniform(0s..<2..60>ms)"},
+    {IN_QUEUE, "replication", "quorum"},
+    {IN_CONSUMER, "prefetch", "1|<1..10>"},
+    {IN_CONSUMER, "service", "exponential(<1..100>ms)"},
+    {IN_CONSUMER, "service", "<200..4000>ms"},
+    {IN_FAULT, "for", "<800..3000>ms"},
+    {IN_FAULT, "restart", "<1..20>ms|exponential(<20..1000>ms)"},
+    {0},
+};
+
+/* Messages that enter more queues than one step serves. */
+static const struct theme_range routes[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<2..6>s"},
+    {IN_SCENARIO, "queues", "<3..8>"},
+    {IN_SCENARIO, "exchanges", "1|<2..3>"},
+    {IN_SCENARIO, "bindings", "<6..24>"},
+    {IN_CLUSTER, "nodes", "1"},
+    {IN_CLUSTER, "sizes", "{}"},
+    {IN_SIZES, "step-work", "<2..3>"},
+    {IN_DISK, "fsync", "exponential(<3..40>ms)"},
+    {IN_EXCHANGE, "type", "-|2*fanout|2*topic"},
+    {IN_PRODUCER, "messages", "<20..150>"},
+    {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
+    {IN_FAULT, "every", "exponential(<200..1000>ms)"},
+    {IN_FAULT, "restart", "<1..30>ms"},
+    {0},
+};
+
+/* Nearly idle queues on slow disks. In a busy queue, the next message repairs a missing fsync or wake-up. */
+static const struct theme_range trickles[] = {
+    {IN_SCENARIO, "duration", "<10..29>s"},
+    {IN_SCENARIO, "queues", "1"},
+    {IN_SCENARIO, "producers", "1"},
+    {IN_SCENARIO, "consumers", "0|1"},
+    {IN_CLUSTER, "nodes", "1|2*2|6*3"},
+    {IN_CLUSTER, "boot-time", "-"},
+    {IN_DISK, "fsync", "<20..80>ms|exponential(<20..80>ms)"},
+    {IN_NETWORK, "latency", "-|<1..10>ms"},
+    {IN_PRODUCER, "rate", "<1..3>/s"},
+    {IN_PRODUCER, "every", "<300..2000>ms"},
+    {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
+    {IN_FAULT, "every", "exponential(<150..1500>ms)"},
+    {IN_FAULT, "restart", "<1..10>ms"},
+    {0},
+};
+
 /* A minority leaves for good, and the load goes on for long enough to show a client that hangs. */
 static const struct theme_range farewells[] = {
     {IN_SCENARIO, "duration", "<40..80>s"},
@@ -109,8 +186,8 @@ static const struct theme_range fair_weather[] = {
 };
 
 static const struct theme themes[] = {
-    {.weight = 9},
-    {4, elections, {{"3*power-off|kill", "2*leader of <queue>|random"}, {"3*disconnect|power-off", "random"}}},
+    {.weight = 14},
+    {6, elections, {{"3*power-off|kill", "2*leader of <queue>|random"}, {"3*disconnect|power-off", "random"}}},
     {3,
      splits,
      {{"cut", "2*leader of <queue> <-> all|2*leader of <queue> -> all|all -> leader of <queue>|random <-> all"},
@@ -121,13 +198,23 @@ static const struct theme themes[] = {
     {2,
      recoveries,
      {{"power-off", "2*all|random|followers of <queue>"}, {"kill|-", "all|random|followers of <queue>"}}},
+    {3, splits, {{"partition", NULL}, {"kill|power-off|disconnect|2*-", NULL}}},
+    {3,
+     copies,
+     {{"2*kill|power-off", "1 random followers of <queue>|random"}, {"kill|power-off|isolate|disconnect", NULL}}},
+    {2, relays, {{"cut", "leader of <queue> <-> random"}, {"kill|stop|disconnect|2*-", NULL}}},
+    {2, relays, {{"2*kill|disconnect", "consumer <consumer>"}, {"kill|stop|disconnect|2*-", "leader of <queue>"}}},
+    {2, routes, {{"3*power-off|kill|disconnect", "all"}}},
+    {2, trickles, {{"kill", "followers of <queue>|random"}, {"power-off", "followers of <queue>|random|all"}}},
     {.weight = 1, .ranges = farewells},
     {.weight = 1, .ranges = fair_weather},
 };
 
+/* Relatives keep the theme, because another one would change most settings. */
 const struct theme *theme_draw(const struct drawing *drawing)
 {
-    struct stream dice = drawing_dice(drawing, path_below(0, "theme", 0));
+    struct stream dice;
+    stream_seed(&dice, drawing->recipe->seeds[0], DRAW_PICK, path_below(0, "theme", drawing->attempt));
     const struct theme *chosen = themes;
     for (uint32_t i = 0, sum = 0; i < G_N_ELEMENTS(themes); i++) {
         sum += themes[i].weight;
@@ -145,5 +232,5 @@ char *theme_range(const struct drawing *drawing, const struct key *key)
     for (const struct theme_range *row = drawing->theme->ranges; row != NULL && row->key != NULL; row++)
         if (row->place == key->place && g_str_equal(row->key, key->name) && found++ <= drawing->entry)
             range = row->range;
-    return range != NULL ? g_strdup(range) : range_of_key(key);
+    return g_strdup(range);
 }

@@ -61,7 +61,7 @@ int64_t drawing_duration_ns(const struct drawing *drawing);
 /* ---- draw_themes.c ---- */
 
 const struct theme *theme_draw(const struct drawing *drawing);
-/* The theme's range for a key, or else range_of_key(). */
+/* The theme's range for a key, which the caller frees. NULL: it has none. */
 char *theme_range(const struct drawing *drawing, const struct key *key);
 
 /* ---- draw_rules.c ---- */

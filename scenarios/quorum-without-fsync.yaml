@@ -1,4 +1,4 @@
-name: what can go wrong
+name: quorum without fsync
 description: >
   A quorum queue that confirms before its fsync. Without faults, it loses nothing. 'crashq hunt --swarm' keeps these
   settings, draws all others and the faults, and finds out how it can lose a confirmed message.
