@@ -17,6 +17,7 @@ struct step {
     struct outputs out;
     uint32_t work;  /* number of messages that this step may still move */
     uint32_t picks; /* number of choices that it may still make */
+    bool compacts;  /* records are left that the log must write again */
     uint32_t touched_count;
     uint16_t touched[STEP_TOUCHED_MAX]; /* queues whose length changed */
 };

@@ -150,7 +150,7 @@ static void step_end(struct step *step)
                 .value = queue_ready(queue),
             };
     }
-    if (node->continues || !step_is_left_over(node))
+    if (node->continues || !(step_is_left_over(node) || step->compacts))
         return;
     node->continues = 1;
     step_output(step, OUTPUT_CONTINUE);

@@ -8,7 +8,7 @@
  * A node that loses only its own connection, or returns after an interruption, must not depose a primary that the
  * others follow. So a node asks for votes only if a majority reports that it has no primary (the pre-vote of Raft,
  * Ongaro 2014, 9.6; FRAME_JOIN contains this report). A quorum queue can do without (struct queue's `hasty`). Then each
- * candidacy deposes the primary, and the voters leave it at once.
+ * candidacy deposes the primary, and the voters leave it at once, unless the view of the candidate is outdated.
  *
  * A candidate promises itself a higher epoch and votes for itself, and asks when this is safe. Each node votes at most
  * once in an epoch, and answers when its vote is safe. It refuses a candidate whose view is older than its own, or that
@@ -200,7 +200,12 @@ void elect_asked(struct step *step, uint16_t queue, uint16_t peer, uint64_t epoc
         remote_notify(node, queue, peer, NOTICE_REFUSAL);
         return;
     }
-    if (replica->has_primary && queue_at(node, queue)->hasty)
+    bool deserts = replica->has_primary && queue_at(node, queue)->hasty;
+    if (deserts && !candidate_is_eligible(node, queue, peer, view)) {
+        remote_notify(node, queue, peer, NOTICE_REFUSAL);
+        return;
+    }
+    if (deserts)
         follow_lost(node, queue);
     if (replica->has_primary) {
         mark_hit(&node->marks, MARK_VOTE_DEFERRED);
@@ -217,6 +222,8 @@ void elect_asked(struct step *step, uint16_t queue, uint16_t peer, uint64_t epoc
         return;
     }
     remote_notify(node, queue, peer, NOTICE_REFUSAL);
+    if (deserts) /* no way back: the primary still has the consumers that this node relayed in its epoch */
+        view_promise(node, queue, epoch, 0);
     mark_if(&node->marks, MARK_CANDIDATE_BEHIND, behind);
     if (eligible)
         replica->candidacy = CANDIDACY_NOW;

@@ -167,6 +167,14 @@ void log_omit_message(struct step *step, uint16_t queue)
     log_append_view(step, queue);
 }
 
+/* Without another step, an idle node would keep its long log. */
+static bool log_afford(struct step *step, uint32_t outputs)
+{
+    bool affords = step_afford(step, outputs);
+    step->compacts |= !affords;
+    return affords;
+}
+
 /* The start that the oldest waiting message permits. */
 static uint64_t log_messages_start(const struct node *node)
 {
@@ -188,7 +196,7 @@ static uint64_t log_move_views(struct step *step)
             return messages;
         uint16_t queue = (uint16_t)(log->first_view - 1);
         uint64_t view = replica_at(node, queue)->view_end - RECORD_MESSAGE_BYTES;
-        if (messages < view + views_bytes + log->slack_bytes || !step_afford(step, 1))
+        if (messages < view + views_bytes + log->slack_bytes || !log_afford(step, 1))
             return view < messages ? view : messages;
         log_append_view(step, queue);
         log->moved = log->end;
@@ -240,7 +248,7 @@ void log_compact(struct step *step)
     struct log *log = &node->log;
     if (log->end - log->start < log->slack_bytes && log->trim_to == 0)
         return; /* too small for a trim */
-    while (log->live > 0 && log_is_pinned(node, log_messages_start(node)) && step_afford(step, 2))
+    while (log->live > 0 && log_is_pinned(node, log_messages_start(node)) && log_afford(step, 2))
         log_move_oldest(step);
     uint64_t could_start = log_move_views(step);
     CHECK(could_start >= log->start);
