@@ -368,7 +368,8 @@ void report_table(const struct experiment *experiment, const struct options *opt
     int status = experiment_status(experiment, &vacuous);
     table_head(experiment);
     printf("\n");
-    bool harmed = status == EXIT_VIOLATED || (status == EXIT_VACUOUS && report_mean(experiment, "messages", "lost") > 0);
+    bool harmed =
+        status == EXIT_VIOLATED || (status == EXIT_VACUOUS && report_mean(experiment, "messages", "lost") > 0);
     if (vacuous != NULL && !harmed)
         printf("%s: %s\n", status == EXIT_INTERNAL ? "BUG" : "VACUOUS", vacuous);
     answers_print(experiment);

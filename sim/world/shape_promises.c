@@ -324,7 +324,8 @@ static bool elections_are_too_slow(const struct world_shape *shape)
     way_ns = ns_later(way_ns, variate_at(&scenario->disk_fsync, NINE_IN_TEN));
     for (uint32_t i = 0; i < scenario->queue_count && shape->purpose == SHAPE_RUN; i++) {
         const struct scenario_queue *queue = &scenario->queues[i];
-        int64_t least_ns = variate_at(&queue->on_disconnect, 0), most_ns = variate_at(&queue->on_disconnect, UINT64_MAX);
+        int64_t least_ns = variate_at(&queue->on_disconnect, 0);
+        int64_t most_ns = variate_at(&queue->on_disconnect, UINT64_MAX);
         if (most_ns == 0 || scenario->model != MODEL_BROKER) {
             least_ns = ELECTION_WAIT_NS;
             most_ns = 2 * ELECTION_WAIT_NS;
