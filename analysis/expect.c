@@ -70,6 +70,8 @@ static double run_value(const struct scenario_expectation *expectation, const st
     if (expectation->list == EXPECT_VALUE)
         return measures_get(run, expectation->path).value;
     const GArray *entries = measures_entries(run, expectation->path);
+    if (entries == NULL) /* of a real broker */
+        return NAN;
     return expectation->list == EXPECT_COUNT ? entries_count(entries) : entries_deciding(expectation, entries);
 }
 

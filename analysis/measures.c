@@ -155,6 +155,17 @@ static double availability_outage(const struct measured_run *run)
     return run->name == 0 ? report->mttr_s : report->attempted == 0 ? NAN : report->max_outage_s;
 }
 
+static double availability_gap(const struct measured_run *run)
+{
+    const struct continuity *continuity = &run->traffic->continuity[run->subject];
+    return continuity->began ? seconds(continuity->gap_max_ns) : NAN;
+}
+
+static double connections_lost(const struct measured_run *run)
+{
+    return (double)run->traffic->continuity[run->subject].connections_lost;
+}
+
 static double outage_time(const struct measured_run *run)
 {
     const GArray *outages = run->traffic->availability[run->subject].outages;
@@ -490,6 +501,10 @@ const struct measure_row measure_rows[] = {
     {"availability." CLIENT_SIDES ".mttf", MEASURE_SECONDS, BARE_AT_LEAST, "up time per outage", availability_mttf},
     {"availability." CLIENT_SIDES ".mttr|max_outage", MEASURE_SECONDS, BARE_AT_MOST,
      "down time per outage; the longest outage of one queue", availability_outage},
+    {"availability." CLIENT_SIDES ".max_gap", MEASURE_SECONDS, BARE_AT_MOST,
+     "longest time between two confirms of one queue; between two first deliveries", availability_gap},
+    {"availability." CLIENT_SIDES ".connections_lost", MEASURE_COUNT, BARE_EXACTLY,
+     "connections in use that producers, or consumers, lost or gave up; once for each queue", connections_lost},
     {"availability.service.up", MEASURE_SHARE, BARE_AT_LEAST,
      "share of time in which the queue has a leader that can confirm; needs no messages", service_up},
     {"availability.service.by_cause.no_majority|election", MEASURE_SHARE, BARE_AT_MOST,

@@ -49,6 +49,13 @@ struct failover {      /* NS_NEVER: did not happen */
 struct recorder;
 struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, uint32_t clients);
 void recorder_free(struct recorder *recorder);
+/* The history of a real broker has no reports of its nodes. Measures that need them have no value then. */
+enum recorder_view {
+    VIEW_ALL,
+    VIEW_CLIENTS_AND_REST, /* ... except for the messages that the queues hold at the end */
+    VIEW_CLIENTS,
+};
+void recorder_restrict(struct recorder *recorder, enum recorder_view view);
 /* A history_sink. `recorder` is its context. */
 void recorder_sink(void *recorder, const struct history_event *event);
 

@@ -46,7 +46,7 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     open->traffic->counts.kept += kept;
     open->traffic->counts.lost += lost;
     open->traffic->counts.unprocessed += unprocessed;
-    if (open->queue < open->recorder->scenario->queue_count)
+    if (open->queue < open->recorder->scenario->queue_count && open->recorder->view != VIEW_CLIENTS)
         open->lost_from[open->queue] += lost || (acknowledged && unprocessed && !removed && !open->auto_ack);
     open_request(open, entry);
     const struct {
@@ -228,6 +228,22 @@ static void value_add(struct measures *measures, char *path, enum measure_unit u
     g_free(path);
 }
 
+static bool row_is_among(const struct measure_row *row, const char *const *beginnings)
+{
+    while (*beginnings != NULL && !g_str_has_prefix(row->pattern, *beginnings))
+        beginnings++;
+    return *beginnings != NULL;
+}
+
+static bool row_is_visible(const struct measure_row *row, enum recorder_view view)
+{
+    static const char *const of_clients[] = {"messages.", "error_rate.", "availability.publish", "latency.",
+                                             "throughput.", "consumers.", "system.", "time.", NULL};
+    static const char *const of_rest[] = {"messages.lost", "messages.kept", "messages.unprocessed",
+                                          "messages.exhausted", NULL};
+    return view == VIEW_ALL || (row_is_among(row, of_clients) && (view != VIEW_CLIENTS || !row_is_among(row, of_rest)));
+}
+
 /* `mark` is the "[]" in the path. */
 static void entries_add(struct measures *measures, char *path, char *mark, const struct measure_row *row,
                         struct measured_run *run)
@@ -264,10 +280,13 @@ static void columns_measure(struct measures *measures, struct measured_run *run,
             /* The name of a queue can contain the mark of a list, too. */
             char *mark = strstr(columns[i].pattern, "[]") != NULL ? g_strrstr(path, "[]") : NULL;
             run->name = columns[i].name;
-            if (mark != NULL)
+            bool visible = row_is_visible(columns[i].row, run->recorder->view);
+            if (mark == NULL)
+                value_add(measures, path, columns[i].row->unit, visible ? columns[i].row->get(run) : NAN);
+            else if (visible)
                 entries_add(measures, path, mark, columns[i].row, run);
             else
-                value_add(measures, path, columns[i].row->unit, columns[i].row->get(run));
+                g_free(path);
         }
     }
 }

@@ -45,6 +45,8 @@ static void clients_begin(struct recorder *recorder)
         }
     recorder->producing = client;
     for (uint32_t group = 0; group < scenario->consumer_count; group++)
+        recorder->traffic[scenario->consumers[group].queue].consumed = true;
+    for (uint32_t group = 0; group < scenario->consumer_count; group++)
         for (uint32_t member = 0; member < scenario->consumers[group].count && client < recorder->clients; member++)
             recorder->producers[client++].traffic = &recorder->traffic[scenario->consumers[group].queue];
 }
@@ -73,6 +75,11 @@ struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, u
     recorder->failovers = g_array_new(FALSE, FALSE, sizeof(struct failover));
     recorder->timeline = timeline_new(scenario);
     return recorder;
+}
+
+void recorder_restrict(struct recorder *recorder, enum recorder_view view)
+{
+    recorder->view = view;
 }
 
 void recorder_free(struct recorder *recorder)
@@ -157,7 +164,7 @@ static void recorder_attempted(struct recorder *recorder, struct producer_record
     entry->flags = LEDGER_ATTEMPTED;
     if (producer->without_confirms)
         entry->flags |= LEDGER_NO_CONFIRM;
-    if (recorder->active_faults->len > 0 || late_ns > 0)
+    if (recorder->active_faults->len > 0 || (late_ns > 0 && recorder->view == VIEW_ALL)) /* real timers are late */
         entry->flags |= LEDGER_IN_FAULT;
     traffic->counts.attempted++;
     traffic->counts.asked += !producer->without_confirms;
@@ -167,6 +174,10 @@ static void recorder_attempted(struct recorder *recorder, struct producer_record
     if (!recorder_counts(recorder, entry->intended_ns))
         return;
     recorder->offered++;
+    if (!producer->without_confirms)
+        continuity_attempt(&traffic->continuity[0], now_ns);
+    if (traffic->consumed)
+        continuity_attempt(&traffic->continuity[1], now_ns);
     if (!producer->without_confirms)
         availability_attempt(traffic->publish, entry->intended_ns);
     if (recorder->scenario->model != MODEL_JOURNAL) /* it delivers nothing */
@@ -190,6 +201,7 @@ static void recorder_answered(struct recorder *recorder, struct producer_record 
     }
     entry->flags |= LEDGER_ACKNOWLEDGED;
     traffic->counts.acknowledged++;
+    continuity_answer(&traffic->continuity[0], now_ns);
     traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_DELIVERED) != 0;
     timeline_confirmed(recorder->timeline, now_ns, now_ns - entry->intended_ns);
     cluster_confirmed(recorder, now_ns, producer->queue, seen->connection / 2u); /* two slots for each node */
@@ -231,6 +243,7 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
         return; /* a redelivery */
     entry->flags |= LEDGER_DELIVERED;
     traffic->counts.delivered++;
+    continuity_answer(&traffic->continuity[1], now_ns);
     traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
     if (seen->message.sequence < producer->delivered_max) {
         traffic->counts.reordered++;
@@ -319,6 +332,26 @@ static void recorder_published(struct recorder *recorder, const struct history_e
     }
 }
 
+/* A connection counts as lost only if it has served its client. Otherwise each redirect and each vain attempt would. */
+static void recorder_connection(struct recorder *recorder, const struct observation *seen)
+{
+    uint32_t index = seen->actor - recorder->nodes;
+    if (index >= recorder->clients)
+        return;
+    struct producer_record *client = &recorder->producers[index];
+    uint16_t node = (uint16_t)(1u << seen->connection / 2u);
+    if (seen->kind != OBSERVE_OPENED && seen->kind != OBSERVE_LOST) {
+        client->used |= node;
+        return;
+    }
+    if (seen->kind == OBSERVE_LOST && (client->used & node) != 0) {
+        client->traffic->continuity[client->scenario == NULL].connections_lost++;
+        for (uint32_t i = 0; client->scenario != NULL && i < client->scenario->further_count; i++)
+            recorder->producers[client->further + i].traffic->continuity[0].connections_lost++;
+    }
+    client->used &= (uint16_t)~node;
+}
+
 static void recorder_observed(struct recorder *recorder, const struct history_event *event)
 {
     const struct observation *seen = event->observation;
@@ -328,7 +361,17 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
     case OBSERVE_ANSWERED:
         recorder_published(recorder, event);
         break;
+    case OBSERVE_SENT:
+        if (seen->tag == 0) /* no confirm will come */
+            recorder_connection(recorder, seen);
+        break;
+    case OBSERVE_ANSWER:
+    case OBSERVE_OPENED:
+    case OBSERVE_LOST:
+        recorder_connection(recorder, seen);
+        break;
     case OBSERVE_DELIVERED:
+        recorder_connection(recorder, seen);
         recorder_delivered(recorder, now_ns, seen);
         break;
     case OBSERVE_COMPLETED:

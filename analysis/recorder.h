@@ -3,6 +3,7 @@
 #define CRASHQ_RECORDER_H
 
 #include "analysis/availability.h"
+#include "analysis/continuity.h"
 #include "analysis/histogram.h"
 #include "analysis/intervals.h"
 #include "analysis/ledger.h"
@@ -61,6 +62,8 @@ struct queue_traffic {
     struct histogram *latency[LATENCY_KINDS]; /* NULL: empty */
     int64_t slowest_ns[LATENCY_KINDS];
     struct availability *publish, *delivery;
+    struct continuity continuity[2];            /* of publishing and of delivery */
+    bool consumed;                              /* the queue has consumers */
     struct witness witness[WITNESSES];          /* time_ns NS_NEVER: none */
     struct availability_report availability[2]; /* of publishing and of delivery; computed at the end of the run */
     int64_t service_ns[SERVICE_STATES];         /* all 0 for an active queue */
@@ -115,14 +118,16 @@ struct producer_record {
     uint32_t further; /* the record of its second queue, followed by those of the other queues; 0: it has one queue */
     struct ledger *ledger;
     uint32_t queue;
-    struct queue_traffic *traffic;         /* of its queue; the only member that consumers have, too */
+    struct queue_traffic *traffic;         /* of its queue; consumers have it, too */
     struct intervals *appended;            /* for an active queue: one set for each node; otherwise NULL */
     uint64_t delivered_max, completed_max; /* highest sequence numbers so far */
+    uint16_t used;                         /* of any client: bit per node whose connection has served it */
     bool without_confirms;                 /* the producer does not use confirms */
 };
 
 struct recorder {
     const struct scenario *scenario;
+    enum recorder_view view;
     uint32_t nodes, clients;
     uint32_t producing;                /* number of producers; they are the first clients */
     struct producer_record *producers; /* by client, then one for each further queue of a producer */

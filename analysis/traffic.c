@@ -42,6 +42,12 @@ static void counts_add(struct message_counts *counts, const struct message_count
 void traffic_merge(struct queue_traffic *traffic, const struct queue_traffic *other)
 {
     counts_add(&traffic->counts, &other->counts);
+    for (int side = 0; side < 2; side++) {
+        struct continuity *all = &traffic->continuity[side];
+        all->began |= other->continuity[side].began;
+        all->gap_max_ns = MAX(all->gap_max_ns, other->continuity[side].gap_max_ns);
+        all->connections_lost += other->continuity[side].connections_lost;
+    }
     for (int state = 0; state < SERVICE_STATES; state++)
         traffic->service_ns[state] += other->service_ns[state];
     for (int kind = 0; kind < WITNESS_SLOWEST; kind++)
