@@ -4,14 +4,17 @@
 ##   make install       install below PREFIX (and DESTDIR); `make uninstall` removes it
 ##   make deb           build a Debian package in build/
 ##   make test          install the tools of the tests, and run the tests
+##   make test-real     install RabbitMQ and NATS into a cache, and test `crashq live` with them
 ##   make test-install  install the last commit from a clone and from a package, and use it
 ##   make lint          clang-format, clang-tidy and shellcheck
 ##   make fuzz          fuzz each parser for SECONDS_EACH (60) seconds
 ##   make mutants       test the tests: known bugs
 ##   make bench         measure the speed; `make benches` only builds the benchmarks
+##   make bench-live    measure the clients of `crashq live` on real brokers
 ##   make answers       test the figures in the answers of scenarios/questions
 ##   make studies       repeat scenarios/studies, with their figures and numbers
-##   make fidelity      compare predictions with recordings of a real cluster
+##   make fidelity      compare predictions with recordings of real brokers, and renew the table in docs/fidelity.md
+##   make record        measure these recordings again; CASES="nats rabbitmq-4.2/kill" chooses some
 ##   make clean         remove all builds
 ## Variables (after a change of flags: make clean)
 ##   PREFIX=/usr/local, DESTDIR, CC, CFLAGS, CPPFLAGS, LDFLAGS   as usual
@@ -68,7 +71,7 @@ PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 # Rooms: an archive each. Only the rooms outside the pure zone see glib and friends.
 PURE  := models/base models/detector models/raft models/node models/broker models/journal models/client models/oracle sim/world sim/run sim/run/faults sim/check
 HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*.c analysis/*/*.c)))))
-LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c
+LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c librabbitmq libnats
 LIBS_TESTS  := cmocka
 
 PKG_CFLAGS = $(shell pkg-config --cflags $(LIBS_HOSTED) 2>/dev/null)
@@ -91,7 +94,7 @@ FUZZERS := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/fuzz/%,$(wildcard tests/fuzz
 SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/support/*.c)) $(HOST:%.c=$(BUILD)/%.o)
 
 .DEFAULT_GOAL := all
-.PHONY: all crashq tests fuzzers benches help setup test test-install lint demo answers studies fidelity bench mutants fuzz clean always
+.PHONY: all crashq tests fuzzers benches help setup test test-real record bench-live test-install lint demo answers studies fidelity bench mutants fuzz clean always
 .PRECIOUS: $(BUILD)/%.o
 .DELETE_ON_ERROR:
 
@@ -100,7 +103,7 @@ crashq: $(BUILD)/crashq # of the mode asked for now, whatever was built before
 	@cmp -s $< $@ || cp -f $< $@
 tests: $(TEST_BINS)
 fuzzers: $(FUZZERS)
-benches: $(BENCHES)
+benches: $(BENCHES) $(BUILD)/tests/live/bench
 
 define archive
 $(call LIB,$(1)): $(call OBJ,$(1))
@@ -141,6 +144,27 @@ test: setup
 	@$(MAKE) $(PARALLEL) crashq tests
 	@JOBS=$(JOBS) tests/run $(BUILD)
 
+test-real:
+	@tests/setup live
+	@$(MAKE) $(PARALLEL) crashq
+	@tests/live/run $(BUILD)
+
+record:
+	@tests/setup live
+	@$(MAKE) $(PARALLEL) crashq
+	@tests/record $(CASES)
+
+fidelity:
+	@tests/setup table
+	@$(MAKE) $(PARALLEL) crashq
+	@tests/live/table
+	@tests/fidelity ./crashq 500
+
+bench-live:
+	@tests/setup test live
+	@$(MAKE) $(PARALLEL) $(BUILD)/tests/live/bench
+	@for b in nats rabbitmq-4.2; do $(BUILD)/tests/live/bench $${b%-*} "$$(tests/brokers $$b)" || exit 1; done
+
 test-install:
 	@tests/setup test deb
 	@$(MAKE) $(PARALLEL) crashq
@@ -164,7 +188,7 @@ fuzz:
 	@tests/fuzz/run build/fuzz
 
 answers: setup
-demo studies fidelity answers:
+demo studies answers:
 	@tests/setup demo
 	@$(MAKE) $(PARALLEL) crashq
 	@tests/$@

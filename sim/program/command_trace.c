@@ -5,6 +5,7 @@
 #include "models/base/units.h"
 #include "sim/program/checked.h"
 #include "sim/program/cli.h"
+#include "sim/program/live_history.h"
 #include "sim/program/replay.h"
 #include "sim/program/trace_formats.h"
 #include "sim/scenario/keys.h"
@@ -236,6 +237,24 @@ static int trace_result(const struct options *options, const struct repro *repro
     return status;
 }
 
+static int trace_live(const struct options *options)
+{
+    int status = EXIT_USAGE;
+    g_autofree char *run = NULL;
+    struct scenario *scenario = live_result_open(options->files->pdata[0], &run, &status);
+    if (scenario == NULL)
+        return status;
+    struct request request = {.options = options, .scenario = scenario, .shape = shape_new(scenario, SHAPE_RUN)};
+    g_autoptr(GArray) events = g_array_new(FALSE, FALSE, sizeof(struct event));
+    status = request_read(&request) ? live_history_read(run, request.shape, events) : EXIT_USAGE;
+    if (status == EXIT_HELD)
+        status = trace_source_print(&request, &(struct trace_source){.shape = request.shape, .recorded = events});
+    g_strfreev(request.filter.only);
+    shape_free(request.shape);
+    scenario_free(scenario);
+    return status;
+}
+
 int command_trace(int argc, char **argv)
 {
     struct options options;
@@ -245,6 +264,8 @@ int command_trace(int argc, char **argv)
     struct repro *repro = NULL;
     if (options.files->len < 1 || options.files->len > 2)
         fprintf(stderr, "crashq: trace takes a result and at most one message. Try: crashq trace out/latest\n");
+    else if (live_result_is(options.files->pdata[0]))
+        status = trace_live(&options);
     else
         repro = repro_load(options.files->pdata[0], &status);
     struct scenario *scenario = repro != NULL ? repro_scenario(repro) : NULL;

@@ -45,6 +45,16 @@ static const struct command commands[] = {
      "\n"
      "Prints the schedules that were covered, and a list of actions for each property that can break. The results are\n"
      "written to out/NAME-check: result.json, and repro.yaml for 'crashq replay' if a property broke."},
+    {"live", command_live, "FILE", "broker broker-dir against seed runs set only jobs out force json quiet",
+     "run a scenario on a real broker, and print the prediction beside the measurement",
+     "Starts a private cluster of RabbitMQ or NATS, declares the scenario's queues, runs its clients and faults in\n"
+     "real time, and stops everything. It needs no root, and touches no other broker and no network of the host. Then\n"
+     "it simulates 200 seeds, and prints for each queue whether prediction and measurement agree.\n"
+     "\n"
+     "  crashq example leader-killed | crashq live - --broker rabbitmq\n"
+     "\n"
+     "The results are written to out/NAME-live-BROKER-NUMBER, with the logs of the nodes. 'crashq plot' and 'trace'\n"
+     "read them. The exit status judges the measurement by 'expect:' and the properties, not by the prediction."},
     {"replay", command_replay, "RESULT...", "json quiet", "repeat a run or a counterexample, and compare the outcome",
      "Repeats the repro.yaml that 'crashq run' or 'crashq check' wrote, and reports whether the same violation "
      "occurs.\n"

@@ -16,6 +16,7 @@ const struct figure_kind figure_kinds[] = {
     {"cdf", "share of confirms within a latency", figure_latency, false},
     {"timeline", "offered and confirmed rate, confirm latency and waiting messages over time, with shaded faults",
      figure_timeline, true},
+    {"live", "predicted beside measured, for a result of 'crashq live'", figure_live, true},
     {NULL, NULL, NULL, false},
 };
 
@@ -31,6 +32,9 @@ const struct figure_kind *figure_kind_fitting(const struct results *results)
 {
     if (results->varied != NULL)
         return figure_kind_find("sweep");
+    if (results->variants->len == 1 &&
+        g_hash_table_contains(((const struct result_variant *)results->variants->pdata[0])->values, "live.broker"))
+        return figure_kind_find("live");
     if (results->variants->len > 1 &&
         (results_differ(results, "messages.lost") || results_differ(results, "availability.publish.max_outage")))
         return figure_kind_find("tradeoff");

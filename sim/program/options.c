@@ -31,6 +31,11 @@ static const char *const option_help[][4] = {
     {"width", "LENGTH", "width of the figure, such as 88mm or 3.5in", "plot"},
     {"font", "LENGTH", "size of the text, such as 8pt; it does not depend on the width", "plot"},
     {"data", NULL, "also write the numbers to FILE.csv, and the gnuplot script to FILE.gp", "plot"},
+    {"broker", "NAME", "rabbitmq or nats", "live"},
+    {"broker-dir", "DIR", "the broker is installed below DIR (default: on PATH)", "live"},
+    {"against", "RESULT", "start no broker, and compare with an earlier result or its measured.json", "live"},
+    {"runs", "N", "measure N times, each with a new cluster and the next seed", "live"},
+    {"jobs", "N", "use N cores for the prediction (default: all)", "live"},
     {"seed", "N", "seed of all random values: a number, or a commit hash of 7 to 40 hexadecimal digits"},
     {"runs", "N", "run N seeds, starting at --seed"},
     {"set", "PATH=VALUE", "override a key, as in --set queues.orders.fsync=never; can be repeated"},
@@ -186,9 +191,26 @@ static gboolean parse_length(const char *option, const char *text, double *ret_i
     return FALSE;
 }
 
+/* The member for an option whose value is any text; NULL: it is another option. */
+static char **option_text_member(struct options *options, const char *name)
+{
+    const struct {
+        const char *name;
+        char **member;
+    } texts[] = {{"out", &options->out},         {"only", &options->only},     {"around", &options->around},
+                 {"as", &options->as},           {"kind", &options->kind},     {"measure", &options->measure},
+                 {"output", &options->figure},   {"broker", &options->broker}, {"broker-dir", &options->broker_dir},
+                 {"against", &options->against}};
+    for (size_t i = 0; i < G_N_ELEMENTS(texts); i++)
+        if (strcmp(name, texts[i].name) == 0)
+            return texts[i].member;
+    return NULL;
+}
+
 static gboolean option_take(struct options *options, const char *name, const char *value)
 {
     guint64 number = 0;
+    char **text = option_text_member(options, name);
     if (strcmp(name, "seed") == 0)
         return options->seed_given = parse_seed(value, &options->seed);
     if (strcmp(name, "runs") == 0)
@@ -215,31 +237,13 @@ static gboolean option_take(struct options *options, const char *name, const cha
         g_ptr_array_insert(options->sets, (gint)options->sets->len - 1, g_strconcat("check.states=", value, NULL));
     } else if (strcmp(name, "vary") == 0) {
         g_ptr_array_insert(options->sets, (gint)options->sets->len - 1, g_strconcat(SCENARIO_VARY, value, NULL));
-    } else if (strcmp(name, "out") == 0) {
-        g_free(options->out);
-        options->out = g_strdup(value);
-    } else if (strcmp(name, "only") == 0) {
-        g_free(options->only);
-        options->only = g_strdup(value);
-    } else if (strcmp(name, "around") == 0) {
-        g_free(options->around);
-        options->around = g_strdup(value);
-    } else if (strcmp(name, "as") == 0) {
-        g_free(options->as);
-        options->as = g_strdup(value);
+    } else if (text != NULL) {
+        g_free(*text);
+        *text = g_strdup(value);
     } else if (strcmp(name, "all") == 0) {
         options->all = TRUE;
-    } else if (strcmp(name, "kind") == 0) {
-        g_free(options->kind);
-        options->kind = g_strdup(value);
-    } else if (strcmp(name, "measure") == 0) {
-        g_free(options->measure);
-        options->measure = g_strdup(value);
     } else if (strcmp(name, "data") == 0) {
         options->data = TRUE;
-    } else if (strcmp(name, "output") == 0) {
-        g_free(options->figure);
-        options->figure = g_strdup(value);
     } else if (strcmp(name, "json") == 0) {
         options->json = TRUE;
     } else if (strcmp(name, "quiet") == 0) {
@@ -338,6 +342,9 @@ void options_clear(struct options *options)
     g_free(options->only);
     g_free(options->around);
     g_free(options->as);
+    g_free(options->broker);
+    g_free(options->broker_dir);
+    g_free(options->against);
 }
 
 char *options_command_line(const char *command, const struct options *options, const char *file, guint64 seed)

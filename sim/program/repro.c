@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/program/cli.h"
+#include "sim/program/live_history.h"
 #include "sim/program/stored.h"
 #include "sim/program/stored_json.h"
 #include "sim/scenario/load.h"
@@ -218,6 +219,13 @@ static char *variant_with_repro(const char *directory)
 /* False: the directory holds a result without a reproducer; an error names the alternative. */
 static gboolean directory_repeats(const char *directory)
 {
+    if (live_result_is(directory)) {
+        fprintf(stderr,
+                "crashq: %s was measured on a real broker, and cannot be replayed exactly. 'crashq trace' shows its "
+                "events, and 'crashq live' measures its scenario.yaml again\n",
+                directory);
+        return FALSE;
+    }
     if (directory_has(directory, "repro.yaml") || !directory_has(directory, "result.json"))
         return TRUE;
     int status;

@@ -77,7 +77,8 @@ static int runs_read(struct results *results, guint first, const char *directory
     double runs = json_number_at(values, "runs");
     for (guint i = first; i < results->variants->len && status == EXIT_HELD && !isnan(runs); i++) {
         const struct result_variant *variant = results->variants->pdata[i];
-        const GArray *list = g_hash_table_lookup(variant->measures, "cost.frames"); /* each run has it, near its end */
+        const char *last = json_value_at(values, "live.broker") != NULL ? "system.length_mean" : "cost.frames";
+        const GArray *list = g_hash_table_lookup(variant->measures, last); /* each run has it, near its end */
         guint found = list != NULL ? list->len : 0;
         if (found != runs)
             status = stored_refuse(path, "it has %u of the %.0f runs of %s", found, runs, variant->name);

@@ -161,7 +161,7 @@ static bool number_read(const char *text, enum csv_type type, double *ret_number
 {
     char *end;
     *ret_number = NAN;
-    if (type == CSV_TEXT || *text == '\0')
+    if (type == CSV_TEXT || type == CSV_TEXT_OR_EMPTY || *text == '\0')
         return true;
     *ret_number = g_ascii_strtod(text, &end);
     return *end == '\0' && fabs(*ret_number) <= STORED_NUMBER_MAX;
@@ -178,10 +178,11 @@ static int row_read(struct reading *reading, csv_reader *reader, void *context)
                              row.names->len);
     for (guint i = 0; reading->layout->columns[i].name != NULL; i++) {
         row.texts[i] = row.fields->pdata[reading->positions[i]];
-        if (*row.texts[i] == '\0' && reading->layout->columns[i].type != CSV_NUMBER_OR_EMPTY)
+        enum csv_type type = reading->layout->columns[i].type;
+        if (*row.texts[i] == '\0' && type != CSV_NUMBER_OR_EMPTY && type != CSV_TEXT_OR_EMPTY)
             return stored_refuse(reading->path, "line %zu has nothing in the column '%s'", reading->row_line,
                                  reading->layout->columns[i].name);
-        if (!number_read(row.texts[i], reading->layout->columns[i].type, &row.numbers[i]))
+        if (!number_read(row.texts[i], type, &row.numbers[i]))
             return stored_refuse(reading->path, "line %zu has '%.40s' in the column '%s', not a number such as 1.5",
                                  reading->row_line, row.texts[i], reading->layout->columns[i].name);
     }

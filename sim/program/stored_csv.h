@@ -6,7 +6,7 @@
 
 #define CSV_COLUMNS_MAX 8
 
-enum csv_type { CSV_TEXT, CSV_NUMBER, CSV_NUMBER_OR_EMPTY };
+enum csv_type { CSV_TEXT, CSV_TEXT_OR_EMPTY, CSV_NUMBER, CSV_NUMBER_OR_EMPTY };
 
 struct csv_layout {
     const char *file;

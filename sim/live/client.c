@@ -1,0 +1,227 @@
+#include "sim/live/client.h"
+
+#include <poll.h>
+#include <sys/prctl.h>
+
+#include "models/base/draw.h"
+#include "models/base/host.h"
+#include "models/base/intmath.h"
+
+#define SLEEP_MAX_NS (50 * NS_PER_MS) /* the libraries send heartbeats only when they are called */
+#define STALL_POLL_NS (2 * NS_PER_MS)
+#define ROOM_BYTES 8192    /* a writable socket takes this much */
+#define FRAMING_BYTES 100  /* of a frame, roughly */
+#define TIMERS_IN_A_ROW 64 /* then the socket has its turn */
+
+struct driver {
+    const struct live_broker *broker;
+    struct live_log *log;
+    const struct live_order *order;
+    const struct client_config *config;
+    struct client *client;
+    struct session wanted, *session; /* session NULL: not connected */
+    uint16_t slot;
+    bool opens, broken, blocked, continues;
+    uint64_t written_bytes; /* since the socket was known to be writable */
+    int64_t timers_ns[CLIENT_TIMERS], polled_ns;
+    int64_t arrival_ns;
+    uint64_t arrivals;
+    struct stream times, picks;
+    GArray *frames;
+};
+
+/* ---- arrivals and service times ---- */
+
+static int64_t arrival_next(struct driver *driver, int64_t now_ns, int64_t factor_ppm)
+{
+    const struct scenario_producer *producer = driver->wanted.producer;
+    uint64_t index = driver->arrivals++;
+    if (producer->arrivals == ARRIVALS_CLOSED_LOOP)
+        return now_ns;
+    if (producer->arrivals == ARRIVALS_TRACE)
+        return index < producer->trace_count ? producer->trace_ns[index] : NS_NEVER;
+    int64_t interval_ns = variate_at(&producer->interval, stream_next(&driver->times));
+    return ns_later(driver->arrival_ns, intmath_mul_div(interval_ns, LIVE_PPM, factor_ppm));
+}
+
+static int64_t timer_due(struct driver *driver, const struct broker_output *arm, int64_t now_ns)
+{
+    int64_t factor_ppm = driver->order->factor_ppm;
+    factor_ppm = factor_ppm != 0 ? factor_ppm : LIVE_PPM;
+    if (arm->timer == TIMER_SERVICE) {
+        int64_t service_ns = variate_at(&driver->wanted.consumer->service, stream_next(&driver->times));
+        return ns_later(now_ns, intmath_mul_div(service_ns, factor_ppm, LIVE_PPM));
+    }
+    if (arm->timer != TIMER_ARRIVAL)
+        return ns_later(now_ns, MAX(arm->u.arm.min_ns, 0));
+    driver->arrival_ns = arrival_next(driver, now_ns, factor_ppm);
+    return driver->arrival_ns <= driver->wanted.cluster->scenario->duration_ns ? driver->arrival_ns : NS_NEVER;
+}
+
+/* ---- steps ---- */
+
+static void driver_close(struct driver *driver)
+{
+    g_clear_pointer(&driver->session, driver->broker->close);
+    driver->opens = driver->broken = driver->blocked = false;
+}
+
+static void output_perform(struct driver *driver, const struct broker_output *output, int64_t now_ns)
+{
+    switch (output->kind) {
+    case OUTPUT_SEND:
+        driver->broken = driver->broken || !driver->broker->send(driver->session, &output->u.frame);
+        driver->written_bytes += FRAMING_BYTES + output->u.frame.message.size_bytes;
+        break;
+    case OUTPUT_OPEN:
+        driver->slot = output->connection;
+        driver->opens = true;
+        break;
+    case OUTPUT_CLOSE:
+        driver_close(driver);
+        break;
+    case OUTPUT_ARM:
+        driver->timers_ns[output->timer] = timer_due(driver, output, now_ns);
+        break;
+    case OUTPUT_CANCEL:
+        driver->timers_ns[output->timer] = NS_NEVER;
+        break;
+    default:
+        driver->continues |= output->kind == OUTPUT_CONTINUE;
+    }
+}
+
+static void driver_step_once(struct driver *driver, struct broker_input input)
+{
+    struct broker_output outputs[OUTPUTS_MAX];
+    struct tape tape = {0};
+    tape_draw(&tape, stream_next(&driver->picks));
+    input.tape = &tape;
+    input.connection = driver->slot;
+    input.now_ns = live_now_ns(driver->log);
+    int count = client_step(driver->client, &input, outputs);
+    for (int i = 0; i < count; i++) {
+        struct observation *seen = &outputs[i].u.observation;
+        if (outputs[i].kind != OUTPUT_OBSERVE)
+            continue;
+        int64_t late_ns = seen->kind == OBSERVE_ATTEMPTED ? input.now_ns - driver->arrival_ns : 0;
+        seen->actor = driver->config->actor;
+        live_log_add(driver->log,
+                     &(struct history_event){.time_ns = input.now_ns, .late_ns = late_ns, .observation = seen});
+    }
+    for (int i = 0; i < count; i++)
+        output_perform(driver, &outputs[i], input.now_ns);
+}
+
+/* A library would wait for a full socket, and the client's timers with it. */
+static bool socket_has_filled(struct driver *driver)
+{
+    if (driver->session == NULL || driver->blocked || driver->written_bytes < ROOM_BYTES)
+        return false;
+    driver->written_bytes = 0;
+    driver->blocked = poll(&(struct pollfd){.fd = driver->session->socket, .events = POLLOUT}, 1, 0) == 0;
+    return driver->blocked;
+}
+
+static void driver_step(struct driver *driver, struct broker_input input)
+{
+    do {
+        driver->continues = false;
+        driver_step_once(driver, input);
+        if (socket_has_filled(driver))
+            driver_step_once(driver, (struct broker_input){.kind = INPUT_BLOCKED});
+        input = (struct broker_input){.kind = INPUT_CONTINUE};
+    } while (driver->continues);
+}
+
+/* ---- waiting ---- */
+
+/* Fires the timers that are due, and returns the time of the next one. */
+static int64_t timers_fire(struct driver *driver)
+{
+    const struct scenario_producer *producer = driver->wanted.producer;
+    for (int fired = 0;; fired++) {
+        int64_t now_ns = live_now_ns(driver->log);
+        uint16_t next = 0;
+        if (driver->order->stalled && driver->timers_ns[TIMER_SERVICE] <= now_ns)
+            driver->timers_ns[TIMER_SERVICE] = now_ns + STALL_POLL_NS;
+        for (uint16_t timer = 1; timer < (uint16_t)CLIENT_TIMERS; timer++)
+            next = driver->timers_ns[timer] < driver->timers_ns[next] ? timer : next;
+        if (driver->timers_ns[next] > now_ns || fired == TIMERS_IN_A_ROW)
+            return driver->timers_ns[next];
+        bool sized = next == TIMER_ARRIVAL && producer != NULL && producer->trace_size != NULL;
+        driver->timers_ns[next] = NS_NEVER;
+        driver_step(driver, (struct broker_input){.kind = INPUT_TIMER,
+                                                  .timer = next,
+                                                  .value = sized ? producer->trace_size[driver->arrivals - 1] : 0});
+    }
+}
+
+static void driver_receive(struct driver *driver)
+{
+    driver->polled_ns = live_now_ns(driver->log);
+    driver->broken |= !driver->broker->poll(driver->session, g_array_set_size(driver->frames, 0));
+    for (guint i = 0; i < driver->frames->len && driver->session != NULL; i++)
+        driver_step(driver, (struct broker_input){.kind = INPUT_FRAME,
+                                                  .frame = g_array_index(driver->frames, struct frame, i)});
+}
+
+static void driver_wait(struct driver *driver, int64_t until_ns)
+{
+    const struct session *session = driver->session;
+    struct pollfd socket = {.fd = session != NULL ? session->socket : -1, .events = POLLIN};
+    int64_t now_ns = live_now_ns(driver->log);
+    if (session != NULL && (driver->blocked || session->unsent))
+        socket.events |= POLLOUT;
+    ppoll(&socket, 1, &(struct timespec){.tv_nsec = CLAMP(until_ns - now_ns, 0, SLEEP_MAX_NS)}, NULL);
+    if (session != NULL && (socket.revents != 0 || now_ns >= driver->polled_ns + SLEEP_MAX_NS))
+        driver_receive(driver);
+    if (driver->blocked && (socket.revents & POLLOUT) != 0) {
+        driver->blocked = false;
+        driver_step(driver, (struct broker_input){.kind = INPUT_WRITABLE});
+    }
+}
+
+/* The libraries connect synchronously. Messages that come due meanwhile keep their intended times. */
+static void driver_turn(struct driver *driver)
+{
+    int64_t until_ns = timers_fire(driver);
+    if (driver->opens) {
+        driver->opens = false;
+        driver->session = driver->broker->open(&driver->wanted, driver->slot / 2u, driver->config->connect_timeout_ns);
+        driver_step(driver, (struct broker_input){.kind = driver->session != NULL ? INPUT_OPENED : INPUT_LOST});
+    } else if (!driver->broken) {
+        driver_wait(driver, until_ns);
+    }
+    if (driver->broken) {
+        driver_close(driver);
+        driver_step(driver, (struct broker_input){.kind = INPUT_LOST});
+    }
+}
+
+_Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor)
+{
+    const struct world_shape *shape = cluster->plan->shape;
+    const struct shape_actor *self = &shape->actors[actor];
+    struct driver driver = {.broker = cluster->plan->broker,
+                            .log = cluster->log,
+                            .order = &cluster->log->orders[actor],
+                            .config = &shape->client[actor - shape->node_count],
+                            .client = host_reserve(self->block_bytes),
+                            .wanted.cluster = cluster,
+                            .frames = g_array_new(FALSE, FALSE, sizeof(struct frame))};
+    if (self->kind == CLIENT_PRODUCER)
+        driver.wanted.producer = &cluster->scenario->producers[self->group];
+    else
+        driver.wanted.consumer = &cluster->scenario->consumers[self->group];
+    uint64_t identity = digest_bytes(self->name, strlen(self->name), 0).low; /* the arrivals of the simulated seed */
+    stream_seed(&driver.times, cluster->plan->seed, DRAW_ARRIVAL, identity);
+    stream_seed(&driver.picks, cluster->plan->seed, DRAW_PICK, identity);
+    for (int timer = 0; timer < CLIENT_TIMERS; timer++)
+        driver.timers_ns[timer] = NS_NEVER;
+    prctl(PR_SET_TIMERSLACK, 1); /* the default adds 50 us to each service time */
+    client_init(driver.client, driver.config, self->block_bytes);
+    driver_step(&driver, (struct broker_input){.kind = INPUT_BOOT});
+    for (;;)
+        driver_turn(&driver);
+}

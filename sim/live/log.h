@@ -1,0 +1,72 @@
+/* The history of a real run, in memory that all its processes share.
+ *
+ * A client logs an action before it performs it, and an input after it has arrived. So causes precede their effects
+ * in the log, and a killed client has done nothing that the log lacks. */
+#ifndef CRASHQ_LIVE_LOG_H
+#define CRASHQ_LIVE_LOG_H
+
+#include <glib.h>
+
+#include "models/base/units.h"
+#include "sim/world/history.h"
+
+#define LIVE_CLIENTS_MAX 100
+#define LIVE_ACTORS_MAX (NODES_MAX + LIVE_CLIENTS_MAX)
+#define LIVE_PPM 1000000
+
+enum live_stage { STAGE_BOOT, STAGE_DECLARE, STAGE_LOAD, STAGE_DRAIN, STAGE_COUNT_REST, STAGE_DONE };
+
+struct live_record { /* as struct history_event */
+    int64_t time_ns, late_ns;
+    uint32_t fault, actor, value;
+    uint8_t kind;
+    _Atomic bool written;
+    struct observation seen;
+};
+
+struct live_order {             /* of the faults to a client */
+    _Atomic bool stalled;       /* it finishes no work */
+    _Atomic int64_t factor_ppm; /* of its rate or its service times; 0: none */
+};
+
+struct live_machine {
+    int64_t boot_min_ns, boot_max_ns; /* of restarted nodes; 0: none has restarted */
+    int64_t latency_ns, fsync_ns;     /* medians, without load */
+    int64_t late_max_ns;              /* the longest time that a short sleep took too long */
+    double busy_share;                /* of all processors, in the load phase */
+    double clients_cpu_s;
+};
+
+struct live_log {
+    _Atomic int stage; /* enum live_stage */
+    _Atomic int64_t began_ns;
+    _Atomic uint64_t count;
+    uint64_t capacity;
+    char failure[600];   /* why the run has no result */
+    char doubt[600];     /* why the result is incomplete */
+    bool uncounted;      /* the messages that the queues have kept are unknown */
+    bool delays, resets; /* the kernel can delay packets; it can reset connections */
+    struct live_machine machine;
+    struct live_order orders[LIVE_ACTORS_MAX];
+    struct live_record records[];
+};
+
+struct live_log *live_log_new(void);
+void live_log_free(struct live_log *log);
+
+int64_t live_clock_ns(void);
+/* Since the load phase began. */
+int64_t live_now_ns(const struct live_log *log);
+
+/* A full log drops the event. */
+void live_log_add(struct live_log *log, const struct history_event *event);
+void live_log_observe(struct live_log *log, const struct observation *seen);
+uint64_t live_log_count(const struct live_log *log);
+/* False: the writer of this event has not finished it, or was killed. The event points into the log. */
+bool live_log_at(const struct live_log *log, uint64_t index, struct history_event *ret_event);
+
+/* Both keep the first text, and return false. */
+bool live_fail(struct live_log *log, const char *format, ...) G_GNUC_PRINTF(2, 3);
+bool live_doubt(struct live_log *log, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+#endif
