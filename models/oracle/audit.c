@@ -103,6 +103,8 @@ static void role_changed(struct judgement *judgement)
     struct audit_queue *queue = audit_queue(oracle, seen->queue);
     struct audit_replica *replica = audit_replica(oracle, seen->queue, seen->actor);
     vote_judge(judgement, seen->tag >= replica->vote_term);
+    if (seen->tag == 0 && audit_of(oracle)->crashed[seen->actor] != 0 && replica->term <= 1 && oracle->config.nodes > 1)
+        node_view(oracle, seen->actor)->blank = 1; /* a crash took its first record of this queue, like a lost disk */
     replica->term = (uint32_t)seen->tag;
     const struct queue_state *state = queue_state(oracle, seen->queue);
     if (seen->actor != state->primary) {

@@ -72,7 +72,13 @@ static void live_lost(struct judgement *judgement, struct live *live, const stru
 
 static void live_forget(struct oracle *oracle, struct client_view *producer, const struct live *live, uint64_t sequence)
 {
-    if ((live->flags & (LIVE_CONFIRMED | LIVE_DONE)) == 0 && sequence > producer->forgotten)
+    uint16_t queue = producer->config.queue;
+    /* In a quorum queue, a delivery counts as a confirm, although the producer may send the message again. */
+    bool quorum = queue < oracle->config.queues &&
+                  queue_state(oracle, queue)->config.confirm_after == CONFIRM_AFTER_MAJORITY;
+    bool confirmed =
+        (live->flags & LIVE_CONFIRMED) != 0 && !(quorum && seqset_has(&oracle->arena, &producer->delivered, sequence));
+    if (!confirmed && (live->flags & LIVE_DONE) == 0 && sequence > producer->forgotten)
         producer->forgotten = sequence;
     live_end(oracle, producer, sequence);
 }
@@ -133,8 +139,15 @@ void durability_synced(struct judgement *judgement)
 {
     struct oracle *oracle = judgement->oracle;
     struct node_view *node = node_view(oracle, judgement->seen->actor);
-    while (node->first_event.at != 0 && log_event_at(oracle, node->first_event)->position <= judgement->seen->position)
-        log_event_take(oracle, node);
+    uint64_t synced = judgement->seen->position;
+    while (node->first_event.at != 0 && log_event_at(oracle, node->first_event)->position <= synced) {
+        struct log_event event = log_event_take(oracle, node);
+        if (!node->blank || event.went)
+            continue;
+        struct live *live = producer_live(oracle, client_view(oracle, event.producer), event.sequence);
+        if (live != NULL)
+            live->wiped &= (uint16_t) ~(1u << judgement->seen->actor);
+    }
 }
 
 /* The crash has cut off the record of this event, so the event is undone. The count may wrap around in between, because
@@ -170,7 +183,8 @@ void durability_appended(struct judgement *judgement)
     struct live *live = live_make(oracle, &seen->message);
     if (live == NULL)
         return;
-    live->wiped &= (uint16_t) ~(1u << seen->actor);
+    if (!oracle->config.tracks_log || seen->position == 0 || !node_view(oracle, seen->actor)->blank)
+        live->wiped &= (uint16_t) ~(1u << seen->actor); /* otherwise at the fsync of this copy */
     if (again && (live->flags & LIVE_DONE) == 0)
         live->flags |= LIVE_RESENT;
     if (seen->position == 0) {

@@ -354,6 +354,21 @@ static struct patience patience_with_clients(const struct oracle *oracle, uint32
     return (struct patience){.points = direct ? 1 + silent : 1, .enough = REVIEWS * (1 + silent)};
 }
 
+/* A producer may also try all other nodes first, each after a back-off. The review's `tag` says how many reviews that
+ * takes. */
+static struct patience patience_with_producers(struct judgement *judgement, uint16_t queue, uint32_t nodes, bool direct)
+{
+    struct queue_state *state = queue_state(judgement->oracle, queue);
+    struct patience patience = patience_with_clients(judgement->oracle, nodes, direct);
+    if (state->overdue[OVERDUE_ANSWERS] == 0) {
+        state->backing_off = 0;
+    } else if (!direct && state->backing_off < judgement->seen->tag) {
+        state->backing_off++;
+        patience.points = 0;
+    }
+    return patience;
+}
+
 static void obligation_review(struct judgement *judgement, uint16_t queue, enum overdue kind, enum property property,
                               struct patience patience, bool open)
 {
@@ -419,7 +434,7 @@ static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t n
     bool direct = (state->waits & WAIT_ANSWERS) != 0;
     bool waits = direct || (state->overdue[OVERDUE_ANSWERS] > 0 && (state->waits & WAIT_PRODUCER_PARKED) == 0);
     obligation_review(judgement, queue, OVERDUE_ANSWERS, whole ? PROPERTY_ANSWERED : PROPERTY_SERVES,
-                      patience_with_clients(oracle, nodes, direct),
+                      patience_with_producers(judgement, queue, nodes, direct),
                       (excused & PROGRESS_ANSWERS) == 0 && queue_confirms(state, nodes) && waits);
     obligation_review(judgement, queue, OVERDUE_DELIVERIES, PROPERTY_DELIVERED,
                       patience_with_clients(oracle, nodes, (state->waits & WAIT_CONSUMER_IDLE) != 0),

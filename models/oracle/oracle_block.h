@@ -94,7 +94,8 @@ struct queue_state {
     uint8_t waits;                  /* bits of enum wait, only during a review */
     uint8_t calm;                   /* the last review found nothing open; see liveness.c */
     uint8_t stirred;                /* REVIEWS at progress or a change of the faults; each other review subtracts 1 */
-    uint8_t reserved2[4];
+    uint8_t backing_off;            /* reviews that did not count, because the waiting producers were not connected */
+    uint8_t reserved2[3];
 };
 
 /* An entry in the logs of a Raft group. Several entries with the same index are ordered by term and digest. */

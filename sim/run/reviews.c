@@ -168,6 +168,18 @@ static void review_backlogs(struct simulator *sim, uint32_t nodes)
     }
 }
 
+/* The number of reviews during which a producer backs off while it tries each node once. */
+static uint64_t backoff_reviews(const struct simulator *sim)
+{
+    int64_t longest_ns = 0;
+    for (uint32_t client = 0; client < sim->shape->client_count; client++) {
+        const struct client_config *config = &sim->shape->client[client];
+        if (config->kind == CLIENT_PRODUCER && config->backoff_max_ns > longest_ns)
+            longest_ns = config->backoff_max_ns;
+    }
+    return (uint64_t)(longest_ns / (review_interval_ns(sim) / sim->shape->node_count + 1));
+}
+
 static void review(struct simulator *sim, uint32_t flags)
 {
     uint32_t nodes = nodes_together(sim);
@@ -178,7 +190,10 @@ static void review(struct simulator *sim, uint32_t flags)
     sim->disturbed = false;
     sim->totals.pending = 0;
     review_backlogs(sim, nodes);
-    simulator_judge(sim, &(struct observation){.kind = OBSERVE_REVIEW, .flags = (uint8_t)flags, .position = nodes});
+    simulator_judge(sim, &(struct observation){.kind = OBSERVE_REVIEW,
+                                               .flags = (uint8_t)flags,
+                                               .tag = backoff_reviews(sim),
+                                               .position = nodes});
     review_logs(sim);
 }
 
