@@ -204,6 +204,7 @@ void durability_removed(struct judgement *judgement)
     if (live == NULL)
         return;
     struct live_copies *copies = &live->at[seen->actor];
+    live->wiped &= (uint16_t) ~(1u << seen->actor);
     if (seen->position != 0 && copies->written > 0) {
         copies->written--;
         node_view(oracle, seen->actor)->written--;
