@@ -308,7 +308,7 @@ static void farewell_draw(const struct plan *plan, uint64_t path)
     uint32_t first = dice_below(&dice, 2) == 0 ? 0 : dice_below(&dice, nodes); /* the first node often leads */
     uint32_t count = minority > 0 ? 1 + dice_below(&dice, minority) : 0;
     for (uint32_t i = 0; i < count; i++) {
-        g_autofree char *action = drawing_text(plan->drawing, "2*kill|2*power-off|stop|isolate|2*cut", &dice);
+        g_autofree char *action = drawing_text(plan->drawing, "2*kill|2*power-off|stop|isolate|4*cut", &dice);
         struct tree_node *fault = fault_new(path);
         text_put(fault, "every", g_strdup("200ms"));
         text_put(fault, "from", drawing_text(plan->drawing, "<time>", &dice));
