@@ -168,12 +168,14 @@ static void a_log_beyond_the_node_s_limits_is_refused(void **state)
 {
     (void)state;
     struct host *host = host_with_log(30, 0);
+    uint64_t reserved_bytes = host->block_bytes;
     host->block_bytes = broker_block_bytes(&host->config, 29);
     host_boot(host);
     assert_int_equal(host_last_seen(host, OBSERVE_RECOVERY_DONE)->value, REFUSE_FULL);
     host->block_bytes = broker_block_bytes(&host->config, 30);
     host_boot(host);
     assert_int_equal(host_last_seen(host, OBSERVE_RECOVERY_DONE)->value, REFUSE_NOTHING);
+    host->block_bytes = reserved_bytes;
     host_free(host);
 }
 
