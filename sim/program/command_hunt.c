@@ -102,10 +102,16 @@ static void marks_print(const struct hunt *hunt)
 
 static void hunt_print(const struct hunt *hunt, const struct options *options, double runs_per_s)
 {
-    guint64 failures = hunt_failures(hunt);
+    guint64 failures = hunt_failures(hunt), undecided = 0;
+    for (guint i = 0; hunt->swarm != NULL && i < hunt->groups->len; i++) {
+        const struct group *group = &g_array_index(hunt->groups, struct group, i);
+        undecided += group_is_failure(group) ? 0 : group->seeds;
+    }
     guint jobs = options->jobs != 0 ? options->jobs : g_get_num_processors();
     printf("%s\n\n%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds failed, from seed %" G_GUINT64_FORMAT "\n",
-           hunt->name, failures, hunt->runs, hunt->from);
+           hunt->name, failures - undecided, hunt->runs, hunt->from);
+    if (undecided > 0)
+        printf("%" G_GUINT64_FORMAT " gave no verdict\n", undecided);
     if (failures == 0 && hunt->runs > 0 && hunt->swarm == NULL) /* the seeds of a swarm are not independent */
         printf("with 95 %% confidence, a seed fails with a probability below %.2g %%\n",
                100 * (1 - pow(0.05, 1 / (double)hunt->runs)));

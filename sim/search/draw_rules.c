@@ -112,10 +112,10 @@ static bool has_fixed_arrivals(const struct context *context)
            value_is_fixed(setting(context->map, "arrivals"));
 }
 
-/* On a slow disk, endless retries add load faster than the node works it off, up to the limits of the simulator. */
-static bool has_short_timeout(const struct context *context)
+/* Endless retries to a slow or waiting queue reach a limit of the simulator, which holds 16 copies of each message. */
+static bool has_timeout(const struct context *context)
 {
-    return setting(context->map, "timeout") != NULL && !setting_is(context->map, "timeout", "never");
+    return !setting_is(context->map, "timeout", "never");
 }
 
 static bool acknowledges_nothing(const struct context *context)
@@ -166,7 +166,7 @@ static const struct {
     {IN_ELECTION, "pre-vote", is_passive, NULL},
     {IN_PRODUCER, "messages", is_closed_loop, "<messages>"},
     {IN_PRODUCER, "messages", has_fixed_arrivals, NULL},
-    {IN_RETRY, "attempts", has_short_timeout, "<1..3>|4*<8..16>"},
+    {IN_RETRY, "attempts", has_timeout, "<1..3>|4*<8..16>"},
     {IN_CONSUMER, "reject", acknowledges_nothing, NULL},
     {IN_CONSUMER, "dedupe", consumes_active_queue, "-|5*{}"},
     {IN_REJECT, "poison-every", has_no_delivery_limit, "100*-|<20..200>"},
