@@ -1,7 +1,9 @@
 #include "sim/live/client.h"
 
 #include <poll.h>
+#include <signal.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 
 #include "models/base/draw.h"
 #include "models/base/host.h"
@@ -66,12 +68,32 @@ static void driver_close(struct driver *driver)
     driver->opens = driver->broken = driver->blocked = false;
 }
 
+static void on_retry_timeout(G_GNUC_UNUSED int number, siginfo_t *timer, G_GNUC_UNUSED void *context)
+{
+    shutdown(timer->si_value.sival_int, SHUT_RDWR);
+}
+
+/* A library may wait until the socket has taken all of a large message. The retry timeout ends this wait. */
+static bool driver_send(struct driver *driver, const struct frame *frame)
+{
+    int64_t timeout_ns = driver->config->confirms ? driver->config->retry_timeout_ns : 0;
+    struct sigevent alarm = {
+        .sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGALRM, .sigev_value.sival_int = driver->session->socket};
+    timer_t timer;
+    driver->written_bytes += FRAMING_BYTES + frame->message.size_bytes;
+    if (timeout_ns == 0 || driver->written_bytes <= ROOM_BYTES || timer_create(CLOCK_MONOTONIC, &alarm, &timer) != 0)
+        return driver->broker->send(driver->session, frame);
+    timer_settime(timer, 0, &(struct itimerspec){.it_value = {timeout_ns / NS_PER_S, timeout_ns % NS_PER_S}}, NULL);
+    bool sent = driver->broker->send(driver->session, frame);
+    timer_delete(timer);
+    return sent;
+}
+
 static void output_perform(struct driver *driver, const struct broker_output *output, int64_t now_ns)
 {
     switch (output->kind) {
     case OUTPUT_SEND:
-        driver->broken = driver->broken || !driver->broker->send(driver->session, &output->u.frame);
-        driver->written_bytes += FRAMING_BYTES + output->u.frame.message.size_bytes;
+        driver->broken = driver->broken || !driver_send(driver, &output->u.frame);
         break;
     case OUTPUT_OPEN:
         driver->slot = output->connection;
@@ -136,6 +158,15 @@ static void driver_step(struct driver *driver, struct broker_input input)
 
 /* ---- waiting ---- */
 
+static void driver_receive(struct driver *driver)
+{
+    driver->polled_ns = live_now_ns(driver->log);
+    driver->broken |= !driver->broker->poll(driver->session, g_array_set_size(driver->frames, 0));
+    for (guint i = 0; i < driver->frames->len && driver->session != NULL; i++)
+        driver_step(driver, (struct broker_input){.kind = INPUT_FRAME,
+                                                  .frame = g_array_index(driver->frames, struct frame, i)});
+}
+
 /* Fires the timers that are due, and returns the time of the next one. */
 static int64_t timers_fire(struct driver *driver)
 {
@@ -149,21 +180,17 @@ static int64_t timers_fire(struct driver *driver)
             next = driver->timers_ns[timer] < driver->timers_ns[next] ? timer : next;
         if (driver->timers_ns[next] > now_ns || fired == TIMERS_IN_A_ROW)
             return driver->timers_ns[next];
+        if (next == TIMER_RETRY && driver->session != NULL && !driver->broken &&
+            driver->polled_ns < driver->timers_ns[next]) {
+            driver_receive(driver); /* the confirm may have arrived during a long write */
+            continue;
+        }
         bool sized = next == TIMER_ARRIVAL && producer != NULL && producer->trace_size != NULL;
         driver->timers_ns[next] = NS_NEVER;
         driver_step(driver, (struct broker_input){.kind = INPUT_TIMER,
                                                   .timer = next,
                                                   .value = sized ? producer->trace_size[driver->arrivals - 1] : 0});
     }
-}
-
-static void driver_receive(struct driver *driver)
-{
-    driver->polled_ns = live_now_ns(driver->log);
-    driver->broken |= !driver->broker->poll(driver->session, g_array_set_size(driver->frames, 0));
-    for (guint i = 0; i < driver->frames->len && driver->session != NULL; i++)
-        driver_step(driver, (struct broker_input){.kind = INPUT_FRAME,
-                                                  .frame = g_array_index(driver->frames, struct frame, i)});
 }
 
 static void driver_wait(struct driver *driver, int64_t until_ns)
@@ -186,6 +213,7 @@ static void driver_wait(struct driver *driver, int64_t until_ns)
 static void driver_turn(struct driver *driver)
 {
     int64_t until_ns = timers_fire(driver);
+    driver->log->attempts[driver->config->actor] = driver->timers_ns[TIMER_ARRIVAL] != NS_NEVER;
     if (driver->opens) {
         driver->opens = false;
         driver->session = driver->broker->open(&driver->wanted, driver->slot / 2u, driver->config->connect_timeout_ns);
@@ -219,6 +247,7 @@ _Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor)
     stream_seed(&driver.picks, cluster->plan->seed, DRAW_PICK, identity);
     for (int timer = 0; timer < CLIENT_TIMERS; timer++)
         driver.timers_ns[timer] = NS_NEVER;
+    sigaction(SIGALRM, &(struct sigaction){.sa_sigaction = on_retry_timeout, .sa_flags = SA_SIGINFO}, NULL);
     prctl(PR_SET_TIMERSLACK, 1); /* the default adds 50 us to each service time */
     client_init(driver.client, driver.config, self->block_bytes);
     driver_step(&driver, (struct broker_input){.kind = INPUT_BOOT});

@@ -68,6 +68,7 @@ static void member_ended(struct cluster *cluster, uint32_t actor, int status, co
     bool client = actor >= cluster->scenario->node_count;
     member->pid = 0;
     member->serves = false;
+    cluster->wiped |= member->wipes && !client;
     if (member->wipes)
         sandbox_remove(home);
     if (client)

@@ -21,6 +21,7 @@ struct cluster {
     const struct scenario *scenario;
     struct live_log *log;
     struct lan lan;
+    bool wiped; /* a node has lost its data */
     struct member members[LIVE_ACTORS_MAX];
 };
 

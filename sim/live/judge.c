@@ -148,6 +148,14 @@ static void length_record(const struct judge *judge, uint16_t queue)
                                              .value = (uint64_t)judge->tally->queues[queue].waiting});
 }
 
+/* A stream still lists the messages that its consumers have given up. */
+static bool copy_is_given_up(const struct judge *judge, const struct message *message)
+{
+    const struct tally_copy *copy = tally_find(judge->tally, message);
+    uint32_t limit = judge->shape->scenario->queues[message->route].delivery_limit;
+    return copy != NULL && (copy->refused || (limit > 0 && copy->requeued == limit + 1));
+}
+
 static void judge_observed(struct judge *judge, struct history_event event)
 {
     const struct scenario *scenario = judge->shape->scenario;
@@ -156,6 +164,8 @@ static void judge_observed(struct judge *judge, struct history_event event)
     struct message message = seen.message;
     if (producer != NULL)
         message.route = producer_queue_at(scenario, producer, 0);
+    if (seen.kind == OBSERVE_RECOVERED && copy_is_given_up(judge, &message))
+        return;
     tally_add(judge->tally, &seen);
     if (tally_find(judge->tally, &message) == NULL)
         seen.message = (struct message){.route = message.route};

@@ -123,7 +123,10 @@ static bool run_is_calm(struct run *run)
     const struct cluster *cluster = &run->cluster;
     const struct live_broker *broker = cluster->plan->broker;
     int64_t now_ns = live_now_ns(cluster->log);
-    if (!tally_is_done(run->tally) || !cluster_serves(cluster) || schedule_has_more(run->schedule))
+    bool attempts = false;
+    for (uint32_t actor = 0; actor < cluster->plan->shape->actor_count; actor++)
+        attempts |= cluster->log->attempts[actor];
+    if (attempts || !tally_is_done(run->tally) || !cluster_serves(cluster) || schedule_has_more(run->schedule))
         run->stirred_ns = now_ns;
     if (now_ns < run->stirred_ns + CALM_NS)
         return false;
@@ -186,6 +189,8 @@ static bool cluster_recover(struct run *run)
 static bool run_count_rest(struct run *run)
 {
     bool recovered = false;
+    if (run->cluster.wiped && run->cluster.scenario->node_count == 1)
+        return true; /* the queues themselves are gone */
     for (uint32_t queue = 0; queue < run->cluster.scenario->queue_count; queue++) {
         if (run->tally->queues[queue].open == 0)
             continue;

@@ -48,6 +48,7 @@ struct live_log {
     bool delays, resets; /* the kernel can delay packets; it can reset connections */
     struct live_machine machine;
     struct live_order orders[LIVE_ACTORS_MAX];
+    _Atomic bool attempts[LIVE_ACTORS_MAX]; /* the producer has more messages, which may be overdue */
     struct live_record records[];
 };
 

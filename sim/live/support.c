@@ -165,6 +165,8 @@ static void fault_note(const struct scenario_fault *fault, GPtrArray *lines)
                  "power-off is silence and a kill: data without fsync survives it here, unlike on a real machine");
     if (fault->in_flight != IN_FLIGHT_DELIVERED)
         line_add(lines, "not applied: in-flight (the kernel decides which packets of a killed process arrive)");
+    if (fault->wipe)
+        line_add(lines, "'disk: wipe' also deletes the definitions on that node, and no client declares them again");
     if (fault->wait)
         line_add(lines, "'wait: in-sync' waits only until all nodes accept connections");
     if (fault->latency.given && fault->latency.by.kind != VARIATE_CONSTANT)

@@ -63,6 +63,7 @@ static void copy_change(struct tally *tally, const struct message *message, cons
     copy->fresh += seen->kind == OBSERVE_DELIVERED && (seen->flags & FRAME_REDELIVERED) == 0;
     copy->processed += seen->kind == OBSERVE_COMPLETED;
     copy->refused |= seen->kind == OBSERVE_ACKED && negative && (seen->flags & FRAME_REQUEUE) == 0;
+    copy->requeued += seen->kind == OBSERVE_ACKED && (seen->flags & FRAME_REQUEUE) != 0;
     copy->kept |= seen->kind == OBSERVE_RECOVERED;
     copy_count(tally, message, copy, 1);
 }

@@ -8,7 +8,7 @@
 
 struct tally_copy {
     uint32_t sent, fresh; /* publishes; deliveries without the flag `redelivered` */
-    uint32_t delivered, processed;
+    uint32_t delivered, processed, requeued;
     bool answered; /* or given up, or sent without confirms */
     bool confirmed, kept;
     bool refused; /* by a consumer, without requeue */

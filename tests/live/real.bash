@@ -8,7 +8,7 @@ broker=(--broker "${2%%-*}" --broker-dir "$broker_dir")
 live() {
   local before=$failures
   status "$1" live - "${broker[@]}" --quiet --force --out result "${@:2}"
-  [ "$failures" -eq "$before" ] || cat stdout
+  [ "$failures" -eq "$before" ] || { cat stdout; finish; }
 }
 # holds PART CONDITION: expressions of jq about result.json
 holds() { jq -e "$1 | $2" result/result.json >/dev/null || fail "$1 lacks '$2': $(jq -c "$1" result/result.json | cut -c 1-600)"; }

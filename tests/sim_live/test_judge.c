@@ -124,6 +124,17 @@ static void refused_and_exhausted_messages_are_not_lost(G_GNUC_UNUSED void **sta
     assert_true(measure("messages.exhausted") == 1 && judged.measures->lost_from[0] == 0);
 }
 
+static void a_poison_message_is_exhausted_although_a_stream_lists_it(G_GNUC_UNUSED void **state)
+{
+    confirmed(1);
+    for (uint64_t tag = 1; tag <= 2; tag++) {
+        sees(CONSUMER, OBSERVE_DELIVERED, 1, tag, FRAME_REDELIVERED);
+        sees(CONSUMER, OBSERVE_ACKED, 1, tag, FRAME_NEGATIVE | FRAME_REQUEUE);
+    }
+    assert_int_equal(violated(1), 0);
+    assert_true(measure("messages.exhausted") == 1);
+}
+
 static void a_message_that_was_never_published_is_a_phantom(G_GNUC_UNUSED void **state)
 {
     confirmed(1);
@@ -196,6 +207,7 @@ int main(void)
         JUDGED(losses_are_unknown_if_the_queue_could_not_be_read),
         JUDGED(a_requeued_message_must_return),
         JUDGED(refused_and_exhausted_messages_are_not_lost),
+        JUDGED(a_poison_message_is_exhausted_although_a_stream_lists_it),
         JUDGED(a_message_that_was_never_published_is_a_phantom),
         JUDGED(overtaking_breaks_the_order),
         JUDGED(a_second_answer_is_one_too_many),
