@@ -210,6 +210,11 @@ void delivery_limit_failed(struct judgement *judgement)
     struct live *live = message_live(judgement->oracle, &seen->message);
     bool removed = seen->kind == OBSERVE_EXHAUSTED;
     uint32_t counted = seen->message.failures + removed;
+    bool deposed = queue->config.replication == REPLICATION_PASSIVE && queue->primary != seen->actor;
+    if (deposed && live != NULL && seen->message.failures > live->failures) { /* it may be elected again */
+        live->failures = (uint8_t)seen->message.failures;
+        live->flags |= LIVE_UNSURE;
+    }
     if (!failure_is_judged(judgement, queue, live))
         return;
     judge_exercise(judgement, PROPERTY_DELIVERY_LIMIT);
