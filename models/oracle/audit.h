@@ -93,7 +93,8 @@ struct audit_client {
     uint8_t overdue;   /* reviews in a row that found it waiting */
     uint8_t steady;    /* ... on the same connection */
     uint8_t stuck;     /* reviews in a row with the same `oldest`, or with a message that waits for a consumer */
-    uint8_t reserved[7];
+    uint8_t tried;     /* producer: it has sent a publish since the last review */
+    uint8_t reserved[6];
 };
 
 /* The queues, replicas, clients, ends and sums follow it. */

@@ -6,7 +6,7 @@
  *   delivery-limit  a message is removed when its delivery has failed too often, and not before
  *   prefetch        a consumer never holds more unacknowledged messages than its prefetch
  *   no-duplicate    a consumer that removes duplicates processes each message exactly once */
-#include "models/oracle/oracle_block.h"
+#include "models/oracle/audit.h"
 
 void no_phantom_delivered(struct judgement *judgement)
 {
@@ -46,6 +46,17 @@ static bool is_repetition(const struct judgement *judgement, const struct client
     return repeats;
 }
 
+/* A deposed leader cannot know what its successor has delivered. Followers of a quorum queue deliver for either. */
+static bool is_of_deposed_leader(const struct judgement *judgement, struct live *live)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct queue_state *queue = queue_state(oracle, observer_view(judgement)->config.queue);
+    uint32_t node = judgement->seen->connection / 2u;
+    return queue->epoch > 1 && node != queue->primary &&
+           (queue->config.confirm_after != CONFIRM_AFTER_MAJORITY || (queue->leading >> node & 1) != 0 ||
+            (oracle->config.audits && live_claim(oracle, live)->shared));
+}
+
 void redelivered_delivered(struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
@@ -57,7 +68,7 @@ void redelivered_delivered(struct judgement *judgement)
     struct live *live = producer_live(judgement->oracle, producer, seen->message.sequence);
     if (live == NULL || (live->flags & (LIVE_DONE | LIVE_RESENT)) != 0)
         return;
-    if (is_repetition(judgement, producer, live))
+    if (is_repetition(judgement, producer, live) && !is_of_deposed_leader(judgement, live))
         judge_breach(judgement, PROPERTY_REDELIVERED, &seen->message);
 }
 
@@ -211,15 +222,13 @@ void delivery_limit_failed(struct judgement *judgement)
     bool removed = seen->kind == OBSERVE_EXHAUSTED;
     uint32_t counted = seen->message.failures + removed;
     bool deposed = queue->config.replication == REPLICATION_PASSIVE && queue->primary != seen->actor;
-    if (deposed && live != NULL && seen->message.failures > live->failures) { /* it may be elected again */
-        live->failures = (uint8_t)seen->message.failures;
-        live->flags |= LIVE_UNSURE;
-    }
+    if (deposed && live != NULL && seen->message.failures > live->failures)
+        live->flags |= LIVE_DEPOSED;
     if (!failure_is_judged(judgement, queue, live))
         return;
     judge_exercise(judgement, PROPERTY_DELIVERY_LIMIT);
-    if (counted < failures_least(queue, live) || counted > live->failures + 1u ||
-        removed != (counted > queue->config.delivery_limit))
+    bool too_many = counted > live->failures + 1u && (live->flags & LIVE_DEPOSED) == 0;
+    if (counted < failures_least(queue, live) || too_many || removed != (counted > queue->config.delivery_limit))
         judge_breach(judgement, PROPERTY_DELIVERY_LIMIT, &seen->message);
     live->failures = (uint8_t)counted;
     live->flags &= (uint8_t)~LIVE_UNSURE;

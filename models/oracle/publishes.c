@@ -26,6 +26,7 @@ void publishes_sent(struct judgement *judgement)
     uint64_t sequence = judgement->seen->message.sequence;
     if (view->config.links > 1)
         return;
+    audit_client(oracle, view_number(oracle, view))->tried = 1;
     if (sequence <= audit_client(oracle, view_number(oracle, view))->producer.sent) {
         oracle->full |= !seqset_add(&oracle->arena, &view->sent, SENT_AGAIN + sequence, NULL);
         return;

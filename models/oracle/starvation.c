@@ -110,7 +110,7 @@ static uint32_t client_count(const struct review *review, uint32_t view, bool wa
     client->overdue = reviews_count(review, client->overdue, waits);
     client->steady = reviews_count(review, client->steady, waits && client_is_steady(review, view));
     client->openings = waits ? client->openings : 0;
-    client->served = client->reopened = 0;
+    client->served = client->reopened = client->tried = 0;
     return client->openings > OPENINGS_PER_NODE * review->oracle->config.nodes ? client->overdue : client->steady;
 }
 
@@ -249,7 +249,7 @@ static void producer_review(const struct review *review, uint32_t view, bool owe
     client->stuck = reviews_count(review, client->stuck, owed && same && client_is_steady(review, view));
     producer->oldest = oldest;
     bool missing = producer->first != 0 && producer->awaited <= producer->sent;
-    bool waits = missing || (link->held_back && oldest == 0) || client->reopened;
+    bool waits = missing || (link->held_back && oldest == 0) || (client->reopened && client->tried);
     uint32_t reviews = client_count(review, view, owed && waits && !client->served);
     if (refuses) /* so only a queue that refuses new messages in each review is overdue */
         producer->awaited = producer->sent + 1;

@@ -24,8 +24,10 @@ static unsigned reviews_until_a_breach(struct oracle_host *host, struct traffic 
             see_answered(host, sequence, 0);
             see_operation(host, traffic.replicas, OBSERVE_SETTLED, 2 * sequence + 1, sequence);
         }
-        for (unsigned i = 0; i < 2 && traffic.restless != 0; i++)
+        for (unsigned i = 0; i < 2 && traffic.restless != 0; i++) {
             see_connected(host, traffic.restless, N1);
+            see_published(host, traffic.restless, 1);
+        }
         expect_no_breach(host);
         host_observe(host,
                      (struct observation){.kind = OBSERVE_REVIEW, .flags = traffic.flags, .position = traffic.nodes});
