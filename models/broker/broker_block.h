@@ -168,7 +168,8 @@ struct channel {
     uint16_t published; /* 1 + the queue that its last publish entered; 0: none */
     uint64_t next_tag;  /* of the next delivery */
     uint32_t forwarded; /* publishes that another node has not confirmed yet */
-    uint32_t reserved2;
+    uint16_t cancels;   /* 1 + the slot of its lost, relayed client, whose CANCEL waits for the jobs; 0: none */
+    uint16_t reserved2;
 };
 
 struct consumer {

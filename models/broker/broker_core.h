@@ -301,6 +301,7 @@ void forward_send(struct step *step, uint16_t queue, uint16_t peer, uint16_t slo
 /* relay.c: consumers of queues that another node leads */
 bool relay_takes(const struct node *node, uint16_t slot, const struct frame *frame); /* a CONSUME must be relayed */
 void relay_begin(struct step *step, uint16_t slot, uint64_t hint); /* the connection has a new consumer */
+void relay_cancel(struct step *step, uint16_t slot);               /* tells the primary that the client is gone */
 void relay_end(struct step *step, uint16_t slot);                  /* the connection of the client ends */
 bool relay_is_due(const struct node *node, uint16_t slot);
 void relay_work(struct step *step, uint16_t slot);   /* if it is due; at most two outputs */

@@ -135,7 +135,7 @@ enum frame_flag {
     FRAME_AUTO_ACK = 16,
     FRAME_SETTLE = 32,  /* SHIP */
     FRAME_FIRST = 64,   /* SHIP, COPY, JOIN, COMMITTED; between nodes: CONSUME, ACK (relay.c) */
-    FRAME_LAST = 128,   /* COPY, JOIN, HELD */
+    FRAME_LAST = 128,   /* COPY, JOIN, HELD; between nodes: ACK (relay.c) */
     FRAME_COMMAND = 16, /* RAFT_ENTRY: the entry is a published message */
 };
 

@@ -5,7 +5,8 @@
  * primary treats it like any other consumer. Between the nodes, the place of a message identifies a delivery. The node
  * of the client numbers the deliveries, and keeps them in the channel of the client. When the client is gone, the node
  * sends a CANCEL, which the primary answers with NOT_LEADER. A new client in the same slot waits for this answer, so no
- * frame reaches the wrong client.
+ * frame reaches the wrong client. The CANCEL waits for a multiple acknowledgement that is still in progress, whose
+ * remaining ACKs have FIRST and LAST.
  *
  * The client keeps its connection and its messages when the primary changes. A place means the same on every replica,
  * so each node can tell the next primary which messages its clients have:
@@ -136,11 +137,22 @@ void relay_begin(struct step *step, uint16_t slot, uint64_t hint)
     relay_work(step, slot);
 }
 
+void relay_cancel(struct step *step, uint16_t slot)
+{
+    uint16_t queue = (uint16_t)(connection_at(step->node, slot)->relayed - 1);
+    relay_to_primary(step, queue, slot, (struct frame){.kind = FRAME_CANCEL});
+}
+
 void relay_end(struct step *step, uint16_t slot)
 {
     struct connection *connection = connection_at(step->node, slot);
     if (connection->relay & RELAY_OPEN) {
-        relay_to_primary(step, (uint16_t)(connection->relayed - 1), slot, (struct frame){.kind = FRAME_CANCEL});
+        const struct consumer *consumer = consumer_at(step->node, slot_consumer(step->node, slot));
+        struct channel *channel = channel_at(step->node, consumer->channel);
+        if (channel->first_job.at != 0)
+            channel->cancels = (uint16_t)(1 + slot);
+        else
+            relay_cancel(step, slot);
         connection->relay = RELAY_ENDS;
     }
     connection->relay &= RELAY_ENDS;
@@ -155,6 +167,11 @@ void relays_lost(struct node *node, uint16_t queue)
     work_done(node, WORK_REPORT, queue);
     forward->accepts = 0;
     forward->reported = 0;
+    for (struct channel_ref at = node->first_settling; at.at != 0; at = channel_at(node, at)->next_settling) {
+        struct channel *channel = channel_at(node, at);
+        if (channel->cancels != 0 && consumer_at(node, channel->consumers)->queue == queue)
+            channel->cancels = 0;
+    }
     for (uint16_t slot = 0; slot < node->peer_slots && forward->relays > 0; slot++) {
         struct connection *connection = connection_at(node, slot);
         if (connection->relayed != queue + 1u)
@@ -236,7 +253,11 @@ static void relay_answer(struct step *step, const struct channel *channel, uint6
     bool known = open && ((client->relay & RELAY_REPORTS) == 0 || tag < client->reported);
     bool requeues = (flags & FRAME_REQUEUE) != 0;
     mark_if(&step->node->marks, MARK_ANSWER_DURING_REPORT, open && (client->relay & RELAY_REPORTS) != 0);
-    if (known || (!requeues && forward_at(node, entry->queue)->accepts))
+    if (channel->cancels != 0 && channel->first_job.at != 0)
+        relay_to_primary(
+            step, entry->queue, (uint16_t)(channel->cancels - 1),
+            (struct frame){.kind = FRAME_ACK, .flags = flags | FRAME_FIRST | FRAME_LAST, .tag = entry->place});
+    else if (known || (!requeues && forward_at(node, entry->queue)->accepts))
         relay_to_primary(step, entry->queue, open ? channel->slot : 0,
                          (struct frame){.kind = FRAME_ACK,
                                         .flags = (uint8_t)(flags | (known ? 0 : FRAME_FIRST)),
@@ -426,14 +447,18 @@ static void relay_acked(struct step *step, uint16_t slot, const struct frame *fr
     struct channel_ref at = {0};
     if (replica_at(node, frame->queue)->leaves)
         return; /* the next primary will learn it */
-    if (!(frame->flags & FRAME_FIRST))
+    if (!(frame->flags & FRAME_FIRST) || (frame->flags & FRAME_LAST))
         at = relay_channel(node, slot, frame->channel);
+    if (at.at != 0 && (frame->flags & FRAME_LAST)) { /* its client is gone, so it takes no further messages */
+        consumer_at(node, channel_at(node, at)->consumers)->reports = 1;
+        dispatch_refresh(node, channel_at(node, at)->consumers);
+    }
     if (at.at != 0 && omap_get(&node->arena, &channel_at(node, at)->unacked, frame->tag) != 0) {
         settle_one(step, at, frame->tag, frame->flags);
         return;
     }
     relay_answered(step, frame);
-    if (at.at == 0)
+    if (at.at == 0 || (frame->flags & FRAME_LAST))
         return;
     struct consumer_ref consumer = channel_at(node, at)->consumers;
     CHECK(consumer_at(node, consumer)->unacked > 0);

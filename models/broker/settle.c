@@ -101,6 +101,18 @@ static void settling_remove_first(struct node *node)
     channel_settled(node, ref);
 }
 
+/* Sends the CANCEL that has waited for the jobs of a channel. False: the next step must do it. */
+static bool settling_cancel(struct step *step, struct channel *channel)
+{
+    if (channel->cancels == 0)
+        return true;
+    if (!step_afford(step, 1))
+        return false;
+    relay_cancel(step, (uint16_t)(channel->cancels - 1));
+    channel->cancels = 0;
+    return true;
+}
+
 void settle_backlog(struct step *step)
 {
     struct node *node = step->node;
@@ -109,6 +121,8 @@ void settle_backlog(struct step *step)
         uint64_t tag;
         uint8_t flags;
         if (!channel_next(node, channel_at(node, ref), &tag, &flags)) {
+            if (!settling_cancel(step, channel_at(node, ref)))
+                return;
             settling_remove_first(node);
             continue;
         }

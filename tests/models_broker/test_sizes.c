@@ -61,6 +61,23 @@ static void an_elected_node_announces_itself_before_it_prepares_its_messages(voi
     cluster_free(cluster);
 }
 
+static void a_multiple_acknowledgement_counts_although_its_relayed_client_leaves_at_once(void **state)
+{
+    (void)state;
+    struct cluster *cluster = cluster_with_messages(quorum_with((struct core_sizes){.step_work = 2}), 20);
+    cluster_open(cluster, 1, 1);
+    cluster_consume(cluster, 1, 1, 0);
+    cluster_run(cluster);
+    cluster_open(cluster, 0, 1);
+    cluster_consume(cluster, 0, 1, 0);
+    cluster_say(cluster, 1, 1, (struct frame){.kind = FRAME_ACK, .flags = FRAME_MULTIPLE, .tag = 19});
+    cluster_step(cluster, 1, (struct broker_input){.kind = INPUT_LOST, .connection = 1});
+    cluster_run(cluster);
+    assert_int_equal(cluster_take(cluster, 0, 1).message.sequence, 20);
+    cluster_expect_nothing(cluster, 0, 1);
+    cluster_free(cluster);
+}
+
 static bool ten_settled_messages_are_trimmed(uint32_t slack_bytes)
 {
     struct cluster *cluster =
@@ -97,6 +114,7 @@ int main(void)
         cmocka_unit_test(only_the_step_that_reaches_the_forwarding_limit_has_its_mark),
         cmocka_unit_test(a_step_delivers_no_more_than_its_work_permits),
         cmocka_unit_test(an_elected_node_announces_itself_before_it_prepares_its_messages),
+        cmocka_unit_test(a_multiple_acknowledgement_counts_although_its_relayed_client_leaves_at_once),
         cmocka_unit_test(the_slack_decides_when_a_log_is_trimmed),
         cmocka_unit_test(each_mark_has_a_description_and_a_name_of_its_own),
     };
