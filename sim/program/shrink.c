@@ -169,7 +169,8 @@ static void arrivals_simplify(struct shrinking *shrinking)
 {
     static const char *const others[] = {"arrivals", "closed-loop"};
     const struct tree_node *producers = tree_get(shrinking->tree, "producers");
-    for (guint i = 0; producers != NULL && i < producers->items->len; i += 2)
+    guint items = producers != NULL ? producers->items->len : 0; /* a taken candidate frees this tree */
+    for (guint i = 0; i < items; i += 2)
         for (guint other = 0; other < G_N_ELEMENTS(others); other++) {
             producers = tree_get(shrinking->tree, "producers");
             if (tree_get(producers->items->pdata[i + 1], others[other]) == NULL)
