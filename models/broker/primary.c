@@ -192,6 +192,8 @@ void primary_restart(const struct node *node, uint16_t queue, uint16_t peer)
     remote->state = REMOTE_REWINDS;
     remote->next--;
     remote->copied = history_epoch(node, queue, remote->next);
+    if (remote->copied == 0) /* forgotten; the replica has nothing to undo, so an upper bound serves as well */
+        remote->copied = replica_at(node, queue)->promised;
 }
 
 void primary_send(struct step *step, uint16_t queue, uint16_t peer, uint16_t slot)

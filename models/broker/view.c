@@ -130,15 +130,18 @@ void view_reported(struct step *step, uint16_t queue, uint16_t peer, const struc
     if (replica->lost != LOST_EPOCHS)
         return;
     replica->reported |= (uint16_t)(1u << peer);
-    if (replica_is_quorum(replica) &&
-        (view->data_epoch > replica->reached.epoch ||
-         (view->data_epoch == replica->reached.epoch && view->data_index > replica->reached.index)))
+    if (view->data_epoch > replica->reached.epoch ||
+        (view->data_epoch == replica->reached.epoch && view->data_index > replica->reached.index))
         replica->reached = (struct position){.epoch = view->data_epoch, .index = view->data_index};
     if (bits_count(replica->reported) < node->nodes)
         return;
+    /* A node without a replica can know the first view, although all replicas lost their first record. */
+    bool blank = replica->seen <= 1 && replica->view.version == 0 && replica->reached.epoch == 0;
+    if (!replica_is_quorum(replica))
+        replica->reached = (struct position){0};
     replica->lost = replica->reached.epoch != 0 ? LOST_MESSAGES : LOST_NOTHING;
     replica->reported = 0;
-    if (replica->seen == 0) { /* no node has any data */
+    if (blank) { /* no node has any data */
         view_initial(node, queue);
         replica->seen = 1;
     } else if (replica->seen > replica->promised) {

@@ -298,7 +298,8 @@ int journal_step(struct node *node, const struct broker_input *in, struct broker
 {
     struct step step = {.node = node, .in = in, .out.list = ret_outputs};
     recv_input(&step, in);
-    if (node->phase == PHASE_SERVES) {
+    /* The step before a BLOCKED may have filled other windows, too, and their BLOCKED is still to come. */
+    if (node->phase == PHASE_SERVES && in->kind != INPUT_BLOCKED) {
         for (uint16_t queue = 0; queue < node->queues; queue++)
             journal_group_work(&step, queue);
         fsync_start(&step);
