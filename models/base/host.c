@@ -245,7 +245,8 @@ static void *range_reserve(struct zone *zone, uint64_t bytes)
     pthread_once(&demand.once, demand_begin);
     void *range = NULL;
     if (bytes <= HEAP_MOST_BYTES) {
-        if (posix_memalign(&range, HEAP_ALIGNMENT, bytes) != 0)
+        range = aligned_alloc(HEAP_ALIGNMENT, (bytes + HEAP_ALIGNMENT - 1) / HEAP_ALIGNMENT * HEAP_ALIGNMENT);
+        if (range == NULL)
             host_out_of_memory();
         return memset(range, 0, bytes);
     }
