@@ -88,9 +88,12 @@ static bool keeps_messages(const struct promise_question *question)
 }
 
 /* Whether messages stay in order. Two deliveries can overtake each other if they go to two consumers, to the old and
- * the new connection of one consumer, from two replicas, or from the primaries before and after a failover. */
+ * the new connection of one consumer, from two replicas, or from the primaries before and after a failover. A
+ * crash can also lose a delivery that needs no acknowledgement, and its producer sends it again behind later ones. */
 static bool keeps_order(const struct promise_question *question)
 {
+    if (question->auto_ack && (question->crash || question->power_loss))
+        return false;
     bool fails_over = question->replication == REPLICATION_PASSIVE &&
                       (question->crash || question->power_loss || question->suspicion);
     return question->consumers == 1 && !question->disconnect && !question->consumer_crash && !fails_over &&
