@@ -163,7 +163,8 @@ static uint64_t disk_tear(struct disk *disk, uint64_t position, enum torn_kind t
     uint64_t after = disk_after(disk, position), half = (after - position) / 2;
     if (torn == TORN_NOTHING)
         return position;
-    if (torn == TORN_SHORT)
+    static const uint8_t zeros[RECORD_MESSAGE_BYTES]; /* a record that ends with them would stay whole */
+    if (torn == TORN_SHORT || memcmp(disk_at(disk, position + half), zeros, half) == 0)
         return position + half;
     memset(disk_at(disk, position + half), 0, after - position - half);
     return after;
