@@ -157,8 +157,8 @@ record:
 fidelity:
 	@tests/setup table
 	@$(MAKE) $(PARALLEL) crashq
-	@tests/live/table
-	@tests/fidelity ./crashq 500
+	@tests/fidelity
+	@$(if $(wildcard scenarios/data/recorded),tests/live/table,echo "The table of all cases needs recordings: make record")
 
 bench-live:
 	@tests/setup test live
