@@ -81,6 +81,8 @@ static const struct command commands[] = {
      "reduces the first one to a short scenario, as 'crashq shrink' does. Random faults are useful here: 'faults:\n"
      "[{chaos: {}}]'.\n"
      "\n"
+     "With --swarm, each seed also draws the faults and all keys that FILE leaves out: crashq hunt --swarm --for 60s\n"
+     "\n"
      "The results are written to out/NAME-hunt-SEED: result.json, and a directory for each cause. After Ctrl-C,\n"
      "--resume continues the search."},
     {"shrink", command_shrink, "RESULT", "jobs out force quiet",
