@@ -26,12 +26,17 @@ struct run_result { /* run_record.c stores each member for --resume */
     guint64 seed;
     struct measures *measures;
     struct history_totals totals;
-    struct breach first[PROPERTY_COUNT];
+    uint32_t breached;             /* bits of enum property */
+    struct breach *breaches;       /* one for each of these bits; see run_breach() */
     struct skipped_fault *skipped; /* by fault */
     char *failure;                 /* why the run stopped early, see run_stopped(); NULL: it did not */
     gboolean broken;               /* ... because a CHECK failed */
     gint64 wall_us;                /* duration of this run */
 };
+
+const struct breach *run_breach(const struct run_result *result, uint32_t property);
+/* The same for a change; adds the entry if it is missing. It is valid until the next call. */
+struct breach *run_breach_entry(struct run_result *result, uint32_t property);
 
 struct experiment {
     const struct scenario *scenario;

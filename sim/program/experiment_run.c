@@ -25,7 +25,9 @@ static void observer_sink(void *context, const struct history_event *event)
     if (event->kind != HISTORY_BREACH)
         return;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
-        struct breach *first = &observer->result->first[property];
+        if (((event->verdict->breached | event->verdict->violated) >> property & 1) == 0)
+            continue;
+        struct breach *first = run_breach_entry(observer->result, property);
         bool violated = (event->verdict->violated >> property & 1) != 0;
         if (violated && first->violations == 0)
             *first = (struct breach){.time_ns = event->time_ns, .message = event->verdict->violation};
@@ -78,6 +80,7 @@ void run_result_free(struct run_result *result)
     if (result == NULL)
         return;
     measures_free(result->measures);
+    g_free(result->breaches);
     g_free(result->skipped);
     g_free(result->failure);
     g_free(result);
@@ -95,8 +98,6 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
     gint64 began_us = g_get_monotonic_time();
     result->seed = seed;
     result->skipped = g_new0(struct skipped_fault, shape->scenario->fault_count);
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        result->first[property].time_ns = NS_NEVER;
     struct observer observer = {.recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
                                 .result = result};
     struct simulator_options options = {.seed = seed, .sink = observer_sink, .sink_context = &observer};
@@ -344,7 +345,7 @@ static void run_restore_loss(const struct experiment *experiment)
         guint32 broken = run_violated(experiment, result) | run_findings(experiment, result);
         if ((broken >> PROPERTY_DURABILITY & 1) == 0)
             continue;
-        if (result->first[PROPERTY_DURABILITY].time_ns == NS_NEVER)
+        if (run_breach(result, PROPERTY_DURABILITY)->time_ns == NS_NEVER)
             run_restore(experiment, result->seed);
         return;
     }

@@ -25,8 +25,8 @@ static const struct {
 static int64_t expectation_broke_ns(const struct scenario *scenario, const struct run_result *result, const char *path)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(counted); i++)
-        if (g_str_has_suffix(path, counted[i].ending) && result->first[counted[i].property].time_ns != NS_NEVER)
-            return result->first[counted[i].property].time_ns;
+        if (g_str_has_suffix(path, counted[i].ending) && run_breach(result, counted[i].property)->time_ns != NS_NEVER)
+            return run_breach(result, counted[i].property)->time_ns;
     const struct witness *witness = measures_witness(result->measures, path);
     return witness == NULL ? result->totals.simulated_ns : witness->time_ns + scenario->window_ns;
 }
@@ -77,9 +77,9 @@ static guint32 promise_broken(const struct experiment *experiment, const struct 
     guint32 violated = result->totals.violated, first = lost ? durability : 0;
     int64_t first_ns = NS_NEVER;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        if ((violated >> property & 1) != 0 && result->first[property].time_ns < first_ns) {
+        if ((violated >> property & 1) != 0 && run_breach(result, property)->time_ns < first_ns) {
             first = UINT32_C(1) << property;
-            first_ns = result->first[property].time_ns;
+            first_ns = run_breach(result, property)->time_ns;
         }
     return lost && first == UINT32_C(1) << PROPERTY_REPLICAS_AGREE ? durability : first;
 }

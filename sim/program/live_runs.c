@@ -45,14 +45,12 @@ void live_runs_add_file(struct live_runs *runs, char *name, char *text)
 
 static void breaches_note(const struct live_plan *plan, const GArray *events, struct run_result *result)
 {
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        result->first[property].time_ns = NS_NEVER;
     for (guint i = 0; i < events->len; i++) {
         const struct event *event = &g_array_index(events, struct event, i);
         if (event->kind != EVENT_LOST && event->kind != EVENT_BROKEN)
             continue;
         enum property property = event->kind == EVENT_LOST ? PROPERTY_DURABILITY : (enum property)event->value;
-        struct breach *first = &result->first[property];
+        struct breach *first = run_breach_entry(result, property);
         bool violated = live_is_promised(plan->shape, plan->broker->unpromised, event->queue, property);
         if (first->time_ns == NS_NEVER || (violated && first->violations == 0)) {
             *first = (struct breach){.time_ns = event->time_ns, .message = event->message};

@@ -220,7 +220,7 @@ char *report_message(const struct experiment *experiment, const struct message *
 static void breach_append(GString *text, const struct experiment *experiment, const struct run_result *result,
                           enum property property)
 {
-    const struct breach *first = &result->first[property];
+    const struct breach *first = run_breach(result, property);
     g_string_append_printf(text, "  seed %" G_GUINT64_FORMAT ": %s first broken at %.6f s", result->seed,
                            property_name(property), (double)first->time_ns / (double)NS_PER_S);
     g_autofree char *subject = violation_subject(experiment->shape, &first->message);
@@ -231,7 +231,7 @@ char *report_breaches(const struct experiment *experiment, const struct run_resu
 {
     GString *text = g_string_new(NULL);
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        if (result->first[property].time_ns != NS_NEVER)
+        if (run_breach(result, property)->time_ns != NS_NEVER)
             breach_append(text, experiment, result, (enum property)property);
     if (result->failure != NULL)
         g_string_append_printf(text, "  seed %" G_GUINT64_FORMAT ": stopped at %.6f s: %s\n", result->seed,
@@ -433,7 +433,7 @@ static void json_properties(struct json *json, const struct experiment *experime
 {
     json_open(json, "properties", '[');
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
-        const struct breach *first = &result->first[property];
+        const struct breach *first = run_breach(result, property);
         json_open(json, NULL, '{');
         json_string(json, "name", property_name(property));
         json_bool(json, "promised", (experiment->shape->promised >> property & 1) != 0);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "analysis/timeline.h"
+#include "models/base/bits.h"
 
 #define WORD_BYTES sizeof(guint64)
 
@@ -73,7 +74,8 @@ char *run_record_text(const struct experiment *experiment, const struct run_resu
 {
     GString *text = g_string_new(NULL);
     bytes_put(text, &result->totals, sizeof result->totals);
-    bytes_put(text, result->first, sizeof result->first);
+    word_put(text, result->breached);
+    bytes_put(text, result->breaches, bits_count(result->breached) * sizeof *result->breaches);
     bytes_put(text, result->skipped, experiment->scenario->fault_count * sizeof *result->skipped);
     string_put(text, result->failure);
     word_put(text, (guint64)result->broken);
@@ -212,7 +214,8 @@ struct run_result *run_record_read(struct experiment *experiment, guint64 seed, 
     struct run_result *result = g_new0(struct run_result, 1);
     result->seed = seed;
     bytes_take(&reader, &result->totals, sizeof result->totals);
-    bytes_take(&reader, result->first, sizeof result->first);
+    result->breached = (uint32_t)word_take(&reader);
+    result->breaches = block_take(&reader, bits_count(result->breached) * sizeof *result->breaches);
     result->skipped = block_take(&reader, experiment->scenario->fault_count * sizeof *result->skipped);
     result->failure = string_take(&reader);
     if (*result->failure == '\0')

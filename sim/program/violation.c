@@ -41,7 +41,7 @@ struct breach violation_first(const struct experiment *experiment, const struct 
     if (property == PROPERTY_DURABILITY && (result->totals.violated >> property & 1) == 0 &&
         run_lost_promised(experiment, result))
         return loss_of_analysis(experiment, result->measures);
-    return result->first[property];
+    return *run_breach(result, property);
 }
 
 static bool subject_has_client(const struct world_shape *shape, const struct message *subject)
