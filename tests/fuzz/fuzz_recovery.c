@@ -12,7 +12,8 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static const struct broker_config config = {
-    .nodes = 1, .queues = 2, .connections = 2, .unconfirmed_max = 16, .queue = {{.durable = 1}, {.durable = 1}}};
+    .nodes = 1, .queues = 2, .connections = 2, .unconfirmed_max = 16,
+    .queue = (struct queue_config[]){{.durable = 1}, {.durable = 1}}};
 
 struct boot {
     bool done;
