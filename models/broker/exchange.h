@@ -15,7 +15,7 @@
 #ifndef CRASHQ_EXCHANGE_H
 #define CRASHQ_EXCHANGE_H
 
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 
 #define EXCHANGE_NONE UINT32_MAX
 

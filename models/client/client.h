@@ -25,8 +25,8 @@
 #define CRASHQ_CLIENT_H
 
 #include "models/base/arena.h"
-#include "models/broker/broker.h"
-#include "models/broker/broker_io.h"
+#include "models/contract/contract.h"
+#include "models/contract/broker_io.h"
 
 #define CLIENT_LINKS_MAX ACTIVE_REPLICAS_MAX
 

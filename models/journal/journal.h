@@ -8,7 +8,7 @@
 #ifndef CRASHQ_JOURNAL_H
 #define CRASHQ_JOURNAL_H
 
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 
 uint64_t journal_block_bytes(const struct broker_config *config, uint64_t messages_max);
 uint32_t journal_log_slack_bytes(uint64_t block_bytes, uint32_t queues);

@@ -1,7 +1,7 @@
 #include "models/node/peers.h"
 
 #include "models/base/units.h"
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 
 #define CONNECT_NS (200 * NS_PER_MS)
 #define ATTEMPT_NS NS_PER_S /* a SYN is retransmitted after a second */

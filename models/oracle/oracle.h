@@ -8,8 +8,8 @@
 #define CRASHQ_ORACLE_H
 
 #include "models/base/arena.h"
-#include "models/broker/broker.h"
-#include "models/broker/broker_io.h"
+#include "models/contract/contract.h"
+#include "models/contract/broker_io.h"
 
 /* property_description() explains each of them in one line. */
 enum property {

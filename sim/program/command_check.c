@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "models/base/units.h"
-#include "sim/program/checked.h"
-#include "sim/program/cli.h"
-#include "sim/program/repro.h"
+#include "analysis/report/checked.h"
+#include "sim/cli/cli.h"
+#include "analysis/results/repro.h"
 #include "sim/scenario/load.h"
 
 /* The context of the callbacks of a check. */

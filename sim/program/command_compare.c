@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "analysis/timeline.h"
-#include "sim/program/compare.h"
-#include "sim/program/estimate.h"
-#include "sim/program/sweep.h"
+#include "analysis/report/compare.h"
+#include "sim/experiment/estimate.h"
+#include "analysis/report/sweep.h"
 #include "sim/scenario/load.h"
 
 static void compare_begin(struct comparing *comparing)

@@ -2,8 +2,8 @@
  * ".yaml". The folder can be left out. */
 #include <string.h>
 
-#include "sim/program/cli.h"
-#include "sim/program/shipped.h"
+#include "sim/cli/cli.h"
+#include "sim/cli/shipped.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 

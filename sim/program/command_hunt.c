@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "models/base/digest.h"
-#include "sim/program/hunt.h"
-#include "sim/program/shrink.h"
+#include "sim/search/hunt.h"
+#include "sim/search/shrink.h"
 #include "sim/scenario/yaml_tree.h"
 
 #define NAME_BYTES_MAX 230 /* of a directory; the text of a CHECK can be longer than file systems permit */

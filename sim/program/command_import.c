@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "sim/import/definitions.h"
-#include "sim/program/cli.h"
+#include "sim/cli/cli.h"
 #include "sim/scenario/text_file.h"
 
 int command_import(int argc, char **argv)

@@ -1,8 +1,8 @@
 /* crashq live: runs a scenario on a real broker, and prints the prediction beside the measurement. */
 #include "analysis/timeline.h"
 #include "sim/live/support.h"
-#include "sim/program/live_runs.h"
-#include "sim/program/stored.h"
+#include "sim/live/live_runs.h"
+#include "analysis/results/stored.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 

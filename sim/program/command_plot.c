@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/program/figure.h"
-#include "sim/program/figure_files.h"
-#include "sim/program/shipped.h"
+#include "analysis/figure/figure.h"
+#include "analysis/figure/figure_files.h"
+#include "sim/cli/shipped.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/text_file.h"
 

@@ -2,8 +2,8 @@
 #include <stdio.h>
 
 #include "analysis/json.h"
-#include "sim/program/cli.h"
-#include "sim/program/replay.h"
+#include "sim/cli/cli.h"
+#include "sim/replay/replay.h"
 #include "sim/scenario/load.h"
 
 static int replay_status(const struct replay *replay)

@@ -4,9 +4,9 @@
 
 #include "models/base/units.h"
 #include "sim/program/determinism.h"
-#include "sim/program/estimate.h"
-#include "sim/program/explicit_faults.h"
-#include "sim/program/sweep.h"
+#include "sim/experiment/estimate.h"
+#include "sim/search/explicit_faults.h"
+#include "analysis/report/sweep.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 

@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/program/replay.h"
-#include "sim/program/shrink.h"
+#include "sim/replay/replay.h"
+#include "sim/search/shrink.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 

@@ -3,11 +3,11 @@
 #include <string.h>
 
 #include "models/base/units.h"
-#include "sim/program/checked.h"
-#include "sim/program/cli.h"
-#include "sim/program/live_history.h"
-#include "sim/program/replay.h"
-#include "sim/program/trace_formats.h"
+#include "analysis/report/checked.h"
+#include "sim/cli/cli.h"
+#include "analysis/story/live_history.h"
+#include "sim/replay/replay.h"
+#include "analysis/story/trace_formats.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/value.h"

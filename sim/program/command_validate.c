@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "analysis/json.h"
-#include "sim/program/cli.h"
+#include "sim/cli/cli.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 

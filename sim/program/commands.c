@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/program/cli.h"
+#include "sim/cli/cli.h"
 #include "sim/program/describe.h"
 #include "sim/scenario/keys.h"
 

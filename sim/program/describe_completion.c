@@ -1,6 +1,6 @@
 /* The completion for bash. Where it offers no words, bash completes the names of files. */
 #include "sim/program/describe.h"
-#include "sim/program/figure.h"
+#include "analysis/figure/figure.h"
 
 static void command_print(const struct command *command)
 {

@@ -4,8 +4,8 @@
 
 #include <gsl/gsl_errno.h>
 
-#include "sim/program/cli.h"
-#include "sim/program/process.h"
+#include "sim/cli/cli.h"
+#include "sim/cli/process.h"
 
 #ifndef CRASHQ_COMMIT
 #define CRASHQ_COMMIT ""

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/program/cli.h"
+#include "sim/cli/cli.h"
 #include "sim/program/describe.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"

@@ -1,8 +1,8 @@
-#include "sim/program/sweep.h"
+#include "analysis/report/sweep.h"
 
 #include <stdio.h>
 
-#include "sim/program/estimate.h"
+#include "sim/experiment/estimate.h"
 #include "sim/scenario/load.h"
 
 static int sweep_write(const struct sweep *sweep, const char *directory, const char *json)

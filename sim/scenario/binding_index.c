@@ -5,7 +5,7 @@
  *   its exchange       if it has only wildcards, or belongs to a fanout exchange */
 #include "sim/scenario/binding_index.h"
 
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 
 enum label_kind { BY_KEY, BY_WORD, BY_EXCHANGE };
 

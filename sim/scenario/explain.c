@@ -3,7 +3,7 @@
  * yaml_tree.c prints it. */
 #include <string.h>
 
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
 

@@ -12,7 +12,7 @@
 
 #include <glib.h>
 
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 #include "sim/scenario/scenario.h"
 
 #define FIELD(type, field) .offset = offsetof(struct type, field), .bytes = sizeof(((struct type *)0)->field)

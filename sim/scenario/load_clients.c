@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "models/base/units.h"
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 #include "sim/scenario/column.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/value.h"

@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 #include "sim/scenario/loading.h"
 
 static_assert(SCENARIO_NO_EXCHANGE == UINT32_MAX, "a missing name gives 0 - 1");

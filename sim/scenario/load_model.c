@@ -1,7 +1,7 @@
 /* The key `model`: the protocol that the nodes run. The broker uses all keys. A replicated journal has no consumers,
  * and fixes most settings of its queues: all nodes keep all lines, and a majority has each line on disk before its
  * confirm. */
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 #include "sim/scenario/loading.h"
 
 static const struct {

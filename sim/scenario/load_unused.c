@@ -4,7 +4,7 @@
  * behaviour.
  *
  * Consumers that process duplicates of an active queue are noted as well. */
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/usage.h"
 

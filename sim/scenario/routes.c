@@ -4,7 +4,7 @@
  * (models/broker/exchange.c), so a mistake in one of the two breaks the property `routing`. */
 #include <string.h>
 
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 #include "sim/scenario/binding_index.h"
 #include "sim/scenario/loading.h"
 

@@ -8,7 +8,7 @@
 
 #include "models/base/limits.h"
 #include "models/base/variate.h"
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 #include "models/detector/detector.h"
 
 enum model_kind { /* sim/world/models.h */

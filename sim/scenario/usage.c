@@ -3,7 +3,7 @@
 #include <glib.h>
 #include <string.h>
 
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 
 static void source_add(struct usage *usage, GSList **sources, uint32_t from, uint32_t to)
 {

@@ -1,6 +1,6 @@
 #include "sim/world/event.h"
 
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 #include "sim/world/world.h"
 
 #define CLIENTS (FAULT_PRODUCERS | FAULT_CONSUMERS)

@@ -1,5 +1,5 @@
 /* The events of a world in the words of its users: published, confirmed, killed, elected. This is the only list.
- * `crashq trace`, counterexamples and replays tell these events (sim/program/story.c), and the key `when` of a fault
+ * `crashq trace`, counterexamples and replays tell these events (analysis/story/story.c), and the key `when` of a fault
  * waits for one of them (sim/run/triggers.c).
  *
  * An event follows from an action, from an observation or from something that an action made pending. The three
@@ -8,7 +8,7 @@
 #ifndef CRASHQ_EVENT_H
 #define CRASHQ_EVENT_H
 
-#include "models/broker/broker_io.h"
+#include "models/contract/broker_io.h"
 #include "sim/scenario/scenario.h"
 
 enum event_kind {

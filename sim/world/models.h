@@ -7,7 +7,7 @@
 #ifndef CRASHQ_MODELS_H
 #define CRASHQ_MODELS_H
 
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 
 /* broker.h describes the functions, beginning with broker_block_bytes(). */
 struct model {

@@ -19,7 +19,7 @@
 #ifndef CRASHQ_SHAPE_H
 #define CRASHQ_SHAPE_H
 
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 #include "models/client/client.h"
 #include "models/oracle/oracle.h"
 #include "sim/scenario/scenario.h"

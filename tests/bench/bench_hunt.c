@@ -11,7 +11,7 @@
 
 #include "models/base/check.h"
 #include "models/base/units.h"
-#include "sim/program/failure.h"
+#include "sim/search/failure.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
 #include "tests/bench/bench.h"

@@ -6,7 +6,7 @@
 
 #include "models/base/check.h"
 #include "models/base/units.h"
-#include "sim/program/experiment.h"
+#include "sim/experiment/experiment.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
 #include "tests/bench/bench.h"

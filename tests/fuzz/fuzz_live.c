@@ -2,9 +2,9 @@
 #include <unistd.h>
 
 #include "models/base/check.h"
-#include "sim/program/live_history.h"
-#include "sim/program/prediction.h"
-#include "sim/program/trace_formats.h"
+#include "analysis/story/live_history.h"
+#include "sim/live/prediction.h"
+#include "analysis/story/trace_formats.h"
 #include "sim/scenario/load.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

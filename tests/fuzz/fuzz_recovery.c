@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "models/base/digest.h"
-#include "models/broker/broker.h"
+#include "models/contract/contract.h"
 
 #define MESSAGES 512
 #define STEPS 100000

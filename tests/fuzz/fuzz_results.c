@@ -7,7 +7,7 @@
 #include <gsl/gsl_errno.h>
 
 #include "models/base/check.h"
-#include "sim/program/figure.h"
+#include "analysis/figure/figure.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -4,8 +4,8 @@
 #include <unistd.h>
 
 #include "models/base/check.h"
-#include "sim/program/run_record.h"
-#include "sim/program/seed_journal.h"
+#include "sim/experiment/run_record.h"
+#include "analysis/results/seed_journal.h"
 #include "sim/scenario/load.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/program/trace_formats.h"
+#include "analysis/story/trace_formats.h"
 #include "sim/scenario/load.h"
 
 /* Messages reach the followers every 100 ms, so the crash of a leader loses the newest ones. */

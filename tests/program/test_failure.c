@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "models/base/units.h"
-#include "sim/program/failure.h"
+#include "sim/search/failure.h"
 #include "sim/scenario/load.h"
 
 struct tried {

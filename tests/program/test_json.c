@@ -5,7 +5,7 @@
 #include <cmocka.h>
 
 #include "analysis/json.h"
-#include "sim/program/experiment.h"
+#include "sim/experiment/experiment.h"
 #include "sim/scenario/load.h"
 #include "tests/program/json_text.h"
 

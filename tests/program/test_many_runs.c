@@ -7,7 +7,7 @@
 /* cmocka.h requires the headers above */
 #include <cmocka.h>
 
-#include "sim/program/experiment.h"
+#include "sim/experiment/experiment.h"
 #include "sim/scenario/load.h"
 
 static const char lossy[] = "duration: 5s\n"

@@ -10,8 +10,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/program/checked.h"
-#include "sim/program/violation.h"
+#include "analysis/report/checked.h"
+#include "analysis/story/violation.h"
 #include "sim/scenario/load.h"
 
 static struct scenario *loaded(const char *text)

@@ -1,0 +1,44 @@
+/* The table of all kinds of figures. */
+#include "analysis/figure/figure.h"
+
+#include <string.h>
+
+const struct figure_kind figure_kinds[] = {
+    {"tradeoff", "lost messages and longest outage against confirm latency, one point for each variant",
+     figure_tradeoff, false},
+    {"compare", "differences to the first variant, seed by seed, with their intervals", figure_compare, false},
+    {"seeds", "distribution of measures over the seeds", figure_seeds, false},
+    {"sweep", "measures over one or two parameters that 'vary' lists", figure_sweep, false},
+    {"detector", "detection time against mistakes, while a timeout varies", figure_detector, false},
+    {"failover", "time from a fault until detection, election, first confirm and recovery", figure_failover, true},
+    {"availability", "outages over time, in the colour of the fault that caused them", figure_availability, true},
+    {"latency", "confirm latency by percentile, from 10 % to 99.99 %", figure_latency, false},
+    {"cdf", "share of confirms within a latency", figure_latency, false},
+    {"timeline", "offered and confirmed rate, confirm latency and waiting messages over time, with shaded faults",
+     figure_timeline, true},
+    {"live", "predicted beside measured, for a result of 'crashq live'", figure_live, true},
+    {NULL, NULL, NULL, false},
+};
+
+const struct figure_kind *figure_kind_find(const char *name)
+{
+    for (size_t i = 0; figure_kinds[i].name != NULL; i++)
+        if (strcmp(figure_kinds[i].name, name) == 0)
+            return &figure_kinds[i];
+    return NULL;
+}
+
+const struct figure_kind *figure_kind_fitting(const struct results *results)
+{
+    if (results->varied != NULL)
+        return figure_kind_find("sweep");
+    if (results->variants->len == 1 &&
+        g_hash_table_contains(((const struct result_variant *)results->variants->pdata[0])->values, "live.broker"))
+        return figure_kind_find("live");
+    if (results->variants->len > 1 &&
+        (results_differ(results, "messages.lost") || results_differ(results, "availability.publish.max_outage")))
+        return figure_kind_find("tradeoff");
+    if (results->comparisons->len == 1 && results->variants->len > 1)
+        return figure_kind_find("compare");
+    return figure_kind_find(results_seeds(results) > 1 ? "seeds" : "timeline");
+}

@@ -1,0 +1,167 @@
+/* Figures of the events of single runs: phases of failovers, and outages with their causes. */
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/text_value.h"
+#include "analysis/figure/figure.h"
+#include "analysis/results/stored_csv.h"
+#include "analysis/results/stored_json.h"
+
+/* The rows that fit on a page. */
+enum { FAILOVERS_MAX = 50, LANES_MAX = 14 };
+
+static int rows_check(const GPtrArray *rows, guint most)
+{
+    if (rows->len <= most)
+        return EXIT_HELD;
+    fprintf(stderr, "crashq: the figure would have %u rows, but %u fit on a page: choose variants with --only a,b\n",
+            rows->len, most);
+    return EXIT_USAGE;
+}
+
+static guint text_index(GPtrArray *texts, const char *text)
+{
+    guint index;
+    if (g_ptr_array_find_with_equal_func(texts, text, g_str_equal, &index))
+        return index;
+    g_ptr_array_add(texts, g_strdup(text));
+    return texts->len - 1;
+}
+
+/* ---- failover ---- */
+
+static const char *const phases[] = {"detected", "elected", "first_confirm", "recovery"};
+
+/* All failovers after one fault of one variant share a row. */
+static void failovers_write(struct drawing *drawing, const struct result_variant *variant, bool named, GPtrArray *rows,
+                            struct axis *axis)
+{
+    const char *fault;
+    for (guint i = 0; (fault = json_value_at(variant->values, "failover.%u.fault", i)) != NULL; i++) {
+        g_autofree char *row = named ? g_strdup_printf("%s: %s", variant->name, fault) : g_strdup(fault);
+        table_text(drawing, variant->name);
+        table_text(drawing, fault);
+        table_position(drawing, text_index(rows, row) + 1);
+        table_number(drawing, json_number_at(variant->values, "failover.%u.at", i));
+        for (size_t phase = 0; phase < G_N_ELEMENTS(phases); phase++) {
+            double seconds = json_number_at(variant->values, "failover.%u.%s", i, phases[phase]);
+            table_number(drawing, seconds);
+            axis_value(axis, seconds > 0 ? seconds : NAN);
+        }
+        table_row_end(drawing);
+    }
+}
+
+int figure_failover(struct drawing *drawing, const struct results *results)
+{
+    g_autoptr(GPtrArray) rows = g_ptr_array_new_with_free_func(g_free);
+    struct axis axis = {.unit = MEASURE_SECONDS, .ticks = 6};
+    table_begin(drawing, "failovers", "variant,fault,at,detected,elected,first_confirm,recovery");
+    for (guint i = 0; i < results->variants->len; i++)
+        failovers_write(drawing, results->variants->pdata[i], results->variants->len > 1, rows, &axis);
+    table_end(drawing);
+    if (!axis.values) {
+        fprintf(stderr, "crashq: the results have no failover: no fault stopped the leader of a queue with "
+                        "'replication: passive'\n");
+        return EXIT_USAGE;
+    }
+    script_strings(drawing->script, "row", rows);
+    g_string_append(drawing->script, "axis = ");
+    script_axis(drawing->script, 'x', &axis);
+    g_string_append(drawing->caption, "Time since the fault that stopped the leader.");
+    return rows_check(rows, FAILOVERS_MAX);
+}
+
+/* ---- availability ---- */
+
+static const char *const sides[] = {"publish", "delivery"};
+
+/* A variant has three lanes: faults, and outages of publishing and delivery. */
+enum { LANES = 3 };
+
+struct lanes {
+    struct drawing *drawing;
+    const char *variant;
+    guint first; /* lane of the faults, from 0 */
+    GPtrArray *causes;
+    struct axis axis;
+};
+
+static void lane_bar(struct lanes *lanes, guint lane, const char *kind, const char *cause, double begin, double end)
+{
+    struct drawing *drawing = lanes->drawing;
+    table_text(drawing, lanes->variant);
+    table_text(drawing, kind);
+    table_position(drawing, lanes->first + lane);
+    table_position(drawing, text_index(lanes->causes, cause) + 1);
+    table_number(drawing, begin);
+    table_number(drawing, end);
+    table_text(drawing, cause);
+    table_row_end(drawing);
+    axis_value(&lanes->axis, end);
+}
+
+static void outages_write(struct lanes *lanes, GHashTable *values)
+{
+    for (guint side = 0; side < G_N_ELEMENTS(sides); side++) {
+        const char *cause;
+        for (guint i = 0; (cause = json_value_at(values, "availability.%s.outages.%u.cause", sides[side], i)) != NULL;
+             i++)
+            lane_bar(lanes, side + 1, sides[side], cause,
+                     json_number_at(values, "availability.%s.outages.%u.start", sides[side], i),
+                     json_number_at(values, "availability.%s.outages.%u.end", sides[side], i));
+    }
+}
+
+static const char *fault_row(void *context, const struct csv_row *row)
+{
+    lane_bar(context, 0, "fault", row->texts[FAULTS_FAULT], row->numbers[FAULTS_BEGIN], row->numbers[FAULTS_END]);
+    return NULL;
+}
+
+/* The share of requests that succeeded, as text next to each lane. */
+static void shares_write(GPtrArray *shares, GHashTable *values)
+{
+    g_ptr_array_add(shares, g_strdup(""));
+    for (guint side = 0; side < G_N_ELEMENTS(sides); side++) {
+        char text[24];
+        double share = json_number_at(values, "availability.%s.requests", sides[side]);
+        text_share(share, text);
+        g_ptr_array_add(shares, g_strdup(share == 1 ? "100 %" : text));
+    }
+}
+
+int figure_availability(struct drawing *drawing, const struct results *results)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new(), causes = g_ptr_array_new_with_free_func(g_free),
+                         shares = g_ptr_array_new_with_free_func(g_free);
+    struct lanes lanes = {.drawing = drawing, .causes = causes, .axis = {.unit = MEASURE_SECONDS, .ticks = 6}};
+    int status = EXIT_HELD;
+    table_begin(drawing, "bars", "variant,kind,begin,end,cause");
+    for (guint i = 0; i < results->variants->len && status == EXIT_HELD; i++) {
+        const struct result_variant *variant = results->variants->pdata[i];
+        lanes.variant = variant->name;
+        lanes.first = i * LANES;
+        g_ptr_array_add(names, variant->name);
+        shares_write(shares, variant->values);
+        status = stored_csv_read(variant->directory, stored_json_format(variant->values), &faults_layout, fault_row,
+                                 &lanes);
+        outages_write(&lanes, variant->values);
+        axis_value(&lanes.axis, json_number_at(variant->values, "time.load"));
+    }
+    table_end(drawing);
+    script_strings(drawing->script, "row", names);
+    script_strings(drawing->script, "cause", causes);
+    script_strings(drawing->script, "share", shares);
+    lanes.axis.smallest = 0; /* always linear */
+    lanes.axis.least = 0;
+    g_string_append(drawing->script, "time_max = ");
+    script_number(drawing->script, lanes.axis.most);
+    g_string_append(drawing->script, "\naxis = ");
+    script_axis(drawing->script, 'x', &lanes.axis);
+    g_string_append(
+        drawing->caption,
+        "Faults, and outages in the colour of their cause. Right: requests that succeeded within the deadline.");
+    return status == EXIT_HELD ? rows_check(names, LANES_MAX) : status;
+}

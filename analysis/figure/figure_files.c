@@ -1,0 +1,115 @@
+#include "analysis/figure/figure_files.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* In these two functions, errno tells the reason of a failure. */
+static bool write_all(int to, const char *bytes, size_t size)
+{
+    for (size_t done = 0; done < size;) {
+        ssize_t written = write(to, bytes + done, size - done);
+        if (written < 0 && errno != EINTR)
+            return false;
+        done += (size_t)MAX(written, 0);
+    }
+    return true;
+}
+
+static bool read_all(int from, GString *bytes)
+{
+    for (;;) {
+        char block[4096];
+        ssize_t size = read(from, block, sizeof block);
+        if (size > 0)
+            g_string_append_len(bytes, block, size);
+        else if (size == 0 || errno != EINTR)
+            return size == 0;
+    }
+}
+
+/* Warnings of gnuplot are shown only if it fails. */
+static GString *gnuplot_run(const char *program, int script, int messages)
+{
+    const char *words[] = {program, "/dev/stdin", NULL};
+    g_autoptr(GError) error = NULL;
+    GPid child;
+    int output;
+    if (!g_spawn_async_with_pipes_and_fds(NULL, words, NULL, G_SPAWN_DO_NOT_REAP_CHILD, NULL, NULL, script, -1,
+                                          messages, NULL, NULL, 0, &child, NULL, &output, NULL, &error)) {
+        fprintf(stderr, "crashq: gnuplot failed: %s\n", error->message);
+        return NULL;
+    }
+    g_autoptr(GString) figure = g_string_new(NULL);
+    bool complete = read_all(output, figure);
+    close(output);
+    int status = 0;
+    if (waitpid(child, &status, 0) == child && status == 0 && complete && figure->len > 0)
+        return g_steal_pointer(&figure);
+    g_autoptr(GString) text = g_string_new(NULL);
+    bool told = lseek(messages, 0, SEEK_SET) == 0 && read_all(messages, text) && text->len > 0;
+    fprintf(stderr, "crashq: gnuplot failed: %s\n", told ? text->str : "it drew no complete figure");
+    return NULL;
+}
+
+GString *gnuplot_draw(const char *script)
+{
+    g_autofree char *program = g_find_program_in_path("gnuplot");
+    if (program == NULL) {
+        fprintf(stderr, "crashq: plot needs gnuplot. Install it: apt-get install gnuplot-nox\n");
+        return NULL;
+    }
+    int input = memfd_create("script", MFD_CLOEXEC);
+    int messages = memfd_create("messages", MFD_CLOEXEC);
+    GString *figure = NULL;
+    if (input >= 0 && messages >= 0 && write_all(input, script, strlen(script)) && lseek(input, 0, SEEK_SET) == 0)
+        figure = gnuplot_run(program, input, messages);
+    else
+        fprintf(stderr, "crashq: cannot write the script for gnuplot: %s\n", g_strerror(errno));
+    if (input >= 0)
+        close(input);
+    if (messages >= 0)
+        close(messages);
+    return figure;
+}
+
+static bool write_failed(const char *path, int reason)
+{
+    fprintf(stderr, "crashq: cannot write %s: %s\n", path, g_strerror(reason));
+    return false;
+}
+
+/* Writes the file under a temporary name, which it adds to `unfinished`. */
+static bool file_prepare(const struct figure_file *file, GPtrArray *unfinished)
+{
+    if (g_file_test(file->path, G_FILE_TEST_IS_DIR))
+        return write_failed(file->path, EISDIR);
+    g_autofree char *path = g_strdup_printf("%s.%d.new", file->path, (int)getpid());
+    int to = open(path, O_WRONLY | O_CREAT | O_EXCL, 0666);
+    if (to < 0)
+        return write_failed(file->path, errno);
+    g_ptr_array_add(unfinished, g_steal_pointer(&path));
+    int reason = write_all(to, file->bytes, file->size) && fsync(to) == 0 ? 0 : errno;
+    if (close(to) != 0 && reason == 0)
+        reason = errno;
+    return reason == 0 || write_failed(file->path, reason);
+}
+
+bool figure_files_write(const struct figure_file *files, size_t count)
+{
+    g_autoptr(GPtrArray) unfinished = g_ptr_array_new_with_free_func(g_free);
+    bool good = true;
+    for (size_t i = 0; i < count && good; i++)
+        good = file_prepare(&files[i], unfinished);
+    for (guint i = 0; i < unfinished->len; i++) {
+        if (good && rename(unfinished->pdata[i], files[i].path) != 0)
+            good = write_failed(files[i].path, errno);
+        if (!good)
+            unlink(unfinished->pdata[i]);
+    }
+    return good;
+}

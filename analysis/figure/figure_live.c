@@ -1,0 +1,83 @@
+/* The numbers for the figure of a live result: predicted beside measured, with a panel for each measure and a row for
+ * each queue. */
+#include <math.h>
+
+#include "analysis/figure/figure.h"
+#include "sim/live/prediction.h"
+#include "analysis/results/stored_json.h"
+
+#define ROWS_MAX 60
+
+static struct interval side_read(GHashTable *values, guint entry, const char *side)
+{
+    return (struct interval){.centre = json_number_at(values, "live.comparison.%u.%s.median", entry, side),
+                             .low = json_number_at(values, "live.comparison.%u.%s.low", entry, side),
+                             .high = json_number_at(values, "live.comparison.%u.%s.high", entry, side)};
+}
+
+/* Adds the name of each row that is not 0 on both sides. */
+static void panel_write(struct drawing *drawing, GHashTable *values, const char *path, guint panel, GPtrArray *rows,
+                        struct axis *axis)
+{
+    const char *queue;
+    for (guint i = 0; (queue = json_value_at(values, "live.comparison.%u.queue", i)) != NULL; i++) {
+        struct interval predicted = side_read(values, i, "predicted"), measured = side_read(values, i, "measured");
+        if (g_strcmp0(json_value_at(values, "live.comparison.%u.measure", i), path) != 0 ||
+            isnan(predicted.centre + measured.centre) || (predicted.high == 0 && measured.high == 0))
+            continue;
+        g_ptr_array_add(rows, (char *)queue);
+        table_text(drawing, path);
+        table_text(drawing, queue);
+        table_position(drawing, panel);
+        table_position(drawing, rows->len);
+        table_interval(drawing, &predicted);
+        table_interval(drawing, &measured);
+        table_number(drawing, g_strcmp0(json_value_at(values, "live.comparison.%u.verdict", i), "agrees") == 0);
+        table_row_end(drawing);
+        axis_interval(axis, &predicted);
+        axis_interval(axis, &measured);
+    }
+}
+
+int figure_live(struct drawing *drawing, const struct results *results)
+{
+    GHashTable *values =
+        results->variants->len == 1 ? ((const struct result_variant *)results->variants->pdata[0])->values : NULL;
+    const char *broker = values != NULL ? json_value_at(values, "live.broker") : NULL;
+    const char *version = broker != NULL ? json_value_at(values, "live.version") : NULL;
+    if (version == NULL) {
+        fprintf(stderr, "crashq: a figure of the kind live shows one result of 'crashq live'\n");
+        return EXIT_USAGE;
+    }
+    g_autoptr(GPtrArray) rows = g_ptr_array_new(), captions = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GString) panels = g_string_new("array axis[caption_count]\narray last[caption_count]\n");
+    table_begin(drawing, "pairs",
+                "measure,queue,predicted,predicted_low,predicted_high,measured,measured_low,measured_high,agrees");
+    for (size_t i = 0; i < COMPARED_MEASURES; i++) {
+        const char *path = compared_measures[i].path;
+        struct axis axis = {.unit = compared_measures[i].unit};
+        if (drawing->measures == NULL || g_strv_contains((const char *const *)drawing->measures, path))
+            panel_write(drawing, values, path, captions->len + 1, rows, &axis);
+        if (!axis.values)
+            continue;
+        g_ptr_array_add(captions, measure_title(path, &axis));
+        g_string_append_printf(panels, "last[%u] = %u\naxis[%u] = ", captions->len, rows->len, captions->len);
+        script_axis(panels, 'x', &axis);
+    }
+    table_end(drawing);
+    if (captions->len == 0 || rows->len > ROWS_MAX) {
+        fprintf(stderr,
+                "crashq: the result has %u compared values above 0, and a figure shows 1 to %d. Choose with --measure, "
+                "or try --kind timeline\n",
+                rows->len, ROWS_MAX);
+        return EXIT_USAGE;
+    }
+    g_autofree char *measured = g_strdup_printf("measured on %s %s", broker, version);
+    script_strings(drawing->script, "row", rows);
+    script_strings(drawing->script, "caption", captions);
+    g_string_append_printf(drawing->script, "%smeasured = ", panels->str);
+    script_string(drawing->script, measured);
+    g_string_append(drawing->caption, "Medians. Lines span 5 to 95 % of the simulated seeds, and all real runs. Counts "
+                                      "that are 0 on both sides are left out.");
+    return EXIT_HELD;
+}

@@ -1,0 +1,424 @@
+/* The figure of runs over time, with one column for each variant. */
+#include "analysis/figure/figure_timeline.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/results/stored_csv.h"
+#include "analysis/results/stored_json.h"
+
+#define COLUMNS_MAX 8
+
+static void fault_clear(void *fault)
+{
+    g_free(((struct timeline_fault *)fault)->name);
+}
+
+static void column_free(gpointer data)
+{
+    struct timeline_column *column = data;
+    g_free(column->directory);
+    g_free(column->variant);
+    g_array_unref(column->rows);
+    g_array_unref(column->faults);
+    g_free(column);
+}
+
+struct timeline_reading {
+    GPtrArray *columns;
+    const char *directory;
+    GStrv only; /* NULL: all variants */
+};
+
+static struct timeline_column *column_find(const struct timeline_reading *reading, const char *variant)
+{
+    for (guint i = 0; i < reading->columns->len; i++) {
+        struct timeline_column *column = reading->columns->pdata[i];
+        if (strcmp(column->directory, reading->directory) == 0 && strcmp(column->variant, variant) == 0)
+            return column;
+    }
+    return NULL;
+}
+
+static struct timeline_column *column_make(const struct timeline_reading *reading, const char *variant)
+{
+    struct timeline_column *column = column_find(reading, variant);
+    if (column != NULL)
+        return column;
+    column = g_new0(struct timeline_column, 1);
+    column->directory = g_strdup(reading->directory);
+    column->variant = g_strdup(variant);
+    column->rows = g_array_new(FALSE, FALSE, sizeof(struct timeline_point));
+    column->faults = g_array_new(FALSE, FALSE, sizeof(struct timeline_fault));
+    g_array_set_clear_func(column->faults, fault_clear);
+    g_ptr_array_add(reading->columns, column);
+    return column;
+}
+
+static bool reading_wants(const struct timeline_reading *reading, const char *variant)
+{
+    return reading->only == NULL || g_strv_contains((const char *const *)reading->only, variant);
+}
+
+static const char *timeline_row(void *context, const struct csv_row *row)
+{
+    const struct timeline_reading *reading = context;
+    struct timeline_point point;
+    if (!reading_wants(reading, row->texts[TIMELINE_VARIANT]))
+        return NULL;
+    memcpy(point.values, &row->numbers[TIMELINE_NUMBERS], sizeof point.values);
+    GArray *rows = column_make(reading, row->texts[TIMELINE_VARIANT])->rows;
+    double time = point.values[ROW_TIME];
+    if (rows->len == 0 ? time != 0 : time <= g_array_index(rows, struct timeline_point, rows->len - 1).values[ROW_TIME])
+        return "is not in the order of time, which begins at 0 for each variant";
+    g_array_append_val(rows, point);
+    return NULL;
+}
+
+static const char *faults_row(void *context, const struct csv_row *row)
+{
+    const struct timeline_reading *reading = context;
+    if (!reading_wants(reading, row->texts[FAULTS_VARIANT]))
+        return NULL;
+    struct timeline_column *column = column_find(reading, row->texts[FAULTS_VARIANT]);
+    if (column == NULL)
+        return "has a variant that timeline.csv does not have";
+    struct timeline_fault fault = {.name = g_strdup(row->texts[FAULTS_FAULT]),
+                                   .begin = row->numbers[FAULTS_BEGIN],
+                                   .end = row->numbers[FAULTS_END]};
+    g_array_append_val(column->faults, fault);
+    return NULL;
+}
+
+static void title_add(GPtrArray *titles, GHashTable *values)
+{
+    char *title = g_strdup_printf("%s, seed %s", json_value_at(values, "scenario"), json_value_at(values, "seed"));
+    if (g_ptr_array_find_with_equal_func(titles, title, g_str_equal, NULL))
+        g_free(title);
+    else
+        g_ptr_array_add(titles, title);
+}
+
+/* "SCENARIO, seed N" for each result, without duplicates */
+static char *timeline_title(const struct results *results)
+{
+    g_autoptr(GPtrArray) titles = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < results->comparisons->len; i++)
+        title_add(titles, results->comparisons->pdata[i]);
+    for (guint i = 0; i < results->variants->len; i++) {
+        const struct result_variant *variant = results->variants->pdata[i];
+        if (g_ptr_array_find_with_equal_func(results->directories, variant->directory, g_str_equal, NULL))
+            title_add(titles, variant->values);
+    }
+    g_ptr_array_add(titles, NULL);
+    return g_strjoinv("; ", (char **)titles->pdata);
+}
+
+/* The size of the text, if it is not given. */
+static double text_px(const struct figure_size *size)
+{
+    return size->font_px > 0 ? size->font_px : size->width_px > 0 ? 8 * 96 / 72.0 : 12;
+}
+
+/* The width of the panel of one column. plots/timeline.gp has the same margins. */
+static double panel_px(const struct figure_size *size, guint columns)
+{
+    double em = text_px(size);
+    if (size->width_px > 0)
+        return (size->width_px - (6.8 + 1.3) * em - 1.7 * em * (columns - 1)) / columns;
+    return (columns == 1 ? 34.3 : columns == 2 ? 22.2 : 16.5) * em;
+}
+
+int figure_timeline(struct drawing *drawing, const struct results *results)
+{
+    g_autoptr(GPtrArray) columns = g_ptr_array_new_with_free_func(column_free);
+    struct timeline_reading reading = {.columns = columns, .only = results->only};
+    int status = EXIT_HELD;
+    for (guint i = 0; i < results->directories->len && status == EXIT_HELD; i++) {
+        reading.directory = results->directories->pdata[i];
+        guint first;
+        g_ptr_array_find_with_equal_func(results->directories, reading.directory, g_str_equal, &first);
+        if (first < i) /* it was given twice */
+            continue;
+        guint64 format = g_array_index(results->formats, guint64, i);
+        status = stored_csv_read(reading.directory, format, &timeline_layout, timeline_row, &reading);
+        if (status == EXIT_HELD)
+            status = stored_csv_read(reading.directory, format, &faults_layout, faults_row, &reading);
+    }
+    if (status != EXIT_HELD)
+        return status;
+    if (columns->len == 0 || columns->len > COLUMNS_MAX) {
+        fprintf(stderr,
+                "crashq: the results have %u variants, but a timeline shows 1 to %d: choose them with --only a,b\n",
+                columns->len, COLUMNS_MAX);
+        return EXIT_USAGE;
+    }
+    if (panel_px(&drawing->size, columns->len) < 9 * text_px(&drawing->size)) {
+        fprintf(stderr,
+                "crashq: %u variants are too many for this --width: use a larger one, or choose variants with --only "
+                "a,b\n",
+                columns->len);
+        return EXIT_USAGE;
+    }
+    g_autofree char *title = timeline_title(results);
+    timeline_script(drawing, columns, title);
+    return EXIT_HELD;
+}
+
+/* ---- the script for gnuplot: ranges ---- */
+
+/* Confirms above this multiple of the offered rate are cut off, and the figure shows their highest rate as a number. */
+#define BURST_MAX 2
+
+struct ranges {
+    double time, time_step, window, offered, rate, latency_min, latency_max, queue;
+};
+
+static gboolean row_has_events(const struct timeline_point *row)
+{
+    const double *values = row->values;
+    return values[ROW_OFFERED] > 0 || values[ROW_CONFIRMED] > 0 || values[ROW_CONSUMED] > 0 || values[ROW_WAITING] > 0;
+}
+
+static void ranges_widen(struct ranges *ranges, const struct timeline_point *row)
+{
+    const double *values = row->values;
+    if (row_has_events(row))
+        ranges->time = fmax(ranges->time, values[ROW_TIME] + ranges->window);
+    ranges->rate = fmax(ranges->rate, fmax(values[ROW_OFFERED], values[ROW_CONFIRMED]));
+    ranges->offered = fmax(ranges->offered, values[ROW_OFFERED]);
+    ranges->queue = fmax(ranges->queue, values[ROW_WAITING]);
+    if (values[ROW_P50] > 0) {
+        ranges->latency_min = fmin(ranges->latency_min, values[ROW_P50]);
+        ranges->latency_max = fmax(ranges->latency_max, values[ROW_P99]);
+    }
+}
+
+/* The distance of about four ticks: 1, 2 or 5 times a power of ten. */
+static double tick_step(double length)
+{
+    double power = pow(10, floor(log10(length / 4))), rest = length / 4 / power;
+    return power * (rest <= 1.25 ? 1 : rest <= 2.5 ? 2 : rest <= 6 ? 5 : 10);
+}
+
+/* The latency axis covers whole powers of ten. The time axis ends with the last activity. */
+static struct ranges figure_ranges(const GPtrArray *columns)
+{
+    struct ranges ranges = {.window = 1, .rate = 1, .latency_min = INFINITY, .queue = 5};
+    for (guint i = 0; i < columns->len; i++) {
+        const GArray *rows = ((const struct timeline_column *)columns->pdata[i])->rows;
+        if (rows->len > 1)
+            ranges.window = g_array_index(rows, struct timeline_point, 1).values[ROW_TIME];
+        for (guint row = 0; row < rows->len; row++)
+            ranges_widen(&ranges, &g_array_index(rows, struct timeline_point, row));
+    }
+    if (isinf(ranges.latency_min))
+        ranges.latency_min = ranges.latency_max = 1e-3;
+    ranges.latency_min = pow(10, floor(log10(ranges.latency_min)));
+    ranges.latency_max = pow(10, floor(log10(ranges.latency_max)) + 1);
+    ranges.time = fmax(ranges.time, ranges.window);
+    if (ranges.offered > 0) /* the burst after an outage would flatten everything else */
+        ranges.rate = fmin(ranges.rate, BURST_MAX * ranges.offered);
+    ranges.time_step = tick_step(ranges.time);
+    return ranges;
+}
+
+/* ---- data ---- */
+
+static void script_ranges(GString *script, const struct ranges *ranges)
+{
+    const struct {
+        const char *name;
+        double value;
+    } rows[] = {{"time_max", ranges->time},
+                {"time_step", ranges->time_step},
+                {"window", ranges->window},
+                {"rate_max", ranges->rate},
+                {"queue_max", ranges->queue},
+                {"latency_min", ranges->latency_min},
+                {"latency_max", ranges->latency_max},
+                {"rate_step", tick_step(ranges->rate)},
+                {"queue_step", tick_step(ranges->queue)}};
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
+        g_string_append_printf(script, "%s = ", rows[i].name);
+        script_number(script, rows[i].value);
+        g_string_append_c(script, '\n');
+    }
+}
+
+/* The title of a column: the name of the variant, or the name of the directory for a run outside a comparison. If two
+ * variants have the same name, both. */
+static char *column_name(const GPtrArray *columns, const struct timeline_column *column)
+{
+    g_autofree char *directory = g_path_get_basename(column->directory);
+    guint same = 0, together = 0;
+    for (guint i = 0; i < columns->len; i++) {
+        const struct timeline_column *other = columns->pdata[i];
+        same += strcmp(other->variant, column->variant) == 0;
+        together += strcmp(other->directory, column->directory) == 0;
+    }
+    if (strcmp(column->variant, "base") == 0 && together == 1)
+        return g_strdup(directory);
+    return same > 1 ? g_strdup_printf("%s %s", directory, column->variant) : g_strdup(column->variant);
+}
+
+/* Queue lengths are those at the end of a window, so an additional first row holds the value at the start of the
+ * run. */
+static void script_rows(GString *script, const struct timeline_column *column, double window)
+{
+    static const int shown[] = {ROW_TIME, ROW_OFFERED, ROW_CONFIRMED, ROW_P50, ROW_P99, ROW_WAITING};
+    script_number(script, -window);
+    g_string_append(script, "NaN NaN NaN NaN 0\n");
+    for (guint row = 0; row < column->rows->len; row++) {
+        for (size_t i = 0; i < G_N_ELEMENTS(shown); i++)
+            script_number(script, g_array_index(column->rows, struct timeline_point, row).values[shown[i]]);
+        g_string_append_c(script, '\n');
+    }
+    g_string_append(script, "\n\n");
+}
+
+/* The highest rate of a column if the axis ends below it. The first row is invisible; gnuplot does not accept an empty
+ * data set. */
+static void script_peak(GString *script, const struct timeline_column *column, const struct ranges *ranges)
+{
+    const struct timeline_point *peak = NULL;
+    for (guint row = 0; row < column->rows->len; row++) {
+        const struct timeline_point *point = &g_array_index(column->rows, struct timeline_point, row);
+        if (point->values[ROW_CONFIRMED] > (peak != NULL ? peak->values[ROW_CONFIRMED] : ranges->rate))
+            peak = point;
+    }
+    g_string_append(script, "-9 0\n");
+    if (peak != NULL) {
+        script_number(script, peak->values[ROW_TIME]);
+        script_number(script, peak->values[ROW_CONFIRMED]);
+        g_string_append_c(script, '\n');
+    }
+    g_string_append(script, "\n\n");
+}
+
+/* ---- names of faults ---- */
+
+enum { LABEL_LINES = 3 };
+
+struct label {
+    double from, to;
+    guint line;
+    bool again;     /* an earlier fault has the same name */
+    bool leftwards; /* right-aligned, because there is no space to the right */
+    bool placed;
+};
+
+static bool line_free(const GArray *placed, const struct label *label)
+{
+    for (guint i = 0; i < placed->len; i++) {
+        const struct label *other = &g_array_index(placed, struct label, i);
+        if (other->line == label->line && other->from < label->to && label->from < other->to)
+            return false;
+    }
+    return true;
+}
+
+/* Uses the first line on which the label does not overlap another one. If there is none, only the first label of a name
+ * is drawn, over another one. */
+static void label_place(struct label *label, GArray *placed)
+{
+    while (label->line < LABEL_LINES && !line_free(placed, label))
+        label->line++;
+    label->placed = !label->again || label->line < LABEL_LINES;
+    label->line %= LABEL_LINES;
+    if (label->placed)
+        g_array_append_val(placed, *label);
+}
+
+/* Places a label for each fault. `panel` is the width of the panel, relative to the size of the text. Repeated names
+ * come last and get the remaining space. Free the result with g_free(). */
+static struct label *labels_place(const struct timeline_column *column, double time_max, double panel)
+{
+    guint count = column->faults->len;
+    struct label *labels = g_new0(struct label, count);
+    g_autoptr(GHashTable) names = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GArray) placed = g_array_new(FALSE, FALSE, sizeof *labels);
+    for (guint i = 0; i < count; i++) {
+        const struct timeline_fault *fault = &g_array_index(column->faults, struct timeline_fault, i);
+        double room = (0.6 * (double)g_utf8_strlen(fault->name, -1) + 0.5) * time_max / panel;
+        labels[i].again = !g_hash_table_add(names, fault->name);
+        labels[i].leftwards = fault->begin + room > time_max && fault->begin > room;
+        labels[i].from = fault->begin - (labels[i].leftwards ? room : 0);
+        labels[i].to = labels[i].from + room;
+    }
+    for (int again = 0; again <= 1; again++)
+        for (guint i = 0; i < count; i++)
+            if (labels[i].again == again)
+                label_place(&labels[i], placed);
+    return labels;
+}
+
+/* A fault without duration is drawn as a thin line. The first row is invisible; gnuplot does not accept an empty data
+ * set. */
+static void script_faults(GString *script, const struct timeline_column *column, double time_max, double panel)
+{
+    g_autofree struct label *labels = labels_place(column, time_max, panel);
+    g_string_append(script, "\"\" -9 -9 0 0\n");
+    for (guint i = 0; i < column->faults->len; i++) {
+        const struct timeline_fault *fault = &g_array_index(column->faults, struct timeline_fault, i);
+        script_text(script, labels[i].placed ? fault->name : "");
+        g_string_append_c(script, ' ');
+        script_number(script, fault->begin);
+        script_number(script, fmin(time_max, fmax(fault->end, fault->begin + time_max / 300)));
+        g_string_append_printf(script, "%u %d\n", labels[i].line, labels[i].leftwards);
+    }
+    g_string_append(script, "\n\n");
+}
+
+/* ---- the whole script ---- */
+
+/* The rows of timeline.csv, for the CSV file of the figure. */
+static void table_points(GString *table, const GPtrArray *columns)
+{
+    g_string_append(table, "variant,time,offered,confirmed,consumed,confirm_p50,confirm_p99,queue_length\n");
+    for (guint i = 0; i < columns->len; i++) {
+        const struct timeline_column *column = columns->pdata[i];
+        for (guint row = 0; row < column->rows->len; row++) {
+            csv_append(table, column->variant);
+            for (guint value = 0; value < ROW_VALUES; value++) {
+                double number = g_array_index(column->rows, struct timeline_point, row).values[value];
+                char digits[G_ASCII_DTOSTR_BUF_SIZE];
+                g_string_append_printf(table, ",%s",
+                                       isnan(number) ? "" : g_ascii_formatd(digits, sizeof digits, "%.9g", number));
+            }
+            g_string_append_c(table, '\n');
+        }
+    }
+}
+
+void timeline_script(struct drawing *drawing, const GPtrArray *columns, const char *title)
+{
+    GString *script = drawing->script;
+    struct ranges ranges = figure_ranges(columns);
+    guint count = columns->len;
+    double em = text_px(&drawing->size), panel = panel_px(&drawing->size, count);
+    g_string_append_printf(script, "columns = %u\narray names[%u]\npanel = ", count, count);
+    script_number(script, panel);
+    g_string_append(script, "\ntimeline_em = ");
+    script_number(script, em);
+    g_string_append(script, "\ntitle = ");
+    script_string(script, title);
+    for (guint i = 0; i < count; i++) {
+        g_autofree char *name = column_name(columns, columns->pdata[i]);
+        g_string_append_printf(script, "names[%u] = ", i + 1);
+        script_string(script, name);
+    }
+    script_ranges(script, &ranges);
+    g_string_append(script, "$rows << END_OF_DATA\n");
+    for (guint i = 0; i < count; i++)
+        script_rows(script, columns->pdata[i], ranges.window);
+    g_string_append(script, "END_OF_DATA\n$peaks << END_OF_DATA\n");
+    for (guint i = 0; i < count; i++)
+        script_peak(script, columns->pdata[i], &ranges);
+    g_string_append(script, "END_OF_DATA\n$faults << END_OF_DATA\n");
+    for (guint i = 0; i < count; i++)
+        script_faults(script, columns->pdata[i], ranges.time, panel / em);
+    g_string_append(script, "END_OF_DATA\n");
+    table_points(drawing->table, columns);
+}

@@ -1,0 +1,145 @@
+#include "analysis/story/live_history.h"
+
+#include <math.h>
+
+#include "analysis/csv.h"
+#include "sim/live/prediction.h"
+#include "analysis/results/stored_csv.h"
+#include "analysis/results/stored_json.h"
+#include "sim/scenario/load.h"
+
+#define TIME_MAX_S 1e9
+
+enum { TIME, EVENT, ACTOR, PEER, MESSAGE, QUEUE, FAULT, VALUE };
+static const struct csv_layout history_layout = {
+    .file = LIVE_HISTORY_FILE,
+    .columns = {{"time", CSV_NUMBER},
+                {"event", CSV_TEXT},
+                {"actor", CSV_TEXT_OR_EMPTY},
+                {"peer", CSV_TEXT_OR_EMPTY},
+                {"message", CSV_TEXT_OR_EMPTY},
+                {"queue", CSV_TEXT_OR_EMPTY},
+                {"fault", CSV_TEXT_OR_EMPTY},
+                {"value", CSV_NUMBER}},
+    .unquoted = "fault",
+};
+
+/* The text for a number in a column; "": there is no such number. */
+static const char *column_name(const struct world_shape *shape, int column, uint32_t index)
+{
+    const struct scenario *scenario = shape->scenario;
+    switch (column) {
+    case EVENT:
+        return index < EVENT_KINDS ? event_rows[index].name : "";
+    case QUEUE:
+        return index < scenario->queue_count ? scenario->queues[index].name : "";
+    case FAULT:
+        return index < scenario->fault_count ? scenario->faults[index].name : "";
+    default:
+        return index < shape->actor_count ? shape->actors[index].name : "";
+    }
+}
+
+char *live_history_text(const struct world_shape *shape, const GArray *events)
+{
+    GString *text = g_string_new(NULL);
+    for (int column = TIME; column <= VALUE; column++)
+        g_string_append_printf(text, "%s%c", history_layout.columns[column].name, column < VALUE ? ',' : '\n');
+    for (guint i = 0; i < events->len; i++) {
+        const struct event *event = &g_array_index(events, struct event, i);
+        const uint32_t numbers[] = {[EVENT] = event->kind, event->actor, event->peer, UINT32_MAX,
+                                    event->queue,          event->fault};
+        g_autofree char *message = event->message.sequence > 0 ? message_name(shape, &event->message) : g_strdup("");
+        g_string_append_printf(text, "%.6f", (double)event->time_ns / 1e9);
+        for (int column = EVENT; column < VALUE; column++)
+            csv_append(g_string_append_c(text, ','),
+                       column == MESSAGE ? message : column_name(shape, column, numbers[column]));
+        g_string_append_printf(text, ",%" G_GUINT64_FORMAT "\n", event->value);
+    }
+    return g_string_free(text, FALSE);
+}
+
+struct reading {
+    const struct world_shape *shape;
+    GArray *events;
+    bool unknown; /* a name */
+};
+
+static uint32_t column_read(struct reading *reading, const struct csv_row *row, int column)
+{
+    const char *name;
+    for (uint32_t i = 0; (name = column_name(reading->shape, column, i))[0] != '\0'; i++)
+        if (g_str_equal(name, row->texts[column]))
+            return i;
+    reading->unknown |= row->texts[column][0] != '\0';
+    return UINT32_MAX;
+}
+
+static const char *history_row(void *context, const struct csv_row *row)
+{
+    struct reading *reading = context;
+    const struct world_shape *shape = reading->shape;
+    struct event event = event_new(column_read(reading, row, EVENT), column_read(reading, row, ACTOR));
+    event.peer = column_read(reading, row, PEER);
+    event.queue = (uint16_t)column_read(reading, row, QUEUE);
+    event.fault = column_read(reading, row, FAULT);
+    if (reading->unknown)
+        return "has a name that the scenario lacks";
+    if ((row->texts[MESSAGE][0] != '\0' || event_rows[event.kind].about == ABOUT_MESSAGE) &&
+        (!message_parse(shape, row->texts[MESSAGE], &event.message) ||
+         shape->actors[event.message.producer].kind != CLIENT_PRODUCER))
+        return "names no message of the scenario";
+    if ((event.actor == UINT32_MAX && event.kind != EVENT_LOST) ||
+        (event.fault == UINT32_MAX && (event.kind == EVENT_FAULT_BEGAN || event.kind == EVENT_FAULT_ENDED)))
+        return "lacks its actor or its fault";
+    if (row->numbers[TIME] < 0 || row->numbers[TIME] > TIME_MAX_S || row->numbers[VALUE] < 0 ||
+        row->numbers[VALUE] >= PROPERTY_COUNT)
+        return "has a number that no event has";
+    event.time_ns = llround(row->numbers[TIME] * 1e9);
+    event.value = (uint64_t)row->numbers[VALUE];
+    event.message.route = event.queue;
+    event.lost = event.kind == EVENT_LOST;
+    g_array_append_val(reading->events, event);
+    return NULL;
+}
+
+int live_history_read(const char *directory, const struct world_shape *shape, GArray *events)
+{
+    return stored_csv_read(directory, CRASHQ_FORMAT, &history_layout, history_row,
+                           &(struct reading){.shape = shape, .events = events});
+}
+
+static bool file_is_in(const char *directory, const char *name)
+{
+    g_autofree char *path = g_build_filename(directory, name, NULL);
+    return g_file_test(path, G_FILE_TEST_EXISTS);
+}
+
+bool live_result_is(const char *directory)
+{
+    return !file_is_in(directory, "repro.yaml") &&
+           (file_is_in(directory, MEASURED_FILE) || file_is_in(directory, LIVE_HISTORY_FILE));
+}
+
+struct scenario *live_result_open(const char *directory, char **ret_run, int *ret_status)
+{
+    bool of_run = file_is_in(directory, LIVE_HISTORY_FILE), io_error = false;
+    g_autofree char *result = g_build_filename(directory, of_run ? ".." : NULL, NULL);
+    g_autofree char *file = g_build_filename(result, "scenario.yaml", NULL);
+    g_autoptr(GHashTable) values = stored_json_read(result, ret_status);
+    g_autoptr(GPtrArray) problems = NULL;
+    if (values == NULL)
+        return NULL;
+    struct scenario *scenario =
+        scenario_load_variant(file, json_value_at(values, "live.variant"), NULL, &problems, &io_error);
+    if (scenario == NULL) {
+        cli_problems_print(problems);
+        *ret_status = io_error ? EXIT_IO : EXIT_USAGE;
+        return NULL;
+    }
+    const char *seed = json_value_at(values, "seed");
+    *ret_run = of_run ? g_strdup(directory)
+                      : g_strdup_printf("%s/" LIVE_RUN_DIRECTORY, directory,
+                                        g_ascii_strtoull(seed != NULL ? seed : "", NULL, 10));
+    return scenario;
+}

@@ -1,0 +1,288 @@
+#include "analysis/story/story.h"
+
+#include <string.h>
+
+#include "models/base/check.h"
+
+/* A publish that waits for its confirm, or a record that waits for an fsync. */
+struct waiting {
+    uint64_t position; /* publish number, or end of the record in the log */
+    struct message message;
+};
+
+struct story {
+    const struct world_shape *shape;
+    story_listener listener;
+    void *context;
+    int64_t time_ns;
+    GHashTable *publishes; /* connection -> GArray of struct waiting */
+    GArray **records;      /* [node], of struct waiting */
+    bool hears_fsyncs;     /* otherwise no record is added, because it would wait forever */
+    bool tells_fsyncs;     /* ... when they start */
+    bool wiped;            /* the present action destroys a disk */
+    GArray *held;          /* of struct event: a crash and its consequences, until the fault that caused it is known */
+    struct role_seen *roles; /* by role_index() */
+    uint32_t *stops;         /* by actor: 1 + the fault that is stopping it; 0: none */
+};
+
+static void waiting_free(gpointer array)
+{
+    g_array_unref(array);
+}
+
+/* The world reports fsyncs only if a node can lose power. */
+static bool shape_reports_fsyncs(const struct world_shape *shape)
+{
+    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
+        if (shape->oracle.tracks_log && shape->scenario->queues[queue].fsync != FSYNC_NEVER)
+            return true;
+    return false;
+}
+
+/* There are as many fsyncs as messages, so they are told only if a fault waits for one. */
+static bool fault_waits_for_fsync(const struct scenario *scenario)
+{
+    for (uint32_t fault = 0; fault < scenario->fault_count; fault++)
+        if (scenario->faults[fault].when.given && scenario->faults[fault].when.event == EVENT_FSYNC_STARTED)
+            return true;
+    return false;
+}
+
+struct story *story_new(const struct world_shape *shape, story_listener listener, void *context)
+{
+    struct story *story = g_new0(struct story, 1);
+    story->shape = shape;
+    story->listener = listener;
+    story->context = context;
+    story->publishes = g_hash_table_new_full(NULL, NULL, NULL, waiting_free);
+    story->records = g_new0(GArray *, shape->node_count);
+    for (uint32_t node = 0; node < shape->node_count; node++)
+        story->records[node] = g_array_new(FALSE, FALSE, sizeof(struct waiting));
+    story->hears_fsyncs = shape_reports_fsyncs(shape);
+    story->tells_fsyncs = shape->purpose == SHAPE_RUN && fault_waits_for_fsync(shape->scenario);
+    story->held = g_array_new(FALSE, FALSE, sizeof(struct event));
+    story->roles = g_new0(struct role_seen, shape->node_count * shape->scenario->queue_count);
+    story->stops = g_new0(uint32_t, shape->actor_count);
+    return story;
+}
+
+/* ---- events ---- */
+
+static void tell_held(struct story *story)
+{
+    for (guint i = 0; i < story->held->len; i++)
+        story->listener(story->context, &g_array_index(story->held, struct event, i));
+    g_array_set_size(story->held, 0);
+}
+
+static void tell(struct story *story, struct event event)
+{
+    event.time_ns = story->time_ns;
+    if (story->held->len > 0)
+        g_array_append_val(story->held, event);
+    else
+        story->listener(story->context, &event);
+}
+
+/* Tells that the event happened to this message. */
+static void tell_message(struct story *story, struct event event, const struct message *message)
+{
+    event.message = *message;
+    event.queue = message->route;
+    tell(story, event);
+}
+
+/* ---- observations ---- */
+
+static void record_add(struct story *story, const struct observation *seen)
+{
+    struct waiting record = {.position = seen->position, .message = seen->message};
+    if (seen->position > 0 && story->hears_fsyncs)
+        g_array_append_val(story->records[seen->actor], record);
+}
+
+static void tell_synced(struct story *story, const struct observation *seen)
+{
+    GArray *records = story->records[seen->actor];
+    guint synced = 0;
+    while (synced < records->len && g_array_index(records, struct waiting, synced).position <= seen->position)
+        tell_message(story, event_new(EVENT_WRITTEN, seen->actor),
+                     &g_array_index(records, struct waiting, synced++).message);
+    g_array_remove_range(records, 0, synced);
+}
+
+/* Waits for the fault that caused it, unless this is the end of a graceful stop. */
+static void hold_crash(struct story *story, struct event event)
+{
+    bool node = shape_is_node(story->shape, event.actor);
+    if (story->stops[event.actor] != 0)
+        event.fault = story->stops[event.actor] - 1;
+    story->stops[event.actor] = 0;
+    event.time_ns = story->time_ns;
+    event.value = node && story->wiped;
+    if (node)
+        g_array_set_size(story->records[event.actor], 0);
+    g_array_append_val(story->held, event);
+}
+
+static void tell_observation(struct story *story, const struct observation *seen, const struct world *world)
+{
+    struct event events[EVENTS_OF_OBSERVATION];
+    uint32_t count = events_of_observation(world, story->roles, seen, events);
+    for (uint32_t i = 0; i < count; i++)
+        if (seen->kind == OBSERVE_CRASHED)
+            hold_crash(story, events[i]);
+        else
+            tell(story, events[i]);
+    if (seen->kind == OBSERVE_APPENDED)
+        record_add(story, seen);
+    else if (seen->kind == OBSERVE_SYNCED)
+        tell_synced(story, seen);
+}
+
+static void tell_breaches(struct story *story, const struct observation *seen, uint32_t broken, uint32_t breaches,
+                          const struct message *subject)
+{
+    uint32_t told = story->shape->purpose == SHAPE_CHECK ? story->shape->scenario->check.properties : UINT32_MAX;
+    for (uint32_t properties = broken & told; properties != 0; properties &= properties - 1) {
+        uint32_t property = (uint32_t)__builtin_ctz(properties);
+        bool anywhere = seen->kind == OBSERVE_REVIEW || seen->kind == OBSERVE_QUIET;
+        struct event event =
+            event_new(property == PROPERTY_DURABILITY ? EVENT_LOST : EVENT_BROKEN, anywhere ? UINT32_MAX : seen->actor);
+        event.message = *subject;
+        event.queue = subject->route;
+        event.value = event.kind == EVENT_BROKEN ? property : 0;
+        event.lost = (broken & (broken - 1)) == 0 ? breaches : 1;
+        tell(story, event);
+    }
+}
+
+/* One crash can break a promise in one queue, and the same property in another queue that does not promise it. */
+static void tell_verdict(struct story *story, const struct observation *seen, const struct verdict *verdict)
+{
+    uint32_t found = verdict->breached & ~verdict->violated;
+    tell_breaches(story, seen, verdict->violated, verdict->violations, &verdict->violation);
+    if (verdict->breaches > verdict->violations)
+        tell_breaches(story, seen, found != 0 ? found : verdict->breached, verdict->breaches - verdict->violations,
+                      &verdict->message);
+}
+
+/* ---- frames and fsyncs ---- */
+
+/* Confirms name only the number of the publish on its connection. */
+static GArray *publishes_of(struct story *story, uint32_t connection)
+{
+    GArray *publishes = g_hash_table_lookup(story->publishes, GUINT_TO_POINTER(connection));
+    if (publishes == NULL) {
+        publishes = g_array_new(FALSE, FALSE, sizeof(struct waiting));
+        g_hash_table_insert(story->publishes, GUINT_TO_POINTER(connection), publishes);
+    }
+    return publishes;
+}
+
+static void tell_confirm(struct story *story, const struct event *event, const struct pending *pending)
+{
+    const struct frame *frame = pending->frame;
+    GArray *publishes = publishes_of(story, pending->connection);
+    for (guint i = 0; i < publishes->len;) {
+        struct waiting publish = g_array_index(publishes, struct waiting, i);
+        if (publish.position != frame->tag && !((frame->flags & FRAME_MULTIPLE) && publish.position < frame->tag)) {
+            i++;
+            continue;
+        }
+        g_array_remove_index(publishes, i);
+        tell_message(story, *event, &publish.message);
+    }
+}
+
+static void tell_pending(struct story *story, const struct pending *pending, const struct world *world)
+{
+    struct event event;
+    if (pending->kind == PENDING_CLOSED)
+        g_hash_table_remove(story->publishes, GUINT_TO_POINTER(pending->connection));
+    if (event_of_pending(world, pending, &event)) {
+        if (event_rows[event.kind].about == ABOUT_MESSAGE)
+            tell_confirm(story, &event, pending);
+        else if (event.kind != EVENT_FSYNC_STARTED || story->tells_fsyncs)
+            tell(story, event);
+    }
+    if (pending->kind != PENDING_FRAME || pending->frame->kind != FRAME_PUBLISH || pending->frame->tag == 0)
+        return;
+    struct waiting publish = {.position = pending->frame->tag, .message = pending->frame->message};
+    g_array_append_val(publishes_of(story, pending->connection), publish);
+}
+
+/* ---- actions ---- */
+
+void story_applied(struct story *story, int64_t time_ns, const struct action *action, const struct world *world,
+                   const struct world_effects *effects)
+{
+    tell_held(story);
+    story->time_ns = time_ns;
+    story->wiped = action->kind == ACTION_CRASH && action->torn == TORN_WIPED;
+    struct event event;
+    if (event_of_action(story->shape, action, &event))
+        tell(story, event);
+    bool sent = false; /* a node that crashes in the middle of a step sent its frames before */
+    for (uint32_t i = 0; i <= effects->observation_count; i++) {
+        bool over = i == effects->observation_count || effects->observations[i].kind == OBSERVE_CRASHED;
+        for (uint32_t frame = 0; over && !sent && frame < effects->pending_count; frame++)
+            tell_pending(story, &effects->pending[frame], world);
+        sent |= over;
+        if (i == effects->observation_count)
+            break;
+        tell_observation(story, &effects->observations[i], world);
+        tell_verdict(story, &effects->observations[i], &effects->verdicts[i]);
+    }
+    if (story->shape->purpose == SHAPE_CHECK) /* no fault follows */
+        tell_held(story);
+}
+
+/* In a run, no action makes these observations. */
+static bool is_made_by_simulator(const struct observation *seen)
+{
+    return seen->kind == OBSERVE_HEARTBEAT || seen->kind == OBSERVE_CHECK || seen->kind == OBSERVE_REVIEW ||
+           seen->kind == OBSERVE_QUIET || seen->kind == OBSERVE_LOG;
+}
+
+void story_recorded(struct story *story, const struct history_event *event)
+{
+    if (event->kind == HISTORY_BREACH && is_made_by_simulator(event->observation)) {
+        tell_held(story);
+        story->time_ns = event->time_ns;
+        tell_verdict(story, event->observation, event->verdict);
+    }
+    if (event->kind != HISTORY_FAULT_BEGINS && event->kind != HISTORY_FAULT_ENDS)
+        return;
+    story->time_ns = event->time_ns;
+    bool begins = event->kind == HISTORY_FAULT_BEGINS;
+    bool crashes = (fault_effects(&story->shape->scenario->faults[event->fault]) & FAULT_CRASHES) != 0;
+    struct event *held = story->held->len > 0 ? &g_array_index(story->held, struct event, 0) : NULL;
+    if (begins && held != NULL && held->actor == event->actor && held->fault == UINT32_MAX) {
+        held->fault = event->fault;
+        tell_held(story);
+        return;
+    }
+    tell_held(story);
+    if (!begins && crashes)
+        return; /* the restart tells it */
+    if (crashes)
+        story->stops[event->actor] = event->fault + 1;
+    struct event told = event_new(begins ? EVENT_FAULT_BEGAN : EVENT_FAULT_ENDED, event->actor);
+    told.peer = event->value == event->actor ? UINT32_MAX : event->value;
+    told.fault = event->fault;
+    tell(story, told);
+}
+
+void story_free(struct story *story)
+{
+    tell_held(story);
+    g_array_unref(story->held);
+    g_hash_table_unref(story->publishes);
+    for (uint32_t node = 0; node < story->shape->node_count; node++)
+        g_array_unref(story->records[node]);
+    g_free(story->records);
+    g_free(story->roles);
+    g_free(story->stops);
+    g_free(story);
+}

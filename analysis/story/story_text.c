@@ -1,0 +1,234 @@
+/* The words of a story: the texts of events and frames, and the names of messages. */
+#include <string.h>
+
+#include "models/base/check.h"
+#include "analysis/story/story.h"
+#include "sim/scenario/text_file.h"
+
+/* ---- frames ---- */
+
+const struct message *frame_message(const struct frame *frame)
+{
+    return frame_has_message(frame) && frame->message.sequence > 0 ? &frame->message : NULL;
+}
+
+char *frame_text(const struct world_shape *shape, const struct frame *frame)
+{
+    static const char *const texts[FRAME_KINDS] = {
+        [FRAME_PUBLISH] = "publishes",
+        [FRAME_CONFIRM] = "confirms",
+        [FRAME_RETURN] = "returns",
+        [FRAME_CONSUME] = "subscribes",
+        [FRAME_DELIVER] = "delivers",
+        [FRAME_ACK] = "acknowledges",
+        [FRAME_NOT_LEADER] = "is not the leader",
+        [FRAME_JOIN] = "reports which messages it has",
+        [FRAME_ASK_VOTE] = "asks for a vote",
+        [FRAME_VOTE] = "votes for it",
+        [FRAME_RECORD] = "sends the new set of replicas",
+        [FRAME_RECORDED] = "has stored the set of replicas",
+        [FRAME_SHIP] = "replicates",
+        [FRAME_SHIPPED] = "has all copies so far",
+        [FRAME_COPY] = "copies",
+        [FRAME_KEEP] = "lists messages that still exist",
+        [FRAME_REWIND] = "asks to undo the last changes",
+        [FRAME_FENCED] = "knows a newer term",
+        [FRAME_RAFT_TERM] = "does not lead",
+        [FRAME_RAFT_PRE_VOTE] = "asks whether it would get a vote",
+        [FRAME_RAFT_PRE_VOTED] = "would vote for it",
+        [FRAME_RAFT_VOTE] = "asks for a vote",
+        [FRAME_RAFT_VOTED] = "votes for it",
+        [FRAME_RAFT_APPEND] = "tells how far the log is committed",
+        [FRAME_RAFT_ENTRY] = "replicates",
+        [FRAME_RAFT_APPENDED] = "has all entries so far",
+        [FRAME_RAFT_MISMATCH] = "has another log",
+        [FRAME_RAFT_TAKE_OVER] = "hands over the leadership",
+        [FRAME_FORWARD] = "forwards",
+        [FRAME_COMMITTED] = "confirms all messages so far",
+        [FRAME_CANCEL] = "ends a subscription",
+        [FRAME_FLOW] = "stops or continues the publisher",
+        [FRAME_HELD] = "reports a message that a consumer has",
+        [FRAME_REPORTED] = "has reported the messages of all consumers",
+    };
+    bool refuses = frame->kind == FRAME_VOTE && (frame->flags & FRAME_NEGATIVE) != 0;
+    bool settles = frame->kind == FRAME_SHIP && (frame->flags & FRAME_SETTLE) != 0;
+    bool fails = frame->kind == FRAME_SHIP && (frame->flags & FRAME_REQUEUE) != 0;
+    bool begins = (frame->kind == FRAME_SHIP && (frame->flags & FRAME_FIRST) != 0) ||
+                  (frame->kind == FRAME_RAFT_ENTRY && !frame_has_message(frame));
+    bool copies = frame->kind == FRAME_COPY && (frame->flags & (FRAME_FIRST | FRAME_LAST)) != 0;
+    const struct message *message = frame_message(frame);
+    g_autofree char *name = message != NULL ? message_name(shape, message) : NULL;
+    return g_strdup_printf("%s%s%s",
+                           refuses   ? "refuses its vote"
+                           : begins  ? "begins its term"
+                           : copies  ? (frame->flags & FRAME_FIRST ? "begins a copy" : "has completed the copy")
+                           : settles ? "replicates the removal of"
+                           : fails   ? "replicates the failed delivery of"
+                                     : texts[frame->kind],
+                           message != NULL    ? " "
+                           : settles || fails ? " a message"
+                                              : "",
+                           message != NULL ? name : "");
+}
+
+/* ---- events ---- */
+
+char *message_name(const struct world_shape *shape, const struct message *message)
+{
+    const char *producer = message->producer < shape->actor_count ? shape->actors[message->producer].name : "?";
+    if (message->epoch == 0)
+        return g_strdup_printf("%s/%" G_GUINT64_FORMAT, producer, message->sequence);
+    return g_strdup_printf("%s+%u/%" G_GUINT64_FORMAT, producer, message->epoch, message->sequence);
+}
+
+gboolean message_parse(const struct world_shape *shape, const char *name, struct message *ret_message)
+{
+    for (uint32_t actor = shape->node_count; actor < shape->actor_count; actor++) {
+        const char *producer = shape->actors[actor].name;
+        if (!g_str_has_prefix(name, producer))
+            continue;
+        char *at = (char *)(uintptr_t)name + strlen(producer);
+        struct message message = {.producer = actor};
+        if (*at == '+')
+            message.epoch = (uint32_t)g_ascii_strtoull(at + 1, &at, 10);
+        if (*at == '/' && g_ascii_string_to_unsigned(at + 1, 10, 1, G_MAXUINT64, &message.sequence, NULL)) {
+            *ret_message = message;
+            return TRUE;
+        }
+    }
+    return FALSE;
+}
+
+static void put_nodes(GString *text, const struct world_shape *shape, uint64_t nodes)
+{
+    const char *between = "";
+    for (uint32_t node = 0; node < shape->node_count; node++)
+        if ((nodes >> node & 1) != 0) {
+            g_string_append_printf(text, "%s%s", between, shape->actors[node].name);
+            between = ", ";
+        }
+}
+
+static void put_fault(GString *text, const struct world_shape *shape, const struct event *event)
+{
+    if (event->fault == UINT32_MAX)
+        return;
+    const struct scenario_fault *fault = &shape->scenario->faults[event->fault];
+    bool alone = event->kind == EVENT_FAULT_BEGAN || event->kind == EVENT_FAULT_ENDED;
+    g_string_append_printf(text, alone ? "fault '%s'" : " by fault '%s'", fault->name);
+    if (fault->when.given && event->kind != EVENT_FAULT_ENDED)
+        g_string_append_printf(text, " (%s)", fault->when.text);
+}
+
+static void put_loss(GString *text, const struct world_shape *shape, const struct event *event)
+{
+    if (event->lost > 1)
+        g_string_append_printf(text, " and %u more are lost", event->lost - 1);
+    else
+        g_string_append(text, " is lost");
+    if ((event->value & LOST_NEVER_STORED) != 0)
+        g_string_append(text, ": no node has stored it");
+    if ((uint32_t)event->value == 0)
+        return;
+    bool removed = (event->value & LOST_REMOVED) != 0;
+    bool all = (uint32_t)event->value == (UINT64_C(1) << shape->node_count) - 1 && shape->node_count > 1;
+    g_string_append(text, removed || all ? ": " : ": only ");
+    put_nodes(text, shape, (uint32_t)event->value);
+    g_string_append(text, removed                             ? " removed it before a consumer received it"
+                          : (event->value & LOST_MEMORY) != 0 ? " had it, but not on disk"
+                                                              : " had it");
+}
+
+static const struct scenario_producer *event_producer(const struct world_shape *shape, const struct event *event)
+{
+    return &shape->scenario->producers[shape->actors[event->message.producer].group];
+}
+
+static void put_exchange(GString *text, const struct world_shape *shape, const struct event *event)
+{
+    const struct scenario_producer *producer = event_producer(shape, event);
+    if (producer->exchange == SCENARIO_NO_EXCHANGE)
+        return;
+    g_string_append_printf(text, " for exchange %s", shape->scenario->exchanges[producer->exchange].name);
+    if (producer->routing_key == NULL)
+        return;
+    g_autofree char *key = text_escaped(producer->routing_key, "");
+    g_string_append_printf(text, ", key %s", key);
+}
+
+/* The message or the client that a broken property is about, and its queue if there are several. */
+static void put_subject(GString *text, const struct world_shape *shape, const struct event *event)
+{
+    uint32_t client = event->message.producer;
+    g_autofree char *name = message_name(shape, &event->message);
+    if (shape->scenario->queue_count > 1 && event->queue < shape->scenario->queue_count)
+        g_string_append_printf(text, " in %s", shape->scenario->queues[event->queue].name);
+    if (event->message.sequence > 0)
+        g_string_append_printf(text, " (%s)", name);
+    else if (client >= shape->node_count && client < shape->actor_count)
+        g_string_append_printf(text, " (%s)", shape->actors[client].name);
+}
+
+static void put_item(GString *text, const struct world_shape *shape, const struct event *event, char item)
+{
+    if (item == 'm') {
+        g_autofree char *name = message_name(shape, &event->message);
+        g_string_append(text, name);
+    } else if (item == 'q') {
+        bool exists = event->queue < shape->scenario->queue_count;
+        g_string_append(text, exists ? shape->scenario->queues[event->queue].name : "no queue");
+    } else if (item == 'e') {
+        put_exchange(text, shape, event);
+    } else if (item == 'i') {
+        bool several = event->kind == EVENT_LOST ? shape->scenario->queue_count > 1
+                                                 : event_producer(shape, event)->further_count > 0;
+        if (several && event->queue < shape->scenario->queue_count)
+            g_string_append_printf(text, " in %s", shape->scenario->queues[event->queue].name);
+    } else if (item == 'p') {
+        g_string_append(text, event->peer < shape->actor_count ? shape->actors[event->peer].name : "?");
+    } else if (item == 'n') {
+        put_nodes(text, shape, event->value);
+    } else if (item == 'v') {
+        g_string_append_printf(text, "%" G_GUINT64_FORMAT, event->value);
+    } else if (item == 'c') { /* the end of the text: a line may add other peers */
+        if (event->peer < shape->actor_count)
+            g_string_append_printf(text, " on the link to %s", shape->actors[event->peer].name);
+    } else if (item == 'd') {
+        g_string_append(text, !shape_is_node(shape, event->actor) ? ""
+                              : event->value != 0                 ? ", lost its disk"
+                              : event->kind == EVENT_KILLED       ? ", written data kept"
+                                                                  : ", lost the data that was not on disk");
+    } else if (item == 'k') {
+        g_string_append(text, event->value ? ", in memory only" : "");
+    } else if (item == 'u') {
+        bool routed = event_producer(shape, event)->queue < shape->scenario->queue_count;
+        g_string_append(text, routed ? "" : " and dropped it, because no queue has its routing key");
+    } else if (item == 'a') {
+        g_string_append(text, event->value ? " again" : "");
+    } else if (item == 'r') {
+        g_string_append(text, event->value ? "rejected" : "acknowledged");
+    } else if (item == 'x') {
+        g_string_append(text, event->value ? ", because its delivery failed too often" : "");
+    } else if (item == 'o') {
+        put_subject(text, shape, event);
+    } else if (item == 'l') {
+        put_loss(text, shape, event);
+    } else if (item == 'f') {
+        put_fault(text, shape, event);
+    } else {
+        CHECK(item == 'b');
+        g_string_append(text, property_name((enum property)event->value));
+    }
+}
+
+char *event_text(const struct world_shape *shape, const struct event *event)
+{
+    GString *text = g_string_new(NULL);
+    for (const char *at = event_rows[event->kind].text; *at != '\0'; at++) {
+        if (*at == '%')
+            put_item(text, shape, event, *++at);
+        else
+            g_string_append_c(text, *at);
+    }
+    return g_string_free(text, FALSE);
+}

@@ -1,0 +1,211 @@
+/* The broker core: exchanges, queues, confirms, dispatch, acknowledgements, a log, recovery and replication.
+ * models/broker/README.md lists its behaviours and the clauses of AMQP that they follow.
+ *
+ * Life cycle: broker_init() on a zeroed block, then one step for each input, beginning with INPUT_BOOT. After a crash,
+ * the host clears the block, initialises it again and boots it with the log that has survived. Until its recovery is
+ * complete (OBSERVE_RECOVERY_DONE), a node closes every connection that is opened to it. A node that refuses its log
+ * does so for ever.
+ *
+ * A publish is confirmed when each queue that it was routed to has made it as safe as declared. A persistent message in
+ * a durable queue waits for the fsync of its record (fsync each, group) or only for its append (background, never).
+ * Other messages are confirmed at once. Each publish gets one answer; answers have no particular order. Deliveries do
+ * not wait for an fsync, as in RabbitMQ's classic queues.
+ *
+ * A message that was recovered from the log carries the redelivered flag, because the log does not show whether it was
+ * delivered before.
+ *
+ * Deviation from AMQP 0-9-1: a channel error, such as the ack of an unknown delivery tag, closes the whole
+ * connection. */
+#ifndef CRASHQ_BROKER_H
+#define CRASHQ_BROKER_H
+
+#include "models/base/arena.h"
+#include "models/contract/broker_io.h"
+
+enum exchange_type { EXCHANGE_DIRECT, EXCHANGE_FANOUT, EXCHANGE_TOPIC }; /* see exchange.h */
+
+enum fsync_policy {
+    FSYNC_EACH,       /* an fsync starts at once; records that are written during an fsync share the next one */
+    FSYNC_GROUP,      /* the same, but it starts fsync_interval_ns after the first record that waits for it, or later */
+    FSYNC_BACKGROUND, /* the same, but a message is confirmed when it is appended */
+    FSYNC_NEVER,      /* left to the operating system; a message is confirmed when it is appended */
+};
+
+/* Whether the confirm of a message waits for its fsync. */
+static inline bool fsync_before_confirm(uint8_t policy)
+{
+    return policy < FSYNC_BACKGROUND;
+}
+
+enum dispatch_policy {                        /* selects among the consumers that can take a message: */
+                       DISPATCH_ROUND_ROBIN,  /* each in turn */
+                       DISPATCH_RANDOM,       /* one at random */
+                       DISPATCH_LEAST_LOADED, /* the one with the fewest unacknowledged messages; equal ones in turn */
+                       DISPATCH_TWO_CHOICES,  /* two at random, then the one with fewer unacknowledged messages */
+                       DISPATCH_WEIGHTED,     /* in proportion to their weights, evenly spread */
+                       DISPATCH_CONSISTENT_HASH, /* by the producer of the message */
+};
+#define DISPATCH_POLICIES (DISPATCH_CONSISTENT_HASH + 1)
+#define CONSUMER_WEIGHT_MAX 1000
+
+enum replication {
+    REPLICATION_NONE,    /* only on the node `first` */
+    REPLICATION_ACTIVE,  /* clients publish to every replica and read from all; the replicas do not communicate */
+    REPLICATION_PASSIVE, /* a primary decides the order and ships to its backups */
+};
+
+enum confirm_after {                        /* PASSIVE: required in addition to the primary's own fsync */
+                     CONFIRM_AFTER_PRIMARY, /* nothing: asynchronous */
+                     CONFIRM_AFTER_ONE,     /* one backup of the in-sync set has the message: semi-synchronous */
+                     CONFIRM_AFTER_ALL,     /* every member of the in-sync set has it */
+                     /* a majority of the replicas has it, as in a Raft group. All replicas always count as in sync */
+                     CONFIRM_AFTER_MAJORITY,
+};
+
+enum unavailable {                     /* the answer to publishes while no node serves the queue */
+                   UNAVAILABLE_BUFFER, /* NOT_LEADER: the publisher keeps the message and tries again */
+                   UNAVAILABLE_REJECT, /* a negative confirm */
+                   UNAVAILABLE_DROP,   /* a confirm, although the message is discarded */
+};
+
+#define DELIVERY_LIMIT_MAX 250
+
+struct queue_config {
+    uint8_t durable;     /* it survives a restart, with its persistent messages */
+    uint8_t fsync;       /* enum fsync_policy. Durable queues on the same node share its log, with the strictest policy:
+                            EACH, then GROUP, then BACKGROUND */
+    uint8_t dispatch;    /* enum dispatch_policy */
+    uint8_t replication; /* enum replication */
+    uint8_t confirm_after;     /* enum confirm_after */
+    uint8_t catch_up;          /* PASSIVE: a returning replica is brought up to date; otherwise it stays away */
+    uint16_t replicas;         /* bit per node */
+    int64_t fsync_interval_ns; /* FSYNC_GROUP, FSYNC_BACKGROUND */
+    int64_t ship_every_ns;     /* PASSIVE: operations are shipped in batches, at multiples of this time; 0: at once */
+    int64_t ship_delay_ns;     /* PASSIVE: each operation is shipped after this delay; 0: at once */
+    /* PASSIVE: a replica stands for election so long after it has lost the leader. 0: one of them at once, unless
+       CONFIRM_AFTER_MAJORITY */
+    int64_t election_min_ns, election_max_ns;
+    int64_t suspicion_min_ns, suspicion_max_ns; /* ... if its failure detector gave the leader up (INPUT_SILENT) */
+    uint16_t first; /* the node that serves it (NONE), or its first primary; one of `replicas` */
+    /* PASSIVE: with fewer replicas in sync, the primary rejects publishes, and confirms none that it has; 0: any */
+    uint16_t min_in_sync;
+    uint8_t unavailable;     /* NONE, PASSIVE: enum unavailable */
+    uint8_t hasty;           /* CONFIRM_AFTER_MAJORITY: a replica stands even if a majority has a leader (elect.c) */
+    uint16_t delivery_limit; /* a message is removed when its delivery fails more often (failures.c); 0: never */
+};
+
+/* The queues that messages of one exchange and routing key enter: queue_number[first .. first + count), ascending. */
+struct route_config {
+    uint32_t first, count;
+};
+
+enum partition_handling {
+    PARTITION_PAUSE_MINORITY, /* a majority elects the primary; a primary that reaches no majority stops serving */
+    PARTITION_IGNORE,         /* a replica that misses the primary takes over, and needs no majority */
+};
+
+/* Internal sizes. Small ones make rare paths common. 0: the default. The host applies the first two. */
+struct core_sizes {
+    uint32_t operations;      /* see operations_max in struct broker_config */
+    uint32_t window_frames;   /* frames on their way in one direction, before the sender is blocked; at least 2 */
+    uint32_t log_slack_bytes; /* dead bytes in a log that are not worth a trim; at least RECORD_MESSAGE_BYTES */
+    uint32_t step_work;       /* messages that one step moves: 2 to STEP_WORK_MAX */
+    uint32_t forwarded;       /* unconfirmed publishes that a node forwards for a connection, before it must wait */
+    uint32_t raft_window;     /* unacknowledged entries of a Raft group on their way to a node */
+};
+
+struct broker_config {
+    uint16_t node;  /* this node's number */
+    uint16_t nodes; /* in the cluster */
+    uint16_t queues;
+    uint16_t connections;       /* slots: first those of clients, then 2 * peer + turn for each node */
+    uint16_t peer_slots;        /* the first slot of another node; == connections: this node is alone */
+    uint8_t partition_handling; /* enum partition_handling */
+    uint8_t forwards; /* clients can publish to a quorum queue on each node that has a replica (forward.c) */
+    uint32_t operations_max;  /* of a replicated queue, kept in memory for replicas that lack only the newest ones */
+    uint32_t unconfirmed_max; /* unconfirmed publishes of a connection; beyond them it is closed */
+    uint32_t routes;          /* a message with route queues + i uses route[i] */
+    struct queue_config *queue;
+    const struct route_config *route;
+    const uint16_t *queue_number; /* see struct route_config */
+    struct core_sizes sizes;
+};
+
+/* The timers of a node. */
+enum broker_timer {
+    BROKER_TIMER_FSYNC,     /* GROUP, BACKGROUND: the first record that waits has waited for fsync_interval_ns */
+    BROKER_TIMER_CONNECT,   /* connects again to peers with a lower number */
+    BROKER_TIMER_ELECTION,  /* OUTPUT_TIMEOUT: an election had no result, or no primary was there when this node booted
+                              */
+    BROKER_TIMER_SHIP,      /* delayed operations of a queue are due */
+    BROKER_TIMER_ATTEMPT,   /* OUTPUT_TIMEOUT: a peer did not answer an attempt to connect, so another one begins */
+    BROKER_TIMER_SUSPICION, /* OUTPUT_TIMEOUT: the failure detector gave the primary up, and no other one came */
+};
+#define BROKER_TIMERS (BROKER_TIMER_SUSPICION + 1)
+
+/* The whole state of a node; broker_block.h describes its layout. It begins with a struct arena. */
+struct node;
+
+/* The most bytes that a node needs to hold `messages_max` messages at once; the host reserves them. A node holds a
+ * message from its publish until it is settled and its confirm is sent. Beyond messages_max it refuses a publish by
+ * closing the connection. Larger blocks keep more dead records in their log before it is trimmed, up to 64 KiB, or
+ * 1 KiB per queue if that is more. */
+uint64_t broker_block_bytes(const struct broker_config *config, uint64_t messages_max);
+
+/* The dead bytes that a node with a block of this size keeps in its log before it trims it. */
+uint32_t broker_log_slack_bytes(uint64_t block_bytes, uint32_t queues);
+
+/* Initialises a node in a zeroed block. The node does not keep the pointers of `config`. */
+void broker_init(struct node *node, const struct broker_config *config, uint64_t block_bytes);
+
+/* One step. Returns the number of outputs that it wrote to ret_outputs, which must have room for OUTPUTS_MAX. */
+int broker_step(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs);
+
+/* ---- equal states ----
+ *
+ * Some counters matter only relative to each other. broker_anchors() returns the lowest live value of each such counter
+ * space, and a canonical form subtracts it. Two worlds are equal if all canonical forms are equal, and the differences
+ * between the anchors of each space. */
+enum anchor_space {
+    ANCHOR_DELIVERY_TAG, /* of a connection */
+    ANCHOR_PUBLISH_TAG,  /* of a connection */
+    ANCHOR_LOG,          /* log positions of a node */
+    ANCHOR_RECORD,       /* sequence numbers of a node's records */
+    ANCHOR_PLACE,        /* places in a queue of a node */
+};
+struct anchor {
+    uint16_t space;      /* enum anchor_space */
+    uint16_t connection; /* the actor's own slot (tags), the queue (places), or 0 */
+    uint16_t actor; /* the owner of the slot, log or queue: set by the oracle, which sees many; otherwise by the host */
+    uint16_t reserved;
+    uint64_t lowest; /* the lowest live value */
+};
+#define ANCHORS_MAX 128
+
+/* Writes the anchors of a node in a fixed order and returns their number. A CHECK limits checked worlds to
+ * ANCHORS_MAX. */
+int broker_anchors(const struct node *node, struct anchor ret_anchors[ANCHORS_MAX]);
+
+/* Copies the node into a zeroed block of the same size, in a fixed order: queues as declared, their messages in order,
+ * maps by key, without free memory and statistics, and with every counter of `anchors[i].space` lowered by
+ * `anchors[i].lowest - 1`. The result can be stepped: canonical(step(canonical(s), canonical input)) equals
+ * canonical(step(s, input)). */
+void broker_canonical(const struct node *node, const struct anchor *anchors, int count, struct node *ret_node,
+                      uint64_t block_bytes);
+
+/* ---- views for tests and measures; no decision may depend on them ---- */
+struct queue_view {
+    uint64_t ready, unacknowledged;
+    uint64_t epoch;   /* replicated queues: as recorded on this node */
+    uint16_t in_sync; /* the committed in-sync set, if this node is the primary */
+    uint8_t role;     /* enum broker_role */
+    uint8_t paused;   /* a primary that reaches no majority */
+    uint8_t leaves;   /* a primary that hands over its leadership */
+    uint8_t reserved[3];
+};
+struct queue_view broker_queue_view(const struct node *node, uint16_t queue);
+/* Whether the node has refused a publish since its boot because its memory was full. Its later behaviour then differs
+ * from that of a larger node. */
+bool broker_was_full(const struct node *node);
+
+#endif

@@ -1,0 +1,165 @@
+/* Runs the seeds of a hunt, one round of its guide at a time. */
+#include <stdio.h>
+
+#include "models/base/units.h"
+#include "sim/search/hunt.h"
+#include "sim/cli/parallel.h"
+#include "sim/experiment/resume.h"
+#include "analysis/results/seed_journal.h"
+#include "sim/search/shrink.h"
+
+#define WRITE_EVERY_US (30 * G_USEC_PER_SEC)
+
+struct outcome {
+    char *cause; /* "": the seed did not fail; NULL: it did not run */
+    guint64 marks, events;
+    gboolean named; /* a property or an expectation failed */
+};
+
+struct search {
+    struct hunt *hunt;
+    struct seed_journal *journal;
+    struct progress progress;
+    guint64 wanted;
+    gint64 until_us;
+    gint found; /* --first: a task with a named failure; later ones need not run */
+    struct outcome outcomes[GUIDE_ROUND_SEEDS];
+};
+
+/* ---- one seed ---- */
+
+static struct outcome outcome_of_run(const struct world_shape *shape, guint64 seed, gboolean drawn)
+{
+    struct failure failure = {0};
+    struct run_result *result = run_one_bounded(shape, seed, drawn ? swarm_events_max(shape->scenario) : G_MAXUINT64);
+    struct outcome outcome = {.marks = result->totals.marks, .events = result->totals.events};
+    gboolean limit = result->failure != NULL && !result->broken;
+    gboolean failed = failure_find(shape, result, FALSE, &failure);
+    /* A run that ends early has undelivered messages. Only a violation that the oracle saw counts then. */
+    if (limit && (!drawn || result->totals.violated == 0 || failure.property == NULL)) {
+        outcome.cause = g_strdup(HUNT_LIMIT);
+    } else {
+        outcome.cause = !failed ? g_strdup("") : drawn ? shrink_drawn_cause(&failure) : failure_text(&failure);
+        outcome.named = failed && failure.check == NULL;
+    }
+    failure_clear(&failure);
+    run_result_free(result);
+    return outcome;
+}
+
+static struct outcome outcome_of_seed(const struct hunt *hunt, guint64 seed)
+{
+    if (hunt->swarm == NULL)
+        return outcome_of_run(hunt->shape, seed, FALSE);
+    struct recipe recipe = guide_recipe(&hunt->guide, seed);
+    struct scenario *scenario = swarm_draw(hunt->swarm, &recipe);
+    if (scenario == NULL)
+        return (struct outcome){.cause = g_strdup(HUNT_NOT_DRAWN)};
+    struct world_shape *shape = failure_shape(scenario);
+    struct outcome outcome = outcome_of_run(shape, seed, TRUE);
+    shape_free(shape);
+    scenario_free(scenario);
+    return outcome;
+}
+
+/* A record of the journal is "MARKS EVENTS NAMED CAUSE". */
+static struct outcome outcome_journaled(const struct search *search, guint64 seed)
+{
+    g_autofree char *earlier = seed_journal_find(search->journal, seed, 0);
+    g_auto(GStrv) words = g_strsplit(earlier != NULL ? earlier : "", " ", 4);
+    if (g_strv_length(words) == 4)
+        return (struct outcome){.marks = g_ascii_strtoull(words[0], NULL, 16),
+                                .events = g_ascii_strtoull(words[1], NULL, 10),
+                                .named = g_str_equal(words[2], "1"),
+                                .cause = g_strdup(words[3])};
+    struct outcome outcome = outcome_of_seed(search->hunt, seed);
+    g_autofree char *record = g_strdup_printf("%" G_GINT64_MODIFIER "x %" G_GUINT64_FORMAT " %d %s", outcome.marks,
+                                              outcome.events, outcome.named, outcome.cause);
+    seed_journal_add(search->journal, seed, 0, record);
+    return outcome;
+}
+
+/* ---- rounds ---- */
+
+/* The first seed of a round always runs, so no hunt is empty. */
+static void search_task(void *context, guint64 task)
+{
+    struct search *search = context;
+    if (task > 0 && (g_get_monotonic_time() >= search->until_us || (gint)task > g_atomic_int_get(&search->found)))
+        return;
+    search->outcomes[task] = outcome_journaled(search, search->hunt->from + search->hunt->runs + task);
+    if (search->hunt->options->first && search->outcomes[task].named)
+        g_atomic_int_set(&search->found, (gint)task);
+}
+
+static void search_watch(void *context, guint64 done, gboolean interrupted)
+{
+    struct search *search = context;
+    const struct hunt *hunt = search->hunt;
+    guint64 whole = search->wanted == G_MAXUINT64 ? 0 : search->wanted;
+    g_autofree char *of = whole > 0 ? g_strdup_printf(" of %" G_GUINT64_FORMAT, whole) : g_strdup("");
+    g_autofree char *text = g_strdup_printf("%" G_GUINT64_FORMAT "%s seeds, %" G_GUINT64_FORMAT " failed, causes: %u",
+                                            hunt->runs + done, of, hunt_failures(hunt), hunt->groups->len);
+    progress_show(&search->progress, hunt->runs + done, whole, text);
+    if (interrupted && !search->progress.quiet) {
+        progress_end(&search->progress);
+        fprintf(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
+    }
+}
+
+static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
+{
+    guint64 seed = hunt->from + hunt->runs++;
+    struct group one = {.cause = outcome->cause, .seeds = 1, .first = seed};
+    if (hunt->swarm != NULL)
+        one.recipe = guide_recipe(&hunt->guide, seed);
+    if (outcome->cause[0] != '\0')
+        hunt_group_add(hunt, &one);
+    guide_learn(&hunt->guide, &one.recipe, outcome->marks, outcome->events);
+}
+
+/* False: the search is over. */
+static gboolean search_round(struct search *search)
+{
+    struct hunt *hunt = search->hunt;
+    guint64 tasks = MIN(GUIDE_ROUND_SEEDS - hunt->runs % GUIDE_ROUND_SEEDS, search->wanted - hunt->runs);
+    parallel_run(&(struct parallel){
+        .tasks = tasks, .jobs = hunt->options->jobs, .run = search_task, .context = search, .watch = search_watch});
+    gboolean goes_on = TRUE;
+    for (guint64 task = 0; task < tasks; task++) {
+        struct outcome *outcome = &search->outcomes[task];
+        goes_on = goes_on && outcome->cause != NULL;
+        if (goes_on)
+            outcome_count(hunt, outcome);
+        goes_on = goes_on && !(hunt->options->first && outcome->named);
+        g_clear_pointer(&outcome->cause, g_free);
+    }
+    return goes_on && !cli_interrupted() && g_get_monotonic_time() < search->until_us;
+}
+
+int hunt_search(struct hunt *hunt)
+{
+    const struct options *options = hunt->options;
+    int status = EXIT_IO;
+    gint64 written_us = g_get_monotonic_time();
+    g_autofree char *traffic = hunt->swarm == NULL ? resume_scenario_digest(hunt->shape->scenario) : g_strdup("");
+    g_autofree char *identity = g_strdup_printf("hunt %s %s %" G_GUINT64_FORMAT, hunt->digest, traffic, hunt->from);
+    struct search search = {.hunt = hunt,
+                            .journal = seed_journal_open(hunt->directory, identity, options, &status),
+                            .wanted = options->for_ns > 0 && !options->runs_given ? G_MAXUINT64 : options->runs,
+                            .until_us = options->for_ns > 0 ? written_us + options->for_ns / NS_PER_US : G_MAXINT64,
+                            .found = G_MAXINT};
+    if (search.journal == NULL)
+        return status;
+    gboolean good = hunt_write(hunt); /* after a kill, --resume must not find the state of an earlier hunt */
+    progress_begin(&search.progress, options->quiet);
+    while (good && hunt->runs < search.wanted && search_round(&search))
+        if (g_get_monotonic_time() - written_us >= WRITE_EVERY_US) {
+            good = hunt_write(hunt);
+            written_us = g_get_monotonic_time();
+        }
+    progress_end(&search.progress);
+    good = good && hunt_write(hunt);
+    seed_journal_close(search.journal, good && !cli_interrupted());
+    return good ? EXIT_HELD : EXIT_IO;
+}
