@@ -4,6 +4,7 @@
  * Message counts include the warm-up, so that no loss is hidden. Latency, availability and throughput begin after
  * it. */
 #include "analysis/recorder.h"
+#include "sim/world/models.h"
 
 /* `position`: of the queue among those that the messages of the producer enter. */
 static void producer_begin(const struct recorder *recorder, uint32_t record, uint32_t client,
@@ -180,7 +181,7 @@ static void recorder_attempted(struct recorder *recorder, struct producer_record
         continuity_attempt(&traffic->continuity[1], now_ns);
     if (!producer->without_confirms)
         availability_attempt(traffic->publish, entry->intended_ns);
-    if (recorder->scenario->model != MODEL_JOURNAL) /* it delivers nothing */
+    if (!models[recorder->scenario->model].facts.keeps_messages) /* it delivers nothing */
         availability_attempt(traffic->delivery, entry->intended_ns);
 }
 

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_FIGURE_H
 #define CRASHQ_FIGURE_H
 
-#include "analysis/results/results.h"
+#include "analysis/results/door.h"
 #include "sim/scenario/measure.h"
 
 struct figure_size {

@@ -3,10 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/text_value.h"
 #include "analysis/figure/figure.h"
-#include "analysis/results/stored_csv.h"
-#include "analysis/results/stored_json.h"
+#include "analysis/results/door.h"
+#include "analysis/text_value.h"
 
 /* The rows that fit on a page. */
 enum { FAILOVERS_MAX = 50, LANES_MAX = 14 };

@@ -8,6 +8,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/cli/door.h"
+
 /* In these two functions, errno tells the reason of a failure. */
 static bool write_all(int to, const char *bytes, size_t size)
 {
@@ -41,7 +43,7 @@ static GString *gnuplot_run(const char *program, int script, int messages)
     int output;
     if (!g_spawn_async_with_pipes_and_fds(NULL, words, NULL, G_SPAWN_DO_NOT_REAP_CHILD, NULL, NULL, script, -1,
                                           messages, NULL, NULL, 0, &child, NULL, &output, NULL, &error)) {
-        fprintf(stderr, "crashq: gnuplot failed: %s\n", error->message);
+        cli_say(stderr, "crashq: gnuplot failed: %s\n", error->message);
         return NULL;
     }
     g_autoptr(GString) figure = g_string_new(NULL);
@@ -69,7 +71,7 @@ GString *gnuplot_draw(const char *script)
     if (input >= 0 && messages >= 0 && write_all(input, script, strlen(script)) && lseek(input, 0, SEEK_SET) == 0)
         figure = gnuplot_run(program, input, messages);
     else
-        fprintf(stderr, "crashq: cannot write the script for gnuplot: %s\n", g_strerror(errno));
+        cli_say(stderr, "crashq: cannot write the script for gnuplot: %s\n", g_strerror(errno));
     if (input >= 0)
         close(input);
     if (messages >= 0)
@@ -79,7 +81,7 @@ GString *gnuplot_draw(const char *script)
 
 static bool write_failed(const char *path, int reason)
 {
-    fprintf(stderr, "crashq: cannot write %s: %s\n", path, g_strerror(reason));
+    cli_say(stderr, "crashq: cannot write %s: %s\n", path, g_strerror(reason));
     return false;
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
+#include "sim/cli/door.h"
 
 static const struct {
     const char *name;
@@ -53,7 +54,7 @@ int figure_latency(struct drawing *drawing, const struct results *results)
     }
     table_end(drawing);
     if (!axis.values) {
-        fprintf(stderr, "crashq: the results have no percentiles of %s. Latencies are, for example, --measure %s\n",
+        cli_say(stderr, "crashq: the results have no percentiles of %s. Latencies are, for example, --measure %s\n",
                 kind, "confirm.p99 or --measure delivery.p99");
         return EXIT_USAGE;
     }

@@ -3,8 +3,7 @@
 #include <math.h>
 
 #include "analysis/figure/figure.h"
-#include "sim/live/prediction.h"
-#include "analysis/results/stored_json.h"
+#include "analysis/results/door.h"
 
 #define ROWS_MAX 60
 

@@ -4,7 +4,8 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/results/stored_json.h"
+#include "analysis/results/door.h"
+#include "sim/cli/door.h"
 
 #define STYLES 8 /* colours and marks that a reader can tell apart */
 #define PANELS_MAX 4
@@ -17,7 +18,7 @@ static const struct result_variant *variant_at(const struct results *results, gu
 
 static int not_measured(const char *path)
 {
-    fprintf(stderr, "crashq: the results have no values of %s\n", path);
+    cli_say(stderr, "crashq: the results have no values of %s\n", path);
     return EXIT_USAGE;
 }
 
@@ -75,7 +76,7 @@ int figure_tradeoff(struct drawing *drawing, const struct results *results)
     const char *const *paths = drawing->measures != NULL ? (const char *const *)drawing->measures : trade_paths;
     guint count = results->variants->len;
     if (g_strv_length((char **)(guintptr)paths) != TRADES) {
-        fprintf(stderr, "crashq: a figure of the kind tradeoff shows three measures: --measure %s,%s,%s\n",
+        cli_say(stderr, "crashq: a figure of the kind tradeoff shows three measures: --measure %s,%s,%s\n",
                 trade_paths[0], trade_paths[1], trade_paths[2]);
         return EXIT_USAGE;
     }
@@ -252,7 +253,7 @@ int figure_compare(struct drawing *drawing, const struct results *results)
         if (g_strcmp0(variant_at(results, i)->name, base) != 0)
             g_ptr_array_add(names, variant_at(results, i)->name);
     if (base == NULL || names->len == 0) {
-        fprintf(stderr, "crashq: there is no other variant to compare with %s\n", base != NULL ? base : "the first");
+        cli_say(stderr, "crashq: there is no other variant to compare with %s\n", base != NULL ? base : "the first");
         return EXIT_USAGE;
     }
     g_autoptr(GPtrArray) paths = compare_choose(drawing, comparison, names);

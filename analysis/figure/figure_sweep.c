@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
+#include "sim/cli/door.h"
 
 #define LINES_MAX 8
 #define PANELS_MAX 3
@@ -151,7 +152,7 @@ static bool swept_begin(struct swept *swept, const struct results *results)
     swept_sort(swept);
     if (swept->lines->len <= LINES_MAX)
         return true;
-    fprintf(stderr,
+    cli_say(stderr,
             "crashq: the sweep has %u combinations besides %s, but a figure shows %d lines: vary fewer values\n",
             swept->lines->len, results->varied[swept->along], LINES_MAX);
     return false;
@@ -274,7 +275,7 @@ static int sweep_write(struct drawing *drawing, const struct swept *swept, const
     for (guint panel = 0; panel < paths->len; panel++) {
         struct axis axis = sweep_axis(results, paths->pdata[panel]);
         if (!axis.values) {
-            fprintf(stderr, "crashq: the results have no values of %s\n", (const char *)paths->pdata[panel]);
+            cli_say(stderr, "crashq: the results have no values of %s\n", (const char *)paths->pdata[panel]);
             return EXIT_USAGE;
         }
         g_autofree char *title = measure_title(paths->pdata[panel], &axis);
@@ -313,15 +314,15 @@ int figure_sweep(struct drawing *drawing, const struct results *results)
 
 /* ---- detector ---- */
 
-struct place {
+struct point_place {
     double x, y;
 };
 
 /* Whether the text of a point hides no earlier one. */
-static bool place_take(GArray *taken, struct place place)
+static bool place_take(GArray *taken, struct point_place place)
 {
     for (guint i = 0; i < taken->len; i++) {
-        const struct place *other = &g_array_index(taken, struct place, i);
+        const struct point_place *other = &g_array_index(taken, struct point_place, i);
         if (fabs(other->x - place.x) < 0.18 && fabs(other->y - place.y) < 0.09)
             return false;
     }
@@ -332,12 +333,12 @@ static bool place_take(GArray *taken, struct place place)
 static void detector_points(struct drawing *drawing, const struct swept *swept, const char *const paths[2],
                             const struct axis axes[2])
 {
-    g_autoptr(GArray) taken = g_array_new(FALSE, FALSE, sizeof(struct place));
+    g_autoptr(GArray) taken = g_array_new(FALSE, FALSE, sizeof(struct point_place));
     for (guint i = 0; i < swept->points->len; i++) {
         const struct swept_point *point = point_at(swept, i);
         struct interval mistakes = result_interval(point->variant, paths[0]);
         struct interval detection = result_interval(point->variant, paths[1]);
-        struct place place = {axis_place(&axes[0], mistakes.centre), axis_place(&axes[1], detection.centre)};
+        struct point_place place = {axis_place(&axes[0], mistakes.centre), axis_place(&axes[1], detection.centre)};
         bool named = !isnan(place.x) && !isnan(place.y) && place_take(taken, place);
         table_position(drawing, named ? text_index(swept->values, point->variant->texts[swept->along]) + 1 : 0);
         point_write(drawing, swept, point);
@@ -355,7 +356,7 @@ static int detector_write(struct drawing *drawing, const struct swept *swept)
     for (guint i = 0; i < G_N_ELEMENTS(paths); i++) {
         axes[i] = sweep_axis(swept->results, paths[i]);
         if (!axes[i].values) {
-            fprintf(stderr, "crashq: the results have no values of %s\n", paths[i]);
+            cli_say(stderr, "crashq: the results have no values of %s\n", paths[i]);
             return EXIT_USAGE;
         }
         g_autofree char *title = measure_title(paths[i], &axes[i]);

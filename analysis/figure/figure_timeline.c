@@ -5,8 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/results/stored_csv.h"
-#include "analysis/results/stored_json.h"
+#include "analysis/results/door.h"
 
 #define COLUMNS_MAX 8
 

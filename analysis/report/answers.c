@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "analysis/comparison.h"
+#include "analysis/report/at_risk.h"
 #include "analysis/text_value.h"
 #include "analysis/timeline.h"
 #include "models/base/units.h"
-#include "analysis/report/at_risk.h"
 #include "sim/scenario/keys.h"
 
 static const struct run_result *result_at(const struct experiment *experiment, guint run)
@@ -107,7 +107,7 @@ static char *lost_place(const struct experiment *experiment, const struct run_re
 /* A journal keeps all messages, and delivers none. */
 static bool is_journal(const struct experiment *experiment)
 {
-    return experiment->scenario->model == MODEL_JOURNAL;
+    return models[experiment->scenario->model].facts.keeps_messages;
 }
 
 /* Such as " 3 messages were lost during processing."; nothing for 0. */

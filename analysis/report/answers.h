@@ -2,7 +2,8 @@
 #ifndef CRASHQ_ANSWERS_H
 #define CRASHQ_ANSWERS_H
 
-#include "sim/experiment/experiment.h"
+#include "sim/experiment/door.h"
+#include "sim/world/models.h"
 
 /* A few lines: losses, outages of publishing and of delivery, and notes about things that they do not cover. */
 void answers_print(const struct experiment *experiment);

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_AT_RISK_H
 #define CRASHQ_AT_RISK_H
 
-#include "sim/experiment/experiment.h"
+#include "sim/experiment/door.h"
 
 /* Prints a note if no run lost a message, and most runs had none waiting in some queue that a fault struck. */
 void at_risk_print(const struct experiment *experiment);

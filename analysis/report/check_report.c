@@ -4,7 +4,7 @@
 
 #include "analysis/json.h"
 #include "analysis/report/checked.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/door.h"
 
 uint32_t properties_expected(const struct scenario *scenario)
 {

@@ -16,13 +16,6 @@ struct checked {
     double seconds;
 };
 
-/* The state in which the check starts if the scenario has `check.from: 12s`: that of a run at this time. NULL: a new
- * world. False: the run reached a limit of the simulator; an error was printed. */
-bool check_start(const struct scenario *scenario, struct world_snapshot **ret_start);
-
-/* The memory that a check may use without --memory, in bytes; 0: unknown. */
-guint64 check_memory_default(void);
-
 /* The properties that the scenario expects to hold, as bits of enum property. If it expects that no message is lost,
  * durability is included, even if the configuration does not promise it. */
 uint32_t properties_expected(const struct scenario *scenario);

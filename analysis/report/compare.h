@@ -3,7 +3,7 @@
 #define CRASHQ_COMPARE_H
 
 #include "analysis/comparison.h"
-#include "sim/experiment/experiment.h"
+#include "sim/experiment/door.h"
 
 struct comparing {
     const struct scenario *base; /* the scenario without a variant */

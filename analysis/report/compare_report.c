@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "analysis/json.h"
-#include "analysis/text_value.h"
 #include "analysis/report/at_risk.h"
 #include "analysis/report/compare.h"
-#include "sim/experiment/estimate.h"
+#include "analysis/text_value.h"
+#include "sim/experiment/door.h"
 
 #define NAME_WIDTH 32
 #define TABLE_WIDTH_MAX 140 /* four variants with intervals */

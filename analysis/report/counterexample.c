@@ -7,8 +7,7 @@
 #include <stdio.h>
 
 #include "analysis/report/checked.h"
-#include "analysis/story/listed.h"
-#include "analysis/story/story.h"
+#include "analysis/story/door.h"
 
 #define NO_NODE UINT32_MAX
 

@@ -4,13 +4,13 @@
 #include <string.h>
 
 #include "analysis/json.h"
+#include "analysis/report/answers.h"
+#include "analysis/report/report.h"
 #include "analysis/statistics.h"
+#include "analysis/story/door.h"
 #include "analysis/text_value.h"
 #include "models/base/units.h"
-#include "analysis/report/answers.h"
-#include "sim/experiment/estimate.h"
-#include "analysis/story/trace.h"
-#include "analysis/story/violation.h"
+#include "sim/experiment/door.h"
 
 /* The mean of a measure over the runs; NAN if it is null in one of them. */
 static double report_mean(const struct experiment *experiment, const char *format, const char *name)

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_SWEEP_H
 #define CRASHQ_SWEEP_H
 
-#include "sim/experiment/resume.h"
+#include "sim/experiment/door.h"
 
 struct sweep {
     const char *command, *file; /* as on the command line, for commands that repeat a run */
@@ -17,10 +17,6 @@ struct sweep {
     char **paths;           /* measures, those in `expect` first */
     guint expected;
 };
-
-/* Runs the sweep, and prints and writes its result. The caller sets the members before `experiments`. Returns the exit
- * status. */
-int sweep_run(struct sweep *sweep, const char *directory);
 
 void sweep_table(const struct sweep *sweep);
 char *sweep_json(const struct sweep *sweep, int status); /* free it with g_free() */

@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "analysis/json.h"
-#include "analysis/text_value.h"
 #include "analysis/report/at_risk.h"
-#include "sim/experiment/estimate.h"
 #include "analysis/report/sweep.h"
+#include "analysis/text_value.h"
+#include "sim/experiment/door.h"
 #include "sim/scenario/load.h"
 
 enum {

@@ -9,6 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/cli/door.h"
+
 #define ATTEMPTS 16 /* each failed one means that another process has just ended */
 
 struct lock {
@@ -83,7 +85,7 @@ gboolean directory_lock_is_taken(const char *directory)
     gboolean taken = fcntl(file, F_GETLK, &range) == 0 && range.l_type != F_UNLCK;
     close(file);
     if (taken)
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: another crashq (process %d) is writing into %s: wait for it, or choose another directory "
                 "with --out\n",
                 (int)range.l_pid, directory);
@@ -129,7 +131,7 @@ static int lock_try(struct lock *lock, const char *directory)
         return taken ? EAGAIN : ENOENT;
     }
     if (error != 0) /* the file system has no locks */
-        fprintf(stderr, "crashq: cannot lock %s: %s. Start no other command that writes into it\n", directory,
+        cli_say(stderr, "crashq: cannot lock %s: %s. Start no other command that writes into it\n", directory,
                 g_strerror(error));
     lock->file = file;
     return 0;
@@ -144,7 +146,7 @@ static gboolean lock_take(struct lock *lock, const char *directory)
             return FALSE;
     }
     if (error != 0)
-        fprintf(stderr, "crashq: cannot write results into %s: %s\n", directory, g_strerror(error));
+        cli_say(stderr, "crashq: cannot write results into %s: %s\n", directory, g_strerror(error));
     return error == 0;
 }
 

@@ -5,10 +5,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/cli/cli.h"
-#include "analysis/story/live_history.h"
+#include "analysis/results/live_result.h"
+#include "analysis/results/result_directory.h"
 #include "analysis/results/stored.h"
 #include "analysis/results/stored_json.h"
+#include "sim/cli/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/tree.h"
@@ -220,7 +221,7 @@ static char *variant_with_repro(const char *directory)
 static gboolean directory_repeats(const char *directory)
 {
     if (live_result_is(directory)) {
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: %s was measured on a real broker, and cannot be replayed exactly. 'crashq trace' shows its "
                 "events, and 'crashq live' measures its scenario.yaml again\n",
                 directory);
@@ -234,14 +235,14 @@ static gboolean directory_repeats(const char *directory)
         return FALSE;
     g_autofree char *variant = variant_with_repro(directory);
     if (variant != NULL)
-        fprintf(stderr, "crashq: %s holds several results. Choose one of them, such as %s\n", directory, variant);
+        cli_say(stderr, "crashq: %s holds several results. Choose one of them, such as %s\n", directory, variant);
     else if (directory_has(directory, "runs.csv"))
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: %s holds a sweep. Choose a value of each path, and replay the result of this run: crashq run "
                 "%s/scenario.yaml --set PATH=VALUE\n",
                 directory, directory);
     else
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: %s has nothing to replay, because the check found no breach. Replay the results of a run, or "
                 "of a check that found one\n",
                 directory);
@@ -406,7 +407,7 @@ struct action *repro_actions(const struct repro *repro, const struct world_shape
         if (action_parse(shape, text, &actions[i], &at))
             continue;
         const struct place *place = &g_array_index(repro->places, struct place, i);
-        fprintf(stderr, "%s:%u:%u: action %u '%s' is unknown, starting at '%s'\n", repro->file, place->line,
+        cli_say(stderr, "%s:%u:%u: action %u '%s' is unknown, starting at '%s'\n", repro->file, place->line,
                 place->column, i + 1, text, text + at);
         g_free(actions);
         return NULL;

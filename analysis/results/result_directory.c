@@ -1,4 +1,4 @@
-/* The directory of a result, and the texts of its files.
+/* The directory of a result.
  *
  * Each file is written completely or not at all. The file .crashq lists the files of the result. When a new result
  * replaces an old one, exactly the listed files are deleted; files of the user are kept. */
@@ -10,14 +10,11 @@
 
 #include <glib/gstdio.h>
 
-#include "analysis/csv.h"
-#include "analysis/timeline.h"
-#include "models/base/digest.h"
-#include "sim/cli/cli.h"
 #include "analysis/results/directory_lock.h"
-#include "sim/experiment/experiment.h"
-#include "analysis/results/repro.h"
+#include "analysis/results/result_directory.h"
 #include "analysis/results/seed_journal.h"
+#include "models/base/digest.h"
+#include "sim/cli/door.h"
 #include "sim/scenario/load.h"
 
 /* Options that change the result are part of the name, so that different results have different directories:
@@ -104,7 +101,7 @@ gboolean result_directory_available(const struct options *options)
     gboolean wanted = options->force || options->resume, unfinished = directory_has(out, SEED_JOURNAL_FILE);
     gboolean foreign = directory_is_foreign(out);
     if (wanted && foreign && !(options->resume && unfinished)) {
-        fprintf(stderr, "crashq: %s contains files that are not results of crashq: choose another directory\n", out);
+        cli_say(stderr, "crashq: %s contains files that are not results of crashq: choose another directory\n", out);
         return FALSE;
     }
     if (wanted)
@@ -113,14 +110,14 @@ gboolean result_directory_available(const struct options *options)
         return FALSE;
     if (directory_has(out, DIRECTORY_LOCK_FILE) && !unfinished && !foreign && !directory_has(out, CONTENTS))
         return TRUE; /* a killed command left nothing of value */
-    fprintf(stderr, "crashq: %s exists; add --force to replace the results in it%s\n", out,
+    cli_say(stderr, "crashq: %s exists; add --force to replace the results in it%s\n", out,
             unfinished ? ", or --resume to continue them" : "");
     return FALSE;
 }
 
 static gboolean failed(const char *what, const char *path)
 {
-    fprintf(stderr, "crashq: cannot %s %s: %s\n", what, path, g_strerror(errno));
+    cli_say(stderr, "crashq: cannot %s %s: %s\n", what, path, g_strerror(errno));
     return FALSE;
 }
 
@@ -292,7 +289,7 @@ static void latest_link(const char *directory)
     g_autofree char *link = g_strdup_printf("out/latest.%d.new", (int)getpid());
     if (symlink(name, link) == 0 && g_rename(link, "out/latest") == 0)
         return;
-    fprintf(stderr, "crashq: cannot link out/latest to %s: %s. Remove or rename out/latest\n", name, g_strerror(errno));
+    cli_say(stderr, "crashq: cannot link out/latest to %s: %s. Remove or rename out/latest\n", name, g_strerror(errno));
     g_unlink(link);
 }
 
@@ -303,7 +300,7 @@ static void earlier_result_report(const char *directory, const struct result_fil
         if (!g_str_has_suffix(files[i].name, "repro.yaml") || !g_file_get_contents(path, &text, NULL, NULL) ||
             g_strcmp0(text, files[i].text) == 0)
             continue;
-        fprintf(stderr, "crashq: replaced the previous results in %s; use --out DIR to keep both\n", directory);
+        cli_say(stderr, "crashq: replaced the previous results in %s; use --out DIR to keep both\n", directory);
         return;
     }
 }
@@ -343,97 +340,4 @@ gboolean result_write(const struct options *options, const char *directory, cons
     if (written && options->out == NULL)
         latest_link(directory);
     return written;
-}
-
-/* ---- the texts of the files ---- */
-
-const char *scenario_variant(const struct scenario *scenario)
-{
-    return scenario->variant != NULL ? scenario->variant : SCENARIO_BASE;
-}
-
-const char *experiment_variant(const struct experiment *experiment)
-{
-    return scenario_variant(experiment->scenario);
-}
-
-static char *result_repro(const struct experiment *experiment, const struct run_result *result)
-{
-    char fingerprint[33];
-    digest_text(result->totals.fingerprint, fingerprint);
-    struct repro repro = {
-        .scheduler = REPRO_TIMED, .seed = result->seed, .fingerprint = fingerprint, .step = result->totals.events};
-    repro.scenario = scenario_explain(experiment->scenario, result->seed);
-    repro.property = (char *)(guintptr)run_broken_property(experiment, result);
-    repro.expectation = (char *)(guintptr)run_failed_expectation(experiment, result);
-    char *text = repro_text(&repro);
-    g_free(repro.scenario);
-    return text;
-}
-
-static void runs_csv_measures(FILE *to, const char *begin, const struct run_result *result)
-{
-    guint count = measures_count(result->measures);
-    g_autoptr(GString) path = g_string_new(NULL);
-    for (guint i = 0; i < count; i++) {
-        struct measure measure = measures_at(result->measures, i);
-        char digits[G_ASCII_DTOSTR_BUF_SIZE];
-        csv_append(g_string_truncate(path, 0), measure.path);
-        fprintf(to, "%s,%" G_GUINT64_FORMAT ",%s,%s\n", begin, result->seed, path->str,
-                measure.unit == MEASURE_NULL ? "" : g_ascii_formatd(digits, sizeof digits, "%.9g", measure.value));
-    }
-}
-
-void result_runs_csv(FILE *to, const void *experiments)
-{
-    const GPtrArray *all = experiments;
-    const struct scenario *first = ((const struct experiment *)all->pdata[0])->scenario;
-    g_autoptr(GString) head = g_string_new("variant");
-    for (uint32_t i = 0; i < first->varied_count; i++)
-        csv_append(g_string_append_c(head, ','), first->varied[i].path);
-    fprintf(to, "%s,seed,measure,value\n", head->str);
-    for (guint i = 0; i < all->len; i++) {
-        const struct experiment *experiment = all->pdata[i];
-        g_autoptr(GString) begin = g_string_new(NULL);
-        csv_append(begin, experiment_variant(experiment));
-        for (uint32_t path = 0; path < experiment->scenario->varied_count; path++)
-            csv_append(g_string_append_c(begin, ','), experiment->scenario->varied[path].number);
-        for (guint run = 0; run < experiment->results->len; run++)
-            runs_csv_measures(to, begin->str, experiment->results->pdata[run]);
-    }
-}
-
-void result_timeline_csv(GString *text, const struct experiment *experiment, const struct run_result *result)
-{
-    timeline_csv(text, experiment_variant(experiment), experiment->scenario, result->measures->timeline);
-}
-
-void result_faults_csv(GString *text, const struct experiment *experiment, const struct run_result *result)
-{
-    faults_csv(text, experiment_variant(experiment), experiment->scenario, result->measures->fault_spans);
-}
-
-static void result_add(GArray *files, const char *name, char *text)
-{
-    struct result_file file = {.name = name, .text = text};
-    g_array_append_val(files, file);
-}
-
-static void result_clear(void *file)
-{
-    g_free((char *)(guintptr)((struct result_file *)file)->text);
-}
-
-GArray *result_files_of_run(const struct experiment *experiment, const struct run_result *result)
-{
-    GArray *files = g_array_new(FALSE, FALSE, sizeof(struct result_file));
-    g_array_set_clear_func(files, result_clear);
-    GString *timeline = g_string_new(TIMELINE_CSV_HEAD), *faults = g_string_new(FAULTS_CSV_HEAD);
-    result_timeline_csv(timeline, experiment, result);
-    result_faults_csv(faults, experiment, result);
-    result_add(files, "result.json", report_json(experiment, result, FALSE));
-    result_add(files, "repro.yaml", result_repro(experiment, result));
-    result_add(files, "timeline.csv", g_string_free(timeline, FALSE));
-    result_add(files, "faults.csv", g_string_free(faults, FALSE));
-    return files;
 }

@@ -5,9 +5,10 @@
 #include <string.h>
 
 #include "analysis/comparison.h"
-#include "analysis/results/stored.h"
 #include "analysis/results/stored_csv.h"
+#include "analysis/results/stored.h"
 #include "analysis/results/stored_json.h"
+#include "sim/cli/door.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 
@@ -269,7 +270,7 @@ static int result_read(struct results *results, const char *directory)
     g_hash_table_unref(values);
     if (swept)
         return status;
-    fprintf(stderr,
+    cli_say(stderr,
             "crashq: %s has no measures to draw. Give the results directory of 'crashq run' or 'crashq compare'\n",
             directory);
     return EXIT_USAGE;
@@ -297,7 +298,7 @@ static int only_check(const struct results *results)
         }
         if (found)
             continue;
-        fprintf(stderr, "crashq: --only: the results have no variant '%s'%s%s%s\n", only[i],
+        cli_say(stderr, "crashq: --only: the results have no variant '%s'%s%s%s\n", only[i],
                 nearest.best != NULL ? ", did you mean '" : "", nearest.best != NULL ? nearest.best : "",
                 nearest.best != NULL ? "'?" : "");
         status = EXIT_USAGE;

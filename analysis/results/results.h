@@ -6,7 +6,7 @@
 
 #include "analysis/csv.h"
 #include "analysis/statistics.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/door.h"
 
 struct run_value {
     guint64 seed;

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "models/base/digest.h"
-#include "sim/cli/build_id.h"
+#include "sim/cli/door.h"
 
 #define CHECKSUM_DIGITS 16
 #define BODY_AT (CHECKSUM_DIGITS + 1)
@@ -130,14 +130,14 @@ static off_t entries_read(struct seed_journal *journal, FILE *from, off_t at)
     free(line);
     g_array_sort(journal->entries, entries_compare);
     if (damaged > 0 && journal->resume)
-        fprintf(stderr, "crashq: %s has %u incomplete or damaged %s repeated\n", journal->path, damaged,
+        cli_say(stderr, "crashq: %s has %u incomplete or damaged %s repeated\n", journal->path, damaged,
                 damaged == 1 ? "record: its run is" : "records: their runs are");
     return end;
 }
 
 static int journal_failed(const struct seed_journal *journal, const char *verb)
 {
-    fprintf(stderr, "crashq: cannot %s %s: %s\n", verb, journal->path, g_strerror(errno));
+    cli_say(stderr, "crashq: cannot %s %s: %s\n", verb, journal->path, g_strerror(errno));
     return EXIT_IO;
 }
 
@@ -157,7 +157,7 @@ static int journal_read(struct seed_journal *journal, const char *head, off_t *r
         *ret_end = entries_read(journal, from, length);
     } else if (journal->resume && length > 0 && fgetc(from) != EOF) {
         g_autofree char *difference = head_difference(stored, head);
-        fprintf(stderr, "crashq: cannot resume from %s: %s, or start again with --force instead of --resume\n",
+        cli_say(stderr, "crashq: cannot resume from %s: %s, or start again with --force instead of --resume\n",
                 journal->path, difference);
         status = EXIT_USAGE;
     }
@@ -198,7 +198,7 @@ struct seed_journal *seed_journal_open(const char *directory, const char *identi
     }
     guint runs = journal->entries->len;
     if (runs > 0 && !options->quiet)
-        fprintf(stderr, "crashq: %s %u finished run%s in %s\n",
+        cli_say(stderr, "crashq: %s %u finished run%s in %s\n",
                 options->resume ? "resuming after" : "starting again; --resume would continue after", runs,
                 runs == 1 ? "" : "s", directory);
     return journal;
@@ -253,7 +253,7 @@ void seed_journal_add(struct seed_journal *journal, guint64 seed, guint part, co
     g_mutex_lock(&journal->mutex);
     if (!journal->failed && !line_append(journal->file, line)) {
         journal->failed = TRUE;
-        fprintf(stderr, "crashq: cannot write %s: %s. The runs go on, but --resume would repeat those from now on\n",
+        cli_say(stderr, "crashq: cannot write %s: %s. The runs go on, but --resume would repeat those from now on\n",
                 journal->path, g_strerror(errno));
     }
     journal->added = journal->added || !journal->failed;

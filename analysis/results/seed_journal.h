@@ -11,7 +11,7 @@
 #ifndef CRASHQ_SEED_JOURNAL_H
 #define CRASHQ_SEED_JOURNAL_H
 
-#include "sim/cli/cli.h"
+#include "sim/cli/door.h"
 
 #define SEED_JOURNAL_FILE ".crashq-seeds"
 

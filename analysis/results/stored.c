@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/cli/cli.h"
 #include "analysis/results/seed_journal.h"
+#include "sim/cli/door.h"
 #include "sim/scenario/text_file.h"
 
 static void unfinished_note(const char *path)
@@ -12,7 +12,7 @@ static void unfinished_note(const char *path)
     g_autofree char *directory = g_path_get_dirname(path);
     g_autofree char *journal = g_build_filename(directory, SEED_JOURNAL_FILE, NULL);
     if (g_file_test(journal, G_FILE_TEST_EXISTS))
-        fprintf(stderr, "crashq: %s is unfinished. If its command has ended, repeat it with --resume\n", directory);
+        cli_say(stderr, "crashq: %s is unfinished. If its command has ended, repeat it with --resume\n", directory);
 }
 
 char *stored_read(const char *path, int *ret_status)
@@ -23,14 +23,14 @@ char *stored_read(const char *path, int *ret_status)
     /* The size of a scenario has a limit, that of a result has none. A pipe or a device may never end. */
     bool regular = g_file_test(path, G_FILE_TEST_IS_REGULAR);
     if (regular && !g_file_get_contents(path, &bytes, &length, &error)) {
-        fprintf(stderr, "crashq: %s\n", error->message);
+        cli_say(stderr, "crashq: %s\n", error->message);
         *ret_status = EXIT_IO;
         return NULL;
     }
     g_autofree char *text =
         regular ? text_decode(bytes, length, &length, &error) : text_file_read(path, &length, &error);
     if (text == NULL) {
-        fprintf(stderr, "crashq: %s: %s\n", path, error->message);
+        cli_say(stderr, "crashq: %s: %s\n", path, error->message);
         unfinished_note(path);
         *ret_status = error->code == TEXT_FILE_UNREADABLE ? EXIT_IO : EXIT_USAGE;
         return NULL;
@@ -49,7 +49,7 @@ int stored_refuse(const char *path, const char *format, ...)
     va_end(arguments);
     g_autofree char *line = g_strdup_printf("%s: %s", path, reason);
     g_autofree char *shown = text_escaped(line, "");
-    fprintf(stderr, "crashq: %s. Restore the file, or repeat the command that wrote it\n", shown);
+    cli_say(stderr, "crashq: %s. Restore the file, or repeat the command that wrote it\n", shown);
     return EXIT_USAGE;
 }
 

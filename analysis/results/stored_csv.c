@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "analysis/csv.h"
-#include "sim/cli/cli.h"
 #include "analysis/results/stored.h"
+#include "sim/cli/door.h"
 
 #define FORMAT_WITH_QUOTES 3
 #define NO_COLUMN G_MAXUINT

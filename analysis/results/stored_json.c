@@ -6,8 +6,8 @@
 #include <json-c/json.h>
 
 #include "analysis/measures.h"
-#include "sim/cli/cli.h"
 #include "analysis/results/stored.h"
+#include "sim/cli/door.h"
 
 static char *member_path(const char *path, const char *key)
 {
@@ -73,7 +73,7 @@ static int values_check(const char *path, GHashTable *values)
     guint64 format = stored_json_format(values);
     g_autofree char *too_new = stored_too_new(json_value_at(values, "crashq"), format);
     if (too_new != NULL) {
-        fprintf(stderr, "crashq: %s: %s\n", path, too_new);
+        cli_say(stderr, "crashq: %s: %s\n", path, too_new);
         return EXIT_USAGE;
     }
     if (format == 0)

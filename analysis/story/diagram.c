@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "models/base/units.h"
 #include "analysis/story/diagram_layout.h"
+#include "models/base/units.h"
 #include "sim/scenario/text_file.h"
 
 static void row_clear(gpointer row)

@@ -5,17 +5,9 @@
 
 #include "analysis/story/story.h"
 
-#define LIVE_HISTORY_FILE "history.csv"
-#define LIVE_RUN_DIRECTORY "seed-%" G_GUINT64_FORMAT
-
 /* The caller frees the text. */
 char *live_history_text(const struct world_shape *shape, const GArray *events);
 /* Appends each struct event of the run in this directory. Returns the exit status; an error was printed. */
 int live_history_read(const char *directory, const struct world_shape *shape, GArray *events);
-
-/* Whether this is a live result, or the directory of one of its runs. */
-bool live_result_is(const char *directory);
-/* Loads its scenario, and sets the directory of the run, which the caller frees. NULL: an error was printed. */
-struct scenario *live_result_open(const char *directory, char **ret_run, int *ret_status);
 
 #endif

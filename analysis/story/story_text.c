@@ -1,8 +1,8 @@
 /* The words of a story: the texts of events and frames, and the names of messages. */
 #include <string.h>
 
-#include "models/base/check.h"
 #include "analysis/story/story.h"
+#include "models/base/check.h"
 #include "sim/scenario/text_file.h"
 
 /* ---- frames ---- */

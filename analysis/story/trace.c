@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "models/base/units.h"
-#include "sim/experiment/experiment.h"
 #include "analysis/story/listed.h"
 #include "analysis/story/trace_formats.h"
+#include "models/base/units.h"
+#include "sim/experiment/door.h"
 #include "sim/run/simulator.h"
 
 /* ---- selecting events ---- */

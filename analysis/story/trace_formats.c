@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "analysis/json.h"
-#include "models/base/units.h"
 #include "analysis/story/diagram.h"
+#include "models/base/units.h"
 
 const char *const trace_format_names[TRACE_FORMATS] = {
     [TRACE_TEXT] = "text", [TRACE_JSONL] = "jsonl", [TRACE_SVG] = "svg", [TRACE_PERFETTO] = "perfetto"};

@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "models/base/units.h"
 #include "analysis/story/trace.h"
+#include "models/base/units.h"
 
 #define STORY_INDENT 4
 #define STORY_EVENTS 16 /* of a story without a message */

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_VIOLATION_H
 #define CRASHQ_VIOLATION_H
 
-#include "sim/experiment/experiment.h"
+#include "sim/experiment/door.h"
 
 /* The first violation of a property in a run; without one, its first breach. A loss that only the analysis found has
  * no time. */

@@ -40,7 +40,7 @@
 #include "models/base/omap.h"
 #include "models/base/ring.h"
 #include "models/base/seqset.h"
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 #include "models/node/peers.h"
 #include "models/node/record.h"
 

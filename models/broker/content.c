@@ -1,13 +1,6 @@
 /* Contents: the messages of a node, each stored once. Entries of queues, operations of replicated queues and publishes
  * in progress refer to them, and the last reference frees the memory. */
-#include "models/base/digest.h"
 #include "models/broker/broker_core.h"
-
-uint32_t message_body(uint32_t producer, uint32_t epoch, uint64_t sequence, uint32_t size_bytes)
-{
-    uint64_t identity = digest_u64((uint64_t)producer << 32 | epoch, sequence);
-    return (uint32_t)digest_u64(identity, size_bytes);
-}
 
 struct content_ref content_new(struct node *node, const struct message *message)
 {

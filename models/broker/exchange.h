@@ -15,7 +15,7 @@
 #ifndef CRASHQ_EXCHANGE_H
 #define CRASHQ_EXCHANGE_H
 
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 
 #define EXCHANGE_NONE UINT32_MAX
 

@@ -129,11 +129,6 @@ uint64_t join_place(const struct frame *frame)
     return frame->hint >> JOIN_PLACE_SHIFT;
 }
 
-uint16_t join_primary(const struct frame *frame)
-{
-    return (uint16_t)frame->hint;
-}
-
 static void join_compose(const struct node *node, uint16_t queue, struct frame *frame)
 {
     const struct replica *replica = replica_at(node, queue);

@@ -26,7 +26,6 @@
 
 #include "models/base/arena.h"
 #include "models/contract/contract.h"
-#include "models/contract/broker_io.h"
 
 #define CLIENT_LINKS_MAX ACTIVE_REPLICAS_MAX
 

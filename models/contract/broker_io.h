@@ -181,12 +181,8 @@ static inline bool frame_has_message(const struct frame *frame)
     }
 }
 
-/* The content of `hint` in a JOIN. */
-uint64_t join_place(const struct frame *frame);
-uint16_t join_primary(const struct frame *frame); /* 1 + the node that leads the sender; 0: none */
-/* ... and in a SHIP. */
-uint64_t ship_place(const struct frame *frame);
-uint8_t ship_sender(const struct frame *frame); /* 1 + the node whose client published the message; 0: the primary */
+/* Of a JOIN: 1 + the node that leads the sender; 0: none. */
+uint16_t join_primary(const struct frame *frame);
 
 /* ---- the records of a log, as they are stored (in the byte order of the machine, because a world never leaves it)
  * ----

@@ -3,7 +3,7 @@
 #define CRASHQ_OUTPUTS_H
 
 #include "models/base/check.h"
-#include "models/contract/broker_io.h"
+#include "models/contract/contract.h"
 
 struct outputs {
     struct broker_output *list;

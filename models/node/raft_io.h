@@ -15,7 +15,7 @@
 #ifndef CRASHQ_RAFT_IO_H
 #define CRASHQ_RAFT_IO_H
 
-#include "models/contract/broker_io.h"
+#include "models/contract/contract.h"
 #include "models/raft/raft.h"
 
 void raft_frame_write(const struct raft_message *message, uint16_t queue, struct frame *ret_frame);

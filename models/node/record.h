@@ -5,7 +5,7 @@
 #ifndef CRASHQ_RECORD_H
 #define CRASHQ_RECORD_H
 
-#include "models/contract/broker_io.h"
+#include "models/contract/contract.h"
 
 #define COUNTER_BITS 48 /* of places and log positions: enough for years of simulated time */
 #define COUNTER_MASK ((UINT64_C(1) << COUNTER_BITS) - 1)

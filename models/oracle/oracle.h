@@ -9,7 +9,6 @@
 
 #include "models/base/arena.h"
 #include "models/contract/contract.h"
-#include "models/contract/broker_io.h"
 
 /* property_description() explains each of them in one line. */
 enum property {

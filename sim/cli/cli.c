@@ -8,6 +8,7 @@
 
 #include "sim/cli/process.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/text_file.h"
 
 int exit_worst(int a, int b)
 {
@@ -17,6 +18,19 @@ int exit_worst(int a, int b)
         if (a == order[i] || b == order[i])
             return order[i];
     return EXIT_INTERNAL;
+}
+
+void cli_say(FILE *to, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *line = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    gboolean ends = g_str_has_suffix(format, "\n");
+    if (ends)
+        line[strlen(line) - 1] = '\0';
+    g_autofree char *shown = text_escaped(line, "");
+    fprintf(to, "%s%s", shown, ends ? "\n" : "");
 }
 
 void cli_problems_print(const GPtrArray *problems)

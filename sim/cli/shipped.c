@@ -4,6 +4,8 @@
 
 #include <glib.h>
 
+#include "sim/cli/cli.h"
+
 char *shipped_path(const char *name)
 {
     /* Seen from ./crashq, PREFIX/bin/crashq and build/MODE/crashq. In this order, ~/.local/bin/crashq does not take
@@ -16,7 +18,7 @@ char *shipped_path(const char *name)
         if (g_file_test(path, G_FILE_TEST_EXISTS))
             return g_canonicalize_filename(path, NULL);
     }
-    fprintf(stderr,
+    cli_say(stderr,
             "crashq: %s is missing in %s and in ../share/crashq beside it; install crashq with 'make install'\n", name,
             directory);
     return NULL;

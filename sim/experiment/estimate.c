@@ -5,6 +5,7 @@
 
 #include "analysis/comparison.h"
 #include "analysis/text_value.h"
+#include "analysis/json.h"
 
 static const char *const usual_paths[] = {"messages.lost",
                                           "messages.missing",

@@ -2,9 +2,10 @@
 #ifndef CRASHQ_ESTIMATE_H
 #define CRASHQ_ESTIMATE_H
 
-#include "analysis/json.h"
 #include "analysis/statistics.h"
 #include "sim/experiment/experiment.h"
+
+struct json; /* analysis/json.h, whose names collide with those of json-c */
 
 /* The measures that reports show (char*, ends with NULL): first those in `expect`, which are *ret_expected, then the
  * usual ones. Lists such as failover.recovery are omitted. Free it with g_strfreev(). */

@@ -5,6 +5,7 @@
 
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
+#include "sim/scenario/load.h"
 
 /* The recorder counts lost messages independently of the monitor. If a queue promises durability, a loss that either of
  * them finds is a violation. */
@@ -262,4 +263,14 @@ const char *status_verdict(int status)
            : status == EXIT_VACUOUS  ? "vacuous"
            : status == EXIT_INTERNAL ? "bug"
                                      : "violated";
+}
+
+const char *scenario_variant(const struct scenario *scenario)
+{
+    return scenario->variant != NULL ? scenario->variant : SCENARIO_BASE;
+}
+
+const char *experiment_variant(const struct experiment *experiment)
+{
+    return scenario_variant(experiment->scenario);
 }

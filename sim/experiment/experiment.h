@@ -5,7 +5,7 @@
 
 #include "analysis/expect.h"
 #include "analysis/measures.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/door.h"
 #include "sim/run/simulator.h"
 
 struct seed_journal;
@@ -89,27 +89,8 @@ const char *run_failed_expectation(const struct experiment *experiment, const st
  * the first. */
 const struct run_result *experiment_telling_run(const struct experiment *experiment);
 
-/* The report as text and as the text of result.json. `status` is that of experiment_status(). `wall` adds wall-clock
- * times, which are not written to files. */
-void report_table(const struct experiment *experiment, const struct options *options, const char *file);
-/* One line for each property that this run broke, with time and message of the first breach; empty if there is none.
- * Free it with g_free(). */
-char *report_breaches(const struct experiment *experiment, const struct run_result *result);
-/* A message or a time that shows why the expectation failed; NULL: there is none. */
-const struct witness *report_witness(const struct experiment *experiment, const struct expectation_result *result);
-/* Such as "web.1/2013"; NULL: no message. Free it with g_free(). */
-char *report_message(const struct experiment *experiment, const struct message *message);
-char *report_json(const struct experiment *experiment, const struct run_result *result, gboolean wall);
-
 /* The name of the variant, or "base" for the scenario itself. */
 const char *scenario_variant(const struct scenario *scenario);
 const char *experiment_variant(const struct experiment *experiment);
-/* Texts of files. Functions with a GString append to it. */
-/* Writes runs.csv of all experiments: variant, one column for each varied path, seed, measure and value. */
-void result_runs_csv(FILE *to, const void *experiments);
-void result_timeline_csv(GString *text, const struct experiment *experiment, const struct run_result *result);
-void result_faults_csv(GString *text, const struct experiment *experiment, const struct run_result *result);
-/* The files in the directory of a run (struct result_file, with owned texts). Free it with g_array_unref(). */
-GArray *result_files_of_run(const struct experiment *experiment, const struct run_result *result);
 
 #endif

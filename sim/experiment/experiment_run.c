@@ -4,11 +4,11 @@
 #include <math.h>
 #include <stdio.h>
 
+#include "analysis/results/door.h"
 #include "models/base/units.h"
+#include "sim/cli/door.h"
 #include "sim/experiment/estimate.h"
-#include "sim/cli/parallel.h"
 #include "sim/experiment/run_record.h"
-#include "analysis/results/seed_journal.h"
 
 struct observer {
     struct recorder *recorder;
@@ -257,7 +257,7 @@ static void pool_report_no_result(const struct pool *pool)
                 " stopped after %.3f simulated seconds, without a result\n",
                 pool->seed, (double)pool->cut_ns / (double)NS_PER_S);
     else
-        fprintf(stderr, "crashq: interrupted before %s was finished: there is no result\n",
+        cli_say(stderr, "crashq: interrupted before %s was finished: there is no result\n",
                 pool->experiments->len > 1 ? "one seed of all variants" : "the first run");
 }
 

@@ -2,7 +2,8 @@
 
 #include <string.h>
 
-#include "analysis/results/seed_journal.h"
+#include "analysis/results/door.h"
+#include "sim/cli/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -70,14 +71,14 @@ static gboolean resume_is_safe(const char *directory, const char *identity, cons
     if (directory_has(directory, SEED_JOURNAL_FILE) || !directory_has(directory, "result.json"))
         return TRUE;
     if (options->out != NULL && !options->force && !stamp_is_covered(directory, identity, options->runs)) {
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: cannot resume: %s holds the result of another scenario, other options or another version. "
                 "Choose another directory, or add --force to replace it\n",
                 directory);
         return FALSE;
     }
     if (!options->quiet)
-        fprintf(stderr, "crashq: the result in %s is finished, so all seeds run again\n", directory);
+        cli_say(stderr, "crashq: the result in %s is finished, so all seeds run again\n", directory);
     return TRUE;
 }
 

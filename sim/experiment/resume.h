@@ -5,6 +5,7 @@
 #ifndef CRASHQ_RESUME_H
 #define CRASHQ_RESUME_H
 
+#include "analysis/results/door.h"
 #include "sim/experiment/experiment.h"
 
 struct resume { /* one for each command; begins zeroed */

@@ -3,11 +3,10 @@
 
 #include <json.h>
 
+#include "analysis/report/door.h"
+#include "analysis/story/door.h"
 #include "analysis/text_value.h"
-#include "analysis/report/answers.h"
-#include "analysis/story/live_history.h"
 #include "sim/live/live_runs.h"
-#include "analysis/story/violation.h"
 #include "sim/scenario/text_file.h"
 
 #define LINE_COLUMNS 110

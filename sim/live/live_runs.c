@@ -1,7 +1,8 @@
 #include "sim/live/live_runs.h"
 
+#include "analysis/results/door.h"
+#include "analysis/story/door.h"
 #include "sim/live/judge.h"
-#include "analysis/story/live_history.h"
 
 #define PROGRESS_EVERY_MS 100
 

@@ -3,10 +3,9 @@
 #include <math.h>
 
 #include "analysis/json.h"
+#include "analysis/report/door.h"
+#include "analysis/results/door.h"
 #include "analysis/text_value.h"
-#include "analysis/report/answers.h"
-#include "analysis/results/stored.h"
-#include "analysis/results/stored_json.h"
 #include "sim/scenario/text_file.h"
 
 #define SEEDS 200
@@ -14,16 +13,6 @@
 #define MACHINE_MAX_S 1e5
 #define BUSY_SHARE 0.9
 #define BUSY_LATE_NS (100 * NS_PER_MS)
-
-const struct compared_measure compared_measures[COMPARED_MEASURES] = {
-    {"confirm_gap", "longest gap between confirms", "availability.publish.max_gap", MEASURE_SECONDS},
-    {"delivery_gap", "longest gap between deliveries", "availability.delivery.max_gap", MEASURE_SECONDS},
-    {"lost", "confirmed and lost", "messages.lost", MEASURE_COUNT},
-    {"rejected", "rejected", "messages.rejected", MEASURE_COUNT},
-    {"duplicated", "processed again", "messages.duplicated", MEASURE_COUNT},
-    {"producer_connections", "connections lost by producers", "availability.publish.connections_lost", MEASURE_COUNT},
-    {"consumer_connections", "connections lost by consumers", "availability.delivery.connections_lost", MEASURE_COUNT},
-};
 
 /* One for each run. The caller frees them. */
 static double *queue_values(const struct experiment *experiment, uint32_t queue, const struct compared_measure *measure)

@@ -6,18 +6,9 @@
 #define CRASHQ_PREDICTION_H
 
 #include "analysis/agreement.h"
+#include "analysis/results/door.h"
+#include "sim/experiment/door.h"
 #include "sim/live/live.h"
-#include "sim/experiment/experiment.h"
-
-#define MEASURED_FILE "measured.json"
-
-struct compared_measure {
-    const char *key, *title;
-    const char *path; /* below queues.NAME */
-    enum measure_unit unit;
-};
-#define COMPARED_MEASURES 7
-extern const struct compared_measure compared_measures[COMPARED_MEASURES];
 
 struct prediction_row {
     uint32_t queue;

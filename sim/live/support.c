@@ -4,6 +4,7 @@
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/tree.h"
+#include "sim/world/models.h"
 
 #define OF_BROKER "the broker keeps its own behaviour"
 #define OF_MACHINE "the run uses this machine as it is"
@@ -94,7 +95,7 @@ GPtrArray *live_obstacles(const struct live_plan *plan)
 {
     const struct scenario *scenario = plan->shape->scenario;
     GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
-    if (scenario->model != MODEL_BROKER)
+    if (!models[scenario->model].facts.real_brokers)
         line_add(lines, "only 'model: broker' has a real counterpart. Use 'crashq run'");
     if (scenario->point_count > 0)
         line_add(lines, "a live run has no 'vary'. Choose one value of each path with --set PATH=VALUE");

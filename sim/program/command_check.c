@@ -3,10 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/report/door.h"
+#include "analysis/results/door.h"
 #include "models/base/units.h"
-#include "analysis/report/checked.h"
-#include "sim/cli/cli.h"
-#include "analysis/results/repro.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
+#include "sim/replay/door.h"
 #include "sim/scenario/load.h"
 
 /* The context of the callbacks of a check. */
@@ -53,33 +55,6 @@ static void check_found(void *context, const struct check_trace *trace)
         return;
     progress_end(&searching->progress);
     checked_print_found(searching->checked, trace);
-}
-
-/* ---- memory ---- */
-
-/* The number after `name` in a text such as "MemAvailable:  24000000 kB"; G_MAXUINT64: there is none. */
-static guint64 number_after(const char *file, const char *name)
-{
-    g_autofree char *text = NULL;
-    if (!g_file_get_contents(file, &text, NULL, NULL))
-        return G_MAXUINT64;
-    const char *at = strstr(text, name);
-    at = at != NULL ? at + strlen(name) : "";
-    while (g_ascii_isspace(*at))
-        at++;
-    return g_ascii_isdigit(*at) ? g_ascii_strtoull(at, NULL, 10) : G_MAXUINT64;
-}
-
-/* Three quarters of the free memory of the machine, or of the container if it has less. */
-guint64 check_memory_default(void)
-{
-    guint64 machine = number_after("/proc/meminfo", "MemAvailable:");
-    guint64 most = number_after("/sys/fs/cgroup/memory.max", ""),
-            used = number_after("/sys/fs/cgroup/memory.current", "");
-    guint64 bytes = machine < G_MAXUINT64 / 1024 ? machine * 1024 : G_MAXUINT64;
-    if (most != G_MAXUINT64 && used != G_MAXUINT64 && most > used)
-        bytes = MIN(bytes, most - used);
-    return bytes == G_MAXUINT64 ? 0 : bytes / 4 * 3;
 }
 
 /* ---- results ---- */
@@ -139,8 +114,9 @@ static int check_publish(const struct checked *checked, const struct options *op
     if (!result_write(options, directory, files, count, recordings))
         return EXIT_IO;
     if (!options->json)
-        printf("written     %s%s%s\n", directory, result->trace_count > 0 ? "; repeat it with: crashq replay " : "",
-               result->trace_count > 0 ? directory : "");
+        cli_say(stdout, "written     %s%s%s\n", directory,
+                result->trace_count > 0 ? "; repeat it with: crashq replay " : "",
+                result->trace_count > 0 ? directory : "");
     return EXIT_HELD;
 }
 
@@ -200,7 +176,7 @@ static int check_file(const char *file, const struct options *options)
     if (shape_can_be_checked(shape)) {
         status = check_scenario(scenario, shape, options);
     } else {
-        fprintf(stderr,
+        cli_say(stderr,
                 "%s: too large to check: %u nodes, %u queues, %u clients. Reduce them, for example to 3, 1 and 2\n",
                 file, shape->node_count, scenario->queue_count, shape->client_count);
         status = EXIT_USAGE;

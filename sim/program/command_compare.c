@@ -3,10 +3,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/report/door.h"
+#include "analysis/results/door.h"
 #include "analysis/timeline.h"
-#include "analysis/report/compare.h"
-#include "sim/experiment/estimate.h"
-#include "analysis/report/sweep.h"
+#include "sim/cli/door.h"
+#include "sim/experiment/door.h"
+#include "sim/program/commands.h"
+#include "sim/program/sweep_run.h"
 #include "sim/scenario/load.h"
 
 static void compare_begin(struct comparing *comparing)
@@ -98,7 +101,7 @@ static int compare_write(const struct comparing *comparing, const struct options
     if (!result_write(options, directory, (const struct result_file *)(void *)files->data, files->len, recordings))
         return EXIT_IO;
     if (!options->json)
-        printf("written  %s\n", directory);
+        cli_say(stdout, "written  %s\n", directory);
     return EXIT_HELD;
 }
 
@@ -125,7 +128,7 @@ static gboolean variants_choose(const GPtrArray *scenarios, const char *only, GP
     for (guint i = 0; only != NULL && names[i] != NULL; i++) {
         struct scenario *scenario = variant_find(scenarios, g_strstrip(names[i]));
         if (scenario == NULL || g_ptr_array_find(chosen, scenario, NULL)) {
-            fprintf(stderr, "crashq: --only: %s '%s'\n",
+            cli_say(stderr, "crashq: --only: %s '%s'\n",
                     scenario == NULL ? "there is no variant" : "given twice:", names[i]);
             return FALSE;
         }
@@ -137,7 +140,7 @@ static gboolean variants_choose(const GPtrArray *scenarios, const char *only, GP
     if (base->point_count > 0)
         return TRUE;
     if (chosen->len < 2)
-        fprintf(stderr, "crashq: compare needs at least two variants: %s\n",
+        cli_say(stderr, "crashq: compare needs at least two variants: %s\n",
                 scenarios->len < 3 ? "add them to the scenario under 'variants:'" : "name them, as in --only a,b");
     return chosen->len >= 2;
 }

@@ -1,4 +1,5 @@
 /* crashq describe: prints one of the descriptions of describe.h. */
+#include "sim/program/commands.h"
 #include "sim/program/describe.h"
 
 static const struct topic {

@@ -2,8 +2,8 @@
  * ".yaml". The folder can be left out. */
 #include <string.h>
 
-#include "sim/cli/cli.h"
-#include "sim/cli/shipped.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 
@@ -56,9 +56,9 @@ static const char *name_find(const GPtrArray *names, const char *written)
     }
     g_autofree char *shown = g_strescape(written, NULL);
     if (nearest.best != NULL)
-        fprintf(stderr, "crashq: there is no example '%s', did you mean '%s'?\n", shown, nearest.best);
+        cli_say(stderr, "crashq: there is no example '%s', did you mean '%s'?\n", shown, nearest.best);
     else
-        fprintf(stderr, "crashq: there is no example '%s'; 'crashq example' lists them\n", shown);
+        cli_say(stderr, "crashq: there is no example '%s'; 'crashq example' lists them\n", shown);
     return NULL;
 }
 
@@ -101,7 +101,7 @@ static int example_print(const char *root, const char *name)
     if (g_file_get_contents(file, &text, NULL, &error))
         located = g_regex_replace_eval(recording, text, -1, 0, 0, recording_locate, folder, &error);
     if (located == NULL) {
-        fprintf(stderr, "crashq: %s\n", error->message);
+        cli_say(stderr, "crashq: %s\n", error->message);
         return EXIT_IO;
     }
     fputs(located, stdout);

@@ -3,10 +3,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/results/door.h"
 #include "models/base/digest.h"
-#include "sim/search/hunt.h"
-#include "sim/search/shrink.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/search/door.h"
+#include "sim/world/models.h"
 
 #define NAME_BYTES_MAX 230 /* of a directory; the text of a CHECK can be longer than file systems permit */
 #define REPORT_COLUMNS 110
@@ -64,7 +67,7 @@ static void hunt_forget(const struct hunt *hunt, const struct options *options)
 {
     g_autofree char *state = g_build_filename(hunt->directory, "result.json", NULL);
     if (!options->quiet && g_file_test(state, G_FILE_TEST_EXISTS))
-        fprintf(stderr, "crashq: replacing the earlier hunt in %s; --resume would continue it\n", hunt->directory);
+        cli_say(stderr, "crashq: replacing the earlier hunt in %s; --resume would continue it\n", hunt->directory);
     g_autoptr(GDir) directory = g_dir_open(hunt->directory, 0, NULL);
     for (const char *name; directory != NULL && (name = g_dir_read_name(directory)) != NULL;) {
         g_autofree char *inside = g_build_filename(hunt->directory, name, NULL);
@@ -78,7 +81,7 @@ static void hunt_forget(const struct hunt *hunt, const struct options *options)
 static gboolean mark_applies(const struct hunt *hunt, guint mark)
 {
     return hunt->swarm != NULL ||
-           (mark_rows[mark].area == MARK_AREA_JOURNAL) == (hunt->shape->scenario->model == MODEL_JOURNAL);
+           (mark_rows[mark].area == MARK_AREA_JOURNAL) == models[hunt->shape->scenario->model].facts.journal_marks;
 }
 
 static void marks_print(const struct hunt *hunt)
@@ -127,12 +130,13 @@ static void hunt_print(const struct hunt *hunt, const struct options *options, d
     printf("\nspeed    %.1f runs per second and core\n", runs_per_s / jobs);
     if (options->for_ns > 0)
         printf("repeat   with --runs %" G_GUINT64_FORMAT " instead of --for\n", hunt->runs);
-    printf("written  %s%s\n", hunt->directory, reduced != NULL ? ", with a short scenario for each cause" : "");
+    cli_say(stdout, "written  %s%s\n", hunt->directory,
+            reduced != NULL ? ", with a short scenario for each cause" : "");
     g_autofree char *directory = reduced != NULL ? group_directory(hunt, reduced) : NULL;
     if (directory != NULL)
-        printf("next     crashq trace %s\n", directory);
+        cli_say(stdout, "next     crashq trace %s\n", directory);
     else if (hunt->swarm != NULL && failures > 0)
-        printf("next     crashq run %s/seed-%" G_GUINT64_FORMAT ".yaml\n", hunt->directory,
+        cli_say(stdout, "next     crashq run %s/seed-%" G_GUINT64_FORMAT ".yaml\n", hunt->directory,
                g_array_index(hunt->groups, struct group, 0).first);
 }
 

@@ -1,8 +1,9 @@
 /* crashq import: prints the definitions of a RabbitMQ broker as a scenario. */
 #include <stdio.h>
 
+#include "sim/cli/door.h"
 #include "sim/import/definitions.h"
-#include "sim/cli/cli.h"
+#include "sim/program/commands.h"
 #include "sim/scenario/text_file.h"
 
 int command_import(int argc, char **argv)
@@ -20,7 +21,7 @@ int command_import(int argc, char **argv)
         status = EXIT_USAGE;
     } else if ((bytes = text_file_read(options.files->pdata[0], &length, &error)) == NULL) {
         g_autofree char *shown = text_escaped(options.files->pdata[0], "");
-        fprintf(stderr, "crashq: %s: %s\n", shown, error->message);
+        cli_say(stderr, "crashq: %s: %s\n", shown, error->message);
         status = error->code == TEXT_FILE_UNREADABLE ? EXIT_IO : EXIT_USAGE;
     } else {
         const char *file = options.files->pdata[0];

@@ -2,11 +2,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/figure/door.h"
+#include "analysis/story/door.h"
 #include "models/base/marks.h"
 #include "models/oracle/oracle.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
 #include "sim/program/describe.h"
-#include "analysis/figure/figure.h"
-#include "analysis/story/story.h"
 #include "sim/scenario/distribution.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/measure.h"
@@ -189,7 +191,7 @@ static void list_unknown(const char *what)
         nearest_offer(&nearest, lists[list].name);
         fprintf(stderr, "%s%s", list == 0 ? "" : list + 1 < G_N_ELEMENTS(lists) ? ", " : " or ", lists[list].name);
     }
-    fprintf(stderr, "; there is no topic '%s'%s%s%s\n", what, nearest.best != NULL ? ", did you mean '" : "",
+    cli_say(stderr, "; there is no topic '%s'%s%s%s\n", what, nearest.best != NULL ? ", did you mean '" : "",
             nearest.best != NULL ? nearest.best : "", nearest.best != NULL ? "'?" : "");
 }
 

@@ -1,8 +1,10 @@
 /* crashq live: runs a scenario on a real broker, and prints the prediction beside the measurement. */
+#include "analysis/report/door.h"
+#include "analysis/results/door.h"
 #include "analysis/timeline.h"
-#include "sim/live/support.h"
-#include "sim/live/live_runs.h"
-#include "analysis/results/stored.h"
+#include "sim/cli/door.h"
+#include "sim/live/door.h"
+#include "sim/program/commands.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 
@@ -16,7 +18,7 @@ static const struct live_broker *broker_named(const char *name)
             return live_brokers[i];
         g_string_append_printf(names, "%s--broker %s", i > 0 ? " or " : "", live_brokers[i]->name);
     }
-    fprintf(stderr, "crashq: live needs %s\n", names->str);
+    cli_say(stderr, "crashq: live needs %s\n", names->str);
     return NULL;
 }
 
@@ -24,7 +26,7 @@ static bool plan_is_possible(const struct live_plan *plan, const char *file)
 {
     g_autoptr(GPtrArray) obstacles = live_obstacles(plan);
     for (guint i = 0; i < obstacles->len; i++)
-        fprintf(stderr, "%s: %s\n", file, (const char *)obstacles->pdata[i]);
+        cli_say(stderr, "%s: %s\n", file, (const char *)obstacles->pdata[i]);
     return obstacles->len == 0;
 }
 
@@ -113,9 +115,9 @@ static int live_measure(struct live_runs *runs, const struct options *options)
         return EXIT_IO;
     runs->notes = live_notes(plan);
     for (guint i = 0; i < runs->notes->len; i++)
-        fprintf(stderr, "crashq: note: %s\n", (const char *)runs->notes->pdata[i]);
+        cli_say(stderr, "crashq: note: %s\n", (const char *)runs->notes->pdata[i]);
     if (!options->quiet)
-        fprintf(stderr, "crashq: starting a private cluster of %s %s (%s)\n", plan->broker->title,
+        cli_say(stderr, "crashq: starting a private cluster of %s %s (%s)\n", plan->broker->title,
                 plan->installation.version, plan->installation.server);
     bool complete = live_runs_perform(runs, options), measured = runs->experiment->results->len > 0;
     if (!measured && cli_interrupted())
@@ -125,10 +127,10 @@ static int live_measure(struct live_runs *runs, const struct options *options)
     if (!runs_write(runs, options, directory))
         return EXIT_IO;
     if (!complete)
-        fprintf(stderr, "crashq: the logs of the nodes are in %s\n", directory);
-    g_autofree char *quoted = text_shell_quoted(directory);
+        cli_say(stderr, "crashq: the logs of the nodes are in %s\n", directory);
+    g_autofree char *quoted = text_shell_quoted(directory), *shown = text_escaped(directory, "");
     if (measured && !options->json)
-        printf("written  %s\nfigure   crashq plot %s -o live.svg\n", directory, quoted);
+        printf("written  %s\nfigure   crashq plot %s -o live.svg\n", shown, quoted);
     return complete ? status : EXIT_IO;
 }
 
@@ -150,7 +152,7 @@ static int live_compare(const struct scenario *scenario, const struct options *o
     g_autofree char *problem = prediction_read(&prediction, scenario, measurement);
     if (problem != NULL) {
         g_autofree char *shown = text_escaped(problem, "");
-        fprintf(stderr, "crashq: %s: %s\n", file, shown);
+        cli_say(stderr, "crashq: %s: %s\n", file, shown);
     } else {
         prediction_simulate(&prediction, options);
         (options->json ? comparison_print_json : prediction_print)(&prediction);

@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/figure/figure.h"
-#include "analysis/figure/figure_files.h"
-#include "sim/cli/shipped.h"
+#include "analysis/figure/door.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/text_file.h"
 
@@ -28,7 +28,7 @@ static char *template_text(const char *name)
     g_autoptr(GError) error = NULL;
     char *text = NULL;
     if (path != NULL && !g_file_get_contents(path, &text, NULL, &error))
-        fprintf(stderr, "crashq: %s\n", error->message);
+        cli_say(stderr, "crashq: %s\n", error->message);
     return text;
 }
 
@@ -69,7 +69,7 @@ static int figure_write(const struct drawing *drawing, const struct figure_kind 
     g_autofree char *stem = g_strndup(file, (gsize)(strrchr(file, '.') - file));
     g_autofree char *table = g_strconcat(stem, ".csv", NULL), *gp = g_strconcat(stem, ".gp", NULL);
     if (options->data && file_is_of_result(table)) {
-        fprintf(stderr, "crashq: --data would replace %s, a file of a result. Choose another name with -o\n", table);
+        cli_say(stderr, "crashq: --data would replace %s, a file of a result. Choose another name with -o\n", table);
         return EXIT_USAGE;
     }
     signal(SIGXFSZ, SIG_IGN); /* a limit of the file size is an error like a full disk */
@@ -85,7 +85,7 @@ static int figure_write(const struct drawing *drawing, const struct figure_kind 
     if (!figure_files_write(files, count))
         return EXIT_IO;
     for (size_t i = 0; i < count && !options->quiet; i++)
-        printf("written  %s\n", files[i].path);
+        cli_say(stdout, "written  %s\n", files[i].path);
     return EXIT_HELD;
 }
 
@@ -98,9 +98,9 @@ static void kind_unknown(const char *kind)
         g_string_append_printf(known, "%s%s", i == 0 ? "" : ", ", figure_kinds[i].name);
     }
     if (nearest.best != NULL)
-        fprintf(stderr, "crashq: unknown kind of figure '%s', did you mean '%s'?\n", kind, nearest.best);
+        cli_say(stderr, "crashq: unknown kind of figure '%s', did you mean '%s'?\n", kind, nearest.best);
     else
-        fprintf(stderr, "crashq: unknown kind of figure '%s'. Kinds: %s\n", kind, known->str);
+        cli_say(stderr, "crashq: unknown kind of figure '%s'. Kinds: %s\n", kind, known->str);
 }
 
 /* False: the directory does not exist; an error was printed. */
@@ -109,8 +109,8 @@ static gboolean figure_directory_exists(const char *file)
     g_autofree char *directory = g_path_get_dirname(file);
     if (g_file_test(directory, G_FILE_TEST_IS_DIR))
         return TRUE;
-    g_autofree char *quoted = g_shell_quote(directory);
-    fprintf(stderr, "crashq: the directory %s does not exist. Create it: mkdir -p %s\n", directory, quoted);
+    g_autofree char *quoted = text_shell_quoted(directory);
+    cli_say(stderr, "crashq: the directory %s does not exist. Create it: mkdir -p %s\n", directory, quoted);
     return FALSE;
 }
 
@@ -149,7 +149,7 @@ static GStrv measures_parse(const char *written)
         g_autofree char *problem = NULL;
         char *full = measure_find(paths[i], &row, &problem);
         if (full == NULL) {
-            fprintf(stderr, "crashq: --measure: %s\n", problem);
+            cli_say(stderr, "crashq: --measure: %s\n", problem);
             return NULL;
         }
         g_free(paths[i]);
@@ -163,7 +163,7 @@ static int results_draw(struct drawing *drawing, const struct results *results, 
     const struct figure_kind *kind =
         options->kind != NULL ? figure_kind_find(options->kind) : figure_kind_fitting(results);
     if (kind->runs && results->varied != NULL) {
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: a figure of the kind %s shows single runs, and a sweep does not keep them. Try --kind sweep\n",
                 kind->name);
         return EXIT_USAGE;

@@ -2,8 +2,9 @@
 #include <stdio.h>
 
 #include "analysis/json.h"
-#include "sim/cli/cli.h"
-#include "sim/replay/replay.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
+#include "sim/replay/door.h"
 #include "sim/scenario/load.h"
 
 static int replay_status(const struct replay *replay)

@@ -2,13 +2,17 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/report/door.h"
+#include "analysis/results/door.h"
 #include "models/base/units.h"
+#include "sim/cli/door.h"
+#include "sim/experiment/door.h"
+#include "sim/program/commands.h"
 #include "sim/program/determinism.h"
-#include "sim/experiment/estimate.h"
-#include "sim/search/explicit_faults.h"
-#include "analysis/report/sweep.h"
+#include "sim/program/sweep_run.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/search/door.h"
 
 static int run_write(const GPtrArray *experiments, const struct options *options, const char *directory,
                      guint64 seed, const struct resume *resume)
@@ -31,7 +35,7 @@ static int run_write(const GPtrArray *experiments, const struct options *options
     if (!result_write(options, directory, (const struct result_file *)(void *)files->data, files->len, recordings))
         return EXIT_IO;
     if (!options->json)
-        printf("written  %s\n", directory);
+        cli_say(stdout, "written  %s\n", directory);
     return EXIT_HELD;
 }
 
@@ -146,7 +150,7 @@ static gboolean run_words_good(const struct options *options)
         fprintf(stderr, "crashq: --out works with one scenario only; run the others separately\n");
     else if (options->verify_determinism &&
              (options->out != NULL || options->force || options->json || options->resume))
-        fprintf(stderr, "crashq: --verify-determinism writes no result; remove %s\n",
+        cli_say(stderr, "crashq: --verify-determinism writes no result; remove %s\n",
                 options->out != NULL ? "--out"
                 : options->force     ? "--force"
                 : options->resume    ? "--resume"

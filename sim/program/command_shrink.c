@@ -2,10 +2,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/replay/replay.h"
-#include "sim/search/shrink.h"
+#include "analysis/report/door.h"
+#include "analysis/results/door.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
+#include "sim/replay/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/search/door.h"
 
 char *shrunk_write(struct shrunk *shrunk, const char *file, const struct options *options, const char *directory)
 {
@@ -44,7 +48,7 @@ static int shrink_scenario(const struct scenario *scenario, guint64 seed, const 
     if (text != NULL)
         fputs(text, stdout);
     if (text != NULL && !cli_interrupted() && !options->quiet)
-        fprintf(stderr, "written  %s. See also: crashq trace %s\n", directory, directory);
+        cli_say(stderr, "written  %s. See also: crashq trace %s\n", directory, directory);
     shrunk_free(shrunk);
     return text != NULL ? EXIT_HELD : EXIT_IO;
 }

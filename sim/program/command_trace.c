@@ -2,12 +2,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/report/door.h"
+#include "analysis/story/door.h"
 #include "models/base/units.h"
-#include "analysis/report/checked.h"
-#include "sim/cli/cli.h"
-#include "analysis/story/live_history.h"
-#include "sim/replay/replay.h"
-#include "analysis/story/trace_formats.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
+#include "sim/replay/door.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/value.h"
@@ -38,7 +38,7 @@ static bool format_read(const char *name, enum trace_format *ret_format)
             return true;
         }
     }
-    fprintf(stderr, "crashq: --as takes text, jsonl, svg or perfetto, not '%s'%s%s%s\n", name,
+    cli_say(stderr, "crashq: --as takes text, jsonl, svg or perfetto, not '%s'%s%s%s\n", name,
             nearest.best != NULL ? "; did you mean '" : "", nearest.best != NULL ? nearest.best : "",
             nearest.best != NULL ? "'?" : "");
     return false;
@@ -52,7 +52,7 @@ static bool around_read(struct request *request, const char *text)
     filter->scope = TRACE_PERIOD;
     if (request->listed) {
         if (!g_ascii_string_to_unsigned(text, 10, 1, G_MAXUINT32, &action, NULL)) {
-            fprintf(stderr, "crashq: in a counterexample, --around takes the number of an action, not '%s'\n", text);
+            cli_say(stderr, "crashq: in a counterexample, --around takes the number of an action, not '%s'\n", text);
             return false;
         }
         filter->from_ns = (int64_t)action - AROUND_ACTIONS;
@@ -61,7 +61,7 @@ static bool around_read(struct request *request, const char *text)
     }
     g_autofree char *problem = value_duration(text, &time_ns);
     if (problem != NULL) {
-        fprintf(stderr, "crashq: --around takes a time in the run, such as 10s: %s\n", problem);
+        cli_say(stderr, "crashq: --around takes a time in the run, such as 10s: %s\n", problem);
         return false;
     }
     filter->from_ns = time_ns - AROUND_NS;
@@ -90,7 +90,7 @@ static bool name_is_known(const struct world_shape *shape, const char *name)
         if (!shape_is_node(shape, actor) && shape->actors[actor].member == 0)
             nearest_offer(&nearest, group);
     }
-    fprintf(stderr, "crashq: --only: there is no node or client '%s'%s%s%s\n", name,
+    cli_say(stderr, "crashq: --only: there is no node or client '%s'%s%s%s\n", name,
             nearest.best != NULL ? ", did you mean '" : "", nearest.best != NULL ? nearest.best : "",
             nearest.best != NULL ? "'?" : "");
     return false;
@@ -112,7 +112,7 @@ static bool message_read(struct request *request, const char *name)
         request->filter.scope = TRACE_MESSAGE;
         return true;
     }
-    fprintf(stderr, "crashq: '%s' is not a message: write PRODUCER.NUMBER/MESSAGE, such as %s/1\n", name,
+    cli_say(stderr, "crashq: '%s' is not a message: write PRODUCER.NUMBER/MESSAGE, such as %s/1\n", name,
             shape->client_count > 0 ? shape->actors[shape->node_count].name : "web.1");
     return false;
 }
@@ -158,9 +158,9 @@ static int trace_source_print(const struct request *request, const struct trace_
                        .event = printer_event, .transfer = arrows ? printer_transfer : NULL, .context = &printer});
     bool complete = trace_output_end(printer.output);
     if (failure != NULL)
-        fprintf(stderr, "crashq: the trace ends early: %s\n", failure);
+        cli_say(stderr, "crashq: the trace ends early: %s\n", failure);
     if (printer.events == 0 && request->options->files->len > 1) {
-        fprintf(stderr, "crashq: nothing happened to '%s'%s\n", (const char *)request->options->files->pdata[1],
+        cli_say(stderr, "crashq: nothing happened to '%s'%s\n", (const char *)request->options->files->pdata[1],
                 request->options->around != NULL || request->options->only != NULL ? " there" : " in this run");
         return EXIT_USAGE;
     }

@@ -2,7 +2,8 @@
 #include <stdio.h>
 
 #include "analysis/json.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 

@@ -2,7 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/cli/cli.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
 #include "sim/program/describe.h"
 #include "sim/scenario/keys.h"
 
@@ -148,9 +149,9 @@ void command_unknown(const char *name)
         if (commands[i].line != NULL)
             nearest_offer(&nearest, commands[i].name);
     if (nearest.best != NULL)
-        fprintf(stderr, "crashq: there is no command '%s', did you mean '%s'?\n", name, nearest.best);
+        cli_say(stderr, "crashq: there is no command '%s', did you mean '%s'?\n", name, nearest.best);
     else
-        fprintf(stderr, "crashq: there is no command '%s'; see 'crashq --help'\n", name);
+        cli_say(stderr, "crashq: there is no command '%s'; see 'crashq --help'\n", name);
 }
 
 void commands_usage(FILE *to)

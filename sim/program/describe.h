@@ -3,7 +3,8 @@
 #ifndef CRASHQ_DESCRIBE_H
 #define CRASHQ_DESCRIBE_H
 
-#include "sim/cli/cli.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
 #include "sim/scenario/keys.h"
 
 /* Each writes to standard output. */

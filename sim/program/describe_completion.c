@@ -1,6 +1,7 @@
 /* The completion for bash. Where it offers no words, bash completes the names of files. */
+#include "analysis/figure/door.h"
+#include "sim/program/commands.h"
 #include "sim/program/describe.h"
-#include "analysis/figure/figure.h"
 
 static void command_print(const struct command *command)
 {

@@ -1,4 +1,5 @@
 /* The page crashq(1), in the macros of man(7). */
+#include "sim/program/commands.h"
 #include "sim/program/describe.h"
 
 /* Prints lines of text. Quotes and hyphens stay ASCII, so that readers can copy commands. */

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "models/base/units.h"
+#include "sim/program/commands.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
 

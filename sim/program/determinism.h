@@ -3,7 +3,7 @@
 #ifndef CRASHQ_DETERMINISM_H
 #define CRASHQ_DETERMINISM_H
 
-#include "sim/cli/cli.h"
+#include "sim/cli/door.h"
 
 /* Prints the result. A difference is an internal error (exit status 70). */
 int determinism_verify(const struct scenario *scenario, const char *file, const struct options *options, guint64 seed);

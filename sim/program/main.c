@@ -4,8 +4,9 @@
 
 #include <gsl/gsl_errno.h>
 
-#include "sim/cli/cli.h"
-#include "sim/cli/process.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
+#include "sim/program/tables.h"
 
 #ifndef CRASHQ_COMMIT
 #define CRASHQ_COMMIT ""
@@ -47,5 +48,6 @@ int main(int argc, char **argv)
 {
     process_prepare(argc > 1 && strcmp(argv[1], "trace") == 0);
     gsl_set_error_handler_off();
+    tables_install();
     return cli_finish(command_named(argc, argv));
 }

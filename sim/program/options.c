@@ -3,7 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cli/cli.h"
+#include "sim/cli/door.h"
+#include "sim/program/commands.h"
 #include "sim/program/describe.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
@@ -109,10 +110,10 @@ static void option_unknown(const struct command *command, const char *word)
         nearest_offer(&nearest, names->pdata[i]);
     }
     if (nearest.best != NULL)
-        fprintf(stderr, "crashq: 'crashq %s' has no option '%s', did you mean '%s'?\n", command->name, word,
+        cli_say(stderr, "crashq: 'crashq %s' has no option '%s', did you mean '%s'?\n", command->name, word,
                 nearest.best);
     else
-        fprintf(stderr, "crashq: 'crashq %s' has no option '%s'; see 'crashq %s --help'\n", command->name, word,
+        cli_say(stderr, "crashq: 'crashq %s' has no option '%s'; see 'crashq %s --help'\n", command->name, word,
                 command->name);
 }
 
@@ -120,7 +121,7 @@ static gboolean parse_number(const char *option, const char *text, guint64 least
 {
     if (g_ascii_string_to_unsigned(text, 10, least, most, ret_number, NULL))
         return TRUE;
-    fprintf(stderr, "crashq: --%s takes a whole number from %" G_GUINT64_FORMAT " to %" G_GUINT64_FORMAT ", not '%s'\n",
+    cli_say(stderr, "crashq: --%s takes a whole number from %" G_GUINT64_FORMAT " to %" G_GUINT64_FORMAT ", not '%s'\n",
             option, least, most, text);
     return FALSE;
 }
@@ -130,7 +131,7 @@ static gboolean parse_size(const char *option, const char *text, guint64 *ret_by
     g_autofree char *problem = value_size(text, ret_bytes);
     if (problem == NULL && *ret_bytes > 0)
         return TRUE;
-    fprintf(stderr, "crashq: --%s takes a size above 0, such as 500MB or 4GB, not '%s'\n", option, text);
+    cli_say(stderr, "crashq: --%s takes a size above 0, such as 500MB or 4GB, not '%s'\n", option, text);
     return FALSE;
 }
 
@@ -139,7 +140,7 @@ static gboolean parse_duration(const char *option, const char *text, gint64 *ret
     g_autofree char *problem = value_duration(text, ret_ns);
     if (problem == NULL && *ret_ns > 0)
         return TRUE;
-    fprintf(stderr, "crashq: --%s takes a duration above 0, such as 60s or 10m, not '%s'\n", option, text);
+    cli_say(stderr, "crashq: --%s takes a duration above 0, such as 60s or 10m, not '%s'\n", option, text);
     return FALSE;
 }
 
@@ -156,7 +157,7 @@ static gboolean parse_seed(const char *text, guint64 *ret_seed)
     }
     if (g_ascii_string_to_unsigned(text, 10, 0, G_MAXUINT64, ret_seed, NULL))
         return TRUE;
-    fprintf(stderr,
+    cli_say(stderr,
             "crashq: --seed takes a whole number from 0 to %" G_GUINT64_FORMAT
             " or a commit hash of %d to %d hexadecimal digits, not '%s'%s\n",
             G_MAXUINT64, HASH_MIN, HASH_MAX, text, digits ? ", which is too large" : "");
@@ -170,7 +171,7 @@ static gboolean parse_precision(const char *text, double *ret_share)
     *ret_share = (double)ppm / 1e6;
     if (problem == NULL && ppm > 0)
         return TRUE;
-    fprintf(stderr, "crashq: --precision takes a share above 0, such as 5%%, not '%s'\n", text);
+    cli_say(stderr, "crashq: --precision takes a share above 0, such as 5%%, not '%s'\n", text);
     return FALSE;
 }
 
@@ -187,7 +188,7 @@ static gboolean parse_length(const char *option, const char *text, double *ret_i
             *ret_inches = length / units[i].per_inch;
             return TRUE;
         }
-    fprintf(stderr, "crashq: --%s takes a length such as 88mm, 3.5in or 8pt, not '%s'\n", option, text);
+    cli_say(stderr, "crashq: --%s takes a length such as 88mm, 3.5in or 8pt, not '%s'\n", option, text);
     return FALSE;
 }
 
@@ -284,11 +285,11 @@ static gboolean option_read(struct options *options, const struct command *comma
     if (argument != NULL && value == NULL && *at + 1 < argc)
         value = argv[++*at];
     if (argument != NULL && value == NULL) {
-        fprintf(stderr, "crashq: %s needs a value: %s %s\n", name, name, argument);
+        cli_say(stderr, "crashq: %s needs a value: %s %s\n", name, name, argument);
         return FALSE;
     }
     if (argument == NULL && value != NULL) {
-        fprintf(stderr, "crashq: %s takes no value\n", name);
+        cli_say(stderr, "crashq: %s takes no value\n", name);
         return FALSE;
     }
     return option_take(options, name + 2, value);
@@ -345,28 +346,4 @@ void options_clear(struct options *options)
     g_free(options->broker);
     g_free(options->broker_dir);
     g_free(options->against);
-}
-
-char *options_command_line(const char *command, const struct options *options, const char *file, guint64 seed)
-{
-    GString *line = g_string_new("crashq ");
-    g_autofree char *quoted_file = text_shell_quoted(file);
-    gboolean plain =
-        strspn(file, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+") == strlen(file);
-    gboolean option_like = file[0] == '-' && file[1] != '\0';
-    g_string_append_printf(line, "%s %s%s --seed %" G_GUINT64_FORMAT, command, option_like ? "./" : "",
-                           plain ? file : quoted_file, seed);
-    if (options->runs > 1)
-        g_string_append_printf(line, " --runs %" G_GUINT64_FORMAT, options->runs);
-    if (options->only != NULL) /* needs no quotes, because it is the name of a variant */
-        g_string_append_printf(line, " --only %s", options->only);
-    if (options->precision > 0)
-        g_string_append_printf(line, " --precision %.7g%%", options->precision * 100);
-    for (guint i = 0; i + 1 < options->sets->len; i++) {
-        const char *set = options->sets->pdata[i];
-        gboolean vary = g_str_has_prefix(set, SCENARIO_VARY);
-        g_autofree char *quoted = text_shell_quoted(set + (vary ? strlen(SCENARIO_VARY) : 0));
-        g_string_append_printf(line, " --%s %s", vary ? "vary" : "set", quoted);
-    }
-    return g_string_free(line, FALSE);
 }

@@ -1,8 +1,11 @@
-#include "analysis/report/sweep.h"
+#include "sim/program/sweep_run.h"
 
 #include <stdio.h>
 
-#include "sim/experiment/estimate.h"
+#include "analysis/report/door.h"
+#include "analysis/results/door.h"
+#include "sim/cli/door.h"
+#include "sim/experiment/door.h"
 #include "sim/scenario/load.h"
 
 static int sweep_write(const struct sweep *sweep, const char *directory, const char *json)
@@ -17,7 +20,7 @@ static int sweep_write(const struct sweep *sweep, const char *directory, const c
     if (!result_write(sweep->options, directory, files, G_N_ELEMENTS(files), recordings))
         return EXIT_IO;
     if (!sweep->options->json)
-        printf("written  %s\n", directory);
+        cli_say(stdout, "written  %s\n", directory);
     return EXIT_HELD;
 }
 

@@ -1,8 +1,9 @@
 /* Runs a scenario until the moment at which its check starts. */
 #include <stdio.h>
 
-#include "analysis/report/checked.h"
-#include "sim/experiment/experiment.h"
+#include "sim/cli/door.h"
+#include "sim/experiment/door.h"
+#include "sim/replay/check_start.h"
 
 bool check_start(const struct scenario *scenario, struct world_snapshot **ret_start)
 {
@@ -16,7 +17,7 @@ bool check_start(const struct scenario *scenario, struct world_snapshot **ret_st
     if (stopped == NULL)
         *ret_start = world_snapshot(simulator_world(sim));
     else
-        fprintf(stderr, "%s: the run before the check stopped early: %s\n", scenario->file, stopped);
+        cli_say(stderr, "%s: the run before the check stopped early: %s\n", scenario->file, stopped);
     simulator_free(sim);
     shape_free(shape);
     return stopped == NULL;

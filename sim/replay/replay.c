@@ -2,9 +2,11 @@
 
 #include <string.h>
 
+#include "analysis/report/door.h"
+#include "analysis/results/door.h"
 #include "models/base/host.h"
-#include "sim/experiment/experiment.h"
-#include "analysis/results/stored.h"
+#include "sim/experiment/door.h"
+#include "sim/replay/check_start.h"
 
 static const char *breached_name(guint32 breached)
 {

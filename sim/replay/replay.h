@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-#include "analysis/results/repro.h"
+#include "analysis/results/door.h"
 #include "sim/replay/search_again.h"
 
 struct replay {

@@ -1,6 +1,7 @@
 #include "sim/replay/search_again.h"
 
-#include "sim/cli/cli.h"
+#include "sim/cli/door.h"
+#include "sim/replay/check_start.h"
 
 struct searching {
     const struct world_shape *shape;

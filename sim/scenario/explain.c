@@ -6,6 +6,7 @@
 #include "models/contract/contract.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/tables.h"
 
 static const struct place nowhere;
 
@@ -116,7 +117,7 @@ static bool default_applies(const struct scenario *scenario, const struct key *k
     if (key->place == IN_DETECTOR || key->place == IN_CLIENT_DETECTOR)
         return detector_has_key(key, key->place == IN_DETECTOR ? &scenario->detector : &scenario->client_detector);
     bool some_faults = key->place == IN_FAULT && !key->with && !g_str_equal(key->name, "name");
-    bool fixed = key->place == IN_QUEUE && scenario->model == MODEL_JOURNAL;
+    bool fixed = key->place == IN_QUEUE && scenario_tables.models[scenario->model].facts.fixed_queues;
     return !key->optional && !some_faults && !fixed && key_belongs(key, map);
 }
 

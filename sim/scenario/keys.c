@@ -14,6 +14,7 @@
 
 #include "models/contract/contract.h"
 #include "sim/scenario/scenario.h"
+#include "sim/scenario/tables.h"
 
 #define FIELD(type, field) .offset = offsetof(struct type, field), .bytes = sizeof(((struct type *)0)->field)
 #define MS 1000000
@@ -426,17 +427,18 @@ static const struct key *table_find(const struct key *table, enum key_place plac
 const struct key *keys_of(enum key_place place)
 {
     bool of_random = place == IN_FAILURES || place == IN_CHAOS || place == IN_WEIGHTS;
-    for (size_t i = 0; of_random && fault_kinds[i]; i++)
-        if (table_find(fault_kinds[i]->keys, place, NULL))
-            return fault_kinds[i]->keys;
+    for (size_t i = 0; of_random && scenario_tables.faults[i]; i++)
+        if (table_find(scenario_tables.faults[i]->keys, place, NULL))
+            return scenario_tables.faults[i]->keys;
     return keys;
 }
 
 const struct key *key_find(enum key_place place, const char *name)
 {
     const struct key *found = table_find(keys_of(place), place, name);
-    for (size_t i = 0; !found && place == IN_FAULT && fault_kinds[i]; i++) /* keys that only some faults have */
-        found = table_find(fault_kinds[i]->keys, place, name);
+    /* keys that only some faults have */
+    for (size_t i = 0; !found && place == IN_FAULT && scenario_tables.faults[i]; i++)
+        found = table_find(scenario_tables.faults[i]->keys, place, name);
     return found;
 }
 
@@ -548,8 +550,8 @@ char *key_hint(enum key_place place, const char *name)
             nearest_offer(&nearest, key->name);
     for (enum key_place other = 0; other < KEY_PLACES && !elsewhere; other++)
         elsewhere = other != place ? table_find(keys_of(other), other, name) : NULL;
-    for (size_t i = 0; place == IN_FAULT && fault_kinds[i]; i++)
-        for (const struct key *key = fault_kinds[i]->keys; key->name; key++)
+    for (size_t i = 0; place == IN_FAULT && scenario_tables.faults[i]; i++)
+        for (const struct key *key = scenario_tables.faults[i]->keys; key->name; key++)
             if (key->place == IN_FAULT)
                 nearest_offer(&nearest, key->name);
     if (nearest.best && (nearest.distance == 1 || !elsewhere))

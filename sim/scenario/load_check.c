@@ -4,6 +4,7 @@
 
 #include "models/oracle/oracle.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/tables.h"
 #include "sim/scenario/value.h"
 
 static_assert(PROPERTY_COUNT <= 32, "each property needs a bit");
@@ -59,7 +60,7 @@ static void from_read(struct loading *loading, const struct tree_node *node, str
         problem_add(&loading->problems, node->at, "'from' must be 'settled', 'boot', or a time in the run such as 12s");
     else if (check->from_ns > loading->scenario->duration_ns)
         problem_add(&loading->problems, node->at, "'from' is after the end of the load phase");
-    else if (loading->scenario->model == MODEL_JOURNAL)
+    else if (scenario_tables.models[loading->scenario->model].facts.keeps_messages)
         problem_add(&loading->problems, node->at,
                     "a check of a journal cannot start within a run, because each state would contain all lines of the "
                     "run: use 'settled' or 'boot'");

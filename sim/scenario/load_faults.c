@@ -6,6 +6,7 @@
 
 #include "models/base/bits.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/tables.h"
 #include "sim/scenario/value.h"
 
 enum { FAULTS_MAX = 10000 };
@@ -27,8 +28,8 @@ static void enumerate(GString *list, const char *name, bool last, const char *an
 static void kind_missing(struct loading *loading, const struct tree_node *map)
 {
     g_autoptr(GString) all = g_string_new(NULL);
-    for (size_t i = 0; fault_kinds[i]; i++)
-        enumerate(all, fault_kinds[i]->keys[0].name, !fault_kinds[i + 1], " or ");
+    for (size_t i = 0; scenario_tables.faults[i]; i++)
+        enumerate(all, scenario_tables.faults[i]->keys[0].name, !scenario_tables.faults[i + 1], " or ");
     if (!bind_has_unknown(IN_FAULT, map))
         problem_add(&loading->problems, map->at, "a fault needs its action: %s", all->str);
 }
@@ -61,8 +62,8 @@ static void random_read(struct loading *loading, const struct tree_node *node, s
 
 static bool kind_read(struct loading *loading, const struct tree_node *map, struct scenario_fault *fault)
 {
-    for (size_t i = 0; fault_kinds[i]; i++) {
-        const char *action = fault_kinds[i]->keys[0].name;
+    for (size_t i = 0; scenario_tables.faults[i]; i++) {
+        const char *action = scenario_tables.faults[i]->keys[0].name;
         const struct tree_node *node = tree_get(map, action);
         if (node && fault->kind)
             problem_add(&loading->problems, tree_key(map, action)->at,
@@ -70,7 +71,7 @@ static bool kind_read(struct loading *loading, const struct tree_node *map, stru
                         fault->kind->keys[0].name, action);
         if (!node || fault->kind)
             continue;
-        fault->kind = fault_kinds[i];
+        fault->kind = scenario_tables.faults[i];
         if (fault->kind->part)
             random_read(loading, node, fault);
         else
@@ -190,9 +191,9 @@ static char *kinds_with(const char *name)
 {
     g_autoptr(GPtrArray) having = g_ptr_array_new();
     g_autoptr(GString) list = g_string_new(NULL);
-    for (size_t i = 0; fault_kinds[i]; i++)
-        if (kind_has(fault_kinds[i], name))
-            g_ptr_array_add(having, (char *)(uintptr_t)fault_kinds[i]->keys[0].name);
+    for (size_t i = 0; scenario_tables.faults[i]; i++)
+        if (kind_has(scenario_tables.faults[i], name))
+            g_ptr_array_add(having, (char *)(uintptr_t)scenario_tables.faults[i]->keys[0].name);
     for (guint i = 0; i < having->len; i++)
         enumerate(list, having->pdata[i], i + 1 == having->len, " and ");
     return g_strdup(list->str);

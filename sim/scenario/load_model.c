@@ -3,6 +3,7 @@
  * confirm. */
 #include "models/contract/contract.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/tables.h"
 
 static const struct {
     enum key_place place;
@@ -17,6 +18,7 @@ static const struct {
 /* Defaults are not noted. With another model, a key has an effect, so a variant can need it. */
 static void unused_note(struct loading *loading, enum key_place place, const struct tree_node *map)
 {
+    bool fixed = scenario_tables.models[loading->scenario->model].facts.fixed_queues;
     for (guint i = 0; map && map->kind == TREE_MAP && i < map->items->len; i += 2) {
         const struct tree_node *name = g_ptr_array_index(map->items, i), *value = g_ptr_array_index(map->items, i + 1);
         const struct key *key = key_find(place, name->text);
@@ -24,7 +26,7 @@ static void unused_note(struct loading *loading, enum key_place place, const str
         for (size_t row = 0; key && !fallback && row < G_N_ELEMENTS(unused_by_journal); row++)
             if (unused_by_journal[row].place == place &&
                 (!unused_by_journal[row].key || g_str_equal(unused_by_journal[row].key, key->name)))
-                problem_note(&loading->problems, value->at, loading->scenario->model == MODEL_JOURNAL,
+                problem_note(&loading->problems, value->at, fixed,
                              "'%s' has no effect: %s", key->name, unused_by_journal[row].why);
     }
 }
@@ -69,7 +71,7 @@ void load_model(struct loading *loading, const struct tree_node *root)
     unused_note(loading, IN_CLUSTER, tree_get(root, "cluster"));
     unused_note_named(loading, IN_QUEUE, tree_get(root, "queues"));
     unused_note_named(loading, IN_PRODUCER, tree_get(root, "producers"));
-    if (scenario->model != MODEL_JOURNAL)
+    if (!scenario_tables.models[scenario->model].facts.fixed_queues)
         return;
     journal_clients(loading, root);
     for (uint32_t i = 0; i < scenario->queue_count; i++)

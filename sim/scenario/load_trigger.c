@@ -1,44 +1,44 @@
 /* when: the event that a fault waits for, such as {event: fsync-started, of: n1, nth: 3}. The names are those of
  * `crashq list events` (sim/world/event.h). */
 #include "sim/scenario/loading.h"
-#include "sim/world/event.h"
+#include "sim/scenario/tables.h"
 
 /* "published, appended, ... or in-sync". The caller frees it. */
 static char *events_text(void)
 {
     g_autoptr(GString) text = g_string_new(NULL);
     const char *last = NULL;
-    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
-        if (event_rows[kind].triggers == 0)
+    for (uint32_t kind = 0; kind < scenario_tables.event_count; kind++) {
+        if (scenario_tables.events[kind].triggers == 0)
             continue;
         if (last)
             g_string_append_printf(text, "%s%s", text->len > 0 ? ", " : "", last);
-        last = event_rows[kind].name;
+        last = scenario_tables.events[kind].name;
     }
     return g_strdup_printf("%s or %s", text->str, last);
 }
 
-/* Returns EVENT_KINDS after a problem. */
-static enum event_kind event_read(struct loading *loading, const struct tree_node *node)
+/* Returns the number of events after a problem. */
+static uint32_t event_read(struct loading *loading, const struct tree_node *node)
 {
     const char *text = bind_text(loading, node, "event");
-    enum event_kind kind = 0;
+    uint32_t kind = 0;
     if (!text)
-        return EVENT_KINDS;
+        return scenario_tables.event_count;
     struct nearest nearest = {.text = text};
-    for (; kind < EVENT_KINDS && !g_str_equal(event_rows[kind].name, text); kind++)
-        if (event_rows[kind].triggers != 0)
-            nearest_offer(&nearest, event_rows[kind].name);
-    if (kind < EVENT_KINDS && event_rows[kind].triggers != 0)
+    for (; kind < scenario_tables.event_count && !g_str_equal(scenario_tables.events[kind].name, text); kind++)
+        if (scenario_tables.events[kind].triggers != 0)
+            nearest_offer(&nearest, scenario_tables.events[kind].name);
+    if (kind < scenario_tables.event_count && scenario_tables.events[kind].triggers != 0)
         return kind;
     g_autofree char *shown = problem_shown(text), *all = events_text();
-    if (kind < EVENT_KINDS)
+    if (kind < scenario_tables.event_count)
         problem_add(&loading->problems, node->at, "a fault cannot wait for the event '%s', only for %s", shown, all);
     else if (nearest.best)
         problem_add(&loading->problems, node->at, "unknown event '%s', did you mean '%s'?", shown, nearest.best);
     else
         problem_add(&loading->problems, node->at, "unknown event '%s': write %s", shown, all);
-    return EVENT_KINDS;
+    return scenario_tables.event_count;
 }
 
 /* Reads `queue Q`, the queue that the event concerns. Returns false if `of` is something else. */
@@ -47,7 +47,7 @@ static bool queue_read(struct loading *loading, const struct tree_node *of, stru
     g_auto(GStrv) words = selector_words(of->kind == TREE_TEXT ? of->text : "");
     if (g_strv_length(words) != 2 || !g_str_equal(words[0], "queue"))
         return false;
-    const struct event_row *event = &event_rows[trigger->event];
+    const struct event_row *event = &scenario_tables.events[trigger->event];
     trigger->anywhere = true;
     trigger->queue = scenario_queue_named(loading, words[1], of->at);
     if (event->about == ABOUT_ACTOR)
@@ -65,7 +65,8 @@ static void of_read(struct loading *loading, const struct tree_node *of, struct 
         selector->kind == SELECT_PRIMARY || selector->kind == SELECT_BACKUPS || selector->kind == SELECT_REPLICAS;
     if (selector_is_random(selector))
         problem_add(&loading->problems, of->at, "'of' cannot be random: write the nodes or clients to watch");
-    selector_check(loading, of->at, event_rows[trigger->event].name, event_rows[trigger->event].triggers, selector);
+    const struct event_row *event = &scenario_tables.events[trigger->event];
+    selector_check(loading, of->at, event->name, event->triggers, selector);
     if (role)
         trigger->queue = selector->queue;
 }
@@ -74,7 +75,7 @@ static void of_read(struct loading *loading, const struct tree_node *of, struct 
 static char *trigger_text(const struct scenario_trigger *trigger, const struct tree_node *of, const char *after)
 {
     GString *text = g_string_new(after);
-    g_string_append_printf(text, "%s%s", after ? " after " : "at ", event_rows[trigger->event].name);
+    g_string_append_printf(text, "%s%s", after ? " after " : "at ", scenario_tables.events[trigger->event].name);
     if (of) {
         g_autofree char *written = tree_inline(of);
         g_string_append_printf(text, " of %s", written);
@@ -91,8 +92,8 @@ void trigger_read(struct loading *loading, const struct tree_node *map, const ch
     ret->queue = UINT32_MAX;
     if (map->kind == TREE_MAP && !event && !bind_has_unknown(IN_WHEN, map))
         problem_add(&loading->problems, map->at, "'when' needs an event, such as {event: elected}");
-    enum event_kind kind = event ? event_read(loading, event) : EVENT_KINDS;
-    if (kind == EVENT_KINDS)
+    uint32_t kind = event ? event_read(loading, event) : scenario_tables.event_count;
+    if (kind == scenario_tables.event_count)
         return;
     ret->given = true;
     ret->event = (uint8_t)kind;

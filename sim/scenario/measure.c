@@ -9,6 +9,7 @@
 #include "sim/scenario/keys.h"
 #include "sim/scenario/path.h"
 #include "sim/scenario/problem.h"
+#include "sim/scenario/tables.h"
 
 const struct measure_short measure_shorts[] = {
     {"lost", "messages.lost", NULL},
@@ -94,7 +95,7 @@ static guint fit(const struct measure_row *row, const GArray *parts, bool *ret_a
 static GPtrArray *names_after(const GArray *parts, guint best)
 {
     GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
-    for (const struct measure_row *row = measure_rows; row->pattern; row++) {
+    for (const struct measure_row *row = scenario_tables.measures; row->pattern; row++) {
         bool all;
         guint before = measure_is_of_queues(row) ? queue_parts(parts) : 0; /* parts that the pattern lacks */
         g_auto(GStrv) pattern = pattern_split(row);
@@ -121,7 +122,7 @@ static char *unknown(const char *written, const GArray *parts)
 {
     guint best = 0;
     bool all;
-    for (const struct measure_row *row = measure_rows; row->pattern; row++)
+    for (const struct measure_row *row = scenario_tables.measures; row->pattern; row++)
         best = MAX(best, fit(row, parts, &all));
     g_autofree char *shown = problem_shown(written);
     if (best == parts->len)
@@ -198,7 +199,7 @@ char *measure_find(const char *written, const struct measure_row **ret_row, char
     g_autoptr(GArray) parts = measure_split(written, ret_problem);
     if (!parts)
         return NULL;
-    for (const struct measure_row *row = measure_rows; row->pattern; row++) {
+    for (const struct measure_row *row = scenario_tables.measures; row->pattern; row++) {
         bool all;
         fit(row, parts, &all);
         if (!all)

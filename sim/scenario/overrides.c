@@ -11,6 +11,7 @@
 #include "sim/scenario/formats.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/path.h"
+#include "sim/scenario/tables.h"
 
 struct walk {
     struct problems *problems;
@@ -112,8 +113,8 @@ static bool fault_is(const struct tree_node *fault, guint number, const char *na
         return given->kind == TREE_TEXT && path_names_equal(given->text, name);
     if (format_fault_is(fault, number, name))
         return true;
-    for (size_t i = 0; fault_kinds[i]; i++) {
-        const char *action = fault_kinds[i]->keys[0].name;
+    for (size_t i = 0; scenario_tables.faults[i]; i++) {
+        const char *action = scenario_tables.faults[i]->keys[0].name;
         g_autofree char *made = g_strdup_printf("%s%u", action, number);
         if (tree_get(fault, action))
             return path_names_equal(made, name);

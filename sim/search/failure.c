@@ -2,11 +2,11 @@
 
 #include <string.h>
 
+#include "analysis/story/door.h"
 #include "analysis/timeline.h"
 #include "models/base/units.h"
-#include "sim/search/explicit_faults.h"
-#include "analysis/story/violation.h"
 #include "sim/scenario/keys.h"
+#include "sim/search/explicit_faults.h"
 
 /* ---- when it broke ---- */
 

@@ -4,7 +4,7 @@
 #ifndef CRASHQ_FAILURE_H
 #define CRASHQ_FAILURE_H
 
-#include "sim/experiment/experiment.h"
+#include "sim/experiment/door.h"
 
 struct failure {
     const char *property; /* the name of the broken property; NULL: an expectation or a CHECK failed */

@@ -6,7 +6,7 @@
 #ifndef CRASHQ_HUNT_H
 #define CRASHQ_HUNT_H
 
-#include "sim/cli/cli.h"
+#include "sim/cli/door.h"
 #include "sim/search/guide.h"
 #include "sim/search/swarm.h"
 #include "sim/world/shape.h"

@@ -1,11 +1,11 @@
 /* Runs the seeds of a hunt, one round of its guide at a time. */
 #include <stdio.h>
 
+#include "analysis/results/door.h"
 #include "models/base/units.h"
+#include "sim/cli/door.h"
+#include "sim/experiment/door.h"
 #include "sim/search/hunt.h"
-#include "sim/cli/parallel.h"
-#include "sim/experiment/resume.h"
-#include "analysis/results/seed_journal.h"
 #include "sim/search/shrink.h"
 
 #define WRITE_EVERY_US (30 * G_USEC_PER_SEC)

@@ -2,9 +2,10 @@
 #include <stdio.h>
 
 #include "analysis/json.h"
-#include "sim/search/hunt.h"
-#include "analysis/results/stored_json.h"
+#include "analysis/results/door.h"
+#include "sim/cli/door.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/search/hunt.h"
 
 /* ---- groups ---- */
 
@@ -194,7 +195,7 @@ gboolean hunt_read(struct hunt *hunt, int *ret_status)
         return FALSE;
     if (state_take(hunt, values))
         return TRUE;
-    fprintf(stderr, "crashq: %s is not a hunt of this scenario: start a new one without --resume\n", hunt->directory);
+    cli_say(stderr, "crashq: %s is not a hunt of this scenario: start a new one without --resume\n", hunt->directory);
     *ret_status = EXIT_USAGE;
     return FALSE;
 }

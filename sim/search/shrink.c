@@ -6,12 +6,12 @@
 #include <string.h>
 
 #include "models/base/units.h"
-#include "sim/search/explicit_faults.h"
-#include "sim/search/shrink_try.h"
-#include "sim/search/simpler.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/value.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/search/explicit_faults.h"
+#include "sim/search/shrink_try.h"
+#include "sim/search/simpler.h"
 #include "sim/search/swarm.h"
 
 enum {

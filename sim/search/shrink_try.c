@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "sim/cli/parallel.h"
+#include "sim/cli/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 

@@ -5,7 +5,7 @@
 #define CRASHQ_HISTORY_H
 
 #include "models/base/digest.h"
-#include "models/contract/broker_io.h"
+#include "models/contract/contract.h"
 #include "models/oracle/oracle.h"
 #include "sim/scenario/scenario.h"
 #include "sim/world/action.h"

@@ -7,20 +7,7 @@
 #ifndef CRASHQ_MODELS_H
 #define CRASHQ_MODELS_H
 
-#include "models/contract/contract.h"
-
-/* broker.h describes the functions, beginning with broker_block_bytes(). */
-struct model {
-    uint64_t (*block_bytes)(const struct broker_config *config, uint64_t messages_max);
-    uint32_t (*log_slack_bytes)(uint64_t block_bytes, uint32_t queues);
-    void (*init)(struct node *node, const struct broker_config *config, uint64_t block_bytes);
-    int (*step)(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs);
-    int (*anchors)(const struct node *node, struct anchor ret_anchors[ANCHORS_MAX]);
-    void (*canonical)(const struct node *node, const struct anchor *anchors, int count, struct node *ret_node,
-                      uint64_t block_bytes);
-    struct queue_view (*queue_view)(const struct node *node, uint16_t queue);
-    bool (*was_full)(const struct node *node);
-};
+#include "models/contract/model.h"
 
 extern const struct model models[]; /* by enum model_kind */
 

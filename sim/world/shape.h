@@ -19,8 +19,8 @@
 #ifndef CRASHQ_SHAPE_H
 #define CRASHQ_SHAPE_H
 
-#include "models/contract/contract.h"
 #include "models/client/client.h"
+#include "models/contract/contract.h"
 #include "models/oracle/oracle.h"
 #include "sim/scenario/scenario.h"
 #include "sim/world/models.h"

@@ -6,6 +6,7 @@
 #include "models/base/host.h"
 #include "models/base/intmath.h"
 #include "models/base/units.h"
+#include "sim/world/models.h"
 #include "sim/world/shape.h"
 
 #define FRAME_BYTES_ABOUT 65                  /* size of a frame without the message body */
@@ -278,7 +279,7 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
     const struct scenario *scenario = shape->scenario;
     const struct promise_question faults = {
         .partition_handling = scenario->partition_handling,
-        .logs = scenario->model == MODEL_JOURNAL,
+        .logs = models[scenario->model].facts.raft_logs,
         .audits = (uint8_t)shape->oracle.audits,
         .power_loss = may_crash(shape, true),
         .crash = may_crash(shape, false),
@@ -326,7 +327,7 @@ static bool elections_are_too_slow(const struct world_shape *shape)
         const struct scenario_queue *queue = &scenario->queues[i];
         int64_t least_ns = variate_at(&queue->on_disconnect, 0);
         int64_t most_ns = variate_at(&queue->on_disconnect, UINT64_MAX);
-        if (most_ns == 0 || scenario->model != MODEL_BROKER) {
+        if (most_ns == 0 || !models[scenario->model].facts.election_times) {
             least_ns = ELECTION_WAIT_NS;
             most_ns = 2 * ELECTION_WAIT_NS;
         }
@@ -386,7 +387,7 @@ void shape_promise(struct world_shape *shape)
     bool slow_elections = elections_are_too_slow(shape);
     uint64_t bytes = (scenario->queue_count + 1) * sizeof(struct asked);
     struct asked *asked = host_reserve(bytes);
-    shape->oracle.audits = shape->purpose == SHAPE_RUN && scenario->model == MODEL_BROKER;
+    shape->oracle.audits = shape->purpose == SHAPE_RUN && models[scenario->model].facts.audited;
     queues_ask(shape, asked);
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
         const struct promise_question *question = &asked[queue].question;
@@ -397,8 +398,8 @@ void shape_promise(struct world_shape *shape)
             shape->oracle_queue[queue].promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
         promised |= shape->oracle_queue[queue].promised;
         bool passive = scenario->queues[queue].replication == REPLICATION_PASSIVE;
-        shape->oracle.groups |= passive && scenario->model == MODEL_JOURNAL;
-        shape->oracle.histories |= passive && scenario->model == MODEL_BROKER;
+        shape->oracle.groups |= passive && models[scenario->model].facts.raft_logs;
+        shape->oracle.histories |= passive && models[scenario->model].facts.histories;
     }
     host_release(asked, bytes);
     for (uint32_t i = 0; i < scenario->producer_count; i++)

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_WATCH_H
 #define CRASHQ_WATCH_H
 
-#include "models/contract/broker_io.h"
+#include "models/contract/contract.h"
 #include "models/detector/detector.h"
 
 struct watch {

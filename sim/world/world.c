@@ -6,6 +6,7 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "sim/world/models.h"
 #include "sim/world/text.h"
 
 #define BLOCK_ALIGNMENT UINT64_C(64)
@@ -279,7 +280,7 @@ static void text_put_full_actor(struct text_writer *writer, const struct world_s
     const struct scenario *scenario = shape->scenario;
     const struct shape_actor *full = &shape->actors[actor];
     text_put(writer, full->name);
-    if (full->is_node && scenario->model == MODEL_JOURNAL) {
+    if (full->is_node && models[scenario->model].facts.keeps_messages) {
         text_put(writer, " has no room for more lines, and a journal never removes one: shorten duration");
         return;
     }
@@ -323,7 +324,7 @@ static void text_put_bound(struct text_writer *writer, const struct world *world
         return;
     case BOUND_MONITOR:
         text_put(writer, "all nodes together hold more messages than the simulator can track: ");
-        if (shape->scenario->model != MODEL_JOURNAL)
+        if (!models[shape->scenario->model].facts.keeps_messages)
             text_put_key(writer, "increase consumers.", only_consumer(shape->scenario), ".count, or ");
         text_put(writer, "shorten duration");
         return;

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "models/base/host.h"
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 #include "tests/bench/bench.h"
 
 #define WAITING (UINT64_C(1) << 20)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/report/report.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
 #include "sim/experiment/experiment.h"

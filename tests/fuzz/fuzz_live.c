@@ -1,10 +1,10 @@
 /* The files of a live result: any bytes are a measured.json, a history.csv that can be traced, or an error. */
 #include <unistd.h>
 
-#include "models/base/check.h"
 #include "analysis/story/live_history.h"
-#include "sim/live/prediction.h"
 #include "analysis/story/trace_formats.h"
+#include "models/base/check.h"
+#include "sim/live/prediction.h"
 #include "sim/scenario/load.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

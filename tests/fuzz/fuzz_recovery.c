@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "models/base/digest.h"
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 
 #define MESSAGES 512
 #define STEPS 100000

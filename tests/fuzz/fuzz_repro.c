@@ -1,6 +1,6 @@
 /* Reproducers: any input gives a reproducer or problems. A valid one contains everything that a replay needs. */
-#include "models/base/check.h"
 #include "analysis/results/repro.h"
+#include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

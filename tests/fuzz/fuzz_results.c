@@ -6,8 +6,8 @@
 
 #include <gsl/gsl_errno.h>
 
-#include "models/base/check.h"
 #include "analysis/figure/figure.h"
+#include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

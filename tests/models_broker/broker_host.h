@@ -13,7 +13,7 @@
 #include <cmocka.h>
 
 #include "models/base/host.h"
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 
 #define HOST_DISK_BYTES (UINT64_C(1) << 24)
 #define HOST_KEPT 65536

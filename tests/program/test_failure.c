@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "models/base/units.h"
-#include "sim/search/failure.h"
 #include "sim/scenario/load.h"
+#include "sim/search/failure.h"
 
 struct tried {
     struct scenario *scenario;

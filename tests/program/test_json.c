@@ -5,6 +5,7 @@
 #include <cmocka.h>
 
 #include "analysis/json.h"
+#include "analysis/report/report.h"
 #include "sim/experiment/experiment.h"
 #include "sim/scenario/load.h"
 #include "tests/program/json_text.h"

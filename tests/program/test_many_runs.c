@@ -7,6 +7,7 @@
 /* cmocka.h requires the headers above */
 #include <cmocka.h>
 
+#include "analysis/report/report.h"
 #include "sim/experiment/experiment.h"
 #include "sim/scenario/load.h"
 

@@ -11,8 +11,11 @@
 #include <unistd.h>
 
 #include "analysis/report/checked.h"
+#include "analysis/report/report.h"
 #include "analysis/story/violation.h"
 #include "sim/scenario/load.h"
+#include "models/broker/broker.h"
+#include "sim/program/commands.h"
 
 static struct scenario *loaded(const char *text)
 {

@@ -1,6 +1,6 @@
 /* Loading clusters, replicated queues and their faults. */
 #include "models/base/units.h"
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 #include "sim/run/faults/kinds.h"
 #include "tests/sim_scenario/loaded.h"
 

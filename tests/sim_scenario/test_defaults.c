@@ -1,5 +1,5 @@
 #include "models/base/units.h"
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 #include "models/oracle/oracle.h"
 #include "sim/scenario/keys.h"
 #include "tests/sim_scenario/loaded.h"

@@ -1,6 +1,6 @@
 /* Loading clients, faults and expectations. */
 #include "models/base/units.h"
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 #include "sim/run/faults/kinds.h"
 #include "tests/sim_scenario/loaded.h"
 

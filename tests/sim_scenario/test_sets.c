@@ -1,5 +1,5 @@
 #include "models/base/units.h"
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 #include "tests/sim_scenario/loaded.h"
 
 #define SHOP                                                                                                           \

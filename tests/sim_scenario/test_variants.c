@@ -3,7 +3,7 @@
 #include <glib/gstdio.h>
 
 #include "models/base/units.h"
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/loading.h"
 #include "tests/sim_scenario/scenario_equal.h"

@@ -1,6 +1,6 @@
 /* Loading `vary:` and --vary: every combination of the values is a scenario. */
 #include "models/base/units.h"
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 #include "tests/sim_scenario/loaded.h"
 
 #define SHOP                                                                                                           \

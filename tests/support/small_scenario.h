@@ -7,7 +7,7 @@
 #define CRASHQ_TESTS_SMALL_SCENARIO_H
 
 #include "models/base/units.h"
-#include "models/contract/contract.h"
+#include "models/broker/broker.h"
 #include "models/oracle/oracle.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/scenario.h"

@@ -1,0 +1,12 @@
+/* Tells the events of a run or a counterexample as text, JSON or a diagram. */
+#ifndef CRASHQ_STORY_DOOR_H
+#define CRASHQ_STORY_DOOR_H
+
+#include "analysis/story/listed.h"
+#include "analysis/story/live_history.h"
+#include "analysis/story/story.h"
+#include "analysis/story/trace.h"
+#include "analysis/story/trace_formats.h"
+#include "analysis/story/violation.h"
+
+#endif

@@ -1,0 +1,14 @@
+#include "models/contract/broker_io.h"
+
+#include "models/base/digest.h"
+
+uint32_t message_body(uint32_t producer, uint32_t epoch, uint64_t sequence, uint32_t size_bytes)
+{
+    uint64_t identity = digest_u64((uint64_t)producer << 32 | epoch, sequence);
+    return (uint32_t)digest_u64(identity, size_bytes);
+}
+
+uint16_t join_primary(const struct frame *frame)
+{
+    return (uint16_t)frame->hint;
+}

@@ -1,0 +1,9 @@
+/* Runs a scenario with many seeds, and judges the runs. */
+#ifndef CRASHQ_EXPERIMENT_DOOR_H
+#define CRASHQ_EXPERIMENT_DOOR_H
+
+#include "sim/experiment/estimate.h"
+#include "sim/experiment/experiment.h"
+#include "sim/experiment/resume.h"
+
+#endif

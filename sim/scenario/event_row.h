@@ -1,0 +1,21 @@
+/* The description of a kind of event. sim/world/event.h lists the kinds. */
+#ifndef CRASHQ_SCENARIO_EVENT_ROW_H
+#define CRASHQ_SCENARIO_EVENT_ROW_H
+
+#include <stdint.h>
+
+enum event_subject { ABOUT_ACTOR, ABOUT_QUEUE, ABOUT_MESSAGE };
+
+struct event_row {
+    const char *name;
+    uint8_t about;    /* enum event_subject */
+    uint8_t triggers; /* enum fault_targets: a fault can wait until this happens to one of them; 0: it cannot */
+    /* %m message, %q queue, %p peer, %v term, %n nodes, %b property, %f fault that caused it. The others can be empty:
+     * %a "again", %e the exchange and the routing key, %i the queue of a message that enters several queues, %k "in
+     * memory only", %o a message, %c the peer of a faulty link, %d what remains of the data of a crashed node, %l how
+     * many messages are lost, and which nodes had them, %u that no queue takes the message */
+    const char *text;
+    const char *line; /* for `crashq list events` */
+};
+
+#endif

@@ -1,0 +1,3 @@
+#include "sim/scenario/tables.h"
+
+struct scenario_tables scenario_tables;

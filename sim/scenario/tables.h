@@ -1,0 +1,22 @@
+/* The words that a scenario can use for faults, measures, events and models. The folders that implement them lie above
+ * this one, so the caller provides their tables. */
+#ifndef CRASHQ_SCENARIO_TABLES_H
+#define CRASHQ_SCENARIO_TABLES_H
+
+#include "models/contract/model.h"
+#include "sim/scenario/event_row.h"
+#include "sim/scenario/measure.h"
+#include "sim/scenario/scenario.h"
+
+struct scenario_tables {
+    const struct fault_kind *const *faults; /* ends with NULL */
+    const struct measure_row *measures;     /* ends with a row whose pattern is NULL */
+    const struct event_row *events;
+    uint32_t event_count;
+    const struct model *models; /* by enum model_kind */
+};
+
+/* Set it once, before the first call of a function of this folder. */
+extern struct scenario_tables scenario_tables;
+
+#endif
