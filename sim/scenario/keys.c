@@ -21,6 +21,7 @@
 #define INTERVAL_MAX (UINT64_C(86400000) * MS) /* for detectors: sums over a window fit into 64 bits */
 #define NO_EFFECT "it has no effect on the broker"
 #define ONLY_MEASURES "it changes only the measures"
+#define ONLY_DEFAULTS "it only supplies values of other keys"
 #define ONE_SCENARIO "a seed stands for one scenario"
 /* clang-format off */
 #define DETECTOR(in, timeout)                                                                                          \
@@ -65,6 +66,11 @@ const struct key keys[] = {
     {IN_SCENARIO, "name", KEY_OWN, .line = "title in reports (default: the name of the file)", .not_drawn = NO_EFFECT},
     {IN_SCENARIO, "description", KEY_TEXT, FIELD(scenario, description),
      .line = "purpose of the scenario; can span lines after > or |", .not_drawn = NO_EFFECT},
+    {IN_SCENARIO, "profile", KEY_OWN, .line = "defaults of a real broker, from 'crashq list profiles'; or none",
+     .not_drawn = ONLY_DEFAULTS},
+    {IN_SCENARIO, "profile-revision", KEY_OWN,
+     .line = "keeps profiles and clients as they were in this revision; results name it (default: the newest)",
+     .not_drawn = ONLY_DEFAULTS},
     {IN_SCENARIO, "model", KEY_WORD, FIELD(scenario, model), .words = "broker|journal", .fallback = "broker",
      .line = "protocol of the nodes: a message broker, or a replicated journal (models/README.md)",
      .range = "9*-|journal"},
@@ -261,6 +267,8 @@ const struct key keys[] = {
      .line = "key that a message needs; topic: '*' stands for one word, '#' for any number of words, even none",
      .range = "<pattern>"},
 
+    {IN_PRODUCER, "client", KEY_OWN, .line = "defaults of a real client library, from 'crashq list profiles'; or none",
+     .not_drawn = ONLY_DEFAULTS},
     {IN_PRODUCER, "count", KEY_COUNT, FIELD(scenario_producer, count), .min = 1, .max = 10000, .fallback = "1",
      .line = "number of clients in the group", .range = "6*-|<2..4>"},
     {IN_PRODUCER, "queue", KEY_OWN, .line = "queue that they publish to", .range = "<queue>"},
@@ -311,6 +319,8 @@ const struct key keys[] = {
      .fallback = "100ms..5s", .line = "wait before reconnecting; doubles from the first value to the second",
      .range = "-|2*<5..100>ms..<200..1000>ms"},
 
+    {IN_CONSUMER, "client", KEY_OWN, .line = "defaults of a real client library, from 'crashq list profiles'; or none",
+     .not_drawn = ONLY_DEFAULTS},
     {IN_CONSUMER, "count", KEY_COUNT, FIELD(scenario_consumer, count), .min = 1, .max = 10000, .fallback = "1",
      .line = "number of clients in the group", .range = "20*-|6*<2..3>|<4..20>"},
     {IN_CONSUMER, "queue", KEY_OWN, .line = "queue that they consume", .range = "<queue>"},
