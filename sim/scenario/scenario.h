@@ -68,6 +68,22 @@ enum scenario_arrivals { ARRIVALS_POISSON, ARRIVALS_PERIODIC, ARRIVALS_TRACE, AR
 #define SCENARIO_ANY_NODE UINT32_MAX
 #define SCENARIO_UNROUTABLE (UINT32_MAX - 1) /* the index of a queue that does not exist */
 
+struct scenario_access { /* how the clients of a group reach the nodes */
+    uint8_t addresses[NODES_MAX]; /* the nodes that they know, in the order to try */
+    uint8_t address_count;        /* 0: all nodes */
+    bool balanced;                /* they connect through the load balancer */
+    uint8_t wait;                 /* enum client_wait */
+    bool has_detector;            /* `heartbeat-timeout` replaces the cluster's client detector */
+    struct detector_config detector;
+};
+
+struct scenario_balancer { /* its health check */
+    int64_t interval_ns;
+    uint32_t fall, rise;
+    bool needs_answer; /* otherwise it suffices that the port is open */
+    bool closes;       /* the connections of a node that counts as down */
+};
+
 struct scenario_producer {
     char *name;
     uint32_t count;
@@ -88,6 +104,9 @@ struct scenario_producer {
     uint32_t attempts_max;  /* 0 = unlimited */
     int64_t deadline_ns, retry_timeout_ns, backoff_min_ns, backoff_max_ns, connect_timeout_ns;
     uint32_t first_node; /* the node that it tries first, or SCENARIO_ANY_NODE */
+    struct scenario_access access;
+    uint32_t socket_bytes, batch_bytes;
+    int64_t linger_ns; /* 0: no batches */
 };
 
 /* The position of a queue among those that the messages of a producer enter; UINT32_MAX: they do not enter it. */
@@ -125,6 +144,9 @@ struct scenario_consumer {
     uint32_t poison_every; /* each message with a multiple of this number is always rejected; 0: none */
     int64_t backoff_min_ns, backoff_max_ns, connect_timeout_ns;
     uint32_t first_node;
+    struct scenario_access access;
+    uint8_t after_disconnect; /* enum after_disconnect */
+    bool shares_thread;       /* heartbeats: shared */
 };
 
 struct key;  /* sim/scenario/keys.h */
@@ -361,6 +383,7 @@ struct scenario {
     bool forwards;                /* routing: forward, and there are quorum queues */
     struct detector_config detector, client_detector; /* between nodes, and between clients and nodes */
 
+    struct scenario_balancer balancer;
     struct variate latency;       /* one way, per frame */
     uint64_t bandwidth;           /* bytes per second per link direction, 0 = unlimited */
     uint32_t loss_ppm;            /* of packets */
