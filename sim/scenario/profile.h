@@ -1,0 +1,83 @@
+/* Profiles: the defaults of real brokers (`profile:`) and client libraries (`client:`), as values of ordinary keys.
+ *
+ * Stored scenarios name the revision of these tables, so a released row never changes. To correct one, raise
+ * PROFILE_REVISION, end the old row with `until`, and add a row with `since`. */
+#ifndef CRASHQ_SCENARIO_PROFILE_H
+#define CRASHQ_SCENARIO_PROFILE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define PROFILE_REVISION 1
+#define PROFILE_NONE "none"
+
+/* Bits: the mappings that receive a value. */
+enum profile_scope {
+    FOR_CLUSTER = 1 << 0,
+    FOR_SINGLE = 1 << 1, /* queues, by their replication */
+    FOR_PASSIVE = 1 << 2,
+    FOR_QUORUM = 1 << 3,
+    FOR_PRODUCERS = 1 << 4,
+    FOR_CONSUMERS = 1 << 5,
+    /* These two come first, because their values choose other rows. */
+    FOR_REPLICATION = 1 << 6, /* queues, if there are several nodes */
+    FOR_CLIENT = 1 << 7,      /* groups of clients */
+    FOR_QUEUES = FOR_SINGLE | FOR_PASSIVE | FOR_QUORUM,
+};
+
+struct profile_row {
+    unsigned scope;
+    const char *path;      /* below the mapping. A digit is a position in a list: "detector.1.kind" */
+    const char *value;     /* YAML */
+    const char *source;    /* the file and the name in it; also the version, unless it is that of the profile */
+    unsigned only;         /* the `member` bits of the profiles that have this row; 0: all that share the table */
+    uint32_t since, until; /* its first and last revision; 0: open */
+};
+
+/* Bits: what can happen in a scenario. */
+enum profile_situation {
+    WHEN_NODE_DIES = 1 << 0,
+    WHEN_NODE_SILENT = 1 << 1,
+    WHEN_NODES_SPLIT = 1 << 2,
+    WHEN_POWER_FAILS = 1 << 3,
+    WHEN_PRODUCER_FAILS = 1 << 4,
+    WHEN_CONSUMER_FAILS = 1 << 5,
+    WHEN_CONSUMER_HOLDS = 1 << 6, /* a message for longer than the profile's `patience_s` */
+    WHEN_CONSUMER_REJECTS = 1 << 7,
+    WHEN_CONSUMERS_SHARE = 1 << 8,
+    WHEN_BACKLOG_GROWS = 1 << 9,
+    WHEN_NODE_FAILS = WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_NODES_SPLIT,
+};
+
+/* A rule of the real broker that crashq lacks. It matters for these queues in any of these situations. */
+struct profile_gap {
+    unsigned scope, when;
+    const char *rule;
+    unsigned only;
+};
+
+struct profile {
+    const char *name;
+    const char *title, *version;    /* of the source that was read */
+    const struct profile_row *rows; /* ends with a NULL path */
+    unsigned member;
+
+    /* Only brokers: */
+    unsigned from[2]; /* it is the nearest profile from this major and minor version on */
+    unsigned queues;  /* the kinds that the broker has */
+    bool exchanges;
+    unsigned patience_s;            /* then it takes messages away from a consumer; 0: never */
+    const struct profile_gap *gaps; /* ends with a NULL rule */
+};
+
+/* Both end with NULL. The versions of a broker ascend. */
+extern const struct profile *const broker_profiles[], *const client_profiles[];
+extern const struct profile profile_rabbitmq_3_10, profile_rabbitmq_3_13, profile_rabbitmq_4_2, profile_rabbitmq_4_3,
+    profile_nats, profile_kafka, profile_lavinmq;
+
+const struct profile *profile_find(const struct profile *const *profiles, const char *name);
+/* The nearest profile of ("RabbitMQ", "3.12.1"). NULL: an unknown broker, or the version begins with no number. */
+const struct profile *profile_of_version(const char *title, const char *version);
+bool profile_has_row(const struct profile *profile, const struct profile_row *row, uint32_t revision);
+
+#endif
