@@ -381,6 +381,7 @@ struct scenario {
 
     uint8_t partition_handling;   /* enum partition_handling */
     bool forwards;                /* routing: forward, and there are quorum queues */
+    bool ignores_kills;           /* only detectors tell a node that the process of a peer was killed */
     struct detector_config detector, client_detector; /* between nodes, and between clients and nodes */
 
     struct scenario_balancer balancer;
