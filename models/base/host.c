@@ -1,22 +1,16 @@
 /* The services that the code without I/O needs from the program: memory, and the end of the program after a failed
  * CHECK. */
-#include <errno.h>
-#include <inttypes.h>
-#include <pthread.h>
 #include <setjmp.h>
-#include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
 #include "models/base/check.h"
 #include "models/base/host.h"
-
-#define DENSE_LEAST_BYTES (UINT64_C(1) << 21) /* the size of a large page; smaller ranges gain nothing */
+#include "models/base/host_pages.h"
 
 struct trap {
     jmp_buf jump;
@@ -84,209 +78,33 @@ void host_out_of_memory(void)
     _exit(4);
 }
 
-static void *pages_map(uintptr_t at, uint64_t bytes, int flags)
-{
-    return mmap((void *)at, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | flags, -1, 0);
-}
-
-/* ---- ranges that are mapped on demand ----
- *
- * A world has room for millions of messages in each block, uses a few pages of it, and never moves. Usually the kernel
- * provides that for free. But `ulimit -v` and strict overcommit count every mapped address, even with PROT_NONE. Then
- * a large range is only a note in a zone of addresses far from all mappings, and the handler of SIGSEGV maps each piece
- * when it is first used. Blocks keep their sizes and their layout, so no result depends on the limit. */
-
-#define DEMAND_LEAST_BYTES (UINT64_C(1) << 22)
-#define SPARSE_PIECE_BYTES (UINT64_C(1) << 16)
-
-struct lease {
-    uintptr_t start, end;
-    struct lease *next; /* at higher addresses */
-};
-
-struct zone {
-    uintptr_t start, end; /* equal: the kernel maps whole ranges */
-    struct lease *leases;
-};
-
-static struct {
-    pthread_once_t once;
-    pthread_mutex_t lock; /* protects the leases */
-    struct zone sparse, dense;
-    uintptr_t page_bytes;
-    struct sigaction earlier;
-} demand = {.once = PTHREAD_ONCE_INIT, .lock = PTHREAD_MUTEX_INITIALIZER};
-
-static struct zone *zone_of(const void *address)
-{
-    uintptr_t at = (uintptr_t)address;
-    if (at < demand.sparse.start || at >= demand.dense.end)
-        return NULL;
-    return at < demand.sparse.end ? &demand.sparse : &demand.dense;
-}
-
-/* Maps the aligned piece around an address. False: a part of it is mapped already. */
-static bool piece_map(uintptr_t address, uint64_t bytes)
-{
-    uintptr_t start = address / bytes * bytes;
-    void *piece = pages_map(start, bytes, MAP_FIXED_NOREPLACE);
-    if (piece == MAP_FAILED && errno != EEXIST)
-        host_out_of_memory();
-    if (piece != MAP_FAILED && (uintptr_t)piece != start) /* before Linux 4.17, the address is only a hint */
-        munmap(piece, bytes);
-    else if (piece != MAP_FAILED && bytes >= DENSE_LEAST_BYTES)
-        (void)madvise(piece, bytes, MADV_HUGEPAGE);
-    return (uintptr_t)piece == start;
-}
-
-static void demand_on_fault(int number, siginfo_t *fault, void *context)
-{
-    (void)context;
-    int error = errno;
-    uintptr_t at = (uintptr_t)fault->si_addr;
-    const struct zone *zone = fault->si_code == SEGV_MAPERR ? zone_of(fault->si_addr) : NULL;
-    if (zone == NULL) { /* a real crash */
-        sigaction(number, &demand.earlier, NULL);
-        raise(number);
-    } else if (!piece_map(at, zone == &demand.dense ? DENSE_LEAST_BYTES : SPARSE_PIECE_BYTES)) {
-        piece_map(at, demand.page_bytes); /* host_forget() left a hole, or another thread was faster */
-    }
-    errno = error;
-}
-
-static bool overcommit_is_strict(void)
-{
-    FILE *setting = fopen("/proc/sys/vm/overcommit_memory", "re");
-    if (setting == NULL)
-        return false;
-    bool strict = fgetc(setting) == '2';
-    fclose(setting);
-    return strict;
-}
-
-/* The widest gap between two mappings of the process; empty if they are unknown. */
-static struct zone gap_widest(void)
-{
-    struct zone widest = {0};
-    FILE *maps = fopen("/proc/self/maps", "re");
-    if (maps == NULL)
-        return widest;
-    uintptr_t before = 0, start, end;
-    for (; fscanf(maps, "%" SCNxPTR "-%" SCNxPTR "%*[^\n]", &start, &end) == 2 && start <= INTPTR_MAX; before = end)
-        if (start > before && start - before > widest.end - widest.start)
-            widest = (struct zone){.start = before, .end = start};
-    fclose(maps);
-    return widest;
-}
-
-/* The heap, the stack and the kernel's mappings grow into a gap from its ends, so the zones take its middle half. */
-static void demand_begin(void)
-{
-    if (host_limit_bytes() == HOST_UNLIMITED && !overcommit_is_strict())
-        return;
-    struct zone gap = gap_widest();
-    uintptr_t quarter = (gap.end - gap.start) / 4 / DENSE_LEAST_BYTES * DENSE_LEAST_BYTES;
-    uintptr_t middle = gap.start / DENSE_LEAST_BYTES * DENSE_LEAST_BYTES + 2 * quarter;
-    demand.sparse = (struct zone){.start = middle - quarter, .end = middle};
-    demand.dense = (struct zone){.start = middle, .end = middle + quarter};
-    demand.page_bytes = (uintptr_t)sysconf(_SC_PAGESIZE);
-    sigaction(SIGSEGV, NULL, &demand.earlier);
-}
-
-/* Takes the first free addresses of a zone. NULL: it has no room. */
-static void *zone_lease(struct zone *zone, uint64_t bytes)
-{
-    bytes = (bytes + DENSE_LEAST_BYTES - 1) / DENSE_LEAST_BYTES * DENSE_LEAST_BYTES;
-    pthread_mutex_lock(&demand.lock);
-    uintptr_t start = zone->start;
-    struct lease **link = &zone->leases;
-    for (; *link != NULL && (*link)->start - start < bytes; link = &(*link)->next)
-        start = (*link)->end;
-    struct lease *lease = zone->end - start >= bytes ? malloc(sizeof *lease) : NULL;
-    if (lease != NULL) {
-        *lease = (struct lease){.start = start, .end = start + bytes, .next = *link};
-        *link = lease;
-        /* Each time, because cmocka replaces the handler for each test. */
-        sigaction(SIGSEGV, &(struct sigaction){.sa_sigaction = demand_on_fault, .sa_flags = SA_SIGINFO}, NULL);
-    }
-    pthread_mutex_unlock(&demand.lock);
-    return lease != NULL ? (void *)start : NULL;
-}
-
-static void pages_unmap(void *pages, uint64_t bytes)
-{
-    if (munmap(pages, bytes) == 0)
-        return;
-    CHECK(errno == ENOMEM); /* a hole splits a mapping, and their number is limited */
-    host_out_of_memory();
-}
-
-static void zone_release(struct zone *zone, void *range)
-{
-    pthread_mutex_lock(&demand.lock);
-    struct lease **link = &zone->leases;
-    while (*link != NULL && (*link)->start != (uintptr_t)range)
-        link = &(*link)->next;
-    struct lease *lease = *link;
-    CHECK(lease != NULL);
-    pages_unmap(range, lease->end - lease->start);
-    *link = lease->next;
-    pthread_mutex_unlock(&demand.lock);
-    free(lease);
-}
-
 /* ---- ranges ---- */
 
 #define HEAP_MOST_BYTES (UINT64_C(1) << 15) /* clearing so few bytes is faster than two system calls and a page fault */
 #define HEAP_ALIGNMENT 64u
 
-static void *range_reserve(struct zone *zone, uint64_t bytes)
+static void *heap_reserve(uint64_t bytes)
 {
-    pthread_once(&demand.once, demand_begin);
-    void *range = NULL;
-    if (bytes <= HEAP_MOST_BYTES) {
-        range = aligned_alloc(HEAP_ALIGNMENT, (bytes + HEAP_ALIGNMENT - 1) / HEAP_ALIGNMENT * HEAP_ALIGNMENT);
-        if (range == NULL)
-            host_out_of_memory();
-        return memset(range, 0, bytes);
-    }
-    if (bytes >= DEMAND_LEAST_BYTES)
-        range = zone_lease(zone, bytes);
+    void *range = aligned_alloc(HEAP_ALIGNMENT, (bytes + HEAP_ALIGNMENT - 1) / HEAP_ALIGNMENT * HEAP_ALIGNMENT);
     if (range == NULL)
-        range = pages_map(0, bytes, 0);
-    if (range == MAP_FAILED)
         host_out_of_memory();
-    return range;
+    return memset(range, 0, bytes);
 }
 
 void *host_reserve(uint64_t bytes)
 {
-    return range_reserve(&demand.sparse, bytes);
+    return bytes <= HEAP_MOST_BYTES ? heap_reserve(bytes) : host_pages_reserve(bytes, false);
 }
 
-/* Large pages only improve the speed, so a failure is ignored. */
 void *host_reserve_dense(uint64_t bytes)
 {
-    void *range = range_reserve(&demand.dense, bytes);
-    if (bytes >= DENSE_LEAST_BYTES)
-        (void)madvise(range, bytes, MADV_HUGEPAGE);
-    return range;
-}
-
-void host_forget(void *pages, uint64_t bytes)
-{
-    if (zone_of(pages) != NULL)
-        pages_unmap(pages, bytes);
-    else
-        CHECK(madvise(pages, bytes, MADV_DONTNEED) == 0);
+    return bytes <= HEAP_MOST_BYTES ? heap_reserve(bytes) : host_pages_reserve(bytes, true);
 }
 
 void host_release(void *range, uint64_t bytes)
 {
     if (bytes <= HEAP_MOST_BYTES)
         free(range);
-    else if (zone_of(range) != NULL)
-        zone_release(zone_of(range), range);
     else
-        pages_unmap(range, bytes);
+        host_pages_release(range, bytes);
 }
