@@ -125,6 +125,11 @@ $(BUILD)/crashq: $(BUILD)/sim/program/main.o $(HOST:%.c=$(BUILD)/%.o) $(ARCHIVES
 $(BUILD)/tests/%: $(BUILD)/tests/%.o $(SUPPORT_OBJ) $(ARCHIVES)
 	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(LTO_APART) $(ALL_LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
 
+# all of sim/scenario links without the folders above it
+$(BUILD)/tests/sim_scenario/test_alone: $(BUILD)/tests/sim_scenario/test_alone.o $(call OBJ,sim/scenario) $(HOST:%.c=$(BUILD)/%.o) \
+		$(foreach room,oracle detector contract base,$(call LIB,models/$(room)))
+	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(LTO_APART) $(ALL_LDFLAGS) $^ -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
+
 # the one benchmark that must be able to leave the fingerprint out
 $(BUILD)/tests/bench/bench_run: ALL_LDFLAGS += -Wl,--wrap=history_outputs,--wrap=history_fold
 

@@ -7,7 +7,7 @@
 /* Recorded traffic of a scenario, which a result has a copy of. */
 struct recording {
     char *source; /* as the scenario named it */
-    char *name; /* of the copy */
+    char *name;   /* of the copy */
     char *text;
 };
 /* An empty list of struct recording; free with g_ptr_array_unref. */
@@ -17,7 +17,7 @@ void recordings_take(GPtrArray *recordings, const struct scenario *scenario, str
 
 struct result_file {
     const char *name;
-    const char *text; /* NULL: this result does not have the file */
+    const char *text;                             /* NULL: this result does not have the file */
     void (*write)(FILE *to, const void *content); /* writes a long text, instead of `text` */
     const void *content;
 };
