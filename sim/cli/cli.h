@@ -25,6 +25,9 @@ int exit_worst(int a, int b);
  * that has left is no failure. */
 int cli_finish(int status);
 
+#define RUNS_MAX 1000000u
+#define SHARDS_MAX 10000u
+
 struct options {      /* of all commands; the help of a command lists the options that it accepts */
     GPtrArray *files; /* char* */
     GPtrArray *sets;  /* char*, of --set and --vary as in sim/scenario/load.h; NULL-terminated */
@@ -34,6 +37,12 @@ struct options {      /* of all commands; the help of a command lists the option
     double precision; /* --precision: half-width of intervals relative to their centres; 0: not given */
     guint jobs;    /* 0: all cores */
     gboolean json, quiet, explain, show_faults, verify_determinism, force, resume;
+    guint shard, shard_count;  /* --shard, from 1; 0: not given */
+    gboolean slurm;            /* --on slurm */
+    guint shards;              /* --shards; 0: not given */
+    const GPtrArray *merged;   /* merge: each struct shard of the command that it continues; otherwise NULL */
+    const char *merged_digest; /* ... and the digest of their scenario */
+    char *minimize, *maximize; /* tune: --minimize, --maximize */
     char *out;      /* --out */
     char *kind;     /* plot: --kind */
     char *figure;   /* plot: -o */

@@ -25,6 +25,8 @@ void options_clear(struct options *options);
 
 int command_run(int argc, char **argv);
 int command_compare(int argc, char **argv);
+int command_merge(int argc, char **argv);
+int command_tune(int argc, char **argv);
 int command_plot(int argc, char **argv);
 int command_check(int argc, char **argv);
 int command_replay(int argc, char **argv);

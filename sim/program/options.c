@@ -11,7 +11,6 @@
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
 
-#define RUNS_MAX 1000000u
 #define RUNS_FOR_PRECISION 1000u /* the default of --runs with --precision */
 #define JOBS_MAX 1024u
 
@@ -21,6 +20,10 @@ static const char *const option_help[][4] = {
     {"only", "NAME,NAME,...", "compare these variants, in this order; 'base' is the scenario without a variant",
      "compare"},
     {"runs", "N", "search N seeds, starting at --seed (default: 1000)", "hunt"},
+    {"minimize", "MEASURE", "find the lowest value of this measure; 'crashq list measures' lists them", "tune"},
+    {"maximize", "MEASURE", "find the highest value of this measure", "tune"},
+    {"vary", "PATH=A,B,...", "try each of these values; several --vary give all combinations", "tune"},
+    {"runs", "N", "give the best candidates N seeds, and the winner N fresh ones (default: 30)", "tune"},
     {"swarm", NULL, "draw a whole scenario from each seed; FILE is optional, and its keys stay fixed", "hunt"},
     {"first", NULL, "stop at the first seed that breaks a property or an expectation, and do not reduce it", "hunt"},
     {"for", "TIME", "search for this long, such as 60s, or until --runs seeds are done", "hunt"},
@@ -44,6 +47,9 @@ static const char *const option_help[][4] = {
     {"precision", "SHARE", "add seeds, up to --runs (1000), until the intervals of measures in 'expect' are within 5%"},
     {"only", "NAME", "use this variant of the scenario"},
     {"jobs", "N", "use N cores (default: all); the results do not depend on it"},
+    {"shard", "I/N", "run only part I of N, from 1/N to N/N; 'crashq merge' joins the parts"},
+    {"on", "slurm", "run the shards as a Slurm job array, each on --jobs cores (default: 1), and merge them"},
+    {"shards", "N", "with --on: divide the runs into N shards"},
     {"out", "DIR", "write the results to DIR, which must not exist unless --force is given"},
     {"memory", "SIZE", "use at most this much memory, such as 4GB (default: three quarters of the free memory)"},
     {"states", "N", "stop after N states; the same as --set check.states=N"},
@@ -164,6 +170,29 @@ static gboolean parse_seed(const char *text, guint64 *ret_seed)
     return FALSE;
 }
 
+static gboolean parse_shard(const char *text, struct options *options)
+{
+    g_auto(GStrv) parts = g_strsplit(text, "/", 2);
+    guint64 number, count;
+    if (g_strv_length(parts) == 2 && g_ascii_string_to_unsigned(parts[1], 10, 1, SHARDS_MAX, &count, NULL) &&
+        g_ascii_string_to_unsigned(parts[0], 10, 1, count, &number, NULL)) {
+        options->shard = (guint)number;
+        options->shard_count = (guint)count;
+        return TRUE;
+    }
+    cli_say(stderr, "crashq: --shard takes I/N with I from 1 to N and N up to %u, such as 1/4, not '%s'\n", SHARDS_MAX,
+            text);
+    return FALSE;
+}
+
+static gboolean parse_scheduler(const char *text)
+{
+    if (strcmp(text, "slurm") == 0)
+        return TRUE;
+    cli_say(stderr, "crashq: --on takes 'slurm', not '%s'. With other schedulers, use --shard\n", text);
+    return FALSE;
+}
+
 static gboolean parse_precision(const char *text, double *ret_share)
 {
     uint32_t ppm = 0;
@@ -199,6 +228,7 @@ static char **option_text_member(struct options *options, const char *name)
         const char *name;
         char **member;
     } texts[] = {{"out", &options->out},         {"only", &options->only},     {"around", &options->around},
+                 {"minimize", &options->minimize}, {"maximize", &options->maximize},
                  {"as", &options->as},           {"kind", &options->kind},     {"measure", &options->measure},
                  {"output", &options->figure},   {"broker", &options->broker}, {"broker-dir", &options->broker_dir},
                  {"against", &options->against}};
@@ -218,6 +248,10 @@ static gboolean option_take(struct options *options, const char *name, const cha
         return options->runs_given = parse_number(name, value, 1, RUNS_MAX, &options->runs);
     if (strcmp(name, "for") == 0)
         return parse_duration(name, value, &options->for_ns);
+    if (strcmp(name, "shard") == 0)
+        return parse_shard(value, options);
+    if (strcmp(name, "on") == 0)
+        return options->slurm = parse_scheduler(value);
     if (strcmp(name, "precision") == 0)
         return parse_precision(value, &options->precision);
     if (strcmp(name, "memory") == 0)
@@ -230,6 +264,10 @@ static gboolean option_take(struct options *options, const char *name, const cha
         if (!parse_number(name, value, 1, JOBS_MAX, &number))
             return FALSE;
         options->jobs = (guint)number;
+    } else if (strcmp(name, "shards") == 0) {
+        if (!parse_number(name, value, 1, SHARDS_MAX, &number))
+            return FALSE;
+        options->shards = (guint)number;
     } else if (strcmp(name, "set") == 0) {
         g_ptr_array_insert(options->sets, (gint)options->sets->len - 1, g_strdup(value));
     } else if (strcmp(name, "states") == 0) {
@@ -337,6 +375,8 @@ void options_clear(struct options *options)
     g_ptr_array_unref(options->files);
     g_ptr_array_unref(options->sets);
     g_free(options->out);
+    g_free(options->minimize);
+    g_free(options->maximize);
     g_free(options->kind);
     g_free(options->figure);
     g_free(options->measure);
