@@ -44,6 +44,7 @@ struct options {      /* of all commands; the help of a command lists the option
     const char *merged_digest; /* ... and the digest of their scenario */
     char *minimize, *maximize; /* tune: --minimize, --maximize */
     char *out;      /* --out */
+    char *config;   /* import, audit: --config */
     char *kind;     /* plot: --kind */
     char *figure;   /* plot: -o */
     char *measure;  /* plot: --measure */

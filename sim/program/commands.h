@@ -35,6 +35,7 @@ int command_shrink(int argc, char **argv);
 int command_hunt(int argc, char **argv);
 int command_live(int argc, char **argv);
 int command_validate(int argc, char **argv);
+int command_audit(int argc, char **argv);
 int command_import(int argc, char **argv);
 int command_example(int argc, char **argv);
 int command_describe(int argc, char **argv);

@@ -35,6 +35,9 @@ static const char *const option_help[][4] = {
     {"width", "LENGTH", "width of the figure, such as 88mm or 3.5in", "plot"},
     {"font", "LENGTH", "size of the text, such as 8pt; it does not depend on the width", "plot"},
     {"data", NULL, "also write the numbers to FILE.csv, and the gnuplot script to FILE.gp", "plot"},
+    {"config", "FILE", "also read the settings of this rabbitmq.conf"},
+    {"runs", "N", "run each case with N seeds, starting at --seed", "audit"},
+    {"all", NULL, "print a row for each queue and failure, also with many queues", "audit"},
     {"broker", "NAME", "rabbitmq or nats", "live"},
     {"broker-dir", "DIR", "the broker is installed below DIR (default: on PATH)", "live"},
     {"against", "RESULT", "start no broker, and compare with an earlier result or its measured.json", "live"},
@@ -231,7 +234,7 @@ static char **option_text_member(struct options *options, const char *name)
                  {"minimize", &options->minimize}, {"maximize", &options->maximize},
                  {"as", &options->as},           {"kind", &options->kind},     {"measure", &options->measure},
                  {"output", &options->figure},   {"broker", &options->broker}, {"broker-dir", &options->broker_dir},
-                 {"against", &options->against}};
+                 {"against", &options->against}, {"config", &options->config}};
     for (size_t i = 0; i < G_N_ELEMENTS(texts); i++)
         if (strcmp(name, texts[i].name) == 0)
             return texts[i].member;
@@ -375,6 +378,7 @@ void options_clear(struct options *options)
     g_ptr_array_unref(options->files);
     g_ptr_array_unref(options->sets);
     g_free(options->out);
+    g_free(options->config);
     g_free(options->minimize);
     g_free(options->maximize);
     g_free(options->kind);
