@@ -201,6 +201,8 @@ void cluster_confirmed(struct recorder *recorder, int64_t now_ns, uint32_t queue
 void cluster_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */
 void cluster_gave_up(struct recorder *recorder, int64_t now_ns, const struct history_event *event);
 void cluster_connected(struct recorder *recorder, const struct history_event *event);
+void cluster_suspected(struct recorder *recorder, const struct history_event *event);
+void cluster_trusted(struct recorder *recorder, const struct history_event *event);
 void cluster_watched(struct recorder *recorder, int64_t now_ns); /* counts the time of detectors until now */
 
 /* service.c */
