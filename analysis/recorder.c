@@ -339,6 +339,8 @@ static void recorder_connection(struct recorder *recorder, const struct observat
     uint32_t index = seen->actor - recorder->nodes;
     if (index >= recorder->clients)
         return;
+    if ((seen->kind == OBSERVE_OPENED || seen->kind == OBSERVE_LOST) && seen->value != 0)
+        return; /* only its subscription begins or ends */
     struct producer_record *client = &recorder->producers[index];
     uint16_t node = (uint16_t)(1u << seen->connection / 2u);
     if (seen->kind != OBSERVE_OPENED && seen->kind != OBSERVE_LOST) {
