@@ -5,8 +5,9 @@
 ##   make deb           build a Debian package in build/
 ##   make test          install the tools of the tests, and run the tests
 ##   make test-real     install RabbitMQ and NATS into a cache, and test `crashq live` with them
+##   make test-browser  install Chromium, and test the pages of `crashq report` in it
 ##   make test-install  install the last commit from a clone and from a package, and use it
-##   make lint          clang-format, clang-tidy and shellcheck
+##   make lint          clang-format, clang-tidy, shellcheck, tsc and eslint
 ##   make fuzz          fuzz each parser for SECONDS_EACH (60) seconds
 ##   make mutants       test the tests: known bugs
 ##   make bench         measure the speed; `make benches` only builds the benchmarks
@@ -94,7 +95,7 @@ FUZZERS := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/fuzz/%,$(wildcard tests/fuzz
 SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/support/*.c)) $(HOST:%.c=$(BUILD)/%.o)
 
 .DEFAULT_GOAL := all
-.PHONY: all crashq tests fuzzers benches help setup test test-real record bench-live test-install lint demo answers studies fidelity bench mutants fuzz clean always
+.PHONY: all crashq tests fuzzers benches help setup test test-real test-browser record bench-live test-install lint demo answers studies fidelity bench mutants fuzz clean always
 .PRECIOUS: $(BUILD)/%.o
 .DELETE_ON_ERROR:
 
@@ -154,6 +155,11 @@ test-real:
 	@$(MAKE) $(PARALLEL) crashq
 	@tests/live/run $(BUILD)
 
+test-browser:
+	@tests/setup browser
+	@$(MAKE) $(PARALLEL) crashq
+	@tests/browser/run $(BUILD)
+
 record:
 	@tests/setup live
 	@$(MAKE) $(PARALLEL) crashq
@@ -179,6 +185,7 @@ lint:
 	@tests/setup lint
 	@tests/house/lint_bites
 	@tests/lint
+	@tests/browser/lint
 
 bench: setup
 	@$(MAKE) $(PARALLEL) crashq benches
