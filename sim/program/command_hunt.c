@@ -11,7 +11,6 @@
 #include "sim/search/door.h"
 #include "sim/world/models.h"
 
-#define NAME_BYTES_MAX 230 /* of a directory; the text of a CHECK can be longer than file systems permit */
 #define REPORT_COLUMNS 110
 
 /* ---- reduced scenarios ---- */
@@ -19,16 +18,8 @@
 /* The directory of the reduced scenario: "lost-0-failed-after-kill". */
 static char *group_directory(const struct hunt *hunt, const struct group *group)
 {
-    g_autoptr(GString) name = g_string_new(NULL);
-    for (const char *at = group->cause; *at != '\0'; at++)
-        if (g_ascii_isalnum(*at) || *at == '.')
-            g_string_append_c(name, *at);
-        else if (name->len > 0 && name->str[name->len - 1] != '-')
-            g_string_append_c(name, '-');
-    if (hunt->swarm != NULL && g_str_has_suffix(name->str, "-"))
-        g_string_truncate(name, name->len - 1);
-    g_string_truncate(name, MIN(name->len, NAME_BYTES_MAX));
-    return g_build_filename(hunt->directory, name->str, NULL);
+    g_autofree char *name = hunt_cause_folder(group->cause, hunt->swarm != NULL);
+    return g_build_filename(hunt->directory, name, NULL);
 }
 
 static gboolean group_is_failure(const struct group *group)

@@ -37,6 +37,8 @@ struct hunt {
 GArray *hunt_groups_new(void);
 /* Adds seeds to the group of their cause, which is copied. */
 void hunt_group_add(struct hunt *hunt, const struct group *seeds);
+/* The name of the folder with the reduced run of a cause. Free it with g_free(). */
+char *hunt_cause_folder(const char *cause, gboolean swarm);
 guint64 hunt_failures(const struct hunt *hunt);
 /* Free it with g_free(). */
 char *hunt_json(const struct hunt *hunt);
