@@ -3,6 +3,7 @@
 #define CRASHQ_REPORT_DOOR_H
 
 #include "analysis/report/answers.h"
+#include "analysis/report/at_risk.h"
 #include "analysis/report/checked.h"
 #include "analysis/report/compare.h"
 #include "analysis/report/report.h"
