@@ -50,6 +50,8 @@ struct options {      /* of all commands; the help of a command lists the option
     char *measure;  /* plot: --measure */
     double width_in, font_in; /* plot: --width and --font, in inches; 0: not given */
     gboolean data;  /* plot: --data */
+    char *along, *panels; /* plot: --along, --panels */
+    GPtrArray *wheres;    /* plot: char*, of --where */
     char *only;     /* --only: name of a variant; NULL: the scenario itself. trace: names of nodes and clients */
     char *around;   /* trace: --around */
     char *as;       /* trace: --as */

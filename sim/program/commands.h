@@ -28,6 +28,7 @@ int command_compare(int argc, char **argv);
 int command_merge(int argc, char **argv);
 int command_tune(int argc, char **argv);
 int command_plot(int argc, char **argv);
+int command_report(int argc, char **argv);
 int command_check(int argc, char **argv);
 int command_replay(int argc, char **argv);
 int command_trace(int argc, char **argv);

@@ -32,6 +32,12 @@ static const char *const option_help[][4] = {
     {"kind", "KIND", "the kind of figure; 'crashq list plots' lists them (default: depends on the results)", "plot"},
     {"measure", "PATH,...", "draw these measures; 'crashq list measures' lists them", "plot"},
     {"only", "NAME,NAME,...", "draw only these variants", "plot"},
+    {"where", "PATH=VALUE,...", "of a sweep, draw only the combinations with these values; can be repeated", "plot"},
+    {"along", "PATH", "the parameter of a sweep on the x axis (default: the one with the most values)", "plot"},
+    {"panels", "PATH,...", "a panel for each value of these parameters of a sweep; the others become lines", "plot"},
+    {"against", "PATH=VALUE", "draw the paired differences to this value of a sweep, or to a variant", "plot"},
+    {"output", "FILE", "FILE.html, FILE.md or FILE.xml (default: standard output); short form: -o FILE", "report"},
+    {"as", "FORMAT", "html, markdown or junit (default: by the name of the file)", "report"},
     {"width", "LENGTH", "width of the figure, such as 88mm or 3.5in", "plot"},
     {"font", "LENGTH", "size of the text, such as 8pt; it does not depend on the width", "plot"},
     {"data", NULL, "also write the numbers to FILE.csv, and the gnuplot script to FILE.gp", "plot"},
@@ -230,7 +236,8 @@ static char **option_text_member(struct options *options, const char *name)
     const struct {
         const char *name;
         char **member;
-    } texts[] = {{"out", &options->out},         {"only", &options->only},     {"around", &options->around},
+    } texts[] = {{"along", &options->along},     {"panels", &options->panels},
+                 {"out", &options->out},         {"only", &options->only},     {"around", &options->around},
                  {"minimize", &options->minimize}, {"maximize", &options->maximize},
                  {"as", &options->as},           {"kind", &options->kind},     {"measure", &options->measure},
                  {"output", &options->figure},   {"broker", &options->broker}, {"broker-dir", &options->broker_dir},
@@ -273,6 +280,8 @@ static gboolean option_take(struct options *options, const char *name, const cha
         options->shards = (guint)number;
     } else if (strcmp(name, "set") == 0) {
         g_ptr_array_insert(options->sets, (gint)options->sets->len - 1, g_strdup(value));
+    } else if (strcmp(name, "where") == 0) {
+        g_ptr_array_add(options->wheres, g_strdup(value));
     } else if (strcmp(name, "states") == 0) {
         if (!parse_number(name, value, 1, G_MAXUINT64, &number))
             return FALSE;
@@ -365,6 +374,7 @@ gboolean options_parse(struct options *options, const char *command, int argc, c
 {
     *options = (struct options){.runs = strcmp(command, "hunt") == 0 ? 1000 : 0};
     options->files = g_ptr_array_new_with_free_func(g_free);
+    options->wheres = g_ptr_array_new_with_free_func(g_free);
     options->sets = g_ptr_array_new_with_free_func(g_free);
     g_ptr_array_add(options->sets, NULL);
     if (arguments_read(options, command_find(command), argc, argv))
@@ -384,6 +394,9 @@ void options_clear(struct options *options)
     g_free(options->kind);
     g_free(options->figure);
     g_free(options->measure);
+    g_free(options->along);
+    g_free(options->panels);
+    g_ptr_array_unref(options->wheres);
     g_free(options->only);
     g_free(options->around);
     g_free(options->as);
