@@ -20,18 +20,19 @@ struct reason { /* valid until the next reason begins */
 };
 
 struct availability {
-    int64_t window_ns, deadline_ns;
+    int64_t window_ns, deadline_ns, end_ns;
     uint32_t threshold_ppm;
     GArray *windows; /* struct window, from time 0 */
     GArray *reasons; /* struct reason, the first from time 0 */
 };
 
-struct availability *availability_new(int64_t window_ns, uint32_t threshold_ppm, int64_t deadline_ns)
+struct availability *availability_new(int64_t window_ns, uint32_t threshold_ppm, int64_t deadline_ns, int64_t end_ns)
 {
     struct availability *availability = g_new0(struct availability, 1);
     availability->window_ns = window_ns;
     availability->threshold_ppm = threshold_ppm;
     availability->deadline_ns = deadline_ns;
+    availability->end_ns = end_ns;
     availability->windows = g_array_new(FALSE, FALSE, sizeof(struct window));
     availability->reasons = g_array_new(FALSE, TRUE, sizeof(struct reason));
     g_array_set_size(availability->reasons, 1);
@@ -49,7 +50,7 @@ void availability_free(struct availability *availability)
 
 static struct window *availability_window(const struct availability *availability, int64_t intended_ns)
 {
-    guint index = (guint)(intended_ns / availability->window_ns);
+    guint index = (guint)(MIN(intended_ns, availability->end_ns - 1) / availability->window_ns);
     const struct window empty = {.failed_ns = NS_NEVER};
     while (index >= availability->windows->len)
         g_array_append_val(availability->windows, empty);
@@ -93,7 +94,7 @@ struct common_window {
 struct common {                         /* queues that are judged together */
     const struct availability **queues; /* those with requests */
     size_t count;
-    int64_t window_ns;
+    int64_t window_ns, end_ns;
     guint windows;
 };
 
@@ -188,7 +189,7 @@ static void queue_outages(const struct availability *queue, GArray *outages)
             g_array_append_val(outages, outage);
             open = &g_array_index(outages, struct outage, outages->len - 1);
         }
-        open->end_ns = (int64_t)(i + 1) * queue->window_ns;
+        open->end_ns = MIN((int64_t)(i + 1) * queue->window_ns, queue->end_ns);
     }
 }
 
@@ -219,14 +220,18 @@ static void common_outages(const struct common *common, GArray *outages)
 static void common_up_time(const struct common *common, struct availability_report *report)
 {
     guint counted = 0, up = 0;
+    int64_t up_ns = 0;
     for (guint i = 0; i < common->windows; i++) {
         struct common_window window = common_at(common, i);
         counted += window.attempted > 0;
-        up += window.attempted > 0 && window.down == NULL;
+        if (window.attempted == 0 || window.down != NULL)
+            continue;
+        up++;
+        up_ns += MIN(common->window_ns, common->end_ns - (int64_t)i * common->window_ns);
     }
     report->time = counted == 0 ? NAN : (double)up / counted;
     if (report->outages->len > 0)
-        report->mttf_s = (double)up * (double)common->window_ns / (double)NS_PER_S / report->outages->len;
+        report->mttf_s = (double)up_ns / (double)NS_PER_S / report->outages->len;
 }
 
 static void report_lengths(struct availability_report *report)
@@ -245,7 +250,7 @@ void availability_judge(const struct availability *const *queues, size_t count, 
 {
     struct availability_report report = {.mttf_s = NAN, .outages = g_array_new(FALSE, FALSE, sizeof(struct outage))};
     g_autofree const struct availability **busy = g_new(const struct availability *, count);
-    struct common common = {.queues = busy, .window_ns = queues[0]->window_ns};
+    struct common common = {.queues = busy, .window_ns = queues[0]->window_ns, .end_ns = queues[0]->end_ns};
     for (size_t i = 0; i < count; i++) {
         if (queues[i]->windows->len > 0)
             busy[common.count++] = queues[i];

@@ -11,7 +11,8 @@
 #include "analysis/measures.h"
 
 struct availability;
-struct availability *availability_new(int64_t window_ns, uint32_t threshold_ppm, int64_t deadline_ns);
+/* The last window ends with the load phase at `end_ns`, and includes a request of exactly that time. */
+struct availability *availability_new(int64_t window_ns, uint32_t threshold_ppm, int64_t deadline_ns, int64_t end_ns);
 void availability_free(struct availability *availability);
 /* Each request is reported as an attempt, and later as an answer or a failure. Requests that are still unanswered at
  * the end of the run are failures. */

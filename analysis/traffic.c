@@ -9,8 +9,9 @@ void traffic_init(struct queue_traffic *traffic, const struct scenario *scenario
     *traffic = (struct queue_traffic){0};
     for (int kind = 0; kind < WITNESSES; kind++)
         traffic->witness[kind].time_ns = NS_NEVER;
-    traffic->publish = availability_new(scenario->window_ns, scenario->threshold_ppm, scenario->deadline_ns);
-    traffic->delivery = availability_new(scenario->window_ns, scenario->threshold_ppm, scenario->deadline_ns);
+    int64_t end_ns = scenario->duration_ns;
+    traffic->publish = availability_new(scenario->window_ns, scenario->threshold_ppm, scenario->deadline_ns, end_ns);
+    traffic->delivery = availability_new(scenario->window_ns, scenario->threshold_ppm, scenario->deadline_ns, end_ns);
 }
 
 void traffic_clear(struct queue_traffic *traffic)

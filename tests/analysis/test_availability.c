@@ -11,7 +11,7 @@
 /* Ten requests a second for `seconds`; those of seconds [from, until) fail. */
 static struct availability *service(int seconds, int from, int until)
 {
-    struct availability *availability = availability_new(NS_PER_S, 990000, NS_PER_S);
+    struct availability *availability = availability_new(NS_PER_S, 990000, NS_PER_S, NS_NEVER);
     for (int second = 0; second < seconds; second++)
         for (int i = 0; i < 10; i++) {
             int64_t intended_ns = second * NS_PER_S + i * 100 * NS_PER_MS;
@@ -71,7 +71,7 @@ static void a_service_without_failures_has_no_nines_and_no_outage(void **state)
 static void a_window_just_at_the_threshold_is_up(void **state)
 {
     (void)state;
-    struct availability *availability = availability_new(NS_PER_S, 990000, NS_PER_S);
+    struct availability *availability = availability_new(NS_PER_S, 990000, NS_PER_S, NS_NEVER);
     for (int i = 0; i < 200; i++) {
         availability_attempt(availability, i);
         if (i >= 2)
@@ -89,7 +89,7 @@ static void a_window_just_at_the_threshold_is_up(void **state)
 static const char *cause_of_an_outage(const struct cause *faults, size_t count)
 {
     static char found[16];
-    struct availability *availability = availability_new(NS_PER_S, 990000, 5 * NS_PER_S);
+    struct availability *availability = availability_new(NS_PER_S, 990000, 5 * NS_PER_S, NS_NEVER);
     struct availability_report report;
     for (size_t i = 0; i < count; i++)
         availability_cause(availability, faults[i].since_ns, faults[i]);
