@@ -96,6 +96,14 @@ static void queue_length_set(struct recorder *recorder, struct queue_length *que
     queue->held_integral += (int128)queue->held * (now_ns - queue->since_ns);
     queue->since_ns = now_ns;
     recorder->waiting += ready - queue->ready;
+    if (queue->ready == 0)
+        queue->filled_ns = now_ns;
+    if (ready > 0 && ready >= queue->ready_max) {
+        queue->backlog_since_ns = queue->filled_ns;
+        queue->backlog_gone_ns = NS_NEVER;
+    } else if (ready == 0 && queue->backlog_gone_ns == NS_NEVER) {
+        queue->backlog_gone_ns = now_ns;
+    }
     queue->ready = ready;
     queue->held = held;
     queue->ready_max = MAX(queue->ready_max, ready);

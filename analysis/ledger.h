@@ -18,6 +18,7 @@ enum ledger_flag {
     LEDGER_NO_CONFIRM = 128, /* its producer does not use confirms, so none is expected */
     LEDGER_RETURNED = 256,   /* mandatory, but no queue accepted it */
     LEDGER_REMOVED = 512,    /* its delivery has failed too often, or a consumer has rejected it for ever */
+    LEDGER_STUCK = 1024,     /* it counts for messages.stuck */
 };
 
 struct ledger_hold {
@@ -28,7 +29,9 @@ struct ledger_hold {
 
 struct ledger_entry {
     int64_t intended_ns;
-    uint32_t flags;            /* enum ledger_flag; 0: no such message */
+    int64_t delivered_ns;      /* to `consumer` */
+    uint16_t consumer;         /* the actor that has it and has not processed it; 0: none */
+    uint16_t flags;            /* enum ledger_flag; 0: no such message */
     uint16_t held_by;          /* bit per node that has it in its queue or on its surviving disk */
     uint16_t present;          /* bit per node that has appended or recovered it since its last boot */
     struct ledger_hold hold[]; /* by node */

@@ -92,6 +92,16 @@ static double messages_exhausted(const struct measured_run *run)
     return (double)run->traffic->counts.exhausted;
 }
 
+static double messages_stuck(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.stuck;
+}
+
+static double stuck_max(const struct measured_run *run)
+{
+    return seconds(run->recorder->stuck_max_ns);
+}
+
 static double messages_at_risk(const struct measured_run *run)
 {
     return run->traffic->counts.strikes == 0 ? NAN : (double)run->traffic->counts.at_risk;
@@ -236,6 +246,12 @@ static double queue_in_system(const struct measured_run *run)
 static double queue_unacked(const struct measured_run *run)
 {
     return (double)run->recorder->queues[run->subject].unacked_max;
+}
+
+static double queue_backlog(const struct measured_run *run)
+{
+    const struct queue_length *queue = &run->recorder->queues[run->subject];
+    return queue->ready_max == 0 ? NAN : seconds(run->name == 0 ? queue->backlog_since_ns : queue->backlog_gone_ns);
 }
 
 /* Messages x ns. */
@@ -483,6 +499,8 @@ const struct measure_row measure_rows[] = {
      "delivered, not processed completely, and no longer in a queue", messages_unprocessed},
     {"messages.exhausted", MEASURE_COUNT, BARE_EXACTLY,
      "removed, because their delivery failed too often (delivery-limit)", messages_exhausted},
+    {"messages.stuck", MEASURE_COUNT, BARE_EXACTLY,
+     "held by a stalled or paused consumer for longer than measures.deadline", messages_stuck},
     {"messages.at_risk", MEASURE_COUNT, BARE_AT_LEAST,
      "the most that were confirmed and not delivered when a fault hit a node of their queue", messages_at_risk},
     {"error_rate." CLIENT_SIDES, MEASURE_SHARE, BARE_AT_MOST, "share of messages not acknowledged; not delivered",
@@ -521,9 +539,12 @@ const struct measure_row measure_rows[] = {
      "messages ready (active: at the fullest replica); means include the drain", queue_length},
     {"queues.*.in_system_mean", MEASURE_NUMBER, BARE_AT_MOST, "messages ready or unacknowledged", queue_in_system},
     {"queues.*.unacked_max", MEASURE_NUMBER, BARE_AT_MOST, "messages unacknowledged", queue_unacked},
+    {"queues.*.backlog_since|backlog_gone", MEASURE_SECONDS, BARE_AT_MOST,
+     "time at which the backlog that reached length_max began; at which no message was ready again", queue_backlog},
     {"system.length_mean", MEASURE_NUMBER, BARE_AT_MOST, "messages attempted and not yet processed", system_length},
     {"system.little_error", MEASURE_NUMBER, BARE_AT_MOST,
      "relative error of Little's law in a run that ends empty: 0 up to rounding", little_error},
+    {"system.stuck_max", MEASURE_SECONDS, BARE_AT_MOST, "longest time for which a message was stuck", stuck_max},
     {"queues.*.leader_changes", MEASURE_COUNT, BARE_EXACTLY, "number of times that another node became the primary",
      leader_changes},
     {"queues.*.in_sync_min", MEASURE_COUNT, BARE_EXACTLY, "fewest nodes in sync, with the primary (passive)",

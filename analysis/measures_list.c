@@ -59,6 +59,8 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
                 {WITNESS_RECOVERED, delivered && !acknowledged},
                 {WITNESS_UNPROCESSED, unprocessed}};
     struct message message = {.producer = (uint16_t)open->producer, .sequence = sequence};
+    if (held)
+        stuck_release(open->recorder, open->traffic, entry, &message, open->recorder->end_ns);
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
         if (rows[i].shown)
             traffic_witness(open->traffic, rows[i].kind, entry->intended_ns, &message);
@@ -361,6 +363,7 @@ static void witnesses_add(struct measures *measures, const char *beginning, cons
         [WITNESS_UNEXPECTED] = "unexpected",
         [WITNESS_RETURNED] = "returned",
         [WITNESS_EXHAUSTED] = "exhausted",
+        [WITNESS_STUCK] = "stuck",
         [WITNESS_UNANSWERED] = "unanswered",
         [WITNESS_LOST] = "lost",
         [WITNESS_KEPT] = "kept",

@@ -240,7 +240,12 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
         return;
     }
     struct ledger_entry *entry = ledger_find(producer->ledger, seen->message.sequence);
-    if (entry == NULL || (entry->flags & LEDGER_DELIVERED) != 0)
+    if (entry == NULL)
+        return;
+    stuck_release(recorder, traffic, entry, &seen->message, now_ns);
+    entry->consumer = seen->kind == OBSERVE_DELIVERED ? (uint16_t)seen->actor : 0;
+    entry->delivered_ns = now_ns;
+    if ((entry->flags & LEDGER_DELIVERED) != 0)
         return; /* a redelivery */
     entry->flags |= LEDGER_DELIVERED;
     traffic->counts.delivered++;
@@ -270,6 +275,7 @@ static void recorder_completed(struct recorder *recorder, int64_t now_ns, const 
         traffic_witness(traffic, WITNESS_DUPLICATED, now_ns, &seen->message);
         return;
     }
+    stuck_release(recorder, traffic, entry, &seen->message, now_ns);
     entry->flags |= LEDGER_COMPLETED;
     traffic->counts.consumed++;
     timeline_consumed(recorder->timeline, now_ns);
@@ -286,6 +292,14 @@ static void recorder_completed(struct recorder *recorder, int64_t now_ns, const 
             recorder->consumed_in_load++;
     }
     ledger_sweep(producer->ledger);
+}
+
+static void recorder_taken_back(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    const struct producer_record *producer = recorder_producer(recorder, &seen->message);
+    struct ledger_entry *entry = producer == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
+    if (entry != NULL)
+        stuck_release(recorder, producer->traffic, entry, &seen->message, now_ns);
 }
 
 /* A node removed a message for ever, because it was rejected or because its delivery limit was reached. */
@@ -396,7 +410,11 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
         recorder_removed(recorder, seen);
         holdings_remove(recorder, seen);
         break;
+    case OBSERVE_REQUEUED:
+        recorder_taken_back(recorder, now_ns, seen);
+        break;
     case OBSERVE_DROPPED:
+        recorder_taken_back(recorder, now_ns, seen);
         recorder_removed(recorder, seen);
         holdings_remove(recorder, seen);
         break;
@@ -439,6 +457,7 @@ void recorder_sink(void *context, const struct history_event *event)
     case HISTORY_FAULT_BEGINS:
     case HISTORY_FAULT_ENDS:
         faults_change(recorder, event);
+        stuck_fault(recorder, event);
         service_changed(recorder, event->time_ns);
         break;
     case HISTORY_GAVE_UP:

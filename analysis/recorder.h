@@ -31,6 +31,7 @@ enum witness_kind {
     WITNESS_UNEXPECTED,
     WITNESS_RETURNED,
     WITNESS_EXHAUSTED,
+    WITNESS_STUCK,
     WITNESS_UNANSWERED, /* this and the following ones are determined at the end of the run */
     WITNESS_LOST,
     WITNESS_KEPT,
@@ -43,7 +44,7 @@ enum witness_kind {
 
 struct message_counts { /* only members of type uint64_t: see traffic_merge() */
     uint64_t attempted, asked, acknowledged, rejected, delivered, consumed, duplicated, reordered, reordered_completion,
-        unexpected, returned, exhausted;
+        unexpected, returned, exhausted, stuck;
     uint64_t acknowledged_delivered;  /* both, in either order */
     uint64_t lost, kept, unprocessed; /* determined at the end of the run */
     uint64_t strikes, at_risk;        /* faults of its nodes; the most confirmed messages that waited at one */
@@ -73,6 +74,8 @@ struct queue_length { /* of the serving node; for an active queue, of the longes
     uint64_t ready_at[NODES_MAX], unacked_at[NODES_MAX];
     uint64_t ready, held, ready_max, unacked_max;
     int64_t since_ns;
+    int64_t filled_ns;                         /* since then, messages have been ready without a break */
+    int64_t backlog_since_ns, backlog_gone_ns; /* the last such period that reached ready_max; NS_NEVER: not gone */
     int128 ready_integral, held_integral; /* messages x ns */
 };
 
@@ -123,6 +126,8 @@ struct producer_record {
     uint64_t delivered_max, completed_max; /* highest sequence numbers so far */
     uint16_t used;                         /* of any client: bit per node whose connection has served it */
     bool without_confirms;                 /* the producer does not use confirms */
+    uint32_t hangs;                        /* of a consumer: active faults that keep it from working */
+    int64_t hung_ns, resumed_ns;           /* the latest period with such faults */
 };
 
 struct recorder {
@@ -138,6 +143,7 @@ struct recorder {
     struct queue_traffic *traffic;                         /* by queue; the last one: messages to no queue */
     uint64_t offered, confirmed_in_load, consumed_in_load; /* after the warm-up, within the load phase */
     uint64_t *completed_by;                                /* by client; 0 for producers */
+    int64_t stuck_max_ns;
     uint64_t in_system;
     int64_t in_system_since_ns;
     int128 in_system_integral;
@@ -184,6 +190,12 @@ void holdings_add(struct recorder *recorder, const struct observation *seen);
 void holdings_remove(struct recorder *recorder, const struct observation *seen);
 void holdings_crashed(struct recorder *recorder, const struct observation *seen);
 void holdings_recovered(struct recorder *recorder, const struct observation *seen);
+
+/* stuck.c */
+void stuck_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */
+/* The message no longer waits at its consumer. */
+void stuck_release(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
+                   const struct message *message, int64_t now_ns);
 
 /* faults.c */
 void faults_change(struct recorder *recorder, const struct history_event *event); /* begins or ends */

@@ -6,6 +6,8 @@
 
 #include "analysis/comparison.h"
 #include "analysis/report/at_risk.h"
+#include "analysis/report/over_runs.h"
+#include "analysis/report/side_effects.h"
 #include "analysis/text_value.h"
 #include "analysis/timeline.h"
 #include "models/base/units.h"
@@ -26,65 +28,7 @@ static double seconds(int64_t ns)
     return (double)ns / (double)NS_PER_S;
 }
 
-/* ---- a measure over all runs ---- */
-
-struct over_runs {
-    guint hits;           /* runs with a value above 0 */
-    struct interval mean; /* over these runs */
-    double sum, most;     /* the highest value, and the first run that has it */
-    guint most_run;
-};
-
-static struct over_runs over_runs(const double *values, guint count)
-{
-    struct over_runs over = {0};
-    g_autofree double *positive = g_new(double, count);
-    for (guint i = 0; i < count; i++) {
-        if (!(values[i] > 0))
-            continue;
-        positive[over.hits++] = values[i];
-        over.sum += values[i];
-        if (values[i] > over.most) {
-            over.most = values[i];
-            over.most_run = i;
-        }
-    }
-    over.mean = statistics_mean(positive, over.hits, COMPARISON_CONFIDENCE);
-    return over;
-}
-
-static struct over_runs measure_over_runs(const struct experiment *experiment, const char *path)
-{
-    g_autofree double *values = g_new(double, experiment->results->len);
-    for (guint i = 0; i < experiment->results->len; i++)
-        values[i] = result_value(result_at(experiment, i), path);
-    return over_runs(values, experiment->results->len);
-}
-
-/* "140 +- 20 ms on average and 200 ms at most (seed 3)"; "200 ms (seed 3)" for one run; "200 ms each" if all are
- * equal. Free it with g_free(). */
-static char *over_runs_text(const struct experiment *experiment, const struct over_runs *over, enum measure_unit unit)
-{
-    struct interval interval = over->mean;
-    if (interval.high - interval.centre > interval.centre) /* two or three runs: the interval says nothing */
-        interval.low = interval.high = NAN;
-    g_autofree char *most = text_value(unit, over->most), *mean = text_interval(unit, &interval, false);
-    guint64 seed = result_at(experiment, over->most_run)->seed;
-    if (over->hits == 1)
-        return g_strdup_printf("%s (seed %" G_GUINT64_FORMAT ")", most, seed);
-    if (over->mean.high - over->mean.low <= over->most * 1e-9)
-        return g_strdup_printf("%s each", most);
-    return g_strdup_printf("%s on average and %s at most (seed %" G_GUINT64_FORMAT ")", mean, most, seed);
-}
-
 /* ---- is anything lost? ---- */
-
-/* Such as "queues.orders.messages.lost". Free it with g_free(). */
-static char *queue_path(const struct experiment *experiment, uint32_t queue, const char *measure)
-{
-    g_autofree char *subject = measures_subject("queues", experiment->scenario->queues[queue].name);
-    return g_strconcat(subject, ".", measure, NULL);
-}
 
 /* Why or where the messages were lost, such as ", all in orders"; empty if there is nothing to add. */
 static char *lost_place(const struct experiment *experiment, const struct run_result *run)
@@ -179,7 +123,8 @@ static void answer_lost_over_runs(const struct experiment *experiment)
     }
     if (lost.hits > 0) {
         g_autofree char *text = over_runs_text(experiment, &lost, MEASURE_NUMBER);
-        printf("%u of %u runs lost confirmed messages: %s.", lost.hits, runs, text);
+        g_autofree char *queues = queues_with(experiment, "messages.lost");
+        printf("%u of %u runs lost confirmed messages%s: %s.", lost.hits, runs, queues, text);
     } else if (measure_over_runs(experiment, "messages.acknowledged").hits > 0) {
         struct rarity rarity = {.runs = runs, .bounds = statistics_clopper_pearson(0, runs, COMPARISON_CONFIDENCE)};
         g_autofree char *text = rarity_text(&rarity);
@@ -416,6 +361,7 @@ void answers_print(const struct experiment *experiment)
     else
         answer_lost_over_runs(experiment);
     answer_outages(experiment);
+    side_effects_print(experiment);
     note_warm_up(experiment);
     at_risk_print(experiment);
 }
