@@ -11,13 +11,16 @@
  * matches, its alternate exchange receives the message, as in RabbitMQ. Each exchange routes a message only once, so
  * cycles do no harm, and a message enters each queue once, no matter how many bindings lead there.
  *
- * Words are numbers. The caller gives equal words the same number. */
+ * Words, queues and exchanges are numbers that the caller chooses; equal words have the same one. The empty key has no
+ * word. */
 #ifndef CRASHQ_EXCHANGE_H
 #define CRASHQ_EXCHANGE_H
 
-#include "models/broker/broker.h"
+#include "models/base/omap.h"
+#include "models/contract/contract.h"
 
 #define EXCHANGE_NONE UINT32_MAX
+#define EXCHANGES_MAX (UINT32_C(1) << 31)
 
 /* The numbers of the wildcards. They have a meaning only in the bindings of topic exchanges. */
 enum exchange_word {
@@ -26,39 +29,50 @@ enum exchange_word {
     WORD_FIRST = 3, /* of all other words */
 };
 
-struct exchange_config {
-    uint32_t type;      /* enum exchange_type */
-    uint32_t alternate; /* exchange, or EXCHANGE_NONE */
-};
-
-/* word[first .. first + count) of struct exchanges_config. The empty key has no word. */
-struct exchange_key {
-    uint32_t first, count;
+/* The table of exchanges and bindings, whose entries lie in an arena. All zero: empty. */
+struct exchanges {
+    struct omap declared; /* number -> struct exchange */
+    struct omap bound;    /* target << 32 | trie node, for each binding */
+    uint64_t round;       /* see exchange.c */
 };
 
 struct binding_config {
     uint32_t exchange;
     uint32_t to; /* queue, or exchange if `to_exchange` */
     bool to_exchange;
-    struct exchange_key key; /* fanout: ignored */
+    uint32_t count;
+    const uint32_t *words; /* of the key; not kept */
 };
 
-struct exchanges_config {
-    uint32_t exchanges, bindings, queues;
-    const struct exchange_config *exchange;
-    const struct binding_config *binding;
-    const uint32_t *word;
+/* After a failure, the table is unchanged. */
+enum exchanges_result {
+    EXCHANGES_DONE,    /* also if it existed already */
+    EXCHANGES_UNKNOWN, /* an exchange of the binding is not declared */
+    EXCHANGES_DIFFERS, /* the exchange exists with another type or alternate */
+    EXCHANGES_FULL,    /* the arena has no room */
 };
 
-/* Lies in memory of the caller, and contains pointers into it. */
-struct exchanges;
+/* `alternate` is EXCHANGE_NONE or any number. While that exchange is not declared, it receives nothing. */
+enum exchanges_result exchanges_declare(struct arena *block, struct exchanges *exchanges, uint32_t number,
+                                        enum exchange_type type, uint32_t alternate);
+enum exchanges_result exchanges_bind(struct arena *block, struct exchanges *exchanges,
+                                     const struct binding_config *binding);
 
-uint64_t exchanges_bytes(const struct exchanges_config *config);
-/* `memory` is zeroed and aligned for any type. The pointers of `config` are not kept. */
-struct exchanges *exchanges_init(void *memory, const struct exchanges_config *config);
-/* Writes the queues that a message enters in ascending order, and returns their number. `ret_queues` has room for all
- * queues. */
-uint32_t exchanges_route(struct exchanges *exchanges, uint32_t exchange, const uint32_t *words, uint32_t count,
-                         uint16_t *ret_queues);
+/* These three free the memory, and do nothing about an entry that does not exist. */
+void exchanges_unbind(struct arena *block, struct exchanges *exchanges, const struct binding_config *binding);
+/* Also removes the bindings from it and to it. */
+void exchanges_delete(struct arena *block, struct exchanges *exchanges, uint32_t number);
+/* Removes the bindings to a queue. */
+void exchanges_forget_queue(struct arena *block, struct exchanges *exchanges, uint32_t queue);
+
+bool exchanges_has(const struct arena *block, const struct exchanges *exchanges, uint32_t number);
+/* Writes the queues that a message enters in ascending order, and returns their number: 0 if the exchange is not
+ * declared. `ret_queues` has room for all queues. It allocates nothing. */
+uint32_t exchanges_route(struct arena *block, struct exchanges *exchanges, uint32_t number, const uint32_t *words,
+                         uint32_t count, uint16_t *ret_queues);
+
+/* Copies the table into an arena with enough room. Tables with the same exchanges and bindings give equal bytes. */
+void exchanges_copy(const struct arena *block, const struct exchanges *exchanges, struct arena *ret_block,
+                    struct exchanges *ret);
 
 #endif

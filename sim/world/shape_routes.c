@@ -14,8 +14,7 @@
 struct routes {
     struct arena arena; /* all tables, and the map */
     struct omap words;  /* digest of a word -> its number */
-    struct exchanges_config declared;
-    struct exchanges *exchanges;
+    struct exchanges exchanges;
 };
 
 static void *table_new(struct routes *routes, uint64_t count, uint64_t each)
@@ -55,37 +54,21 @@ static uint32_t key_split(struct routes *routes, const char *key, uint32_t *ret_
 
 /* ---- declarations ---- */
 
-static void exchanges_declare(struct routes *routes, const struct scenario *scenario)
+static void routes_declare(struct routes *routes, const struct scenario *scenario)
 {
-    struct exchange_config *exchange = table_new(routes, scenario->exchange_count, sizeof *exchange);
     for (uint32_t i = 0; i < scenario->exchange_count; i++) {
         uint32_t alternate = scenario->exchanges[i].alternate;
-        exchange[i] = (struct exchange_config){
-            .type = scenario->exchanges[i].type,
-            .alternate = alternate == SCENARIO_NO_EXCHANGE ? EXCHANGE_NONE : alternate,
-        };
+        CHECK(exchanges_declare(&routes->arena, &routes->exchanges, i, scenario->exchanges[i].type,
+                                alternate == SCENARIO_NO_EXCHANGE ? EXCHANGE_NONE : alternate) == EXCHANGES_DONE);
     }
-    routes->declared.exchange = exchange;
-    routes->declared.exchanges = scenario->exchange_count;
-}
-
-static void bindings_declare(struct routes *routes, const struct scenario *scenario)
-{
-    struct binding_config *binding = table_new(routes, scenario->binding_count, sizeof *binding);
-    uint64_t letters = 0;
-    for (uint32_t i = 0; i < scenario->binding_count; i++)
-        letters += strlen(scenario->bindings[i].routing_key) + 1; /* a key has at most as many words */
-    uint32_t *word = table_new(routes, letters, sizeof *word), words = 0;
     for (uint32_t i = 0; i < scenario->binding_count; i++) {
         const struct scenario_binding *from = &scenario->bindings[i];
-        binding[i] = (struct binding_config){
-            .exchange = from->exchange, .to = from->to, .to_exchange = from->to_exchange, .key.first = words};
-        binding[i].key.count = key_split(routes, from->routing_key, word + words);
-        words += binding[i].key.count;
+        uint32_t words[KEY_WORDS_MAX];
+        struct binding_config binding = {
+            .exchange = from->exchange, .to = from->to, .to_exchange = from->to_exchange, .words = words};
+        binding.count = key_split(routes, from->routing_key, words);
+        CHECK(exchanges_bind(&routes->arena, &routes->exchanges, &binding) == EXCHANGES_DONE);
     }
-    routes->declared.binding = binding;
-    routes->declared.bindings = scenario->binding_count;
-    routes->declared.word = word;
 }
 
 /* ---- routes ---- */
@@ -98,7 +81,7 @@ static void producer_route(struct world_shape *shape, struct routes *routes, uin
     uint32_t words[KEY_WORDS_MAX], first = last == NULL ? 0 : last->first + last->count;
     uint32_t length = producer->routing_key == NULL ? 0 : key_split(routes, producer->routing_key, words);
     uint16_t *queues = shape->route_queue + first;
-    uint32_t count = exchanges_route(routes->exchanges, producer->exchange, words, length, queues);
+    uint32_t count = exchanges_route(&routes->arena, &routes->exchanges, producer->exchange, words, length, queues);
     shape->producer_route[group] = count == 1 ? queues[0] : UINT16_MAX;
     if (count < 2)
         return;
@@ -113,10 +96,7 @@ void routes_make(struct world_shape *shape)
         return;
     struct routes *routes = host_reserve(ROUTES_BYTES);
     arena_init(&routes->arena, sizeof *routes, ROUTES_BYTES);
-    routes->declared.queues = scenario->queue_count;
-    exchanges_declare(routes, scenario);
-    bindings_declare(routes, scenario);
-    routes->exchanges = exchanges_init(table_new(routes, exchanges_bytes(&routes->declared), 1), &routes->declared);
+    routes_declare(routes, scenario);
     shape->routes = routes;
     shape->producer_route = table_new(routes, scenario->producer_count, sizeof *shape->producer_route);
     shape->route = table_new(routes, scenario->producer_count, sizeof *shape->route);

@@ -9,9 +9,9 @@
 #include "models/broker/exchange.h"
 #include "tests/bench/bench.h"
 
-enum { BINDINGS = 10000, WORDS_EACH = 4, KEYS = 1 << 12, VOCABULARY = 50 };
+enum { BINDINGS = 10000, WORDS_EACH = 4, KEYS = 1 << 12, VOCABULARY = 50, BLOCK_BYTES = 1 << 24 };
 
-static struct binding_config bindings[BINDINGS];
+static struct arena *block;
 static uint32_t patterns[BINDINGS * WORDS_EACH], keys[KEYS][WORDS_EACH];
 
 /* `wildcards`: percent of `*` and of `#` each */
@@ -25,8 +25,6 @@ static uint32_t word_draw(uint64_t stream, uint64_t index, uint64_t wildcards)
 
 static void declarations_draw(void)
 {
-    for (uint32_t i = 0; i < BINDINGS; i++)
-        bindings[i] = (struct binding_config){.to = i, .key = {.first = i * WORDS_EACH, .count = WORDS_EACH}};
     for (uint32_t i = 0; i < BINDINGS * WORDS_EACH; i++)
         patterns[i] = word_draw(0, i, 5);
     for (uint32_t i = 0; i < KEYS * WORDS_EACH; i++)
@@ -56,7 +54,7 @@ static uint64_t route_naively(uint32_t messages)
     uint64_t sum = 0;
     for (uint32_t message = 0; message < messages; message++)
         for (uint32_t i = 0; i < BINDINGS; i++)
-            if (matches(patterns + bindings[i].key.first, WORDS_EACH, keys[message % KEYS], WORDS_EACH))
+            if (matches(patterns + i * WORDS_EACH, WORDS_EACH, keys[message % KEYS], WORDS_EACH))
                 sum = sum_add(sum, i);
     return sum;
 }
@@ -66,7 +64,7 @@ static uint64_t route_by_trie(struct exchanges *exchanges, uint32_t messages)
     static uint16_t queues[BINDINGS];
     uint64_t sum = 0;
     for (uint32_t message = 0; message < messages; message++) {
-        uint32_t count = exchanges_route(exchanges, 0, keys[message % KEYS], WORDS_EACH, queues);
+        uint32_t count = exchanges_route(block, exchanges, 0, keys[message % KEYS], WORDS_EACH, queues);
         for (uint32_t i = 0; i < count; i++)
             sum = sum_add(sum, queues[i]);
     }
@@ -76,14 +74,14 @@ static uint64_t route_by_trie(struct exchanges *exchanges, uint32_t messages)
 int main(void)
 {
     declarations_draw();
-    struct exchange_config topic = {.type = EXCHANGE_TOPIC, .alternate = EXCHANGE_NONE};
-    struct exchanges_config config = {.exchanges = 1,
-                                      .bindings = BINDINGS,
-                                      .queues = BINDINGS,
-                                      .exchange = &topic,
-                                      .binding = bindings,
-                                      .word = patterns};
-    struct exchanges *exchanges = exchanges_init(calloc(1, exchanges_bytes(&config)), &config);
+    struct exchanges *exchanges = &(struct exchanges){0};
+    block = calloc(1, BLOCK_BYTES);
+    arena_init(block, sizeof *block, BLOCK_BYTES);
+    CHECK(exchanges_declare(block, exchanges, 0, EXCHANGE_TOPIC, EXCHANGE_NONE) == EXCHANGES_DONE);
+    for (uint32_t i = 0; i < BINDINGS; i++) {
+        struct binding_config binding = {.to = i, .words = patterns + i * WORDS_EACH, .count = WORDS_EACH};
+        CHECK(exchanges_bind(block, exchanges, &binding) == EXCHANGES_DONE);
+    }
     CHECK(route_by_trie(exchanges, KEYS) == route_naively(KEYS));
     double begin = bench_seconds();
     uint64_t sum = route_by_trie(exchanges, 100 * KEYS);
@@ -94,6 +92,6 @@ int main(void)
     printf("topic exchange with %d bindings: %.2f us per message, %.0f times as fast as trying each (sum %" PRIx64
            ")\n",
            BINDINGS, trie * 1e6, naive / trie, sum);
-    free(exchanges);
+    free(block);
     return 0;
 }

@@ -11,20 +11,18 @@
 #include "models/base/draw.h"
 #include "models/broker/exchange.h"
 
-enum { MOST = 64, WORDS = 512, QUEUES = 20 };
+enum { WORDS = 8, QUEUES = 20, BYTES = 1 << 16 };
 
-/* Declarations under construction. Keys are texts; each letter between dots is a word. */
+/* Keys are texts; each letter between dots is a word. */
 struct topology {
-    struct exchange_config exchange[MOST];
-    struct binding_config binding[MOST];
-    uint32_t word[WORDS], words;
-    struct exchanges_config config;
-    struct exchanges *exchanges;
+    struct arena arena;
+    struct exchanges exchanges;
 };
 
+/* All letters collide in the cache of a trie node. */
 static uint32_t word_number(char letter)
 {
-    return letter == '*' ? WORD_ONE : letter == '#' ? WORD_ANY : WORD_FIRST + (uint32_t)(letter - 'a');
+    return letter == '*' ? WORD_ONE : letter == '#' ? WORD_ANY : WORD_FIRST + 32 * (uint32_t)(letter - 'a');
 }
 
 /* "a.b" has two words, and "" has none. */
@@ -37,25 +35,49 @@ static uint32_t key_words(const char *key, uint32_t *ret_words)
     return count;
 }
 
-static uint32_t declare(struct topology *topology, enum exchange_type type)
+static struct topology *topology_new(uint64_t bytes)
 {
-    uint32_t index = topology->config.exchanges++;
-    topology->exchange[index] = (struct exchange_config){.type = type, .alternate = EXCHANGE_NONE};
-    return index;
+    struct topology *topology = calloc(1, bytes);
+    arena_init(&topology->arena, sizeof *topology, bytes);
+    return topology;
 }
 
-static struct binding_config *bind(struct topology *topology, uint32_t exchange, const char *key, uint32_t queue)
+#define TABLE(topology) &(topology)->arena, &(topology)->exchanges
+
+static uint32_t declare_with(struct topology *topology, enum exchange_type type, uint32_t alternate)
 {
-    struct binding_config *binding = &topology->binding[topology->config.bindings++];
-    *binding = (struct binding_config){.exchange = exchange, .to = queue, .key.first = topology->words};
-    binding->key.count = key_words(key, topology->word + topology->words);
-    topology->words += binding->key.count;
-    return binding;
+    uint32_t number = topology->exchanges.declared.count;
+    assert_int_equal(exchanges_declare(TABLE(topology), number, type, alternate), EXCHANGES_DONE);
+    return number;
+}
+
+static uint32_t declare(struct topology *topology, enum exchange_type type)
+{
+    return declare_with(topology, type, EXCHANGE_NONE);
+}
+
+/* Valid until the next call. */
+static const struct binding_config *binding_of(uint32_t exchange, const char *key, uint32_t to, bool to_exchange)
+{
+    static uint32_t words[WORDS];
+    static struct binding_config binding;
+    binding = (struct binding_config){exchange, to, to_exchange, key_words(key, words), words};
+    return &binding;
+}
+
+static void bind(struct topology *topology, uint32_t exchange, const char *key, uint32_t queue)
+{
+    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(exchange, key, queue, false)), EXCHANGES_DONE);
 }
 
 static void bind_exchange(struct topology *topology, uint32_t exchange, const char *key, uint32_t to)
 {
-    bind(topology, exchange, key, to)->to_exchange = true;
+    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(exchange, key, to, true)), EXCHANGES_DONE);
+}
+
+static void unbind(struct topology *topology, uint32_t exchange, const char *key, uint32_t queue)
+{
+    exchanges_unbind(TABLE(topology), binding_of(exchange, key, queue, false));
 }
 
 /* The queues of a message as letters, from A. */
@@ -64,14 +86,7 @@ static const char *route(struct topology *topology, uint32_t exchange, const cha
     static char text[QUEUES + 1];
     uint32_t words[WORDS], count = key_words(key, words);
     uint16_t queues[QUEUES];
-    struct exchanges_config *config = &topology->config;
-    config->queues = QUEUES;
-    config->exchange = topology->exchange;
-    config->binding = topology->binding;
-    config->word = topology->word;
-    if (topology->exchanges == NULL)
-        topology->exchanges = exchanges_init(calloc(1, exchanges_bytes(config)), config);
-    uint32_t found = exchanges_route(topology->exchanges, exchange, words, count, queues);
+    uint32_t found = exchanges_route(TABLE(topology), exchange, words, count, queues);
     for (uint32_t i = 0; i < found; i++)
         text[i] = (char)('A' + queues[i]);
     text[found] = '\0';
@@ -80,14 +95,13 @@ static const char *route(struct topology *topology, uint32_t exchange, const cha
 
 static int setup(void **state)
 {
-    *state = calloc(1, sizeof(struct topology));
+    *state = topology_new(BYTES);
     return *state == NULL;
 }
 
 static int teardown(void **state)
 {
     struct topology *topology = *state;
-    free(topology->exchanges);
     free(topology);
     return 0;
 }
@@ -194,10 +208,8 @@ static void exchanges_bound_in_a_circle_route_a_message_once(void **state)
 static void the_alternate_exchange_receives_messages_that_match_no_binding(void **state)
 {
     struct topology *topology = *state;
-    uint32_t direct = declare(topology, EXCHANGE_DIRECT), middle = declare(topology, EXCHANGE_TOPIC),
-             last = declare(topology, EXCHANGE_FANOUT);
-    topology->exchange[direct].alternate = middle;
-    topology->exchange[middle].alternate = last;
+    uint32_t last = declare(topology, EXCHANGE_FANOUT), middle = declare_with(topology, EXCHANGE_TOPIC, last),
+             direct = declare_with(topology, EXCHANGE_DIRECT, middle);
     bind(topology, direct, "a", 0);
     bind(topology, middle, "b.#", 1);
     bind(topology, last, "", 2);
@@ -210,9 +222,8 @@ static void the_alternate_exchange_receives_messages_that_match_no_binding(void 
 static void a_binding_to_an_exchange_without_queues_counts_as_a_match(void **state)
 {
     struct topology *topology = *state;
-    uint32_t direct = declare(topology, EXCHANGE_DIRECT), empty = declare(topology, EXCHANGE_FANOUT),
-             alternate = declare(topology, EXCHANGE_FANOUT);
-    topology->exchange[direct].alternate = alternate;
+    uint32_t alternate = declare(topology, EXCHANGE_FANOUT), empty = declare(topology, EXCHANGE_FANOUT),
+             direct = declare_with(topology, EXCHANGE_DIRECT, alternate);
     bind_exchange(topology, direct, "a", empty);
     bind(topology, alternate, "", 0);
     assert_string_equal(route(topology, direct, "a"), "");
@@ -248,28 +259,154 @@ static void a_topic_exchange_agrees_with_a_matcher_that_tries_every_binding(void
 {
     (void)state;
     for (uint64_t round = 0; round < 300; round++) {
-        struct topology topology = {0};
-        uint32_t topic = declare(&topology, EXCHANGE_TOPIC);
+        struct topology *topology = topology_new(BYTES);
+        uint32_t pattern[QUEUES][WORDS], length[QUEUES];
+        uint32_t topic = declare(topology, EXCHANGE_TOPIC);
         char key[16];
         for (uint32_t queue = 0; queue < QUEUES; queue++) {
             key_draw(round, queue, "ab*#", key);
-            bind(&topology, topic, key, queue);
+            bind(topology, topic, key, queue);
+            length[queue] = key_words(key, pattern[queue]);
         }
         for (uint64_t message = 0; message < 50; message++) {
             char expected[QUEUES + 1] = "", *end = expected;
             uint32_t words[8];
-            key_draw(round, 1000 + message, "abc", key);
+            key_draw(round, 1000 + message, round % 2 ? "abc" : "ab*#", key);
             uint32_t count = key_words(key, words);
             for (uint32_t queue = 0; queue < QUEUES; queue++) {
-                const struct exchange_key *pattern = &topology.binding[queue].key;
-                if (matches(topology.word + pattern->first, pattern->count, words, count))
+                if (matches(pattern[queue], length[queue], words, count))
                     *end++ = (char)('A' + queue);
             }
             *end = '\0';
-            assert_string_equal(route(&topology, topic, key), expected);
+            assert_string_equal(route(topology, topic, key), expected);
         }
-        free(topology.exchanges);
+        free(topology);
     }
+}
+
+/* ---- changes ---- */
+
+static uint32_t units_used(const struct topology *topology)
+{
+    return topology->arena.top - topology->arena.freed_units;
+}
+
+static void a_repeated_declaration_must_be_equal(void **state)
+{
+    struct topology *topology = *state;
+    bind(topology, declare(topology, EXCHANGE_TOPIC), "*", 0);
+    assert_int_equal(exchanges_declare(TABLE(topology), 0, EXCHANGE_TOPIC, EXCHANGE_NONE), EXCHANGES_DONE);
+    assert_int_equal(exchanges_declare(TABLE(topology), 0, EXCHANGE_DIRECT, EXCHANGE_NONE), EXCHANGES_DIFFERS);
+    assert_int_equal(exchanges_declare(TABLE(topology), 0, EXCHANGE_TOPIC, 1), EXCHANGES_DIFFERS);
+    assert_string_equal(route(topology, 0, "a"), "A");
+}
+
+static void a_fanout_exchange_feeds_a_queue_until_its_last_key_is_unbound(void **state)
+{
+    uint32_t fanout = declare(*state, EXCHANGE_FANOUT);
+    bind(*state, fanout, "a", 0);
+    bind(*state, fanout, "b", 0);
+    bind(*state, fanout, "b", 0);
+    unbind(*state, fanout, "a", 0);
+    assert_string_equal(route(*state, fanout, "a"), "A");
+    unbind(*state, fanout, "b", 0);
+    assert_string_equal(route(*state, fanout, "a"), "");
+}
+
+static void a_deleted_exchange_loses_the_bindings_from_it_and_to_it(void **state)
+{
+    struct topology *topology = *state;
+    uint32_t first = declare(topology, EXCHANGE_FANOUT), second = declare(topology, EXCHANGE_FANOUT);
+    bind_exchange(topology, first, "", second);
+    bind(topology, second, "", 0);
+    exchanges_delete(TABLE(topology), second);
+    assert_string_equal(route(topology, second, ""), "");
+    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(second, "", 0, false)), EXCHANGES_UNKNOWN);
+    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(first, "", second, true)), EXCHANGES_UNKNOWN);
+    bind(topology, declare(topology, EXCHANGE_FANOUT), "", 1);
+    assert_string_equal(route(topology, second, ""), "B");
+    assert_string_equal(route(topology, first, ""), "");
+}
+
+static void a_full_arena_refuses_an_entry_and_keeps_no_part_of_it(void **state)
+{
+    (void)state;
+    bool bound = false;
+    for (uint64_t bytes = 80; !bound; bytes += UNIT_BYTES) {
+        struct topology *topology = topology_new(bytes);
+        uint32_t before = units_used(topology);
+        enum exchanges_result result = exchanges_declare(TABLE(topology), 0, EXCHANGE_TOPIC, EXCHANGE_NONE);
+        for (int i = 0; i < 2 && result == EXCHANGES_DONE; i++) {
+            before = units_used(topology);
+            result = exchanges_bind(TABLE(topology), binding_of(0, i == 0 ? "a.c" : "a.*.#", 0, false));
+        }
+        bound = result != EXCHANGES_FULL;
+        assert_true(bound || units_used(topology) == before);
+        assert_string_equal(route(topology, 0, "a.b"), bound ? "A" : "");
+        free(topology);
+    }
+}
+
+enum { TYPES = 3, KEYS = 12, TARGETS = 4 };
+
+struct listed {
+    char key[KEYS][16]; /* all different */
+    bool bound[TYPES][KEYS][TARGETS];
+};
+
+static struct topology *topology_of(const struct listed *listed)
+{
+    struct topology *topology = topology_new(BYTES);
+    for (uint32_t type = 0; type < TYPES; type++) {
+        declare(topology, type);
+        for (uint32_t i = 0; i < KEYS * TARGETS; i++)
+            if (listed->bound[type][i % KEYS][i / KEYS])
+                bind(topology, type, listed->key[i % KEYS], i / KEYS);
+    }
+    return topology;
+}
+
+static void change_both(struct topology *topology, struct listed *listed, uint64_t bits)
+{
+    uint32_t type = (uint32_t)(bits % TYPES), key = (uint32_t)(bits >> 8) % KEYS;
+    uint32_t queue = (uint32_t)(bits >> 24) % TARGETS, percent = (uint32_t)(bits >> 32) % 100;
+    if (percent < 2) {
+        exchanges_delete(TABLE(topology), type);
+        assert_int_equal(exchanges_declare(TABLE(topology), type, type, EXCHANGE_NONE), EXCHANGES_DONE);
+        memset(listed->bound[type], 0, sizeof listed->bound[type]);
+    } else if (percent < 5) {
+        exchanges_forget_queue(TABLE(topology), queue);
+        for (uint32_t i = 0; i < TYPES * KEYS; i++)
+            listed->bound[i / KEYS][i % KEYS][queue] = false;
+    } else {
+        (percent < 50 ? bind : unbind)(topology, type, listed->key[key], queue);
+        listed->bound[type][key][queue] = percent < 50;
+    }
+}
+
+static void a_table_after_any_changes_equals_one_that_was_built_at_once(void **state)
+{
+    (void)state;
+    struct listed listed = {.key = {"", "a", "b", "*", "#", "a.b", "a.*", "a.#", "#.b", "*.*", "a.b.a", "#.a.#"}};
+    struct topology *changed = topology_of(&listed);
+    for (uint64_t i = 0; i < 5000; i++) {
+        change_both(changed, &listed, draw_keyed(1, DRAW_PICK, 0, i));
+        struct topology *built = topology_of(&listed), *copy = topology_new(BYTES), *other = topology_new(BYTES);
+        exchanges_copy(TABLE(changed), TABLE(copy));
+        exchanges_copy(TABLE(built), TABLE(other));
+        assert_memory_equal(copy, other, arena_used_bytes(&copy->arena));
+        assert_int_equal(units_used(changed), units_used(built));
+        for (uint32_t type = 0; type < TYPES; type++) {
+            char expected[QUEUES + 1];
+            memcpy(expected, route(built, type, listed.key[i % KEYS]), sizeof expected);
+            assert_string_equal(route(changed, type, listed.key[i % KEYS]), expected);
+            assert_string_equal(route(copy, type, listed.key[i % KEYS]), expected);
+        }
+        free(built);
+        free(copy);
+        free(other);
+    }
+    free(changed);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -288,6 +425,11 @@ int main(void)
         TEST(the_alternate_exchange_receives_messages_that_match_no_binding),
         TEST(a_binding_to_an_exchange_without_queues_counts_as_a_match),
         TEST(a_topic_exchange_agrees_with_a_matcher_that_tries_every_binding),
+        TEST(a_repeated_declaration_must_be_equal),
+        TEST(a_fanout_exchange_feeds_a_queue_until_its_last_key_is_unbound),
+        TEST(a_deleted_exchange_loses_the_bindings_from_it_and_to_it),
+        TEST(a_full_arena_refuses_an_entry_and_keeps_no_part_of_it),
+        TEST(a_table_after_any_changes_equals_one_that_was_built_at_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
