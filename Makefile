@@ -169,7 +169,7 @@ fidelity:
 	@tests/setup table
 	@$(MAKE) $(PARALLEL) crashq
 	@tests/fidelity
-	@$(if $(wildcard scenarios/data/recorded),tests/live/table,echo "The table of all cases needs recordings: make record")
+	@tests/live/table
 
 bench-live:
 	@tests/setup test live
