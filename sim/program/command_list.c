@@ -12,6 +12,7 @@
 #include "sim/scenario/distribution.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/measure.h"
+#include "sim/scenario/profile.h"
 #include "sim/scenario/value.h"
 
 static void list_properties(void)
@@ -121,6 +122,21 @@ static void list_measures(void)
     }
 }
 
+static void list_profiles_of(const char *heading, const struct profile *const *profiles)
+{
+    printf("%-20s read in the source of\n", heading);
+    for (; *profiles != NULL; profiles++)
+        printf("  %-18s %s %s\n", (*profiles)->name, (*profiles)->title, (*profiles)->version);
+    printf("\n");
+}
+
+static void list_profiles(void)
+{
+    list_profiles_of("profile:", broker_profiles);
+    list_profiles_of("client:", client_profiles);
+    printf("'crashq run FILE --explain' prints each value with its source.\n");
+}
+
 static void list_key(const struct key *key)
 {
     g_autofree char *fallback = key->fallback != NULL ? g_strdup_printf(" (default %s)", key->fallback) : g_strdup("");
@@ -168,6 +184,7 @@ static const struct list {
              {"events", list_events},
              {"marks", list_marks},
              {"plots", list_plots},
+             {"profiles", list_profiles},
              {"keys", list_keys}};
 
 const char *list_topic_at(size_t index)
@@ -202,8 +219,8 @@ int command_list(int argc, char **argv)
         return EXIT_USAGE;
     int status = options.files->len > 0 ? EXIT_HELD : EXIT_USAGE;
     if (options.files->len == 0)
-        fprintf(stderr, "crashq: list needs a topic: keys, faults, measures, properties, events, marks, distributions "
-                        "or plots\n");
+        fprintf(stderr, "crashq: list needs a topic: keys, faults, measures, properties, events, marks, distributions, "
+                        "profiles or plots\n");
     for (guint i = 0; i < options.files->len; i++)
         if (list_find(options.files->pdata[i]) == NULL) {
             list_unknown(options.files->pdata[i]);

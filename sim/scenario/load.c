@@ -6,7 +6,9 @@
 #include <string.h>
 
 #include "models/base/limits.h"
+#include "sim/scenario/evidence.h"
 #include "sim/scenario/formats.h"
+#include "sim/scenario/load_profile.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/pasted.h"
 #include "sim/scenario/source.h"
@@ -83,7 +85,7 @@ static bool section_fits(struct loading *loading, const struct tree_node *root, 
     return false;
 }
 
-static void scenario_read(struct loading *loading, const struct tree_node *root)
+static void sections_read(struct loading *loading, const struct tree_node *root)
 {
     if (root->kind != TREE_MAP) {
         problem_add(&loading->problems, root->at, "a scenario consists of keys and values, such as 'duration: 60s'");
@@ -105,6 +107,20 @@ static void scenario_read(struct loading *loading, const struct tree_node *root)
     load_check(loading, root);
     load_unused(loading, root);
     contradictions_check(loading, root);
+}
+
+static void scenario_read(struct loading *loading, const struct tree_node *written)
+{
+    struct scenario *scenario = loading->scenario;
+    struct tree_node *filled = load_profile(loading, written);
+    const struct tree_node *root = filled ? filled : written;
+    sections_read(loading, root);
+    bool valid = !problems_any(&loading->problems);
+    if (valid && scenario->profile)
+        scenario->evidence = evidence_find(scenario, root);
+    if (valid && !loading->problems.point)
+        scenario->tree = explain_fill(scenario, root);
+    tree_free(filled);
 }
 
 /* ---- variants ---- */
@@ -134,8 +150,6 @@ static struct scenario *scenario_bind(struct loading *loading, const struct tree
     scenario_begin(loading, variant);
     scenario_read(loading, root);
     scenario_end(loading);
-    if (!problems_any(&loading->problems))
-        loading->scenario->tree = explain_fill(loading->scenario, root);
     return loading->scenario;
 }
 
@@ -316,6 +330,8 @@ static GPtrArray *scenarios_load(const char *file, const char *bytes, gsize leng
     bool good = !problems_any(&loading.problems);
     if (good) {
         struct scenario *base = g_ptr_array_index(scenarios, 0);
+        if (loading.profiled)
+            profile_revision_put(root);
         base->source = source_tree(base, root, variants, vary);
     }
     dimensions_free(dimensions);
@@ -393,10 +409,9 @@ static char *no_such_variant(const char *variant, const GPtrArray *scenarios)
                         : g_strdup_printf("there is no variant '%s'; the scenario has %s", shown, all->str);
 }
 
-struct scenario *scenario_load_variant(const char *file, const char *variant, const char *const *sets,
-                                       GPtrArray **ret_problems, bool *ret_io_error)
+static struct scenario *variant_take(GPtrArray *scenarios, const char *file, const char *variant,
+                                     GPtrArray **ret_problems)
 {
-    g_autoptr(GPtrArray) scenarios = scenario_load_all(file, sets, ret_problems, ret_io_error);
     if (g_strcmp0(variant, SCENARIO_BASE) == 0)
         variant = NULL;
     for (guint i = 0; scenarios && i < scenarios->len; i++) {
@@ -412,6 +427,21 @@ struct scenario *scenario_load_variant(const char *file, const char *variant, co
         *ret_problems = one_problem(file, no_such_variant(variant, scenarios));
     }
     return NULL;
+}
+
+struct scenario *scenario_load_variant(const char *file, const char *variant, const char *const *sets,
+                                       GPtrArray **ret_problems, bool *ret_io_error)
+{
+    g_autoptr(GPtrArray) scenarios = scenario_load_all(file, sets, ret_problems, ret_io_error);
+    return variant_take(scenarios, file, variant, ret_problems);
+}
+
+struct scenario *scenario_load_changed(const struct scenario *scenario, const char *set, GPtrArray **ret_problems)
+{
+    g_autofree char *text = tree_yaml(scenario->source);
+    g_autoptr(GPtrArray) scenarios =
+        scenario_load_all_bytes(scenario->file, text, strlen(text), (const char *[]){set, NULL}, ret_problems);
+    return variant_take(scenarios, scenario->file, scenario->variant, ret_problems);
 }
 
 struct scenario *scenario_load(const char *file, const char *const *sets, GPtrArray **ret_problems, bool *ret_io_error)
@@ -473,83 +503,4 @@ struct scenario *scenario_load_tree(const char *file, const struct tree_node *ro
     problems_clear(&loading.problems);
     g_free(loading.directory);
     return scenario;
-}
-
-/* ---- release ---- */
-
-static void lists_free(struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->producer_count; i++) {
-        g_free(scenario->producers[i].name);
-        g_free(scenario->producers[i].trace_ns);
-        g_free(scenario->producers[i].trace_size);
-        g_free(scenario->producers[i].routing_key);
-        g_free(scenario->producers[i].further);
-    }
-    for (uint32_t i = 0; i < scenario->exchange_count; i++)
-        g_free(scenario->exchanges[i].name);
-    for (uint32_t i = 0; i < scenario->binding_count; i++)
-        g_free(scenario->bindings[i].routing_key);
-    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
-        g_free(scenario->expectations[i].path);
-        g_free(scenario->expectations[i].text);
-    }
-    for (uint32_t i = 0; i < scenario->table_count; i++) {
-        g_free(scenario->tables[i].file);
-        g_free(scenario->tables[i].values_ns);
-    }
-    g_free(scenario->exchanges);
-    g_free(scenario->bindings);
-    g_free(scenario->producers);
-    g_free(scenario->expectations);
-    g_free(scenario->tables);
-}
-
-static void fault_clear(struct scenario_fault *fault)
-{
-    for (uint32_t i = 0; i < fault->group_count; i++)
-        g_free(fault->groups[i].members);
-    g_free(fault->groups);
-    g_free(fault->when.text);
-    g_free(fault->name);
-}
-
-static void points_free(struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->point_count; i++)
-        scenario_free(scenario->points[i]);
-    for (uint32_t i = 0; i < scenario->varied_count; i++) {
-        g_free(scenario->varied[i].path);
-        g_free(scenario->varied[i].value);
-        g_free(scenario->varied[i].number);
-    }
-    g_free(scenario->points);
-    g_free(scenario->varied);
-}
-
-void scenario_free(struct scenario *scenario)
-{
-    if (!scenario)
-        return;
-    lists_free(scenario);
-    points_free(scenario);
-    for (uint32_t i = 0; i < scenario->node_count; i++)
-        g_free(scenario->nodes[i].name);
-    for (uint32_t i = 0; i < scenario->queue_count; i++)
-        g_free(scenario->queues[i].name);
-    for (uint32_t i = 0; i < scenario->consumer_count; i++)
-        g_free(scenario->consumers[i].name);
-    for (uint32_t i = 0; i < scenario->fault_count; i++)
-        fault_clear(&scenario->faults[i]);
-    g_free(scenario->nodes);
-    g_free(scenario->queues);
-    g_free(scenario->consumers);
-    g_free(scenario->faults);
-    tree_free(scenario->tree);
-    tree_free(scenario->source);
-    g_free(scenario->name);
-    g_free(scenario->variant);
-    g_free(scenario->description);
-    g_free(scenario->file);
-    g_free(scenario);
 }

@@ -40,6 +40,8 @@ struct scenario *scenario_load_variant(const char *file, const char *variant, co
 struct scenario *scenario_load(const char *file, const char *const *sets, GPtrArray **ret_problems, bool *ret_io_error);
 struct scenario *scenario_load_bytes(const char *file, const char *bytes, gsize length, const char *const *sets,
                              GPtrArray **ret_problems);
+/* Loads the same variant again from its `source`, with one more "PATH=VALUE". */
+struct scenario *scenario_load_changed(const struct scenario *scenario, const char *set, GPtrArray **ret_problems);
 void scenario_free(struct scenario *scenario);
 
 /* The tree of a file (NULL: an empty mapping) with every --set, with `variant` (or NULL) merged into it, and without
@@ -55,6 +57,8 @@ struct scenario *scenario_load_tree(const char *file, const struct tree_node *ro
 /* The scenario, or the variant as a scenario of its own, as YAML with every default and this seed. It gives the same
  * run if it is stored in the same directory, because names of trace files stay relative. The caller frees it. */
 char *scenario_explain(const struct scenario *scenario, uint64_t seed);
+/* The same for a reader: with a profile or a client, a comment names the origin of each value. Needs `source`. */
+char *scenario_explain_origins(const struct scenario *scenario, uint64_t seed);
 /* The file as YAML, with its variants, every --set and this seed, but without defaults. The caller frees it. */
 char *scenario_source(const struct scenario *scenario, uint64_t seed);
 /* Whether `number` is the form that runs.csv has for this value of `vary`, such as 0.1 for 100ms. */

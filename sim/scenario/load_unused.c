@@ -6,6 +6,7 @@
  * Consumers that process duplicates of an active queue are noted as well. */
 #include "models/contract/contract.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/profile.h"
 #include "sim/scenario/usage.h"
 
 static bool takes_all(const struct usage *usage, uint32_t consumer)
@@ -154,7 +155,7 @@ static const struct {
      "only other nodes answer so, and only for queues that are not active"},
     {IN_QUEUE, NULL, "delivery-limit", "unlimited", returns_nothing,
      "only consumers with 'ack: manual' return messages, and the queue has none"},
-    {IN_QUEUE, "election", "on-suspect", NULL, closes_connections_only,
+    {IN_QUEUE, "election", "on-suspect", "0s", closes_connections_only,
      "with 'cluster.detector: {kind: heartbeat}', 'on-disconnect' applies"},
     {IN_QUEUE, "election", "on-suspect", NULL, waits_for_silence, "'election.timeout' applies"},
     {IN_CLUSTER, "detector", "kind", NULL, closes_silent_connections,
@@ -191,7 +192,9 @@ static void rule_apply(struct loading *loading, size_t rule, const struct tree_n
         return;
     const struct tree_node *value = tree_get(map, rules[rule].key);
     const char *fallback = key_find(rule_place(rule), rules[rule].key)->fallback;
-    if (!value || text_is(value, fallback) || text_is(value, rules[rule].truth))
+    if (!value || value->supplied || (value->row && text_is(value, value->row->value)))
+        return;
+    if (text_is(value, fallback) || text_is(value, rules[rule].truth))
         return;
     bool idle = rules[rule].idle(loading->usage, index);
     problem_note(&loading->problems, value->at, idle, "'%s%s%s' has no effect: %s", inner ? inner : "",

@@ -19,6 +19,7 @@ struct loading {
     GHashTable *queues, *exchanges; /* name, borrowed from the scenario -> 1 + its index */
     GHashTable *bindings;           /* see binding_index.h; NULL until a producer needs it */
     struct usage *usage;            /* during load_unused() */
+    bool profiled;                  /* the scenario, a variant or a combination names a profile or a client */
 };
 
 /* ---- bind.c ---- */

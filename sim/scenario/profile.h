@@ -46,6 +46,7 @@ enum profile_situation {
     WHEN_CONSUMER_REJECTS = 1 << 7,
     WHEN_CONSUMERS_SHARE = 1 << 8,
     WHEN_BACKLOG_GROWS = 1 << 9,
+    WHEN_SHARED_LOG_FAILS = 1 << 10, /* power fails, and the fsyncs of one queue also save another */
     WHEN_NODE_FAILS = WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_NODES_SPLIT,
 };
 

@@ -130,6 +130,12 @@ struct tree_node *tree_get(const struct tree_node *map, const char *key)
     return i < map->items->len ? g_ptr_array_index(map->items, i + 1) : NULL;
 }
 
+struct tree_node *tree_entry(const struct tree_node *root, const char *section, guint index)
+{
+    const struct tree_node *map = tree_get(root, section);
+    return map && map->kind == TREE_MAP && index < map->items->len / 2 ? map->items->pdata[2 * index + 1] : NULL;
+}
+
 const struct tree_node *tree_key(const struct tree_node *map, const char *key)
 {
     guint i = map_find(map, key);

@@ -19,6 +19,10 @@ struct tree_node {
     char *text;       /* TEXT */
     GPtrArray *items; /* LIST: nodes. MAP: key, value, key, value, ...; keys are TEXT and differ */
     struct tree_index *index; /* MAP: index of its keys, for long mappings */
+    /* The row of a profile that supplied this value, or that this value replaces; or NULL */
+    const struct profile *profile;
+    const struct profile_row *row;
+    bool supplied;
 };
 
 void tree_free(struct tree_node *node);
@@ -30,6 +34,8 @@ struct tree_node *tree_copy(const struct tree_node *node);
 
 /* The value under a key of a mapping, or NULL. */
 struct tree_node *tree_get(const struct tree_node *map, const char *key);
+/* The value at a position of the mapping under `section`, or NULL. */
+struct tree_node *tree_entry(const struct tree_node *root, const char *section, guint index);
 /* The key that equals `name`, apart from `-` and `_`, as the mapping spells it; NULL if there is none. */
 const char *tree_spelled(const struct tree_node *map, const char *name);
 /* The node of a key, which has its place; NULL if there is none. */

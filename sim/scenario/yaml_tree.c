@@ -471,7 +471,7 @@ static bool is_block(const struct tree_node *node)
     return node->kind == TREE_MAP || ((const struct tree_node *)g_ptr_array_index(node->items, 0))->kind == TREE_MAP;
 }
 
-enum { SHORT_COLUMNS = 110 };
+enum { SHORT_COLUMNS = 110, COMMENT_COLUMN = 40 };
 
 /* Whether this mapping or list is written as a block. In the short form, only lists of mappings and long mappings
  * are. */
@@ -485,7 +485,8 @@ static bool is_written_as_block(const struct tree_node *node, bool brief, int in
 }
 
 /* `begun`: the first line follows the dash of a list and needs no indent. */
-static void map_write(GString *out, const struct tree_node *map, int indent, bool begun, bool brief)
+static void map_write(GString *out, const struct tree_node *map, int indent, bool begun, bool brief,
+                      char *(*comment)(const struct tree_node *value))
 {
     for (guint i = 0; i < map->items->len; i += 2) {
         const struct tree_node *name = g_ptr_array_index(map->items, i), *value = g_ptr_array_index(map->items, i + 1);
@@ -494,16 +495,21 @@ static void map_write(GString *out, const struct tree_node *map, int indent, boo
         text_write(out, name);
         g_string_append(out, block ? ":\n" : ": ");
         if (!block) {
+            gsize before = out->len;
             inline_write(out, value);
+            int width = indent + (int)(strlen(name->text) + out->len - before);
+            g_autofree char *text = comment ? comment(value) : NULL;
+            if (text)
+                g_string_append_printf(out, "%*s # %s", MAX(COMMENT_COLUMN - width, 0), "", text);
             g_string_append_c(out, '\n');
         } else if (value->kind == TREE_MAP) {
-            map_write(out, value, indent + 2, false, brief);
+            map_write(out, value, indent + 2, false, brief, comment);
         }
         for (guint item = 0; block && value->kind == TREE_LIST && item < value->items->len; item++) {
             const struct tree_node *entry = g_ptr_array_index(value->items, item);
             g_string_append_printf(out, "%*s- ", indent + 2, "");
             if (is_written_as_block(entry, brief, indent + 4) && entry->kind == TREE_MAP) {
-                map_write(out, entry, indent + 4, true, brief);
+                map_write(out, entry, indent + 4, true, brief, comment);
             } else {
                 inline_write(out, entry);
                 g_string_append_c(out, '\n');
@@ -514,14 +520,19 @@ static void map_write(GString *out, const struct tree_node *map, int indent, boo
 
 char *tree_yaml(const struct tree_node *map)
 {
+    return tree_yaml_commented(map, NULL);
+}
+
+char *tree_yaml_commented(const struct tree_node *map, char *(*comment)(const struct tree_node *value))
+{
     GString *out = g_string_new(NULL);
-    map_write(out, map, 0, false, false);
+    map_write(out, map, 0, false, false, comment);
     return g_string_free(out, FALSE);
 }
 
 char *tree_yaml_short(const struct tree_node *map)
 {
     GString *out = g_string_new(NULL);
-    map_write(out, map, 0, false, true);
+    map_write(out, map, 0, false, true, NULL);
     return g_string_free(out, FALSE);
 }

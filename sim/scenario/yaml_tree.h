@@ -15,5 +15,7 @@ char *tree_inline(const struct tree_node *node);
 char *tree_yaml(const struct tree_node *map);
 /* The same, but with each mapping on one line if there is room. */
 char *tree_yaml_short(const struct tree_node *map);
+/* Like tree_yaml(), with a comment of one line behind each value. `comment` returns a new text. */
+char *tree_yaml_commented(const struct tree_node *map, char *(*comment)(const struct tree_node *value));
 
 #endif

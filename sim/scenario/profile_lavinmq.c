@@ -1,0 +1,29 @@
+/* LavinMQ. A cluster replicates all queues. Its leader holds a lease of etcd for 10 s, and renews it after a third. */
+#include "sim/scenario/profile.h"
+
+#define LEASE "etcd.cr: lease_grant; etcd/lease.cr: keepalive_loop"
+
+static const struct profile_row rows[] = {
+    {FOR_CLUSTER, "detector.kind", "freshness", .source = "clustering/follower.cr: ACK_TIMEOUT"},
+    {FOR_CLUSTER, "detector.alpha", "3s", .source = "clustering/follower.cr: ACK_TIMEOUT"},
+    {FOR_CLUSTER, "client-detector.kind", "heartbeat", .source = "amqp/client.cr: heartbeat_timeout"},
+    {FOR_CLUSTER, "client-detector.timeout", "300s", .source = "config/options.cr: heartbeat"},
+    {FOR_REPLICATION, "replication", "passive", .source = "clustering/server.cr: followers receive all files"},
+    {FOR_QUEUES, "fsync", "each", .source = "persister.cr: syncfs before each confirm"},
+    {FOR_PASSIVE, "confirm-after", "all", .source = "persister.cr: wait_for_followers"},
+    {FOR_PASSIVE, "catch-up", "true", .source = "clustering/follower.cr: full_sync"},
+    {FOR_PASSIVE, "election.on-disconnect", "uniform(6667ms..10s)", .source = LEASE},
+    {FOR_PASSIVE, "election.on-suspect", "uniform(3667ms..7s)", .source = LEASE "; less the detector's 3 s"},
+    {FOR_PRODUCERS, "retry.timeout", "never", .source = "persister.cr: a confirm has no time limit"},
+    {0},
+};
+
+static const struct profile_gap gaps[] = {
+    {FOR_PASSIVE, WHEN_NODE_FAILS, .rule = "etcd, one leader for all queues, and its time to load them"},
+    {FOR_QUEUES, WHEN_CONSUMER_FAILS, .rule = "closing a silent client after one heartbeat timeout"},
+    {FOR_QUEUES, WHEN_BACKLOG_GROWS, .rule = "the limit of free disk space"},
+    {0},
+};
+
+const struct profile profile_lavinmq = {
+    "lavinmq", "LavinMQ", "2.9.1", rows, .queues = FOR_SINGLE | FOR_PASSIVE, .exchanges = true, .gaps = gaps};

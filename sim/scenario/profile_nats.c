@@ -1,0 +1,31 @@
+/* NATS JetStream. A queue is a stream in files with one durable consumer. */
+#include "sim/scenario/profile.h"
+
+#define ELECTION "raft.go: minElectionTimeoutDefault, maxElectionTimeoutDefault"
+
+static const struct profile_row rows[] = {
+    {FOR_CLUSTER, "detector.kind", "heartbeat", .source = "raft.go: sendHeartbeat"},
+    {FOR_CLUSTER, "detector.timeout", "2s", .source = "raft.go: twice hbIntervalDefault"},
+    {FOR_CLUSTER, "client-detector.kind", "heartbeat", .source = "const.go: DEFAULT_PING_MAX_OUT"},
+    {FOR_CLUSTER, "client-detector.timeout", "2m", .source = "const.go: DEFAULT_PING_INTERVAL"},
+    {FOR_QUEUES, "fsync", "{background: 2m}", .source = "filestore.go: defaultSyncInterval"},
+    {FOR_QUEUES, "unavailable", "reject", .source = "client.go: status 503, no responders"},
+    {FOR_QUEUES, "delivery-limit", "unlimited", .source = "consumer.go: setConsumerConfigDefaults, MaxDeliver"},
+    {FOR_QUORUM, "election.timeout", "uniform(4s..9s)", .source = ELECTION},
+    {FOR_QUORUM, "election.on-disconnect", "uniform(4s..9s)", .source = ELECTION},
+    {FOR_QUORUM, "election.pre-vote", "false", .source = "raft.go: switchToCandidate raises the term"},
+    {FOR_CONSUMERS, "prefetch", "1000", .source = "consumer.go: JsDefaultMaxAckPending"},
+    {FOR_CLIENT, "client", "nats", .source = "the client of the same project"},
+    {0},
+};
+
+static const struct profile_gap gaps[] = {
+    {FOR_QUEUES, WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_FAILS | WHEN_NODE_FAILS, .rule = "redelivery by ack_wait (30 s)"},
+    {FOR_QUORUM, WHEN_NODE_FAILS, .rule = "the consumer's own election"},
+    {FOR_QUORUM, WHEN_NODE_SILENT | WHEN_NODES_SPLIT, .rule = "publishes that a silent leader never answers"},
+    {FOR_QUEUES, WHEN_CONSUMERS_SHARE, .rule = "one max_ack_pending for all consumers"},
+    {0},
+};
+
+const struct profile profile_nats = {"nats-jetstream", "NATS",      "2.14.5", rows, .queues = FOR_SINGLE | FOR_QUORUM,
+                                     .patience_s = 30, .gaps = gaps};

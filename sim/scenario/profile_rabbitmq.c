@@ -1,0 +1,61 @@
+/* RabbitMQ. A row without a version was read in each of these:
+ *
+ *   RabbitMQ  3.10.8  3.13.7  4.2.5   4.3.5
+ *   ra        2.2.0   2.13.5  2.17.2  3.1.10
+ *   aten      0.5.8   0.6.0   0.6.0   0.6.0 */
+#include "sim/scenario/profile.h"
+
+enum { V3_10 = 1, V3_13 = 2, V4_2 = 4, V4_3 = 8, V3 = V3_10 | V3_13, V4 = V4_2 | V4_3 };
+
+static const struct profile_row rows[] = {
+    {FOR_CLUSTER, "detector.kind", "monitor", .source = "aten, aten_detector.erl: poll"},
+    {FOR_CLUSTER, "detector.interval", "100ms", .source = "aten, aten_emitter.erl: INTERVAL"},
+    {FOR_CLUSTER, "detector.poll", "5s", .source = "rabbit_prelaunch_conf.erl: poll_interval"},
+    {FOR_CLUSTER, "client-detector.kind", "heartbeat", .source = "rabbit_heartbeat.erl: two checks with no change"},
+    {FOR_CLUSTER, "client-detector.timeout", "60s", .source = "deps/rabbit/Makefile: heartbeat"},
+    {FOR_CLUSTER, "partition-handling", "ignore", "deps/rabbit/Makefile: cluster_partition_handling",
+     .only = V3 | V4_2},
+    {FOR_SINGLE | FOR_PASSIVE, "fsync", "each", "rabbit_queue_index.erl: sync", .only = V3},
+    {FOR_SINGLE, "fsync", "never", "rabbit_classic_queue_index_v2.erl: sync only writes; terminate calls file:sync",
+     .only = V4},
+    {FOR_SINGLE, "unavailable", "drop", "rabbit_amqqueue.erl: queues_to_delete_when_node_down", .only = V3_10},
+    {FOR_SINGLE, "unavailable", "reject", "rabbit_classic_queue.erl: handle_event(down)", .only = V3_13 | V4},
+    {FOR_PASSIVE, "confirm-after", "all", .source = "rabbit_mirror_queue_slave.erl: confirm_messages"},
+    {FOR_PASSIVE, "catch-up", "false", .source = "rabbit_mirror_queue_misc.erl: maybe_auto_sync needs ha-sync-mode"},
+    {FOR_PASSIVE, "election.on-disconnect", "0s",
+     .source = "rabbit_mirror_queue_slave.erl: promote_me after gm_deaths"},
+    {FOR_PASSIVE, "election.on-suspect", "0s", .source = "rabbit_mirror_queue_slave.erl: promote_me after gm_deaths"},
+    {FOR_QUORUM, "fsync", "each", .source = "ra, ra_log_wal.erl: sync_method"},
+    {FOR_QUORUM, "election.on-disconnect", "uniform(100ms..600ms)",
+     .source = "ra, ra_server_proc.erl: election_timeout_action(short)"},
+    {FOR_QUORUM, "election.on-suspect", "uniform(5s..6s)",
+     .source = "ra, ra_server_proc.erl: election_timeout_action(long)"},
+    {FOR_QUORUM, "delivery-limit", "unlimited", "rabbit_quorum_queue.erl: ra_machine_config has no default",
+     .only = V3},
+    {FOR_QUORUM, "delivery-limit", "20", "rabbit_quorum_queue.erl: DEFAULT_DELIVERY_LIMIT", .only = V4},
+    {FOR_PRODUCERS, "retry.timeout", "never", .source = "rabbit_confirms.erl: a confirm has no time limit"},
+    {0},
+};
+
+static const struct profile_gap gaps[] = {
+    {FOR_QUEUES, WHEN_CONSUMER_HOLDS, "consumer_timeout (30 min)", .only = V3 | V4_2},
+    {FOR_QUORUM, WHEN_CONSUMER_HOLDS, "consumer_timeout (30 min)", .only = V4_3},
+    {FOR_SINGLE, WHEN_SHARED_LOG_FAILS, .rule = "the loss of unsynced classic queues beside synced queues"},
+    {FOR_QUEUES, WHEN_BACKLOG_GROWS, .rule = "memory and disk alarms"},
+    {FOR_QUORUM, WHEN_NODE_FAILS, "consumer_disconnected_timeout (60 s)", .only = V4_3},
+    {FOR_QUORUM, WHEN_CONSUMER_REJECTS, "basic.nack, which the delivery limit ignores", .only = V4_3},
+    {FOR_QUORUM, WHEN_CONSUMER_REJECTS, "requeue at the back without a delivery limit", .only = V3},
+    {FOR_PASSIVE, WHEN_NODE_FAILS, .rule = "promotion of unsynchronised mirrors"},
+    {0},
+};
+
+#define RABBITMQ .title = "RabbitMQ", .rows = rows, .gaps = gaps, .exchanges = true, .patience_s = 1800
+
+const struct profile profile_rabbitmq_3_10 = {"rabbitmq-3.10", RABBITMQ, .version = "3.10.8", .member = V3_10,
+                                              .queues = FOR_QUEUES};
+const struct profile profile_rabbitmq_3_13 = {"rabbitmq-3.13", RABBITMQ,        .version = "3.13.7",
+                                              .member = V3_13, .from = {3, 11}, .queues = FOR_QUEUES};
+const struct profile profile_rabbitmq_4_2 = {"rabbitmq-4.2", RABBITMQ,       .version = "4.2.5",
+                                             .member = V4_2, .from = {4, 0}, .queues = FOR_SINGLE | FOR_QUORUM};
+const struct profile profile_rabbitmq_4_3 = {"rabbitmq-4.3", RABBITMQ,       .version = "4.3.5",
+                                             .member = V4_3, .from = {4, 3}, .queues = FOR_SINGLE | FOR_QUORUM};

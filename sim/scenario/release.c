@@ -1,0 +1,81 @@
+/* Frees a scenario. */
+#include "sim/scenario/load.h"
+#include "sim/scenario/tree.h"
+
+static void lists_free(struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        g_free(scenario->producers[i].name);
+        g_free(scenario->producers[i].trace_ns);
+        g_free(scenario->producers[i].trace_size);
+        g_free(scenario->producers[i].routing_key);
+        g_free(scenario->producers[i].further);
+    }
+    for (uint32_t i = 0; i < scenario->exchange_count; i++)
+        g_free(scenario->exchanges[i].name);
+    for (uint32_t i = 0; i < scenario->binding_count; i++)
+        g_free(scenario->bindings[i].routing_key);
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
+        g_free(scenario->expectations[i].path);
+        g_free(scenario->expectations[i].text);
+    }
+    for (uint32_t i = 0; i < scenario->table_count; i++) {
+        g_free(scenario->tables[i].file);
+        g_free(scenario->tables[i].values_ns);
+    }
+    g_free(scenario->exchanges);
+    g_free(scenario->bindings);
+    g_free(scenario->producers);
+    g_free(scenario->expectations);
+    g_free(scenario->tables);
+}
+
+static void fault_clear(struct scenario_fault *fault)
+{
+    for (uint32_t i = 0; i < fault->group_count; i++)
+        g_free(fault->groups[i].members);
+    g_free(fault->groups);
+    g_free(fault->when.text);
+    g_free(fault->name);
+}
+
+static void points_free(struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->point_count; i++)
+        scenario_free(scenario->points[i]);
+    for (uint32_t i = 0; i < scenario->varied_count; i++) {
+        g_free(scenario->varied[i].path);
+        g_free(scenario->varied[i].value);
+        g_free(scenario->varied[i].number);
+    }
+    g_free(scenario->points);
+    g_free(scenario->varied);
+}
+
+void scenario_free(struct scenario *scenario)
+{
+    if (!scenario)
+        return;
+    lists_free(scenario);
+    points_free(scenario);
+    for (uint32_t i = 0; i < scenario->node_count; i++)
+        g_free(scenario->nodes[i].name);
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        g_free(scenario->queues[i].name);
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        g_free(scenario->consumers[i].name);
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        fault_clear(&scenario->faults[i]);
+    g_free(scenario->nodes);
+    g_free(scenario->queues);
+    g_free(scenario->consumers);
+    g_free(scenario->faults);
+    tree_free(scenario->tree);
+    tree_free(scenario->source);
+    g_free(scenario->name);
+    g_free(scenario->variant);
+    g_free(scenario->description);
+    g_free(scenario->evidence);
+    g_free(scenario->file);
+    g_free(scenario);
+}

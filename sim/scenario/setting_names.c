@@ -1,0 +1,74 @@
+#include "sim/scenario/setting_names.h"
+
+#include <string.h>
+
+#include "models/base/units.h"
+#include "sim/scenario/profile.h"
+#include "sim/scenario/value.h"
+
+static const struct setting {
+    const char *profiles, *path; /* patterns */
+    const char *name, *place;
+    const char *words; /* "ours=theirs ours=theirs" */
+    int64_t step_ns;   /* durations: the value of ours for which theirs is 1 */
+    unsigned more;     /* counts: theirs is higher by this */
+} settings[] = {
+    {"rabbitmq-*", "cluster.client-detector.timeout", "heartbeat", "rabbitmq.conf and the client, seconds", "never=0",
+     .step_ns = NS_PER_S},
+    {"rabbitmq-*", "*.heartbeat-timeout", "heartbeat", "the client, seconds", "never=0", .step_ns = NS_PER_S},
+    {"rabbitmq-*", "cluster.detector*.timeout", "net_ticktime", "rabbitmq.conf, seconds", .step_ns = NS_PER_S / 4},
+    {"rabbitmq-*", "cluster.detector*.poll", "poll_interval", "aten in advanced.config, milliseconds",
+     .step_ns = NS_PER_MS},
+    {"rabbitmq-3.*", "cluster.partition-handling", "cluster_partition_handling", "rabbitmq.conf",
+     .words = "ignore=ignore pause-minority=pause_minority"},
+    {"rabbitmq-*", "queues.*.replication", "x-queue-type", "argument of the queue",
+     .words = "none=classic quorum=quorum"},
+    {"rabbitmq-*", "queues.*.replicas", "x-quorum-initial-group-size", .place = "argument of a quorum queue"},
+    {"rabbitmq-*", "queues.*.delivery-limit", "delivery-limit", .place = "policy of a quorum queue"},
+    {"*mq*", "consumers.*.prefetch", "prefetch_count", "basic.qos", .words = "unlimited=0"},
+    {"lavinmq", "cluster.client-detector.timeout", "heartbeat", "lavinmq.ini and the client, seconds", "never=0",
+     .step_ns = NS_PER_S},
+    {"nats-*", "queues.*.replicas", "num_replicas", .place = "the stream"},
+    {"nats-*", "queues.*.fsync", "sync_interval", "jetstream in the server's file", .words = "each=always"},
+    {"nats-*", "queues.*.delivery-limit", "max_deliver", "the consumer", "unlimited=-1", .more = 1},
+    {"nats-*", "consumers.*.prefetch", "max_ack_pending", "the consumer; multiply it by the number of clients",
+     .words = "unlimited=-1"},
+    {"kafka", "queues.*.replicas", "replication.factor", .place = "the topic"},
+    {"kafka", "queues.*.min-in-sync", "min.insync.replicas", .place = "the topic"},
+    {"kafka", "queues.*.fsync", "flush.messages", "the topic", .words = "each=1"},
+    {"kafka", "queues.*.election.kind", "unclean.leader.election.enable", "the topic",
+     .words = "clean=false unclean=true"},
+    {"kafka", "queues.*.confirm-after", "acks", "the producer", .words = "primary=1 all=all"},
+    {"kafka", "producers.*.retry.timeout", "request.timeout.ms", "the producer", .step_ns = NS_PER_MS},
+    {"kafka", "producers.*.deadline", "delivery.timeout.ms", "the producer", .step_ns = NS_PER_MS},
+};
+
+/* NULL: the setting has no such value. */
+static char *value_translate(const struct setting *setting, const char *value)
+{
+    g_auto(GStrv) words = g_strsplit_set(setting->words ? setting->words : "", " =", -1);
+    for (size_t i = 0; words[i]; i += 2)
+        if (g_str_equal(words[i], value))
+            return g_strdup(words[i + 1]);
+    int64_t ns = 0;
+    uint64_t count = 0;
+    g_autofree char *problem = setting->step_ns > 0 ? value_duration(value, &ns) : value_count(value, &count);
+    if (problem || (setting->step_ns > 0 && ns % setting->step_ns != 0))
+        return NULL;
+    return decimal_text(setting->step_ns > 0 ? (uint64_t)(ns / setting->step_ns) : count + setting->more, 0);
+}
+
+char *profile_setting_text(const struct scenario *scenario, const char *path, const char *value)
+{
+    g_autofree char *dashed = g_strdelimit(g_strdup(path), "_", '-');
+    for (size_t i = 0; scenario->profile && i < G_N_ELEMENTS(settings); i++) {
+        const struct setting *setting = &settings[i];
+        if (!g_pattern_match_simple(setting->profiles, scenario->profile->name) ||
+            !g_pattern_match_simple(setting->path, dashed))
+            continue;
+        g_autofree char *theirs = value_translate(setting, value);
+        return theirs ? g_strdup_printf("%s = %s (%s)", setting->name, theirs, setting->place)
+                      : g_strdup_printf("%s (%s) has no value for %s", setting->name, setting->place, value);
+    }
+    return NULL;
+}

@@ -1,0 +1,11 @@
+/* The names that real brokers have for crashq's keys. docs/brokers.md has the same table. */
+#ifndef CRASHQ_SCENARIO_SETTING_NAMES_H
+#define CRASHQ_SCENARIO_SETTING_NAMES_H
+
+#include "sim/scenario/scenario.h"
+
+/* For "cluster.client-detector.timeout" and "10s": "heartbeat = 10 (rabbitmq.conf and the client, seconds)". NULL: the
+ * scenario has no profile, or its broker no such setting. The caller frees it. */
+char *profile_setting_text(const struct scenario *scenario, const char *path, const char *value);
+
+#endif

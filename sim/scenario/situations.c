@@ -1,0 +1,87 @@
+#include "sim/scenario/situations.h"
+
+#include <glib.h>
+
+#include "models/base/units.h"
+#include "sim/scenario/profile.h"
+
+#define BACKLOG_BYTES 1e9 /* less raises no alarm on a common machine */
+
+static bool outlasts_patience(const struct scenario *scenario, double ns)
+{
+    return scenario->profile->patience_s > 0 && ns >= (double)scenario->profile->patience_s * NS_PER_S;
+}
+
+static unsigned target_situations(const struct scenario *scenario, const struct scenario_fault *fault,
+                                  const struct scenario_selector *target)
+{
+    uint8_t effects = fault_effects(fault);
+    bool breaks = (effects & (FAULT_CRASHES | FAULT_DISCONNECTS | FAULT_SILENCES)) != 0;
+    int64_t length_ns = fault->ends ? variate_long_ns(&fault->length) : scenario->duration_ns + scenario->drain_ns;
+    if (target->kind == SELECT_PRODUCER)
+        return breaks ? WHEN_PRODUCER_FAILS : 0;
+    if (target->kind == SELECT_CONSUMER)
+        return (breaks ? WHEN_CONSUMER_FAILS : 0) |
+               (outlasts_patience(scenario, (double)length_ns) ? WHEN_CONSUMER_HOLDS : 0);
+    if ((effects & FAULT_LOSES_POWER) != 0)
+        return WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_POWER_FAILS;
+    if ((effects & FAULT_CRASHES) != 0)
+        return WHEN_NODE_DIES;
+    bool splits = fault->kind->scope != FAULT_OF_ACTORS || (effects & FAULT_DISCONNECTS) != 0;
+    return splits ? WHEN_NODES_SPLIT : WHEN_NODE_SILENT;
+}
+
+static unsigned fault_situations(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    unsigned found = target_situations(scenario, fault, &fault->target);
+    if (fault->kind->scope == FAULT_OF_LINK)
+        found |= target_situations(scenario, fault, &fault->other);
+    for (uint32_t i = 0; i < fault->group_count; i++)
+        for (uint32_t member = 0; member < fault->groups[i].count; member++)
+            found |= target_situations(scenario, fault, &fault->groups[i].members[member]);
+    return found;
+}
+
+static double producer_messages(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    if (producer->messages > 0 || producer->arrivals == ARRIVALS_TRACE)
+        return (double)producer->count * (double)(producer->messages > 0 ? producer->messages : producer->trace_count);
+    int64_t gap_ns =
+        variate_typical_ns(producer->arrivals == ARRIVALS_CLOSED_LOOP ? &scenario->cpu : &producer->interval);
+    return (double)producer->count * (double)scenario->duration_ns / (double)MAX(gap_ns, 1);
+}
+
+static unsigned consumers_situations(const struct scenario *scenario, double messages)
+{
+    unsigned found = 0;
+    g_autofree uint32_t *clients = g_new0(uint32_t, scenario->queue_count);
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *consumer = &scenario->consumers[i];
+        double held = consumer->prefetch > 0 ? MIN(consumer->prefetch, messages) : messages;
+        double held_ns = held * (double)variate_long_ns(&consumer->service);
+        if (outlasts_patience(scenario, MIN(held_ns, (double)(scenario->duration_ns + scenario->drain_ns))))
+            found |= WHEN_CONSUMER_HOLDS;
+        if (consumer->reject_ppm > 0 || consumer->poison_every > 0)
+            found |= WHEN_CONSUMER_REJECTS;
+        if ((clients[consumer->queue] += consumer->count) > 1)
+            found |= WHEN_CONSUMERS_SHARE;
+    }
+    return found;
+}
+
+unsigned situations_of(const struct scenario *scenario)
+{
+    double messages = 0, bytes = 0;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        double count = producer_messages(scenario, &scenario->producers[i]);
+        messages += count;
+        bytes += count * scenario->producers[i].size_bytes;
+    }
+    unsigned found = consumers_situations(scenario, messages) | (bytes > BACKLOG_BYTES ? WHEN_BACKLOG_GROWS : 0);
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        found |= fault_situations(scenario, &scenario->faults[i]);
+    for (uint32_t i = 1; i < scenario->queue_count && (found & WHEN_POWER_FAILS) != 0; i++)
+        if (scenario->queues[i].fsync != scenario->queues[0].fsync)
+            found |= WHEN_SHARED_LOG_FAILS;
+    return found;
+}

@@ -1,0 +1,21 @@
+/* What can happen in a scenario, judged before it runs. In doubt, it can. */
+#ifndef CRASHQ_SCENARIO_SITUATIONS_H
+#define CRASHQ_SCENARIO_SITUATIONS_H
+
+#include "sim/scenario/scenario.h"
+
+/* Bits of enum profile_situation. The scenario has a profile. */
+unsigned situations_of(const struct scenario *scenario);
+
+/* The time that 99.9 % of the draws do not exceed. */
+static inline int64_t variate_long_ns(const struct variate *variate)
+{
+    return variate_at(variate, UINT64_MAX - UINT64_MAX / 1000);
+}
+
+static inline int64_t variate_typical_ns(const struct variate *variate)
+{
+    return variate_at(variate, UINT64_MAX / 2);
+}
+
+#endif
