@@ -3,6 +3,7 @@
 #define CRASHQ_LIVE_DOOR_H
 
 #include "sim/live/live.h"
+#include "sim/live/live_profile.h"
 #include "sim/live/live_runs.h"
 #include "sim/live/prediction.h"
 #include "sim/live/support.h"

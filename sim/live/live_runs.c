@@ -29,6 +29,13 @@ void live_runs_init(struct live_runs *runs, const struct scenario *scenario)
     g_array_set_clear_func(runs->files, file_clear);
 }
 
+void live_runs_use(struct live_runs *runs, const struct scenario *scenario)
+{
+    shape_free(runs->experiment->shape);
+    runs->experiment->scenario = scenario;
+    runs->plan.shape = runs->experiment->shape = shape_new(scenario, SHAPE_RUN);
+}
+
 void live_runs_clear(struct live_runs *runs)
 {
     installation_clear(&runs->plan.installation);

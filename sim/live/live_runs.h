@@ -15,6 +15,8 @@ struct live_runs {
 
 /* The caller completes the plan. */
 void live_runs_init(struct live_runs *runs, const struct scenario *scenario);
+/* Replaces the scenario before the first run. */
+void live_runs_use(struct live_runs *runs, const struct scenario *scenario);
 void live_runs_clear(struct live_runs *runs);
 /* Takes ownership of both texts. */
 void live_runs_add_file(struct live_runs *runs, char *name, char *text);

@@ -6,6 +6,7 @@
 #include "analysis/report/door.h"
 #include "analysis/results/door.h"
 #include "analysis/text_value.h"
+#include "sim/scenario/profile.h"
 #include "sim/scenario/text_file.h"
 
 #define SEEDS 200
@@ -189,6 +190,11 @@ static const char *row_verdict(const struct prediction_row *row)
                                                                                         : "differs";
 }
 
+static const char *profile_name(const struct prediction *prediction)
+{
+    return prediction->scenario->profile != NULL ? prediction->scenario->profile->name : PROFILE_NONE;
+}
+
 /* ---- text ---- */
 
 static void spread_print(const struct spread *spread, enum measure_unit unit)
@@ -247,6 +253,7 @@ void prediction_print(const struct prediction *prediction)
         printf("%s\n", row_verdict(row));
     }
     printf("\n%sAgrees: %s.\n", several ? "Counts that are 0 on both sides are left out.\n" : "", AGREEMENT_RULE);
+    printf("The prediction has 'profile: %s'.\n", profile_name(prediction));
     machine_print(prediction);
     if (prediction->stopped > 0)
         printf("WARNING: %u simulated seeds stopped early; 'crashq run' tells why.\n", prediction->stopped);
@@ -270,6 +277,7 @@ static void comparison_json(const struct prediction *prediction, struct json *js
     json_string(json, "broker", json_value_at(prediction->measured, "broker"));
     json_string(json, "version", json_value_at(prediction->measured, "version"));
     json_number(json, "runs", json_number_at(prediction->measured, "runs"));
+    json_string(json, "profile", profile_name(prediction));
     json_unsigned(json, "seeds", prediction->seeds);
     json_unsigned(json, "seeds_stopped", prediction->stopped);
     json_bool(json, "replayable", FALSE);

@@ -49,7 +49,7 @@ static int plan_complete(struct live_plan *plan, const struct options *options)
         fprintf(stderr, "crashq: %s\n", problem);
         return EXIT_IO;
     }
-    return plan_is_possible(plan, options->files->pdata[0]) ? EXIT_HELD : EXIT_USAGE;
+    return EXIT_HELD;
 }
 
 /* ---- the result ---- */
@@ -107,9 +107,7 @@ static char *directory_unused(const struct live_plan *plan, const struct options
 static int live_measure(struct live_runs *runs, const struct options *options)
 {
     const struct live_plan *plan = &runs->plan;
-    int status = plan_complete(&runs->plan, options);
-    if (status != EXIT_HELD)
-        return status;
+    int status = EXIT_HELD;
     g_autofree char *directory = directory_unused(plan, options);
     if (!result_directory_usable(directory))
         return EXIT_IO;
@@ -134,6 +132,24 @@ static int live_measure(struct live_runs *runs, const struct options *options)
     return complete ? status : EXIT_IO;
 }
 
+static int live_start(const struct scenario *scenario, const struct options *options)
+{
+    struct live_runs runs;
+    struct scenario *profiled = NULL;
+    live_runs_init(&runs, scenario);
+    int status = plan_complete(&runs.plan, options);
+    if (status == EXIT_HELD &&
+        !live_profile_choose(scenario, runs.plan.broker->title, runs.plan.installation.version, &profiled))
+        status = EXIT_USAGE;
+    if (profiled != NULL)
+        live_runs_use(&runs, profiled);
+    if (status == EXIT_HELD)
+        status = plan_is_possible(&runs.plan, options->files->pdata[0]) ? live_measure(&runs, options) : EXIT_USAGE;
+    live_runs_clear(&runs);
+    scenario_free(profiled);
+    return status;
+}
+
 static void comparison_print_json(const struct prediction *prediction)
 {
     g_autofree char *text = prediction_json(prediction, NULL);
@@ -150,15 +166,21 @@ static int live_compare(const struct scenario *scenario, const struct options *o
         return status;
     struct prediction prediction;
     g_autofree char *problem = prediction_read(&prediction, scenario, measurement);
+    struct scenario *profiled = NULL;
+    status = EXIT_USAGE;
     if (problem != NULL) {
         g_autofree char *shown = text_escaped(problem, "");
         cli_say(stderr, "crashq: %s: %s\n", file, shown);
-    } else {
+    } else if (live_profile_choose(scenario, json_value_at(prediction.measured, "broker"),
+                                   json_value_at(prediction.measured, "version"), &profiled)) {
+        status = EXIT_HELD;
+        prediction.scenario = profiled != NULL ? profiled : scenario;
         prediction_simulate(&prediction, options);
         (options->json ? comparison_print_json : prediction_print)(&prediction);
     }
     prediction_clear(&prediction);
-    return problem != NULL ? EXIT_USAGE : EXIT_HELD;
+    scenario_free(profiled);
+    return status;
 }
 
 static bool live_words_good(const struct options *options)
@@ -186,10 +208,7 @@ int command_live(int argc, char **argv)
     if (scenario != NULL && options.against != NULL) {
         status = live_compare(scenario, &options);
     } else if (scenario != NULL) {
-        struct live_runs runs;
-        live_runs_init(&runs, scenario);
-        status = live_measure(&runs, &options);
-        live_runs_clear(&runs);
+        status = live_start(scenario, &options);
     }
     if (scenario != NULL)
         scenario_free(scenario);
