@@ -12,6 +12,7 @@
 #define OPENINGS_PER_NODE 4
 #define MESSAGES_SEARCHED 256 /* of each producer in a review, so that a review costs little */
 #define TURNS_BY_CHANCE 40    /* a random choice misses a consumer in so many turns with a probability of e^-40 */
+#define NO_TURN UINT64_MAX    /* the dispatch may pass a consumer over for ever */
 
 enum found {
     FOUND_SERVED = 1,  /* one leader can serve the queue, and nothing excuses it */
@@ -182,7 +183,7 @@ static void messages_survey(const struct review *review, uint32_t view)
     }
 }
 
-/* The number of deliveries among which a consumer with room gets one; UINT64_MAX: it may never get one. */
+/* The number of deliveries among which a consumer with room gets one, or NO_TURN. */
 static uint64_t consumer_turn(const struct oracle *oracle, uint32_t view)
 {
     const struct oracle_queue *queue = &queue_state(oracle, client_view(oracle, view)->config.queue)->config;
@@ -193,13 +194,13 @@ static uint64_t consumer_turn(const struct oracle *oracle, uint32_t view)
         return TURNS_BY_CHANCE * consumers;
     case DISPATCH_LEAST_LOADED:
     case DISPATCH_TWO_CHOICES:
-        return client_link(oracle, view)->unacked.count == 0 ? TURNS_BY_CHANCE * consumers : UINT64_MAX;
+        return client_link(oracle, view)->unacked.count == 0 ? TURNS_BY_CHANCE * consumers : NO_TURN;
     case DISPATCH_WEIGHTED:
         return consumers * 2 * CONSUMER_WEIGHT_MAX;
     case DISPATCH_CONSISTENT_HASH:
         break;
     }
-    return UINT64_MAX;
+    return NO_TURN;
 }
 
 static void consumer_review(const struct review *review, uint32_t view)
@@ -210,9 +211,12 @@ static void consumer_review(const struct review *review, uint32_t view)
     bool idle = consumer_is_idle(review, view) && !(queue->found & FOUND_KEPT);
     uint64_t turn = consumer_turn(oracle, view);
     /* The turns count only after the time that recovery may take, because the leader may learn of a consumer late. */
-    bool passed_over = queue->deliveries - client->deliveries > turn;
+    bool had_turn = client->deliveries != NO_TURN;
+    bool passed_over = had_turn && queue->deliveries - client->deliveries > turn;
     uint32_t reviews = client_count(review, view, idle);
-    if (reviews < REVIEWS - 1 || turn == UINT64_MAX)
+    if (turn == NO_TURN)
+        client->deliveries = NO_TURN;
+    else if (reviews < REVIEWS - 1 || !had_turn)
         client->deliveries = queue->deliveries;
     client->stuck = reviews_count(review, client->stuck, idle && (queue->found & FOUND_WAITING));
     if (passed_over && reviews >= REVIEWS)
