@@ -113,7 +113,7 @@ static const struct command commands[] = {
     {"list", command_list, "TOPIC...", "",
      "explain keys, faults, measures, properties, events, marks, distributions or plots",
      "Explains the entries of a topic, one per line. Topics: keys, faults, measures, properties, events,\n"
-     "marks (rare situations that a hunt looks for), distributions, plots."},
+     "marks (rare situations that a hunt looks for), distributions, plots, profiles (real brokers and clients)."},
     {"example", command_example, "[NAME]", "", "list the shipped scenarios, or print one",
      "Lists the scenarios that ship with crashq. With a name, with or without its folder, it prints that scenario:\n"
      "\n"
