@@ -11,6 +11,7 @@
 #include "analysis/text_value.h"
 #include "models/base/units.h"
 #include "sim/experiment/door.h"
+#include "sim/scenario/evidence.h"
 
 /* The mean of a measure over the runs; NAN if it is null in one of them. */
 static double report_mean(const struct experiment *experiment, const char *format, const char *name)
@@ -389,6 +390,8 @@ void report_table(const struct experiment *experiment, const struct options *opt
     expectations_print(experiment, false, "\nexpectations\n");
     g_autofree char *failed = g_ascii_strup(status_verdict(status), -1);
     printf("\nverdict  %s\n", status == EXIT_HELD ? "held" : failed);
+    g_autofree char *evidence = evidence_text(experiment->scenario);
+    printf("evidence %s\n", evidence);
     table_repeat(experiment, options, file);
     table_speed(experiment);
 }
@@ -464,6 +467,8 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_unsigned(&json, "seed", result->seed);
     json_string(&json, "fingerprint", fingerprint);
     json_string(&json, "verdict", status_verdict(status));
+    g_autofree char *evidence = evidence_text(experiment->scenario);
+    json_string(&json, "evidence", evidence);
     json_string(&json, "vacuous", status == EXIT_VACUOUS ? vacuous : NULL);
     json_string(&json, "stopped", result->failure);
     json_unsigned(&json, "runs", experiment->results->len);
