@@ -1,8 +1,10 @@
 /* The texts of the files in the result of a run. */
 #include "analysis/csv.h"
+#include "analysis/digits.h"
 #include "analysis/report/report.h"
 #include "analysis/results/door.h"
 #include "analysis/timeline.h"
+#include "models/base/check.h"
 #include "models/base/digest.h"
 #include "sim/scenario/load.h"
 
@@ -20,16 +22,35 @@ static char *result_repro(const struct experiment *experiment, const struct run_
     return text;
 }
 
-static void runs_csv_measures(FILE *to, const char *begin, const struct run_result *result)
+/* All runs of an experiment have the same measures. */
+static GPtrArray *runs_csv_paths(const struct measures *measures)
 {
-    guint count = measures_count(result->measures);
-    g_autoptr(GString) path = g_string_new(NULL);
-    for (guint i = 0; i < count; i++) {
-        struct measure measure = measures_at(result->measures, i);
-        char digits[G_ASCII_DTOSTR_BUF_SIZE];
-        csv_append(g_string_truncate(path, 0), measure.path);
-        fprintf(to, "%s,%" G_GUINT64_FORMAT ",%s,%s\n", begin, result->seed, path->str,
-                measure.unit == MEASURE_NULL ? "" : g_ascii_formatd(digits, sizeof digits, "%.9g", measure.value));
+    GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < measures_count(measures); i++) {
+        GString *path = g_string_new(NULL);
+        csv_append(path, measures_at(measures, i).path);
+        g_ptr_array_add(paths, g_string_free(g_string_append_c(path, ','), FALSE));
+    }
+    return paths;
+}
+
+static void runs_csv_rows(FILE *to, const char *begin, const GPtrArray *results)
+{
+    g_autoptr(GPtrArray) paths = runs_csv_paths(((const struct run_result *)results->pdata[0])->measures);
+    g_autoptr(GString) start = g_string_new(NULL), rows = g_string_new(NULL);
+    for (guint run = 0; run < results->len; run++) {
+        const struct run_result *result = results->pdata[run];
+        CHECK(measures_count(result->measures) == paths->len);
+        g_string_printf(start, "%s,%" G_GUINT64_FORMAT ",", begin, result->seed);
+        g_string_truncate(rows, 0);
+        for (guint i = 0; i < paths->len; i++) {
+            struct measure measure = measures_at(result->measures, i);
+            g_string_append(g_string_append_len(rows, start->str, (gssize)start->len), paths->pdata[i]);
+            if (measure.unit != MEASURE_NULL)
+                digits_append(rows, measure.value);
+            g_string_append_c(rows, '\n');
+        }
+        fwrite(rows->str, 1, rows->len, to);
     }
 }
 
@@ -47,8 +68,7 @@ void result_runs_csv(FILE *to, const void *experiments)
         csv_append(begin, experiment_variant(experiment));
         for (uint32_t path = 0; path < experiment->scenario->varied_count; path++)
             csv_append(g_string_append_c(begin, ','), experiment->scenario->varied[path].number);
-        for (guint run = 0; run < experiment->results->len; run++)
-            runs_csv_measures(to, begin->str, experiment->results->pdata[run]);
+        runs_csv_rows(to, begin->str, experiment->results);
     }
 }
 
