@@ -69,6 +69,10 @@ char *result_directory(const struct options *options, const char *scenario, cons
         g_string_append(name, "scenario");
     g_string_append_printf(name, "-%s", suffix);
     name_add_words(name, options);
+    if (options->shard > 0)
+        g_string_append_printf(name, "-shard-%u-of-%u", options->shard, options->shard_count);
+    if (options->merged != NULL)
+        g_string_append_printf(name, "-merged-%.8s", options->merged_digest);
     return g_strdup_printf("out/%s", name->str);
 }
 
@@ -85,7 +89,7 @@ static gboolean directory_has(const char *directory, const char *name)
 /* A directory with files that no earlier command wrote: --force could destroy them. */
 static gboolean directory_is_foreign(const char *path)
 {
-    static const char *const ours[] = {DIRECTORY_LOCK_FILE, SEED_JOURNAL_FILE, STAGE, NULL};
+    static const char *const ours[] = {DIRECTORY_LOCK_FILE, SEED_JOURNAL_FILE, STAGE, RESULT_SLURM_FOLDER, NULL};
     g_autoptr(GDir) directory = g_dir_open(path, 0, NULL);
     for (const char *name; directory != NULL && (name = g_dir_read_name(directory)) != NULL;)
         if (!g_strv_contains(ours, name))
@@ -98,7 +102,12 @@ gboolean result_directory_available(const struct options *options)
     const char *out = options->out;
     if (out == NULL || !g_file_test(out, G_FILE_TEST_EXISTS))
         return TRUE;
-    gboolean wanted = options->force || options->resume, unfinished = directory_has(out, SEED_JOURNAL_FILE);
+    if (options->shard == 0 && directory_has(out, RESULT_SHARD_FILE)) {
+        cli_say(stderr, "crashq: %s holds a shard, which a result would replace: choose another directory\n", out);
+        return FALSE;
+    }
+    gboolean wanted = options->force || options->resume;
+    gboolean unfinished = directory_has(out, SEED_JOURNAL_FILE) || directory_has(out, RESULT_SLURM_FOLDER);
     gboolean foreign = directory_is_foreign(out);
     if (wanted && foreign && !(options->resume && unfinished)) {
         cli_say(stderr, "crashq: %s contains files that are not results of crashq: choose another directory\n", out);
@@ -220,9 +229,9 @@ static int stage_entry_remove(const char *path, const struct stat *status, int k
     return remove(path);
 }
 
-static void stage_remove(const char *stage)
+void result_remove_tree(const char *folder)
 {
-    nftw(stage, stage_entry_remove, 4, FTW_DEPTH | FTW_PHYS);
+    nftw(folder, stage_entry_remove, 4, FTW_DEPTH | FTW_PHYS);
 }
 
 static gboolean stage_fill(const char *stage, const char *directory, const struct result_file *files, size_t count)
@@ -312,9 +321,9 @@ static gboolean result_place(const char *directory, const struct result_file *fi
     if (!directory_lock(locked))
         return FALSE;
     g_autofree char *stage = g_build_filename(locked, STAGE, NULL);
-    stage_remove(stage); /* of a killed command */
+    result_remove_tree(stage); /* of a killed command */
     gboolean placed = stage_fill(stage, directory, files, count) && stage_move(stage, directory, files, count);
-    stage_remove(stage);
+    result_remove_tree(stage);
     return placed;
 }
 

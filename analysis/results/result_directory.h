@@ -4,6 +4,9 @@
 
 #include "sim/cli/door.h"
 
+#define RESULT_SHARD_FILE "shard.json"      /* a directory with this file is a shard */
+#define RESULT_SLURM_FOLDER ".crashq-slurm" /* holds the shards of --on slurm until the result is written */
+
 /* Recorded traffic of a scenario, which a result has a copy of. */
 struct recording {
     char *source; /* as the scenario named it */
@@ -36,5 +39,7 @@ gboolean result_write(const struct options *options, const char *directory, cons
                       size_t count, const GPtrArray *recordings);
 /* Deletes the files of a result, and its directory if it is empty then. */
 void result_remove(const char *directory);
+/* Deletes a folder that only crashq writes into, with all its content. */
+void result_remove_tree(const char *folder);
 
 #endif

@@ -20,12 +20,15 @@ struct entry {
     guint64 seed, part;
     off_t text_at;
     size_t text_bytes;
+    int file; /* only in an adopted entry */
 };
 
 struct seed_journal {
     char *path;
     int file;
-    gboolean resume;
+    gboolean resume, loaded;
+    GSList *lenders; /* adopted journals */
+    GArray *adopted; /* their entries, sorted */
     GArray *entries; /* struct entry of earlier commands, sorted */
     GMutex mutex;    /* protects the following members */
     gboolean added, failed;
@@ -92,10 +95,9 @@ static int entries_compare(const void *a, const void *b)
     return (x->part > y->part) - (x->part < y->part);
 }
 
-static const struct entry *entry_find(const struct seed_journal *journal, guint64 seed, guint part)
+static const struct entry *entry_find(const GArray *entries, guint64 seed, guint part)
 {
     struct entry key = {.seed = seed, .part = part};
-    const GArray *entries = journal->entries;
     return entries->len == 0 ? NULL : bsearch(&key, entries->data, entries->len, sizeof key, entries_compare);
 }
 
@@ -177,16 +179,56 @@ static int journal_begin(struct seed_journal *journal, const char *head, off_t e
     return EXIT_HELD;
 }
 
+static struct seed_journal *journal_new(const char *path, gboolean resume)
+{
+    struct seed_journal *journal = g_new(struct seed_journal, 1);
+    *journal = (struct seed_journal){.path = g_strdup(path),
+                                     .file = -1,
+                                     .resume = resume,
+                                     .entries = g_array_new(FALSE, FALSE, sizeof(struct entry)),
+                                     .adopted = g_array_new(FALSE, FALSE, sizeof(struct entry)),
+                                     .synced_us = g_get_monotonic_time()};
+    g_mutex_init(&journal->mutex);
+    return journal;
+}
+
+struct seed_journal *seed_journal_load(const char *path, const char *identity, char **ret_problem)
+{
+    struct seed_journal *journal = journal_new(path, FALSE);
+    g_autofree char *head = head_new(identity);
+    off_t end;
+    journal->loaded = TRUE;
+    journal->file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (journal->file < 0)
+        *ret_problem = g_strdup(g_strerror(errno));
+    else if (!g_file_test(path, G_FILE_TEST_IS_REGULAR) || journal_read(journal, head, &end) != EXIT_HELD)
+        *ret_problem = g_strdup("it is not a readable file");
+    else if (end == 0)
+        *ret_problem =
+            g_strdup("it is damaged, or the scenario, a recording or the program has changed since its runs");
+    else
+        return journal;
+    seed_journal_close(journal, FALSE);
+    return NULL;
+}
+
+void seed_journal_adopt(struct seed_journal *journal, const GPtrArray *loaded)
+{
+    for (guint i = 0; i < loaded->len; i++) {
+        struct seed_journal *lender = loaded->pdata[i];
+        for (guint at = 0; at < lender->entries->len; at++)
+            g_array_index(lender->entries, struct entry, at).file = lender->file;
+        g_array_append_vals(journal->adopted, lender->entries->data, lender->entries->len);
+        journal->lenders = g_slist_prepend(journal->lenders, lender);
+    }
+    g_array_sort(journal->adopted, entries_compare);
+}
+
 struct seed_journal *seed_journal_open(const char *directory, const char *identity, const struct options *options,
                                        int *ret_status)
 {
-    struct seed_journal *journal = g_new(struct seed_journal, 1);
-    *journal = (struct seed_journal){.path = g_build_filename(directory, SEED_JOURNAL_FILE, NULL),
-                                     .file = -1,
-                                     .resume = options->resume,
-                                     .entries = g_array_new(FALSE, FALSE, sizeof(struct entry)),
-                                     .synced_us = g_get_monotonic_time()};
-    g_mutex_init(&journal->mutex);
+    g_autofree char *path = g_build_filename(directory, SEED_JOURNAL_FILE, NULL);
+    struct seed_journal *journal = journal_new(path, options->resume);
     g_autofree char *head = head_new(identity);
     off_t end;
     *ret_status = journal_read(journal, head, &end);
@@ -213,38 +255,54 @@ static gboolean journal_is_ahead(const struct seed_journal *journal)
 
 void seed_journal_close(struct seed_journal *journal, gboolean complete)
 {
-    if (journal->file >= 0) {
+    if (journal->file >= 0 && !journal->loaded) {
         if ((complete && !journal_is_ahead(journal)) || (journal->entries->len == 0 && !journal->added))
             unlink(journal->path);
         else
             fdatasync(journal->file);
-        close(journal->file);
     }
+    if (journal->file >= 0)
+        close(journal->file);
+    for (GSList *at = journal->lenders; at != NULL; at = at->next)
+        seed_journal_close(at->data, FALSE);
+    g_slist_free(journal->lenders);
+    g_array_unref(journal->adopted);
     g_mutex_clear(&journal->mutex);
     g_array_unref(journal->entries);
     g_free(journal->path);
     g_free(journal);
 }
 
+static char *entry_text(const struct entry *entry, int file)
+{
+    g_autofree char *escaped = g_malloc0(entry->text_bytes + 1);
+    if (pread(file, escaped, entry->text_bytes, entry->text_at) != (ssize_t)entry->text_bytes)
+        return NULL;
+    return strchr(escaped, '\\') != NULL ? g_strcompress(escaped) : g_steal_pointer(&escaped);
+}
+
 char *seed_journal_find(struct seed_journal *journal, guint64 seed, guint part)
 {
+    const struct entry *entry = entry_find(journal->adopted, seed, part);
+    if (entry != NULL)
+        return entry_text(entry, entry->file);
     if (!journal->resume)
         return NULL;
     g_mutex_lock(&journal->mutex);
     journal->asked_end = MAX(journal->asked_end, seed + 1);
     g_mutex_unlock(&journal->mutex);
-    const struct entry *entry = entry_find(journal, seed, part);
-    if (entry == NULL)
-        return NULL;
-    g_autofree char *escaped = g_malloc0(entry->text_bytes + 1);
-    if (pread(journal->file, escaped, entry->text_bytes, entry->text_at) != (ssize_t)entry->text_bytes)
-        return NULL;
-    return g_strcompress(escaped);
+    entry = entry_find(journal->entries, seed, part);
+    return entry != NULL ? entry_text(entry, journal->file) : NULL;
+}
+
+gboolean seed_journal_has(const struct seed_journal *journal, guint64 seed, guint part)
+{
+    return entry_find(journal->entries, seed, part) != NULL;
 }
 
 void seed_journal_add(struct seed_journal *journal, guint64 seed, guint part, const char *text)
 {
-    if (entry_find(journal, seed, part) != NULL)
+    if (seed_journal_has(journal, seed, part))
         return;
     g_autofree char *escaped = g_strescape(text, "\"");
     g_autofree char *body = g_strdup_printf("%" G_GUINT64_FORMAT " %u %s", seed, part, escaped);

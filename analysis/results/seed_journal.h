@@ -32,5 +32,12 @@ char *seed_journal_find(struct seed_journal *journal, guint64 seed, guint part);
 /* Records a finished run; the text may be empty. Any thread may call it. A failure prints one warning and does not stop
  * the command, which may still be able to write its result. */
 void seed_journal_add(struct seed_journal *journal, guint64 seed, guint part, const char *text);
+/* Whether an earlier command has added this run. */
+gboolean seed_journal_has(const struct seed_journal *journal, guint64 seed, guint part);
+
+/* Opens a finished journal of this build, only to read it. NULL: the caller frees *ret_problem. */
+struct seed_journal *seed_journal_load(const char *path, const char *identity, char **ret_problem);
+/* Takes over loaded journals. seed_journal_find() then returns their texts, also without --resume. */
+void seed_journal_adopt(struct seed_journal *journal, const GPtrArray *loaded);
 
 #endif

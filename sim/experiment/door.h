@@ -5,5 +5,7 @@
 #include "sim/experiment/estimate.h"
 #include "sim/experiment/experiment.h"
 #include "sim/experiment/resume.h"
+#include "sim/experiment/risk.h"
+#include "sim/experiment/run_record.h"
 
 #endif

@@ -72,6 +72,16 @@ GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, c
                                      struct seed_journal *journal);
 void experiment_free(struct experiment *experiment);
 
+/* For callers that choose the runs themselves: an experiment without results. */
+struct experiment *experiment_new(const struct scenario *scenario);
+GPtrArray *experiments_new(const GPtrArray *scenarios);
+/* Sets `names`, unless it is set. Any thread may call it. */
+void experiment_name_measures(struct experiment *experiment);
+/* Runs one seed, and returns it with compact measures. Any thread may call it. */
+struct run_result *experiment_run_compact(struct experiment *experiment, guint64 seed);
+/* Sets `expectations` from the results so far. */
+void experiment_judge(struct experiment *experiment);
+
 /* The exit status for this experiment. *ret_vacuous is the reason why it is vacuous, or NULL; free it with g_free(). */
 int experiment_status(const struct experiment *experiment, char **ret_vacuous);
 /* "held", "violated", "vacuous" or "bug": the verdict in a result.json. */

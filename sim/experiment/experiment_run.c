@@ -138,14 +138,29 @@ struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed
     return run_within(shape, seed, FALSE, events_max, &cut_ns);
 }
 
-/* Reports need all details of only a few runs. runs_restore() repeats these. */
-static void run_compact(struct experiment *experiment, struct run_result *result, GMutex *mutex)
+/* All runs of a scenario have the same measures, even one without events. */
+void experiment_name_measures(struct experiment *experiment)
 {
-    g_mutex_lock(mutex);
-    if (experiment->names == NULL)
-        experiment->names = measure_names_new(result->measures);
-    g_mutex_unlock(mutex);
+    if (!g_once_init_enter(&experiment->names))
+        return;
+    struct run_result *empty = run_one_bounded(experiment->shape, experiment->scenario->seed, 0);
+    g_once_init_leave(&experiment->names, measure_names_new(empty->measures));
+    run_result_free(empty);
+}
+
+/* Reports need all details of only a few runs. runs_restore() repeats these. */
+static void run_compact(struct experiment *experiment, struct run_result *result)
+{
+    if (g_once_init_enter(&experiment->names))
+        g_once_init_leave(&experiment->names, measure_names_new(result->measures));
     result->measures = measures_compact(result->measures, experiment->names, experiment->scenario);
+}
+
+struct run_result *experiment_run_compact(struct experiment *experiment, guint64 seed)
+{
+    struct run_result *result = run_one_bounded(experiment->shape, seed, G_MAXUINT64);
+    run_compact(experiment, result);
+    return result;
 }
 
 struct pool {
@@ -155,7 +170,6 @@ struct pool {
     gint64 cut_ns;               /* time at which the only run was interrupted */
     struct seed_journal *journal; /* NULL: none */
     struct progress progress;
-    GMutex mutex; /* protects the names of measures, which the first run of each experiment adds */
 };
 
 /* After an interrupt, several runs are finished, because that takes a short time for each. A single run may take hours,
@@ -200,7 +214,7 @@ static void pool_run_one(void *context, guint64 index)
         return;
     gboolean compact = !pool_needs_details(pool, index);
     if (compact)
-        run_compact(experiment, result, &pool->mutex);
+        run_compact(experiment, result);
     if (pool->journal != NULL) {
         g_autofree char *record = compact ? run_record_text(experiment, result) : g_strdup("");
         seed_journal_add(pool->journal, result->seed, part, record);
@@ -222,10 +236,8 @@ static void pool_watch(void *context, guint64 done, gboolean interrupted)
 static void pool_run(struct pool *pool, guint jobs, gboolean quiet)
 {
     progress_begin(&pool->progress, quiet);
-    g_mutex_init(&pool->mutex);
     parallel_run(&(struct parallel){
         .tasks = pool->runs, .jobs = jobs, .run = pool_run_one, .context = pool, .watch = pool_watch});
-    g_mutex_clear(&pool->mutex);
     progress_end(&pool->progress);
 }
 
@@ -263,7 +275,7 @@ static void pool_report_no_result(const struct pool *pool)
 
 /* ---- experiments ---- */
 
-static struct experiment *experiment_new(const struct scenario *scenario)
+struct experiment *experiment_new(const struct scenario *scenario)
 {
     struct experiment *experiment = g_new0(struct experiment, 1);
     experiment->scenario = scenario;
@@ -272,7 +284,7 @@ static struct experiment *experiment_new(const struct scenario *scenario)
     return experiment;
 }
 
-static void experiment_judge(struct experiment *experiment)
+void experiment_judge(struct experiment *experiment)
 {
     gsize count = experiment->results->len;
     g_autofree const struct measures **runs = g_new(const struct measures *, count);
@@ -282,6 +294,7 @@ static void experiment_judge(struct experiment *experiment)
         runs[i] = result->measures;
         seeds[i] = result->seed;
     }
+    g_clear_pointer(&experiment->expectations, g_array_unref);
     experiment->expectations = expect_judge(experiment->scenario, runs, seeds, count);
 }
 
@@ -317,7 +330,7 @@ static guint64 experiments_extend(const GPtrArray *experiments, guint64 seed, gu
     return seeds;
 }
 
-static GPtrArray *experiments_new(const GPtrArray *scenarios)
+GPtrArray *experiments_new(const GPtrArray *scenarios)
 {
     GPtrArray *experiments = g_ptr_array_new_with_free_func(experiment_unref);
     for (guint i = 0; i < scenarios->len; i++)

@@ -4,8 +4,10 @@
 
 #include "analysis/results/door.h"
 #include "sim/cli/door.h"
+#include "sim/experiment/run_record.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/shards/door.h"
 
 #define STAMP_FILE ".crashq-stamp" /* IDENTITY SEEDS */
 
@@ -14,9 +16,18 @@ static void checksum_add(GChecksum *checksum, const char *text)
     g_checksum_update(checksum, (const guchar *)text, (gssize)strlen(text) + 1);
 }
 
+GPtrArray *resume_recordings(const struct scenario *base)
+{
+    GPtrArray *recordings = recordings_new();
+    struct tree_node *source = tree_copy(base->source != NULL ? base->source : base->tree);
+    recordings_take(recordings, base, source);
+    tree_free(source);
+    return recordings;
+}
+
 static void checksum_add_tree(GChecksum *checksum, const struct scenario *scenario, const struct tree_node *tree)
 {
-    g_autoptr(GPtrArray) recordings = recordings_new();
+    g_autoptr(GPtrArray) recordings = resume_recordings(scenario);
     struct scenario copy = *scenario;
     copy.tree = tree_copy(tree);
     recordings_take(recordings, scenario, copy.tree);
@@ -35,16 +46,18 @@ char *resume_scenario_digest(const struct scenario *scenario)
 }
 
 /* The points of a sweep have no trees: the source, their variants and their values describe them. */
-static char *identity_new(const GPtrArray *scenarios, const struct scenario *swept, guint64 seed)
+static char *identity_new(const struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept,
+                          guint64 seed)
 {
     g_autoptr(GChecksum) checksum = g_checksum_new(G_CHECKSUM_SHA256);
+    checksum_add(checksum, resume->command);
     if (swept != NULL)
         checksum_add_tree(checksum, swept, swept->source);
     for (guint i = 0; i < scenarios->len; i++) {
         const struct scenario *scenario = scenarios->pdata[i];
         checksum_add(checksum, scenario_variant(scenario));
         if (swept == NULL)
-            checksum_add_tree(checksum, scenario, scenario->tree);
+            checksum_add_tree(checksum, resume->base, scenario->tree);
         for (uint32_t path = 0; path < scenario->varied_count; path++)
             checksum_add(checksum, scenario->varied[path].value);
     }
@@ -68,7 +81,8 @@ static gboolean stamp_is_covered(const char *directory, const char *identity, gu
 /* False: --resume would replace another result, as only --force may; an error was printed. */
 static gboolean resume_is_safe(const char *directory, const char *identity, const struct options *options)
 {
-    if (directory_has(directory, SEED_JOURNAL_FILE) || !directory_has(directory, "result.json"))
+    if (directory_has(directory, SEED_JOURNAL_FILE) ||
+        (options->slurm && directory_has(directory, RESULT_SLURM_FOLDER)) || !directory_has(directory, "result.json"))
         return TRUE;
     if (options->out != NULL && !options->force && !stamp_is_covered(directory, identity, options->runs)) {
         cli_say(stderr,
@@ -94,14 +108,51 @@ static struct seed_journal *journal_claim(const char *directory, const char *ide
     return NULL;
 }
 
-GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, guint64 seed,
-                      const struct options *options, const char *directory, int *ret_status)
+struct seed_journal *resume_claim(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept,
+                                  guint64 seed, const struct options *options, const char *directory, int *ret_status)
 {
-    g_autofree char *identity = identity_new(scenarios, swept, seed);
+    g_autofree char *identity = identity_new(resume, scenarios, swept, seed);
     struct seed_journal *journal = journal_claim(directory, identity, options, ret_status);
     if (journal == NULL)
         return NULL;
     resume->journals = g_slist_prepend(resume->journals, journal);
+    g_free(resume->stamp);
+    resume->stamp = g_strdup_printf("%s%" G_GUINT64_FORMAT "\n", identity, options->runs);
+    return journal;
+}
+
+static char *shard_simulate(void *experiments, guint64 seed, guint part)
+{
+    struct experiment *experiment = ((GPtrArray *)experiments)->pdata[part];
+    struct run_result *result = experiment_run_compact(experiment, seed);
+    char *record = run_record_text(experiment, result);
+    run_result_free(result);
+    return record;
+}
+
+GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, guint64 seed,
+                      const struct options *options, const char *directory, int *ret_status)
+{
+    g_autofree char *identity = identity_new(resume, scenarios, swept, seed);
+    const struct study study = {.command = resume->command,
+                                .options = options,
+                                .base = resume->base,
+                                .identity = identity,
+                                .seed = seed,
+                                .seeds = options->runs,
+                                .parts = scenarios->len};
+    if (options->shard > 0) {
+        g_autoptr(GPtrArray) parts = experiments_new(scenarios);
+        *ret_status = study_run_shard(&study, directory, shard_simulate, parts);
+        return NULL;
+    }
+    struct seed_journal *journal = resume_claim(resume, scenarios, swept, seed, options, directory, ret_status);
+    if (journal != NULL)
+        *ret_status = gather_runs(&study, directory, journal);
+    if (*ret_status != EXIT_HELD)
+        return NULL;
+    if (options->slurm)
+        resume->slurm_directory = g_strdup(directory);
     GPtrArray *experiments = experiments_run_precisely(scenarios, seed, options, journal);
     if (cli_interrupted() && !options->quiet && (options->runs > 1 || scenarios->len > 1))
         fprintf(stderr, "crashq: to continue, repeat the command with --resume\n");
@@ -126,6 +177,9 @@ void resume_end(struct resume *resume, int status)
     for (GSList *at = resume->journals; at != NULL; at = at->next)
         seed_journal_close(at->data, complete);
     g_slist_free(resume->journals);
+    if (complete && resume->slurm_directory != NULL)
+        slurm_forget(resume->slurm_directory);
+    g_free(resume->slurm_directory);
     g_free(resume->stamp);
     *resume = (struct resume){0};
 }

@@ -93,8 +93,10 @@ struct reader {
 
 static guint64 word_take(struct reader *reader)
 {
-    char *after;
-    guint64 word = g_ascii_strtoull(reader->at, &after, 16);
+    const char *after = reader->at;
+    guint64 word = 0;
+    for (; g_ascii_isxdigit(*after); after++) /* strtoull() is too slow for a merge */
+        word = word << 4 | (guint64)((*after & 15) + 9 * (*after >> 6));
     reader->bad = reader->bad || after == reader->at || *after != ' ';
     if (reader->bad)
         return 0;
@@ -203,13 +205,27 @@ static struct measures *measures_take(struct reader *reader, const struct experi
     return measures;
 }
 
+/* Records come from other machines, and reports use these numbers as indexes. */
+static gboolean indexes_fit(const struct experiment *experiment, const struct run_result *result)
+{
+    const struct scenario *scenario = experiment->scenario;
+    const struct measures *measures = result->measures;
+    gboolean fit = (guint64)(result->breached | result->totals.violated) >> PROPERTY_COUNT == 0;
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        fit = fit && result->skipped[i].reason <= SKIP_NO_LINK &&
+              result->skipped[i].actor < experiment->shape->actor_count;
+    for (guint i = 0; i < measures->fault_spans->len; i++)
+        fit = fit && g_array_index(measures->fault_spans, struct fault_span, i).fault < scenario->fault_count;
+    for (guint i = 0; i < measures->outages->len; i++) {
+        uint32_t queue = g_array_index(measures->outages, struct outages, i).queue;
+        fit = fit && (queue <= scenario->queue_count || queue == OUTAGES_OF_ALL);
+    }
+    return fit;
+}
+
 struct run_result *run_record_read(struct experiment *experiment, guint64 seed, const char *text)
 {
-    if (experiment->names == NULL) { /* all runs of a scenario have the same measures, even one without events */
-        struct run_result *empty = run_one_bounded(experiment->shape, seed, 0);
-        experiment->names = measure_names_new(empty->measures);
-        run_result_free(empty);
-    }
+    experiment_name_measures(experiment);
     struct reader reader = {.at = text, .end = text + strlen(text)};
     struct run_result *result = g_new0(struct run_result, 1);
     result->seed = seed;
@@ -223,7 +239,7 @@ struct run_result *run_record_read(struct experiment *experiment, guint64 seed, 
     result->broken = word_take(&reader) != 0;
     result->wall_us = (gint64)word_take(&reader);
     result->measures = measures_take(&reader, experiment);
-    if (reader.bad || reader.at != reader.end)
+    if (reader.bad || reader.at != reader.end || !indexes_fit(experiment, result))
         g_clear_pointer(&result, run_result_free);
     return result;
 }

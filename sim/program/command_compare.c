@@ -9,8 +9,10 @@
 #include "sim/cli/door.h"
 #include "sim/experiment/door.h"
 #include "sim/program/commands.h"
+#include "sim/program/merged_commands.h"
 #include "sim/program/sweep_run.h"
 #include "sim/scenario/load.h"
+#include "sim/shards/door.h"
 
 static void compare_begin(struct comparing *comparing)
 {
@@ -57,10 +59,11 @@ static void file_clear(void *data)
     g_free((char *)(guintptr)file->text);
 }
 
-static void files_add_variant(GArray *files, const struct experiment *experiment)
+/* A recording has the same name as beside scenario.yaml, so that this file gives the same result again. */
+static void files_add_variant(GArray *files, const struct experiment *experiment, const struct scenario *base)
 {
     const char *variant = experiment_variant(experiment);
-    g_autoptr(GPtrArray) recordings = recordings_new();
+    g_autoptr(GPtrArray) recordings = resume_recordings(base), used = resume_recordings(experiment->scenario);
     recordings_take(recordings, experiment->scenario, experiment->scenario->tree);
     g_autoptr(GArray) own = result_files_of_run(experiment, experiment_telling_run(experiment));
     for (guint i = 0; i < own->len; i++) {
@@ -69,7 +72,9 @@ static void files_add_variant(GArray *files, const struct experiment *experiment
     }
     for (guint i = 0; i < recordings->len; i++) {
         const struct recording *recording = recordings->pdata[i];
-        files_add(files, g_strdup_printf("%s/%s", variant, recording->name), g_strdup(recording->text));
+        for (guint at = 0; at < used->len; at++)
+            if (g_str_equal(((const struct recording *)used->pdata[at])->source, recording->source))
+                files_add(files, g_strdup_printf("%s/%s", variant, recording->name), g_strdup(recording->text));
     }
 }
 
@@ -86,7 +91,7 @@ static int compare_write(const struct comparing *comparing, const struct options
         const struct experiment *experiment = comparing->experiments->pdata[variant];
         result_timeline_csv(timeline, experiment, experiment->results->pdata[0]);
         result_faults_csv(faults, experiment, experiment->results->pdata[0]);
-        files_add_variant(files, experiment);
+        files_add_variant(files, experiment, comparing->base);
     }
     files_add(files, g_strdup("result.json"), g_strdup(json));
     files_add(files, g_strdup(stamp.name), g_strdup(stamp.text));
@@ -233,7 +238,7 @@ static int compare_file(const struct options *options)
     g_autoptr(GPtrArray) chosen = g_ptr_array_new();
     int status = EXIT_USAGE;
     guint64 seed = options->seed_given ? options->seed : base->seed;
-    struct resume resume = {0};
+    struct resume resume = {.command = "compare", .base = base};
     if (variants_choose(scenarios, options->only, chosen) &&
         (options->precision <= 0 || estimate_possible(chosen)))
         status =
@@ -243,12 +248,17 @@ static int compare_file(const struct options *options)
     return status;
 }
 
+int command_compare_with(const struct options *options)
+{
+    return compare_arguments_valid(options) ? compare_file(options) : EXIT_USAGE;
+}
+
 int command_compare(int argc, char **argv)
 {
     struct options options;
     if (!options_parse(&options, "compare", argc, argv))
         return EXIT_USAGE;
-    int status = compare_arguments_valid(&options) ? compare_file(&options) : EXIT_USAGE;
+    int status = study_options_valid(&options) ? command_compare_with(&options) : EXIT_USAGE;
     options_clear(&options);
     return status;
 }

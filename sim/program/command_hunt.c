@@ -3,12 +3,16 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/report/door.h"
 #include "analysis/results/door.h"
 #include "models/base/digest.h"
 #include "sim/cli/door.h"
 #include "sim/program/commands.h"
+#include "sim/program/merged_commands.h"
+#include "sim/scenario/evidence.h"
 #include "sim/scenario/yaml_tree.h"
 #include "sim/search/door.h"
+#include "sim/shards/door.h"
 #include "sim/world/models.h"
 
 #define REPORT_COLUMNS 110
@@ -53,20 +57,6 @@ static gboolean group_reduce(const struct hunt *hunt, const struct group *group,
     return !wanted || text != NULL || cli_interrupted();
 }
 
-/* Deletes the reduced scenarios of an earlier hunt, which a new one does not continue. */
-static void hunt_forget(const struct hunt *hunt, const struct options *options)
-{
-    g_autofree char *state = g_build_filename(hunt->directory, "result.json", NULL);
-    if (!options->quiet && g_file_test(state, G_FILE_TEST_EXISTS))
-        cli_say(stderr, "crashq: replacing the earlier hunt in %s; --resume would continue it\n", hunt->directory);
-    g_autoptr(GDir) directory = g_dir_open(hunt->directory, 0, NULL);
-    for (const char *name; directory != NULL && (name = g_dir_read_name(directory)) != NULL;) {
-        g_autofree char *inside = g_build_filename(hunt->directory, name, NULL);
-        if (g_file_test(inside, G_FILE_TEST_IS_DIR))
-            result_remove(inside);
-    }
-}
-
 /* ---- the report ---- */
 
 static gboolean mark_applies(const struct hunt *hunt, guint mark)
@@ -109,6 +99,8 @@ static void hunt_print(const struct hunt *hunt, const struct options *options, d
     if (failures == 0 && hunt->runs > 0 && hunt->swarm == NULL) /* the seeds of a swarm are not independent */
         printf("with 95 %% confidence, a seed fails with a probability below %.2g %%\n",
                100 * (1 - pow(0.05, 1 / (double)hunt->runs)));
+    if (hunt->risk != NULL)
+        at_risk_print_counted(hunt->shape->scenario, hunt->risk);
     if (hunt->groups->len > 0)
         printf("\n%8s %10s  %s\n", "seeds", "first", "cause");
     const struct group *reduced = NULL;
@@ -118,7 +110,12 @@ static void hunt_print(const struct hunt *hunt, const struct options *options, d
         reduced = reduced == NULL && group_is_reduced(hunt, group) ? group : reduced;
     }
     marks_print(hunt);
-    printf("\nspeed    %.1f runs per second and core\n", runs_per_s / jobs);
+    printf("\n");
+    g_autofree char *evidence = hunt->swarm == NULL ? evidence_text(hunt->shape->scenario) : NULL;
+    if (evidence != NULL)
+        printf("evidence %s\n", evidence);
+    if (options->merged == NULL && !options->slurm)
+        printf("speed    %.1f runs per second and core\n", runs_per_s / jobs);
     if (options->for_ns > 0)
         printf("repeat   with --runs %" G_GUINT64_FORMAT " instead of --for\n", hunt->runs);
     cli_say(stdout, "written  %s%s\n", hunt->directory,
@@ -149,8 +146,6 @@ static int hunt_in_directory(struct hunt *hunt, const struct options *options)
     int status;
     if (options->resume && !hunt_read(hunt, &status))
         return status;
-    if (!options->resume)
-        hunt_forget(hunt, options);
     guint64 began = hunt->runs;
     gint64 began_us = g_get_monotonic_time();
     status = hunt_search(hunt);
@@ -180,7 +175,7 @@ static int hunt_start(struct hunt *hunt, const char *subject)
     digest_text(digest_bytes(subject, strlen(subject), 0), hunt->digest);
     hunt->directory = directory;
     hunt->groups = groups;
-    return hunt_in_directory(hunt, hunt->options);
+    return hunt->options->shard > 0 ? hunt_shard(hunt) : hunt_in_directory(hunt, hunt->options);
 }
 
 static int hunt_file(const struct options *options)
@@ -195,7 +190,12 @@ static int hunt_file(const struct options *options)
                         .shape = shape,
                         .from = options->seed_given ? options->seed : scenario->seed};
     g_autofree char *explained = scenario_explain(scenario, 0);
-    status = hunt_start(&hunt, explained);
+    digest_text(digest_bytes(explained, strlen(explained), 0), hunt.digest_with_paths);
+    g_autoptr(GPtrArray) recordings = resume_recordings(scenario);
+    g_autofree char *subject = recordings->len > 0 ? resume_scenario_digest(scenario) : g_strdup(explained);
+    hunt.risk = risk_new(scenario);
+    status = hunt_start(&hunt, subject);
+    g_free(hunt.risk);
     shape_free(shape);
     scenario_free(scenario);
     return status;
@@ -237,16 +237,21 @@ static int hunt_fixed_keys(const struct options *options)
     return status;
 }
 
+int command_hunt_with(const struct options *options)
+{
+    if (options->files->len > 1 || (options->files->len == 0 && !options->swarm))
+        fprintf(stderr, "crashq: hunt takes one scenario, or draws its own. Try: crashq hunt --swarm --for 60s\n");
+    else if (result_directory_available(options))
+        return options->swarm ? hunt_fixed_keys(options) : hunt_file(options);
+    return EXIT_USAGE;
+}
+
 int command_hunt(int argc, char **argv)
 {
     struct options options;
     if (!options_parse(&options, "hunt", argc, argv))
         return EXIT_USAGE;
-    int status = EXIT_USAGE;
-    if (options.files->len > 1 || (options.files->len == 0 && !options.swarm))
-        fprintf(stderr, "crashq: hunt takes one scenario, or draws its own. Try: crashq hunt --swarm --for 60s\n");
-    else if (result_directory_available(&options))
-        status = options.swarm ? hunt_fixed_keys(&options) : hunt_file(&options);
+    int status = study_options_valid(&options) ? command_hunt_with(&options) : EXIT_USAGE;
     options_clear(&options);
     return status;
 }

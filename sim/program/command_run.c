@@ -9,10 +9,12 @@
 #include "sim/experiment/door.h"
 #include "sim/program/commands.h"
 #include "sim/program/determinism.h"
+#include "sim/program/merged_commands.h"
 #include "sim/program/sweep_run.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 #include "sim/search/door.h"
+#include "sim/shards/door.h"
 
 static int run_write(const GPtrArray *experiments, const struct options *options, const char *directory,
                      guint64 seed, const struct resume *resume)
@@ -122,7 +124,7 @@ static int run_scenario(struct scenario *scenario, const char *file, const struc
     if (options->explain) {
         if (varies)
             tree_put(scenario->tree, "vary", tree_copy(tree_get(scenario->source, "vary")));
-        g_autofree char *text = scenario_explain(scenario, seed);
+        g_autofree char *text = scenario_explain_origins(scenario, seed);
         fputs(text, stdout);
         return EXIT_HELD;
     }
@@ -139,6 +141,7 @@ static int run_scenario(struct scenario *scenario, const char *file, const struc
     g_ptr_array_add(scenarios, scenario);
     if (options->precision > 0 && !estimate_possible(scenarios))
         return EXIT_USAGE;
+    resume->base = scenario;
     return (varies ? run_sweep : run_experiment)(scenarios, file, options, seed, resume);
 }
 
@@ -168,32 +171,36 @@ static void scenario_unref(gpointer scenario)
         scenario_free(scenario);
 }
 
+int command_run_with(const struct options *options)
+{
+    if (!run_words_good(options))
+        return EXIT_USAGE;
+    int status = EXIT_HELD;
+    g_autoptr(GPtrArray) scenarios = g_ptr_array_new_with_free_func(scenario_unref);
+    for (guint i = 0; i < options->files->len; i++) {
+        int loaded;
+        g_ptr_array_add(scenarios, cli_load(options->files->pdata[i], options, &loaded));
+        status = exit_worst(status, loaded);
+    }
+    struct resume resume = {.command = "run"};
+    gboolean good = status == EXIT_HELD; /* if one of several files has an error, nothing is run */
+    for (guint i = 0; good && i < scenarios->len && !cli_interrupted(); i++) {
+        if (i > 0 && !options->json)
+            printf("\n");
+        status = exit_worst(status, run_scenario(scenarios->pdata[i], options->files->pdata[i], options, &resume));
+    }
+    if (cli_interrupted())
+        status = EXIT_INTERRUPTED;
+    resume_end(&resume, status);
+    return status;
+}
+
 int command_run(int argc, char **argv)
 {
     struct options options;
     if (!options_parse(&options, "run", argc, argv))
         return EXIT_USAGE;
-    if (!run_words_good(&options)) {
-        options_clear(&options);
-        return EXIT_USAGE;
-    }
-    int status = EXIT_HELD;
-    g_autoptr(GPtrArray) scenarios = g_ptr_array_new_with_free_func(scenario_unref);
-    for (guint i = 0; i < options.files->len; i++) {
-        int loaded;
-        g_ptr_array_add(scenarios, cli_load(options.files->pdata[i], &options, &loaded));
-        status = exit_worst(status, loaded);
-    }
-    struct resume resume = {0};
-    gboolean good = status == EXIT_HELD; /* if one of several files has an error, nothing is run */
-    for (guint i = 0; good && i < scenarios->len && !cli_interrupted(); i++) {
-        if (i > 0 && !options.json)
-            printf("\n");
-        status = exit_worst(status, run_scenario(scenarios->pdata[i], options.files->pdata[i], &options, &resume));
-    }
-    if (cli_interrupted())
-        status = EXIT_INTERRUPTED;
-    resume_end(&resume, status);
+    int status = study_options_valid(&options) ? command_run_with(&options) : EXIT_USAGE;
     options_clear(&options);
     return status;
 }

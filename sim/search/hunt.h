@@ -7,6 +7,7 @@
 #define CRASHQ_HUNT_H
 
 #include "sim/cli/door.h"
+#include "sim/experiment/door.h"
 #include "sim/search/guide.h"
 #include "sim/search/swarm.h"
 #include "sim/world/shape.h"
@@ -27,6 +28,8 @@ struct hunt {
     const struct world_shape *shape; /* NULL with --swarm */
     const struct swarm *swarm;       /* NULL without it */
     char digest[33];                 /* of the scenario, or of the fixed keys */
+    char digest_with_paths[33];      /* as in format 2, which knew recordings by their paths; empty with --swarm */
+    struct risk *risk;               /* NULL with --swarm */
     guint64 from, runs;              /* first seed; finished runs */
     GArray *groups;                  /* struct group */
     struct guide guide;              /* counts the marks also without --swarm */
@@ -47,10 +50,14 @@ char *hunt_json(const struct hunt *hunt);
 gboolean hunt_read(struct hunt *hunt, int *ret_status);
 /* False: an error was printed. */
 gboolean hunt_write(const struct hunt *hunt);
+/* Deletes the reduced scenarios of an earlier hunt, which a new one does not continue. */
+void hunt_forget(const struct hunt *hunt);
 
 /* ---- hunt_search.c ---- */
 
 /* Runs the seeds that are left, and writes the state. Returns EXIT_HELD, or the status of a printed error. */
 int hunt_search(struct hunt *hunt);
+/* Runs and writes only the shard that --shard names. Returns the exit status. */
+int hunt_shard(struct hunt *hunt);
 
 #endif

@@ -7,11 +7,13 @@
 #include "sim/experiment/door.h"
 #include "sim/search/hunt.h"
 #include "sim/search/shrink.h"
+#include "sim/shards/door.h"
 
 #define WRITE_EVERY_US (30 * G_USEC_PER_SEC)
 
 struct outcome {
     char *cause; /* "": the seed did not fail; NULL: it did not run */
+    char *risk;  /* see risk_word(); NULL: a drawn scenario */
     guint64 marks, events;
     gboolean named; /* a property or an expectation failed */
 };
@@ -33,6 +35,7 @@ static struct outcome outcome_of_run(const struct world_shape *shape, guint64 se
     struct failure failure = {0};
     struct run_result *result = run_one_bounded(shape, seed, drawn ? swarm_events_max(shape->scenario) : G_MAXUINT64);
     struct outcome outcome = {.marks = result->totals.marks, .events = result->totals.events};
+    outcome.risk = drawn ? NULL : risk_word(shape->scenario, result);
     gboolean limit = result->failure != NULL && !result->broken;
     gboolean failed = failure_find(shape, result, FALSE, &failure);
     /* A run that ends early has undelivered messages. Only a violation that the oracle saw counts then. */
@@ -62,19 +65,31 @@ static struct outcome outcome_of_seed(const struct hunt *hunt, guint64 seed)
     return outcome;
 }
 
-/* A record of the journal is "MARKS EVENTS NAMED CAUSE". */
+static void outcome_clear(struct outcome *outcome)
+{
+    g_clear_pointer(&outcome->cause, g_free);
+    g_clear_pointer(&outcome->risk, g_free);
+}
+
+/* A record of the journal is "MARKS EVENTS NAMED RISK CAUSE". */
+static char *outcome_record(const struct outcome *outcome)
+{
+    return g_strdup_printf("%" G_GINT64_MODIFIER "x %" G_GUINT64_FORMAT " %d %s %s", outcome->marks, outcome->events,
+                           outcome->named, outcome->risk != NULL ? outcome->risk : "", outcome->cause);
+}
+
 static struct outcome outcome_journaled(const struct search *search, guint64 seed)
 {
     g_autofree char *earlier = seed_journal_find(search->journal, seed, 0);
-    g_auto(GStrv) words = g_strsplit(earlier != NULL ? earlier : "", " ", 4);
-    if (g_strv_length(words) == 4)
-        return (struct outcome){.marks = g_ascii_strtoull(words[0], NULL, 16),
+    g_auto(GStrv) words = g_strsplit(earlier != NULL ? earlier : "", " ", 5);
+    if (g_strv_length(words) == 5)
+        return (struct outcome){.marks = g_ascii_strtoull(words[0], NULL, 16) & (G_MAXUINT64 >> (64 - MARK_COUNT)),
                                 .events = g_ascii_strtoull(words[1], NULL, 10),
                                 .named = g_str_equal(words[2], "1"),
-                                .cause = g_strdup(words[3])};
+                                .risk = g_strdup(words[3]),
+                                .cause = g_strdup(words[4])};
     struct outcome outcome = outcome_of_seed(search->hunt, seed);
-    g_autofree char *record = g_strdup_printf("%" G_GINT64_MODIFIER "x %" G_GUINT64_FORMAT " %d %s", outcome.marks,
-                                              outcome.events, outcome.named, outcome.cause);
+    g_autofree char *record = outcome_record(&outcome);
     seed_journal_add(search->journal, seed, 0, record);
     return outcome;
 }
@@ -115,6 +130,8 @@ static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
         one.recipe = guide_recipe(&hunt->guide, seed);
     if (outcome->cause[0] != '\0')
         hunt_group_add(hunt, &one);
+    if (hunt->risk != NULL)
+        risk_add(hunt->risk, outcome->risk);
     guide_learn(&hunt->guide, &one.recipe, outcome->marks, outcome->events);
 }
 
@@ -132,9 +149,54 @@ static gboolean search_round(struct search *search)
         if (goes_on)
             outcome_count(hunt, outcome);
         goes_on = goes_on && !(hunt->options->first && outcome->named);
-        g_clear_pointer(&outcome->cause, g_free);
+        outcome_clear(outcome);
     }
     return goes_on && !cli_interrupted() && g_get_monotonic_time() < search->until_us;
+}
+
+/* ---- shards ---- */
+
+/* The seeds that are left. */
+static struct study hunt_study(const struct hunt *hunt)
+{
+    return (struct study){.command = "hunt",
+                          .options = hunt->options,
+                          .base = hunt->swarm == NULL ? hunt->shape->scenario : NULL,
+                          .identity = hunt->digest,
+                          .seed = hunt->from + hunt->runs,
+                          .seeds = MAX(hunt->options->runs, hunt->runs) - hunt->runs,
+                          .parts = 1};
+}
+
+static char *shard_simulate(void *hunt, guint64 seed, G_GNUC_UNUSED guint part)
+{
+    struct outcome outcome = outcome_of_seed(hunt, seed);
+    char *record = outcome_record(&outcome);
+    outcome_clear(&outcome);
+    return record;
+}
+
+int hunt_shard(struct hunt *hunt)
+{
+    struct study study = hunt_study(hunt);
+    return study_run_shard(&study, hunt->directory, shard_simulate, hunt);
+}
+
+/* ---- the search ---- */
+
+/* After a kill, --resume must not find the state of an earlier hunt. But a refused merge leaves that hunt whole. */
+static int search_begin(const struct search *search)
+{
+    const struct hunt *hunt = search->hunt;
+    struct study study = hunt_study(hunt);
+    int status = hunt->options->merged != NULL ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
+    if (status != EXIT_HELD)
+        return status;
+    if (!hunt->options->resume)
+        hunt_forget(hunt);
+    if (!hunt_write(hunt))
+        return EXIT_IO;
+    return hunt->options->slurm ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
 }
 
 int hunt_search(struct hunt *hunt)
@@ -142,8 +204,7 @@ int hunt_search(struct hunt *hunt)
     const struct options *options = hunt->options;
     int status = EXIT_IO;
     gint64 written_us = g_get_monotonic_time();
-    g_autofree char *traffic = hunt->swarm == NULL ? resume_scenario_digest(hunt->shape->scenario) : g_strdup("");
-    g_autofree char *identity = g_strdup_printf("hunt %s %s %" G_GUINT64_FORMAT, hunt->digest, traffic, hunt->from);
+    g_autofree char *identity = g_strdup_printf("hunt %s %" G_GUINT64_FORMAT, hunt->digest, hunt->from);
     struct search search = {.hunt = hunt,
                             .journal = seed_journal_open(hunt->directory, identity, options, &status),
                             .wanted = options->for_ns > 0 && !options->runs_given ? G_MAXUINT64 : options->runs,
@@ -151,15 +212,23 @@ int hunt_search(struct hunt *hunt)
                             .found = G_MAXINT};
     if (search.journal == NULL)
         return status;
-    gboolean good = hunt_write(hunt); /* after a kill, --resume must not find the state of an earlier hunt */
+    status = search_begin(&search);
+    if (status != EXIT_HELD) {
+        seed_journal_close(search.journal, FALSE);
+        return status;
+    }
+    gboolean good = TRUE;
     progress_begin(&search.progress, options->quiet);
     while (good && hunt->runs < search.wanted && search_round(&search))
-        if (g_get_monotonic_time() - written_us >= WRITE_EVERY_US) {
+        if (!options->slurm && g_get_monotonic_time() - written_us >= WRITE_EVERY_US) {
             good = hunt_write(hunt);
             written_us = g_get_monotonic_time();
         }
     progress_end(&search.progress);
-    good = good && hunt_write(hunt);
+    gboolean shards_stay = options->slurm && hunt->runs < search.wanted; /* they begin after the stored state */
+    good = good && (shards_stay || hunt_write(hunt));
     seed_journal_close(search.journal, good && !cli_interrupted());
+    if (good && options->slurm && !shards_stay)
+        slurm_forget(hunt->directory);
     return good ? EXIT_HELD : EXIT_IO;
 }

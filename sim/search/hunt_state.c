@@ -86,6 +86,23 @@ static void json_marks(struct json *json, const char *key, const struct guide_ma
     json_close(json, '}');
 }
 
+static void json_risk(struct json *json, const struct scenario *scenario, const struct risk *risk)
+{
+    json_open(json, "at_risk", '{');
+    json_unsigned(json, "runs", risk->runs);
+    json_unsigned(json, "runs_with_loss", risk->runs_with_loss);
+    json_open(json, "queues", '[');
+    for (uint32_t queue = 0; queue < risk->queue_count; queue++) {
+        json_open(json, NULL, '{');
+        json_string(json, "name", scenario->queues[queue].name);
+        json_unsigned(json, "struck", risk->queues[queue].struck);
+        json_unsigned(json, "empty", risk->queues[queue].empty);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+    json_close(json, '}');
+}
+
 char *hunt_json(const struct hunt *hunt)
 {
     struct json json = {.text = g_string_new(NULL)};
@@ -107,6 +124,8 @@ char *hunt_json(const struct hunt *hunt)
         json_close(&json, '}');
     }
     json_close(&json, ']');
+    if (hunt->risk != NULL)
+        json_risk(&json, hunt->shape->scenario, hunt->risk);
     json_marks(&json, "marks", hunt->guide.now);
     if (hunt->swarm != NULL)
         json_marks(&json, "marks_before_round", hunt->guide.before);
@@ -154,6 +173,20 @@ gboolean hunt_write(const struct hunt *hunt)
     return result_write(hunt->options, hunt->directory, files, texts->len / 2, recordings);
 }
 
+void hunt_forget(const struct hunt *hunt)
+{
+    g_autofree char *state = g_build_filename(hunt->directory, "result.json", NULL);
+    if (!hunt->options->quiet && g_file_test(state, G_FILE_TEST_EXISTS))
+        cli_say(stderr, "crashq: replacing the earlier hunt in %s; --resume would continue it\n", hunt->directory);
+    g_autoptr(GDir) directory = g_dir_open(hunt->directory, 0, NULL);
+    for (const char *name; directory != NULL && (name = g_dir_read_name(directory)) != NULL;) {
+        g_autofree char *inside = g_build_filename(hunt->directory, name, NULL);
+        g_autofree char *shard = g_build_filename(inside, RESULT_SHARD_FILE, NULL);
+        if (g_file_test(inside, G_FILE_TEST_IS_DIR) && !g_file_test(shard, G_FILE_TEST_EXISTS))
+            result_remove(inside);
+    }
+}
+
 /* ---- reading ---- */
 
 static gboolean number_read(const char *text, guint64 *ret)
@@ -190,14 +223,31 @@ static gboolean marks_read(const struct hunt *hunt, GHashTable *values, const ch
     return TRUE;
 }
 
+/* Earlier releases did not count these, so the counts have their own number of runs. */
+static gboolean risk_read(struct risk *risk, GHashTable *values)
+{
+    const char *runs = json_value_at(values, "at_risk.runs");
+    if (risk == NULL || runs == NULL)
+        return TRUE;
+    for (uint32_t queue = 0; queue < risk->queue_count; queue++)
+        if (!number_read(json_value_at(values, "at_risk.queues.%u.struck", queue), &risk->queues[queue].struck) ||
+            !number_read(json_value_at(values, "at_risk.queues.%u.empty", queue), &risk->queues[queue].empty))
+            return FALSE;
+    return number_read(runs, &risk->runs) &&
+           number_read(json_value_at(values, "at_risk.runs_with_loss"), &risk->runs_with_loss);
+}
+
 static gboolean state_take(struct hunt *hunt, GHashTable *values)
 {
-    if (g_strcmp0(json_value_at(values, "digest"), hunt->digest) != 0 ||
+    const char *digest = json_value_at(values, "digest");
+    gboolean earlier = hunt->swarm == NULL && g_strcmp0(digest, hunt->digest_with_paths) == 0;
+    if ((!earlier && g_strcmp0(digest, hunt->digest) != 0) ||
         !number_read(json_value_at(values, "seed"), &hunt->from) ||
         !number_read(json_value_at(values, "runs"), &hunt->runs) || hunt->runs > G_MAXINT64)
         return FALSE;
     hunt->guide.runs = hunt->runs;
-    return groups_read(hunt, values) && marks_read(hunt, values, "marks", hunt->guide.now) &&
+    return groups_read(hunt, values) && risk_read(hunt->risk, values) &&
+           marks_read(hunt, values, "marks", hunt->guide.now) &&
            marks_read(hunt, values, "marks_before_round", hunt->guide.before);
 }
 
