@@ -9,7 +9,8 @@
 
 static const struct command commands[] = {
     {"run", command_run, "FILE...",
-     "seed runs resume precision set vary only jobs out force json quiet explain show-faults verify-determinism",
+     "seed runs resume precision set vary only jobs out force json quiet explain show-faults verify-determinism "
+     "shard on shards",
      "simulate scenarios, and print measures and a verdict",
      "Simulates each scenario, and prints its measures and a verdict.\n"
      "\n"
@@ -23,7 +24,8 @@ static const struct command commands[] = {
      "durations in seconds. --set chooses one value of a path: crashq run FILE --set cluster.nodes=3\n"
      "\n"
      "Ctrl-C stops a single run without a result. Of several runs, the results of the finished ones are kept."},
-    {"compare", command_compare, "FILE", "seed runs resume precision set vary only jobs out force json quiet",
+    {"compare", command_compare, "FILE",
+     "seed runs resume shard on shards precision set vary only jobs out force json quiet",
      "run the variants of a scenario with the same seeds, side by side",
      "Runs each variant of the scenario with the same seeds, so all variants meet the same arrivals, latencies and\n"
      "faults. Prints each measure with its 95 % confidence interval: the mean over the runs, or the median for\n"
@@ -37,6 +39,22 @@ static const struct command commands[] = {
      "\n"
      "The exit status is 1 only if a variant violates its own expectations. After Ctrl-C, the comparison covers the\n"
      "seeds that all variants have finished."},
+    {"tune", command_tune, "FILE", "minimize maximize vary runs seed resume set only jobs out force json quiet",
+     "find the best settings that meet the expectations",
+     "Searches the combinations of --vary for the best value of a measure, among those that meet 'expect:'. Poor\n"
+     "candidates are dropped after a few seeds, and the winner must hold again on fresh seeds. Prints the lines to\n"
+     "change, with the real broker's names if the scenario has a profile.\n"
+     "\n"
+     "  crashq tune mine.yaml --vary cluster.detector.timeout=500ms,1s,2s,5s --minimize max-outage\n"
+     "\n"
+     "The exit status is 1 if no candidate qualifies, or 3 if none could be tested."},
+    {"merge", command_merge, "DIR...", "jobs out force resume json quiet", "join the shards of a study into its result",
+     "Joins the directories that 'run', 'compare' or 'hunt' wrote with --shard. The files and the exit status are\n"
+     "those of the same command without --shard. Missing, repeated, foreign and unfinished shards are named.\n"
+     "\n"
+     "  crashq compare mine.yaml --runs 1000 --shard 1/2 --out shards/1\n"
+     "  crashq compare mine.yaml --runs 1000 --shard 2/2 --out shards/2\n"
+     "  crashq merge shards/* --out result"},
     {"check", command_check, "FILE", "set only jobs memory states out force json quiet",
      "let faults strike at every moment, and look for broken promises",
      "Tries every moment for a fault, instead of the times that the scenario sets under 'faults:'. First there is\n"
@@ -75,7 +93,8 @@ static const struct command commands[] = {
      "--as svg draws a diagram in which time runs down: crashq trace out/latest web.1/1988 --as svg >story.svg\n"
      "\n"
      "In a counterexample of 'crashq check', times are numbers of actions, and --around 12 shows actions 7 to 17."},
-    {"hunt", command_hunt, "[FILE]", "swarm for first seed runs resume set only jobs out force json quiet",
+    {"hunt", command_hunt, "[FILE]",
+     "swarm for first seed runs resume shard on shards set only jobs out force json quiet",
      "search many seeds for failures, and reduce one of each cause",
      "Runs the scenario with many seeds, and groups the failures by their cause: the broken property or the failed\n"
      "expectation, and the action of the last fault before it. Prints how many seeds failed for each cause, and\n"
