@@ -19,6 +19,9 @@
  * it, or acks `ack_every` messages at once. When its connection is lost, it forgets its messages and stops processing,
  * because delivery tags are valid only on their connection.
  *
+ * A node can cancel a consumer (FRAME_CANCEL). Its delivery tags are then invalid, as after a lost connection, and it
+ * subscribes again on the same connection after a back-off.
+ *
  * When the memory of a client is full, a producer gives up the message that came due, and a consumer closes its
  * connection. */
 #ifndef CRASHQ_CLIENT_H
@@ -43,6 +46,9 @@ enum client_timer {
     TIMER_CONNECT = TIMER_RECONNECT + CLIENT_LINKS_MAX,
     CLIENT_TIMERS = TIMER_CONNECT + CLIENT_LINKS_MAX,
 };
+
+/* `value` of OBSERVE_LOST and OBSERVE_OPENED if only the subscription ends or begins, and the connection stays. */
+#define CLIENT_SUBSCRIPTION 1
 
 enum client_kind { CLIENT_PRODUCER, CLIENT_CONSUMER };
 

@@ -70,6 +70,7 @@ enum link_state { LINK_DOWN, LINK_CONNECTING, LINK_OPEN };
 enum link_block {
     BLOCKED_BY_WINDOW = 1, /* the send window is full */
     BLOCKED_BY_NODE = 2,   /* the node asked the producer to wait (FRAME_FLOW) */
+    BLOCKED_BY_CANCEL = 4, /* the node cancelled the consumer, which has not subscribed again yet */
 };
 
 struct link {
@@ -162,6 +163,8 @@ void client_cancel(struct step *step, uint32_t timer);
 
 /* client_connect.c */
 void connect_start(struct step *step, uint32_t link);
+void connect_cancelled(struct step *step, uint32_t link);
+void connect_resume(struct step *step, uint32_t link); /* the back-off is over: connects, or subscribes again */
 void connect_opened(struct step *step, uint32_t link);
 void connect_lost(struct step *step, uint32_t link);    /* the connection was lost, or the attempt failed */
 void connect_abandon(struct step *step, uint32_t link); /* closes the connection or the attempt */

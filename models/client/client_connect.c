@@ -2,8 +2,9 @@
  * a loss or a refusal, the next attempt waits for a back-off, which doubles until an attempt succeeds.
  *
  * A node that does not lead the queue redirects the client, with a hint if the leader is known. The client follows the
- * hint at once, unless it has already tried that node in this round, because nodes that are cut off from the majority
- * may name each other for ever. A round ends when all nodes were tried, and the next one begins after a back-off.
+ * hint at once, unless it had already tried both nodes in this round, because nodes that are cut off from the majority
+ * may name each other for ever. So it tries the leader after each back-off, and still asks every node. A round ends
+ * when all nodes were tried, and the next one begins after a back-off.
  *
  * The two slots of a node are used in turn, because the other end may not have noticed yet that the old connection is
  * gone. */
@@ -65,14 +66,14 @@ static int64_t connect_backoff(const struct client *client, struct link *link)
 static bool connect_elsewhere(const struct client *client, struct link *link)
 {
     uint32_t nodes = client->config.nodes, next = link->node;
+    bool was_new = (link->tried >> link->node & 1) == 0;
     link->tried |= (uint16_t)(1u << link->node);
-    bool all = link->tried == (1u << nodes) - 1;
-    if (all)
-        link->tried = 0;
-    if (link->hint != 0 && (link->tried >> (link->hint - 1) & 1) == 0) {
+    if (link->hint != 0 && (was_new || (link->tried >> (link->hint - 1) & 1) == 0)) {
         link->node = (uint8_t)(link->hint - 1);
-        return !all;
+        return true;
     }
+    if (link->tried == (1u << nodes) - 1)
+        link->tried = 0;
     do
         next = (next + 1) % nodes;
     while ((link->tried >> next & 1) != 0);
@@ -84,6 +85,8 @@ static void connect_next(struct step *step, uint32_t index)
 {
     struct client *client = step->client;
     struct link *link = link_at(client, index);
+    if ((link->blocked & BLOCKED_BY_CANCEL) != 0)
+        client_cancel(step, TIMER_RECONNECT + index);
     if (link->state == LINK_OPEN) {
         client_observe(step, link, OBSERVE_LOST);
         link->state = LINK_DOWN;
@@ -140,4 +143,30 @@ void connect_redirected(struct step *step, uint32_t index, const struct frame *f
         link->redirects++;
     link->backoff = link->redirects;
     connect_abandon(step, index);
+}
+
+void connect_cancelled(struct step *step, uint32_t index)
+{
+    struct link *link = link_at(step->client, index);
+    CHECK(step->client->config.kind == CLIENT_CONSUMER);
+    if ((link->blocked & BLOCKED_BY_CANCEL) != 0)
+        return;
+    link->blocked |= BLOCKED_BY_CANCEL;
+    client_observe(step, link, OBSERVE_LOST)->value = CLIENT_SUBSCRIPTION;
+    consumer_lost(step, index);
+    client_arm(step, TIMER_RECONNECT + index, 0, connect_backoff(step->client, link));
+}
+
+void connect_resume(struct step *step, uint32_t index)
+{
+    struct link *link = link_at(step->client, index);
+    if (link->state == LINK_DOWN) {
+        connect_start(step, index);
+    } else if (link->blocked == BLOCKED_BY_CANCEL) {
+        link->blocked = 0;
+        client_observe(step, link, OBSERVE_OPENED)->value = CLIENT_SUBSCRIPTION;
+        consumer_opened(step, index);
+    } else {
+        client_arm(step, TIMER_RECONNECT + index, 0, connect_backoff(step->client, link));
+    }
 }

@@ -119,7 +119,7 @@ static void step_timer(struct step *step)
     if (timer >= TIMER_CONNECT)
         connect_abandon(step, timer - TIMER_CONNECT);
     else if (timer >= TIMER_RECONNECT)
-        connect_start(step, timer - TIMER_RECONNECT);
+        connect_resume(step, timer - TIMER_RECONNECT);
     else if (timer == TIMER_ARRIVAL)
         producer_arrival(step);
     else if (timer == TIMER_SERVICE)
@@ -156,7 +156,11 @@ static void step_frame(struct step *step, uint32_t index)
         producer_returned(step, index, &frame->message);
         break;
     case FRAME_DELIVER:
+        link->backoff = 0;
         consumer_deliver(step, index, frame);
+        break;
+    case FRAME_CANCEL:
+        connect_cancelled(step, index);
         break;
     case FRAME_FLOW:
         step_block(step, BLOCKED_BY_NODE, frame->count == 0);

@@ -86,8 +86,8 @@ static void a_client_that_is_sent_in_circles_becomes_slower(void **state)
 {
     (void)state;
     struct host *host = turned_away(2, 1 + 1);
-    const int64_t backoffs_ns[] = {400, 0, 1000, 0}; /* each round begins with one */
-    for (unsigned i = 0; i < 4; i++) {
+    const int64_t backoffs_ns[] = {0, 800, 0, 0, 1000}; /* each round begins with one */
+    for (unsigned i = 0; i < 5; i++) {
         host_fire(host, TIMER_RECONNECT);
         host_accept(host);
         host_hear(host, (struct frame){.kind = FRAME_NOT_LEADER, .hint = 1 + i % 2});
@@ -112,10 +112,10 @@ static void assert_sent_round(uint16_t nodes, uint32_t count, const uint8_t *hin
 }
 
 /* This happens with a minority that still follows a primary which has stopped serving. */
-static void a_hint_back_to_who_turned_it_away_is_not_followed(void **state)
+static void a_hint_between_two_tried_nodes_is_not_followed(void **state)
 {
     (void)state;
-    assert_sent_round(5, 3, (const uint8_t[]){0, 1 + 0, 1 + 1}, (const uint16_t[]){1, 2, 3});
+    assert_sent_round(5, 3, (const uint8_t[]){0, 1 + 0, 1 + 1}, (const uint16_t[]){1, 0, 2});
 }
 
 static void once_all_nodes_were_tried_a_round_begins_anew(void **state)
@@ -142,8 +142,8 @@ static void every_round_waits_even_if_the_backoff_does_not_grow(void **state)
     config.nodes = 2;
     config.backoff_max_ns = config.backoff_min_ns;
     struct host *host = host_open(config, 10);
-    const int64_t backoffs_ns[] = {0, 100, 0, 100};
-    for (unsigned i = 0; i < 4; i++) {
+    const int64_t backoffs_ns[] = {0, 0, 100, 0, 0, 100};
+    for (unsigned i = 0; i < 6; i++) {
         host_hear(host, (struct frame){.kind = FRAME_NOT_LEADER, .hint = 1 + (i + 1) % 2});
         host_expect_armed(host, TIMER_RECONNECT, 0, backoffs_ns[i]);
         host_fire(host, TIMER_RECONNECT);
@@ -538,7 +538,7 @@ int main(void)
         cmocka_unit_test(who_is_turned_away_without_a_hint_tries_the_next_node_after_a_backoff),
         cmocka_unit_test(a_leader_that_refuses_is_not_tried_again_at_once),
         cmocka_unit_test(a_client_that_is_sent_in_circles_becomes_slower),
-        cmocka_unit_test(a_hint_back_to_who_turned_it_away_is_not_followed),
+        cmocka_unit_test(a_hint_between_two_tried_nodes_is_not_followed),
         cmocka_unit_test(once_all_nodes_were_tried_a_round_begins_anew),
         cmocka_unit_test(a_leader_that_is_gone_is_asked_once_in_a_round),
         cmocka_unit_test(every_round_waits_even_if_the_backoff_does_not_grow),
