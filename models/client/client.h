@@ -16,8 +16,8 @@
  * counts as rejected, although its confirm is positive. Without confirms, a message is forgotten when it was sent.
  *
  * Consumer: it processes one message at a time in order of arrival, which takes the service time, then acks or rejects
- * it, or acks `ack_every` messages at once. When its connection is lost, it forgets its messages and stops processing,
- * because delivery tags are valid only on their connection.
+ * it, or acks `ack_every` messages at once. When its connection is lost, it cannot acknowledge its messages any more,
+ * because delivery tags are valid only on their connection. `after_disconnect` says which ones it still processes.
  *
  * A node can cancel a consumer (FRAME_CANCEL). Its delivery tags are then invalid, as after a lost connection, and it
  * subscribes again on the same connection after a back-off.
@@ -40,11 +40,31 @@ enum client_timer {
      * all unanswered messages are sent again on a new one. */
     TIMER_RETRY,
     TIMER_DEADLINE, /* producer; OUTPUT_TIMEOUT: messages that were due when it was armed are now too old to be sent */
-    TIMER_RECONNECT, /* both; the back-off is over. One timer for each link, from this number on */
+    /* both; the back-off is over. One timer for each link, from this number on. value, behind a load balancer: 1 + the
+     * node that it chooses, or CLIENT_NO_NODE; 0: the host has no balancer, and the client takes the next node */
+    TIMER_RECONNECT,
     /* both; OUTPUT_TIMEOUT: OUTPUT_OPEN was not answered. The attempt is abandoned, and the next node is tried. One
      * timer for each link, from this number on */
     TIMER_CONNECT = TIMER_RECONNECT + CLIENT_LINKS_MAX,
-    CLIENT_TIMERS = TIMER_CONNECT + CLIENT_LINKS_MAX,
+    TIMER_BATCH = TIMER_CONNECT + CLIENT_LINKS_MAX, /* producer: the open batch has lingered long enough */
+    CLIENT_TIMERS,
+};
+
+#define CLIENT_NO_NODE (NODES_MAX + 1)
+
+/* The connection attempts that a back-off precedes. A round tries each address once. */
+enum client_wait {
+    WAIT_BEFORE_ATTEMPT,
+    WAIT_BEFORE_ROUND,
+    WAIT_AFTER_ROUND, /* the first round begins at once */
+};
+
+/* The work of a consumer after it has lost its connection or subscription. */
+enum after_disconnect {
+    AFTER_DISCONNECT_INTERRUPT, /* none: the running task ends without effect */
+    AFTER_DISCONNECT_ABANDON,   /* the running task */
+    AFTER_DISCONNECT_CONTINUE,  /* the running task and all prefetched messages */
+    AFTER_DISCONNECT_GIVE_UP,   /* the running task, and it never subscribes again */
 };
 
 /* `value` of OBSERVE_LOST and OBSERVE_OPENED if only the subscription ends or begins, and the connection stays. */
@@ -90,7 +110,32 @@ struct client_config {
     int64_t deadline_ns; /* producer: a message that would be sent, or sent again, later than this after it came due is
                             given up (and at most twice as late: producer.c); 0 = never */
     uint64_t dispatch_hint; /* consumer: `hint` of its CONSUME */
+    uint64_t addresses;     /* the nodes that it knows, in the order to try; see client_address() */
+    uint8_t address_count;  /* 0: it knows all nodes */
+    uint8_t balanced;       /* it connects through a load balancer */
+    uint8_t wait;           /* enum client_wait */
+    uint8_t after_disconnect; /* consumer: enum after_disconnect */
+    uint8_t shares_thread;    /* consumer: during a task it does not connect, and its host sends no heartbeats */
+    uint8_t reserved[3];
+    uint32_t socket_bytes; /* producer: its socket takes this much while the node reads nothing (buffers.c) */
+    uint32_t batch_bytes;  /* producer: a batch of this size does not linger */
+    int64_t linger_ns;     /* producer: a batch collects messages for this long; 0: there are no batches */
 };
+
+#define CLIENT_ADDRESS_BITS 4u
+static_assert(NODES_MAX <= 16, "all addresses fit into 64 bits");
+
+static inline uint32_t client_address_count(const struct client_config *config)
+{
+    return config->address_count == 0 ? config->nodes : config->address_count;
+}
+
+static inline uint8_t client_address(const struct client_config *config, uint32_t index)
+{
+    return (uint8_t)(config->address_count == 0 ? index : config->addresses >> CLIENT_ADDRESS_BITS * index & 15);
+}
+
+uint32_t client_known_nodes(const struct client_config *config); /* bit per node */
 
 struct client; /* begins with a struct arena */
 

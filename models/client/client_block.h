@@ -13,7 +13,8 @@
  *
  * Consumer: each link has a list of delivered messages in the order of arrival. The consumer processes the head of one
  * of these lists (`serving`). The message then moves to the link's list of acks until the send window has room for its
- * ack. With `ack_every`, the last entry of that list collects messages until its ack is complete. */
+ * ack. With `ack_every`, the last entry of that list collects messages until its ack is complete.
+ * Messages that it still processes after their connection was lost are orphans. They come first, and get no ack. */
 #ifndef CRASHQ_CLIENT_BLOCK_H
 #define CRASHQ_CLIENT_BLOCK_H
 
@@ -94,6 +95,8 @@ struct link {
     struct held_list held, acks;
 };
 
+#define SERVING_ORPHAN UINT8_MAX
+
 struct client {
     struct arena arena;
     struct client_config config;
@@ -101,9 +104,9 @@ struct client {
     uint8_t links;
     uint8_t continues;                                  /* it asked for an INPUT_CONTINUE that has not come yet */
     uint8_t arrival_armed, retry_armed, deadline_armed; /* producer */
-    uint8_t serving; /* consumer: 1 + the link whose first message is being processed; 0: none */
+    uint8_t serving; /* consumer: 1 + the link whose first message is being processed, or SERVING_ORPHAN; 0: none */
     uint8_t served;  /* consumer: the link that was served last; the links take turns */
-    uint8_t reserved;
+    uint8_t postponed; /* consumer: bit per link whose back-off begins when the running task ends */
     uint32_t outgoing_units;
     /* producer */
     uint64_t attempted;     /* number of messages attempted so far */
@@ -112,9 +115,11 @@ struct client {
     struct outgoing_ref first, last;
     struct outgoing_ref review; /* copies from here on may be finished, because a link was lost */
     uint32_t wanted;            /* closed loop: number of messages to attempt now */
+    uint64_t batch_first;       /* messages from this one on are in the open batch; 0: there is none */
+    uint32_t batch_filled;      /* ... their bytes */
     /* consumer */
     struct held_ref discard; /* messages of lost connections, whose memory is freed step by step */
-    uint32_t reserved2;
+    struct held_list orphans;
     struct omap known;  /* dedupe window: key -> 1 */
     struct ring window; /* the same keys, oldest first */
 };
@@ -122,8 +127,8 @@ struct client {
 static_assert(sizeof(struct outgoing_copy) == 32, "no padding in stored structs");
 static_assert(sizeof(struct held) == 48, "no padding in stored structs");
 static_assert(sizeof(struct link) == 64, "no padding in stored structs");
-static_assert(sizeof(struct client_config) == 104, "no padding in stored structs");
-static_assert(sizeof(struct client) == 48 + 104 + 16 + 24 + 16 + 8 + 40, "no padding in stored structs");
+static_assert(sizeof(struct client_config) == 136, "no padding in stored structs");
+static_assert(sizeof(struct client) == 48 + 136 + 16 + 24 + 28 + 12 + 40, "no padding in stored structs");
 static_assert(CLIENT_TIMERS <= TIMERS_MAX, "a timer of each kind per link");
 
 #define UNITS_OF(type) ((uint32_t)(sizeof(type) / UNIT_BYTES))
@@ -162,7 +167,8 @@ void client_arm(struct step *step, uint32_t timer, uint8_t flags, int64_t ns);
 void client_cancel(struct step *step, uint32_t timer);
 
 /* client_connect.c */
-void connect_start(struct step *step, uint32_t link);
+void connect_boot(struct step *step, uint32_t link);
+void connect_postponed(struct step *step); /* the task that kept the client from connecting is over */
 void connect_cancelled(struct step *step, uint32_t link);
 void connect_resume(struct step *step, uint32_t link); /* the back-off is over: connects, or subscribes again */
 void connect_opened(struct step *step, uint32_t link);
@@ -170,6 +176,15 @@ void connect_lost(struct step *step, uint32_t link);    /* the connection was lo
 void connect_abandon(struct step *step, uint32_t link); /* closes the connection or the attempt */
 void connect_redirected(struct step *step, uint32_t link, const struct frame *frame); /* the node does not lead the
                                                                                          queue */
+
+/* addresses.c */
+bool address_follows_hint(struct link *link); /* notes a failed attempt; true: the hint is the next node */
+bool address_advance(const struct client_config *config, struct link *link); /* true: a new round begins */
+
+/* buffers.c */
+void batch_add(struct step *step, const struct outgoing_copy *copy);
+void batch_close(struct client *client);
+void buffers_lose(struct client *client); /* the connection has broken, and the link is not rewound yet */
 
 /* outgoing.c: the list of outgoing copies, and the positions of the links in it */
 struct outgoing_ref outgoing_append(struct client *client); /* adds a copy at the end; .at = 0: no memory */

@@ -182,6 +182,9 @@ void client_canonical(const struct client *client, const struct anchor *anchors,
     ret_client->deadline_armed = client->deadline_armed;
     ret_client->serving = client->serving;
     ret_client->served = client->served;
+    ret_client->postponed = client->postponed;
+    ret_client->batch_first = client->batch_first;
+    ret_client->batch_filled = client->batch_filled;
     ret_client->attempted = client->attempted;
     ret_client->wanted = client->wanted;
     uint64_t oldest = client->first.at == 0 ? UINT64_MAX : outgoing_at(client, client->first)->sequence;
@@ -190,6 +193,8 @@ void client_canonical(const struct client *client, const struct anchor *anchors,
     canonical_outgoing(client, anchors, count, ret_client);
     for (uint32_t index = 0; index < client->links; index++)
         canonical_link(client, index, anchors, count, ret_client);
+    for (struct held_ref ref = client->orphans.first; ref.at != 0; ref = held_at(client, ref)->after)
+        held_copy(ret_client, &ret_client->orphans, 0)->message = held_at(client, ref)->message;
     canonical_discard(client, ret_client);
     for (uint32_t i = 0; i < client->window.count; i++)
         dedupe_remember(ret_client, *(const uint64_t *)ring_item(&client->arena, &client->window, i));

@@ -1,10 +1,8 @@
 /* The connections of a link, one at a time. The link tries one node after the other, or always the same replica. After
  * a loss or a refusal, the next attempt waits for a back-off, which doubles until an attempt succeeds.
  *
- * A node that does not lead the queue redirects the client, with a hint if the leader is known. The client follows the
- * hint at once, unless it had already tried both nodes in this round, because nodes that are cut off from the majority
- * may name each other for ever. So it tries the leader after each back-off, and still asks every node. A round ends
- * when all nodes were tried, and the next one begins after a back-off.
+ * addresses.c chooses the node, unless the client is behind a load balancer. A hint is followed without a back-off, and
+ * past the balancer.
  *
  * The two slots of a node are used in turn, because the other end may not have noticed yet that the old connection is
  * gone. */
@@ -12,7 +10,7 @@
 
 #define REDIRECTS_MAX 8 /* more doublings have no effect */
 
-void connect_start(struct step *step, uint32_t index)
+static void connect_start(struct step *step, uint32_t index)
 {
     struct client *client = step->client;
     struct link *link = link_at(client, index);
@@ -24,6 +22,15 @@ void connect_start(struct step *step, uint32_t index)
     client_output(step, OUTPUT_OPEN)->connection = link->slot;
     if (client->config.connect_timeout_ns > 0)
         client_arm(step, TIMER_CONNECT + index, OUTPUT_TIMEOUT, client->config.connect_timeout_ns);
+}
+
+/* The choice of a load balancer comes with the timer. */
+void connect_boot(struct step *step, uint32_t index)
+{
+    if (step->client->config.balanced)
+        client_arm(step, TIMER_RECONNECT + index, 0, 0);
+    else
+        connect_start(step, index);
 }
 
 void connect_opened(struct step *step, uint32_t index)
@@ -63,53 +70,76 @@ static int64_t connect_backoff(const struct client *client, struct link *link)
 }
 
 /* Selects the next node to try. Returns whether to try it at once. */
-static bool connect_elsewhere(const struct client *client, struct link *link)
+static bool connect_elsewhere(const struct client_config *config, struct link *link, bool broke)
 {
-    uint32_t nodes = client->config.nodes, next = link->node;
-    bool was_new = (link->tried >> link->node & 1) == 0;
-    link->tried |= (uint16_t)(1u << link->node);
-    if (link->hint != 0 && (was_new || (link->tried >> (link->hint - 1) & 1) == 0)) {
-        link->node = (uint8_t)(link->hint - 1);
+    bool follows = address_follows_hint(link);
+    if (!follows || !config->balanced)
+        link->hint = 0;
+    if (follows)
         return true;
-    }
-    if (link->tried == (1u << nodes) - 1)
+    if (address_advance(config, link) || config->balanced)
+        return false;
+    if (config->wait == WAIT_BEFORE_ROUND && broke) {
         link->tried = 0;
-    do
-        next = (next + 1) % nodes;
-    while ((link->tried >> next & 1) != 0);
-    link->node = (uint8_t)next;
-    return false;
+        return false;
+    }
+    return config->wait != WAIT_BEFORE_ATTEMPT;
 }
 
-static void connect_next(struct step *step, uint32_t index)
+static void connect_later(struct step *step, uint32_t index, bool at_once)
+{
+    struct client *client = step->client;
+    if (client->config.shares_thread && client->serving != 0)
+        client->postponed |= (uint8_t)(1u << index);
+    else
+        client_arm(step, TIMER_RECONNECT + index, 0, at_once ? 0 : connect_backoff(client, link_at(client, index)));
+}
+
+void connect_postponed(struct step *step)
+{
+    for (uint32_t left = step->client->postponed; left != 0; left &= left - 1)
+        connect_later(step, (uint32_t)__builtin_ctz(left), false);
+    step->client->postponed = 0;
+}
+
+static void connect_closed(struct step *step, uint32_t index, bool broke)
 {
     struct client *client = step->client;
     struct link *link = link_at(client, index);
+    client_observe(step, link, OBSERVE_LOST);
+    link->state = LINK_DOWN;
     if ((link->blocked & BLOCKED_BY_CANCEL) != 0)
         client_cancel(step, TIMER_RECONNECT + index);
-    if (link->state == LINK_OPEN) {
-        client_observe(step, link, OBSERVE_LOST);
-        link->state = LINK_DOWN;
-        if (client->config.kind == CLIENT_PRODUCER)
-            producer_lost(step, index);
-        else
-            consumer_lost(step, index);
-    } else if (client->config.connect_timeout_ns > 0) {
-        client_cancel(step, TIMER_CONNECT + index);
+    if (client->config.kind == CLIENT_CONSUMER) {
+        consumer_lost(step, index);
+        return;
     }
+    if (broke)
+        buffers_lose(client);
+    producer_lost(step, index);
+}
+
+static void connect_next(struct step *step, uint32_t index, bool redirected)
+{
+    const struct client_config *config = &step->client->config;
+    struct link *link = link_at(step->client, index);
+    bool broke = link->state == LINK_OPEN && !redirected;
+    if (link->state == LINK_OPEN)
+        connect_closed(step, index, broke);
+    else if (config->connect_timeout_ns > 0)
+        client_cancel(step, TIMER_CONNECT + index);
     link->state = LINK_DOWN;
     link->blocked = 0;
     link->slot = 0;
-    bool at_once = client->config.replicas == 0 && connect_elsewhere(client, link);
-    link->hint = 0;
-    client_arm(step, TIMER_RECONNECT + index, 0, at_once ? 0 : connect_backoff(client, link));
+    if (!broke || config->after_disconnect != AFTER_DISCONNECT_GIVE_UP)
+        connect_later(step, index, config->replicas == 0 && connect_elsewhere(config, link, broke));
 }
 
 void connect_lost(struct step *step, uint32_t index)
 {
     const struct link *link = link_at(step->client, index);
     CHECK(link->state != LINK_DOWN && step->in->connection == link->slot);
-    connect_next(step, index);
+    connect_next(step, index, false);
 }
 
 void connect_abandon(struct step *step, uint32_t index)
@@ -117,7 +147,7 @@ void connect_abandon(struct step *step, uint32_t index)
     const struct link *link = link_at(step->client, index);
     CHECK(link->state != LINK_DOWN);
     client_output(step, OUTPUT_CLOSE)->connection = link->slot;
-    connect_next(step, index);
+    connect_next(step, index, false);
 }
 
 /* The count of redirects stops where it has no effect any more, so that a client that is always redirected returns to
@@ -142,7 +172,8 @@ void connect_redirected(struct step *step, uint32_t index, const struct frame *f
     if (link->redirects < most)
         link->redirects++;
     link->backoff = link->redirects;
-    connect_abandon(step, index);
+    client_output(step, OUTPUT_CLOSE)->connection = link->slot;
+    connect_next(step, index, true);
 }
 
 void connect_cancelled(struct step *step, uint32_t index)
@@ -154,19 +185,39 @@ void connect_cancelled(struct step *step, uint32_t index)
     link->blocked |= BLOCKED_BY_CANCEL;
     client_observe(step, link, OBSERVE_LOST)->value = CLIENT_SUBSCRIPTION;
     consumer_lost(step, index);
-    client_arm(step, TIMER_RECONNECT + index, 0, connect_backoff(step->client, link));
+    if (step->client->config.after_disconnect != AFTER_DISCONNECT_GIVE_UP)
+        connect_later(step, index, false);
+}
+
+/* A balancer without a healthy node refuses the connection. */
+static void connect_balanced(struct step *step, uint32_t index)
+{
+    struct link *link = link_at(step->client, index);
+    uint64_t choice = link->hint == 0 ? step->in->value : 0;
+    link->hint = 0;
+    if (choice > step->client->config.nodes) {
+        connect_later(step, index, false);
+        return;
+    }
+    if (choice != 0) {
+        link->node = (uint8_t)(choice - 1);
+        link->tried = 0;
+    }
+    connect_start(step, index);
 }
 
 void connect_resume(struct step *step, uint32_t index)
 {
     struct link *link = link_at(step->client, index);
-    if (link->state == LINK_DOWN) {
+    if (link->state == LINK_DOWN && step->client->config.balanced) {
+        connect_balanced(step, index);
+    } else if (link->state == LINK_DOWN) {
         connect_start(step, index);
     } else if (link->blocked == BLOCKED_BY_CANCEL) {
         link->blocked = 0;
         client_observe(step, link, OBSERVE_OPENED)->value = CLIENT_SUBSCRIPTION;
         consumer_opened(step, index);
     } else {
-        client_arm(step, TIMER_RECONNECT + index, 0, connect_backoff(step->client, link));
+        connect_later(step, index, false);
     }
 }

@@ -52,6 +52,7 @@ void client_init(struct client *client, const struct client_config *config, uint
 {
     CHECK(config->first_node < config->nodes && config->nodes <= NODES_MAX);
     CHECK(!config->closed_loop || (config->confirms && config->in_flight_max > 0));
+    CHECK(!config->shares_thread || config->after_disconnect != AFTER_DISCONNECT_INTERRUPT);
     CHECK(config->replicas >> config->nodes == 0);
     client_lay_out(client, config, block_bytes);
     uint16_t node = config->first_node;
@@ -116,7 +117,9 @@ void client_cancel(struct step *step, uint32_t timer)
 static void step_timer(struct step *step)
 {
     uint16_t timer = step->in->timer;
-    if (timer >= TIMER_CONNECT)
+    if (timer == TIMER_BATCH)
+        batch_close(step->client);
+    else if (timer >= TIMER_CONNECT)
         connect_abandon(step, timer - TIMER_CONNECT);
     else if (timer >= TIMER_RECONNECT)
         connect_resume(step, timer - TIMER_RECONNECT);
@@ -175,7 +178,7 @@ static void step_boot(struct step *step)
     if (step->client->config.kind == CLIENT_PRODUCER)
         producer_boot(step);
     for (uint32_t link = 0; link < step->client->links; link++)
-        connect_start(step, link);
+        connect_boot(step, link);
 }
 
 /* Every step also works on the backlog. If some of it remains, OUTPUT_CONTINUE asks for another step. */

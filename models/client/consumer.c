@@ -1,6 +1,6 @@
 /* A consumer processes one message at a time in the order of arrival, then acks or rejects it. When its connection is
- * lost, it forgets its messages: the node delivers them again, and the old delivery tags are invalid on the next
- * connection (AMQP 0-9-1, 1.8.3.13).
+ * lost, the node delivers its messages again, and the old delivery tags are invalid on the next connection (AMQP 0-9-1,
+ * 1.8.3.13). So a task that runs on is done twice.
  *
  * With `ack_every` N, one multiple ack covers N processed messages. The last, incomplete batch stays unacknowledged
  * until more messages arrive, as with real client libraries. A message is rejected alone, after an ack of the batch
@@ -171,15 +171,43 @@ void consumer_opened(struct step *step, uint32_t link)
                                 .hint = config->dispatch_hint});
 }
 
+/* Moves all messages of a list to the end of another one. */
+static void held_join(struct client *client, struct held_list *to, struct held_list *from)
+{
+    if (from->first.at == 0)
+        return;
+    if (to->first.at == 0)
+        to->first = from->first;
+    else
+        held_at(client, to->last)->after = from->first;
+    to->last = from->last;
+    *from = (struct held_list){0};
+}
+
+/* The running task becomes the first orphan. */
+static void consumer_orphan_task(struct client *client, struct link *link)
+{
+    struct held_list orphans = {0};
+    held_put(client, &orphans, held_take(client, &link->held));
+    held_join(client, &orphans, &client->orphans);
+    client->orphans = orphans;
+    client->serving = SERVING_ORPHAN;
+}
+
 void consumer_lost(struct step *step, uint32_t index)
 {
     struct client *client = step->client;
-    if (client->serving == index + 1) {
+    struct link *link = link_at(client, index);
+    if (client->serving == index + 1 && client->config.after_disconnect == AFTER_DISCONNECT_INTERRUPT) {
         client->serving = 0;
         client_cancel(step, TIMER_SERVICE);
+    } else if (client->serving == index + 1) {
+        consumer_orphan_task(client, link);
     }
-    held_discard(client, &link_at(client, index)->held);
-    held_discard(client, &link_at(client, index)->acks);
+    if (client->config.after_disconnect == AFTER_DISCONNECT_CONTINUE)
+        held_join(client, &client->orphans, &link->held);
+    held_discard(client, &link->held);
+    held_discard(client, &link->acks);
 }
 
 /* ---- work ---- */
@@ -200,6 +228,14 @@ static uint32_t consumer_turn(const struct client *client)
 static void consumer_serve(struct step *step)
 {
     struct client *client = step->client;
+    for (; client->orphans.first.at != 0 && !client->serving && step->work > 0; step->work--) {
+        if (dedupe_knows(client, &held_at(client, client->orphans.first)->message)) {
+            held_give(client, held_take(client, &client->orphans));
+        } else {
+            client->serving = SERVING_ORPHAN;
+            client_arm(step, TIMER_SERVICE, OUTPUT_PROCESS, 0);
+        }
+    }
     for (uint32_t index; !client->serving && step->work > 0 && (index = consumer_turn(client)) != UINT32_MAX;) {
         struct link *link = link_at(client, index);
         client->served = (uint8_t)index;
@@ -242,14 +278,23 @@ static bool message_is_poison(const struct client_config *config, const struct m
     return config->poison_every > 0 && message->sequence % config->poison_every == 0;
 }
 
-void consumer_served(struct step *step)
+static void orphan_served(struct step *step)
+{
+    struct client *client = step->client;
+    struct message message = held_at(client, client->orphans.first)->message;
+    held_give(client, held_take(client, &client->orphans));
+    if (message_is_poison(&client->config, &message))
+        return;
+    client_observe(step, NULL, OBSERVE_COMPLETED)->message = message;
+    if (!choice_happens(step->in->tape, client->config.reject_ppm, CHOICE_REJECT))
+        dedupe_remember(client, dedupe_key(&message));
+}
+
+static void link_served(struct step *step, struct link *link)
 {
     struct client *client = step->client;
     const struct client_config *config = &client->config;
-    CHECK(client->serving != 0);
-    struct link *link = link_at(client, client->serving - 1u);
     struct message message = held_at(client, link->held.first)->message;
-    client->serving = 0;
     if (message_is_poison(config, &message)) {
         consumer_reject(step, link);
         return;
@@ -266,12 +311,27 @@ void consumer_served(struct step *step)
     dedupe_remember(client, dedupe_key(&message));
 }
 
+void consumer_served(struct step *step)
+{
+    struct client *client = step->client;
+    uint8_t serving = client->serving;
+    CHECK(serving != 0);
+    client->serving = 0;
+    if (serving == SERVING_ORPHAN)
+        orphan_served(step);
+    else
+        link_served(step, link_at(client, serving - 1u));
+    if (client->postponed != 0)
+        connect_postponed(step);
+}
+
 bool consumer_has_backlog(const struct client *client)
 {
     for (uint32_t link = 0; link < client->links; link++)
         if (link_may_ack(client, link_at(client, link)))
             return true;
-    return (!client->serving && consumer_turn(client) != UINT32_MAX) || client->discard.at != 0;
+    return (!client->serving && (client->orphans.first.at != 0 || consumer_turn(client) != UINT32_MAX)) ||
+           client->discard.at != 0;
 }
 
 void consumer_pump(struct step *step)

@@ -64,6 +64,8 @@ void producer_arrival(struct step *step)
     } else {
         outgoing_at(client, ref)->sequence = copy.sequence;
         outgoing_at(client, ref)->size_bytes = copy.size_bytes;
+        if (client->config.linger_ns > 0)
+            batch_add(step, &copy);
     }
     if (client->config.closed_loop)
         client->wanted--;
@@ -355,7 +357,8 @@ static bool link_may_send(const struct client *client, uint32_t index)
 {
     const struct link *link = link_at(client, index);
     uint32_t most = client->config.in_flight_max;
-    return link->state == LINK_OPEN && !link->blocked && link->unsent.at != 0 && (most == 0 || link->sent < most);
+    return link->state == LINK_OPEN && !link->blocked && link->unsent.at != 0 && (most == 0 || link->sent < most) &&
+           (client->batch_first == 0 || outgoing_at(client, link->unsent)->sequence < client->batch_first);
 }
 
 bool producer_has_backlog(const struct client *client)

@@ -45,6 +45,9 @@ static inline struct client_config traffic_config(uint64_t seed)
         config.attempts_max = kind % 5 == 1 ? 2 : 0;
         config.retry_timeout_ns = kind % 3 ? 5000 : 0;
         config.deadline_ns = kind % 4 == 2 ? 9000 : 0;
+        config.socket_bytes = 500;
+        config.batch_bytes = 250;
+        config.linger_ns = kind % 4 == 1 ? 50 : 0;
     } else {
         config.auto_ack = kind % 5 == 4;
         config.dedupe_window = kind % 2 ? 8 : 0;
@@ -52,7 +55,10 @@ static inline struct client_config traffic_config(uint64_t seed)
         config.requeue = kind % 2;
         config.ack_again_ppm = kind % 4 == 2 ? 300000 : 0;
         config.ack_every = kind % 3 ? 1 + kind % 4 : 0;
+        config.after_disconnect = (uint8_t)(kind / 2 % 3);
+        config.shares_thread = config.after_disconnect != AFTER_DISCONNECT_INTERRUPT && kind % 5 < 2;
     }
+    config.wait = (uint8_t)(kind / 3 % 3);
     return config;
 }
 
