@@ -106,11 +106,21 @@ static bool nodes_are_touched(const struct simulator *sim, uint32_t nodes)
     return false;
 }
 
+/* Whether the addresses of a client lead it to one of these nodes in time. A balancer may choose a node outside of them
+ * again and again. */
+static bool client_finds(const struct simulator *sim, uint32_t client, uint32_t nodes)
+{
+    const struct client_config *config = &sim->shape->client[client - sim->shape->node_count];
+    if (config->balanced)
+        return sim->balancer.healthy == nodes;
+    return config->address_count == 0 || (client_known_nodes(config) & nodes) != 0;
+}
+
 static uint32_t clients_hit(const struct simulator *sim, uint32_t nodes)
 {
     uint32_t flags = 0;
     for (uint32_t client = sim->shape->node_count; client < sim->shape->actor_count; client++) {
-        bool well = actor_works(sim, client);
+        bool well = actor_works(sim, client) && client_finds(sim, client, nodes);
         for (uint32_t left = nodes; left != 0 && well; left &= left - 1)
             well = actors_reach(sim, client, (uint32_t)__builtin_ctz(left));
         if (!well)
@@ -171,14 +181,21 @@ static void review_backlogs(struct simulator *sim, uint32_t nodes)
     }
 }
 
+/* The oracle grants the time of a recovery for each silent node, but a connection attempt can take longer. */
+static int64_t connect_overtime_ns(const struct simulator *sim, const struct client_config *config)
+{
+    return config->connect_timeout_ns > sim->shape->recovery_ns ? config->connect_timeout_ns : 0;
+}
+
 /* The number of reviews during which a producer backs off while it tries each node once. */
 static uint64_t backoff_reviews(const struct simulator *sim)
 {
     int64_t longest_ns = 0;
     for (uint32_t client = 0; client < sim->shape->client_count; client++) {
         const struct client_config *config = &sim->shape->client[client];
-        if (config->kind == CLIENT_PRODUCER && config->backoff_max_ns > longest_ns)
-            longest_ns = config->backoff_max_ns;
+        int64_t attempt_ns = ns_later(config->backoff_max_ns, connect_overtime_ns(sim, config));
+        if (config->kind == CLIENT_PRODUCER && attempt_ns > longest_ns)
+            longest_ns = attempt_ns;
     }
     return (uint64_t)(longest_ns / (review_interval_ns(sim) / sim->shape->node_count + 1));
 }

@@ -135,6 +135,7 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     network_init(sim);
     processes_init(sim);
     faults_init(sim);
+    balancer_init(sim);
     reviews_init(sim);
     event_queue_push(&sim->queue, sim->scenario->duration_ns, &(struct due){.kind = DUE_LOAD_ENDS});
     event_queue_push(&sim->queue, sim->scenario->duration_ns + sim->scenario->drain_ns, &(struct due){.kind = DUE_END});
@@ -311,10 +312,8 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
         station_worked(sim, due->actor);
         break;
     case DUE_HEARTBEAT_SEND:
-        heartbeat_send(sim, due);
-        break;
     case DUE_HEARTBEAT_CHECK:
-        heartbeat_check(sim, due);
+        station_heartbeat(sim, due);
         break;
     case DUE_HEARTBEAT_ARRIVES:
         heartbeat_arrive(sim, due);
@@ -333,6 +332,9 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
         break;
     case DUE_FAULT_OVER:
         fault_over(sim, due);
+        break;
+    case DUE_HEALTH_CHECK:
+        balancer_check(sim, due);
         break;
     case DUE_REVIEW:
         reviews_due(sim);

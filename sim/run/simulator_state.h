@@ -17,6 +17,7 @@
 #include "models/base/digest.h"
 #include "models/base/draw.h"
 #include "models/base/units.h"
+#include "sim/run/balancer.h"
 #include "sim/run/event_queue.h"
 #include "sim/run/simulator.h"
 #include "sim/world/event.h"
@@ -35,6 +36,7 @@ enum due_kind {
     DUE_FAULT_AGAIN,       /* argument: the fault; actor: its target, on which it has not begun completely */
     DUE_FAULT_TURN,        /* argument: the fault, which hits its next node */
     DUE_FAULT_OVER, /* argument: the fault; actor: its target; connection: the far end of a link, or the target again */
+    DUE_HEALTH_CHECK, /* actor: the node that the load balancer checks */
     DUE_REVIEW,
     DUE_LOAD_ENDS,
     DUE_END,
@@ -86,7 +88,7 @@ struct host_slot { /* the simulator's state of one actor */
     uint16_t stalls;               /* active faults that suspend the work of a consumer */
     uint16_t silent;               /* without power: peers hear nothing until it is back */
     event_handle timer[TIMERS_MAX];
-    struct vector waiting;   /* struct due: tokens that wait for the end of a pause */
+    struct vector waiting;   /* struct due: tokens that wait for the end of a pause, or of a task */
     struct vector cpu_queue; /* struct due: tokens that wait for the CPU of a node */
     uint64_t cpu_taken;      /* tokens at the head of cpu_queue that were already taken */
 };
@@ -130,6 +132,7 @@ struct simulator {
     uint32_t slowed;       /* targets of faults that slow something */
     uint64_t awaited;      /* bit per enum event_kind that a fault waits for */
     struct vector targets; /* struct fault_target, of every fault, in the order in which they were hit */
+    struct balancer balancer;
     /* arrays in the same allocation, after this struct */
     struct host_slot *host_slots; /* by actor */
     struct lane *lanes;           /* connection * 2 + end */
@@ -189,6 +192,7 @@ void station_apply(struct simulator *sim, const struct due *due);
 void station_worked(struct simulator *sim, uint32_t actor);      /* its current work is done */
 void station_wait(struct simulator *sim, const struct due *due); /* waits for the end of the actor's pause */
 void station_resume(struct simulator *sim, uint32_t actor);      /* a pause or a stall is over */
+void station_heartbeat(struct simulator *sim, const struct due *due); /* DUE_HEARTBEAT_SEND or _CHECK */
 void station_crashed(struct simulator *sim, uint32_t actor);
 bool due_is_void(const struct simulator *sim, const struct due *due);
 void work_begin(struct simulator *sim, const struct due *result, int64_t length_ns);

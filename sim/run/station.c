@@ -142,11 +142,40 @@ void station_serve(struct simulator *sim, const struct due *due)
         station_apply(sim, &next);
 }
 
+static void heartbeat_act(struct simulator *sim, const struct due *due)
+{
+    if (due->kind == DUE_HEARTBEAT_SEND)
+        heartbeat_send(sim, due);
+    else
+        heartbeat_check(sim, due);
+}
+
+static bool actor_shares_thread(const struct simulator *sim, uint32_t actor)
+{
+    return !shape_is_node(sim->shape, actor) && sim->shape->client[actor - sim->shape->node_count].shares_thread;
+}
+
+/* A consumer with a single thread sends and checks heartbeats only between two tasks. */
+void station_heartbeat(struct simulator *sim, const struct due *due)
+{
+    if (sim->host_slots[due->actor].work.under_way && actor_shares_thread(sim, due->actor))
+        station_wait(sim, due);
+    else
+        heartbeat_act(sim, due);
+}
+
+/* No work ends during a pause, so only heartbeats are waiting. */
 void station_worked(struct simulator *sim, uint32_t actor)
 {
     struct due result = sim->host_slots[actor].work.result;
     work_end(sim, actor);
     station_apply(sim, &result);
+    struct vector *waiting = &sim->host_slots[actor].waiting;
+    if (waiting->count > 0 && actor_shares_thread(sim, actor) && sim->host_slots[actor].pauses == 0) {
+        for (uint64_t i = 0; i < waiting->count; i++)
+            heartbeat_act(sim, vector_at(waiting, i));
+        waiting->count = 0;
+    }
     cpu_next(sim, &sim->host_slots[actor]);
 }
 
@@ -242,6 +271,8 @@ void station_apply(struct simulator *sim, const struct due *due)
         if (!world_is_enabled(sim->world, &action))
             return; /* a time-out that the check's budget does not permit */
         host->timer[action.argument] = 0;
+        if (sim->balancer.used && action.argument == TIMER_RECONNECT)
+            action.value = balancer_choose(sim, due->actor);
     } else if (due_of_connection(due) && due->argument != ACTION_DELIVER && !world_is_enabled(sim->world, &action)) {
         station_too_early(sim, due);
         return;

@@ -8,6 +8,7 @@
 #include "models/base/units.h"
 #include "models/contract/contract.h"
 #include "sim/scenario/column.h"
+#include "sim/scenario/load_access.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/value.h"
 
@@ -91,25 +92,6 @@ static void exchange_read(struct loading *loading, const struct tree_node *map, 
         problem_add(&loading->problems, node->at, "'exchange' needs a 'routing-key', unless it is a fanout exchange");
     routes_find(loading, producer);
     route_check(loading, node, producer);
-}
-
-static uint32_t connect_read(struct loading *loading, const struct tree_node *node, uint32_t queue)
-{
-    const struct tree_node *value = tree_get(node, "connect");
-    struct scenario_selector first;
-    if (!value)
-        return scenario_forwards(loading->scenario, queue) ? SCENARIO_ANY_NODE : 0;
-    if (value->kind == TREE_LIST && value->items->len != 1) {
-        problem_add(&loading->problems, value->at, "'connect' takes a single node, which the client tries first");
-        return 0;
-    }
-    if (!selector_bind(loading, value, "connect", &first))
-        return 0;
-    if (first.kind != SELECT_NODES) {
-        problem_add(&loading->problems, value->at, "'connect' takes the name of a node, such as n1");
-        return 0;
-    }
-    return (uint32_t)__builtin_ctzll(first.nodes);
 }
 
 /* ---- arrivals ---- */
@@ -216,7 +198,7 @@ static void producer_read(struct loading *loading, const struct tree_node *name,
     else
         producer->queue = queue_read(loading, IN_PRODUCER, name, node);
     producer->persistent |= producer->queue < scenario->queue_count && scenario->queues[producer->queue].quorum;
-    producer->first_node = connect_read(loading, node, producer->queue);
+    producer->first_node = access_read(loading, node, producer->queue, &producer->access);
     arrivals_read(loading, name, node, producer);
 }
 
@@ -247,7 +229,11 @@ static void consumer_read(struct loading *loading, const struct tree_node *name,
     if (!is_map)
         return;
     consumer->queue = queue_read(loading, IN_CONSUMER, name, node);
-    consumer->first_node = connect_read(loading, node, consumer->queue);
+    consumer->first_node = access_read(loading, node, consumer->queue, &consumer->access);
+    const struct tree_node *after = tree_get(node, "after-disconnect");
+    if (consumer->shares_thread && after && g_strcmp0(after->text, "interrupt") == 0)
+        problem_add(&loading->problems, after->at,
+                    "with 'heartbeats: shared', the client notices nothing during a task: write 'abandon'");
     if (!tree_get(node, "dedupe"))
         consumer->dedupe_window = 0;
     ack_every_check(loading, node, consumer);

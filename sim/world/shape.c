@@ -5,6 +5,7 @@
 #include "models/base/bits.h"
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "sim/world/client_setup.h"
 #include "sim/world/part.h"
 #include "sim/world/text.h"
 
@@ -159,7 +160,7 @@ static const char *const client_timers[] = {
     [TIMER_DEADLINE] = "deadline",         [TIMER_RECONNECT] = "reconnect",       [TIMER_RECONNECT + 1] = "reconnect-2",
     [TIMER_RECONNECT + 2] = "reconnect-3", [TIMER_RECONNECT + 3] = "reconnect-4", [TIMER_RECONNECT + 4] = "reconnect-5",
     [TIMER_CONNECT] = "connect",           [TIMER_CONNECT + 1] = "connect-2",     [TIMER_CONNECT + 2] = "connect-3",
-    [TIMER_CONNECT + 3] = "connect-4",     [TIMER_CONNECT + 4] = "connect-5",
+    [TIMER_CONNECT + 3] = "connect-4",     [TIMER_CONNECT + 4] = "connect-5",     [TIMER_BATCH] = "batch",
 };
 
 static const char *const node_timers[] = {
@@ -180,7 +181,7 @@ bool shape_timer_is_timeout(const struct world_shape *shape, uint32_t actor, uin
 {
     if (shape_is_node(shape, actor))
         return timer == BROKER_TIMER_ELECTION || timer == BROKER_TIMER_ATTEMPT || timer == BROKER_TIMER_SUSPICION;
-    return timer == TIMER_RETRY || timer == TIMER_DEADLINE || timer >= TIMER_CONNECT;
+    return timer == TIMER_RETRY || timer == TIMER_DEADLINE || (timer >= TIMER_CONNECT && timer < TIMER_BATCH);
 }
 
 static char *name_put(char **names, const char *name, uint32_t number)
@@ -397,6 +398,7 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
     if (config.kind == CLIENT_CONSUMER)
         config.dispatch_hint = dispatch_hint(scenario, &scenario->consumers[group], *actor);
     client_replicate(scenario, &config);
+    client_setup(scenario, group, is_run(scenario, shape->purpose), &config);
     shape->client[client] = config;
     shape->oracle_client[client] = (struct oracle_client){
         .kind = config.kind,
@@ -455,6 +457,7 @@ static void shape_configure_oracle(struct world_shape *shape)
     if (scenario->sizes.log_slack_bytes > shape->oracle.log_slack_bytes)
         shape->oracle.log_slack_bytes = scenario->sizes.log_slack_bytes;
     shape_promise(shape);
+    clients_limit_promises(shape);
     uint64_t messages = messages_room(shape, RUN_ORACLE_MESSAGES);
     shape->oracle_bytes = block_bytes(oracle_block_bytes(&shape->oracle, messages));
 }

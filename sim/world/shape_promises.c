@@ -7,6 +7,7 @@
 #include "models/base/intmath.h"
 #include "models/base/units.h"
 #include "sim/world/models.h"
+#include "sim/world/client_setup.h"
 #include "sim/world/shape.h"
 
 #define FRAME_BYTES_ABOUT 65                  /* size of a frame without the message body */
@@ -133,7 +134,8 @@ static bool may_disconnect(const struct world_shape *shape)
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         if (fault_effects(&scenario->faults[i]) & (FAULT_DISCONNECTS | FAULT_SILENCES | FAULT_DELAYS))
             return true;
-    return scenario->loss_ppm > 0 || may_be_late(shape, &scenario->client_detector);
+    return scenario->loss_ppm > 0 || may_be_late(shape, clients_fastest_detector(shape)) ||
+           clients_may_disconnect(shape);
 }
 
 static bool may_suspect(const struct world_shape *shape)
@@ -187,8 +189,8 @@ static int64_t recovery_ns(const struct world_shape *shape)
     const struct scenario *scenario = shape->scenario;
     bool silent = may_suspect(shape) || may_crash(shape, true);
     int64_t nodes_ns = detector_slowest_ns(&scenario->detector);
-    int64_t clients_ns = detector_slowest_ns(&scenario->client_detector);
-    if (silent && (!detector_watches(&scenario->detector) || !detector_watches(&scenario->client_detector)))
+    int64_t clients_ns = detector_slowest_ns(clients_slowest_detector(shape));
+    if (silent && (!detector_watches(&scenario->detector) || !detector_watches(clients_slowest_detector(shape))))
         return NS_NEVER;
     int64_t step_ns = ns_later(slowest_ns(shape), variate_at(&scenario->disk_fsync, ONE_IN_2_40));
     step_ns = ns_later(step_ns, variate_at(&scenario->cpu, ONE_IN_2_40));
@@ -376,7 +378,7 @@ static bool detectors_are_judged(const struct world_shape *shape)
     if (shape->purpose != SHAPE_RUN)
         return scenario->check.ticks > 0;
     return (shape->pair_count > 0 && detector_is_judged(scenario, &scenario->detector)) ||
-           (shape->client_count > 0 && detector_is_judged(scenario, &scenario->client_detector));
+           (shape->client_count > 0 && detector_is_judged(scenario, clients_fastest_detector(shape)));
 }
 
 void shape_promise(struct world_shape *shape)
