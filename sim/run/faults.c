@@ -8,6 +8,7 @@
 #include "models/base/check.h"
 #include "models/base/intmath.h"
 #include "models/base/units.h"
+#include "sim/run/faults/kinds.h"
 #include "sim/run/faults.h"
 
 #define PPM INT64_C(1000000)
@@ -397,6 +398,8 @@ void fault_crash(struct simulator *sim, uint32_t fault, uint32_t actor, bool pow
     if (scenario->in_flight == IN_FLIGHT_LOST || (scenario->in_flight == IN_FLIGHT_DRAWN && drawn_lost))
         action.argument = ACTION_IN_FLIGHT_LOST;
     sim->host_slots[actor].silent = power;
+    bool killed = (scenario->kind->ways ? scenario->kind->ways[scenario->how] : scenario->kind) == &fault_kill;
+    sim->host_slots[actor].unnoticed = killed && sim->scenario->ignores_kills && shape_is_node(sim->shape, actor);
     simulator_apply(sim, &action);
 }
 
@@ -417,10 +420,10 @@ static bool another_keeps_down(const struct simulator *sim, uint32_t fault, uint
 void fault_restart(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     struct action action = {.kind = ACTION_RESTART, .actor = (uint16_t)actor};
-    bool silent = sim->host_slots[actor].silent != 0;
+    bool silent = sim->host_slots[actor].silent != 0 || sim->host_slots[actor].unnoticed != 0;
     if (!world_is_enabled(sim->world, &action) || another_keeps_down(sim, fault, actor))
         return;
-    sim->host_slots[actor].silent = 0;
+    sim->host_slots[actor].silent = sim->host_slots[actor].unnoticed = 0;
     simulator_apply(sim, &action);
     for (uint32_t slot = 0; silent && slot < shape_slots(sim->shape, actor); slot++) {
         uint32_t connection = shape_connection_of(sim->shape, actor, slot);

@@ -197,7 +197,8 @@ static void pending_continue(struct simulator *sim, const struct pending *pendin
 static void pending_notice(struct simulator *sim, const struct pending *pending)
 {
     uint32_t peer = shape_actor_at(sim->shape, pending->connection, 1u - pending->end);
-    if (sim->host_slots[peer].silent)
+    bool of_node = shape_is_node(sim->shape, shape_actor_at(sim->shape, pending->connection, pending->end));
+    if (sim->host_slots[peer].silent || (sim->host_slots[peer].unnoticed && of_node))
         network_notice_at(sim, pending->connection, pending->end, sim->now_ns + network_gives_up_ns(), true);
     else
         network_send(sim, pending->connection, pending->end, ACTION_NOTICE, NULL);

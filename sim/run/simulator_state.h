@@ -87,6 +87,7 @@ struct host_slot { /* the simulator's state of one actor */
     uint16_t pauses;               /* active faults that pause it */
     uint16_t stalls;               /* active faults that suspend the work of a consumer */
     uint16_t silent;               /* without power: peers hear nothing until it is back */
+    uint16_t unnoticed;            /* killed, and only their detectors tell the other nodes */
     event_handle timer[TIMERS_MAX];
     struct vector waiting;   /* struct due: tokens that wait for the end of a pause, or of a task */
     struct vector cpu_queue; /* struct due: tokens that wait for the CPU of a node */
