@@ -13,6 +13,7 @@
 #include <glib.h>
 
 #include "models/contract/contract.h"
+#include "sim/scenario/keys_clients.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/tables.h"
 
@@ -131,6 +132,7 @@ const struct key keys[] = {
      .line = "how a node detects that another node failed"},
     {IN_CLUSTER, "client-detector", KEY_MAP, .offset = offsetof(struct scenario, client_detector),
      .inner = IN_CLIENT_DETECTOR, .line = "how clients and nodes detect that the other side failed"},
+    BALANCER_KEYS,
     {IN_CLUSTER, "partition-handling", KEY_WORD, FIELD(scenario, partition_handling),
      .words = "pause-minority|ignore", .fallback = "pause-minority",
      .line = "a node that reaches no majority stops serving (pause-minority) or continues (ignore)",
@@ -184,7 +186,8 @@ const struct key keys[] = {
     {IN_NETWORK, "bandwidth", KEY_BANDWIDTH, FIELD(scenario, bandwidth), .fallback = "1250MB/s",
      .line = "bandwidth of each link, per direction", .range = "8*-|<1..50>MB/s"},
     {IN_NETWORK, "loss", KEY_SHARE, FIELD(scenario, loss_ppm), .max = 990000, .fallback = "0%",
-     .line = "share of lost packets; TCP retransmits each after 200 ms, then 400 ms, ...", .range = "15*-|0.<1..9>%"},
+     .line = "share of lost packets; TCP repairs a loss after the next packet, or after 200 ms",
+     .range = "15*-|0.<1..9>%"},
 
     {IN_QUEUE, "replication", KEY_WORD, FIELD(scenario_queue, replication),
      .words = "none|active|passive|quorum", .fallback = "none",
@@ -307,8 +310,8 @@ const struct key keys[] = {
      .fallback = "never", .line = "messages that the client cannot send within this time are given up",
      .range = "10*-|<50..3000>ms"},
     {IN_PRODUCER, "retry", KEY_MAP, .inner = IN_RETRY, .line = "when and how often messages are sent again"},
-    {IN_PRODUCER, "connect", KEY_OWN, .line = "node that the client tries first; then it tries the others in order",
-     .range = "-|2*<node>"},
+    ACCESS_KEYS(IN_PRODUCER, scenario_producer),
+    BUFFER_KEYS,
 
     {IN_CLOSED_LOOP, "in-flight", KEY_COUNT, FIELD(scenario_producer, in_flight_max), .min = 1, .max = 100000,
      .line = "number of unanswered messages at any time", .range = "<1..100>"},
@@ -318,11 +321,7 @@ const struct key keys[] = {
      .range = "-|4*never|<500..5000>ms"},
     {IN_RETRY, "attempts", KEY_COUNT, FIELD(scenario_producer, attempts_max), .min = 1, .zero = "unlimited",
      .fallback = "unlimited", .line = "limit of sends per message; 1: it is never sent again", .range = "8*-|<1..3>"},
-    {IN_RETRY, "backoff", KEY_RANGE, .offset = offsetof(struct scenario_producer, backoff_min_ns), .bytes = 16,
-     .min = 1,
-     .fallback = "100ms..5s", .line = "wait before reconnecting; doubles from the first value to the second",
-     .range = "-|2*<5..100>ms..<200..1000>ms"},
-
+    BACKOFF_KEYS(IN_RETRY, scenario_producer),
     {IN_CONSUMER, "client", KEY_OWN, .line = "defaults of a real client library, from 'crashq list profiles'; or none",
      .not_drawn = ONLY_DEFAULTS},
     {IN_CONSUMER, "count", KEY_COUNT, FIELD(scenario_consumer, count), .min = 1, .max = 10000, .fallback = "1",
@@ -346,8 +345,9 @@ const struct key keys[] = {
     {IN_CONSUMER, "double-ack", KEY_SHARE, FIELD(scenario_consumer, ack_again_ppm), .fallback = "0%",
      .line = "share of acknowledgements sent twice by mistake; the broker then closes the connection",
      .range = "12*-|<1..10>%"},
-    {IN_CONSUMER, "connect", KEY_OWN, .line = "node that the client tries first; then it tries the others in order",
-     .range = "-|2*<node>"},
+    ACCESS_KEYS(IN_CONSUMER, scenario_consumer),
+    TASK_KEYS,
+    BACKOFF_KEYS(IN_RECONNECT, scenario_consumer),
     {IN_CONSUMER, "weight", KEY_COUNT, FIELD(scenario_consumer, weight), .min = 1, .max = CONSUMER_WEIGHT_MAX,
      .fallback = "1", .line = "dispatch: weighted: share of the queue's messages, relative to the other consumers",
      .range = "-|<1..10>"},
@@ -484,6 +484,9 @@ const char *key_place_name(enum key_place place)
         [IN_CLOSED_LOOP] = "producers.NAME.closed-loop",
         [IN_RETRY] = "producers.NAME.retry",
         [IN_CONSUMER] = "consumers.NAME",
+        [IN_BATCH] = "producers.NAME.batch",
+        [IN_RECONNECT] = "consumers.NAME.retry",
+        [IN_BALANCER] = "cluster.balancer",
         [IN_DEDUPE] = "consumers.NAME.dedupe",
         [IN_REJECT] = "consumers.NAME.reject",
         [IN_FAULT] = "a fault",

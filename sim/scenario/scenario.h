@@ -73,6 +73,7 @@ struct scenario_access { /* how the clients of a group reach the nodes */
     uint8_t address_count;        /* 0: all nodes */
     bool balanced;                /* they connect through the load balancer */
     uint8_t wait;                 /* enum client_wait */
+    bool idle_timers;             /* heartbeat-timers: idle */
     bool has_detector;            /* `heartbeat-timeout` replaces the cluster's client detector */
     struct detector_config detector;
 };
@@ -146,6 +147,7 @@ struct scenario_consumer {
     uint32_t first_node;
     struct scenario_access access;
     uint8_t after_disconnect; /* enum after_disconnect */
+    bool closes_on_cancel;    /* after-cancel: reconnect */
     bool shares_thread;       /* heartbeats: shared */
 };
 
