@@ -12,7 +12,8 @@ array lanes[3] = ["faults", "publishing", "delivery"]
 names = wide("publishing")
 shares = wide("in time"); do for [i = 1:share_count] { shares = wide(share[i]) > shares ? wide(share[i]) : shares }
 left = names + 1.2 * em; right = shares + 1.0 * em; bottom = 3.0 * em
-line = 1.25 * em; group = 4.4 * line
+row_extra = 0.0; do for [i = 1:row_count] { row_extra = larger(row_extra, extra(row[i], width - left)) }
+line = 1.25 * em; group = 4.4 * line + row_extra
 top = legend_height + 0.2 * em
 height = top + group * row_count + bottom
 eval terminal
@@ -25,9 +26,9 @@ set yrange [group * row_count:0]
 unset ytics
 x_text = "time (s)"; eval x_title
 eval legend
-at(lane) = group * (int(lane) / 3) + line * (1.5 + int(lane) % 3)
+at(lane) = row_extra + group * (int(lane) / 3) + line * (1.5 + int(lane) % 3)
 do for [i = 1:row_count] {
-    set label 10 + i row[i] noenhanced at graph 0, first group * (i - 1) + 0.65 * line left
+    set label 10 + i wrapped(row[i], width - left) noenhanced at graph 0, first group * (i - 1) + 0.65 * line left
     do for [k = 0:2] {
         lane = 3 * (i - 1) + k
         set label 100 + lane lanes[k + 1] at graph 0, first at(lane) right offset char -0.8, 0

@@ -3,7 +3,7 @@
 #   $percentiles   row, share, latency, low, high
 
 eval measure_legend
-left = 4.0 * em; right = 1.6 * em; bottom = 3.0 * em
+left = 4.0 * em; right = 1.6 * em; bottom = 3.0 * em + extra(caption, width)
 top = legend_height + 1.9 * em
 height = top + 0.45 * width + bottom
 eval terminal

@@ -3,11 +3,13 @@
 #   panels, axis[], caption[], base
 #   $differences          difference low high significant, for each row of the first panel, then of the second ...
 
-names = 0.0; do for [i = 1:row_count] { names = wide(row[i]) > names ? wide(row[i]) : names }
-line = 1.35 * em
-left = names + 1.2 * em; right = 1.2 * em; above = 1.7 * em; below = 1.6 * em
+eval measure_rows
+line = 1.35 * em + row_extra
+eval measure_captions
+left = names + 1.2 * em; right = 1.2 * em; above = 1.7 * em + caption_extra; below = 1.6 * em
 panel = line * row_count + 0.3 * em
-top = 1.5 * em; height = top + panels * (above + panel + below)
+heading = "difference to ".base
+top = 1.5 * em + extra(heading, width); height = top + panels * (above + panel + below)
 eval terminal
 set grid xtics lc rgb grid lw 0.6 lt 1
 set border 1
@@ -17,14 +19,14 @@ set yrange [row_count + 0.6:0.4]
 unset ytics
 low(c) = valid(c + 1) ? column(c + 1) : column(c)
 high(c) = valid(c + 2) ? column(c + 2) : column(c)
-set label 2 "difference to ".base noenhanced at screen 0.5 * em / width, screen 1 - 0.9 * em / height left
+set label 2 wrapped(heading, width) noenhanced at screen 0.5 * em / width, screen 1 - 0.9 * em / height left
 do for [p = 1:panels] {
     ceiling = top + (p - 1) * (above + panel + below) + above
     set tmargin at screen 1 - ceiling / height
     set bmargin at screen 1 - (ceiling + panel) / height
     eval axis[p]
-    set label 1 caption[p] at screen left / width, screen 1 - (ceiling - 0.8 * em) / height left
-    do for [i = 1:row_count] { set label 10 + i row[i] noenhanced at graph 0, first i right offset char -0.8, 0 }
+    eval caption_label
+    do for [i = 1:row_count] { eval row_label }
     set arrow 1 from first to_x(0), graph 0 to first to_x(0), graph 1 nohead lc rgb frame lw 1 back
     first = (p - 1) * row_count
     plot $differences every ::first::first + row_count - 1 using (to_x($1)):($0 + 1):(to_x(low(1))):(to_x(high(1))) with xerrorbars pt 7 ps no_mark lw 1.2 lc rgb colours[1], \

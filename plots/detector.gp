@@ -4,7 +4,8 @@
 #   $points    index of the text to print (0: none), line, place, and the value with its interval of: mistakes, detection time
 
 eval measure_legend
-left = 4.6 * em; right = 3.4 * em; bottom = 3.0 * em
+right = 3.4 * em; do for [i = 1:value_count] { right = smaller(larger(right, wide(value[i])), 0.4 * width) }
+left = 4.6 * em; bottom = 3.0 * em
 top = legend_height + 1.9 * em
 height = top + 0.55 * width + bottom
 eval terminal
@@ -21,4 +22,4 @@ eval legend
 plot for [i = 1:lines] $points using ($2 == i ? to_x($4) : NaN):(to_y($7)) with lines lw 1.4 lc rgb colour(i), \
      for [i = 1:lines] $points using ($2 == i ? to_x($4) : NaN):(to_y($7)):(to_x(low(4))):(to_x(high(4))):(to_y(low(7))):(to_y(high(7))) with xyerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
      for [i = 1:lines] $points using ($2 == i ? to_x($4) : NaN):(to_y($7)) with points pt mark(i) ps 0.8 * size lc rgb colour(i), \
-     for [i = 1:lines] $points using ($2 == i ? to_x($4) : NaN):(to_y($7)):($1 > 0 ? value[int($1)] : "") with labels left offset 0.6, 0.5 tc rgb colour(i)
+     for [i = 1:lines] $points using ($2 == i ? to_x($4) : NaN):(to_y($7)):($1 > 0 ? literal(wrapped(value[int($1)], right)) : "") with labels left offset 0.6, 0.5 tc rgb colour(i)

@@ -5,10 +5,10 @@
 array entry[4] = ["detected", "elected", "first confirm", "in sync"]
 entry_count = 4
 eval measure_legend
-names = 0.0; do for [i = 1:row_count] { names = wide(row[i]) > names ? wide(row[i]) : names }
+eval measure_rows
 left = names + 1.2 * em; right = 1.2 * em; bottom = 3.0 * em
 top = legend_height + 0.2 * em
-height = top + 1.6 * em * row_count + bottom
+height = top + (1.6 * em + row_extra) * row_count + bottom
 eval terminal
 eval axis
 set grid xtics lc rgb grid lw 0.6 lt 1
@@ -19,6 +19,6 @@ set yrange [row_count + 0.5:0.5]
 unset ytics
 x_text = "time since the fault"; eval x_title
 eval legend
-do for [i = 1:row_count] { set label 10 + i row[i] noenhanced at graph 0, first i right offset char -0.8, 0 }
+do for [i = 1:row_count] { eval row_label }
 plot for [c = 3:5] $failovers using (to_x(column(c))):1:(to_x(column(c + 1)) - to_x(column(c))):(0) with vectors nohead lw 2 lc rgb pale, \
      for [c = 3:6] $failovers using (to_x(column(c))):1 with points pt mark(c - 2) ps size lc rgb colour(c - 2)

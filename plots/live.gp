@@ -5,9 +5,10 @@
 
 entry_count = 2
 array entry[2] = ["predicted", measured]
-names = 0.0; do for [i = 1:row_count] { names = wide(row[i]) > names ? wide(row[i]) : names }
-line = 1.8 * em
-left = names + 1.2 * em; right = 4.6 * em; above = 1.9 * em; below = 1.6 * em
+eval measure_rows
+line = 1.8 * em + row_extra
+eval measure_captions
+left = names + 1.2 * em; right = 4.6 * em; above = 1.9 * em + caption_extra; below = 1.6 * em
 if (given_width == 0 && width < left + right + 20 * em) { width = left + right + 20 * em }
 eval measure_legend
 height = legend_height + caption_count * (above + below) + line * row_count
@@ -25,10 +26,10 @@ do for [p = 1:caption_count] {
     set bmargin at screen 1 - (ceiling + (last[p] - before) * line) / height
     set yrange [last[p] + 0.5:before + 0.5]
     eval axis[p]
-    set label 1 caption[p] at screen left / width, screen 1 - (ceiling - 0.8 * em) / height left
+    eval caption_label
     do for [i = before + 1:last[p]] {
         agrees = word($pairs[i], 9) + 0
-        set label row[i] noenhanced at graph 0, first i right offset char -0.8, 0
+        eval row_label
         set label (agrees ? "agrees" : "differs") at graph 1, first i left offset char 1, 0 tc rgb (agrees ? colours[8] : "black")
     }
     plot for [s = 1:2] $pairs using ($1 == p ? to_x(column(3 * s)) : NaN):($2 + 0.36 * (s - 1.5)):(to_x(column(3 * s + 1))):(to_x(column(3 * s + 2))) \

@@ -4,9 +4,10 @@
 #   $runs      panel row seed value
 #   $centres   panel row and the mean or median with its interval
 
-names = 0.0; do for [i = 1:row_count] { names = wide(row[i]) > names ? wide(row[i]) : names }
-line = 2.0 * em
-left = names + 1.2 * em; right = 1.2 * em; above = 1.7 * em; below = 1.6 * em
+eval measure_rows
+line = 2.0 * em + row_extra
+eval measure_captions
+left = names + 1.2 * em; right = 1.2 * em; above = 1.7 * em + caption_extra; below = 1.6 * em
 panel = line * row_count + 0.3 * em
 height = panels * (above + panel + below)
 eval terminal
@@ -23,8 +24,8 @@ do for [p = 1:panels] {
     set tmargin at screen 1 - ceiling / height
     set bmargin at screen 1 - (ceiling + panel) / height
     eval axis[p]
-    set label 1 caption[p] at screen left / width, screen 1 - (ceiling - 0.8 * em) / height left
-    do for [i = 1:row_count] { set label 10 + i row[i] noenhanced at graph 0, first i right offset char -0.8, 0 }
+    eval caption_label
+    do for [i = 1:row_count] { eval row_label }
     plot $runs using ($1 == p ? to_x($4) : NaN):($2 + spread($3)) with points pt 7 ps dot * size lc rgb colours[5], \
          $centres using ($1 == p ? to_x($3) : NaN):2:(to_x($4)):(to_x($5)) with xerrorbars pt 7 ps no_mark lw 1.5 lc rgb "black", \
          $centres using ($1 == p ? to_x($3) : NaN):2 with points pt 13 ps size lc rgb "black"

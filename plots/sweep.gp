@@ -1,36 +1,72 @@
-# Measures over a varied parameter: one panel for each measure, one line for each combination of the other parameters.
+# Measures, or their paired differences, over a varied parameter. Each measure has a panel for each facet, and all of them share their axes.
 #   entry[], lines                 names and number of the lines
-#   along, places, place_min, place_max     the parameter, and commands for the ticks at its values
-#   panels, axis[], caption[]
-#   $points                        panel line place value low high
+#   along, value[], place[], place_min, place_max, numeric     the parameter on the x axis
+#   facets, heading[], row_length  each facet has as many headings; a row of the grid has row_length facets if they fit
+#   panels, axis[], caption[]      the measures
+#   $points                        panel line place value low high filled
 
 eval measure_legend
-panel = 0.28 * width
-left = 3.8 * em; right = 0.8 * em; bottom = 3.0 * em; above = 1.6 * em; gap = 0.7 * em
+eval measure_captions
+left = 4.4 * em; right = 0.8 * em; gap = 1.0 * em
+fitting = larger(1, int((width - left - right + gap) / (7.5 * em + gap)))
+across = facets <= smaller(fitting, 4) ? facets : ceil(1.0 * row_length / ceil(1.0 * row_length / fitting))
+down = ceil(1.0 * facets / across)
+span = (width - left - right - (across - 1) * gap) / across
+panel = facets == 1 ? (panels == 1 ? 0.42 : 0.28) * width : larger(6.5 * em, smaller(0.6 * span, 10 * em))
+
+each = heading_count / facets
+heading_line = 1.2 * em; do for [i = 1:heading_count] { heading_line = larger(heading_line, 1.2 * em + extra(heading[i], span + gap)) }
+headings = each * heading_line + (each > 0 ? 0.3 * em : 0)
+
+# A value has a text if it fits beside the earlier ones. Names are wrapped to their share of the axis.
+slot = numeric ? span : larger(span / value_count, 3 * em)
+half(i) = 0.5 * smaller(wide(value[i]), slot)
+centre(i) = larger(half(i) - 0.4 * gap, smaller(span * (place[i] - place_min) / (place_max - place_min), span + 0.4 * gap - half(i)))
+array named[value_count]; values = 1.6 * em
+do for [i = 1:value_count] {
+    named[i] = 1
+    do for [k = 1:i - 1] { if (named[k] && abs(centre(i) - centre(k)) < half(i) + half(k) - 0.01) { named[i] = 0 } }
+    values = larger(values, 1.6 * em + named[i] * extra(value[i], slot))
+}
+
+above = 1.6 * em + caption_extra; storey = headings + panel + 0.7 * em
+block = above + down * storey + (facets > 1 ? values : 0)
 top = legend_height + 0.3 * em
-height = top + panels * (above + panel) + (panels - 1) * gap + bottom
+height = top + panels * block + (facets > 1 ? 0 : values) + 0.9 * em + extra(along, width)
 eval terminal
 low(c) = valid(c + 1) ? column(c + 1) : column(c)
 high(c) = valid(c + 2) ? column(c + 2) : column(c)
-beside(i) = 0.012 * (i - 0.5 * (lines + 1)) * (place_max - place_min) # so that intervals do not hide each other
+beside(i) = smaller(0.25 * em / span, 0.12 / lines) * (i - 0.5 * (lines + 1)) * (place_max - place_min) # so that intervals do not hide each other
+own(i) = column(1) == (p - 1) * facets + f + 1 && column(2) == i ? column(3) + beside(i) : NaN
 set grid lc rgb grid lw 0.6 lt 1
 set multiplot
-set lmargin at screen left / width; set rmargin at screen 1 - right / width
 set xrange [place_min:place_max]
+set xtics ("" place[1]); do for [i = 2:value_count] { set xtics add ("" place[i]) }
 eval legend
+x_text = along; eval x_title
 do for [p = 1:panels] {
-    ceiling = top + p * above + (p - 1) * (panel + gap)
-    set tmargin at screen 1 - ceiling / height
-    set bmargin at screen 1 - (ceiling + panel) / height
-    tick_x(text) = p < panels ? "" : text
-    eval places
-    eval axis[p]
-    set label 1 caption[p] at screen left / width, screen 1 - (ceiling - 0.75 * em) / height left
-    if (p == panels) { x_text = along; eval x_title }
-    plot for [i = 1:lines] $points using ($1 == p && $2 == i ? $3 + beside(i) : NaN):(to_y($4)) with lines lw 1.4 lc rgb colour(i), \
-         for [i = 1:lines] $points using ($1 == p && $2 == i ? $3 + beside(i) : NaN):(to_y($4)):($3 + beside(i)):($3 + beside(i)):(to_y(low(4))):(to_y(high(4))) \
-             with xyerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
-         for [i = 1:lines] $points using ($1 == p && $2 == i ? $3 + beside(i) : NaN):(to_y($4)) with points pt mark(i) ps 0.8 * size lc rgb colour(i)
-    unset label
+    ceiling = top + (p - 1) * block + above
+    eval caption_label
+    do for [f = 0:facets - 1] {
+        west = left + (f % across) * (span + gap); north = ceiling + (f / across) * storey + headings
+        set lmargin at screen west / width; set rmargin at screen (west + span) / width
+        set tmargin at screen 1 - north / height; set bmargin at screen 1 - (north + panel) / height
+        tick_y(text) = f % across > 0 ? "" : text
+        eval axis[p]
+        do for [i = 1:each] {
+            set label wrapped(heading[f * each + i], span + gap) center tc rgb frame \
+                at graph 0.5, screen 1 - (north - headings + (i - 1) * heading_line + 0.7 * em) / height
+        }
+        do for [i = 1:value_count] {
+            if (named[i] && f + across >= facets && (facets > 1 || p == panels)) {
+                set label wrapped(value[i], slot) center at screen (west + centre(i)) / width, screen 1 - (north + panel + em) / height
+            }
+        }
+        plot for [i = 1:lines] $points using (own(i)):(to_y($4)) with lines lw 1.4 lc rgb colour(i), \
+             for [i = 1:lines] $points using (own(i)):(to_y($4)):(to_y(low(4))):(to_y(high(4))) with yerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
+             for [i = 1:lines] $points using (own(i)):(to_y($4)) with points pt mark(i) ps 0.8 * size lc rgb colour(i), \
+             for [i = 1:lines] $points using ($7 == 0 ? own(i) : NaN):(to_y($4)) with points pt mark(i) ps 0.45 * size lc rgb "white"
+        unset label
+    }
 }
 unset multiplot

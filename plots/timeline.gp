@@ -6,7 +6,7 @@
 #   $faults  one data set per column: "name" begin end line, and 1 where the name ends at `begin`
 
 offered = "#999999"; confirmed = colours[1]; tail = colours[2]; waiting = "#007A5A"; shade = "#C8E69F00"; edge = "#B07800"
-em = timeline_em
+em = timeline_em; leading = 1.5 * em
 left = 6.8 * em; right = 1.3 * em; gap = 1.7 * em
 width = left + panel * columns + gap * (columns - 1) + right
 high = given_width > 0 ? 7.5 * em : 9.8 * em
@@ -22,11 +22,13 @@ while (strlen(rest) > 0 && title_lines < 20) {
     line[title_lines] = rest[1:cut]
     rest = rest[cut + 1:*]
 }
-head = 1.4 * em * title_lines + (columns > 1 ? 1.6 * em : 0) + 1.9 * em
+name_extra = 0.0; do for [c = 1:columns] { name_extra = larger(name_extra, extra(names[c], panel + gap)) }
+head = 1.4 * em * title_lines + (columns > 1 ? 1.6 * em + name_extra : 0) + 1.9 * em
 height = head + 3 * high + 2 * between + bottom
 eval terminal
 set grid ytics lc rgb grid lw 0.6 lt 1
 set xrange [0:time_max]
+name_x(name, begin) = larger(0, smaller(begin, time_max * (1 - wide(name) / panel))) # a long name begins before its fault
 set style fill solid noborder
 array labels[3] = ["messages/s", "latency", "messages"]
 array keys[6] = ["offered", "confirmed", "confirm p99", "p50", "waiting in queues", ""] # two for each panel
@@ -55,7 +57,7 @@ do for [c = 1:columns] {
                 key_x = key_x + 2.6 * em + wide(keys[k])
             }
         } else { set format y "" }
-        if (r == 1 && columns > 1) { set label names[c] at graph 0.5, screen ceiling + 2.5 * em / height center noenhanced }
+        if (r == 1 && columns > 1) { set label wrapped(names[c], panel + gap) at graph 0.5, screen ceiling + (2.5 * em + name_extra) / height center noenhanced }
         if (r == 1 && c == 1) { do for [i = 1:title_lines] { set label line[i] at screen 0.5, screen 1.0 - (1.4 * i - 0.4) * em / height center noenhanced } }
         if (r == 3) { set format x "%g"; x_text = "time (s)"; eval x_title }
         if (r == 1) {
@@ -68,7 +70,7 @@ do for [c = 1:columns] {
                  $rows index c - 1 using 1:($3 > rate_max ? rate_max : $3) with steps lc rgb confirmed lw 1.6, \
                  $peaks index c - 1 using 1:(rate_max) with points pt 9 ps 0.8 * size lc rgb confirmed, \
                  $peaks index c - 1 using 1:(rate_max):(sprintf("%.0f", $2)) with labels left offset 0.6, 0 tc rgb confirmed, \
-                 $faults index c - 1 using ($5 == 0 ? $2 : NaN):(name_y($4)):1 with labels left offset 0.3, 0 tc rgb "#5A3E00" noenhanced, \
+                 $faults index c - 1 using ($5 == 0 ? name_x(strcol(1), $2) : NaN):(name_y($4)):(literal(wrapped(strcol(1), panel))) with labels left offset 0.3, 0 tc rgb "#5A3E00" noenhanced, \
                  $faults index c - 1 using ($5 == 1 ? $2 : NaN):(name_y($4)):1 with labels right offset -0.3, 0 tc rgb "#5A3E00" noenhanced
         }
         if (r == 2) {

@@ -5,7 +5,8 @@
 
 eval measure_legend
 panel = 0.28 * width
-left = 3.6 * em; right = 0.8 * em; bottom = 3.0 * em; above = 1.6 * em; gap = 0.7 * em
+eval measure_captions
+left = 3.6 * em; right = 0.8 * em; bottom = 3.0 * em + extra(caption[1], width); above = 1.6 * em + caption_extra; gap = 0.7 * em
 top = legend_height + 0.3 * em
 height = top + 2 * (above + panel) + gap + bottom
 eval terminal
@@ -24,7 +25,7 @@ do for [r = 1:2] {
     tick_x(text) = r == 1 ? "" : text
     eval axis[1]
     eval axis[r + 1]
-    set label 1 caption[r + 1] at screen left / width, screen 1 - (ceiling - 0.75 * em) / height left
+    p = r + 1; eval caption_label
     if (r == 2) { x_text = caption[1]; eval x_title }
     c = 3 * r + 2
     plot $points using ($1 == 0 ? to_x($2) : NaN):(to_y(column(c))) with points pt 7 ps 0.6 * size lc rgb pale, \

@@ -4,5 +4,6 @@
 
 #include "analysis/figure/figure.h"
 #include "analysis/figure/figure_files.h"
+#include "analysis/figure/figure_timeline.h"
 
 #endif

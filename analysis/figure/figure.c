@@ -8,7 +8,7 @@ const struct figure_kind figure_kinds[] = {
      figure_tradeoff, false},
     {"compare", "differences to the first variant, seed by seed, with their intervals", figure_compare, false},
     {"seeds", "distribution of measures over the seeds", figure_seeds, false},
-    {"sweep", "measures over one or two parameters that 'vary' lists", figure_sweep, false},
+    {"sweep", "measures over the parameters that 'vary' lists", figure_sweep, false},
     {"detector", "detection time against mistakes, while a timeout varies", figure_detector, false},
     {"failover", "time from a fault until detection, election, first confirm and recovery", figure_failover, true},
     {"availability", "outages over time, in the colour of the fault that caused them", figure_availability, true},
@@ -41,4 +41,16 @@ const struct figure_kind *figure_kind_fitting(const struct results *results)
     if (results->comparisons->len == 1 && results->variants->len > 1)
         return figure_kind_find("compare");
     return figure_kind_find(results_seeds(results) > 1 ? "seeds" : "timeline");
+}
+
+void figure_refuse(const struct drawing *drawing, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *reason = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    if (drawing->refusal != NULL)
+        g_string_assign(drawing->refusal, reason);
+    else
+        cli_say(stderr, "crashq: %s\n", reason);
 }

@@ -16,7 +16,13 @@ struct drawing {
     GString *script; /* for gnuplot: variables and data blocks */
     GString *table;  /* the numbers as CSV */
     GString *caption;
+    const char *along, *panels, *against; /* of a sweep, as on the command line; NULL: the default */
+    const char *layout;                   /* set by a kind that uses the file of another one in plots/ */
+    bool coarse;                          /* a timeline keeps only the windows that a screen can tell apart */
+    GString *refusal;                     /* receives the text of figure_refuse(); NULL: it is printed */
 };
+/* Tells why this kind of figure cannot show the results. */
+void figure_refuse(const struct drawing *drawing, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
 struct figure_kind {
     const char *name; /* also of the file in plots/ */
@@ -37,6 +43,7 @@ int figure_seeds(struct drawing *drawing, const struct results *results);
 int figure_failover(struct drawing *drawing, const struct results *results);
 int figure_availability(struct drawing *drawing, const struct results *results);
 int figure_sweep(struct drawing *drawing, const struct results *results);
+int figure_sweep_differences(struct drawing *drawing, const struct results *results);
 int figure_detector(struct drawing *drawing, const struct results *results);
 int figure_live(struct drawing *drawing, const struct results *results);
 int figure_latency(struct drawing *drawing, const struct results *results);
@@ -84,6 +91,5 @@ void script_axis(GString *script, char letter, const struct axis *axis);
 double axis_place(const struct axis *axis, double value);
 /* Such as "lost messages" or "confirm latency, median (ms)". Free it with g_free(). */
 char *measure_title(const char *path, const struct axis *axis);
-enum measure_unit measure_unit_at(const char *path);
 
 #endif

@@ -10,12 +10,12 @@
 /* The rows that fit on a page. */
 enum { FAILOVERS_MAX = 50, LANES_MAX = 14 };
 
-static int rows_check(const GPtrArray *rows, guint most)
+static int rows_check(const struct drawing *drawing, const GPtrArray *rows, guint most)
 {
     if (rows->len <= most)
         return EXIT_HELD;
-    fprintf(stderr, "crashq: the figure would have %u rows, but %u fit on a page: choose variants with --only a,b\n",
-            rows->len, most);
+    figure_refuse(drawing, "the figure would have %u rows, but %u fit on a page: choose variants with --only a,b",
+                  rows->len, most);
     return EXIT_USAGE;
 }
 
@@ -61,15 +61,15 @@ int figure_failover(struct drawing *drawing, const struct results *results)
         failovers_write(drawing, results->variants->pdata[i], results->variants->len > 1, rows, &axis);
     table_end(drawing);
     if (!axis.values) {
-        fprintf(stderr, "crashq: the results have no failover: no fault stopped the leader of a queue with "
-                        "'replication: passive'\n");
+        figure_refuse(drawing, "the results have no failover: no fault stopped the leader of a queue with "
+                      "'replication: passive'");
         return EXIT_USAGE;
     }
     script_strings(drawing->script, "row", rows);
     g_string_append(drawing->script, "axis = ");
     script_axis(drawing->script, 'x', &axis);
     g_string_append(drawing->caption, "Time since the fault that stopped the leader.");
-    return rows_check(rows, FAILOVERS_MAX);
+    return rows_check(drawing, rows, FAILOVERS_MAX);
 }
 
 /* ---- availability ---- */
@@ -162,5 +162,5 @@ int figure_availability(struct drawing *drawing, const struct results *results)
     g_string_append(
         drawing->caption,
         "Faults, and outages in the colour of their cause. Right: requests that succeeded within the deadline.");
-    return status == EXIT_HELD ? rows_check(names, LANES_MAX) : status;
+    return status == EXIT_HELD ? rows_check(drawing, names, LANES_MAX) : status;
 }

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "sim/cli/door.h"
+#include "sim/scenario/text_file.h"
 
 /* In these two functions, errno tells the reason of a failure. */
 static bool write_all(int to, const char *bytes, size_t size)
@@ -114,4 +115,52 @@ bool figure_files_write(const struct figure_file *files, size_t count)
             unlink(unfinished->pdata[i]);
     }
     return good;
+}
+
+char *figure_template(const char *name)
+{
+    g_autofree char *relative = g_build_filename("plots", name, NULL), *path = shipped_path(relative);
+    g_autoptr(GError) error = NULL;
+    char *text = NULL;
+    if (path != NULL && !g_file_get_contents(path, &text, NULL, &error))
+        cli_say(stderr, "crashq: %s\n", error->message);
+    return text;
+}
+
+char *figure_script_whole(const struct drawing *drawing, const struct figure_kind *kind, const char *format,
+                          const char *file)
+{
+    g_autofree char *name = g_strconcat(drawing->layout != NULL ? drawing->layout : kind->name, ".gp", NULL);
+    g_autofree char *style = figure_template("style.gp"), *template = style != NULL ? figure_template(name) : NULL;
+    if (template == NULL)
+        return NULL;
+    GString *script = g_string_new("figure = ");
+    /* For gnuplot, "|name" is a command and "~/name" is in the home directory. */
+    g_autofree char *output = g_strconcat(file[0] == '|' || file[0] == '~' ? "./" : "", file, NULL);
+    script_quote(script, output);
+    g_string_append_printf(script, "\nkind = \"%s\"\nwidth = ", format);
+    script_number(script, drawing->size.width_px);
+    g_string_append(script, "\nem = ");
+    script_number(script, drawing->size.font_px);
+    g_string_append_printf(script, "\n%s\n%s\n%s", drawing->script->str, style, template);
+    return g_string_free(script, FALSE);
+}
+
+bool figure_file_is_of_result(const char *path)
+{
+    g_autofree char *directory = g_path_get_dirname(path), *name = g_path_get_basename(path);
+    g_autofree char *result = g_build_filename(directory, "result.json", NULL);
+    static const char *const files[] = {"timeline.csv",  "faults.csv", "runs.csv",      "result.json",
+                                        "scenario.yaml", "repro.yaml", "measured.json", NULL};
+    return g_strv_contains(files, name) && g_file_test(result, G_FILE_TEST_EXISTS);
+}
+
+bool figure_directory_exists(const char *file)
+{
+    g_autofree char *directory = g_path_get_dirname(file);
+    if (g_file_test(directory, G_FILE_TEST_IS_DIR))
+        return true;
+    g_autofree char *quoted = text_shell_quoted(directory);
+    cli_say(stderr, "crashq: the directory %s does not exist. Create it: mkdir -p %s\n", directory, quoted);
+    return false;
 }

@@ -41,21 +41,21 @@ int figure_latency(struct drawing *drawing, const struct results *results)
     struct axis axis = {.unit = MEASURE_SECONDS};
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     if (results->variants->len > VARIANTS_MAX) {
-        fprintf(stderr,
-                "crashq: the results have %u variants, but a figure of latencies shows 1 to %d: choose them with "
-                "--only a,b\n",
-                results->variants->len, VARIANTS_MAX);
+        figure_refuse(drawing,
+                      "the results have %u variants, but a figure of latencies shows 1 to %d: choose them with "
+                      "--only a,b",
+                      results->variants->len, VARIANTS_MAX);
         return EXIT_USAGE;
     }
     table_begin(drawing, "percentiles", "variant,share,latency,low,high");
     for (guint i = 0; i < results->variants->len; i++) {
         latency_write(drawing, results->variants->pdata[i], i, kind, &axis);
-        g_ptr_array_add(names, ((struct result_variant *)results->variants->pdata[i])->name);
+        g_ptr_array_add(names, ((struct result_variant *)results->variants->pdata[i])->label);
     }
     table_end(drawing);
     if (!axis.values) {
-        cli_say(stderr, "crashq: the results have no percentiles of %s. Latencies are, for example, --measure %s\n",
-                kind, "confirm.p99 or --measure delivery.p99");
+        figure_refuse(drawing, "the results have no percentiles of %s. Latencies are, for example, --measure %s",
+                      kind, "confirm.p99 or --measure delivery.p99");
         return EXIT_USAGE;
     }
     script_strings(drawing->script, "entry", names);

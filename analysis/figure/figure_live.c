@@ -45,7 +45,7 @@ int figure_live(struct drawing *drawing, const struct results *results)
     const char *broker = values != NULL ? json_value_at(values, "live.broker") : NULL;
     const char *version = broker != NULL ? json_value_at(values, "live.version") : NULL;
     if (version == NULL) {
-        fprintf(stderr, "crashq: a figure of the kind live shows one result of 'crashq live'\n");
+        figure_refuse(drawing, "a figure of the kind live shows one result of 'crashq live'");
         return EXIT_USAGE;
     }
     g_autoptr(GPtrArray) rows = g_ptr_array_new(), captions = g_ptr_array_new_with_free_func(g_free);
@@ -65,10 +65,10 @@ int figure_live(struct drawing *drawing, const struct results *results)
     }
     table_end(drawing);
     if (captions->len == 0 || rows->len > ROWS_MAX) {
-        fprintf(stderr,
-                "crashq: the result has %u compared values above 0, and a figure shows 1 to %d. Choose with --measure, "
-                "or try --kind timeline\n",
-                rows->len, ROWS_MAX);
+        figure_refuse(drawing,
+                      "the result has %u compared values above 0, and a figure shows 1 to %d. Choose with --measure, "
+                      "or try --kind timeline",
+                      rows->len, ROWS_MAX);
         return EXIT_USAGE;
     }
     g_autofree char *measured = g_strdup_printf("measured on %s %s", broker, version);

@@ -16,9 +16,9 @@ static const struct result_variant *variant_at(const struct results *results, gu
     return results->variants->pdata[index];
 }
 
-static int not_measured(const char *path)
+static int not_measured(const struct drawing *drawing, const char *path)
 {
-    cli_say(stderr, "crashq: the results have no values of %s\n", path);
+    figure_refuse(drawing, "the results have no values of %s", path);
     return EXIT_USAGE;
 }
 
@@ -64,7 +64,7 @@ static void trades_legend(struct drawing *drawing, const struct results *results
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < results->variants->len; i++)
         if (trades[i].style > 0)
-            g_ptr_array_add(names, g_strdup(variant_at(results, i)->name));
+            g_ptr_array_add(names, g_strdup(variant_at(results, i)->label));
     if (styles < results->variants->len)
         g_ptr_array_add(names, g_strdup_printf("%u others", results->variants->len - styles));
     script_strings(drawing->script, "entry", names);
@@ -76,8 +76,8 @@ int figure_tradeoff(struct drawing *drawing, const struct results *results)
     const char *const *paths = drawing->measures != NULL ? (const char *const *)drawing->measures : trade_paths;
     guint count = results->variants->len;
     if (g_strv_length((char **)(guintptr)paths) != TRADES) {
-        cli_say(stderr, "crashq: a figure of the kind tradeoff shows three measures: --measure %s,%s,%s\n",
-                trade_paths[0], trade_paths[1], trade_paths[2]);
+        figure_refuse(drawing, "a figure of the kind tradeoff shows three measures: --measure %s,%s,%s",
+                      trade_paths[0], trade_paths[1], trade_paths[2]);
         return EXIT_USAGE;
     }
     g_autofree struct trade *trades = g_new0(struct trade, count + 1);
@@ -90,7 +90,7 @@ int figure_tradeoff(struct drawing *drawing, const struct results *results)
             axis_interval(&axes[i], &trades[variant].values[i]);
         }
         if (!axes[i].values)
-            return not_measured(paths[i]);
+            return not_measured(drawing, paths[i]);
     }
     trades_legend(drawing, results, trades, trades_style(trades, count));
     g_autoptr(GString) head = g_string_new("variant");
@@ -139,12 +139,12 @@ static void panel_axis(struct drawing *drawing, guint panel, const char *path, c
 }
 
 /* The number of panels that fit on a page. 0: an error was printed. */
-static guint panels_fitting(guint rows, guint wanted)
+static guint panels_fitting(const struct drawing *drawing, guint rows, guint wanted)
 {
     if (rows > ROWS_MAX) {
-        fprintf(stderr,
-                "crashq: the figure would have %u rows, but %d fit on a page: choose variants with --only a,b\n", rows,
-                ROWS_MAX);
+        figure_refuse(drawing,
+                      "the figure would have %u rows, but %d fit on a page: choose variants with --only a,b", rows,
+                      ROWS_MAX);
         return 0;
     }
     return MAX(1, MIN(wanted, ROWS_MAX / MAX(rows, 1)));
@@ -227,7 +227,7 @@ static int compare_panel(struct drawing *drawing, GHashTable *comparison, const 
 {
     struct axis axis = differences_axis(comparison, path, names);
     if (!axis.values)
-        return not_measured(path);
+        return not_measured(drawing, path);
     for (guint i = 0; i < names->len; i++) {
         struct difference difference = difference_find(comparison, path, names->pdata[i]);
         table_text(drawing, path);
@@ -242,8 +242,10 @@ static int compare_panel(struct drawing *drawing, GHashTable *comparison, const 
 
 int figure_compare(struct drawing *drawing, const struct results *results)
 {
+    if (results->varied != NULL)
+        return figure_sweep_differences(drawing, results);
     if (results->comparisons->len != 1) {
-        fprintf(stderr, "crashq: a figure of the kind compare shows one result of 'crashq compare'\n");
+        figure_refuse(drawing, "a figure of the kind compare shows one result of 'crashq compare'");
         return EXIT_USAGE;
     }
     GHashTable *comparison = results->comparisons->pdata[0];
@@ -253,11 +255,11 @@ int figure_compare(struct drawing *drawing, const struct results *results)
         if (g_strcmp0(variant_at(results, i)->name, base) != 0)
             g_ptr_array_add(names, variant_at(results, i)->name);
     if (base == NULL || names->len == 0) {
-        cli_say(stderr, "crashq: there is no other variant to compare with %s\n", base != NULL ? base : "the first");
+        figure_refuse(drawing, "there is no other variant to compare with %s", base != NULL ? base : "the first");
         return EXIT_USAGE;
     }
     g_autoptr(GPtrArray) paths = compare_choose(drawing, comparison, names);
-    guint panels = panels_fitting(names->len, paths->len);
+    guint panels = panels_fitting(drawing, names->len, paths->len);
     if (panels == 0)
         return EXIT_USAGE;
     panels_begin(drawing, panels, names);
@@ -355,15 +357,15 @@ int figure_seeds(struct drawing *drawing, const struct results *results)
     g_autoptr(GPtrArray) paths = seeds_choose(drawing, results);
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     for (guint i = 0; i < results->variants->len; i++)
-        g_ptr_array_add(names, variant_at(results, i)->name);
-    guint panels = panels_fitting(names->len, paths->len);
+        g_ptr_array_add(names, variant_at(results, i)->label);
+    guint panels = panels_fitting(drawing, names->len, paths->len);
     if (panels == 0)
         return EXIT_USAGE;
     panels_begin(drawing, panels, names);
     for (guint i = 0; i < panels; i++) {
         struct axis axis = seeds_axis(results, paths->pdata[i]);
         if (!axis.values)
-            return not_measured(paths->pdata[i]);
+            return not_measured(drawing, paths->pdata[i]);
         panel_axis(drawing, i, paths->pdata[i], &axis);
     }
     g_string_append_printf(drawing->script, "seeds = %zu\n", results_seeds(results));

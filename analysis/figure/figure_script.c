@@ -268,54 +268,10 @@ void script_axis(GString *script, char letter, const struct axis *axis)
 
 /* ---- measures ---- */
 
-static const char *const titles[][2] = {
-    {"messages.lost", "lost messages"},
-    {"messages.missing", "missing messages"},
-    {"messages.duplicated", "messages processed twice"},
-    {"availability.publish.requests", "publishes confirmed in time"},
-    {"availability.delivery.requests", "messages delivered in time"},
-    {"availability.publish.max_outage", "longest outage of publishing"},
-    {"availability.delivery.max_outage", "longest outage of delivery"},
-    {"availability.publish.max_gap", "longest gap between confirms"},
-    {"availability.delivery.max_gap", "longest gap between deliveries"},
-    {"availability.publish.connections_lost", "connections lost by producers"},
-    {"availability.delivery.connections_lost", "connections lost by consumers"},
-    {"messages.rejected", "rejected messages"},
-    {"cost.frames_per_message", "frames per message"},
-    {"cost.heartbeat_share", "share of frames that are heartbeats"},
-    {"detector.mistakes", "mistakes of the failure detectors"},
-    {"detector.detection_time.mean", "mean detection time"},
-};
-
-enum measure_unit measure_unit_at(const char *path)
-{
-    const struct measure_row *row = NULL;
-    g_autofree char *problem = NULL, *full = measure_find(path, &row, &problem);
-    return full != NULL && row != NULL ? row->unit : MEASURE_NUMBER;
-}
-
-/* latency.confirm.p99: "confirm latency, p99" */
-static char *latency_title(const char *path)
-{
-    g_auto(GStrv) parts = g_strsplit(path, ".", -1);
-    guint count = g_strv_length(parts);
-    if (count < 2 || count > 3 || strcmp(parts[0], "latency") != 0)
-        return g_strdup(path);
-    g_strdelimit(parts[1], "_", ' ');
-    if (count == 2)
-        return g_strdup_printf("%s latency", parts[1]);
-    return g_strdup_printf("%s latency, %s", parts[1], strcmp(parts[2], "p50") == 0 ? "median" : parts[2]);
-}
-
 char *measure_title(const char *path, const struct axis *axis)
 {
-    g_autofree char *title = latency_title(path);
+    g_autofree char *title = measure_name(path);
     struct scale scale = scale_of(axis->unit, axis_reach(axis));
-    for (size_t i = 0; i < G_N_ELEMENTS(titles); i++)
-        if (strcmp(titles[i][0], path) == 0) {
-            g_free(title);
-            title = g_strdup(titles[i][1]);
-        }
     if (axis_is_logarithmic(axis) || scale.name[0] == '\0')
         return g_steal_pointer(&title);
     return g_strdup_printf("%s (%s)", title, scale.name);

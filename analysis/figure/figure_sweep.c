@@ -1,12 +1,13 @@
-/* Figures of sweeps: measures over a varied parameter, with a line for each combination of the others. */
+/* Figures of sweeps: measures over a varied parameter, or their paired differences. swept.h arranges them. */
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/figure/figure.h"
+#include "analysis/comparison.h"
+#include "analysis/figure/swept.h"
 #include "sim/cli/door.h"
 
-#define LINES_MAX 8
+#define PANELS_OF_PAGE 12
 #define PANELS_MAX 3
 
 static const char *const sweep_paths[] = {"messages.lost",
@@ -18,205 +19,76 @@ static const char *const sweep_paths[] = {"messages.lost",
                                           "cost.frames_per_message",
                                           NULL};
 
-struct swept_point {
-    const struct result_variant *variant;
-    guint line;   /* index of `lines` */
-    double place; /* on the x axis */
-};
-
-struct swept {
-    const struct results *results;
-    guint along;       /* the parameter on the x axis: an index of results->varied */
-    bool numeric;      /* all its values are numbers; otherwise they have equal distances */
-    GPtrArray *values; /* char*: its values as written */
-    GArray *places;    /* double: their positions */
-    GPtrArray *lines;  /* char*: the combinations of the other parameters */
-    GArray *points;    /* struct swept_point: line by line, from left to right */
-};
-
 static const struct swept_point *point_at(const struct swept *swept, guint index)
 {
     return &g_array_index(swept->points, struct swept_point, index);
 }
 
-static guint text_index(GPtrArray *texts, const char *text)
-{
-    guint index;
-    if (g_ptr_array_find_with_equal_func(texts, text, g_str_equal, &index))
-        return index;
-    g_ptr_array_add(texts, g_strdup(text));
-    return texts->len - 1;
-}
-
-/* The number of different values of a parameter. */
-static guint values_count(const struct results *results, guint parameter, bool *ret_numeric)
-{
-    g_autoptr(GHashTable) values = g_hash_table_new(g_str_hash, g_str_equal);
-    *ret_numeric = true;
-    for (guint i = 0; i < results->variants->len; i++) {
-        const char *number = ((const struct result_variant *)results->variants->pdata[i])->numbers[parameter];
-        char *end;
-        double value = g_ascii_strtod(number, &end);
-        *ret_numeric = *ret_numeric && end != number && *end == '\0' && isfinite(value);
-        g_hash_table_add(values, (char *)(guintptr)number);
-    }
-    return g_hash_table_size(values);
-}
-
-/* The x axis shows the parameter with the most values; numbers come before names. */
-static void swept_choose(struct swept *swept)
-{
-    guint best = 0;
-    for (guint i = 0; swept->results->varied[i] != NULL; i++) {
-        bool numeric;
-        guint count = values_count(swept->results, i, &numeric), rank = count + (numeric && count > 1 ? 1000000 : 0);
-        if (rank <= best)
-            continue;
-        best = rank;
-        swept->along = i;
-        swept->numeric = numeric;
-    }
-}
-
-/* The values of the other parameters, without those that are the same everywhere. */
-static char *point_line(const struct swept *swept, const struct result_variant *point)
-{
-    g_autoptr(GString) text = g_string_new(NULL);
-    for (guint i = 0; swept->results->varied[i] != NULL; i++) {
-        bool numeric;
-        if (i != swept->along && values_count(swept->results, i, &numeric) > 1)
-            g_string_append_printf(text, "%s%s", text->len > 0 ? ", " : "", point->texts[i]);
-    }
-    return g_strdup(text->str);
-}
-
-/* The position of each value. Numbers keep their distances, on a logarithmic axis if they differ much. */
-static void swept_place(struct swept *swept)
-{
-    double least = INFINITY, most = 0;
-    for (guint i = 0; i < swept->results->variants->len; i++) {
-        const struct result_variant *point = swept->results->variants->pdata[i];
-        double number = g_ascii_strtod(point->numbers[swept->along], NULL);
-        guint known = swept->values->len, index = text_index(swept->values, point->texts[swept->along]);
-        double place = swept->numeric ? number : index;
-        if (index == known)
-            g_array_append_val(swept->places, place);
-        least = fmin(least, place);
-        most = fmax(most, place);
-    }
-    for (guint i = 0; swept->numeric && least > 0 && most / least > 8 && i < swept->places->len; i++)
-        g_array_index(swept->places, double, i) = log10(g_array_index(swept->places, double, i));
-}
-
-static gint points_compare(gconstpointer a, gconstpointer b)
-{
-    const struct swept_point *one = a, *other = b;
-    if (one->line != other->line)
-        return one->line < other->line ? -1 : 1;
-    return (one->place > other->place) - (one->place < other->place);
-}
-
-static void swept_sort(struct swept *swept)
-{
-    for (guint i = 0; i < swept->results->variants->len; i++) {
-        struct swept_point point = {.variant = swept->results->variants->pdata[i]};
-        g_autofree char *line = point_line(swept, point.variant);
-        guint value = text_index(swept->values, point.variant->texts[swept->along]);
-        point.line = text_index(swept->lines, line);
-        point.place = g_array_index(swept->places, double, value);
-        g_array_append_val(swept->points, point);
-    }
-    g_array_sort(swept->points, points_compare);
-}
-
-/* False: an error was printed. */
-static bool swept_begin(struct swept *swept, const struct results *results)
-{
-    *swept = (struct swept){.results = results};
-    swept->values = g_ptr_array_new_with_free_func(g_free);
-    swept->places = g_array_new(FALSE, FALSE, sizeof(double));
-    swept->lines = g_ptr_array_new_with_free_func(g_free);
-    swept->points = g_array_new(FALSE, FALSE, sizeof(struct swept_point));
-    if (results->varied == NULL) {
-        fprintf(stderr,
-                "crashq: the results are not those of a sweep: add 'vary' to the scenario, or --vary PATH=a,b,c "
-                "to 'crashq compare'\n");
-        return false;
-    }
-    if (results->directories->len > 1) {
-        fprintf(stderr, "crashq: this kind of figure shows one sweep and no other results\n");
-        return false;
-    }
-    swept_choose(swept);
-    swept_place(swept);
-    swept_sort(swept);
-    if (swept->lines->len <= LINES_MAX)
-        return true;
-    cli_say(stderr,
-            "crashq: the sweep has %u combinations besides %s, but a figure shows %d lines: vary fewer values\n",
-            swept->lines->len, results->varied[swept->along], LINES_MAX);
-    return false;
-}
-
-static void swept_end(struct swept *swept)
-{
-    g_ptr_array_unref(swept->values);
-    g_array_unref(swept->places);
-    g_ptr_array_unref(swept->lines);
-    g_array_unref(swept->points);
-}
-
-/* The names of the lines; none if there is only one without a name. */
+/* The names of the lines, below those of their parameters; none if there is only one line. */
 static void lines_write(struct drawing *drawing, const struct swept *swept)
 {
     g_autoptr(GPtrArray) none = g_ptr_array_new();
-    bool named = swept->lines->len > 1 || *(const char *)swept->lines->pdata[0] != '\0';
-    script_strings(drawing->script, "entry", named ? swept->lines : none);
+    g_autofree char *paths = swept_paths(swept, SWEPT_LINE);
+    g_autofree char *title = g_strconcat(paths, *paths != '\0' ? ":" : "", NULL);
+    script_strings(drawing->script, "entry", swept->lines->len > 1 ? swept->lines : none);
+    script_string(g_string_append(drawing->script, "legend_title = "), title);
     g_string_append_printf(drawing->script, "lines = %u\nalong = ", swept->lines->len);
     script_string(drawing->script, swept->results->varied[swept->along]);
 }
 
-static void caption_write(struct drawing *drawing, const struct swept *swept)
+/* "async" or "nodes = 3". The caller frees it. */
+static char *base_name(const struct swept *swept)
 {
-    const char *before = "Lines: ";
-    for (guint i = 0; swept->results->varied[i] != NULL; i++) {
-        bool numeric;
-        if (i == swept->along || values_count(swept->results, i, &numeric) < 2)
-            continue;
-        g_string_append_printf(drawing->caption, "%s%s", before, swept->results->varied[i]);
-        before = ", ";
-    }
-    g_string_append_printf(drawing->caption, "%sMeans over the seeds (medians for percentiles), with 95 %% intervals.",
-                           drawing->caption->len > 0 ? ". " : "");
+    if (swept->against == 0)
+        return g_strdup(swept->against_value);
+    return g_strdup_printf("%s = %s", parameter_short(swept->results, swept->against), swept->against_value);
 }
 
-/* The ticks are the values. If there are many, only some have a text. */
+static void caption_write(struct drawing *drawing, const struct swept *swept)
+{
+    g_autofree char *lines = swept_paths(swept, SWEPT_LINE), *facets = swept_paths(swept, SWEPT_FACET);
+    g_autofree char *base = swept->against_value != NULL ? base_name(swept) : NULL;
+    if (base != NULL)
+        g_string_append_printf(drawing->caption, "Differences to %s, seed by seed. ", base);
+    if (*lines != '\0')
+        g_string_append_printf(drawing->caption, "Lines: %s. ", lines);
+    if (*facets != '\0')
+        g_string_append_printf(drawing->caption, "Panels: %s. ", facets);
+    g_string_append(drawing->caption, "Means over the seeds (medians for percentiles), with 95 % intervals.");
+    if (base != NULL)
+        g_string_append(drawing->caption, " Filled marks are significant after Holm's correction for this figure.");
+}
+
 static void places_write(struct drawing *drawing, const struct swept *swept)
 {
-    enum { TEXTS_MAX = 7 };
-    g_autoptr(GString) text = g_string_new("set xtics (");
-    guint step = 1 + (swept->places->len - 1) / TEXTS_MAX;
+    GString *script = drawing->script;
     double least = INFINITY, most = -INFINITY;
+    script_strings(script, "value", swept->values);
+    g_string_append_printf(script, "numeric = %d\narray place[value_count]", swept->numeric);
     for (guint i = 0; i < swept->places->len; i++) {
-        char digits[G_ASCII_DTOSTR_BUF_SIZE];
         double place = g_array_index(swept->places, double, i);
-        g_autoptr(GString) label = g_string_new(i % step == 0 ? swept->values->pdata[i] : "");
-        g_string_replace(label, "%", "%%", 0); /* the text of a tick is a format */
-        g_string_append_printf(text, "%stick_x(", i > 0 ? ", " : "");
-        script_text(text, label->str);
-        g_string_append_printf(text, ") %s", g_ascii_formatd(digits, sizeof digits, "%.9g", place));
+        g_string_append_printf(script, "\nplace[%u] = ", i + 1);
+        script_number(script, place);
         least = fmin(least, place);
         most = fmax(most, place);
     }
-    double margin = most > least ? 0.06 * (most - least) : 1;
-    g_string_append(text, ")");
-    g_string_append(drawing->script, "places = ");
-    script_string(drawing->script, text->str);
-    g_string_append(drawing->script, "place_min = ");
-    script_number(drawing->script, least - margin);
-    g_string_append(drawing->script, "\nplace_max = ");
-    script_number(drawing->script, most + margin);
-    g_string_append_c(drawing->script, '\n');
+    double margin = !swept->numeric ? 0.5 : most > least ? 0.1 * (most - least) : fmax(1, fabs(most));
+    script_number(g_string_append(script, "\nplace_min = 1.0 * "), least - margin);
+    script_number(g_string_append(script, "\nplace_max = 1.0 * "), most + margin);
+    g_string_append_c(script, '\n');
+}
+
+/* Each facet has the same number of titles. */
+static void facets_write(struct drawing *drawing, const struct swept *swept)
+{
+    g_autoptr(GPtrArray) titles = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < swept->facets->len; i++) {
+        g_auto(GStrv) parts = g_strsplit(swept->facets->pdata[i], "\n", -1);
+        for (guint part = 0; parts[part] != NULL; part++)
+            g_ptr_array_add(titles, g_strdup(parts[part]));
+    }
+    script_strings(drawing->script, "heading", titles);
+    g_string_append_printf(drawing->script, "facets = %u\nrow_length = %u\n", swept->facets->len, swept->row_length);
 }
 
 static char *table_head(const struct results *results, const char *rest)
@@ -265,51 +137,104 @@ static GPtrArray *sweep_choose(const struct drawing *drawing, const struct resul
     return chosen;
 }
 
-static int sweep_write(struct drawing *drawing, const struct swept *swept, const GPtrArray *paths)
+struct estimates { /* by measure, then by point */
+    struct interval *intervals;
+    double *p_values; /* of differences, corrected */
+};
+
+static void estimates_fill(const struct estimates *estimates, const struct swept *swept, const GPtrArray *paths)
 {
-    const struct results *results = swept->results;
-    lines_write(drawing, swept);
-    places_write(drawing, swept);
-    g_string_append_printf(drawing->script, "panels = %u\narray axis[%u]\narray caption[%u]\n", paths->len, paths->len,
-                           paths->len);
+    guint points = swept->points->len;
+    for (guint i = 0; i < paths->len * points; i++) {
+        const struct swept_point *point = point_at(swept, i % points);
+        const char *path = paths->pdata[i / points];
+        estimates->p_values[i] = NAN;
+        estimates->intervals[i] = swept->against_value != NULL ? swept_difference(point, path, &estimates->p_values[i])
+                                                               : result_interval(point->variant, path);
+    }
+    statistics_holm(estimates->p_values, paths->len * points);
+}
+
+static bool axes_write(struct drawing *drawing, const struct swept *swept, const GPtrArray *paths,
+                       const struct interval *intervals)
+{
+    g_autofree char *base = swept->against_value != NULL ? base_name(swept) : NULL;
+    g_string_append_printf(drawing->script, "panels = %u\narray axis[panels]\narray caption[panels]\n", paths->len);
     for (guint panel = 0; panel < paths->len; panel++) {
-        struct axis axis = sweep_axis(results, paths->pdata[panel]);
+        struct axis axis = {.unit = measure_unit_at(paths->pdata[panel])};
+        for (guint i = 0; i < swept->points->len; i++)
+            axis_interval(&axis, intervals++);
         if (!axis.values) {
-            cli_say(stderr, "crashq: the results have no values of %s\n", (const char *)paths->pdata[panel]);
-            return EXIT_USAGE;
+            figure_refuse(drawing, "the results have no values of %s", (const char *)paths->pdata[panel]);
+            return false;
         }
-        g_autofree char *title = measure_title(paths->pdata[panel], &axis);
+        if (base != NULL)
+            axis.smallest = 0; /* linear: a difference near 0 is noise, and needs no room */
+        g_autofree char *name = measure_title(paths->pdata[panel], &axis);
+        g_autofree char *title = base != NULL ? g_strdup_printf("%s, difference to %s", name, base) : g_strdup(name);
         g_string_append_printf(drawing->script, "caption[%u] = ", panel + 1);
         script_string(drawing->script, title);
         g_string_append_printf(drawing->script, "axis[%u] = ", panel + 1);
         script_axis(drawing->script, 'y', &axis);
     }
-    g_autofree char *head = table_head(results, "measure,value,low,high");
+    return true;
+}
+
+static int sweep_write(struct drawing *drawing, const struct swept *swept, const GPtrArray *paths)
+{
+    guint points = swept->points->len;
+    bool paired = swept->against_value != NULL;
+    g_autofree struct interval *intervals = g_new(struct interval, paths->len * points);
+    g_autofree double *p_values = g_new(double, paths->len * points);
+    estimates_fill(&(struct estimates){intervals, p_values}, swept, paths);
+    if (!axes_write(drawing, swept, paths, intervals))
+        return EXIT_USAGE;
+    lines_write(drawing, swept);
+    places_write(drawing, swept);
+    facets_write(drawing, swept);
+    g_autofree char *head =
+        table_head(swept->results, paired ? "measure,difference,low,high,significant" : "measure,value,low,high");
     table_begin(drawing, "points", head);
-    for (guint panel = 0; panel < paths->len; panel++)
-        for (guint i = 0; i < swept->points->len; i++) {
-            struct interval interval = result_interval(point_at(swept, i)->variant, paths->pdata[panel]);
-            table_position(drawing, panel + 1);
-            point_write(drawing, swept, point_at(swept, i));
-            table_text(drawing, paths->pdata[panel]);
-            table_interval(drawing, &interval);
-            table_row_end(drawing);
-        }
+    for (guint i = 0; i < paths->len * points; i++) {
+        const struct swept_point *point = point_at(swept, i % points);
+        table_position(drawing, i / points * swept->facets->len + point->facet + 1);
+        point_write(drawing, swept, point);
+        table_text(drawing, paths->pdata[i / points]);
+        table_interval(drawing, &intervals[i]);
+        if (paired)
+            table_number(drawing, p_values[i] < 1 - COMPARISON_CONFIDENCE);
+        else
+            table_position(drawing, 1);
+        table_row_end(drawing);
+    }
     table_end(drawing);
     caption_write(drawing, swept);
     return EXIT_HELD;
 }
 
-int figure_sweep(struct drawing *drawing, const struct results *results)
+static int sweep_draw(struct drawing *drawing, const struct results *results, enum swept_style style)
 {
     struct swept swept;
     int status = EXIT_USAGE;
-    if (swept_begin(&swept, results)) {
+    drawing->layout = "sweep";
+    if (swept_begin(&swept, drawing, results, style)) {
         g_autoptr(GPtrArray) paths = sweep_choose(drawing, results);
+        if (drawing->measures == NULL) /* they fit on a page */
+            g_ptr_array_set_size(paths, (gint)CLAMP(PANELS_OF_PAGE / swept.facets->len, 1, paths->len));
         status = sweep_write(drawing, &swept, paths);
     }
     swept_end(&swept);
     return status;
+}
+
+int figure_sweep(struct drawing *drawing, const struct results *results)
+{
+    return sweep_draw(drawing, results, SWEPT_VALUES);
+}
+
+int figure_sweep_differences(struct drawing *drawing, const struct results *results)
+{
+    return sweep_draw(drawing, results, SWEPT_DIFFERENCES);
 }
 
 /* ---- detector ---- */
@@ -340,7 +265,7 @@ static void detector_points(struct drawing *drawing, const struct swept *swept, 
         struct interval detection = result_interval(point->variant, paths[1]);
         struct point_place place = {axis_place(&axes[0], mistakes.centre), axis_place(&axes[1], detection.centre)};
         bool named = !isnan(place.x) && !isnan(place.y) && place_take(taken, place);
-        table_position(drawing, named ? text_index(swept->values, point->variant->texts[swept->along]) + 1 : 0);
+        table_position(drawing, named ? point->value + 1 : 0);
         point_write(drawing, swept, point);
         table_interval(drawing, &mistakes);
         table_interval(drawing, &detection);
@@ -356,7 +281,7 @@ static int detector_write(struct drawing *drawing, const struct swept *swept)
     for (guint i = 0; i < G_N_ELEMENTS(paths); i++) {
         axes[i] = sweep_axis(swept->results, paths[i]);
         if (!axes[i].values) {
-            cli_say(stderr, "crashq: the results have no values of %s\n", paths[i]);
+            figure_refuse(drawing, "the results have no values of %s", paths[i]);
             return EXIT_USAGE;
         }
         g_autofree char *title = measure_title(paths[i], &axes[i]);
@@ -378,7 +303,7 @@ static int detector_write(struct drawing *drawing, const struct swept *swept)
 int figure_detector(struct drawing *drawing, const struct results *results)
 {
     struct swept swept;
-    int status = swept_begin(&swept, results) ? detector_write(drawing, &swept) : EXIT_USAGE;
+    int status = swept_begin(&swept, drawing, results, SWEPT_ONE_PANEL) ? detector_write(drawing, &swept) : EXIT_USAGE;
     swept_end(&swept);
     return status;
 }

@@ -148,16 +148,16 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
     if (status != EXIT_HELD)
         return status;
     if (columns->len == 0 || columns->len > COLUMNS_MAX) {
-        fprintf(stderr,
-                "crashq: the results have %u variants, but a timeline shows 1 to %d: choose them with --only a,b\n",
-                columns->len, COLUMNS_MAX);
+        figure_refuse(drawing,
+                      "the results have %u variants, but a timeline shows 1 to %d: choose them with --only a,b",
+                      columns->len, COLUMNS_MAX);
         return EXIT_USAGE;
     }
     if (panel_px(&drawing->size, columns->len) < 9 * text_px(&drawing->size)) {
-        fprintf(stderr,
-                "crashq: %u variants are too many for this --width: use a larger one, or choose variants with --only "
-                "a,b\n",
-                columns->len);
+        figure_refuse(drawing,
+                      "%u variants are too many for this --width: use a larger one, or choose variants with --only "
+                      "a,b",
+                      columns->len);
         return EXIT_USAGE;
     }
     g_autofree char *title = timeline_title(results);
@@ -262,14 +262,44 @@ static char *column_name(const GPtrArray *columns, const struct timeline_column 
     return same > 1 ? g_strdup_printf("%s %s", directory, column->variant) : g_strdup(column->variant);
 }
 
+/* Marks the rows with the least and the greatest of each value among `count` rows, so no dip or peak is lost. */
+static void extremes_mark(const struct timeline_point *rows, guint count, bool *kept)
+{
+    static const int values[] = {ROW_CONFIRMED, ROW_P99, ROW_WAITING};
+    for (size_t i = 0; i < G_N_ELEMENTS(values); i++) {
+        guint least = 0, most = 0;
+        for (guint row = 1; row < count; row++) {
+            double value = rows[row].values[values[i]], top = rows[most].values[values[i]];
+            least = value < rows[least].values[values[i]] ? row : least;
+            most = value > top || isnan(top) ? row : most;
+        }
+        kept[least] = kept[most] = true;
+    }
+}
+
+/* Which rows to draw. Free the result with g_free(). */
+static bool *rows_choose(const GArray *rows, const struct ranges *ranges, bool coarse)
+{
+    enum { STRETCHES = 300 };
+    bool *kept = g_new0(bool, rows->len + 1);
+    guint shown = coarse ? (guint)fmin(rows->len, ranges->time / ranges->window + 2) : rows->len;
+    guint stretch = coarse && shown > 4 * STRETCHES ? 1 + shown / STRETCHES : 1;
+    for (guint row = 0; row < shown; row += stretch)
+        extremes_mark(&g_array_index(rows, struct timeline_point, row), MIN(stretch, shown - row), kept + row);
+    return kept;
+}
+
 /* Queue lengths are those at the end of a window, so an additional first row holds the value at the start of the
  * run. */
-static void script_rows(GString *script, const struct timeline_column *column, double window)
+static void script_rows(GString *script, const struct timeline_column *column, const struct ranges *ranges, bool coarse)
 {
     static const int shown[] = {ROW_TIME, ROW_OFFERED, ROW_CONFIRMED, ROW_P50, ROW_P99, ROW_WAITING};
-    script_number(script, -window);
+    g_autofree bool *kept = rows_choose(column->rows, ranges, coarse);
+    script_number(script, -ranges->window);
     g_string_append(script, "NaN NaN NaN NaN 0\n");
     for (guint row = 0; row < column->rows->len; row++) {
+        if (!kept[row])
+            continue;
         for (size_t i = 0; i < G_N_ELEMENTS(shown); i++)
             script_number(script, g_array_index(column->rows, struct timeline_point, row).values[shown[i]]);
         g_string_append_c(script, '\n');
@@ -343,7 +373,7 @@ static struct label *labels_place(const struct timeline_column *column, double t
         double room = (0.6 * (double)g_utf8_strlen(fault->name, -1) + 0.5) * time_max / panel;
         labels[i].again = !g_hash_table_add(names, fault->name);
         labels[i].leftwards = fault->begin + room > time_max && fault->begin > room;
-        labels[i].from = fault->begin - (labels[i].leftwards ? room : 0);
+        labels[i].from = labels[i].leftwards ? fault->begin - room : fmax(0, fmin(fault->begin, time_max - room));
         labels[i].to = labels[i].from + room;
     }
     for (int again = 0; again <= 1; again++)
@@ -411,7 +441,7 @@ void timeline_script(struct drawing *drawing, const GPtrArray *columns, const ch
     script_ranges(script, &ranges);
     g_string_append(script, "$rows << END_OF_DATA\n");
     for (guint i = 0; i < count; i++)
-        script_rows(script, columns->pdata[i], ranges.window);
+        script_rows(script, columns->pdata[i], &ranges, drawing->coarse);
     g_string_append(script, "END_OF_DATA\n$peaks << END_OF_DATA\n");
     for (guint i = 0; i < count; i++)
         script_peak(script, columns->pdata[i], &ranges);

@@ -6,8 +6,10 @@
 
 #include "analysis/comparison.h"
 #include "analysis/results/stored_csv.h"
+#include "analysis/results/parameters.h"
 #include "analysis/results/stored.h"
 #include "analysis/results/stored_json.h"
+#include "analysis/results/words.h"
 #include "sim/cli/door.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
@@ -16,6 +18,7 @@ static void variant_free(gpointer data)
 {
     struct result_variant *variant = data;
     g_free(variant->name);
+    g_free(variant->label);
     g_free(variant->directory);
     g_strfreev(variant->texts);
     g_strfreev(variant->numbers);
@@ -94,6 +97,7 @@ static struct result_variant *variant_new(struct results *results, const char *n
 {
     struct result_variant *variant = g_new0(struct result_variant, 1);
     variant->name = g_strdup(name);
+    variant->label = g_strdup(name);
     variant->directory = g_strdup(directory);
     variant->values = values;
     variant->measures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_array_unref);
@@ -264,6 +268,8 @@ static int result_read(struct results *results, const char *directory)
         return comparison_read(results, directory, values);
     if (json_value_at(values, "messages.attempted") != NULL)
         return run_read(results, directory, values);
+    if (json_value_at(values, "cells.0.queue") != NULL)
+        cli_say(stderr, "crashq: to draw a case of this audit, run it first: crashq run %s/CASE.yaml\n", directory);
     bool swept = json_value_at(values, "points.0.variant") != NULL;
     if (swept)
         status = sweep_read(results, directory, values);
@@ -321,6 +327,7 @@ struct results *results_read(const GPtrArray *directories, const char *only, int
     }
     if (*ret_status == EXIT_HELD)
         *ret_status = only_check(results);
+    results_label(results);
     if (*ret_status == EXIT_HELD)
         return results;
     results_free(results);
@@ -343,7 +350,7 @@ struct interval result_interval(const struct result_variant *variant, const char
 {
     size_t count;
     g_autofree double *values = result_values(variant, path, &count);
-    return comparison_interval_of(path, values, count);
+    return interval_possible(measure_unit_at(path), comparison_interval_of(path, values, count));
 }
 
 bool results_differ(const struct results *results, const char *path)

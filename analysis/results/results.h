@@ -15,6 +15,7 @@ struct run_value {
 
 struct result_variant {   /* or a combination of values in a sweep */
     char *name;           /* of the variant; for a run without one, of its directory */
+    char *label;          /* for legends: the name; in a sweep, with the names of the parameters */
     char *directory;      /* has the result.json of one run; NULL in a sweep */
     GStrv texts, numbers; /* in a sweep: for each of `varied`, the value as written and as a number, if it is one */
     GHashTable *values;   /* of this result.json, see stored_json.h */
@@ -37,7 +38,7 @@ void results_free(struct results *results);
 
 /* The values of a measure, one for each seed. Free them with g_free(). */
 double *result_values(const struct result_variant *variant, const char *path, size_t *ret_count);
-/* The mean over the seeds, or the median for percentiles, with its 95 % interval. */
+/* The mean over the seeds, or the median for percentiles, with its 95 % interval of possible values. */
 struct interval result_interval(const struct result_variant *variant, const char *path);
 /* Whether the mean or median of a measure differs between the variants. */
 bool results_differ(const struct results *results, const char *path);

@@ -81,7 +81,8 @@ static int values_check(const char *path, GHashTable *values)
     return json_value_at(values, "scenario") != NULL ? EXIT_HELD : stored_refuse(path, "there is no field 'scenario'");
 }
 
-GHashTable *stored_json_read(const char *directory, int *ret_status)
+/* `ret_tree` can be NULL. */
+static GHashTable *values_read(const char *directory, struct json_object **ret_tree, int *ret_status)
 {
     g_autofree char *path = g_build_filename(directory, "result.json", NULL);
     g_autofree char *text = stored_read(path, ret_status);
@@ -90,7 +91,22 @@ GHashTable *stored_json_read(const char *directory, int *ret_status)
         return NULL;
     g_autoptr(GHashTable) values = stored_json_parse(text, &problem);
     *ret_status = values != NULL ? values_check(path, values) : stored_refuse(path, "%s", problem);
+    if (*ret_status == EXIT_HELD && ret_tree != NULL)
+        *ret_tree = json_tokener_parse(text);
     return *ret_status == EXIT_HELD ? g_steal_pointer(&values) : NULL;
+}
+
+GHashTable *stored_json_read(const char *directory, int *ret_status)
+{
+    return values_read(directory, NULL, ret_status);
+}
+
+struct json_object *stored_json_tree(const char *directory, int *ret_status)
+{
+    struct json_object *tree = NULL;
+    GHashTable *values = values_read(directory, &tree, ret_status);
+    g_clear_pointer(&values, g_hash_table_unref);
+    return tree;
 }
 
 const char *json_value_at(GHashTable *values, const char *format, ...)

@@ -10,6 +10,8 @@
 GHashTable *stored_json_parse(const char *text, char **ret_problem);
 /* The same for the result.json of a directory. NULL: an error was printed, and *ret_status is the exit status. */
 GHashTable *stored_json_read(const char *directory, int *ret_status);
+/* The same as a tree, for fields.h. Free it with json_object_put(). */
+struct json_object *stored_json_tree(const char *directory, int *ret_status);
 /* The format of the result. Formats 1 and 2 both give 1. 0: the field is invalid. */
 guint64 stored_json_format(GHashTable *values);
 

@@ -21,60 +21,19 @@ static const char *figure_format(const char *file)
     return NULL;
 }
 
-/* The text of a file in plots/. NULL: an error was printed. */
-static char *template_text(const char *name)
-{
-    g_autofree char *relative = g_build_filename("plots", name, NULL), *path = shipped_path(relative);
-    g_autoptr(GError) error = NULL;
-    char *text = NULL;
-    if (path != NULL && !g_file_get_contents(path, &text, NULL, &error))
-        cli_say(stderr, "crashq: %s\n", error->message);
-    return text;
-}
-
-/* The complete gnuplot script: variables and data, the common style, and the file of the kind. NULL: an error was
- * printed. */
-static char *script_whole(const struct drawing *drawing, const struct figure_kind *kind, const char *format,
-                          const char *file)
-{
-    g_autofree char *name = g_strconcat(kind->name, ".gp", NULL);
-    g_autofree char *style = template_text("style.gp"), *template = style != NULL ? template_text(name) : NULL;
-    if (template == NULL)
-        return NULL;
-    GString *script = g_string_new("figure = ");
-    /* For gnuplot, "|name" is a command and "~/name" is in the home directory. */
-    g_autofree char *output = g_strconcat(file[0] == '|' || file[0] == '~' ? "./" : "", file, NULL);
-    script_quote(script, output);
-    g_string_append_printf(script, "\nkind = \"%s\"\nwidth = ", format);
-    script_number(script, drawing->size.width_px);
-    g_string_append(script, "\nem = ");
-    script_number(script, drawing->size.font_px);
-    g_string_append_printf(script, "\n%s\n%s\n%s", drawing->script->str, style, template);
-    return g_string_free(script, FALSE);
-}
-
-/* Whether the file belongs to a result, as the timeline.csv beside a figure timeline.svg does. */
-static bool file_is_of_result(const char *path)
-{
-    g_autofree char *directory = g_path_get_dirname(path), *name = g_path_get_basename(path);
-    g_autofree char *result = g_build_filename(directory, "result.json", NULL);
-    static const char *const tables[] = {"timeline.csv", "faults.csv", "runs.csv", NULL};
-    return g_strv_contains(tables, name) && g_file_test(result, G_FILE_TEST_EXISTS);
-}
-
 /* With --data, FILE.csv gets the numbers, and FILE.gp a script that draws the figure without crashq. */
 static int figure_write(const struct drawing *drawing, const struct figure_kind *kind, const struct options *options)
 {
     const char *file = options->figure, *format = figure_format(file);
     g_autofree char *stem = g_strndup(file, (gsize)(strrchr(file, '.') - file));
     g_autofree char *table = g_strconcat(stem, ".csv", NULL), *gp = g_strconcat(stem, ".gp", NULL);
-    if (options->data && file_is_of_result(table)) {
+    if (options->data && figure_file_is_of_result(table)) {
         cli_say(stderr, "crashq: --data would replace %s, a file of a result. Choose another name with -o\n", table);
         return EXIT_USAGE;
     }
     signal(SIGXFSZ, SIG_IGN); /* a limit of the file size is an error like a full disk */
-    g_autofree char *script = script_whole(drawing, kind, format, file);
-    g_autofree char *piped = script != NULL ? script_whole(drawing, kind, format, GNUPLOT_OUTPUT) : NULL;
+    g_autofree char *script = figure_script_whole(drawing, kind, format, file);
+    g_autofree char *piped = script != NULL ? figure_script_whole(drawing, kind, format, GNUPLOT_OUTPUT) : NULL;
     g_autoptr(GString) figure = piped != NULL ? gnuplot_draw(piped) : NULL;
     if (figure == NULL)
         return EXIT_IO;
@@ -101,17 +60,6 @@ static void kind_unknown(const char *kind)
         cli_say(stderr, "crashq: unknown kind of figure '%s', did you mean '%s'?\n", kind, nearest.best);
     else
         cli_say(stderr, "crashq: unknown kind of figure '%s'. Kinds: %s\n", kind, known->str);
-}
-
-/* False: the directory does not exist; an error was printed. */
-static gboolean figure_directory_exists(const char *file)
-{
-    g_autofree char *directory = g_path_get_dirname(file);
-    if (g_file_test(directory, G_FILE_TEST_IS_DIR))
-        return TRUE;
-    g_autofree char *quoted = text_shell_quoted(directory);
-    cli_say(stderr, "crashq: the directory %s does not exist. Create it: mkdir -p %s\n", directory, quoted);
-    return FALSE;
 }
 
 static gboolean plot_arguments_valid(const struct options *options)
@@ -158,10 +106,32 @@ static GStrv measures_parse(const char *written)
     return g_steal_pointer(&paths);
 }
 
-static int results_draw(struct drawing *drawing, const struct results *results, const struct options *options)
+/* Applies --where. False: an error was printed. */
+static bool sweep_options_apply(struct results *results, const struct figure_kind *kind, const struct options *options)
 {
-    const struct figure_kind *kind =
-        options->kind != NULL ? figure_kind_find(options->kind) : figure_kind_fitting(results);
+    bool arranged = options->along != NULL || options->panels != NULL || options->against != NULL;
+    if ((arranged || options->wheres->len > 0) && (results->varied == NULL || results->directories->len > 1)) {
+        fprintf(stderr, "crashq: --where, --along, --panels and --against need the result of one sweep. Choose the "
+                        "variants of a comparison with --only\n");
+        return false;
+    }
+    bool panelled = kind->draw == figure_sweep || kind->draw == figure_compare;
+    if ((arranged && !panelled) || (options->against != NULL && kind->draw != figure_compare)) {
+        fprintf(stderr, "crashq: --along and --panels need --kind sweep or compare; --against needs --kind compare\n");
+        return false;
+    }
+    for (guint i = 0; i < options->wheres->len; i++)
+        if (!results_keep_where(results, options->wheres->pdata[i]))
+            return false;
+    return true;
+}
+
+static int results_draw(struct drawing *drawing, struct results *results, const struct options *options)
+{
+    const char *name = options->kind == NULL && options->against != NULL ? "compare" : options->kind;
+    const struct figure_kind *kind = name != NULL ? figure_kind_find(name) : figure_kind_fitting(results);
+    if (!sweep_options_apply(results, kind, options))
+        return EXIT_USAGE;
     if (kind->runs && results->varied != NULL) {
         cli_say(stderr,
                 "crashq: a figure of the kind %s shows single runs, and a sweep does not keep them. Try --kind sweep\n",
@@ -171,6 +141,8 @@ static int results_draw(struct drawing *drawing, const struct results *results, 
     int status = kind->draw(drawing, results);
     if (status == EXIT_HELD)
         status = figure_write(drawing, kind, options);
+    for (guint i = 0; i < options->wheres->len; i++)
+        g_string_append_printf(drawing->caption, " Only %s.", (const char *)options->wheres->pdata[i]);
     g_autofree char *caption = text_escaped(drawing->caption->str, "");
     if (status == EXIT_HELD && !options->quiet && drawing->caption->len > 0)
         printf("caption  %s\n", caption);
@@ -181,7 +153,10 @@ static int plot_results(const struct options *options)
 {
     enum { PX_PER_INCH = 96 };
     int status = EXIT_USAGE;
-    struct drawing drawing = {.size = {options->width_in * PX_PER_INCH, options->font_in * PX_PER_INCH}};
+    struct drawing drawing = {.size = {options->width_in * PX_PER_INCH, options->font_in * PX_PER_INCH},
+                              .along = options->along,
+                              .panels = options->panels,
+                              .against = options->against};
     if (options->measure != NULL && (drawing.measures = measures_parse(options->measure)) == NULL)
         return EXIT_USAGE;
     struct results *results = results_read(options->files, options->only, &status);
