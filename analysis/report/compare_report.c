@@ -6,8 +6,11 @@
 #include "analysis/json.h"
 #include "analysis/report/at_risk.h"
 #include "analysis/report/compare.h"
+#include "analysis/report/conclusion.h"
+#include "analysis/report/over_runs.h"
 #include "analysis/text_value.h"
 #include "sim/experiment/door.h"
+#include "sim/scenario/evidence.h"
 
 #define NAME_WIDTH 32
 #define TABLE_WIDTH_MAX 140 /* four variants with intervals */
@@ -135,8 +138,9 @@ static void table_rarities(const struct comparing *comparing)
         for (guint variant = 0; variant < comparing->experiments->len; variant++) {
             struct rarity rarity = comparison_rarity(rare_paths[i], comparing->runs[variant], comparing->seeds);
             g_autofree char *text = rarity_text(&rarity);
-            printf("  %-*s %6" G_GUINT64_FORMAT " of %-6" G_GUINT64_FORMAT "  %s\n", width,
-                   variant_name(comparing, variant), rarity.hits, rarity.runs, text);
+            g_autofree char *queues = queues_with(comparing->experiments->pdata[variant], rare_paths[i]);
+            printf("  %-*s %6" G_GUINT64_FORMAT " of %-6" G_GUINT64_FORMAT "  %s%s\n", width,
+                   variant_name(comparing, variant), rarity.hits, rarity.runs, text, queues);
         }
     }
 }
@@ -179,11 +183,15 @@ void compare_table(const struct comparing *comparing, const struct options *opti
         printf("INTERRUPTED after %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds: the results cover only these\n",
                comparing->seeds, comparing->asked);
     estimate_precision(comparing->experiments, options);
+    g_autofree char *json = compare_json(comparing, EXIT_HELD);
+    conclusion_print(json);
+    at_risk_print_all(comparing->experiments);
+    printf("\n");
     table_values(comparing);
     table_differences(comparing);
     table_rarities(comparing);
-    at_risk_print_all(comparing->experiments);
     table_verdicts(comparing);
+    conclusion_print_evidence(json);
     g_autofree char *again = options_command_line("compare", options, file, comparing->seed);
     printf("\nrepeat   %s\n", again);
 }
@@ -215,6 +223,9 @@ static void json_variants(struct json *json, const struct comparing *comparing)
         json_string(json, "name", variant_name(comparing, variant));
         json_string(json, "verdict", variant_verdict(comparing->experiments->pdata[variant], &vacuous));
         json_string(json, "vacuous", vacuous);
+        g_autofree char *evidence =
+            evidence_text(((const struct experiment *)comparing->experiments->pdata[variant])->scenario);
+        json_string(json, "evidence", evidence);
         json_open(json, "measures", '{');
         for (size_t measure = 0; measure < comparison->measures; measure++)
             estimate_json(json, comparison->paths[measure], &comparison_cell(comparison, measure, variant)->value);

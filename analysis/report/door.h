@@ -6,6 +6,7 @@
 #include "analysis/report/at_risk.h"
 #include "analysis/report/checked.h"
 #include "analysis/report/compare.h"
+#include "analysis/report/conclusion.h"
 #include "analysis/report/report.h"
 #include "analysis/report/sweep.h"
 

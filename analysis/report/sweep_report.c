@@ -8,9 +8,11 @@
 
 #include "analysis/json.h"
 #include "analysis/report/at_risk.h"
+#include "analysis/report/conclusion.h"
 #include "analysis/report/sweep.h"
 #include "analysis/text_value.h"
 #include "sim/experiment/door.h"
+#include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
 
 enum {
@@ -415,11 +417,16 @@ void sweep_table(const struct sweep *sweep)
         printf("INTERRUPTED after %u of %" G_GUINT64_FORMAT " seeds: the results cover only these\n", seeds,
                first->asked);
     estimate_precision(sweep->experiments, sweep->options);
-    if (seeds > 1)
-        estimate_legend(seeds < 6);
-    table_measures(sweep);
+    g_autofree char *json = sweep_json(sweep, EXIT_HELD);
+    conclusion_print(json);
     at_risk_print_all(sweep->experiments);
+    if (seeds > 1) {
+        printf("\n");
+        estimate_legend(seeds < 6);
+    }
+    table_measures(sweep);
     table_verdicts(sweep);
+    conclusion_print_evidence(json);
     g_autofree char *again = options_command_line(sweep->command, sweep->options, sweep->file, sweep->seed);
     printf("\nrepeat   %s\n", again);
 }
@@ -439,6 +446,12 @@ static void json_point(struct json *json, const struct sweep *sweep, const struc
     json_close(json, '}');
     json_string(json, "verdict", status_verdict(status));
     json_string(json, "vacuous", vacuous);
+    guint64 seed = 0;
+    g_autofree char *reason = status == EXIT_VIOLATED ? reason_text(experiment, vacuous, &seed) : NULL;
+    g_autofree char *failure = reason != NULL ? g_strdup_printf("%s (seed %" G_GUINT64_FORMAT ")", reason, seed) : NULL;
+    json_string(json, "failure", failure);
+    g_autofree char *evidence = evidence_text(point);
+    json_string(json, "evidence", evidence);
     json_open(json, "measures", '{');
     for (char **path = sweep->paths; *path != NULL; path++) {
         struct interval interval = estimate_interval(experiment, *path);

@@ -1,0 +1,25 @@
+/* The answer of a comparison or a sweep in a few sentences, from its result.json alone. So the terminal and a later
+ * report say the same.
+ *
+ * A variant is called the lowest only if its interval lies below those of all others. Variants without a verdict,
+ * whose fault may never have struck, are named and not ranked. */
+#ifndef CRASHQ_CONCLUSION_H
+#define CRASHQ_CONCLUSION_H
+
+#include "analysis/results/door.h"
+
+/* Sentences (char*). The caller frees the array. */
+GPtrArray *conclusion_of_comparison(struct json_object *result);
+GPtrArray *conclusion_of_sweep(struct json_object *result);
+/* Each different `evidence` of a list of variants or points, after their names unless all have the same. */
+GPtrArray *conclusion_evidence(struct json_object *entries);
+/* Print the conclusion, and the evidence, for the text of a result.json. */
+void conclusion_print(const char *json);
+void conclusion_print_evidence(const char *json);
+
+/* The names (const char*) of the variants of a sweep. The caller frees the array. */
+GPtrArray *sweep_variant_names(struct json_object *result);
+/* "cluster.nodes = 3, network.latency = 1ms", without the path `except`, which can be NULL. The caller frees it. */
+char *sweep_setting(struct json_object *point, const char *except);
+
+#endif

@@ -1,0 +1,96 @@
+/* The words of reports claim no more than the numbers show. */
+#include <math.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <json-c/json.h>
+
+#include "analysis/report/conclusion.h"
+
+#define MEASURES(value, width)                                                                                         \
+    "'measures': {'messages.lost': {'mean': 0}, 'latency.confirm.p50': {'mean': " #value ", 'half_width': " #width "}" \
+                                                                                                                   "}"
+#define VARIANT(name, verdict, value, width)                                                                           \
+    "{'name': '" name "', 'verdict': '" verdict "', " MEASURES(value, width) "},"
+#define POINT(name, x, y, value)                                                                                       \
+    "{'variant': '" name "', 'verdict': 'held', 'values': {'x': " #x ", 'y': " #y "}, " MEASURES(value, 1) "},"
+
+static void assert_says(const char *list, const char *entries, const char *words)
+{
+    g_autofree char *json = g_strdelimit(g_strdup_printf("{'%s': [%s]}", list, entries), "'", '"');
+    struct json_object *result = json_tokener_parse(json);
+    g_autoptr(GPtrArray) sentences =
+        g_str_equal(list, "points") ? conclusion_of_sweep(result) : conclusion_of_comparison(result);
+    json_object_put(result);
+    g_ptr_array_add(sentences, NULL);
+    g_autofree char *text = g_strjoinv(" ", (char **)sentences->pdata);
+    if (strstr(text, words) == NULL)
+        fail_msg("'%s' is not in: %s", words, text);
+}
+
+static void assert_words(char *words, const char *expected)
+{
+    assert_string_equal(words, expected);
+    g_free(words);
+}
+
+static void a_variant_is_lowest_only_below_all_other_intervals(void **state)
+{
+    (void)state;
+    assert_says("variants", VARIANT("a", "held", 5, 1) VARIANT("b", "held", 2, 1), "is lowest with b (2 s)");
+    assert_says("variants", VARIANT("a", "held", 4, 1) VARIANT("b", "held", 2, 1), "the intervals overlap");
+    assert_says("variants", VARIANT("a", "held", 9, null) VARIANT("b", "held", 2, null), "needs more runs");
+    assert_says("variants", VARIANT("a", "held", 3, 1) VARIANT("b", "held", 2, 1) VARIANT("c", "held", 9, 1),
+                "not clearly higher with a. It reaches 9 s with c");
+}
+
+static void an_untested_variant_is_neither_safe_nor_lowest(void **state)
+{
+    (void)state;
+    const char *variants = VARIANT("a", "vacuous", 1, 0) VARIANT("b", "held", 2, 0) VARIANT("c", "held", 3, 0);
+    assert_says("variants", variants, "not ranked: a. No run lost a confirmed message with b and c.");
+    assert_says("variants", variants, "is lowest with b");
+}
+
+static void a_sweep_counts_clear_wins_and_names_the_strongest_parameter(void **state)
+{
+    (void)state;
+    assert_says("points",
+                POINT("a", 1, 1, 10) POINT("a", 1, 2, 50) POINT("a", 2, 1, 10) POINT("a", 2, 2, 50) POINT("b", 1, 1, 11)
+                    POINT("b", 1, 2, 40) POINT("b", 2, 1, 15) POINT("b", 2, 2, 40),
+                "with a in 1 and with b in 2 of the 4 settings. Of the varied parameters, y changes it most");
+}
+
+static void rounding_hides_no_failure(void **state)
+{
+    (void)state;
+    assert_words(value_words(MEASURE_SHARE, 0.9999999), "99.99999 %");
+    assert_words(value_words(MEASURE_COUNT, 10000001), "10000001");
+    assert_words(value_words(MEASURE_COUNT, 0.00001), "0.00001");
+    assert_words(value_words(MEASURE_SECONDS, 0.1), "100 ms");
+    assert_words(value_words(MEASURE_COUNT, NAN), "–");
+}
+
+static void only_the_interval_of_a_difference_reaches_below_zero(void **state)
+{
+    (void)state;
+    struct interval wide = {.centre = 0.5, .low = -1, .high = 2};
+    assert_words(interval_words("messages.lost", wide, false), "0.5\n0 to 2");
+    assert_words(interval_words("messages.lost", wide, true), "+0.5\n-1 to +2");
+    assert_words(interval_words("availability.publish.requests", wide, false), "50 %\n0 to 100");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_variant_is_lowest_only_below_all_other_intervals),
+        cmocka_unit_test(an_untested_variant_is_neither_safe_nor_lowest),
+        cmocka_unit_test(a_sweep_counts_clear_wins_and_names_the_strongest_parameter),
+        cmocka_unit_test(rounding_hides_no_failure),
+        cmocka_unit_test(only_the_interval_of_a_difference_reaches_below_zero),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
