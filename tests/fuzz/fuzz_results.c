@@ -1,5 +1,5 @@
-/* Result folders: any files give figures or an error. The input has result.json, runs.csv, timeline.csv and faults.csv,
- * separated by form feeds. */
+/* Result folders: any files give figures and reports, or an error. The input has result.json, runs.csv, timeline.csv
+ * and faults.csv, separated by form feeds. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -7,6 +7,7 @@
 #include <gsl/gsl_errno.h>
 
 #include "analysis/figure/figure.h"
+#include "analysis/page/door.h"
 #include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -46,6 +47,24 @@ static void figure_try(const struct figure_kind *kind, const struct results *res
         CHECK(strpbrk(script->str, "`@\033") == NULL && g_utf8_validate(script->str, -1, NULL));
 }
 
+/* No text becomes markup. */
+static void report_try(const char *directory)
+{
+    int status;
+    struct chapter *chapter = chapter_read(directory, (struct page_wishes){.stories = true, .slider = true}, &status);
+    CHECK((chapter != NULL) == (status == EXIT_HELD));
+    if (chapter == NULL)
+        return;
+    g_autoptr(GPtrArray) chapters = g_ptr_array_new_with_free_func(chapter_free);
+    g_autoptr(GString) text = g_string_new(NULL);
+    g_ptr_array_add(chapters, chapter);
+    page_html(text, chapters, "", "");
+    page_junit(text, chapters);
+    CHECK(strstr(text->str, "<x") == NULL);
+    page_markdown(text, chapters);
+    CHECK(strchr(text->str, '\033') == NULL && g_utf8_validate(text->str, -1, NULL));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     g_autofree char *directory = g_dir_make_tmp(NULL, NULL);
@@ -61,6 +80,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         if (!kind->runs || results->varied == NULL)
             figure_try(kind, results);
     results_free(results);
+    report_try(directory);
     files_remove(directory);
     return 0;
 }

@@ -1,0 +1,57 @@
+/* From a results directory to its chapter. A kind of result is a row of `result_kinds` in chapters.c, and a function.
+ *
+ * Every number comes from the stored files. Only stories and the slider simulate again, and they appear only if the
+ * fingerprint equals the stored one. A chapter never names its directory, so equal results give equal bytes. */
+#ifndef CRASHQ_CHAPTERS_H
+#define CRASHQ_CHAPTERS_H
+
+#include "analysis/page/page.h"
+#include "analysis/results/door.h"
+
+struct page_wishes {
+    bool stories, slider, figures;
+};
+
+/* NULL: an error was printed, and *ret_status is the exit status. */
+struct chapter *chapter_read(const char *directory, struct page_wishes wishes, int *ret_status);
+
+/* ---- for the kinds of results ---- */
+
+struct subject {
+    struct chapter *chapter;
+    struct page_wishes wishes;
+    char *directory;
+    struct json_object *result;
+    struct results *results; /* the values of each seed, of runs, comparisons and sweeps */
+    char *source;            /* scenario.yaml; NULL: the result has none */
+    struct tree_node *tree;  /* of the source */
+    int *status;             /* of the whole chapter; see subject_fail() */
+};
+
+void chapter_of_run(struct subject *subject); /* also of a live result */
+void chapter_of_comparison(struct subject *subject);
+void chapter_of_sweep(struct subject *subject);
+void chapter_of_check(struct subject *subject);
+void chapter_of_hunt(struct subject *subject);
+void chapter_of_audit(struct subject *subject);
+void chapter_of_tuning(struct subject *subject);
+
+/* After a printed error. The chapter is discarded. EXIT_HELD changes nothing. */
+void subject_fail(const struct subject *subject, int status);
+bool subject_has(const struct subject *subject, const char *file);
+/* Opens a result inside this one, such as that of a variant, for the same chapter. It needs subject_close(). */
+struct subject subject_inside(const struct subject *subject, const char *name);
+void subject_close(struct subject *subject);
+/* The variant of the source that the result is about; NULL: none. */
+const char *subject_variant(const struct subject *subject);
+
+/* "crashq COMMAND scenario.yaml", with --runs and --only. `only` can be NULL. */
+GString *command_begin(const struct subject *subject, const char *command, const char *only);
+/* Appends " OPTION VALUE", quoted for a shell. The option can be "". */
+void command_add(GString *line, const char *option, const char *value);
+/* The last sections: how to repeat the result, and its scenario. Frees `line`. */
+void repeat_add(const struct subject *subject, GString *line);
+/* Adds each text of a list in result.json as a statement of the conclusion. */
+void answers_copy(const struct subject *subject, const char *path, const char *before);
+
+#endif
