@@ -1,0 +1,9 @@
+# Installs the packages of package-lock.json into build/node, and makes node find them. Source it in the root of the repository.
+tools=$PWD/build/node
+if ! cmp -s tests/browser/package-lock.json "$tools/installed.json"; then
+  mkdir -p "$tools"
+  cp tests/browser/package{,-lock}.json "$tools"
+  (cd "$tools" && npm ci --ignore-scripts --no-audit --no-fund --no-update-notifier --loglevel error) || exit 1
+  cp tests/browser/package-lock.json "$tools/installed.json"
+fi
+export NODE_PATH=$tools/node_modules PATH=$tools/node_modules/.bin:$PATH
