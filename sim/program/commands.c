@@ -112,7 +112,7 @@ static const struct command commands[] = {
      "expectation, and the action of the last fault before it.\n"
      "\n"
      "Prints the short scenario. The results are written to out/NAME-shrink-SEED, for 'crashq trace' and 'replay'."},
-    {"plot", command_plot, "RESULT...", "kind output measure only width font data quiet",
+    {"plot", command_plot, "RESULT...", "kind output measure only where along panels against width font data quiet",
      "draw a figure of results as svg, png or pdf",
      "Draws a figure of one or more results directories of 'crashq run' or 'crashq compare'. It needs gnuplot.\n"
      "\n"
@@ -121,6 +121,12 @@ static const struct command commands[] = {
      "each kind, and the files in plots/ set colours and layout.\n"
      "\n"
      "The default width is a column of a two-column paper, 88 mm, with text of 8 pt. A timeline is wider."},
+    {"report", command_report, "RESULT...", "output as quiet", "write results as one page, as Markdown or as JUnit XML",
+     "Writes a report of results directories of any command and any release: the conclusion in words, figures,\n"
+     "outages with their causes, the story of the first lost message, tables, and the command that repeats it.\n"
+     "\n"
+     "HTML is one file that needs no network. For a run, it has a time slider that shows the cluster. Markdown is for\n"
+     "pull requests, and JUnit XML for CI. The exit status is 0 if the report was written, whatever the verdicts are."},
     {"validate", command_validate, "FILE...", "set json quiet", "check scenario files without running them",
      "Reads each scenario, and prints all problems of a file at once, as FILE:LINE:COLUMN: MESSAGE."},
     {"import", command_import, "DEFINITIONS", "quiet", "print the definitions of a RabbitMQ broker as a scenario",
