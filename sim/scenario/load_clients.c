@@ -1,20 +1,12 @@
 /* producers.NAME and consumers.NAME: the queue and the first node of each group, and the arrivals of messages at
- * producers.
- *
- * A consumer has no `retry`. It reconnects with the default backoff of a producer. Both give up a connection attempt
- * after 5 s. */
+ * producers. */
 #include <string.h>
 
-#include "models/base/units.h"
 #include "models/contract/contract.h"
 #include "sim/scenario/column.h"
 #include "sim/scenario/load_access.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/value.h"
-
-#define CONNECT_TIMEOUT_NS (5 * NS_PER_S)
-#define BACKOFF_MIN_NS (100 * NS_PER_MS)
-#define BACKOFF_MAX_NS (5 * NS_PER_S)
 
 static void lacks(struct loading *loading, enum key_place place, const struct tree_node *name,
                   const struct tree_node *node, const char *what)
@@ -181,8 +173,7 @@ static void producer_read(struct loading *loading, const struct tree_node *name,
 {
     struct scenario *scenario = loading->scenario;
     struct scenario_producer *producer = &scenario->producers[scenario->producer_count++];
-    *producer = (struct scenario_producer){
-        .name = g_strdup(name->text), .exchange = SCENARIO_NO_EXCHANGE, .connect_timeout_ns = CONNECT_TIMEOUT_NS};
+    *producer = (struct scenario_producer){.name = g_strdup(name->text), .exchange = SCENARIO_NO_EXCHANGE};
     bind_actor_name(loading, name->at, "producer", name->text);
     bool is_map = bind_is_map(loading, node, name->text);
     bind_fields(loading, IN_PRODUCER, node, producer);
@@ -219,10 +210,7 @@ static void consumer_read(struct loading *loading, const struct tree_node *name,
 {
     struct scenario *scenario = loading->scenario;
     struct scenario_consumer *consumer = &scenario->consumers[scenario->consumer_count++];
-    *consumer = (struct scenario_consumer){.name = g_strdup(name->text),
-                                           .connect_timeout_ns = CONNECT_TIMEOUT_NS,
-                                           .backoff_min_ns = BACKOFF_MIN_NS,
-                                           .backoff_max_ns = BACKOFF_MAX_NS};
+    *consumer = (struct scenario_consumer){.name = g_strdup(name->text)};
     bind_actor_name(loading, name->at, "consumer", name->text);
     bool is_map = bind_is_map(loading, node, name->text);
     bind_fields(loading, IN_CONSUMER, node, consumer);

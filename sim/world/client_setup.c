@@ -34,7 +34,7 @@ void client_setup(const struct scenario *scenario, uint32_t group, bool timed, s
     for (uint32_t i = 0; i < access->address_count; i++)
         config->addresses |= (uint64_t)access->addresses[i] << CLIENT_ADDRESS_BITS * i;
     config->address_count = access->address_count;
-    config->balanced = access->balanced;
+    config->balanced = timed && access->balanced;
     config->wait = timed ? access->wait : WAIT_BEFORE_ATTEMPT;
     if (config->kind == CLIENT_PRODUCER)
         producer_setup(&scenario->producers[group], timed, config);
