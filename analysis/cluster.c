@@ -319,3 +319,28 @@ void cluster_gave_up(struct recorder *recorder, int64_t now_ns, const struct his
     recorder->detection_sum_ns += now_ns - cause->since_ns;
     recorder->detection_max_ns = MAX(recorder->detection_max_ns, now_ns - cause->since_ns);
 }
+
+/* A follower that suspects its leader has detected the fault, although it may keep its role for a while. */
+void cluster_suspected(struct recorder *recorder, const struct history_event *event)
+{
+    cluster_gave_up(recorder, event->time_ns, event);
+    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
+        struct queue_watch *watch = &recorder->watches[queue];
+        if (watch->primary == event->value && watch->role[event->actor] == ROLE_BACKUP)
+            watch_loss_noticed(recorder, event->time_ns, watch, event->actor);
+    }
+}
+
+/* A suspicion that ended without an election is not the cause of a later failover. */
+void cluster_trusted(struct recorder *recorder, const struct history_event *event)
+{
+    cluster_connected(recorder, event);
+    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
+        struct queue_watch *watch = &recorder->watches[queue];
+        bool by_leader = watch->primary == event->actor;
+        uint32_t follower = by_leader ? event->value : event->actor;
+        bool over = by_leader ? !watch->primary_losses[follower].noticed : watch->primary == event->value;
+        if (over && watch->role[follower] == ROLE_BACKUP)
+            watch->primary_losses[follower] = (struct primary_loss){0};
+    }
+}
