@@ -463,6 +463,12 @@ void recorder_sink(void *context, const struct history_event *event)
     case HISTORY_GAVE_UP:
         cluster_gave_up(recorder, event->time_ns, event);
         break;
+    case HISTORY_SUSPECTED:
+        cluster_suspected(recorder, event);
+        break;
+    case HISTORY_TRUSTED:
+        cluster_trusted(recorder, event);
+        break;
     case HISTORY_CONNECTED:
         cluster_connected(recorder, event);
         break;

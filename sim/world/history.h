@@ -22,6 +22,8 @@ enum history_kind {
     HISTORY_PHASE,         /* value: enum history_phase */
     HISTORY_GAVE_UP,       /* a failure detector: actor, a node, gives up its connection to the node `value` */
     HISTORY_CONNECTED,     /* ... has a new connection to the node `value`, and trusts it */
+    HISTORY_SUSPECTED,     /* ... suspects it, and keeps the connection. If that is closed later, no GAVE_UP follows */
+    HISTORY_TRUSTED,       /* ... trusts it again */
 };
 enum history_phase { PHASE_WARM_UP, PHASE_LOAD, PHASE_DRAIN, PHASE_END };
 
