@@ -15,21 +15,22 @@ span = (width - left - right - (across - 1) * gap) / across
 panel = facets == 1 ? (panels == 1 ? 0.42 : 0.28) * width : larger(6.5 * em, smaller(0.6 * span, 10 * em))
 
 each = heading_count / facets
-heading_line = 1.2 * em; do for [i = 1:heading_count] { heading_line = larger(heading_line, 1.2 * em + extra(heading[i], span + gap)) }
-headings = each * heading_line + (each > 0 ? 0.3 * em : 0)
+room = 1.15 * (span + gap) # wide() is generous
+headings = 0.0
+do for [f = 0:facets - 1] { headings = larger(headings, 0.3 * em * (each > 0) + (sum [k = 1:each] (1.2 * em + extra(heading[f * each + k], room)))) }
 
 # A value has a text if it fits beside the earlier ones. Names are wrapped to their share of the axis.
 slot = numeric ? span : larger(span / value_count, 3 * em)
 half(i) = 0.5 * smaller(wide(value[i]), slot)
 centre(i) = larger(half(i) - 0.4 * gap, smaller(span * (place[i] - place_min) / (place_max - place_min), span + 0.4 * gap - half(i)))
-array named[value_count]; values = 1.6 * em
+array named[value_count]; values = 1.3 * em
 do for [i = 1:value_count] {
     named[i] = 1
     do for [k = 1:i - 1] { if (named[k] && abs(centre(i) - centre(k)) < half(i) + half(k) - 0.01) { named[i] = 0 } }
-    values = larger(values, 1.6 * em + named[i] * extra(value[i], slot))
+    values = larger(values, 1.3 * em + named[i] * extra(value[i], slot))
 }
 
-above = 1.6 * em + caption_extra; storey = headings + panel + 0.7 * em
+above = 1.6 * em + caption_extra; storey = headings + panel + em
 block = above + down * storey + (facets > 1 ? values : 0)
 top = legend_height + 0.3 * em
 height = top + panels * block + (facets > 1 ? 0 : values) + 0.9 * em + extra(along, width)
@@ -54,8 +55,8 @@ do for [p = 1:panels] {
         tick_y(text) = f % across > 0 ? "" : text
         eval axis[p]
         do for [i = 1:each] {
-            set label wrapped(heading[f * each + i], span + gap) center tc rgb frame \
-                at graph 0.5, screen 1 - (north - headings + (i - 1) * heading_line + 0.7 * em) / height
+            set label wrapped(heading[f * each + i], room) center tc rgb frame \
+                at graph 0.5, screen 1 - (north - headings + (sum [k = 1:i - 1] (1.2 * em + extra(heading[f * each + k], room))) + 0.7 * em) / height
         }
         do for [i = 1:value_count] {
             if (named[i] && f + across >= facets && (facets > 1 || p == panels)) {

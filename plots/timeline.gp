@@ -63,7 +63,7 @@ do for [c = 1:columns] {
         if (r == 1) {
             low = 0.0; most = rate_max / (1 - 3.4 * em / high) # three lines for the names of faults
             name_y(line) = most * (1 - (0.6 + 1.1 * line) * em / high)
-            set yrange [low:most]; set ytics 0, rate_step, rate_max
+            set yrange [low:most]; set ytics 0, rate_step * (rate_step / most * high < 1.1 * em ? 2 : 1), rate_max
             plot $faults index c - 1 using 2:(low):2:3:(low):(most) with boxxyerror fc rgb shade, \
                  $faults index c - 1 using 2:(low):(0):(most - low) with vectors nohead lc rgb edge lw 0.8 dt 3, \
                  $rows index c - 1 using 1:2 with steps lc rgb offered lw 4, \

@@ -24,7 +24,8 @@ static char *difference_cell(const struct subject *subject, guint variant, const
            !(field_is(row, "measure", path) && field_is(row, "variant", name_at(subject, variant))))
         index++;
     g_autofree char *words = interval_words(path, field_interval(row, "difference"), true);
-    return g_strconcat(field_is(row, "real", "true") ? "* " : "", words, NULL);
+    int value = (int)strcspn(words, "\n");
+    return g_strdup_printf("%.*s%s%s", value, words, field_is(row, "real", "true") ? " *" : "", words + value);
 }
 
 /* A column for each variant from `first` on, in as many tables as a printed page needs. */
@@ -98,7 +99,7 @@ static void variants_add(const struct subject *subject)
         "k:variant|t:verdict|n:runs with a loss");
     struct page_table *outages = chapter_table(
         chapter, "Outages in one run of each variant, and the faults that caused them.", "k:run|" OUTAGE_COLUMNS);
-    chapter_add(chapter, BLOCK_NOTE, OUTAGE_DEFINITION);
+    outages_note_add(subject);
     for (guint i = 0, stories = 0; (variant = field_item(subject->result, "variants", i)) != NULL; i++) {
         struct subject run = subject_inside(subject, name_at(subject, i));
         g_autofree char *label = g_strdup_printf("%s, seed %s", name_at(subject, i), field_text(run.result, "seed"));

@@ -32,11 +32,26 @@ static void seeds_answer(const struct subject *subject)
                     count, sum, first);
     else if (count > 1)
         chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "None of %u runs lost a confirmed message. With 95 %% confidence, the share of such runs is at "
-                    "most %.2g %%.",
+                    "None of %u runs lost a confirmed message. With 95 %% confidence, the chance of a loss in a run "
+                    "is at most %.2g %%.",
                     count, 100 * statistics_clopper_pearson(0, count, 0.95).high);
     else if (!isnan(mean))
         chapter_add(subject->chapter, BLOCK_ANSWER, "On average, a run lost %s confirmed messages.", words);
+}
+
+static void means_answer(const struct subject *subject)
+{
+    static const char *const paths[] = {"messages.missing", "messages.duplicated", "availability.publish.max_outage",
+                                        "availability.delivery.max_outage"};
+    g_autoptr(GString) text = g_string_new(NULL);
+    for (size_t i = 0; i < G_N_ELEMENTS(paths); i++) {
+        double mean = field_interval(field(subject->result, "intervals"), paths[i]).centre;
+        g_autofree char *name = measure_name(paths[i]), *value = value_words(measure_unit_at(paths[i]), mean);
+        if (mean > 0)
+            g_string_append_printf(text, "%s%s %s", text->len > 0 ? "; " : "", name, value);
+    }
+    if (text->len > 0)
+        chapter_add(subject->chapter, BLOCK_ANSWER, "Means over all runs: %s.", text->str);
 }
 
 static void messages_answer(const struct subject *subject, const char *scope)
@@ -81,6 +96,7 @@ static void side_answer(const struct subject *subject, const char *scope, bool d
             g_ptr_array_add(causes, g_steal_pointer(&cause));
     }
     g_autofree char *share = value_words(MEASURE_SHARE, field_number(side, "requests")), *list = list_words(causes);
+    g_autofree char *deadline = subject_yardstick(subject, "deadline");
     g_autofree char *longest = value_words(MEASURE_SECONDS, field_number(side, "max_outage"));
     if (field_number(side, "max_outage") > 0)
         g_string_printf(text, ". The longest outage of %s lasted %s", delivery ? "delivery" : "publishing", longest);
@@ -88,8 +104,8 @@ static void side_answer(const struct subject *subject, const char *scope, bool d
         g_string_assign(text, ", without an outage");
     if (causes->len > 0)
         g_string_append_printf(text, "; outages came from the fault%s %s", plural_ending(causes->len), list);
-    chapter_add(subject->chapter, BLOCK_ANSWER, "%s%s of the messages were %s in time%s.", scope, share,
-                delivery ? "delivered" : "confirmed", text->str);
+    chapter_add(subject->chapter, BLOCK_ANSWER, "%s%s of the messages were %s within the deadline (%s)%s.", scope,
+                share, delivery ? "delivered" : "confirmed", deadline, text->str);
 }
 
 static void answers_add(const struct subject *subject)
@@ -101,6 +117,7 @@ static void answers_add(const struct subject *subject)
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s", failures);
     if (several)
         seeds_answer(subject);
+    means_answer(subject);
     messages_answer(subject, scope);
     side_answer(subject, scope, false);
     side_answer(subject, scope, true);
@@ -215,8 +232,9 @@ static void outages_add(const struct subject *subject)
     struct page_table *table =
         chapter_table(subject->chapter, "Outages, and the faults that caused them.", OUTAGE_COLUMNS);
     outages_fill(table, subject->result, NULL);
-    chapter_add(subject->chapter, BLOCK_NOTE, "%s" OUTAGE_DEFINITION,
-                page_table_rows(table) > 1 ? "" : "No queue had an outage. ");
+    if (page_table_rows(table) < 2)
+        chapter_add(subject->chapter, BLOCK_TEXT, "No queue had an outage.");
+    outages_note_add(subject);
     failovers_add(subject);
 }
 

@@ -52,6 +52,15 @@ static void grid_add(const struct swept_chapter *sweep, const char *path, guint 
     }
 }
 
+/* Differences to a first variant that is 0 everywhere would repeat the values. */
+static bool base_is_zero(const struct swept_chapter *sweep, const char *path)
+{
+    for (guint i = 0; i < sweep->settings; i++)
+        if (field_interval(field(point_at(sweep, i), "measures"), path).centre != 0)
+            return false;
+    return true;
+}
+
 static void measure_add(const struct swept_chapter *sweep, const char *path)
 {
     const struct subject *subject = sweep->subject;
@@ -62,7 +71,7 @@ static void measure_add(const struct swept_chapter *sweep, const char *path)
     g_autofree char *lead = g_strconcat(name, ".", NULL);
     chapter_add(subject->chapter, BLOCK_SECTION, "%s", name);
     figure_add(subject, (struct figure_wish){"sweep", lead, path, wide});
-    if (field_number(subject->result, "runs") > 1)
+    if (field_number(subject->result, "runs") > 1 && !base_is_zero(sweep, path))
         figure_add(subject, (struct figure_wish){"compare", lead, path, wide});
     for (guint first = 0; first < sweep->variants->len; first += COLUMNS_MAX)
         grid_add(sweep, path, first);
@@ -162,6 +171,7 @@ void chapter_of_sweep(struct subject *subject)
     definitions_add(subject, paths);
     intervals_note_add(subject, field(first, "measures"));
     chapter_add(subject->chapter, BLOCK_NOTE,
-                "A variant is clearly lowest in a setting if its interval lies below those of all other variants.");
+                "A variant is clearly lowest in a setting if its interval lies below those of all other variants, "
+                "and their values are over 2 %% higher.");
     repeat_add(subject, sweep_command(&sweep));
 }

@@ -36,20 +36,30 @@ bool subject_has(const struct subject *subject, const char *file)
     return g_file_test(path, G_FILE_TEST_EXISTS);
 }
 
+/* NULL: the text is no mapping. */
+static struct tree_node *tree_parse(const char *text)
+{
+    struct problems problems;
+    problems_init(&problems, "");
+    struct tree_node *tree = tree_read(text, strlen(text), (struct place){0, 1, 1}, &problems);
+    problems_clear(&problems);
+    if (tree != NULL && tree->kind != TREE_MAP)
+        g_clear_pointer(&tree, tree_free);
+    return tree;
+}
+
+static const char *member_text(const struct tree_node *map, const char *key)
+{
+    const struct tree_node *node = map != NULL && map->kind == TREE_MAP ? tree_get(map, key) : NULL;
+    return node != NULL && node->kind == TREE_TEXT ? node->text : "";
+}
+
 static void source_open(struct subject *subject)
 {
     g_autofree char *path = g_build_filename(subject->directory, "scenario.yaml", NULL);
-    struct problems problems;
     subject->source = stored_read(path, subject->status);
-    if (subject->source == NULL)
-        return;
-    problems_init(&problems, path);
-    subject->tree = tree_read(subject->source, strlen(subject->source), (struct place){0, 1, 1}, &problems);
-    problems_clear(&problems);
-    if (subject->tree == NULL || subject->tree->kind != TREE_MAP) {
-        g_clear_pointer(&subject->tree, tree_free);
+    if (subject->source != NULL && (subject->tree = tree_parse(subject->source)) == NULL)
         subject_fail(subject, stored_refuse(path, "it is not a scenario"));
-    }
 }
 
 static void subject_open(struct subject *subject)
@@ -81,17 +91,25 @@ void subject_close(struct subject *subject)
     g_clear_pointer(&subject->tree, tree_free);
 }
 
-static const char *source_text(const struct subject *subject, const char *key)
+char *subject_yardstick(const struct subject *subject, const char *key)
 {
-    const struct tree_node *node = subject->tree != NULL ? tree_get(subject->tree, key) : NULL;
-    return node != NULL && node->kind == TREE_TEXT ? node->text : "";
+    g_autofree char *path = g_build_filename(subject->directory, "repro.yaml", NULL), *text = NULL;
+    struct tree_node *repro = g_file_test(path, G_FILE_TEST_IS_REGULAR) && g_file_get_contents(path, &text, NULL, NULL)
+                                  ? tree_parse(text)
+                                  : NULL;
+    struct tree_node *scenario = tree_parse(member_text(repro, "scenario"));
+    const char *value = member_text(scenario != NULL ? tree_get(scenario, "measures") : NULL, key);
+    char *words = *value != '\0' ? g_strdup(value) : g_strconcat("measures.", key, NULL);
+    g_clear_pointer(&scenario, tree_free);
+    g_clear_pointer(&repro, tree_free);
+    return words;
 }
 
 const char *subject_variant(const struct subject *subject)
 {
     const struct tree_node *variants = subject->tree != NULL ? tree_get(subject->tree, "variants") : NULL;
     if (variants == NULL || variants->kind != TREE_MAP ||
-        field_is(subject->result, "scenario", source_text(subject, "name")))
+        field_is(subject->result, "scenario", member_text(subject->tree, "name")))
         return NULL;
     for (guint i = 0; i < variants->items->len; i += 2) {
         const char *name = ((const struct tree_node *)variants->items->pdata[i])->text;
@@ -169,9 +187,9 @@ static void head_write(const struct subject *subject, const struct result_kind *
         chapter_add(chapter, BLOCK_ANSWER, "Not fully tested: %s.", field_text(result, "vacuous"));
     if (field(result, "stopped") != NULL)
         chapter_add(chapter, BLOCK_ANSWER, "The run stopped early: %s.", field_text(result, "stopped"));
-    if (*source_text(subject, "description") != '\0') {
+    if (*member_text(subject->tree, "description") != '\0') {
         chapter_add(chapter, BLOCK_SECTION, "The scenario, in its author's words");
-        chapter_add(chapter, BLOCK_TEXT, "%s", source_text(subject, "description"));
+        chapter_add(chapter, BLOCK_TEXT, "%s", member_text(subject->tree, "description"));
     }
 }
 
@@ -179,12 +197,13 @@ static void head_write(const struct subject *subject, const struct result_kind *
 static void tail_write(const struct subject *subject)
 {
     struct chapter *chapter = subject->chapter;
-    const char *reason = chapter->verdict;
-    for (guint i = chapter->blocks->len; i-- > 0;) {
-        const struct page_block *block = chapter->blocks->pdata[i];
-        reason = block->kind == BLOCK_ANSWER ? block->text : reason;
-    }
-    chapter_case(chapter, verdict_outcome(chapter->verdict), reason, "verdict");
+    chapter_case(chapter, verdict_outcome(chapter->verdict), chapter_headline(chapter), "verdict");
+    /* A comparison is stored as held although a variant broke a promise. The page must not look green then. */
+    for (guint i = 0; i < chapter->cases->len && g_str_equal(chapter->verdict, "held"); i++)
+        if (((const struct page_case *)chapter->cases->pdata[i])->outcome == CASE_FAILED) {
+            g_free(chapter->verdict);
+            chapter->verdict = g_strdup("violated");
+        }
     if (field(subject->result, "evidence") != NULL)
         chapter_add(chapter, BLOCK_ANSWER, "Evidence: %s.", field_text(subject->result, "evidence"));
     if (!field_is(subject->result, "crashq", CRASHQ_VERSION))

@@ -72,6 +72,16 @@ enum case_outcome verdict_outcome(const char *verdict)
     return g_str_equal(verdict, "held") ? CASE_PASSED : g_str_equal(verdict, "violated") ? CASE_FAILED : CASE_UNDECIDED;
 }
 
+const char *chapter_headline(const struct chapter *chapter)
+{
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind == BLOCK_ANSWER)
+            return block->text;
+    }
+    return chapter->verdict;
+}
+
 struct page_table *chapter_table(struct chapter *chapter, const char *caption, const char *columns)
 {
     struct page_table *table = &chapter_add(chapter, BLOCK_TABLE, "%s", caption)->table;

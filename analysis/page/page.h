@@ -63,6 +63,8 @@ struct page_block *chapter_add(struct chapter *chapter, enum block_kind kind, co
 void chapter_case(struct chapter *chapter, enum case_outcome outcome, const char *message, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
 enum case_outcome verdict_outcome(const char *verdict);
+/* The first statement of the conclusion. */
+const char *chapter_headline(const struct chapter *chapter);
 
 /* `columns` is such as "k:time|t:event", or "". Writers leave out a table without rows. */
 struct page_table *chapter_table(struct chapter *chapter, const char *caption, const char *columns);

@@ -101,6 +101,16 @@ void intervals_note_add(const struct subject *subject, struct json_object *measu
                 medians ? " (the median for percentiles)" : "");
 }
 
+void outages_note_add(const struct subject *subject)
+{
+    g_autofree char *window = subject_yardstick(subject, "window"), *deadline = subject_yardstick(subject, "deadline");
+    g_autofree char *threshold = subject_yardstick(subject, "threshold");
+    chapter_add(subject->chapter, BLOCK_NOTE,
+                "An outage is a series of windows (%s) in which less than the required share (%s) of the messages "
+                "was confirmed, or delivered, within the deadline (%s).",
+                window, threshold, deadline);
+}
+
 static void queue_outages_fill(struct page_table *table, struct json_object *queue, const char *name, const char *first)
 {
     static const char *const sides[][2] = {{"availability.publish.outages", "publishing"},

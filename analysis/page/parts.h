@@ -21,10 +21,8 @@ void definitions_add(const struct subject *subject, const GPtrArray *paths);
 /* Explains the cells of interval_words(), for intervals such as the members of `measures`. */
 void intervals_note_add(const struct subject *subject, struct json_object *measures);
 
-#define OUTAGE_COLUMNS "k:queue|k:of|n:from|n:length|t:cause"
-#define OUTAGE_DEFINITION                                                                                              \
-    "An outage is a series of windows (measures.window) in which too few messages (measures.threshold) were "          \
-    "confirmed, or delivered, within the deadline (measures.deadline)."
+#define OUTAGE_COLUMNS "k:queue|k:of|n:from|n:length|k:cause"
+void outages_note_add(const struct subject *subject);
 /* Adds the outages of a run, each after the cell `first` unless it is NULL. */
 void outages_fill(struct page_table *table, struct json_object *run, const char *first);
 

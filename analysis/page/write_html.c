@@ -25,11 +25,15 @@ static void heading(GString *out, guint level, const char *text)
     g_string_append_printf(out, "</h%u>", level);
 }
 
-/* A line can break after each dot of a path such as queues.orders.length_max. */
-static void breakable(GString *out, const char *text)
+/* A line can break after each dot of a path such as queues.orders.length_max. In numbers, it breaks only before "to". */
+static void breakable(GString *out, const char *text, bool numbers)
 {
     g_autoptr(GString) escaped = g_string_new(NULL);
     markup_append(escaped, text);
+    if (numbers) {
+        g_string_replace(escaped, " ", "\u00a0", 0);
+        g_string_replace(escaped, "\u00a0to", " to", 0);
+    }
     for (const char *at = escaped->str; *at != '\0'; at++) {
         g_string_append_c(out, *at);
         if (at[0] == '.' && g_ascii_isalpha(at[1]))
@@ -46,7 +50,7 @@ static void row_write(GString *out, const struct page_table *table, guint row)
                                table->aligns->str[column]);
         for (guint i = 0; lines[i] != NULL; i++) {
             g_string_append(out, i > 0 ? " <small>" : "");
-            breakable(out, lines[i]);
+            breakable(out, lines[i], row > 0 && table->aligns->str[column] == 'n');
             g_string_append(out, i > 0 ? "</small>" : "");
         }
         g_string_append(out, row == 0 ? "</th>" : "</td>");
@@ -148,7 +152,11 @@ static void conclusion_write(const struct html *html, const struct chapter *chap
         if (block->kind == BLOCK_ANSWER)
             element(out, "<li>", block->text, "</li>\n");
     }
-    g_string_append_printf(out, "</ul></section>\n<nav class=\"sections\" aria-label=\"Sections of result %u\">",
+    g_string_append(out, "</ul>");
+    if (verdict_outcome(chapter->verdict) == CASE_PASSED)
+        g_string_append(out, "<p class=\"note\">'Held' means that no expectation and no promise failed. "
+                             "A configuration can permit losses and outages.</p>");
+    g_string_append_printf(out, "</section>\n<nav class=\"sections\" aria-label=\"Sections of result %u\">",
                            html->chapter);
     for (guint i = 0; i < chapter->blocks->len; i++) {
         const struct page_block *block = chapter->blocks->pdata[i];
@@ -195,7 +203,8 @@ static void contents_write(GString *out, const GPtrArray *chapters, const char *
         g_string_append(out, "<li>");
         verdict_write(out, chapter);
         g_string_append_printf(out, "<a href=\"#r%u\">", i + 1);
-        element(out, "", chapter->title, "</a></li>\n");
+        element(out, "", chapter->title, "</a>");
+        element(out, "<small>", chapter_headline(chapter), "</small></li>\n");
     }
     g_string_append(out, "</ol></nav>\n");
 }

@@ -38,6 +38,12 @@ static bool entry_is_ranked(struct json_object *entry, const char *path)
     return entry_is_decided(entry) && !isnan(entry_interval(entry, path).centre);
 }
 
+/* Runs with little chance in them have intervals so narrow that a trifle would separate them. */
+static bool is_clearly_above(struct interval upper, struct interval lower)
+{
+    return upper.low > lower.high && upper.centre > 1.02 * lower.centre;
+}
+
 static void names_say(GPtrArray *sentences, const char *before, const GPtrArray *names, const char *after)
 {
     g_autofree char *list = list_words(names);
@@ -67,7 +73,7 @@ static struct ranking entries_rank(struct json_object *list, guint first, guint 
     }
     for (guint i = first; (entry = field_item(list, "", i)) != NULL; i += step)
         if (entry != ranking.lowest && entry_is_ranked(entry, path) &&
-            !(entry_interval(entry, path).low > entry_interval(ranking.lowest, path).high))
+            !is_clearly_above(entry_interval(entry, path), entry_interval(ranking.lowest, path)))
             g_ptr_array_add(ranking.rivals, entry_name(entry));
     return ranking;
 }
@@ -105,7 +111,7 @@ static void variants_losses(GPtrArray *sentences, struct json_object *variants)
         }
     }
     g_autofree char *limit =
-        g_strdup_printf(". With 95 %% confidence, the share of such runs is at most %.2g %%.", 100 * bound);
+        g_strdup_printf(". With 95 %% confidence, the chance of a loss in a run is at most %.2g %%.", 100 * bound);
     names_say(sentences, "Confirmed messages were lost with ", lossy, ".");
     names_say(sentences, "No run lost a confirmed message with ", safe, limit);
     names_say(sentences, "Some messages still never reached a consumer with ", missing, ".");
@@ -125,7 +131,7 @@ static void variants_rank(GPtrArray *sentences, struct json_object *variants, co
     } else if (rivals->len + 1 == ranking.count) {
         g_string_append_printf(text, " lies between %s and %s; %s.", low, high,
                                isnan(entry_interval(ranking.lowest, path).high) ? "a ranking needs more runs"
-                                                                                : "the intervals overlap");
+                                                                                : "no variant is clearly lowest");
     } else if (rivals->len == 0) {
         g_string_append_printf(text, " is lowest with %s (%s), and reaches %s with %s.", entry_name(ranking.lowest),
                                low, high, entry_name(ranking.highest));
@@ -217,7 +223,7 @@ static void points_losses(GPtrArray *sentences, const struct grid *grid, double 
             g_ptr_array_add(missing, name);
     }
     g_autofree char *limit =
-        g_strdup_printf(". With 95 %% confidence, the share of such runs in a setting is at most %.2g %%.",
+        g_strdup_printf(". With 95 %% confidence, the chance of a loss in a run of one setting is at most %.2g %%.",
                         100 * (1 - pow(0.05, 1 / fmax(runs, 1))));
     names_say(sentences, "Confirmed messages were lost with ", lossy, ".");
     names_say(sentences, "No run lost a confirmed message with ", safe, limit);
@@ -269,8 +275,8 @@ static double parameter_effect(const struct grid *grid, const char *parameter, c
     guint clear = 0;
     for (guint i = 0; i < ranges->len; i++) {
         const struct interval *ends = ranges->pdata[i];
-        clear += ends[1].low > ends[0].high;
-        sum += ends[1].low > ends[0].high ? ends[1].centre - ends[0].centre : 0;
+        clear += is_clearly_above(ends[1], ends[0]);
+        sum += is_clearly_above(ends[1], ends[0]) ? ends[1].centre - ends[0].centre : 0;
     }
     return 4 * clear > ranges->len ? sum / ranges->len : 0; /* a few of many lines are apart by chance */
 }

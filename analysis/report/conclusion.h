@@ -1,8 +1,8 @@
 /* The answer of a comparison or a sweep in a few sentences, from its result.json alone. So the terminal and a later
  * report say the same.
  *
- * A variant is called the lowest only if its interval lies below those of all others. Variants without a verdict,
- * whose fault may never have struck, are named and not ranked. */
+ * A variant is called the lowest only if its interval lies below those of all others, and their values are over
+ * 2 % higher. Variants without a verdict, whose fault may never have struck, are named and not ranked. */
 #ifndef CRASHQ_CONCLUSION_H
 #define CRASHQ_CONCLUSION_H
 

@@ -142,11 +142,14 @@ char *interval_words(const char *path, struct interval interval, bool difference
     notation.sign = difference;
     number_append(text, &notation, interval.centre);
     g_string_append(text, notation.unit);
-    if (isfinite(width) && width > 1e-9 * size) {
+    g_autoptr(GString) low = g_string_new(NULL), high = g_string_new(NULL);
+    if (isfinite(width)) {
         notation.digits = width > 0.1 * size ? 3 : 4;
-        number_append(g_string_append_c(text, '\n'), &notation, interval.low);
-        number_append(g_string_append(text, " to "), &notation, interval.high);
+        number_append(low, &notation, interval.low);
+        number_append(high, &notation, interval.high);
     }
+    if (!g_string_equal(low, high))
+        g_string_append_printf(text, "\n%s to %s", low->str, high->str);
     return g_string_free(text, FALSE);
 }
 

@@ -129,7 +129,7 @@ function clusterView(film, state, faults) {
 
 /** @param {Film} film @param {State} state @param {number} longest */
 function queuesView(film, state, longest) {
-  const heads = ["queue", "leader", "waiting", "with consumers"].map((text) => html("th", { scope: "col" }, text));
+  const heads = ["queue", "leader", "waiting", "unacked"].map((text) => html("th", { scope: "col" }, text));
   const rows = film.queues.map((queue, index) => {
     const leaders = [...state.leaders[index]].map((node) => film.nodes[node]).join(" and ");
     const ready = state.ready[index] ?? 0;

@@ -7,10 +7,10 @@ description: >
 duration: 9s
 drain: {for: 10s}
 measures: {window: 100ms, deadline: 200ms}
-cluster: {nodes: 3, client-detector: {timeout: 500ms}}
+cluster: {nodes: 3, client-detector: {timeout: 200ms}}
 queues: {orders: {}}
-producers: {web: {queue: orders, rate: 100/s, retry: {backoff: 50ms..50ms}}}
-consumers: {worker: {queue: orders, prefetch: 20, dedupe: {}}}
+producers: {web: {queue: orders, rate: 100/s, connect-timeout: 200ms, retry: {backoff: 50ms..50ms}}}
+consumers: {worker: {queue: orders, prefetch: 20, dedupe: {}, connect-timeout: 200ms, retry: {backoff: 50ms..50ms}}}
 faults:
   - {name: backlog, at: 2s, stall: consumer worker, for: 2s}
   - {name: power, at: uniform(3s..4s), power-off: n1, restart: 4s}
@@ -21,4 +21,4 @@ variants:
 vary:
   network.latency: [200us, 2ms, 20ms]
   cluster.nodes: [3, 5]
-  cluster.detector.timeout: [500ms, 1s, 2s]
+  cluster.detector.timeout: [250ms, 500ms, 1s]

@@ -12,7 +12,7 @@
 
 #define MEASURES(value, width)                                                                                         \
     "'measures': {'messages.lost': {'mean': 0}, 'latency.confirm.p50': {'mean': " #value ", 'half_width': " #width "}" \
-                                                                                                                   "}"
+    "}"
 #define VARIANT(name, verdict, value, width)                                                                           \
     "{'name': '" name "', 'verdict': '" verdict "', " MEASURES(value, width) "},"
 #define POINT(name, x, y, value)                                                                                       \
@@ -41,7 +41,8 @@ static void a_variant_is_lowest_only_below_all_other_intervals(void **state)
 {
     (void)state;
     assert_says("variants", VARIANT("a", "held", 5, 1) VARIANT("b", "held", 2, 1), "is lowest with b (2 s)");
-    assert_says("variants", VARIANT("a", "held", 4, 1) VARIANT("b", "held", 2, 1), "the intervals overlap");
+    assert_says("variants", VARIANT("a", "held", 4, 1) VARIANT("b", "held", 2, 1), "no variant is clearly lowest");
+    assert_says("variants", VARIANT("a", "held", 101, 0) VARIANT("b", "held", 100, 0), "no variant is clearly lowest");
     assert_says("variants", VARIANT("a", "held", 9, null) VARIANT("b", "held", 2, null), "needs more runs");
     assert_says("variants", VARIANT("a", "held", 3, 1) VARIANT("b", "held", 2, 1) VARIANT("c", "held", 9, 1),
                 "not clearly higher with a. It reaches 9 s with c");
