@@ -5,8 +5,8 @@
 #include "sim/shards/study.h"
 
 /* Reads directories (char*), which must be all shards of one study. Returns each struct shard in their order; free it
- * with g_ptr_array_unref(). NULL: each missing, repeated, foreign and unfinished shard was named, and *ret_status is the
- * exit status. */
+ * with g_ptr_array_unref(). NULL: each missing, repeated, foreign and unfinished shard was named, and *ret_status is
+ * the exit status. */
 GPtrArray *gather_shards(const GPtrArray *directories, int *ret_status);
 
 /* Lets the journal of a command find the runs of other machines: those of `crashq merge`, or with --on slurm those of

@@ -74,7 +74,7 @@ static char *present_value(const struct scenario *scenario, const char *path)
 static void changes_print(const struct tune *tune)
 {
     const struct scenario *point = tune->confirmed->scenario;
-    printf("\nlines to change\n");
+    printf("\nlines to change for the winner\n");
     for (const struct scenario_varied *varied = point->varied; varied < point->varied + point->varied_count; varied++) {
         g_autofree char *present = present_value(tune->scenario, varied->path);
         g_autofree char *real = profile_setting_text(tune->scenario, varied->path, varied->value);
