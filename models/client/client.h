@@ -116,7 +116,8 @@ struct client_config {
     uint8_t wait;           /* enum client_wait */
     uint8_t after_disconnect; /* consumer: enum after_disconnect */
     uint8_t shares_thread;    /* consumer: during a task it does not connect, and its host sends no heartbeats */
-    uint8_t reserved[3];
+    uint8_t closes_on_cancel; /* consumer: it subscribes again on a new connection */
+    uint8_t reserved[2];
     uint32_t socket_bytes; /* producer: its socket takes this much while the node reads nothing (buffers.c) */
     uint32_t batch_bytes;  /* producer: a batch of this size does not linger */
     int64_t linger_ns;     /* producer: a batch collects messages for this long; 0: there are no batches */

@@ -182,6 +182,10 @@ void connect_cancelled(struct step *step, uint32_t index)
     CHECK(step->client->config.kind == CLIENT_CONSUMER);
     if ((link->blocked & BLOCKED_BY_CANCEL) != 0)
         return;
+    if (step->client->config.closes_on_cancel) {
+        connect_abandon(step, index);
+        return;
+    }
     link->blocked |= BLOCKED_BY_CANCEL;
     client_observe(step, link, OBSERVE_LOST)->value = CLIENT_SUBSCRIPTION;
     consumer_lost(step, index);

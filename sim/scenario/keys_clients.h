@@ -38,6 +38,9 @@
      .range = "20*-|6*interrupt|6*continue|give-up",                                                                   \
      .line = "the client still processes the running task (abandon), also prefetched messages (continue) or "          \
              "nothing (interrupt). give-up: as abandon, and it never consumes again"},                                 \
+    {IN_CONSUMER, "after-cancel", KEY_WORD, FIELD(scenario_consumer, closes_on_cancel),                                \
+     .words = "resubscribe|reconnect", .fallback = "resubscribe", .range = "3*-|reconnect",                            \
+     .line = "when the broker cancels it, the client subscribes again on the same connection or on a new one"},        \
     {IN_CONSUMER, "heartbeats", KEY_WORD, FIELD(scenario_consumer, shares_thread), .words = "separate|shared",         \
      .fallback = "separate", .range = "8*-|shared",                                                                    \
      .line = "shared: the client sends no heartbeats during a task, so a long one breaks the connection"},             \

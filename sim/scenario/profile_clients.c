@@ -1,30 +1,82 @@
-/* Client libraries. */
+/* Client libraries, in an application that reconnects and sends unconfirmed messages again. The heartbeat timeout is in
+ * the profile of the broker, which proposes it. */
 #include <stddef.h>
 
 #include "sim/scenario/profile.h"
 
+#define FOR_BOTH (FOR_PRODUCERS | FOR_CONSUMERS)
+
+/* BlockingConnection */
+static const struct profile_row pika[] = {
+    {FOR_BOTH, "connect-timeout", "10s", .source = "connection.py: DEFAULT_SOCKET_TIMEOUT"},
+    {FOR_BOTH, "retry.backoff", "2s..2s", .source = "connection.py: DEFAULT_RETRY_DELAY"},
+    {FOR_BOTH, "retry.wait", "after-round", .source = "connection_workflow.py: _retry_pause"},
+    {FOR_PRODUCERS, "retry.timeout", "never", .source = "blocking_connection.py: basic_publish has no timeout"},
+    {FOR_PRODUCERS, "max-in-flight", "1", .source = "blocking_connection.py: basic_publish waits for the confirm"},
+    {FOR_CONSUMERS, "heartbeats", "shared", .source = "blocking_connection.py: _dispatch_events runs the callbacks"},
+    {0},
+};
+
 static const struct profile_row java[] = {
+    {FOR_BOTH, "connect-timeout", "60s", .source = "ConnectionFactory.java: DEFAULT_CONNECTION_TIMEOUT"},
+    {FOR_BOTH, "retry.backoff", "5s..5s", .source = "ConnectionFactory.java: DEFAULT_NETWORK_RECOVERY_INTERVAL"},
+    {FOR_BOTH, "retry.wait", "before-round", .source = "AutorecoveringConnection.java: beginAutomaticRecovery"},
     {FOR_PRODUCERS, "retry.timeout", "never", .source = "Channel.java: waitForConfirms"},
-    {FOR_PRODUCERS, "retry.backoff", "5s..5s", .source = "ConnectionFactory.java: DEFAULT_NETWORK_RECOVERY_INTERVAL"},
+    {FOR_CONSUMERS, "after-disconnect", "continue",
+     .source = "ConsumerDispatcher.java: the shutdown queues behind deliveries"},
+    {0},
+};
+
+/* With the option `recovery`. */
+static const struct profile_row amqplib[] = {
+    {FOR_BOTH, "connect-timeout", "127s", .source = "connect.js sets none; Linux 6.1, tcp.h: TCP_SYN_RETRIES"},
+    {FOR_BOTH, "retry.backoff", "100ms..30s", .source = "recovery.js: DEFAULT_RECOVERY"},
+    {FOR_PRODUCERS, "retry.timeout", "never", .source = "channel_model.js: waitForConfirms"},
+    {FOR_CONSUMERS, "after-disconnect", "continue",
+     .source = "channel.js: handleDelivery starts each callback at once"},
+    {0},
+};
+
+/* With task_acks_late, and one process for each worker. */
+static const struct profile_row celery[] = {
+    {FOR_BOTH, "connect-timeout", "4s", .source = "defaults.py: broker_connection_timeout"},
+    {FOR_BOTH, "retry.wait", "after-round", .source = "kombu 5.6.2, connection.py: completes_cycle"},
+    {FOR_PRODUCERS, "confirms", "false", .source = "amqp 5.3.1, connection.py: confirm_publish"},
+    {FOR_PRODUCERS, "retry.backoff", "200ms..1s", .source = "defaults.py: task_publish_retry_policy"},
+    {FOR_CONSUMERS, "retry.backoff", "2s..30s", .source = "kombu 5.6.2, connection.py: _ensure_connection"},
+    {FOR_CONSUMERS, "prefetch", "4", .source = "defaults.py: worker_prefetch_multiplier"},
+    {FOR_CONSUMERS, "after-disconnect", "abandon", .source = "consumer.py: on_close"},
+    {FOR_CONSUMERS, "after-cancel", "reconnect", .source = "amqp 5.3.1, exceptions.py: ConsumerCancelled"},
     {0},
 };
 
 static const struct profile_row nats[] = {
+    {FOR_BOTH, "connect-timeout", "2s", .source = "nats.go: DefaultTimeout"},
+    {FOR_BOTH, "retry.backoff", "2s..2s", .source = "nats.go: DefaultReconnectWait"},
+    {FOR_BOTH, "retry.wait", "after-round", .source = "nats.go: doReconnect"},
     {FOR_PRODUCERS, "retry.timeout", "never", .source = "js.go: a publish without an answer closes no connection"},
-    {FOR_PRODUCERS, "retry.backoff", "250ms..250ms", .source = "js.go: DefaultPubRetryWait"},
+    {FOR_PRODUCERS, "max-in-flight", "4000", .source = "js.go: defaultAsyncPubAckInflight"},
+    {FOR_CONSUMERS, "prefetch", "500", .source = "jetstream/pull.go: DefaultMaxMessages"},
     {0},
 };
 
 static const struct profile_row kafka[] = {
+    {FOR_BOTH, "connect-timeout", "10s", .source = "CommonClientConfigs.java: socket.connection.setup.timeout.ms"},
+    {FOR_BOTH, "retry.backoff", "100ms..1s", .source = "CommonClientConfigs.java: DEFAULT_RETRY_BACKOFF_MS"},
     {FOR_PRODUCERS, "deadline", "2m", .source = "ProducerConfig.java: delivery.timeout.ms"},
     {FOR_PRODUCERS, "retry.timeout", "30s", .source = "ProducerConfig.java: request.timeout.ms"},
-    {FOR_PRODUCERS, "retry.backoff", "100ms..1s", .source = "CommonClientConfigs.java: DEFAULT_RETRY_BACKOFF_MS"},
+    {FOR_PRODUCERS, "socket-buffer", "128KiB", .source = "ProducerConfig.java: send.buffer.bytes"},
+    {FOR_PRODUCERS, "batch.linger", "0s", .source = "ProducerConfig.java: linger.ms"},
+    {FOR_PRODUCERS, "batch.size", "16KiB", .source = "ProducerConfig.java: batch.size"},
     {FOR_CONSUMERS, "prefetch", "500", .source = "ConsumerConfig.java: DEFAULT_MAX_POLL_RECORDS"},
     {0},
 };
 
 const struct profile *const client_profiles[] = {
+    &(const struct profile){"pika", "pika", "1.3.1", .rows = pika},
     &(const struct profile){"java", "RabbitMQ's Java client", "5.35.0", .rows = java},
+    &(const struct profile){"amqplib", "amqplib", "2.4.4", .rows = amqplib},
+    &(const struct profile){"celery", "Celery", "5.6.3", .rows = celery},
     &(const struct profile){"nats", "nats.go", "1.53.1", .rows = nats},
     &(const struct profile){"kafka", "Kafka's Java client", "3.8.0", .rows = kafka},
     NULL,

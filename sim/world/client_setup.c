@@ -25,6 +25,7 @@ static void consumer_setup(const struct scenario_consumer *consumer, bool timed,
 {
     bool covered = !timed && consumer->after_disconnect == AFTER_DISCONNECT_ABANDON;
     config->after_disconnect = covered ? AFTER_DISCONNECT_INTERRUPT : consumer->after_disconnect;
+    config->closes_on_cancel = consumer->closes_on_cancel;
     config->shares_thread = timed && consumer->shares_thread;
 }
 

@@ -93,6 +93,19 @@ static void a_cancelled_consumer_waits_for_a_full_window_and_replaces_a_lost_con
     host_free(host);
 }
 
+static void a_cancelled_consumer_can_move_to_the_next_node(void **state)
+{
+    (void)state;
+    struct client_config config = consumer_config(5);
+    config.nodes = 2;
+    config.closes_on_cancel = 1;
+    struct host *host = host_open(config, 10);
+    cancel(host);
+    host_reconnect(host);
+    assert_int_equal(host->sends[2][FRAME_CONSUME], 1);
+    host_free(host);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -100,6 +113,7 @@ int main(void)
         cmocka_unit_test(nodes_that_name_each_other_do_not_hide_the_leader),
         cmocka_unit_test(a_cancelled_consumer_subscribes_again_on_its_connection),
         cmocka_unit_test(a_cancelled_consumer_waits_for_a_full_window_and_replaces_a_lost_connection),
+        cmocka_unit_test(a_cancelled_consumer_can_move_to_the_next_node),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
