@@ -199,11 +199,45 @@ static void network_try_again(struct simulator *sim, const struct due *due)
         lane->retries++;
 }
 
+/* A machine that has lost its power answers the first packet of an old connection with a reset. */
+static void network_reset_forgotten(struct simulator *sim, const struct due *due)
+{
+    struct lane *lane = lane_of(sim, due->connection, due->end);
+    if (!lane->forgotten || lane_is_cut(sim, due))
+        return;
+    lane->forgotten = 0;
+    network_send(sim, due->connection, 0, ACTION_NOTICE, NULL);
+}
+
+/* Whether a client has sent a publish, a subscription or an acknowledgement. */
+static bool observation_sends(const struct world_shape *shape, const struct observation *seen)
+{
+    if (seen->kind != OBSERVE_OPENED && seen->kind != OBSERVE_ACKED)
+        return seen->kind == OBSERVE_SENT;
+    const struct client_config *config = &shape->client[seen->actor - shape->node_count];
+    return seen->kind == OBSERVE_OPENED ? config->kind == CLIENT_CONSUMER : !config->auto_ack;
+}
+
+void network_send_dropped(struct simulator *sim, const struct world_effects *effects)
+{
+    for (uint32_t i = 0; i < effects->observation_count; i++) {
+        const struct observation *seen = &effects->observations[i];
+        if (!observation_sends(sim->shape, seen))
+            continue;
+        uint32_t connection = shape_connection_of(sim->shape, seen->actor, seen->connection);
+        const struct lane *lane = lane_of(sim, connection, 1);
+        if (lane->forgotten && !lane->retransmitting)
+            network_send(sim, connection, 1, ACTION_DELIVER, NULL);
+    }
+}
+
 bool network_holds_up(struct simulator *sim, const struct due *due)
 {
     struct lane *lane = lane_of(sim, due->connection, due->end);
-    if (!lane_is_cut(sim, due) && !lane->retransmitting)
+    if (!lane_is_cut(sim, due) && !lane->retransmitting) {
+        network_reset_forgotten(sim, due);
         return false;
+    }
     lane->stalled[stall_class(due)]++;
     if (!lane->retransmitting)
         network_try_again(sim, due);
@@ -212,9 +246,10 @@ bool network_holds_up(struct simulator *sim, const struct due *due)
 
 void network_arrive(struct simulator *sim, const struct due *due)
 {
-    if (due_is_void(sim, due) || network_holds_up(sim, due))
-        return;
     struct lane *lane = lane_of(sim, due->connection, due->end);
+    bool provokes_reset = lane->forgotten && due->generation == sim->generations[due->connection];
+    if ((!provokes_reset && due_is_void(sim, due)) || network_holds_up(sim, due))
+        return;
     lane_heard(sim, lane);
     lane->ended |= due->argument == ACTION_NOTICE;
     struct due next = *due;
@@ -235,6 +270,7 @@ static void network_release(struct simulator *sim, const struct due *due)
     lane_heard(sim, lane);
     heartbeat_released(sim, due->connection, due->end);
     lane_forget_stalls(lane);
+    network_reset_forgotten(sim, due);
 }
 
 /* The sender gives up after the last retransmission. If the connection is already broken, only the remaining frames and

@@ -236,6 +236,8 @@ void simulator_apply(struct simulator *sim, struct action *action)
     if (sim->awaited != 0)
         triggers_applied(sim, action, effects);
     pending_schedule(sim, effects);
+    if (sim->half_open)
+        network_send_dropped(sim, effects);
     if (action->kind == ACTION_ACCEPT || action->kind == ACTION_ESTABLISHED)
         heartbeat_opened(sim, action->connection, action->kind == ACTION_ACCEPT);
     if (action->kind == ACTION_SERVE)

@@ -56,7 +56,9 @@ struct lane {            /* one direction of one connection */
     int64_t heard_ns;        /* when something last arrived from the peer */
     uint64_t heartbeats;     /* sent so far over both slots of the pair (kept at the first): numbers their draws */
     uint64_t openings;       /* ... and how often its end opened */
-    uint64_t ended;          /* 1: the end of the connection has arrived, and may still wait for its actor */
+    int64_t sent_ns;         /* when the other end last sent something */
+    uint32_t forgotten;      /* 1: the node at this end has lost its power, and the client does not know */
+    uint32_t ended;          /* 1: the end of the connection has arrived, and may still wait for its actor */
     uint64_t heartbeat_held; /* number of the latest heartbeat that a cut holds up; 0: none */
     event_handle check;      /* the next check of a detector without an interval between checks */
 };
@@ -129,6 +131,7 @@ struct simulator {
     char failure[WORLD_BOUND_TEXT];
     struct host_failure check; /* BROKEN */
     bool load_over;
+    bool half_open; /* a lane was `forgotten` */
     bool disturbed;        /* a fault began or ended since the last review */
     uint32_t slowed;       /* targets of faults that slow something */
     uint64_t awaited;      /* bit per enum event_kind that a fault waits for */
@@ -170,6 +173,8 @@ void network_init(struct simulator *sim);
 void network_arrive(struct simulator *sim, const struct due *due);
 bool network_holds_up(struct simulator *sim, const struct due *due); /* whether a cut or lost power holds this up */
 void network_retransmit(struct simulator *sim, const struct due *due);
+/* Sends a packet for each frame that a client wrote to a forgotten connection, which the world drops. */
+void network_send_dropped(struct simulator *sim, const struct world_effects *effects);
 void network_closed(struct simulator *sim, uint32_t connection);
 uint64_t network_frame_bytes(const struct frame *frame);
 

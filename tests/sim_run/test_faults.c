@@ -64,8 +64,9 @@ static void of_a_machine_without_power_nothing_is_heard_until_it_is_back(void **
     power_loss(run, 12 * MS, 3 * S);
     run_until(run, 5 * S);
     assert_int_equal(when(run, "restart n1", 1), 3012 * MS);
-    assert_int_equal(when(run, "notice n1 -> web.1", 1), 3212 * MS);
-    assert_int_equal(when(run, "deliver web.1 -> n1 #2", 1), 3312 * MS + (200 + 200 + 220) * US);
+    /* the fourth retransmission of the second message, and the reset */
+    assert_int_equal(when(run, "notice n1 -> web.1", 1), 3100 * MS + 400 * US);
+    assert_int_equal(when(run, "deliver web.1 -> n1 #2", 1), 3200 * MS + (400 + 200 + 200 + 220) * US);
 }
 
 static void of_a_machine_that_never_comes_back_its_peers_tcp_tells(void **state)
@@ -96,12 +97,12 @@ static void a_machine_without_power_neither_accepts_nor_refuses(void **state)
 static void the_news_of_a_machine_that_is_back_does_not_pass_a_cut(void **state)
 {
     struct run *run = *state;
-    SENDS_AT(run, 0, 10 * MS);
+    SENDS_AT(run, 0, 10 * MS, 350 * MS);
     power_loss(run, 50 * MS, 100 * MS);
     small_scenario_fault(&run->small, &fault_cut, 60 * MS, S)->target =
         (struct scenario_selector){.kind = SELECT_PRODUCER};
     run_until(run, 3 * S);
-    assert_int_equal(when(run, "notice n1 -> web.1", 1), (150 + 200 + 200 + 400 + 800) * MS);
+    assert_int_equal(when(run, "notice n1 -> web.1", 1), (350 + 200 + 400 + 800) * MS + 400 * US);
 }
 
 /* Frames that left before the crash take a second. The machine restarts immediately. */
@@ -110,11 +111,11 @@ static void the_news_of_a_machine_that_is_back_waits_behind_its_last_frames(void
     struct run *run = *state;
     run->small.scenario.latency = variate_constant(S);
     run->small.producers[0].connect_timeout_ns = 0;
-    SENDS_AT(run, 0, 3 * S);
+    SENDS_AT(run, 0, 3 * S, 3 * S + 20 * MS);
     power_loss(run, 4 * S + 10 * MS, MS);
     run_until(run, 9 * S);
     assert_int_equal(when(run, "deliver n1 -> web.1", 1), 5 * S + (20 + 10 + 1000) * US);
-    assert_int_equal(when(run, "notice n1 -> web.1", 1), 5 * S + (20 + 10 + 1000) * US);
+    assert_int_equal(when(run, "notice n1 -> web.1", 1), 5 * S + 20 * MS);
     assert_in_range(run->sim->queue.sequence, 1, 100); /* and it does not retry every nanosecond */
 }
 
