@@ -51,7 +51,7 @@
 #define BALANCER_KEYS                                                                                                  \
     {IN_CLUSTER, "balancer", KEY_MAP, .offset = offsetof(struct scenario, balancer), .inner = IN_BALANCER,             \
      .range = "-|{}", .line = "health check of the load balancer, for clients with 'connect: balancer'"},              \
-    {IN_BALANCER, "check", KEY_WORD, FIELD(scenario_balancer, needs_answer), .words = "tcp|answer",                    \
+    {IN_BALANCER, "probe", KEY_WORD, FIELD(scenario_balancer, needs_answer), .words = "tcp|answer",                    \
      .fallback = "tcp",                                                                                                \
      .line = "tcp: the port must be open, as it is in a paused process; answer: the node must answer"},                \
     {IN_BALANCER, "interval", KEY_DURATION, FIELD(scenario_balancer, interval_ns), .min = MS, .max = INTERVAL_MAX,     \
