@@ -7,6 +7,8 @@
 #include "sim/world/models.h"
 
 #define OF_BROKER "the broker keeps its own behaviour"
+#define OF_CLUSTER "cluster.client-detector applies to all clients"
+#define OF_LIBRARY "the client library has its own timers"
 #define OF_MACHINE "the run uses this machine as it is"
 
 static const char *const key_notes[] = {"cluster.boot-time",
@@ -19,6 +21,18 @@ static const char *const key_notes[] = {"cluster.boot-time",
                                         OF_MACHINE,
                                         "network.bandwidth",
                                         OF_MACHINE,
+                                        "producers.*.socket-buffer",
+                                        OF_MACHINE,
+                                        "producers.*.heartbeat-timeout",
+                                        OF_CLUSTER,
+                                        "consumers.*.heartbeat-timeout",
+                                        OF_CLUSTER,
+                                        "producers.*.heartbeat-timers",
+                                        OF_LIBRARY,
+                                        "consumers.*.heartbeat-timers",
+                                        OF_LIBRARY,
+                                        "consumers.*.after-cancel",
+                                        "a cancelled consumer always reconnects",
                                         "cluster.detector",
                                         OF_BROKER,
                                         "cluster.partition-handling",
@@ -191,6 +205,9 @@ GPtrArray *live_notes(const struct live_plan *plan)
                  plan->delays ? "it is below 1 ms" : "this kernel has no netem");
     if (scenario->client_detector.timeout_ns != live_heartbeat_s(scenario) * NS_PER_S)
         line_add(lines, "cluster.client-detector.timeout is rounded to %d s", live_heartbeat_s(scenario));
+    for (uint32_t i = 0; i < plan->shape->client_count; i++)
+        if (plan->shape->client[i].balanced)
+            line_add(lines, "not applied: cluster.balancer (its clients try the nodes in turn)");
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         fault_note(&scenario->faults[i], lines);
     return lines;

@@ -125,6 +125,28 @@ static bool closes_silent_connections(const struct usage *usage, uint32_t cluste
     return scenario_silence_ns(usage->scenario) > 0;
 }
 
+static bool sends_at_once(const struct usage *usage, uint32_t producer)
+{
+    return usage->scenario->producers[producer].linger_ns == 0;
+}
+
+static bool always_sends_again(const struct usage *usage, uint32_t producer)
+{
+    return usage->scenario->producers[producer].confirms && usage->scenario->producers[producer].attempts_max == 0;
+}
+
+static bool balances_nothing(const struct usage *usage, uint32_t cluster)
+{
+    (void)cluster;
+    bool balanced = false;
+    for (uint32_t i = 0; i < usage->scenario->producer_count; i++)
+        balanced |= usage->scenario->producers[i].access.balanced;
+    for (uint32_t i = 0; i < usage->scenario->consumer_count; i++)
+        balanced |= usage->scenario->consumers[i].access.balanced;
+    return !balanced;
+}
+
+static const char no_balancer[] = "no client has 'connect: balancer'";
 static const char no_peers[] = "nodes exchange messages only if a queue has 'replication: passive' or 'quorum'";
 
 static const struct {
@@ -147,6 +169,13 @@ static const struct {
     {IN_PRODUCER, NULL, "persistent", NULL, writes_all, "a quorum queue writes all messages to disk"},
     {IN_PRODUCER, NULL, "mandatory", NULL, reaches_a_queue, "the queue exists, so no message is returned"},
     {IN_PRODUCER, NULL, "routing-key", NULL, publishes_to_all, "a fanout exchange ignores keys"},
+    {IN_PRODUCER, "batch", "size", NULL, sends_at_once, "without 'batch.linger', each message is sent at once"},
+    {IN_PRODUCER, NULL, "socket-buffer", NULL, always_sends_again, "the client sends all unconfirmed messages again"},
+    {IN_CLUSTER, "balancer", "probe", NULL, balances_nothing, no_balancer},
+    {IN_CLUSTER, "balancer", "interval", NULL, balances_nothing, no_balancer},
+    {IN_CLUSTER, "balancer", "fall", NULL, balances_nothing, no_balancer},
+    {IN_CLUSTER, "balancer", "rise", NULL, balances_nothing, no_balancer},
+    {IN_CLUSTER, "balancer", "on-down", NULL, balances_nothing, no_balancer},
     {IN_BINDING, NULL, "routing-key", NULL, matches_all, "a fanout exchange ignores keys"},
     {IN_QUEUE, NULL, "fsync", "never", keeps_nothing, "with 'durable: false', nothing is written to disk"},
     {IN_QUEUE, NULL, "fsync", NULL, shares_a_log,

@@ -11,7 +11,7 @@
 #define NODES 3
 #define LENGTH_MAX_NS (30 * NS_PER_S) /* longer faults meet timers that no recording has reached */
 
-/* tests/program/check_evidence compares the counts with today's predictions. */
+/* tests/program/check_evidence compares the counts with the table that `make fidelity` writes. */
 static const struct recorded_kind kinds[] = {
     {NULL},
 };
