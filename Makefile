@@ -4,7 +4,7 @@
 ##   make install       install below PREFIX (and DESTDIR); `make uninstall` removes it
 ##   make deb           build a Debian package in build/
 ##   make test          install the tools of the tests, and run the tests
-##   make test-real     install RabbitMQ and NATS into a cache, and test `crashq live` with them
+##   make test-real     install RabbitMQ and NATS into a cache, test `crashq live` with them, and `--on slurm` on a private Slurm
 ##   make test-browser  install Chromium, and test the pages of `crashq report` in it
 ##   make test-install  install the last commit from a clone and from a package, and use it
 ##   make lint          clang-format, clang-tidy, shellcheck, tsc and eslint
@@ -154,6 +154,7 @@ test-real:
 	@tests/setup live
 	@$(MAKE) $(PARALLEL) crashq
 	@tests/live/run $(BUILD)
+	@tests/slurm/run $(BUILD)
 
 test-browser:
 	@tests/setup browser
