@@ -167,6 +167,12 @@ static void driver_receive(struct driver *driver)
                                                   .frame = g_array_index(driver->frames, struct frame, i)});
 }
 
+/* A consumer with a single thread calls the library only between two tasks. */
+static bool driver_is_busy(const struct driver *driver)
+{
+    return driver->config->shares_thread && driver->timers_ns[TIMER_SERVICE] != NS_NEVER;
+}
+
 /* Fires the timers that are due, and returns the time of the next one. */
 static int64_t timers_fire(struct driver *driver)
 {
@@ -190,12 +196,14 @@ static int64_t timers_fire(struct driver *driver)
         driver_step(driver, (struct broker_input){.kind = INPUT_TIMER,
                                                   .timer = next,
                                                   .value = sized ? producer->trace_size[driver->arrivals - 1] : 0});
+        if (next == TIMER_SERVICE && driver_is_busy(driver) && driver->session != NULL && !driver->broken)
+            driver_receive(driver);
     }
 }
 
 static void driver_wait(struct driver *driver, int64_t until_ns)
 {
-    const struct session *session = driver->session;
+    const struct session *session = driver_is_busy(driver) ? NULL : driver->session;
     struct pollfd socket = {.fd = session != NULL ? session->socket : -1, .events = POLLIN};
     int64_t now_ns = live_now_ns(driver->log);
     if (session != NULL && (driver->blocked || session->unsent))
@@ -249,7 +257,10 @@ _Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor)
         driver.timers_ns[timer] = NS_NEVER;
     sigaction(SIGALRM, &(struct sigaction){.sa_sigaction = on_retry_timeout, .sa_flags = SA_SIGINFO}, NULL);
     prctl(PR_SET_TIMERSLACK, 1); /* the default adds 50 us to each service time */
-    client_init(driver.client, driver.config, self->block_bytes);
+    struct client_config config = *driver.config;
+    config.socket_bytes = 0; /* the socket is real */
+    config.closes_on_cancel = 1; /* a subscription to a queue that is away would end the only channel */
+    client_init(driver.client, &config, self->block_bytes);
     driver_step(&driver, (struct broker_input){.kind = INPUT_BOOT});
     for (;;)
         driver_turn(&driver);

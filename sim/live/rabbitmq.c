@@ -242,6 +242,8 @@ static bool channel_method(struct channel *channel, const amqp_method_t *method,
         channel->arriving.queue = (uint16_t)channel->session.cluster->scenario->queue_count;
         return true;
     case AMQP_BASIC_CANCEL_METHOD:
+        g_array_append_vals(frames, &(struct frame){.kind = FRAME_CANCEL}, 1);
+        return false;
     case AMQP_CHANNEL_CLOSE_METHOD: /* the client tries the next node, with a back-off that grows */
         g_array_append_vals(frames, &(struct frame){.kind = FRAME_NOT_LEADER}, 1);
         return false;
