@@ -67,6 +67,9 @@ static void messages_answer(const struct subject *subject, const char *scope)
     double lost = field_number(run, "messages.lost"), missing = field_number(run, "messages.missing");
     if (isnan(lost))
         chapter_add(subject->chapter, BLOCK_ANSWER, "%sLosses were not measured.", scope);
+    else if (field_number(run, "messages.acknowledged") == 0)
+        chapter_add(subject->chapter, BLOCK_ANSWER, "%sNo message was confirmed, and %.0f never reached a consumer.",
+                    scope, missing);
     else
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s%s of %s confirmed messages %s lost.", scope,
                     lost == 0 ? "None" : field_text(run, "messages.lost"), field_text(run, "messages.acknowledged"),
