@@ -205,6 +205,10 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
         g_string_append(text, routed ? "" : " and dropped it, because no queue has its routing key");
     } else if (item == 'a') {
         g_string_append(text, event->value ? " again" : "");
+    } else if (item == 'w') { /* said only where both can happen */
+        bool of_nodes = shape_is_node(shape, event->actor) && shape_is_node(shape, event->peer);
+        if (of_nodes && scenario_keeps_suspects(shape->scenario))
+            g_string_append(text, event->value ? ", but keeps the connection" : ", and closes the connection");
     } else if (item == 'r') {
         g_string_append(text, event->value ? "rejected" : "acknowledged");
     } else if (item == 'x') {

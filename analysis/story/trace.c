@@ -105,6 +105,7 @@ static bool event_explains(struct selection *selection, const struct event *even
         return of_queue && led;
     case EVENT_DISCONNECTED:
     case EVENT_SUSPECTED:
+    case EVENT_TRUSTED:
         return is_between_nodes(shape, event);
     default:
         return false;

@@ -88,6 +88,8 @@ static void recv_input(struct step *step, const struct broker_input *in)
         CHECK(node->phase == PHASE_SERVING);
         recv_hand_over(step);
         return;
+    case INPUT_SUSPECTED:
+    case INPUT_TRUSTED:
     case INPUT_NONE:
         return;
     }

@@ -382,6 +382,10 @@ enum input_kind {
     INPUT_SYNCED,    /* the running fsync is complete: everything before position `value` is safe */
     INPUT_CONTINUE,  /* requested by the previous step. A booting node also gets `disk` */
     INPUT_HAND_OVER, /* the node will stop: another one takes over the queues that it leads. Only after its recovery */
+    /* A failure detector suspects node `value` at the other end of `connection`, which stays open and can still deliver
+     * frames. Only for models with the fact `takes_suspicions` */
+    INPUT_SUSPECTED,
+    INPUT_TRUSTED, /* no detector suspects it any more. LOST and OUTPUT_CLOSE end a suspicion without this input */
 };
 enum input_flag {
     INPUT_PEER_NODE = 1,

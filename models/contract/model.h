@@ -14,6 +14,8 @@ struct model_facts {
     bool election_times; /* it follows the election times of a queue */
     bool journal_marks;  /* it reaches the marks of MARK_AREA_JOURNAL, and no others */
     bool real_brokers;   /* `crashq live` can run its scenarios */
+    /* it takes INPUT_SUSPECTED and INPUT_TRUSTED; otherwise it notices a silent node when their connection closes */
+    bool takes_suspicions;
 };
 
 /* models/broker/broker.h describes the functions, beginning with broker_block_bytes(). */

@@ -11,6 +11,7 @@ static const struct detector_row *const rows[DETECTOR_KINDS] = {
     [DETECTOR_PHI] = &detector_phi,
     [DETECTOR_FRESHNESS] = &detector_freshness,
     [DETECTOR_MONITOR] = &detector_monitor,
+    [DETECTOR_LEARNED] = &detector_learned,
 };
 
 static const struct detector_row *row_of(const struct detector_config *config)
@@ -69,7 +70,8 @@ uint64_t arrivals_bytes(const struct detector_config *config)
     const struct detector_row *row = row_of(config);
     if (detector_counts_bytes(config))
         return 0;
-    return sizeof(struct arrivals) + (row->learn == NULL ? 0 : config->window * sizeof(int64_t));
+    return sizeof(struct arrivals) + (row->learn == NULL ? 0 : config->window * sizeof(int64_t)) +
+           (row->own_bytes == NULL ? 0 : row->own_bytes(config));
 }
 
 void arrivals_opened(struct arrivals *arrivals, const struct detector_config *config, int64_t now_ns)

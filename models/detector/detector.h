@@ -20,18 +20,25 @@ enum detector_kind {
     DETECTOR_PHI,
     DETECTOR_FRESHNESS,
     DETECTOR_MONITOR,
+    DETECTOR_LEARNED,
     DETECTOR_KINDS,
 };
 
+#define DETECTORS_MAX 4 /* that watch one peer */
+
 struct detector_config { /* filled by the loader; a kind reads its own fields */
     uint8_t kind;        /* enum detector_kind */
+    bool only_suspects;  /* it keeps the connection, and trusts the peer when that is heard again */
+    uint32_t misses;     /* HEARTBEAT: checks in a row without traffic; at least two are needed */
     int64_t timeout_ns;  /* HEARTBEAT; 0: no detector */
     int64_t interval_ns; /* the others: between two heartbeats */
-    uint32_t window;     /* PHI, FRESHNESS: heartbeats from which the next one is estimated */
+    uint32_t window;     /* PHI, FRESHNESS, LEARNED: heartbeats from which the next one is estimated */
     uint32_t threshold;  /* PHI: the probability that a living peer is this late is below 10^-threshold */
     int64_t min_deviation_ns, acceptable_pause_ns; /* PHI */
     int64_t alpha_ns;                              /* FRESHNESS */
     int64_t poll_ns;                               /* MONITOR */
+    int64_t mistake_every_ns;                      /* LEARNED: the aim; at least interval_ns */
+    int64_t margin_ns[2];                          /* LEARNED: the smallest and the largest one */
 };
 
 /* True: it uses struct traffic. False: it uses struct arrivals. */
@@ -44,6 +51,12 @@ static inline bool detector_counts_bytes(const struct detector_config *config)
 static inline bool detector_watches(const struct detector_config *config)
 {
     return !detector_counts_bytes(config) || config->timeout_ns > 0;
+}
+
+/* HEARTBEAT: the checks without traffic that it allows beyond the two of AMQP. */
+static inline uint8_t detector_spare_misses(const struct detector_config *config)
+{
+    return config->misses > 2 ? (uint8_t)(config->misses - 2) : 0;
 }
 
 /* ---- times for the host ---- */
@@ -65,7 +78,7 @@ struct traffic {
     uint8_t sent;   /* bytes were sent since the last heartbeat */
     uint8_t heard;  /* bytes arrived since the last check */
     uint8_t misses; /* consecutive checks without bytes */
-    uint8_t reserved;
+    uint8_t spare;  /* detector_spare_misses() */
 };
 
 /* The connection has just opened. Opening it sent bytes in both directions. */
@@ -90,7 +103,7 @@ struct arrivals {
     uint32_t oldest;      /* its place, once the window is full */
     int64_t sum_ns;       /* of the samples */
     uint64_t squares[2];  /* ... and of their squares, low word first */
-    int64_t samples_ns[]; /* PHI: time between heartbeats; FRESHNESS: arrival minus sequence * interval */
+    int64_t samples_ns[]; /* PHI, LEARNED: time between heartbeats; FRESHNESS: arrival minus sequence * interval */
 };
 
 /* The size of a struct arrivals with its window; 0: the kind has none. */

@@ -3,7 +3,7 @@
  *
  * With a timeout T the sender checks every T/2, and sends a heartbeat if it sent nothing since its last check. The
  * receiver checks every T, and suspects the peer at the second check in a row that finds nothing. That is 2 T to 3 T
- * after the last byte, depending on where that fell between two checks. */
+ * after the last byte, depending on where that fell between two checks. Each further one of `misses` adds T. */
 #include "models/base/units.h"
 #include "models/detector/kinds.h"
 
@@ -31,9 +31,9 @@ bool traffic_beat(struct traffic *traffic)
 
 bool traffic_check(struct traffic *traffic)
 {
-    traffic->misses = traffic->heard ? 0 : (uint8_t)(traffic->misses + 1);
+    traffic->misses = traffic->heard ? 0 : (uint8_t)(traffic->misses + (traffic->misses < UINT8_MAX));
     traffic->heard = 0;
-    return traffic->misses >= TRAFFIC_MISSES_MAX;
+    return traffic->misses >= TRAFFIC_MISSES_MAX + traffic->spare;
 }
 
 static int64_t heartbeat_half_timeout_ns(const struct detector_config *config)
@@ -48,8 +48,8 @@ static int64_t heartbeat_timeout_ns(const struct detector_config *config)
 
 static int64_t heartbeat_slowest_ns(const struct detector_config *config)
 {
-    int64_t two_ns = ns_later(config->timeout_ns, config->timeout_ns);
-    return ns_later(two_ns, config->timeout_ns);
+    int64_t checks = 3 + detector_spare_misses(config);
+    return config->timeout_ns > NS_NEVER / checks ? NS_NEVER : checks * config->timeout_ns;
 }
 
 /* An end that just opened and has nothing to send is first heard a round trip and half a timeout later. */

@@ -16,9 +16,12 @@ struct detector_row {
     int64_t (*suspects_ns)(const struct detector_config *config, const struct arrivals *arrivals);
     /* Updates the window after a heartbeat, or after the opening (sequence 0); NULL: the kind has no window. */
     void (*learn)(struct arrivals *arrivals, const struct detector_config *config, uint64_t sequence, int64_t now_ns);
+    /* The size of its own state, which follows the window; NULL: it has none. */
+    uint64_t (*own_bytes)(const struct detector_config *config);
 };
 
 extern const struct detector_row detector_heartbeat, detector_phi, detector_freshness, detector_monitor;
+extern const struct detector_row detector_learned;
 
 int64_t detector_interval_ns(const struct detector_config *config); /* for send_ns */
 int64_t detector_at_deadline(const struct detector_config *config); /* for check_ns: 0 */

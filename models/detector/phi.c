@@ -9,13 +9,15 @@
 #include "models/base/units.h"
 #include "models/detector/kinds.h"
 
+/* A detector that keeps the connection sees the end of an outage, in which heartbeats are missing. That gap would make
+ * it slow for a whole window. */
 static void phi_learn(struct arrivals *arrivals, const struct detector_config *config, uint64_t sequence,
                       int64_t now_ns)
 {
     if (sequence == 0) {
         window_add(arrivals, config->window, config->interval_ns - config->interval_ns / 4);
         window_add(arrivals, config->window, config->interval_ns + config->interval_ns / 4);
-    } else if (arrivals->sequence != 0) {
+    } else if (arrivals->sequence != 0 && (!config->only_suspects || sequence == arrivals->sequence + 1)) {
         window_add(arrivals, config->window, now_ns - arrivals->heard_ns);
     }
 }

@@ -397,7 +397,7 @@ static bool state_is_quiet(const struct expansion *expansion)
 {
     for (uint32_t part = 0; part < expansion->explorer->shape->part_count; part++) {
         const struct content *content = part_content(expansion, part);
-        for (uint32_t i = 0; i < content->offer_count && content->offers[i].order <= ORDER_TIMER; i++)
+        for (uint32_t i = 0; i < content->faults; i++)
             if (content->offers[i].progress && !reconnects_to_down_node(expansion, &content->offers[i]))
                 return false;
     }
@@ -486,7 +486,9 @@ void worker_expand(struct worker *worker, uint32_t state, uint32_t cost)
     bool faults = cost >= rules->fault_cost || (pass.turn & TURN_FAULT_FOLLOWS) != 0;
     if (!reorderings && pass.usual != NULL)
         expand_offer(&pass, pass.usual);
-    uint32_t parts = reorderings || faults ? explorer->shape->part_count : explorer->shape->node_count; /* restarts */
+    /* Nodes restart at any time, and connections end suspicions. */
+    bool all = reorderings || faults || scenario_keeps_suspects(explorer->shape->scenario);
+    uint32_t parts = all ? explorer->shape->part_count : explorer->shape->node_count;
     for (uint32_t part = 0; part < parts; part++) {
         const struct content *content = part_content(&expansion, part);
         uint32_t end = faults ? content->offer_count : content->faults;

@@ -68,20 +68,27 @@ static void count_write(struct json *json, const struct key *key)
         words_write(json, "examples", words);
 }
 
+static void items_write(struct json *json, enum key_place place)
+{
+    json_open(json, "items", '{');
+    mapping_write(json, place, "object");
+    json_close(json, '}');
+}
+
 static void value_write(struct json *json, const struct key *key)
 {
     switch (key->shape) {
     case KEY_MAP:
-        mapping_write(json, key->inner, "object");
+        mapping_write(json, key->inner, key->inner == IN_DETECTOR ? "object|array" : "object");
+        if (key->inner == IN_DETECTOR)
+            items_write(json, key->inner);
         break;
     case KEY_NAMED:
         named_write(json, key->inner);
         break;
     case KEY_LIST:
         json_string(json, "type", "array");
-        json_open(json, "items", '{');
-        mapping_write(json, key->inner, "object");
-        json_close(json, '}');
+        items_write(json, key->inner);
         break;
     case KEY_OWN:
         if (key->inner != IN_SCENARIO)

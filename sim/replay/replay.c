@@ -43,6 +43,7 @@ static gboolean actions_have_fault(const struct action *actions, guint count)
 {
     for (guint i = 0; i < count; i++)
         if (actions[i].kind == ACTION_CRASH || actions[i].kind == ACTION_BREAK || actions[i].kind == ACTION_GIVE_UP ||
+            actions[i].kind == ACTION_SUSPECT || actions[i].kind == ACTION_HANG_UP ||
             actions[i].kind == ACTION_HAND_OVER || actions[i].cut != 0)
             return TRUE;
     return FALSE;
@@ -72,7 +73,7 @@ static void replay_actions(struct replay *replay, struct world *world, const str
     }
     digest_text(world_fingerprint(world), replay->fingerprint);
     guint32 chosen = breached_choose(replay, breached, promised);
-    if (g_strcmp0(replay->recorded->property, breached_name(chosen)) != 0) {
+    if (g_strcmp0(replay->recorded->property, breached_name(chosen)) != 0 && !world_has_suspicion(world)) {
         world_judge_quiet(world, &effects); /* liveness properties are broken in the quiet state at the end */
         promised |= effects_violated(effects);
         chosen = breached_choose(replay, breached | effects_breached(effects), promised);

@@ -7,6 +7,7 @@
 #include "models/base/host.h"
 #include "models/base/units.h"
 #include "sim/run/simulator_state.h"
+#include "sim/run/watchers.h"
 
 /* ---- life ---- */
 
@@ -27,14 +28,6 @@ enum range_array {
     RANGE_ARRAYS
 };
 
-/* Bytes that the failure detector of one end of a connection needs for its record of heartbeats. */
-static uint64_t arrivals_each(const struct world_shape *shape)
-{
-    uint64_t nodes = arrivals_bytes(&shape->scenario->detector);
-    uint64_t clients = arrivals_bytes(&shape->scenario->client_detector);
-    return nodes > clients ? nodes : clients;
-}
-
 /* The known roles of all nodes, which only faults with `when` need. */
 static uint64_t roles_count(const struct scenario *scenario)
 {
@@ -54,7 +47,7 @@ static void range_offsets(const struct world_shape *shape, uint64_t ret_offset[R
         [RANGE_PROCESSES] = shape->client_count * sizeof(struct process),
         [RANGE_FAULTS] = shape->scenario->fault_count * sizeof(struct fault_state),
         [RANGE_ROLES] = roles_count(shape->scenario) * sizeof(struct role_seen),
-        [RANGE_ARRIVALS] = 2 * (uint64_t)shape->connection_count * arrivals_each(shape),
+        [RANGE_ARRIVALS] = watchers_bytes(shape),
     };
     ret_offset[0] = rounded(sizeof(struct simulator));
     for (unsigned i = 0; i < RANGE_ARRAYS; i++)
@@ -73,7 +66,6 @@ static void range_lay_out(struct simulator *sim)
     sim->faults = (void *)(base + offset[RANGE_FAULTS]);
     sim->roles = (void *)(base + offset[RANGE_ROLES]);
     sim->arrivals = (void *)(base + offset[RANGE_ARRIVALS]);
-    sim->arrivals_bytes = arrivals_each(sim->shape);
     sim->range_bytes = offset[RANGE_ARRAYS];
 }
 
@@ -208,7 +200,8 @@ void simulator_judge(struct simulator *sim, const struct observation *seen)
 static uint32_t action_stepper(const struct simulator *sim, const struct action *action)
 {
     bool by_end = action->kind == ACTION_DELIVER || action->kind == ACTION_NOTICE || action->kind == ACTION_WRITABLE ||
-                  action->kind == ACTION_GIVE_UP;
+                  action->kind == ACTION_GIVE_UP || action->kind == ACTION_HANG_UP || action->kind == ACTION_SUSPECT ||
+                  action->kind == ACTION_TRUST;
     if (by_end)
         return shape_actor_at(sim->shape, action->connection, action->end);
     if (action->kind == ACTION_ACCEPT)
@@ -272,7 +265,7 @@ static bool simulator_quiet(struct simulator *sim)
         if (sim->lanes[lane].cuts > 0 || sim->lanes[lane].retransmitting)
             return false;
     event_queue_foreach(&sim->queue, due_count_progress, context);
-    return progress == 0;
+    return progress == 0 && !world_has_suspicion(sim->world);
 }
 
 static void simulator_end(struct simulator *sim)

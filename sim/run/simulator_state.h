@@ -52,15 +52,13 @@ struct lane {            /* one direction of one connection */
     uint8_t retransmitting;
     uint16_t cuts;           /* active faults that cut this direction */
     uint16_t degraded;       /* 1 + the fault that slows it or makes it lose packets; 0: none */
-    struct watch watch;      /* the failure detector of the actor at this end */
+    struct watch watch;      /* traffic that the detectors at this end have not seen yet (watchers.h) */
     int64_t heard_ns;        /* when something last arrived from the peer */
     uint64_t heartbeats;     /* sent so far over both slots of the pair (kept at the first): numbers their draws */
     uint64_t openings;       /* ... and how often its end opened */
     int64_t sent_ns;         /* when the other end last sent something */
     uint32_t forgotten;      /* 1: the node at this end has lost its power, and the client does not know */
     uint32_t ended;          /* 1: the end of the connection has arrived, and may still wait for its actor */
-    uint64_t heartbeat_held; /* number of the latest heartbeat that a cut holds up; 0: none */
-    event_handle check;      /* the next check of a detector without an interval between checks */
 };
 
 struct work {           /* the CPU of a node, or a consumer */
@@ -144,8 +142,7 @@ struct simulator {
     struct process *processes;    /* by client */
     struct fault_state *faults;   /* by fault */
     struct role_seen *roles;      /* by role_index(), if a fault waits for an event */
-    unsigned char *arrivals;      /* struct arrivals by lane, for detectors that count heartbeats */
-    uint64_t arrivals_bytes;      /* of each */
+    unsigned char *arrivals;      /* the state of the failure detectors (watchers.h) */
     uint64_t range_bytes;         /* of this struct and the arrays */
 };
 

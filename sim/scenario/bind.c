@@ -311,6 +311,8 @@ void bind_fields(struct loading *loading, enum key_place place, const struct tre
         const struct tree_node *node = map ? tree_get(map, key->name) : NULL;
         if (key->place != place || key->shape == KEY_OWN)
             continue;
+        if (key->inner == IN_DETECTOR && node && node->kind == TREE_LIST)
+            node = NULL; /* load_cluster.c reads it */
         if ((key->shape == KEY_MAP || key->shape == KEY_NAMED) && node && !bind_is_map(loading, node, key->name))
             node = NULL;
         if (key->shape == KEY_MAP)

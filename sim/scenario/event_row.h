@@ -13,7 +13,8 @@ struct event_row {
     /* %m message, %q queue, %p peer, %v term, %n nodes, %b property, %f fault that caused it. The others can be empty:
      * %a "again", %e the exchange and the routing key, %i the queue of a message that enters several queues, %k "in
      * memory only", %o a message, %c the peer of a faulty link, %d what remains of the data of a crashed node, %l how
-     * many messages are lost, and which nodes had them, %u that no queue takes the message */
+     * many messages are lost, and which nodes had them, %u that no queue takes the message, %w what becomes of the
+     * connection */
     const char *text;
     const char *line; /* for `crashq list events` */
 };

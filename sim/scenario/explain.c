@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "models/contract/contract.h"
+#include "sim/scenario/detector_list.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/tables.h"
@@ -70,7 +71,7 @@ static char *default_text(const struct scenario *scenario, const struct key *key
         return first_node_text(scenario, key->place, index);
     if (key->place == IN_FAULT && g_str_equal(key->name, "name"))
         return fault_name(fault_at(scenario, index));
-    return g_strdup(key->fallback);
+    return g_strdup(key->place == IN_DETECTOR ? detector_map_default(key, map) : key->fallback);
 }
 
 static struct tree_node *filled(const struct scenario *scenario, enum key_place place, const struct tree_node *map,
@@ -115,7 +116,7 @@ static struct tree_node *entries_filled(const struct scenario *scenario, const s
 static bool default_applies(const struct scenario *scenario, const struct key *key, const struct tree_node *map)
 {
     if (key->place == IN_DETECTOR || key->place == IN_CLIENT_DETECTOR)
-        return detector_has_key(key, key->place == IN_DETECTOR ? &scenario->detector : &scenario->client_detector);
+        return detector_map_has_key(key, map);
     bool some_faults = key->place == IN_FAULT && !key->with && !g_str_equal(key->name, "name");
     bool fixed = key->place == IN_QUEUE && scenario_tables.models[scenario->model].facts.fixed_queues;
     return !key->optional && !some_faults && !fixed && key_belongs(key, map);
@@ -127,6 +128,8 @@ static struct tree_node *value_filled(const struct scenario *scenario, const str
     const struct tree_node *given = map ? tree_get(map, key->name) : NULL;
     if (!given && !default_applies(scenario, key, map))
         return NULL;
+    if (given && given->kind == TREE_LIST && key->inner == IN_DETECTOR)
+        return entries_filled(scenario, key, given);
     if (key->shape == KEY_MAP)
         return filled(scenario, key->inner, given, index);
     if (given && (key->shape == KEY_LIST || key->shape == KEY_NAMED) && key->inner != IN_EXPECT)

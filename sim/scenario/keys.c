@@ -25,22 +25,25 @@
 #define ONLY_DEFAULTS "it only supplies values of other keys"
 #define ONE_SCENARIO "a seed stands for one scenario"
 /* clang-format off */
-#define DETECTOR(in, timeout)                                                                                          \
-    {in, "kind", KEY_WORD, FIELD(detector_config, kind), .words = "heartbeat|phi|freshness|monitor",                   \
-     .range = "15*-|phi|freshness|monitor",                                                                            \
+#define DETECTOR(in, timeout, more_words, more_kinds)                                                                  \
+    {in, "kind", KEY_WORD, FIELD(detector_config, kind), .words = "heartbeat|phi|freshness|monitor" more_words,        \
+     .range = "15*-|phi|freshness|monitor" more_words,                                                                 \
      .fallback = "heartbeat", .line = "how it decides that the other side failed"},                                    \
     {in, "timeout", KEY_DURATION, FIELD(detector_config, timeout_ns), .min = MS, .zero = "never", .fallback = timeout, \
      .range = "-|3*<300..2000>ms",                                                                                     \
      .kinds = 1 << DETECTOR_HEARTBEAT,                                                                                 \
-     .line = "heartbeat: time between checks; failed after two in a row without traffic"},                             \
+     .line = "heartbeat: time between checks; failed after `misses` in a row without traffic"},                        \
+    {in, "misses", KEY_COUNT, FIELD(detector_config, misses), .min = 2, .max = 100, .fallback = "2",                   \
+     .range = "8*-|<3..4>", .kinds = 1 << DETECTOR_HEARTBEAT,                                                          \
+     .line = "heartbeat: checks in a row without traffic after which the other side has failed"},                      \
     {in, "interval", KEY_DURATION, FIELD(detector_config, interval_ns), .min = MS, .max = INTERVAL_MAX,                \
      .range = "<200..600>ms",                                                                                          \
-     .fallback = "100ms", .kinds = 1 << DETECTOR_PHI | 1 << DETECTOR_FRESHNESS | 1 << DETECTOR_MONITOR,                \
-     .line = "phi, freshness, monitor: time between heartbeats"},                                                      \
+     .fallback = "100ms", .kinds = 1 << DETECTOR_PHI | 1 << DETECTOR_FRESHNESS | 1 << DETECTOR_MONITOR | (more_kinds), \
+     .line = "all but heartbeat: time between heartbeats"},                                                            \
     {in, "window", KEY_COUNT, FIELD(detector_config, window), .min = 1, .max = 10000, .fallback = "1000",              \
      .range = "<2..100>",                                                                                              \
-     .kinds = 1 << DETECTOR_PHI | 1 << DETECTOR_FRESHNESS,                                                             \
-     .line = "phi, freshness: heartbeats from which the next one is estimated"},                                       \
+     .kinds = 1 << DETECTOR_PHI | 1 << DETECTOR_FRESHNESS | (more_kinds),                                              \
+     .line = "phi, freshness, learned: heartbeats from which the next one is estimated"},                              \
     {in, "threshold", KEY_COUNT, FIELD(detector_config, threshold), .min = 1, .max = 18, .fallback = "8",              \
      .range = "-|<1..12>",                                                                                             \
      .kinds = 1 << DETECTOR_PHI,                                                                                       \
@@ -129,7 +132,7 @@ const struct key keys[] = {
      .line = "CPU time of a node to accept a connection; with TLS about 1ms", .range = "8*-|<1..10>ms"},
     {IN_CLUSTER, "disk", KEY_MAP, .inner = IN_DISK, .line = "disk of each node"},
     {IN_CLUSTER, "detector", KEY_MAP, .offset = offsetof(struct scenario, detector), .inner = IN_DETECTOR,
-     .line = "how a node detects that another node failed"},
+     .line = "how a node detects that another node failed; or a list of up to 4 detectors"},
     {IN_CLUSTER, "client-detector", KEY_MAP, .offset = offsetof(struct scenario, client_detector),
      .inner = IN_CLIENT_DETECTOR, .line = "how clients and nodes detect that the other side failed"},
     BALANCER_KEYS,
@@ -177,8 +180,17 @@ const struct key keys[] = {
     {IN_DISK, "bandwidth", KEY_BANDWIDTH, FIELD(scenario, disk_bandwidth), .fallback = "500MB/s",
      .line = "bytes per second", .range = "8*-|<1..50>MB/s"},
 
-    DETECTOR(IN_DETECTOR, "2s"),
-    DETECTOR(IN_CLIENT_DETECTOR, "5s"),
+    DETECTOR(IN_DETECTOR, "2s", "|learned", 1 << DETECTOR_LEARNED),
+    {IN_DETECTOR, "mistake-rate", KEY_RATE, FIELD(detector_config, mistake_every_ns), .fallback = "1/h",
+     .kinds = 1 << DETECTOR_LEARNED, .range = "-|<1..10>/m",
+     .line = "learned: wrong suspicions that it aims at, of one node about one other"},
+    {IN_DETECTOR, "margin", KEY_RANGE, FIELD(detector_config, margin_ns), .min = 1, .fallback = "10ms..10s",
+     .kinds = 1 << DETECTOR_LEARNED, .range = "<50..300>ms..<1..3>s",
+     .line = "learned: limits of the time by which a heartbeat may be late"},
+    {IN_DETECTOR, "action", KEY_WORD, FIELD(detector_config, only_suspects), .words = "close|suspect",
+     .fallback = "close", .range = "40*-|suspect",
+     .line = "close the connection to a failed node, or only suspect it until it is heard again (learned: always)"},
+    DETECTOR(IN_CLIENT_DETECTOR, "5s", "", 0),
 
     {IN_NETWORK, "latency", KEY_DISTRIBUTION, FIELD(scenario, latency), .fallback = "lognormal(median 25us p99 300us)",
      .line = "one-way latency of each frame",
@@ -244,16 +256,16 @@ const struct key keys[] = {
      .line = "copies each message after this delay", .range = "<1..300>ms"},
 
     {IN_ELECTION, "on-suspect", KEY_DISTRIBUTION, FIELD(scenario_queue, on_suspect), .fallback = "uniform(5s..6s)",
-     .line = "a follower stands for election so long after a phi, freshness or monitor detector closed its connection "
-             "to the leader (passive: as on-disconnect): a constant or uniform(MIN..MAX)",
+     .line = "a follower stands for election so long after a detector suspected the leader, except for a heartbeat "
+             "detector that closes (passive: as on-disconnect): a constant or uniform(MIN..MAX)",
      .range = "-|3*uniform(<1..50>ms..<100..900>ms)"},
     {IN_ELECTION, "on-disconnect", KEY_DISTRIBUTION, FIELD(scenario_queue, on_disconnect),
      .fallback = "uniform(100ms..600ms)",
      .line = "the same after this connection has closed for another reason (passive: at once)",
      .range = "6*-|3*uniform(<1..100>ms..<300..2000>ms)|uniform(<1..20>ms..<40..400>ms)"},
     {IN_ELECTION, "timeout", KEY_DISTRIBUTION, FIELD(scenario_queue, timeout), .zero = "never", .fallback = "never",
-     .line = "quorum: the same after the last message from the leader, as in Raft. Nodes close connections that are "
-             "silent for the shortest timeout of all queues, and cluster.detector only sends heartbeats",
+     .line = "quorum: the same after the last message from the leader, as in Raft. The first cluster.detector then "
+             "acts when a node is silent for the shortest timeout of all queues, whatever its kind is",
      .range = "8*-|uniform(<400..1000>ms..<1200..2500>ms)"},
     {IN_ELECTION, "pre-vote", KEY_BOOL, FIELD(scenario_queue, pre_vote), .fallback = "true",
      .line = "quorum: a follower stands only if a majority has no leader; false: it raises the term at once, and can "

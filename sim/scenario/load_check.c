@@ -101,6 +101,10 @@ void load_check(struct loading *loading, const struct tree_node *root)
     else if (check->ticks > 0 && (!scenario_nodes_talk(loading->scenario) || !detector_watches(detector)))
         problem_add(&loading->problems, ticks->at,
                     "'ticks' needs a queue with 'replication: passive', and a timeout in cluster.detector");
+    else if (check->ticks > 0 && (loading->scenario->further_detector_count > 0 || detector->only_suspects ||
+                                  detector_spare_misses(detector) > 0))
+        problem_add(&loading->problems, ticks->at,
+                    "'ticks' needs a single cluster.detector that closes after 2 misses; use 'suspicions' for others");
     if (check->faults == 0) /* the scenario then promises as much as without faults */
         check->kills = check->power_offs = check->stops = check->disconnects = check->suspicions = 0;
 }

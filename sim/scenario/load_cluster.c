@@ -1,6 +1,7 @@
-/* cluster: reads the nodes, given as a count (n1, n2, ...) or as a list of names, and checks that the keys of a
- * detector match its kind. */
+/* cluster: reads the nodes, given as a count (n1, n2, ...) or as a list of names, and one or several detectors, whose
+ * keys must match their kind. */
 #include "sim/scenario/loading.h"
+#include "sim/scenario/tables.h"
 #include "sim/scenario/value.h"
 
 static void node_add(struct loading *loading, const char *name, struct place at)
@@ -91,6 +92,48 @@ static void detector_check(struct loading *loading, enum key_place place, const 
     }
 }
 
+static void learned_read(struct loading *loading, const struct tree_node *map, struct detector_config *detector)
+{
+    const struct tree_node *action = tree_get(map, "action"), *rate = tree_get(map, "mistake-rate");
+    if (action && action->kind == TREE_TEXT && g_str_equal(action->text, "close"))
+        problem_add(&loading->problems, action->at,
+                    "'kind: learned' needs the late heartbeats of an open connection: remove 'action', and list a "
+                    "second detector that closes");
+    if (detector->mistake_every_ns / 10 < detector->interval_ns)
+        problem_add(&loading->problems, (rate ? rate : map)->at,
+                    "'mistake-rate' allows more than one mistake in 10 heartbeats: lower it, or shorten 'interval'");
+    detector->only_suspects = true;
+}
+
+static void node_detector_read(struct loading *loading, const struct tree_node *map, struct detector_config *detector)
+{
+    detector_check(loading, IN_DETECTOR, map, detector);
+    if (detector->kind == DETECTOR_LEARNED)
+        learned_read(loading, map, detector);
+    if (detector->only_suspects && map)
+        problem_note(&loading->problems, map->at,
+                     !scenario_tables.models[loading->scenario->model].facts.takes_suspicions,
+                     "this detector changes only the measures: the model acts only when a connection closes");
+}
+
+static void detector_list_read(struct loading *loading, const struct tree_node *list)
+{
+    struct scenario *scenario = loading->scenario;
+    if (list->items->len == 0 || list->items->len > DETECTORS_MAX) {
+        problem_add(&loading->problems, list->at, "list 1 to %d detectors, or write {timeout: never} for none",
+                    DETECTORS_MAX);
+        return;
+    }
+    scenario->further_detector_count = list->items->len - 1;
+    for (guint i = 0; i < list->items->len; i++) {
+        const struct tree_node *map = g_ptr_array_index(list->items, i);
+        struct detector_config *detector = i == 0 ? &scenario->detector : &scenario->further_detectors[i - 1];
+        bind_fields(loading, IN_DETECTOR, map, detector);
+        if (bind_is_map(loading, map, "detector"))
+            node_detector_read(loading, map, detector);
+    }
+}
+
 void load_cluster(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *cluster = tree_get(root, "cluster");
@@ -103,7 +146,11 @@ void load_cluster(struct loading *loading, const struct tree_node *root)
         node_add(loading, "n1", (struct place){0});
     if (!cluster || cluster->kind != TREE_MAP)
         return;
-    detector_check(loading, IN_DETECTOR, tree_get(cluster, "detector"), &loading->scenario->detector);
+    const struct tree_node *detector = tree_get(cluster, "detector");
+    if (detector && detector->kind == TREE_LIST)
+        detector_list_read(loading, detector);
+    else
+        node_detector_read(loading, detector, &loading->scenario->detector);
     detector_check(loading, IN_CLIENT_DETECTOR, tree_get(cluster, "client-detector"),
                    &loading->scenario->client_detector);
 }

@@ -8,6 +8,7 @@
  * the rest of the path is the path of a measure. */
 #include <string.h>
 
+#include "sim/scenario/detector_list.h"
 #include "sim/scenario/formats.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/path.h"
@@ -140,8 +141,38 @@ static void walk_faults(struct walk *walk, struct tree_node *list)
     no_such(walk, "faults", NULL);
 }
 
+/* cluster.detector.poll, cluster.detector.2.timeout. Without a list in this tree, the position stays a key until the
+ * mapping is laid over one. */
+static void walk_detectors(struct walk *walk, const struct key *key, struct tree_node *map)
+{
+    struct tree_node *list = tree_get(map, key->name);
+    bool listed = list && list->kind == TREE_LIST;
+    struct tree_node *entry = listed ? NULL : mapping_under(walk, map, key->name);
+    walk->next++;
+    const char *name = part(walk)->text;
+    bool numbered = detector_list_position(name) > 0;
+    if (numbered && is_last(walk)) {
+        problem_add(walk->problems, place_at(walk, part(walk)->offset),
+                    "name a key of this detector, or replace the whole list");
+        return;
+    }
+    if (listed)
+        entry = detector_list_entry(list, name);
+    else if (entry && numbered)
+        entry = mapping_under(walk, entry, name);
+    if (listed && !entry)
+        no_such(walk, "cluster.detector", NULL);
+    walk->next += numbered;
+    if (entry)
+        walk_keys(walk, IN_DETECTOR, entry);
+}
+
 static void walk_into(struct walk *walk, const struct key *key, struct tree_node *map)
 {
+    if (key->inner == IN_DETECTOR) {
+        walk_detectors(walk, key, map);
+        return;
+    }
     if (key->shape == KEY_LIST && key->inner != IN_FAULT) {
         walk->next++;
         problem_add(walk->problems, place_at(walk, part(walk)->offset),
@@ -407,6 +438,8 @@ static void overlay_merge(struct tree_node *base, const struct tree_node *overla
             overlay_merge(old, value, under);
             continue;
         }
+        if (under.place == IN_DETECTOR && detector_list_merge(old, value))
+            continue;
         const char *renamed = here.named ? NULL : format_key(here.place, base, name->text);
         if (renamed && !old && tree_get(base, renamed) && !tree_get(overlay, renamed)) {
             tree_put(base, renamed, tree_copy(value));

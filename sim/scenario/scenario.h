@@ -385,6 +385,8 @@ struct scenario {
     bool forwards;                /* routing: forward, and there are quorum queues */
     bool ignores_kills;           /* only detectors tell a node that the process of a peer was killed */
     struct detector_config detector, client_detector; /* between nodes, and between clients and nodes */
+    struct detector_config further_detectors[DETECTORS_MAX - 1]; /* between nodes, after `detector` */
+    uint32_t further_detector_count;
 
     struct scenario_balancer balancer;
     struct variate latency;       /* one way, per frame */
@@ -415,6 +417,35 @@ struct scenario {
 static inline bool scenario_forwards(const struct scenario *scenario, uint32_t queue)
 {
     return scenario->forwards && queue < scenario->queue_count && scenario->queues[queue].quorum;
+}
+
+/* The failure detectors between nodes. */
+static inline uint32_t scenario_detector_count(const struct scenario *scenario)
+{
+    return 1 + scenario->further_detector_count;
+}
+
+static inline const struct detector_config *scenario_detector(const struct scenario *scenario, uint32_t index)
+{
+    return index == 0 ? &scenario->detector : &scenario->further_detectors[index - 1];
+}
+
+/* Whether a node can suspect another one and keep their connection. */
+static inline bool scenario_keeps_suspects(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario_detector_count(scenario); i++)
+        if (scenario_detector(scenario, i)->only_suspects)
+            return true;
+    return false;
+}
+
+/* Whether a detector starts the wait `election.on-suspect`. All do, except for a `heartbeat` that closes. */
+static inline bool scenario_uses_on_suspect(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario_detector_count(scenario); i++)
+        if (!detector_counts_bytes(scenario_detector(scenario, i)))
+            return true;
+    return scenario_keeps_suspects(scenario);
 }
 
 /* The silence after which nodes give up each other: the shortest `election.timeout`. 0: their detector decides. */

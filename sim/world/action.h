@@ -36,6 +36,10 @@ enum action_kind {
     ACTION_LOOK,
     ACTION_SERVE,     /* node: its restarted process has booted (cluster.boot-time) */
     ACTION_HAND_OVER, /* node: it will stop, so it hands over its leadership */
+    /* connection, end: further actions of the failure detectors between nodes (suspicion.h) */
+    ACTION_SUSPECT,
+    ACTION_TRUST,
+    ACTION_HANG_UP,
     ACTION_KINDS,
 };
 

@@ -20,6 +20,9 @@
     ROW(NOTICE,      "notice",      TO_END,   NONE,  END,      NONE, CONNECTION_NOTICE,      NOTHING,     MESSAGE)    \
     ROW(WRITABLE,    "writable",    FROM_END, NONE,  END,      NONE, CONNECTION_WRITABLE,    NOTHING,     MESSAGE)    \
     ROW(GIVE_UP,     "give-up",     FROM_END, NONE,  END,      NONE, CONNECTION_GIVE_UP,     SUSPICIONS,  FAULT)      \
+    ROW(HANG_UP,     "hang-up",     FROM_END, NONE,  END,      NONE, SUSPICION_HANG_UP,      SUSPICIONS,  FAULT)      \
+    ROW(SUSPECT,     "suspect",     FROM_END, NONE,  END,      NONE, SUSPICION_BEGIN,        SUSPICIONS,  FAULT)      \
+    ROW(TRUST,       "trust",       FROM_END, NONE,  END,      NONE, SUSPICION_END,          NOTHING,     ANY_TIME)   \
     ROW(BEAT,        "beat",        FROM_END, NONE,  NONE,     NONE, CONNECTION_BEAT,        TICKS,       NEVER)      \
     ROW(HEARTBEAT,   "heartbeat",   TO_END,   NONE,  NONE,     NONE, CONNECTION_HEARTBEAT,   NOTHING,     NEVER)      \
     ROW(LOOK,        "look",        FROM_END, NONE,  END,      NONE, CONNECTION_LOOK,        TICKS,       NEVER)      \

@@ -7,6 +7,7 @@
 #include "models/base/check.h"
 #include "sim/world/action_kinds.h"
 #include "sim/world/inside.h"
+#include "sim/world/suspicion.h"
 
 /* ---- the actors and inputs of an action ---- */
 
@@ -132,6 +133,11 @@ static bool timeouts_may_be_early(const struct world_shape *shape, const struct 
            shape_timer_is_timeout(shape, action->actor, action->argument);
 }
 
+static bool detector_may_act(const struct world_shape *shape, const struct action *action)
+{
+    return shape_joins_nodes(shape, action->connection) && suspicion_can(shape, (enum action_kind)action->kind);
+}
+
 bool part_offers_action(const struct world_shape *shape, const void *block, const struct action *action)
 {
     const struct actor *actor = block;
@@ -169,8 +175,13 @@ bool part_offers_action(const struct world_shape *shape, const void *block, cons
     case ACTION_WRITABLE:
         return connection->blocked[end] && connection->inbound[1 - end].count <= shape->window_frames / 2;
     case ACTION_GIVE_UP:
-        return connection->end[end] == END_OPEN &&
-               (shape->purpose != SHAPE_CHECK || shape_joins_nodes(shape, action->connection));
+        return connection->end[end] == END_OPEN && (shape->purpose != SHAPE_CHECK || detector_may_act(shape, action));
+    case ACTION_HANG_UP:
+        return connection->end[end] == END_OPEN && detector_may_act(shape, action);
+    case ACTION_SUSPECT:
+        return connection->end[end] == END_OPEN && !connection->watch[end].suspects && detector_may_act(shape, action);
+    case ACTION_TRUST:
+        return connection->watch[end].suspects;
     case ACTION_BEAT:
     case ACTION_LOOK:
         return connection->end[end] == END_OPEN && shape_watches(shape, action->connection);
@@ -300,7 +311,7 @@ bool action_is_progress(const struct world_shape *shape, const struct action *ac
     if (action->kind == ACTION_TIMER && !shape_is_node(shape, action->actor) && action->argument == TIMER_ARRIVAL &&
         shape->scenario->check.from == CHECK_FROM_RUN)
         return false; /* the messages of a run do not end */
-    return action_rows[action->kind].order <= ORDER_TIMER;
+    return action_rows[action->kind].order <= ORDER_TIMER || action->kind == ACTION_TRUST;
 }
 
 enum action_order action_order(const struct world_shape *shape, const struct action *action)

@@ -113,6 +113,10 @@ static enum input_kind actor_input_kind(enum part_input_kind kind)
         return INPUT_CONTINUE;
     case PART_ACTOR_HAND_OVER:
         return INPUT_HAND_OVER;
+    case PART_ACTOR_SUSPECTED:
+        return INPUT_SUSPECTED;
+    case PART_ACTOR_TRUSTED:
+        return INPUT_TRUSTED;
     default:
         check_failed(__FILE__, __LINE__, "an input for an actor");
     }

@@ -65,7 +65,7 @@ struct connection {
     struct {
         uint32_t head, count;
     } inbound[2];          /* frames on their way to each end */
-    struct watch watch[2]; /* only in a check that explores detectors, else 0 */
+    struct watch watch[2]; /* all but `suspects` only in a check that explores detectors, else 0 */
     uint8_t heartbeats[2]; /* heartbeats on their way to each end */
     uint8_t reserved[6];
     struct frame frames[];
@@ -126,6 +126,9 @@ void connection_step(const struct part_context *context, struct connection *conn
 struct frame *connection_frame(const struct world_shape *shape, const struct connection *connection, unsigned end,
                                uint32_t index);
 uint64_t connection_used_bytes(const struct world_shape *shape, const struct connection *connection);
+
+void suspicion_step(const struct part_context *context, struct connection *connection, const struct part_input *in,
+                    struct part_effects *effects);
 
 void budget_step(struct budget *budget, const struct part_input *in);
 /* The limited budgets that an action uses, without its cut, as bits of enum budget_item. A SHAPE_RUN has none. */

@@ -53,8 +53,10 @@ const struct event_row event_rows[EVENT_KINDS] = {
     [EVENT_CONNECTED] = {"connected", ABOUT_ACTOR, FAULT_NODES | CLIENTS, "connected to %p", "a connection was opened"},
     [EVENT_DISCONNECTED] = {"disconnected", ABOUT_ACTOR, FAULT_NODES | CLIENTS, "disconnected from %p",
                             "a node or client noticed that a connection is gone"},
-    [EVENT_SUSPECTED] = {"suspected", ABOUT_ACTOR, FAULT_NODES | CLIENTS, "considers %p failed",
-                         "a failure detector considers a peer failed, and closes the connection"},
+    [EVENT_SUSPECTED] = {"suspected", ABOUT_ACTOR, FAULT_NODES | CLIENTS, "considers %p failed%w",
+                         "a failure detector considers a peer failed; with 'action: close' it closes the connection"},
+    [EVENT_TRUSTED] = {"trusted", ABOUT_ACTOR, FAULT_NODES, "trusts %p again",
+                       "the detectors with 'action: suspect' hear a suspected node again"},
 
     [EVENT_CANDIDATE] = {"candidate", ABOUT_QUEUE, FAULT_NODES, "wants to lead %q (term %v)",
                          "a replica asks for votes"},
@@ -91,11 +93,15 @@ bool event_of_action(const struct world_shape *shape, const struct action *actio
 {
     enum event_kind kind = action->kind == ACTION_NOTICE        ? EVENT_DISCONNECTED
                            : action->kind == ACTION_GIVE_UP     ? EVENT_SUSPECTED
+                           : action->kind == ACTION_HANG_UP     ? EVENT_SUSPECTED
+                           : action->kind == ACTION_SUSPECT     ? EVENT_SUSPECTED
+                           : action->kind == ACTION_TRUST       ? EVENT_TRUSTED
                            : action->kind == ACTION_ESTABLISHED ? EVENT_CONNECTED
                                                                 : EVENT_KINDS;
     if (kind == EVENT_KINDS)
         return false;
     *ret = event_at_end(shape, kind, action->connection, action->end);
+    ret->value = action->kind == ACTION_SUSPECT;
     return true;
 }
 

@@ -39,6 +39,7 @@ enum event_kind {
     EVENT_CONNECTED,
     EVENT_DISCONNECTED,
     EVENT_SUSPECTED,
+    EVENT_TRUSTED,
     /* replicated queues */
     EVENT_CANDIDATE,
     EVENT_ELECTED,
@@ -67,7 +68,8 @@ struct event {
     uint32_t fault;         /* set by the story: index in scenario->faults; UINT32_MAX: none */
     /* Term, bits of nodes, or property; PUBLISHED, DELIVERED: 1: again; APPENDED: 1: in memory only; ACKNOWLEDGED: 1: a
      * rejection; REMOVED: 1: because of its delivery limit; KILLED, LOST_POWER: 1: the disk is lost; LOST: the nodes
-     * that had the message, with LOST_MEMORY or LOST_REMOVED, or LOST_NEVER_STORED, or 0 if they are not known */
+     * that had the message, with LOST_MEMORY or LOST_REMOVED, or LOST_NEVER_STORED, or 0 if they are not known;
+     * SUSPECTED: 1: the connection stays open */
     uint64_t value;
     uint32_t lost; /* LOST: number of messages; `message` is the first */
     bool earlier;  /* it happened before the beginning of the trace, and still has an effect */

@@ -156,7 +156,7 @@ static struct digest connection_digest(const struct world_shape *shape, uint32_t
     struct part_anchor anchors[ANCHORS_MAX];
     int count = connection_anchors(shape, number, connection, anchors);
     struct digest digest = digest_bytes(connection, offsetof(struct connection, inbound), 0);
-    if (shape_watches(shape, number))
+    if (shape_watches(shape, number) || connection->watch[0].suspects || connection->watch[1].suspects)
         digest = digest_fold(digest, digest_bytes(connection->watch, CONNECTION_WATCH_BYTES, 0));
     uint32_t space;
     for (unsigned end = 0; end < 2; end++) {

@@ -127,8 +127,10 @@ void part_step(const struct part_context *context, void *block, const struct par
         actor_step(context, block, in, ret_effects);
     else if (in->part < shape_part_connection(shape, 0))
         disk_step(context, block, in, ret_effects);
-    else if (in->part < shape_part_monitor(shape))
+    else if (in->part < shape_part_monitor(shape) && in->kind < PART_SUSPICION_BEGIN)
         connection_step(context, block, in, ret_effects);
+    else if (in->part < shape_part_monitor(shape))
+        suspicion_step(context, block, in, ret_effects);
     else if (in->part == shape_part_monitor(shape))
         monitor_step(context, block, in, ret_effects);
     else

@@ -36,6 +36,8 @@ enum part_input_kind {
     PART_ACTOR_SYNCED,
     PART_ACTOR_CONTINUE,
     PART_ACTOR_HAND_OVER,
+    PART_ACTOR_SUSPECTED,
+    PART_ACTOR_TRUSTED,
     /* clears the block and its timers; effects: the disk crashes (the monitor is told instead if this is a client), and
      * the actor's ends of all connections die */
     PART_ACTOR_CRASH,
@@ -63,6 +65,10 @@ enum part_input_kind {
     PART_CONNECTION_BEAT,
     PART_CONNECTION_HEARTBEAT,
     PART_CONNECTION_LOOK,
+    /* to a connection between nodes (suspicion.c); after all other inputs of connections */
+    PART_SUSPICION_BEGIN,
+    PART_SUSPICION_END,
+    PART_SUSPICION_HANG_UP,
     /* to the monitor, to the budgets */
     PART_MONITOR_OBSERVE,
     PART_BUDGET_SPEND, /* never in a SHAPE_RUN, which has no budgets */
@@ -74,6 +80,7 @@ enum part_input_kind {
  *                      boot gets a second one when it serves
  *   FRAME, POP, PUSH   u.frame (not POP)
  *   OPENED, LOST       flags: enum input_flag; OPENED by a node: value: its number
+ *   SUSPECTED, TRUSTED value: the number of the peer
  *   ACTOR_TIMER        timer; value: size of the arriving message
  *   ACTOR_SYNCED       value: position
  *   ACTOR_CRASH        flags: power; torn; value: whole records kept; argument: enum action_in_flight
@@ -82,6 +89,7 @@ enum part_input_kind {
  *   TRUNCATE, TRIM     value: position
  *   CONNECTION_*       end: the end that acts (PUSH, PUSHED, CLOSE, END_DIES, GIVE_UP, BEAT, LOOK) or receives (POP,
  *                      NOTICE, WRITABLE, HEARTBEAT)
+ *   SUSPICION_*        end: the end that acts
  *   BREAK              keep
  *   END_DIES           argument: enum action_in_flight
  *   OBSERVE            u.observation
@@ -172,7 +180,7 @@ bool part_actor_up(const void *actor_block);
 /* The number of frames on their way to this end of a connection. */
 uint32_t part_frames(const void *connection_block, unsigned end);
 /* Whether this action happens by itself sooner or later. That excludes faults, restarts, time-outs and the actions of
- * failure detectors. A world without such an action is quiet. */
+ * failure detectors, except for TRUST. A world without such an action is quiet. */
 bool action_is_progress(const struct world_shape *shape, const struct action *action, const void *actor_block);
 
 /* The place of an action in the usual order of a check. Actions of the lowest class happen first. */
@@ -183,7 +191,7 @@ enum action_order {
     ORDER_PEER_MESSAGE, /* between nodes */
     ORDER_DELAY,        /* timers of nodes that only delay an fsync or a copy of messages */
     ORDER_TIMER,
-    ORDER_ANY_TIME, /* restarts: at any moment */
+    ORDER_ANY_TIME, /* restarts and the ends of suspicions: at any moment */
     ORDER_NEVER,    /* only out of order */
     ORDER_FAULT,    /* at any moment, but counted */
 };

@@ -209,7 +209,7 @@ static struct variate suspicion_wait(const struct world_shape *shape, const stru
         return (struct variate){.kind = VARIATE_UNIFORM,
                                 .a = variate_at(timeout, 0) - shape->silence_ns,
                                 .b = variate_at(timeout, UINT64_MAX) - shape->silence_ns};
-    return shape->scenario->detector.kind == DETECTOR_HEARTBEAT ? queue->on_disconnect : queue->on_suspect;
+    return scenario_uses_on_suspect(shape->scenario) ? queue->on_suspect : queue->on_disconnect;
 }
 
 static struct queue_config queue_config(const struct world_shape *shape, const struct scenario_queue *scenario)

@@ -9,6 +9,7 @@
 #include "sim/world/models.h"
 #include "sim/world/client_setup.h"
 #include "sim/world/shape.h"
+#include "sim/world/suspicion.h"
 
 #define FRAME_BYTES_ABOUT 65                  /* size of a frame without the message body */
 #define ONE_IN_2_40 (UINT64_MAX << (64 - 40)) /* a draw that is exceeded once in 2^40 times, which no run reaches */
@@ -140,7 +141,8 @@ static bool may_disconnect(const struct world_shape *shape)
 
 static bool may_suspect(const struct world_shape *shape)
 {
-    return may_disconnect(shape) || may_be_late(shape, &shape->scenario->detector) || may_seem_silent(shape) ||
+    bool late = shape_runs(shape) && slowest_ns(shape) >= suspicion_tolerance_ns(shape->scenario);
+    return may_disconnect(shape) || late || may_seem_silent(shape) ||
            (shape_checks(shape) && (shape->scenario->check.suspicions | shape->scenario->check.ticks) > 0);
 }
 
@@ -175,7 +177,7 @@ static int64_t slowest_queue_ns(const struct scenario *scenario)
         int64_t ns = ns_later(ns_later(fsync_ns, it->ship_delay_ns), 2 * it->ship_every_ns);
         if (it->replication == REPLICATION_PASSIVE)
             ns = ns_later(ns, RECOVERY_ELECTIONS * variate_at(&it->on_disconnect, UINT64_MAX));
-        if (it->replication == REPLICATION_PASSIVE && scenario->detector.kind != DETECTOR_HEARTBEAT)
+        if (it->replication == REPLICATION_PASSIVE && scenario_uses_on_suspect(scenario))
             ns = ns_later(ns, variate_at(&it->on_suspect, UINT64_MAX));
         ns = ns_later(ns, variate_at(&it->timeout, UINT64_MAX));
         slowest_ns = ns > slowest_ns ? ns : slowest_ns;
@@ -188,9 +190,9 @@ static int64_t recovery_ns(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
     bool silent = may_suspect(shape) || may_crash(shape, true);
-    int64_t nodes_ns = detector_slowest_ns(&scenario->detector);
+    int64_t nodes_ns = suspicion_settled_ns(scenario);
     int64_t clients_ns = detector_slowest_ns(clients_slowest_detector(shape));
-    if (silent && (!detector_watches(&scenario->detector) || !detector_watches(clients_slowest_detector(shape))))
+    if (silent && (nodes_ns == NS_NEVER || !detector_watches(clients_slowest_detector(shape))))
         return NS_NEVER;
     int64_t step_ns = ns_later(slowest_ns(shape), variate_at(&scenario->disk_fsync, ONE_IN_2_40));
     step_ns = ns_later(step_ns, variate_at(&scenario->cpu, ONE_IN_2_40));
@@ -377,8 +379,10 @@ static bool detectors_are_judged(const struct world_shape *shape)
     const struct scenario *scenario = shape->scenario;
     if (shape->purpose != SHAPE_RUN)
         return scenario->check.ticks > 0;
-    return (shape->pair_count > 0 && detector_is_judged(scenario, &scenario->detector)) ||
-           (shape->client_count > 0 && detector_is_judged(scenario, clients_fastest_detector(shape)));
+    for (uint32_t i = 0; shape->pair_count > 0 && i < scenario_detector_count(scenario); i++)
+        if (detector_is_judged(scenario, scenario_detector(scenario, i)))
+            return true;
+    return shape->client_count > 0 && detector_is_judged(scenario, clients_fastest_detector(shape));
 }
 
 void shape_promise(struct world_shape *shape)

@@ -10,7 +10,8 @@ struct watch {
     struct traffic traffic;
     uint8_t spoke; /* something was sent since it beat last */
     uint8_t looks; /* checks since the last byte arrived, at most UINT8_MAX */
-    uint8_t reserved[2];
+    uint8_t spare; /* detector_spare_misses(): the judge does not see these checks */
+    bool suspects; /* this end suspects its peer, and keeps the connection; with detectors of any kind */
 };
 static_assert(sizeof(struct watch) == 8, "no padding in stored structs");
 
@@ -18,6 +19,11 @@ static inline void watch_opened(struct watch *watch)
 {
     *watch = (struct watch){.spoke = 1};
     traffic_opened(&watch->traffic);
+}
+
+static inline void watch_allow(struct watch *watch, uint8_t spare_misses)
+{
+    watch->spare = watch->traffic.spare = spare_misses;
 }
 
 static inline void watch_sent(struct watch *watch)
@@ -45,6 +51,7 @@ static inline struct observation watch_look(struct watch *watch)
 {
     watch->looks = (uint8_t)(watch->looks + (watch->looks < UINT8_MAX));
     struct observation told = {.kind = OBSERVE_CHECK, .tag = watch->looks};
+    told.tag = told.tag > watch->spare ? told.tag - watch->spare : 1;
     told.value = traffic_check(&watch->traffic);
     return told;
 }

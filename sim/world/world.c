@@ -403,6 +403,14 @@ bool world_end_is_open(const struct world *world, uint32_t connection, unsigned 
     return world_connection(world, connection)->end[end] == END_OPEN;
 }
 
+bool world_has_suspicion(const struct world *world)
+{
+    for (uint32_t number = world->shape->client_connections; number < world->shape->connection_count; number++)
+        if (world_connection(world, number)->watch[0].suspects || world_connection(world, number)->watch[1].suspects)
+            return true;
+    return false;
+}
+
 uint32_t world_frames_under_way(const struct world *world, uint32_t connection, unsigned end)
 {
     CHECK(end < 2);

@@ -119,4 +119,7 @@ struct queue_view world_queue(const struct world *world, uint32_t node, uint16_t
  * lowest number. UINT32_MAX: none. */
 uint32_t world_primary(const struct world *world, uint16_t queue);
 
+/* Whether a node suspects a peer to which it is still connected. Such a world is not quiet. */
+bool world_has_suspicion(const struct world *world);
+
 #endif

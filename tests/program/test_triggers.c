@@ -19,6 +19,12 @@ static const char unrouted[] = "duration: 1s\n"
                                "queues: {orders: {}}\n"
                                "producers: {web: {routing-key: nowhere, mandatory: true, rate: 100/s}}\n"
                                "faults:\n" WAITS;
+static const char suspected[] = "duration: 3s\n"
+                                "cluster: {nodes: 3, detector: [{kind: phi, action: suspect}, {timeout: 2s}]}\n"
+                                "queues: {orders: {replication: quorum}}\n"
+                                "producers: {web: {queue: orders, rate: 10/s}}\n"
+                                "faults:\n"
+                                "  - {at: 1s, pause: n2, for: 1s}\n" WAITS;
 
 struct seen {
     enum event_kind awaited;
@@ -78,6 +84,8 @@ static void a_fault_is_triggered_when_the_trace_tells_its_event(void **state)
         struct seen seen = run_awaiting(replicated, kind);
         if (seen.told_ns == NS_NEVER)
             seen = run_awaiting(unrouted, kind);
+        if (seen.told_ns == NS_NEVER)
+            seen = run_awaiting(suspected, kind);
         print_message("%s: %.6f s\n", event_rows[kind].name, (double)seen.told_ns / (double)NS_PER_S);
         assert_int_not_equal(seen.told_ns, NS_NEVER);
         assert_int_equal(seen.triggered_ns, seen.told_ns);

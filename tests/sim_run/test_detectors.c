@@ -62,7 +62,7 @@ static void a_monitor_detects_a_crash_at_its_next_poll(void **state)
 static void an_idle_connection_stays_open(void **state)
 {
     (void)state;
-    for (enum detector_kind kind = DETECTOR_PHI; kind < DETECTOR_KINDS; kind++) {
+    for (enum detector_kind kind = DETECTOR_PHI; kind <= DETECTOR_MONITOR; kind++) {
         struct run *run = watched_by(kind);
         run_until(run, 50 * S);
         assert_int_equal(times(run, "give-up web.1 -> n1") + times(run, "give-up n1 -> web.1"), 0);
@@ -75,7 +75,7 @@ static void an_idle_connection_stays_open(void **state)
 static void a_short_pause_is_a_failure_to_phi_alone(void **state)
 {
     (void)state;
-    for (enum detector_kind kind = DETECTOR_PHI; kind < DETECTOR_KINDS; kind++) {
+    for (enum detector_kind kind = DETECTOR_PHI; kind <= DETECTOR_MONITOR; kind++) {
         unsigned given_up = 0;
         for (uint64_t seed = 1; seed <= 20; seed++) {
             struct run *run = watched_by(kind);

@@ -208,6 +208,8 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_int_equal(a->partition_handling, b->partition_handling);
     assert_int_equal(a->forwards, b->forwards);
     assert_memory_equal(&a->detector, &b->detector, sizeof a->detector);
+    assert_int_equal(a->further_detector_count, b->further_detector_count);
+    assert_memory_equal(a->further_detectors, b->further_detectors, sizeof a->further_detectors);
     assert_memory_equal(&a->client_detector, &b->client_detector, sizeof a->client_detector);
     assert_checks_equal(&a->check, &b->check);
 }

@@ -130,6 +130,7 @@ static size_t size_of_shape(uint8_t shape)
     case KEY_SIZE:
         return 4;
     case KEY_BANDWIDTH:
+    case KEY_RATE:
     case KEY_DURATION:
         return 8;
     case KEY_RANGE:

@@ -104,6 +104,8 @@ static const char *drawn_value(GRand *rand, const struct key *key)
         return key->zero && g_rand_boolean(rand) ? key->zero
                : key->place == IN_MEASURES       ? one_of(rand, "1ms|1.000001s|90s") /* within the load phase */
                                                  : one_of(rand, "1ms|1.000001s|90s|2m|1.5h|1d");
+    case KEY_RATE:
+        return one_of(rand, "1/h|2.5/d");
     case KEY_RANGE:
         return one_of(rand, "1ns..1h|5ms|10ms..10.5ms");
     default:
@@ -131,6 +133,8 @@ static void draw_fields(GRand *rand, GString *out, enum key_place place, unsigne
         g_string_append_printf(out, "%*s%s:", (int)depth, "", key->name);
         if (key->shape != KEY_MAP) {
             const char *value = drawn_value(rand, key);
+            if (kind == DETECTOR_LEARNED) /* it refuses other actions, and heartbeats that are too rare for its rate */
+                value = g_str_equal(key->name, "action") ? "suspect" : key->shape == KEY_DURATION ? "90s" : value;
             g_string_append_printf(out, " %s\n", value);
             if (g_str_equal(key->name, "kind"))
                 assert_null(value_word(value, key->words, &kind));
@@ -317,7 +321,7 @@ static void a_check_is_explained_only_when_it_was_given(void **state)
     (void)state;
     struct scenario *scenario = loaded(SMALLEST);
     char *text = scenario_explain(scenario, scenario->seed);
-    assert_null(strstr(text, "check:"));
+    assert_null(strstr(text, "\ncheck:"));
     g_free(text);
     scenario_free(scenario);
     assert_explained(SMALLEST "check: {messages: 3, properties: [fifo, durability]}\n",

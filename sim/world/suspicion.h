@@ -1,0 +1,25 @@
+/* What the failure detectors between nodes can do in a world.
+ *
+ *   SUSPECT, TRUST   the node is told, and the connection stays open. They alternate at each end, however many
+ *                    detectors watch the peer. A suspicion also ends with its end of the connection.
+ *   GIVE_UP          closes the connection, and the node learns that the peer was silent.
+ *   HANG_UP          closes it like any other error. A detector of the kind `heartbeat` does this beside one that
+ *                    starts the wait `election.on-suspect`, because `on-disconnect` must follow it. */
+#ifndef CRASHQ_WORLD_SUSPICION_H
+#define CRASHQ_WORLD_SUSPICION_H
+
+#include "sim/world/action.h"
+#include "sim/world/shape.h"
+
+/* SUSPECT, GIVE_UP or HANG_UP: the action of this detector of the scenario when its peer is silent. */
+enum action_kind suspicion_action(const struct world_shape *shape, uint32_t detector);
+/* Whether some detector has this action. */
+bool suspicion_can(const struct world_shape *shape, enum action_kind kind);
+
+/* A heartbeat that is less late than this alarms no detector. NS_NEVER: there is none. */
+int64_t suspicion_tolerance_ns(const struct scenario *scenario);
+/* The longest time until the connection to a silent node is closed, or it is heard and trusted again. NS_NEVER: no
+ * detector closes connections. */
+int64_t suspicion_settled_ns(const struct scenario *scenario);
+
+#endif
