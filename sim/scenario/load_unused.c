@@ -111,7 +111,7 @@ static bool restarts_no_node(const struct usage *usage, uint32_t cluster)
 static bool closes_connections_only(const struct usage *usage, uint32_t queue)
 {
     (void)queue;
-    return usage->scenario->detector.kind == DETECTOR_HEARTBEAT;
+    return !scenario_uses_on_suspect(usage->scenario);
 }
 
 static bool waits_for_silence(const struct usage *usage, uint32_t queue)
@@ -191,6 +191,7 @@ static const struct {
      "with 'election.timeout' of a queue, nodes close connections after that time"},
     {IN_CLUSTER, "detector", "timeout", "never", has_no_peers, no_peers},
     {IN_CLUSTER, "detector", "kind", NULL, has_no_peers, no_peers},
+    {IN_CLUSTER, "detector", "action", NULL, has_no_peers, no_peers},
     {IN_CLUSTER, NULL, "partition-handling", NULL, always_needs_a_majority,
      "only queues with 'replication: passive' use it"},
     {IN_CLUSTER, NULL, "routing", NULL, has_no_quorum, "only queues with 'replication: quorum' use it"},
@@ -217,6 +218,8 @@ static void rule_apply(struct loading *loading, size_t rule, const struct tree_n
     const char *inner = rules[rule].inner;
     if (inner && map && map->kind == TREE_MAP)
         map = tree_get(map, inner);
+    if (map && map->kind == TREE_LIST && map->items->len > 0) /* the first of several detectors */
+        map = g_ptr_array_index(map->items, 0);
     if (!map || map->kind != TREE_MAP)
         return;
     const struct tree_node *value = tree_get(map, rules[rule].key);
