@@ -391,7 +391,11 @@ static bool run_elects(const struct measured_run *run)
 
 static bool run_detects(const struct measured_run *run)
 {
-    return run_elects(run) && detector_watches(&run->recorder->scenario->detector);
+    const struct scenario *scenario = run->recorder->scenario;
+    for (uint32_t i = 0; i < scenario_detector_count(scenario); i++)
+        if (detector_watches(scenario_detector(scenario, i)))
+            return run_elects(run);
+    return false;
 }
 
 static double watched_s(const struct measured_run *run)
