@@ -4,10 +4,26 @@
 #define CRASHQ_DEFINITIONS_H
 
 #include <glib.h>
+#include <stdbool.h>
 
-/* Returns the scenario as YAML, which begins with a list of all settings without an equivalent as comments. *ret_notes
- * has the same list. NULL: *ret_notes lists the problems. Both contain struct scenario_problem, and `file` is its name
- * in them. The caller frees both. */
-char *definitions_import(const char *file, const char *bytes, gsize length, GPtrArray **ret_notes);
+struct import_file {
+    const char *name; /* in notes and problems */
+    const char *bytes;
+    gsize length;
+};
+
+struct import_request {
+    struct import_file definitions;
+    struct import_file config; /* rabbitmq.conf; optional */
+    /* Of --set, or NULL. They change the scenario. `profile` and `cluster.nodes` also decide how policies apply. */
+    const char *const *sets;
+};
+
+/* Returns the scenario as YAML, which begins with its notes as comments. *ret_notes has the same notes. NULL:
+ * *ret_notes lists the problems. Both are struct scenario_problem. The caller frees the text and the list. */
+char *definitions_import(const struct import_request *request, GPtrArray **ret_notes);
+
+/* Whether a text with a final zero is meant as definitions, valid or not, and not as a scenario. */
+bool definitions_recognize(const struct import_file *file);
 
 #endif

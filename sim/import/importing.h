@@ -3,18 +3,43 @@
 #define CRASHQ_IMPORT_IMPORTING_H
 
 #include "sim/import/names.h"
+#include "sim/import/notes.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
+
+#define VERSION(major, minor) ((major)*1000u + (minor))
+
+enum { REPLICAS_USUAL = 3 /* of a quorum queue */ };
+
+enum queue_type { /* bits */
+                  TYPE_CLASSIC = 1,
+                  TYPE_QUORUM = 2,
+                  TYPE_STREAM = 4,
+                  TYPE_ANY = TYPE_CLASSIC | TYPE_QUORUM | TYPE_STREAM,
+};
+
+/* From rabbitmq.conf and the virtual hosts. */
+struct import_defaults {
+    const char *queue_type;
+    struct tree_node *host_types; /* virtual host -> its default queue type */
+    struct tree_node *policies;   /* name -> operator policy with a `vhost-pattern` */
+    uint32_t quorum_size, nodes_listed, nodes_hinted;
+};
 
 struct import {
     const struct tree_node *root; /* of the definitions */
     struct problems problems;
+    struct notes *notes;
+    const char *profile;
+    unsigned version; /* VERSION() from which the profile applies */
+    struct import_defaults defaults;
     const char *first_host; /* of the queues and exchanges, or else of the policies */
     bool several_hosts;
     struct names *queue_names, *exchange_names;
     GHashTable *policies; /* virtual host -> GArray, see policies.c */
     uint32_t nodes;
-    struct tree_node *queues, *exchanges, *bindings, *producers, *consumers; /* of the scenario */
+    bool nodes_known;                                                                  /* otherwise the queues decide */
+    struct tree_node *cluster, *queues, *exchanges, *bindings, *producers, *consumers; /* of the scenario */
 };
 
 #define NOWHERE ((struct place){0})
@@ -39,6 +64,24 @@ static inline void put_text(struct tree_node *map, const char *key, const char *
     node->quoted = tree_null(node);
     tree_put(map, key, node);
 }
+
+guint list_length(const struct tree_node *map, const char *key);
+/* Whether a value is null, false or an empty collection. */
+bool is_unset(const struct tree_node *node);
+/* False: it is no whole number. */
+bool number_read(const struct tree_node *node, gint64 *ret_number);
+/* 0: an unknown type. */
+enum queue_type queue_type_named(const char *name);
+
+/* Notes a `fact` about a setting of a queue or the like (`kind`), unless the value is unset. */
+void import_note_setting(struct import *import, const char *kind, const char *name, const char *key, const char *fact,
+                         const struct tree_node *value);
+/* Notes the settings of a mapping that are not among the `known` ones: "name|vhost". */
+void import_note_others(struct import *import, const char *kind, const char *name, const struct tree_node *map,
+                        const char *known);
+/* Adds a queue or an exchange to its section, which then owns it. */
+void import_declare(struct import *import, struct tree_node *section, const char *name, struct tree_node *value,
+                    struct place at);
 
 /* Loads a scenario of the import. Its problems are those of the definitions, such as a cycle of alternate exchanges.
  * Returns NULL after a problem. */

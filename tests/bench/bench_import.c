@@ -38,7 +38,8 @@ static struct times times_measure(unsigned queues, bool fanout)
     for (unsigned i = 0; i < REPEATS; i++) {
         g_autoptr(GPtrArray) notes = NULL, problems = NULL;
         double began_s = bench_seconds();
-        g_autofree char *text = definitions_import("bench.json", definitions, strlen(definitions), &notes);
+        struct import_request request = {.definitions = {"bench.json", definitions, strlen(definitions)}};
+        g_autofree char *text = definitions_import(&request, &notes);
         double imported_s = bench_seconds();
         CHECK(text != NULL);
         struct scenario *scenario = scenario_load_bytes("bench.yaml", text, strlen(text), NULL, &problems);

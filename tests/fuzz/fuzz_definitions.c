@@ -9,7 +9,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     GPtrArray *notes, *problems;
-    char *text = definitions_import("fuzz.json", (const char *)data, size, &notes);
+    struct import_request request = {.definitions = {"fuzz.json", (const char *)data, size}};
+    char *text = definitions_import(&request, &notes);
     CHECK(text != NULL || notes->len > 0);
     for (guint i = 0; i < notes->len; i++)
         CHECK(((const struct scenario_problem *)notes->pdata[i])->is_note == (text != NULL));

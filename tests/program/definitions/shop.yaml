@@ -1,16 +1,17 @@
 # The producers and consumers are examples: set their numbers, rates and service times.
 # Not imported, or changed:
-#   'users' has no equivalent: shop
-#   'permissions' has no equivalent: shop
-#   'parameters' has no equivalent: backup
-#   policy 'limits': 'max-length: 100000' has no equivalent
-#   policy 'limits': 'overflow: reject-publish' has no equivalent
-#   queue 'orders': 'x-dead-letter-exchange: failed' has no equivalent
-#   queue 'orders': 'x-message-ttl: 60000' has no equivalent
-#   queue 'mail': 'auto_delete: true' has no equivalent
-#   exchange 'by-header' and its bindings are left out: its type 'headers' has no equivalent
-#   the binding from 'by-header' to 'mail' is left out: the type of exchange 'by-header' has no equivalent
+#   the nearest profile for version 3.12.14 is rabbitmq-3.13
+#   definitions name no nodes, so the scenario has 1: change it with --set cluster.nodes=N
+#   not imported: sections 'users', 'permissions'
+#   not simulated: parameter 'backup' (shovel)
+#   'max-length' is not simulated: queue 'audit' (100000)
+#   'overflow' is not simulated: queue 'audit' (reject-publish)
+#   'dead-letter-exchange' is not simulated: queue 'orders' (failed)
+#   'message-ttl' is not simulated: queue 'orders' (60000)
+#   'auto_delete' is not simulated: queue 'mail'
+#   this type of exchange is not simulated, so it is left out with its bindings: exchange 'by-header' (headers)
 name: imported from shop.json
+profile: rabbitmq-3.13
 queues: {orders: {}, invoices.eu: {}, audit: {durable: false}, failed: {}, mail: {}, unrouted: {}}
 exchanges:
   events: {type: topic, alternate: unrouted}

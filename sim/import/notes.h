@@ -1,0 +1,14 @@
+/* Notes that share their reason, such as the same setting of 500 queues, become one note. */
+#ifndef CRASHQ_IMPORT_NOTES_H
+#define CRASHQ_IMPORT_NOTES_H
+
+#include "sim/scenario/problem.h"
+
+struct notes *notes_new(void);
+/* Adds a name to the group with this reason. `kind` is "queue" or the like, and `value` can be NULL. */
+void notes_add(struct notes *notes, struct place at, const char *reason, const char *kind, const char *name,
+               const char *value);
+/* Makes a note of each group, at the place of its first name, and frees `notes`. */
+void notes_finish(struct notes *notes, struct problems *problems);
+
+#endif
