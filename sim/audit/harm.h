@@ -1,0 +1,15 @@
+/* The columns of an audit. */
+#ifndef CRASHQ_AUDIT_HARM_H
+#define CRASHQ_AUDIT_HARM_H
+
+#include <stdbool.h>
+
+/* The worst comes first. */
+enum harm { HARM_LOST, HARM_REJECTED, HARM_PUBLISH_OUTAGE, HARM_DELIVERY_OUTAGE, HARM_DUPLICATED, HARM_STUCK, HARMS };
+
+static inline bool harm_is_outage(enum harm harm)
+{
+    return harm == HARM_PUBLISH_OUTAGE || harm == HARM_DELIVERY_OUTAGE;
+}
+
+#endif
