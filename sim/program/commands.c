@@ -129,12 +129,22 @@ static const struct command commands[] = {
      "pull requests, and JUnit XML for CI. The exit status is 0 if the report was written, whatever the verdicts are."},
     {"validate", command_validate, "FILE...", "set json quiet", "check scenario files without running them",
      "Reads each scenario, and prints all problems of a file at once, as FILE:LINE:COLUMN: MESSAGE."},
-    {"import", command_import, "DEFINITIONS", "quiet", "print the definitions of a RabbitMQ broker as a scenario",
+    {"import", command_import, "DEFINITIONS", "config set quiet",
+     "print the definitions of a RabbitMQ broker as a scenario",
      "Reads the definitions that 'rabbitmqctl export_definitions FILE' or the management plugin exported, and prints\n"
-     "a scenario with the same queues, exchanges and bindings. Policies are applied. Producers and consumers are\n"
-     "examples. With - as DEFINITIONS, it reads standard input.\n"
+     "a scenario with the same queues, exchanges and bindings, and the profile of their version. Arguments, policies\n"
+     "and defaults apply as in RabbitMQ. Producers and consumers are examples. With - as DEFINITIONS, it reads\n"
+     "standard input.\n"
      "\n"
-     "Settings without an equivalent are listed as notes, and as comments in the scenario."},
+     "Settings that are not simulated are listed as notes, and as comments in the scenario."},
+    {"audit", command_audit, "FILE", "config seed runs set only all jobs out force json quiet",
+     "run standard failures against each queue, and name remedies",
+     "Runs standard failures against a scenario, or against the definitions of a RabbitMQ broker: a process dies, a\n"
+     "machine dies, a pause, a partition, a rolling restart, a power loss of all nodes, and a stuck consumer.\n"
+     "\n"
+     "Prints the losses, rejections, outages and duplicates of each queue, worst first. For each risk it simulates\n"
+     "other settings, and names those that help. The results have a scenario for each run. Risks do not change the\n"
+     "exit status."},
     {"list", command_list, "TOPIC...", "",
      "explain keys, faults, measures, properties, events, marks, distributions or plots",
      "Explains the entries of a topic, one per line. Topics: keys, faults, measures, properties, events,\n"
