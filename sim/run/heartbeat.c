@@ -176,7 +176,7 @@ static void heartbeat_transmit(struct simulator *sim, const struct due *due, uin
     struct due arrives = heartbeat_due(sim, due->connection, to, heartbeat_owner(due));
     arrives.kind = DUE_HEARTBEAT_ARRIVES;
     arrives.value = number;
-    event_queue_push(&sim->queue, network_due(sim, due->connection, to, identity, index, HEARTBEAT_BYTES), &arrives);
+    network_transmit(sim, &arrives, identity, index, HEARTBEAT_BYTES);
     sim->totals.heartbeats++;
     sim->totals.frames++;
     sim->totals.frame_bytes += HEARTBEAT_BYTES;

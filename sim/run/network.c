@@ -1,9 +1,8 @@
 /* The network. Every frame has its own latency. Each direction of a connection sends one frame at a time and keeps
  * their order, as TCP does.
  *
- * Packet loss and cuts delay frames but never lose them, because TCP sends them again. A lost packet costs a
- * retransmission time-out, which doubles with each further loss. After fifteen losses in a row the packet gets through,
- * so that loss alone never breaks a connection.
+ * Packet loss and cuts delay frames but never lose them, because TCP sends them again. tcp.h says how long a lost
+ * packet takes. After fifteen losses in a row the packet gets through, so that loss alone never breaks a connection.
  *
  * A frame that reaches a cut direction, or a machine without power, waits there with all frames behind it. TCP tries
  * again after 200 ms, 400 ms, ... up to 120 s, so traffic resumes at the first retransmission after the cut has healed,
@@ -21,9 +20,6 @@
 #include "models/base/units.h"
 #include "sim/run/simulator_state.h"
 
-#define RTO_FIRST_NS (200 * NS_PER_MS)
-#define RTO_LAST_NS (120 * NS_PER_S)
-#define RETRIES_MAX 15
 #define PPM 1000000u
 
 /* Size on the wire, approximately that of AMQP: 8 bytes of framing and a method; with a message also its header (14
@@ -68,19 +64,11 @@ static uint64_t network_identity(const struct simulator *sim, uint32_t connectio
     return lane->identity;
 }
 
-static int64_t rto_ns(unsigned retries)
-{
-    int64_t ns = RTO_FIRST_NS;
-    for (unsigned i = 0; i < retries && ns < RTO_LAST_NS; i++)
-        ns *= 2;
-    return ns < RTO_LAST_NS ? ns : RTO_LAST_NS;
-}
-
 int64_t network_gives_up_ns(void)
 {
     int64_t ns = 0;
-    for (unsigned retries = 0; retries <= RETRIES_MAX; retries++)
-        ns += rto_ns(retries);
+    for (unsigned retries = 0; retries <= TCP_RETRIES_MAX; retries++)
+        ns += tcp_timeout_ns(0, retries);
     return ns;
 }
 
@@ -108,48 +96,84 @@ static int64_t lane_latency_ns(const struct simulator *sim, const struct lane *l
     return ns_later(variate_at(&fault->latency.by, bits), fault->latency.adds ? latency_ns : 0);
 }
 
-static int64_t network_loss_delay(const struct simulator *sim, uint32_t loss_ppm, uint64_t identity, uint64_t index)
+static uint8_t packet_losses(const struct simulator *sim, uint32_t loss_ppm, uint64_t key)
 {
-    int64_t delay = 0;
-    if (loss_ppm == 0)
-        return 0;
-    for (unsigned retries = 0; retries < RETRIES_MAX; retries++) {
-        uint64_t bits = draw_keyed(sim->options.seed, DRAW_LOSS, digest_u64(identity, index), retries);
-        if (draw_below(bits, PPM) >= loss_ppm)
-            break;
-        delay += rto_ns(retries);
+    uint8_t losses = 0;
+    while (losses < TCP_RETRIES_MAX &&
+           draw_below(draw_keyed(sim->options.seed, DRAW_LOSS, key, losses), PPM) < loss_ppm)
+        losses++;
+    return losses;
+}
+
+static int64_t lane_median_ns(const struct simulator *sim, const struct lane *lane)
+{
+    const struct scenario_fault *fault = lane_degraded(sim, lane);
+    int64_t latency_ns = variate_at(&sim->scenario->latency, UINT64_MAX / 2);
+    if (fault == NULL || !fault->latency.given)
+        return latency_ns;
+    return ns_later(variate_at(&fault->latency.by, UINT64_MAX / 2), fault->latency.adds ? latency_ns : 0);
+}
+
+/* Draws the losses of a frame, and moves the tokens of earlier frames whose arrival it changes. */
+static void network_transmit_lossy(struct simulator *sim, const struct due *token, struct tcp_packet packet,
+                                   uint64_t key, uint64_t bytes)
+{
+    struct lane *lane = lane_of(sim, token->connection, token->end);
+    struct lossy_lane *lossy = &sim->lossy_lanes[lane - sim->lanes];
+    uint32_t loss_ppm = lane_loss_ppm(sim, lane);
+    packet.opens = token->kind == DUE_ARRIVE &&
+                   (token->argument == ACTION_ACCEPT || token->argument == ACTION_ESTABLISHED);
+    packet.losses = packet_losses(sim, loss_ppm, key);
+    for (uint64_t segment = 1; loss_ppm > 0 && segment * TCP_SEGMENT_BYTES < bytes; segment++) {
+        uint8_t losses = packet_losses(sim, loss_ppm, digest_u64(key, segment));
+        packet.inner_losses = losses > packet.inner_losses ? losses : packet.inner_losses;
     }
-    return delay;
+    int64_t back_ns = lane_median_ns(sim, lane_of(sim, token->connection, 1u - token->end)), arrivals_ns[TCP_TAIL_MAX];
+    uint32_t revised = tcp_send(&lossy->sender, &packet, ns_later(lane_median_ns(sim, lane), back_ns), arrivals_ns);
+    lossy->tokens[revised] = *token;
+    for (uint32_t i = 0; i < revised; i++)
+        CHECK(event_queue_cancel(&sim->queue, lossy->events[i]));
+    for (uint32_t i = 0; i <= revised; i++)
+        lossy->events[i] = event_queue_push(&sim->queue, arrivals_ns[i], &lossy->tokens[i]);
+    lane->last_due_ns = arrivals_ns[revised];
 }
 
-static void network_token(struct simulator *sim, uint32_t connection, unsigned end, enum due_kind station,
-                          enum action_kind kind, int64_t due_ns)
+void network_transmit(struct simulator *sim, const struct due *token, uint64_t identity, uint64_t index, uint64_t bytes)
 {
-    event_queue_push(&sim->queue, due_ns,
-                     &(struct due){.kind = (uint8_t)station,
-                                   .argument = (uint32_t)kind,
-                                   .connection = connection,
-                                   .end = (uint8_t)end,
-                                   .actor = (uint16_t)shape_actor_at(sim->shape, connection, end),
-                                   .generation = sim->generations[connection]});
-}
-
-int64_t network_due(struct simulator *sim, uint32_t connection, unsigned end, uint64_t identity, uint64_t index,
-                    uint64_t bytes)
-{
-    struct lane *lane = lane_of(sim, connection, end);
+    struct lane *lane = lane_of(sim, token->connection, token->end);
     int64_t leaves = sim->now_ns;
     if (sim->scenario->bandwidth > 0) {
         leaves = ns_later(lane->free_ns > leaves ? lane->free_ns : leaves,
                           (int64_t)(bytes * (uint64_t)NS_PER_S / sim->scenario->bandwidth));
         lane->free_ns = leaves;
     }
-    int64_t due_ns = ns_later(leaves, lane_latency_ns(sim, lane, identity, index));
-    due_ns = ns_later(due_ns, network_loss_delay(sim, lane_loss_ppm(sim, lane), identity, index));
-    if (due_ns < lane->last_due_ns)
-        due_ns = lane->last_due_ns;
-    lane->last_due_ns = due_ns;
-    return due_ns;
+    int64_t latency_ns = lane_latency_ns(sim, lane, identity, index), due_ns = ns_later(leaves, latency_ns);
+    if (sim->lossy_lanes != NULL) {
+        network_transmit_lossy(sim, token, (struct tcp_packet){.sent_ns = leaves, .latency_ns = latency_ns},
+                               digest_u64(identity, index), bytes);
+        return;
+    }
+    if (due_ns > lane->last_due_ns)
+        lane->last_due_ns = due_ns;
+    event_queue_push(&sim->queue, lane->last_due_ns, token);
+}
+
+static struct due token_of(const struct simulator *sim, uint32_t connection, unsigned end, enum due_kind station,
+                           enum action_kind kind)
+{
+    return (struct due){.kind = (uint8_t)station,
+                        .argument = (uint32_t)kind,
+                        .connection = connection,
+                        .end = (uint8_t)end,
+                        .actor = (uint16_t)shape_actor_at(sim->shape, connection, end),
+                        .generation = sim->generations[connection]};
+}
+
+static void network_token(struct simulator *sim, uint32_t connection, unsigned end, enum due_kind station,
+                          enum action_kind kind, int64_t due_ns)
+{
+    struct due token = token_of(sim, connection, end, station, kind);
+    event_queue_push(&sim->queue, due_ns, &token);
 }
 
 void network_send(struct simulator *sim, uint32_t connection, unsigned end, enum action_kind kind,
@@ -157,9 +181,9 @@ void network_send(struct simulator *sim, uint32_t connection, unsigned end, enum
 {
     uint64_t index, identity = network_identity(sim, connection, end, frame, &index);
     uint64_t bytes = frame != NULL ? network_frame_bytes(frame) : 40;
-    int64_t due_ns = network_due(sim, connection, end, identity, index, bytes);
+    struct due token = token_of(sim, connection, end, DUE_ARRIVE, kind);
     watch_sent(&lane_of(sim, connection, 1 - end)->watch);
-    network_token(sim, connection, end, DUE_ARRIVE, kind, due_ns);
+    network_transmit(sim, &token, identity, index, bytes);
 }
 
 void network_notice_at(struct simulator *sim, uint32_t connection, unsigned end, int64_t time_ns, bool local)
@@ -194,8 +218,8 @@ static void network_try_again(struct simulator *sim, const struct due *due)
     struct due again = *due;
     again.kind = DUE_RETRANSMIT;
     lane->retransmitting = 1;
-    event_queue_push(&sim->queue, sim->now_ns + rto_ns(lane->retries), &again);
-    if (lane->retries <= RETRIES_MAX)
+    event_queue_push(&sim->queue, sim->now_ns + tcp_timeout_ns(0, lane->retries), &again);
+    if (lane->retries <= TCP_RETRIES_MAX)
         lane->retries++;
 }
 
@@ -293,7 +317,7 @@ void network_retransmit(struct simulator *sim, const struct due *due)
     bool opening = due->end == 1 && lane->stalled[0] > 0;
     if (due->generation != sim->generations[due->connection])
         return;
-    if (lane->retries > RETRIES_MAX && !opening)
+    if (lane->retries > TCP_RETRIES_MAX && !opening)
         network_give_up(sim, due);
     else if (lane_is_cut(sim, due))
         network_try_again(sim, due);
@@ -306,6 +330,8 @@ void network_closed(struct simulator *sim, uint32_t connection)
     sim->generations[connection]++;
     for (unsigned end = 0; end < 2; end++) {
         struct lane *lane = lane_of(sim, connection, end);
+        if (sim->lossy_lanes != NULL)
+            sim->lossy_lanes[lane - sim->lanes].sender = (struct tcp_sender){0};
         *lane = (struct lane){.identity = lane->identity,
                               .numbered = lane->numbered,
                               .heartbeats = lane->heartbeats,

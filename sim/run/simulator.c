@@ -20,6 +20,7 @@ static uint64_t rounded(uint64_t bytes)
 enum range_array {
     RANGE_HOST_SLOTS,
     RANGE_LANES,
+    RANGE_LOSSY_LANES,
     RANGE_GENERATIONS,
     RANGE_PROCESSES,
     RANGE_FAULTS,
@@ -37,12 +38,21 @@ static uint64_t roles_count(const struct scenario *scenario)
     return 0;
 }
 
+static uint64_t lossy_lanes_count(const struct world_shape *shape)
+{
+    uint32_t loss_ppm = shape->scenario->loss_ppm;
+    for (uint32_t fault = 0; fault < shape->scenario->fault_count; fault++)
+        loss_ppm |= shape->scenario->faults[fault].loss_ppm;
+    return loss_ppm > 0 ? 2 * (uint64_t)shape->connection_count : 0;
+}
+
 /* The offset of each array from the struct, in bytes; the last one is the size of the range. */
 static void range_offsets(const struct world_shape *shape, uint64_t ret_offset[RANGE_ARRAYS + 1])
 {
     const uint64_t bytes[RANGE_ARRAYS] = {
         [RANGE_HOST_SLOTS] = shape->actor_count * sizeof(struct host_slot),
         [RANGE_LANES] = 2 * (uint64_t)shape->connection_count * sizeof(struct lane),
+        [RANGE_LOSSY_LANES] = lossy_lanes_count(shape) * sizeof(struct lossy_lane),
         [RANGE_GENERATIONS] = shape->connection_count * sizeof(uint32_t),
         [RANGE_PROCESSES] = shape->client_count * sizeof(struct process),
         [RANGE_FAULTS] = shape->scenario->fault_count * sizeof(struct fault_state),
@@ -61,6 +71,7 @@ static void range_lay_out(struct simulator *sim)
     char *base = (char *)sim;
     sim->host_slots = (void *)(base + offset[RANGE_HOST_SLOTS]);
     sim->lanes = (void *)(base + offset[RANGE_LANES]);
+    sim->lossy_lanes = lossy_lanes_count(sim->shape) > 0 ? (void *)(base + offset[RANGE_LOSSY_LANES]) : NULL;
     sim->generations = (void *)(base + offset[RANGE_GENERATIONS]);
     sim->processes = (void *)(base + offset[RANGE_PROCESSES]);
     sim->faults = (void *)(base + offset[RANGE_FAULTS]);

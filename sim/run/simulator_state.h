@@ -20,6 +20,7 @@
 #include "sim/run/balancer.h"
 #include "sim/run/event_queue.h"
 #include "sim/run/simulator.h"
+#include "sim/run/tcp.h"
 #include "sim/world/event.h"
 #include "sim/world/watch.h"
 
@@ -59,6 +60,12 @@ struct lane {            /* one direction of one connection */
     int64_t sent_ns;         /* when the other end last sent something */
     uint32_t forgotten;      /* 1: the node at this end has lost its power, and the client does not know */
     uint32_t ended;          /* 1: the end of the connection has arrived, and may still wait for its actor */
+};
+
+struct lossy_lane { /* the tokens of the packets in the sender's tail can still move */
+    struct tcp_sender sender;
+    struct due tokens[TCP_TAIL_MAX];
+    event_handle events[TCP_TAIL_MAX];
 };
 
 struct work {           /* the CPU of a node, or a consumer */
@@ -138,6 +145,7 @@ struct simulator {
     /* arrays in the same allocation, after this struct */
     struct host_slot *host_slots; /* by actor */
     struct lane *lanes;           /* connection * 2 + end */
+    struct lossy_lane *lossy_lanes; /* the same; NULL: the scenario loses no packets */
     uint32_t *generations;        /* by connection */
     struct process *processes;    /* by client */
     struct fault_state *faults;   /* by fault */
@@ -175,9 +183,9 @@ void network_send_dropped(struct simulator *sim, const struct world_effects *eff
 void network_closed(struct simulator *sim, uint32_t connection);
 uint64_t network_frame_bytes(const struct frame *frame);
 
-/* The arrival time of something that is sent now. `identity` and `index` key its draws. */
-int64_t network_due(struct simulator *sim, uint32_t connection, unsigned end, uint64_t identity, uint64_t index,
-                    uint64_t bytes);
+/* Sends something now, and schedules `token` for its arrival. `identity` and `index` key its draws. */
+void network_transmit(struct simulator *sim, const struct due *token, uint64_t identity, uint64_t index,
+                      uint64_t bytes);
 
 /* heartbeat.c */
 void heartbeat_opened(struct simulator *sim, uint32_t connection, unsigned end); /* that end is open from now on */
