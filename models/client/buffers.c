@@ -36,7 +36,8 @@ void buffers_lose(struct client *client)
     if (config->attempts_max == 0 || client->links > 1)
         return;
     uint64_t room_bytes = (uint64_t)client->batch_filled + (link->blocked ? config->socket_bytes : 0);
-    uint32_t messages = config->confirms && config->in_flight_max != 0 ? config->in_flight_max - link->sent : UINT32_MAX;
+    uint32_t messages =
+        config->confirms && config->in_flight_max != 0 ? config->in_flight_max - link->sent : UINT32_MAX;
     for (struct outgoing_ref ref = link->unsent; ref.at != 0 && messages > 0; messages--) {
         struct outgoing_copy *copy = outgoing_at(client, ref);
         if (copy->size_bytes > room_bytes)

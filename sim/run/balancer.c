@@ -21,7 +21,8 @@ void balancer_init(struct simulator *sim)
     for (uint32_t actor = 0; actor < sim->shape->actor_count; actor++)
         sim->balancer.used |= is_behind(sim, actor);
     for (uint32_t node = 0; node < sim->shape->node_count && sim->balancer.used; node++) {
-        uint64_t phase_ns = draw_below(host_slot_draw(sim, node, DRAW_DETECTOR), (uint64_t)sim->scenario->balancer.interval_ns);
+        uint64_t phase_ns =
+            draw_below(host_slot_draw(sim, node, DRAW_DETECTOR), (uint64_t)sim->scenario->balancer.interval_ns);
         sim->balancer.healthy |= 1u << node;
         check_schedule(sim, node, CHECK_BEGINS, 1 + (int64_t)phase_ns);
     }
@@ -83,7 +84,8 @@ uint64_t balancer_choose(struct simulator *sim, uint32_t actor)
         return 0;
     if (nodes == 0)
         return CLIENT_NO_NODE;
-    for (uint64_t skipped = draw_below(host_slot_draw(sim, actor, DRAW_TIMER), bits_count(nodes)); skipped > 0; skipped--)
+    for (uint64_t skipped = draw_below(host_slot_draw(sim, actor, DRAW_TIMER), bits_count(nodes)); skipped > 0;
+         skipped--)
         nodes &= nodes - 1;
     return 1 + (uint64_t)__builtin_ctz(nodes);
 }

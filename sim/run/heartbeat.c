@@ -16,6 +16,7 @@
 #include "models/base/digest.h"
 #include "models/detector/detector.h"
 #include "sim/run/watchers.h"
+#include "sim/world/client_setup.h"
 #include "sim/world/suspicion.h"
 
 #define HEARTBEAT_BYTES 8                         /* an AMQP frame without a body (4.2.7) */
@@ -73,9 +74,18 @@ int64_t heartbeat_phase_ns(const struct simulator *sim, uint32_t connection, uns
     return detector_phase_ns(sim, &first, opening);
 }
 
+/* Whether this is a client whose timers start again with each frame, as in librabbitmq. */
+static bool heartbeat_when_idle(const struct simulator *sim, const struct due *due)
+{
+    return !shape_is_node(sim->shape, due->actor) && client_access(sim->shape, due->actor)->idle_timers &&
+           detector_counts_bytes(heartbeat_detector(sim, due));
+}
+
 /* The silence after which the detector acts; 0: its kind decides. */
 static int64_t heartbeat_silence_ns(const struct simulator *sim, const struct due *due)
 {
+    if (heartbeat_when_idle(sim, due))
+        return ns_later(heartbeat_detector(sim, due)->timeout_ns, heartbeat_detector(sim, due)->timeout_ns);
     return shape_joins_nodes(sim->shape, due->connection) && heartbeat_owner(due) == 0 ? sim->shape->silence_ns : 0;
 }
 
@@ -193,6 +203,12 @@ void heartbeat_send(struct simulator *sim, const struct due *due)
     if (!detector_counts_bytes(detector)) {
         send_ns -= (sim->now_ns - (int64_t)due->value) % every_ns;
         heartbeat_transmit(sim, due, 1 + (uint64_t)(send_ns / every_ns));
+    } else if (heartbeat_when_idle(sim, due)) {
+        const struct lane *outward = lane_of(sim, due->connection, 1);
+        every_ns = detector->timeout_ns;
+        if (sim->now_ns - outward->sent_ns >= every_ns)
+            heartbeat_transmit(sim, due, 0);
+        send_ns = outward->sent_ns;
     } else if (heartbeat_judged(sim, due, watch_beat)) {
         heartbeat_transmit(sim, due, 0);
     }

@@ -141,7 +141,7 @@ static void network_transmit_lossy(struct simulator *sim, const struct due *toke
 void network_transmit(struct simulator *sim, const struct due *token, uint64_t identity, uint64_t index, uint64_t bytes)
 {
     struct lane *lane = lane_of(sim, token->connection, token->end);
-    int64_t leaves = sim->now_ns;
+    int64_t leaves = lane->sent_ns = sim->now_ns;
     if (sim->scenario->bandwidth > 0) {
         leaves = ns_later(lane->free_ns > leaves ? lane->free_ns : leaves,
                           (int64_t)(bytes * (uint64_t)NS_PER_S / sim->scenario->bandwidth));

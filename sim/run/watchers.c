@@ -1,6 +1,8 @@
 /* The watchers lie in the order of their lanes, so those of clients come first. Each is followed by its arrivals. */
 #include "sim/run/watchers.h"
 
+#include "sim/world/client_setup.h"
+
 uint32_t watchers_count(const struct world_shape *shape, uint32_t connection)
 {
     return shape_joins_nodes(shape, connection) ? scenario_detector_count(shape->scenario) : 1;
@@ -8,6 +10,8 @@ uint32_t watchers_count(const struct world_shape *shape, uint32_t connection)
 
 const struct detector_config *watcher_config(const struct world_shape *shape, uint32_t connection, uint32_t detector)
 {
+    if (!shape_joins_nodes(shape, connection))
+        return client_detector_of(shape, shape_actor_at(shape, connection, 0));
     return detector == 0 ? shape_detector(shape, connection) : scenario_detector(shape->scenario, detector);
 }
 

@@ -9,6 +9,9 @@
     {in, "connect-timeout", KEY_DURATION, FIELD(group, connect_timeout_ns), .min = MS, .max = INTERVAL_MAX,            \
      .fallback = "5s", .range = "6*-|<1000..9000>ms",                                                                  \
      .line = "the client gives up a connection attempt after this time"},                                              \
+    {in, "heartbeat-timers", KEY_WORD, FIELD(group, access.idle_timers), .words = "periodic|idle",                     \
+     .fallback = "periodic", .range = "8*-|idle",                                                                      \
+     .line = "idle: the client sends a heartbeat after a whole timeout without traffic, and gives up after two"},      \
     {in, "heartbeat-timeout", KEY_DURATION, FIELD(group, access.detector.timeout_ns), .min = MS, .zero = "never",      \
      .max = INTERVAL_MAX, .range = "12*-|<300..3000>ms",                                                               \
      .line = "heartbeats with this timeout replace cluster.client-detector for these clients"}

@@ -50,6 +50,13 @@ static const struct profile_row celery[] = {
     {0},
 };
 
+/* As `crashq live` uses it. */
+static const struct profile_row librabbitmq[] = {
+    {FOR_BOTH, "heartbeat-timers", "idle", .source = "amqp_private.h: amqp_heartbeat_send, amqp_heartbeat_recv"},
+    {FOR_CONSUMERS, "after-cancel", "reconnect", .source = "left to the application; crashq live reconnects"},
+    {0},
+};
+
 static const struct profile_row nats[] = {
     {FOR_BOTH, "connect-timeout", "2s", .source = "nats.go: DefaultTimeout"},
     {FOR_BOTH, "retry.backoff", "2s..2s", .source = "nats.go: DefaultReconnectWait"},
@@ -77,6 +84,7 @@ const struct profile *const client_profiles[] = {
     &(const struct profile){"java", "RabbitMQ's Java client", "5.35.0", .rows = java},
     &(const struct profile){"amqplib", "amqplib", "2.4.4", .rows = amqplib},
     &(const struct profile){"celery", "Celery", "5.6.3", .rows = celery},
+    &(const struct profile){"librabbitmq", "rabbitmq-c", "0.11.0", .rows = librabbitmq},
     &(const struct profile){"nats", "nats.go", "1.53.1", .rows = nats},
     &(const struct profile){"kafka", "Kafka's Java client", "3.8.0", .rows = kafka},
     NULL,

@@ -43,10 +43,14 @@ void client_setup(const struct scenario *scenario, uint32_t group, bool timed, s
         consumer_setup(&scenario->consumers[group], timed, config);
 }
 
+const struct scenario_access *client_access(const struct world_shape *shape, uint32_t actor)
+{
+    return group_access(shape->scenario, shape->actors[actor].kind, shape->actors[actor].group);
+}
+
 const struct detector_config *client_detector_of(const struct world_shape *shape, uint32_t actor)
 {
-    const struct shape_actor *client = &shape->actors[actor];
-    const struct scenario_access *access = group_access(shape->scenario, client->kind, client->group);
+    const struct scenario_access *access = client_access(shape, actor);
     return access->has_detector ? &access->detector : &shape->scenario->client_detector;
 }
 

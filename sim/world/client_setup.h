@@ -7,6 +7,7 @@
 /* Completes the configuration of a client of this group. `timed`: it behaves as in a run. */
 void client_setup(const struct scenario *scenario, uint32_t group, bool timed, struct client_config *config);
 
+const struct scenario_access *client_access(const struct world_shape *shape, uint32_t actor);
 /* The detector at both ends of the connections of a client. */
 const struct detector_config *client_detector_of(const struct world_shape *shape, uint32_t actor);
 /* Among the detectors of all clients, the first and the last one to notice a silence. */
