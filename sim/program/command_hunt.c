@@ -190,7 +190,6 @@ static int hunt_file(const struct options *options)
                         .shape = shape,
                         .from = options->seed_given ? options->seed : scenario->seed};
     g_autofree char *explained = scenario_explain(scenario, 0);
-    digest_text(digest_bytes(explained, strlen(explained), 0), hunt.digest_with_paths);
     g_autoptr(GPtrArray) recordings = resume_recordings(scenario);
     g_autofree char *subject = recordings->len > 0 ? resume_scenario_digest(scenario) : g_strdup(explained);
     hunt.risk = risk_new(scenario);

@@ -28,7 +28,6 @@ struct hunt {
     const struct world_shape *shape; /* NULL with --swarm */
     const struct swarm *swarm;       /* NULL without it */
     char digest[33];                 /* of the scenario, or of the fixed keys */
-    char digest_with_paths[33];      /* as in format 2, which knew recordings by their paths; empty with --swarm */
     struct risk *risk;               /* NULL with --swarm */
     guint64 from, runs;              /* first seed; finished runs */
     GArray *groups;                  /* struct group */

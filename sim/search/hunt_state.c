@@ -4,6 +4,7 @@
 #include "analysis/json.h"
 #include "analysis/results/door.h"
 #include "sim/cli/door.h"
+#include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 #include "sim/search/hunt.h"
 
@@ -237,11 +238,31 @@ static gboolean risk_read(struct risk *risk, GHashTable *values)
            number_read(json_value_at(values, "at_risk.runs_with_loss"), &risk->runs_with_loss);
 }
 
+/* The digest covers all defaults, so each new key changes it. For another release, its scenario.yaml decides. */
+static gboolean other_release_continues(const struct hunt *hunt, GHashTable *values)
+{
+    const char *version = json_value_at(values, "crashq");
+    if (hunt->swarm != NULL || version == NULL || g_str_equal(version, CRASHQ_VERSION) ||
+        json_value_at(values, "digest") == NULL || g_strcmp0(json_value_at(values, "scenario"), hunt->name) != 0)
+        return FALSE;
+    g_autofree char *path = g_build_filename(hunt->directory, "scenario.yaml", NULL);
+    g_autoptr(GPtrArray) problems = NULL;
+    bool io_error;
+    struct scenario *stored = scenario_load_variant(path, hunt->options->only, NULL, &problems, &io_error);
+    if (stored == NULL)
+        return FALSE;
+    g_autofree char *theirs = resume_scenario_digest(stored), *ours = resume_scenario_digest(hunt->shape->scenario);
+    scenario_free(stored);
+    if (!g_str_equal(theirs, ours))
+        return FALSE;
+    cli_say(stderr, "crashq: crashq %s began this hunt. Its seeds still count, but may end differently today\n",
+            version);
+    return TRUE;
+}
+
 static gboolean state_take(struct hunt *hunt, GHashTable *values)
 {
-    const char *digest = json_value_at(values, "digest");
-    gboolean earlier = hunt->swarm == NULL && g_strcmp0(digest, hunt->digest_with_paths) == 0;
-    if ((!earlier && g_strcmp0(digest, hunt->digest) != 0) ||
+    if ((g_strcmp0(json_value_at(values, "digest"), hunt->digest) != 0 && !other_release_continues(hunt, values)) ||
         !number_read(json_value_at(values, "seed"), &hunt->from) ||
         !number_read(json_value_at(values, "runs"), &hunt->runs) || hunt->runs > G_MAXINT64)
         return FALSE;
