@@ -160,9 +160,24 @@ static struct prediction_row *row_at(const struct prediction *prediction, guint 
     return &g_array_index(prediction->rows, struct prediction_row, index);
 }
 
+/* The real clients behave so, whichever library the scenario names. */
+static void clients_use_librabbitmq(struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        scenario->producers[i].access.idle_timers = true;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        scenario->consumers[i].access.idle_timers = scenario->consumers[i].closes_on_cancel = true;
+}
+
 void prediction_simulate(struct prediction *prediction, const struct options *options)
 {
     struct scenario here = *prediction->scenario;
+    g_autofree void *producers = g_memdup2(here.producers, here.producer_count * sizeof *here.producers);
+    g_autofree void *consumers = g_memdup2(here.consumers, here.consumer_count * sizeof *here.consumers);
+    here.producers = producers;
+    here.consumers = consumers;
+    if (g_str_equal(json_value_at(prediction->measured, "broker"), live_rabbitmq.title))
+        clients_use_librabbitmq(&here);
     here.latency = variate_constant(machine_ns(prediction, "latency"));
     here.disk_fsync = variate_constant(machine_ns(prediction, "fsync"));
     if (machine_has_boots(prediction))

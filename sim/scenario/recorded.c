@@ -13,7 +13,7 @@
 
 /* tests/program/check_evidence compares the counts with the table that `make fidelity` writes. */
 static const struct recorded_kind kinds[] = {
-    {NULL},
+    {0},
 };
 
 static uint32_t nodes_selected(const struct scenario_selector *selector)
