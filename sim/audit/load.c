@@ -9,6 +9,7 @@
 enum {
     GROUP_CLIENTS_MAX = 3,
     RATE_MIN = 2,          /* messages per second of one client */
+    RATE_USUAL = 10,       /* in place of a recording or a closed loop */
     RATE_SUM = 50,         /* the clients share it, so that an audit takes seconds */
     BUSY_PERCENT_MAX = 10, /* of the time of a consumer */
     NAMES_SHOWN_MAX = 5,
@@ -62,10 +63,10 @@ static void producer_steady(struct load *load, const struct scenario_producer *p
     struct tree_node *group = edit_map(edit_map(load->tree, "producers"), producer->name);
     uint32_t count = count_limit(load, group, producer->name, producer->count);
     bool has_rate = producer->arrivals == ARRIVALS_POISSON || producer->arrivals == ARRIVALS_PERIODIC;
-    double own = has_rate ? (double)NS_PER_S / (double)MAX(variate_mean(&producer->interval), 1) : 0;
+    double own = has_rate ? (double)NS_PER_S / (double)MAX(variate_mean(&producer->interval), 1) : RATE_USUAL;
     double wanted = own * producer->count / count, rate = CLAMP(wanted, RATE_MIN, load->rate_max);
     arrivals_put(group, rate);
-    if (fabs(rate - wanted) > rate / 100)
+    if (!has_rate || fabs(rate - wanted) > rate / 100)
         g_ptr_array_add(load->changed[CHANGE_RATE], g_strdup_printf("%s (%.3g/s)", producer->name, rate));
     if (producer->queue == SCENARIO_UNROUTABLE)
         g_ptr_array_add(load->changed[CHANGE_UNROUTED], g_strdup(producer->name));
