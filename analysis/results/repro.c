@@ -236,6 +236,9 @@ static gboolean directory_repeats(const char *directory)
     g_autofree char *variant = variant_with_repro(directory);
     if (variant != NULL)
         cli_say(stderr, "crashq: %s holds several results. Choose one of them, such as %s\n", directory, variant);
+    else if (directory_has(directory, "power-loss.yaml"))
+        cli_say(stderr, "crashq: %s holds an audit. Run one of its cases first: crashq run %s/power-loss.yaml\n",
+                directory, directory);
     else if (directory_has(directory, "runs.csv"))
         cli_say(stderr,
                 "crashq: %s holds a sweep. Choose a value of each path, and replay the result of this run: crashq run "
