@@ -81,19 +81,18 @@ static void a_model_that_does_not_know_suspicions_gets_none(void **state)
     assert_int_equal(suspected + trusted, 0);
 }
 
-/* One fault, and all else in its usual order. */
-static struct check_result checked_in_order(struct small_world *small)
+static struct check_result checked_with(struct small_world *small, uint32_t faults, uint32_t reorderings)
 {
     struct check_result result;
-    small->small.scenario.check.faults = 1;
-    small->small.scenario.check.reorderings = 0;
+    small->small.scenario.check.faults = faults;
+    small->small.scenario.check.reorderings = reorderings;
     check_run(small->shape, &(struct check_options){.rounds_only = true}, &result);
     return result;
 }
 
 static void a_check_explores_both_events(void **state)
 {
-    struct check_result result = checked_in_order(*state);
+    struct check_result result = checked_with(*state, 1, 0);
     assert_int_equal(result.found, 0);
     assert_true(suspected > 0 && trusted > 0 && lost > 0);
     check_result_clear(&result);
@@ -102,9 +101,11 @@ static void a_check_explores_both_events(void **state)
 static void a_check_finds_a_bug_at_the_end_of_a_suspicion(void **state)
 {
     fails_at_trust = true;
-    struct check_result result = checked_in_order(*state);
+    struct check_result result = checked_with(*state, CHECK_IN_ROUNDS, CHECK_IN_ROUNDS);
     assert_int_equal(result.verdict, CHECK_VIOLATION);
     assert_int_equal(result.traces[0].actions[result.traces[0].length - 1].kind, ACTION_TRUST);
+    for (uint32_t i = 0; i < result.round_count; i++) /* in the first round with a fault */
+        assert_int_equal(result.rounds[i].faults, 0);
     check_result_clear(&result);
 }
 
