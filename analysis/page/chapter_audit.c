@@ -6,13 +6,16 @@ enum { RISKS_SAID = 5 };
 static const struct harm {
     const char *key, *head, *words;
     enum measure_unit unit;
+    const char *definition;
 } harms[] = {
-    {"lost", "lost", "confirmed messages lost", MEASURE_COUNT},
-    {"rejected", "rejected", "messages rejected", MEASURE_COUNT},
-    {"duplicated", "twice", "messages processed twice", MEASURE_COUNT},
-    {"stuck", "stuck", "messages stuck", MEASURE_COUNT},
-    {"publish_outage", "no publishing", "without publishing", MEASURE_SECONDS},
-    {"delivery_outage", "no delivery", "without delivery", MEASURE_SECONDS},
+    {"lost", "lost", "lost", MEASURE_COUNT,
+     "confirmed messages that are gone and were never processed; without confirms, all such messages"},
+    {"rejected", "rejected", "rejected", MEASURE_COUNT, "publishes with a negative answer, or with none"},
+    {"duplicated", "duplicated", "processed twice", MEASURE_COUNT, "messages that were processed again"},
+    {"stuck", "stuck", "stuck", MEASURE_COUNT, "messages that the hanging consumer held"},
+    {"publish_outage", "publish outage", "without publishing", MEASURE_SECONDS,
+     "the longest period in which publishes failed or were late"},
+    {"delivery_outage", "delivery outage", "without delivery", MEASURE_SECONDS, "the same for deliveries"},
 };
 
 static char *figure_words(struct json_object *figures, const struct harm *harm)
@@ -33,16 +36,32 @@ static struct json_object *partner_find(const struct subject *subject, const cha
     return other;
 }
 
-static char *remedy_cell(struct json_object *remedy, const struct harm *harm)
+/* "3 messages lost" */
+static char *harm_words(struct json_object *figures, const struct harm *harm)
 {
+    g_autofree char *value = figure_words(figures, harm);
+    const char *noun = harm->unit != MEASURE_COUNT ? "" : g_str_equal(value, "1") ? " message" : " messages";
+    return g_strdup_printf("%s%s %s", value, noun, harm->words);
+}
+
+/* A remedy can bring a risk that the cell did not have. */
+static char *remedy_words(const struct subject *subject, struct json_object *remedy, struct json_object *cell,
+                          const struct harm *harm)
+{
+    struct json_object *after = field(remedy, "after");
     if (remedy == NULL)
         return g_strdup("none found");
-    g_autofree char *after = figure_words(field(remedy, "after"), harm);
+    g_autofree char *rest = figure_words(after, harm);
     GString *text = g_string_new(field_text(remedy, "text"));
-    g_string_append_printf(text, ": then %s%s\n", after, field_is(remedy, "removes", "true") ? "" : "; a risk remains");
-    for (guint i = 0; i < field_count(remedy, "set"); i++)
-        command_add(text, "--set", field_text(field_item(remedy, "set", i), ""));
-    return g_string_free(text, FALSE);
+    g_string_append_printf(text, " (then %s%s", field_is(remedy, "removes", "true") ? "" : "still ", rest);
+    for (size_t i = 0; i < G_N_ELEMENTS(harms); i++) {
+        double limit = harms[i].unit == MEASURE_SECONDS ? field_number(subject->result, "tolerated_outage") : 0;
+        g_autofree char *words = harm_words(after, &harms[i]);
+        if (field_number(field(after, harms[i].key), "value") > limit &&
+            !(field_number(field(cell, harms[i].key), "value") > limit))
+            g_string_append_printf(text, "; new risk: %s", words);
+    }
+    return g_string_free(g_string_append_c(text, ')'), FALSE);
 }
 
 static void risk_add(const struct subject *subject, struct page_table *table, struct json_object *risk, bool said)
@@ -52,20 +71,20 @@ static void risk_add(const struct subject *subject, struct page_table *table, st
         if (g_str_equal(harms[i].key, harm.key))
             harm = harms[i];
     struct json_object *cell = table->omitted == 0 ? partner_find(subject, "cells", risk) : NULL;
-    g_autofree char *value = figure_words(cell, &harm);
-    GString *text = g_string_new(NULL);
-    g_string_printf(text, "%s %s\ncrashq run", value, harm.words);
-    command_add(text, "", field_text(field(cell, harm.key), "scenario"));
-    command_add(text, "--seed", field_text(field(cell, harm.key), "seed"));
+    g_autofree char *words = harm_words(cell, &harm),
+                    *remedy = remedy_words(subject, field(risk, "remedy"), cell, &harm);
+    g_autoptr(GString) run = g_string_new("\ncrashq run"), sets = g_string_new(NULL);
+    command_add(run, "", field_text(field(cell, harm.key), "scenario"));
+    command_add(run, "--seed", field_text(field(cell, harm.key), "seed"));
+    for (guint i = 0; i < field_count(risk, "remedy.set"); i++)
+        command_add(sets, "--set", field_text(field_item(risk, "remedy.set", i), ""));
     cell_add(table, field_text(risk, "queue"));
     cell_add(table, field_text(risk, "failure"));
-    cell_take(table, g_string_free(text, FALSE));
-    cell_take(table, remedy_cell(field(risk, "remedy"), &harm));
-    bool removed = field_is(risk, "remedy.removes", "true");
+    cell_take(table, g_strconcat(words, run->str, NULL));
+    cell_take(table, g_strconcat(remedy, sets->len > 0 ? "\n" : "", sets->str, NULL));
     if (said)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "Queue %s, failure %s: %s %s%s%s.", field_text(risk, "queue"),
-                    field_text(risk, "failure"), value, harm.words, removed ? ". Remedy: " : "",
-                    removed ? field_text(risk, "remedy.text") : "");
+        chapter_add(subject->chapter, BLOCK_ANSWER, "Queue %s, failure %s: %s. Remedy: %s.", field_text(risk, "queue"),
+                    field_text(risk, "failure"), words, remedy);
 }
 
 static void cells_add(const struct subject *subject)
@@ -84,6 +103,11 @@ static void cells_add(const struct subject *subject)
         for (size_t i = 0; i < G_N_ELEMENTS(harms); i++)
             cell_take(table, figure_words(cell, &harms[i]));
         row_mark(table, table->omitted == 0 && partner_find(subject, "risks", cell) != NULL);
+    }
+    table = chapter_table(subject->chapter, "Definitions of the columns.", "k:column|t:definition");
+    for (size_t i = 0; i < G_N_ELEMENTS(harms); i++) {
+        cell_add(table, harms[i].head);
+        cell_add(table, harms[i].definition);
     }
 }
 

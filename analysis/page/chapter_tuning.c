@@ -5,8 +5,8 @@
 static void winner_add(const struct subject *subject, struct json_object *winner, const char *path)
 {
     struct json_object *change;
-    chapter_add(subject->chapter, BLOCK_SECTION, "The best settings");
-    struct page_table *table = chapter_table(subject->chapter, "The settings to change.", "t:setting|k:from|k:to");
+    chapter_add(subject->chapter, BLOCK_SECTION, "The best candidate");
+    struct page_table *table = chapter_table(subject->chapter, "Its settings.", "t:setting|k:before|k:candidate");
     for (guint i = 0; (change = field_item(winner, "changes", i)) != NULL; i++) {
         cell_add(table, field_text(change, "path"));
         cell_add(table, field(change, "from") != NULL ? field_text(change, "from") : "not set");

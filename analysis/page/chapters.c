@@ -204,7 +204,7 @@ static void tail_write(const struct subject *subject)
             g_free(chapter->verdict);
             chapter->verdict = g_strdup("violated");
         }
-    if (field(subject->result, "evidence") != NULL)
+    if (field(subject->result, "evidence") != NULL && field(subject->result, "live") == NULL)
         chapter_add(chapter, BLOCK_ANSWER, "Evidence: %s.", field_text(subject->result, "evidence"));
     if (!field_is(subject->result, "crashq", CRASHQ_VERSION))
         chapter_add(chapter, BLOCK_ANSWER, "These are the numbers that crashq %s stored. crashq %s may measure others.",

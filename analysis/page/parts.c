@@ -213,10 +213,10 @@ static const char *property_meaning(const char *name)
 
 void properties_add(const struct subject *subject)
 {
-    g_autofree char *caption =
-        g_strconcat("Properties of the broker", field(subject->result, "seed") != NULL ? " in seed " : "",
-                    field_text(subject->result, "seed"),
-                    ". A finding is a breach where the configuration does not promise the property.", NULL);
+    g_autofree char *caption = g_strconcat(
+        "Properties of the broker", field(subject->result, "seed") != NULL ? " in seed " : " in the visited states",
+        field_text(subject->result, "seed"),
+        ". A finding is a breach where the configuration does not promise the property.", NULL);
     struct page_table *table = chapter_table(subject->chapter, caption, "k:property|k:outcome|n:tests|t:definition");
     struct json_object *property;
     for (guint i = 0; (property = field_item(subject->result, "properties", i)) != NULL; i++) {

@@ -25,7 +25,7 @@ static void heading(GString *out, guint level, const char *text)
     g_string_append_printf(out, "</h%u>", level);
 }
 
-/* A line can break after each dot of a path such as queues.orders.length_max. In numbers, it breaks only before "to". */
+/* A line can break after each dot of a path such as cluster.nodes. In numbers, it breaks only before "to". */
 static void breakable(GString *out, const char *text, bool numbers)
 {
     g_autoptr(GString) escaped = g_string_new(NULL);

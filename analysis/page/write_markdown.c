@@ -9,7 +9,7 @@ enum { ROWS_MAX = 40 };
 /* A backslash does not stop mentions and bare links, so an invisible word joiner follows their signs. */
 static bool begins_link(const char *text, const char *at)
 {
-    return *at == '@' || *at == '#' || (*at == ':' && at[1] != ' ' && at[1] != '\0') ||
+    return *at == '@' || *at == '#' || (*at == ':' && (at[1] == '/' || g_ascii_isalnum(at[1]))) ||
            (at - text >= 2 && g_ascii_strncasecmp(at - 2, "www.", 4) == 0);
 }
 

@@ -344,7 +344,9 @@ GPtrArray *conclusion_evidence(struct json_object *entries)
 {
     GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GHashTable) told = g_hash_table_new(g_str_hash, g_str_equal);
-    guint count = field_count(entries, "");
+    guint count = field_count(entries, ""), stated = 0;
+    for (guint i = 0; i < count; i++)
+        stated += !field_is(field_item(entries, "", i), "evidence", "");
     for (guint i = 0; i < count; i++) {
         char *text = (char *)field_text(field_item(entries, "", i), "evidence");
         g_autoptr(GPtrArray) owners = g_ptr_array_new_with_free_func(g_free);
@@ -354,7 +356,7 @@ GPtrArray *conclusion_evidence(struct json_object *entries)
             if (field_is(field_item(entries, "", other), "evidence", text))
                 g_ptr_array_add(owners, evidence_owner(field_item(entries, "", other)));
         g_autofree char *list = list_words(owners);
-        g_ptr_array_add(lines, owners->len == count ? g_strdup(text) : g_strdup_printf("%s: %s", list, text));
+        g_ptr_array_add(lines, owners->len == stated ? g_strdup(text) : g_strdup_printf("%s: %s", list, text));
     }
     return lines;
 }

@@ -42,6 +42,8 @@ results_make() {
   status 1 hunt crash.yaml --seed 3 --runs 2 --jobs 1 --out hunt
   scenario power.yaml 'check: {messages: 1}' 'expect: {lost: 0}'
   status 1 check power.yaml --set queues.q.fsync=never --jobs 1 --out check
+  status 0 tune crash.yaml --only safe --vary network.latency=5ms,1ms --minimize confirm.p50 --runs 6 --out tuning
+  status 0 audit power.yaml --set queues.q.fsync=never --out audit
   live_make
   sed 's/name: death/name: *text/; s/^name: crash/description: *text/' crash.yaml | cat <(echo "name: &text '$hostile'") - >hostile.yaml
   status 1 run hostile.yaml --out hostile
