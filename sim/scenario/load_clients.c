@@ -137,7 +137,8 @@ static void closed_loop_read(struct loading *loading, const struct tree_node *no
     if (!tree_get(node, "in-flight"))
         problem_add(&loading->problems, node->at, "'closed-loop' needs a number of messages, such as {in-flight: 10}");
     if (!producer->confirms)
-        problem_add(&loading->problems, node->at, "'closed-loop' waits for confirms: remove 'confirms: false'");
+        problem_add(&loading->problems, node->at, "'closed-loop' waits for confirms: %s",
+                    tree_get(map, "client") ? "write 'confirms: true'" : "remove 'confirms: false'");
     bind_fields(loading, IN_CLOSED_LOOP, node, producer);
 }
 
