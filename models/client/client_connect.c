@@ -169,7 +169,7 @@ void connect_redirected(struct step *step, uint32_t index, const struct frame *f
     if (frame->tag != 0)
         producer_redirected(step, index, frame->tag);
     uint8_t most = redirects_most(&client->config);
-    if (link->redirects < most)
+    if (link->redirects < most && (link->tried >> link->node & 1) == 0) /* a stale hint must not count twice */
         link->redirects++;
     link->backoff = link->redirects;
     client_output(step, OUTPUT_CLOSE)->connection = link->slot;

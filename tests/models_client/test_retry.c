@@ -86,7 +86,7 @@ static void a_client_that_is_sent_in_circles_becomes_slower(void **state)
 {
     (void)state;
     struct host *host = turned_away(2, 1 + 1);
-    const int64_t backoffs_ns[] = {0, 800, 0, 0, 1000}; /* each round begins with one */
+    const int64_t backoffs_ns[] = {0, 400, 0, 0, 1000}; /* each round begins with one */
     for (unsigned i = 0; i < 5; i++) {
         host_fire(host, TIMER_RECONNECT);
         host_accept(host);
