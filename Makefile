@@ -70,7 +70,7 @@ COMMIT := $(if $(wildcard .git),$(shell git rev-parse --short=7 HEAD 2>/dev/null
 PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 
 # Rooms: an archive each. Only the rooms outside the pure zone see glib and friends.
-PURE  := models/base models/contract models/detector models/raft models/node models/broker models/journal models/client models/oracle sim/world sim/run sim/run/faults sim/check
+PURE  := models/base models/contract models/detector models/raft models/node models/queue models/store models/replication models/broker models/journal models/client models/oracle sim/world sim/run sim/run/faults sim/check
 HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*.c analysis/*/*.c)))))
 LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c librabbitmq libnats
 LIBS_TESTS  := cmocka

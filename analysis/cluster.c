@@ -231,7 +231,8 @@ void cluster_confirmed(struct recorder *recorder, int64_t now_ns, uint32_t queue
     if (queue >= recorder->scenario->queue_count)
         return;
     const struct queue_watch *watch = &recorder->watches[queue];
-    bool forwards = scenario_forwards(recorder->scenario, queue) && watch->role[node] == ROLE_BACKUP;
+    bool forwards = scenario_forwards(recorder->scenario, queue) &&
+                    (watch->role[node] == ROLE_BACKUP || !(recorder->scenario->queues[queue].replicas >> node & 1));
     if (watch->primary != node && !forwards)
         return;
     struct failover *failover = watch_failover(recorder, watch);

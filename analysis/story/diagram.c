@@ -1,4 +1,5 @@
 #include "analysis/story/diagram.h"
+#include "models/contract/quorum_entry.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -215,6 +216,11 @@ static struct arrow arrow_of(const struct frame *frame)
         [FRAME_FLOW] = {"flow", LEGEND_OTHER},
         [FRAME_HELD] = {"held", LEGEND_OTHER},
         [FRAME_REPORTED] = {"reported", LEGEND_OTHER},
+        [FRAME_CANCELLED] = {"unsubscribed", LEGEND_OTHER},
+        [FRAME_RESUME] = {"resume?", LEGEND_OTHER},
+        [FRAME_RESUMED] = {"resume", LEGEND_OTHER},
+        [FRAME_COPY_OFFERED] = {"copy?", LEGEND_OTHER},
+        [FRAME_COPY_WANTED] = {"yes", LEGEND_OTHER},
     };
     struct arrow arrow = arrows[frame->kind];
     bool negative = (frame->flags & FRAME_NEGATIVE) != 0;
@@ -222,7 +228,9 @@ static struct arrow arrow_of(const struct frame *frame)
         arrow.label = "no vote";
     else if (negative && (frame->kind == FRAME_CONFIRM || frame->kind == FRAME_ACK))
         arrow.label = "reject";
-    else if (frame->kind == FRAME_SHIP && (frame->flags & FRAME_SETTLE) != 0)
+    else if (frame_quorum_entry(frame) == QUORUM_STATUS)
+        arrow = (struct arrow){"holder", LEGEND_OTHER};
+    else if ((frame->kind == FRAME_SHIP && (frame->flags & FRAME_SETTLE)) || frame_quorum_entry(frame) == QUORUM_LEAVE)
         arrow = (struct arrow){"remove", LEGEND_OTHER};
     else if (frame->kind == FRAME_SHIP && (frame->flags & FRAME_REQUEUE) != 0)
         arrow = (struct arrow){"failed", LEGEND_OTHER};

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "analysis/story/story.h"
+#include "models/contract/quorum_entry.h"
 #include "models/base/check.h"
 #include "sim/scenario/text_file.h"
 
@@ -46,15 +47,25 @@ char *frame_text(const struct world_shape *shape, const struct frame *frame)
         [FRAME_FORWARD] = "forwards",
         [FRAME_COMMITTED] = "confirms all messages so far",
         [FRAME_CANCEL] = "ends a subscription",
-        [FRAME_FLOW] = "stops or continues the publisher",
+        [FRAME_FLOW] = "stops or continues the messages",
         [FRAME_HELD] = "reports a message that a consumer has",
         [FRAME_REPORTED] = "has reported the messages of all consumers",
+        [FRAME_CANCELLED] = "has ended the subscription",
+        [FRAME_RESUME] = "asks which of its publishes have arrived",
+        [FRAME_RESUMED] = "tells which publishes have arrived",
+        [FRAME_COPY_OFFERED] = "offers a copy",
+        [FRAME_COPY_WANTED] = "asks for the copy",
     };
     bool refuses = frame->kind == FRAME_VOTE && (frame->flags & FRAME_NEGATIVE) != 0;
-    bool settles = frame->kind == FRAME_SHIP && (frame->flags & FRAME_SETTLE) != 0;
+    if (frame_quorum_entry(frame) == QUORUM_STATUS)
+        return g_strdup("replicates who holds a message");
+    if (frame_quorum_entry(frame) == QUORUM_NOTHING)
+        return g_strdup("replicates an empty entry");
+    bool settles = (frame->kind == FRAME_SHIP && (frame->flags & FRAME_SETTLE) != 0) ||
+                   frame_quorum_entry(frame) == QUORUM_LEAVE;
     bool fails = frame->kind == FRAME_SHIP && (frame->flags & FRAME_REQUEUE) != 0;
     bool begins = (frame->kind == FRAME_SHIP && (frame->flags & FRAME_FIRST) != 0) ||
-                  (frame->kind == FRAME_RAFT_ENTRY && !frame_has_message(frame));
+                  (frame->kind == FRAME_RAFT_ENTRY && !(frame->flags & FRAME_COMMAND));
     bool copies = frame->kind == FRAME_COPY && (frame->flags & (FRAME_FIRST | FRAME_LAST)) != 0;
     const struct message *message = frame_message(frame);
     g_autofree char *name = message != NULL ? message_name(shape, message) : NULL;

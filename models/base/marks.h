@@ -59,7 +59,7 @@ enum mark {
     MARK_HELD_MESSAGE_GONE,
     MARK_ANSWER_REPORTED,
     MARK_ANSWER_DURING_REPORT,
-    MARK_DELIVERY_BEFORE_MESSAGE,
+    MARK_DELIVERY_AFTER_CANCEL,
     MARK_RELAY_SLOT_REUSED,
     MARK_RAFT_ENTRY_REPLACED,
     MARK_RAFT_MISMATCH,
@@ -77,7 +77,7 @@ enum mark {
 };
 static_assert(MARK_COUNT <= 64, "a set of marks is one word");
 
-/* The model that can reach a mark. Only the journal runs models/raft. */
+/* The model that can reach a mark. Quorum queues reach most marks of Raft, too. */
 enum mark_area { MARK_AREA_BROKER, MARK_AREA_JOURNAL };
 
 struct mark_row {

@@ -9,7 +9,8 @@
  * A publish is confirmed when each queue that it was routed to has made it as safe as declared. A persistent message in
  * a durable queue waits for the fsync of its record (fsync each, group) or only for its append (background, never).
  * Other messages are confirmed at once. Each publish gets one answer; answers have no particular order. Deliveries do
- * not wait for an fsync, as in RabbitMQ's classic queues.
+ * not wait for an fsync, as in RabbitMQ's classic queues. In a quorum queue they wait until a majority knows the
+ * holder.
  *
  * A message that was recovered from the log carries the redelivered flag, because the log does not show whether it was
  * delivered before.
@@ -51,11 +52,5 @@ struct queue_view broker_queue_view(const struct node *node, uint16_t queue);
 /* Whether the node has refused a publish since its boot because its memory was full. Its later behaviour then differs
  * from that of a larger node. */
 bool broker_was_full(const struct node *node);
-
-/* The content of `hint` in a JOIN. */
-uint64_t join_place(const struct frame *frame);
-/* ... and in a SHIP. */
-uint64_t ship_place(const struct frame *frame);
-uint8_t ship_sender(const struct frame *frame); /* 1 + the node whose client published the message; 0: the primary */
 
 #endif

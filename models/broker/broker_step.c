@@ -1,58 +1,90 @@
-/* One step: the input, then the work that earlier steps left, then the reports and requests at the end. */
-#include "models/broker/broker_core.h"
+/* One step: the input, then the work that is due, then the reports and requests at the end. */
+#include "models/broker/desk.h"
+#include "models/broker/session.h"
+
+/* The most outputs at the end of a step, besides one for each touched queue: trim, fsync, its timer twice, continue. In
+ * a cluster also the timers of elections, shipping and connecting. */
+#define TAIL_OUTPUTS 5
+#define TAIL_CLUSTER_OUTPUTS 10
 
 /* ---- the input ---- */
 
+/* False: the frame does not fit. */
+static bool recv_of_peer(struct step *step, uint16_t peer, const struct frame *frame)
+{
+    struct node *node = step->node;
+    if (!queue_exists(node, frame->queue))
+        return frame->queue < node->queues;
+    switch (frame->kind) {
+    case FRAME_FORWARD:
+        desk_receive(step, peer, frame, content_new(&node->pool, &frame->message));
+        return true;
+    case FRAME_CONSUME:
+    case FRAME_FLOW:
+    case FRAME_ACK:
+    case FRAME_HELD:
+    case FRAME_CANCEL:
+    case FRAME_REPORTED:
+    case FRAME_RESUME:
+        desk_receive(step, peer, frame, (struct content_ref){0});
+        return true;
+    case FRAME_COMMITTED:
+    case FRAME_DELIVER:
+    case FRAME_CANCELLED:
+    case FRAME_RESUMED:
+        session_receive(step, peer, frame);
+        return true;
+    default:
+        return replication_receive(step, peer, frame);
+    }
+}
+
+static bool recv_of_client(struct step *step, uint16_t slot, const struct frame *frame)
+{
+    if (frame->kind == FRAME_PUBLISH)
+        recv_publish(step, slot, frame);
+    else if (frame->kind == FRAME_ACK)
+        recv_ack(step, slot, frame);
+    else if (frame->kind == FRAME_CONSUME)
+        recv_consume(step, slot, frame);
+    else
+        return false; /* 503 COMMAND_INVALID */
+    return true;
+}
+
 static void recv_frame(struct step *step, uint16_t slot, const struct frame *frame)
 {
-    CHECK(connection_at(step->node, slot)->open);
+    struct node *node = step->node;
+    const struct broker *broker = broker_of(node);
+    CHECK(connection_at(node, slot)->state != CONNECTION_FREE);
     CHECK(frame->kind != FRAME_NONE && frame->kind < FRAME_KINDS);
-    if (peer_is_slot(step->node, slot)) {
-        recv_peer(step, slot, frame);
+    if (connection_at(node, slot)->state == CONNECTION_CLOSING)
         return;
-    }
-    switch ((enum frame_kind)frame->kind) {
-    case FRAME_PUBLISH:
-        recv_publish(step, slot, frame);
-        return;
-    case FRAME_CONSUME:
-        recv_consume(step, slot, frame);
-        return;
-    case FRAME_ACK:
-        recv_ack(step, slot, frame);
-        return;
-    default:
-        connection_close(step, slot); /* 503 COMMAND_INVALID: clients do not send it */
-        return;
-    }
+    bool fits =
+        broker->letters / 2 < (uint64_t)node->pool.messages_max + broker->connections + node->queues * node->nodes;
+    node->full |= !fits;
+    if (fits)
+        fits = slot_is_of_peer(node, slot) ? recv_of_peer(step, peers_node_of(peers_at(node), slot), frame)
+                                           : recv_of_client(step, slot, frame);
+    if (!fits)
+        connection_close(step, slot);
 }
 
 static void recv_timer(struct step *step, uint16_t timer)
 {
-    switch ((enum broker_timer)timer) {
-    case BROKER_TIMER_FSYNC:
+    CHECK(timer < BROKER_TIMERS);
+    if (timer == BROKER_TIMER_FSYNC)
         fsync_timer(step);
-        return;
-    case BROKER_TIMER_CONNECT:
-    case BROKER_TIMER_ATTEMPT:
+    else if (timer == BROKER_TIMER_CONNECT || timer == BROKER_TIMER_ATTEMPT)
         peers_timer(peers_at(step->node), timer, &step->out);
-        return;
-    case BROKER_TIMER_ELECTION:
-    case BROKER_TIMER_SUSPICION:
-        replicas_election_timer(step->node, (enum broker_timer)timer);
-        return;
-    case BROKER_TIMER_SHIP:
-        primary_timer(step);
-        return;
-    }
-    check_failed(__FILE__, __LINE__, "a timer of a node");
+    else
+        replication_timer(step, (enum broker_timer)timer);
 }
 
 static void recv_input(struct step *step, const struct broker_input *in)
 {
-    struct node *node = step->node;
-    CHECK(in->kind != INPUT_NONE && in->kind <= INPUT_HAND_OVER);
-    CHECK((in->kind == INPUT_BOOT) == (node->phase == PHASE_DOWN));
+    struct broker *broker = broker_of(step->node);
+    CHECK((in->kind == INPUT_BOOT) == (broker->phase == PHASE_DOWN));
     switch ((enum input_kind)in->kind) {
     case INPUT_BOOT:
         recv_boot(step);
@@ -67,109 +99,105 @@ static void recv_input(struct step *step, const struct broker_input *in)
         connection_lost(step, in->connection);
         return;
     case INPUT_BLOCKED:
-        connection_blocked(step, in->connection);
-        return;
     case INPUT_WRITABLE:
-        connection_writable(step, in->connection);
+        connection_blocked(step, in->connection, in->kind == INPUT_BLOCKED);
+        return;
+    case INPUT_SUSPECTED:
+    case INPUT_TRUSTED:
+        connection_suspected(step, in->connection, in->kind == INPUT_SUSPECTED);
         return;
     case INPUT_TIMER:
         recv_timer(step, in->timer);
         return;
     case INPUT_SYNCED:
         fsync_done(step, in->value);
+        replication_synced(step->node);
+        desks_synced(step->node);
         return;
     case INPUT_CONTINUE:
-        CHECK(node->continues);
-        node->continues = 0;
-        if (node->phase != PHASE_SERVING)
+        CHECK(broker->continues);
+        broker->continues = 0;
+        if (broker->phase != PHASE_SERVING)
             recover_continue(step);
         return;
     case INPUT_HAND_OVER:
-        CHECK(node->phase == PHASE_SERVING);
-        recv_hand_over(step);
+        CHECK(broker->phase == PHASE_SERVING);
+        replication_hand_over(step->node);
         return;
-    case INPUT_SUSPECTED:
-    case INPUT_TRUSTED:
     case INPUT_NONE:
-        return;
+        break;
     }
+    check_failed(__FILE__, __LINE__, "an input of a node");
 }
 
-/* ---- the work ----
- *
- * Returned messages come first, because they must be in their queues before later messages are delivered. */
+/* ---- the work ---- */
 
-static void step_cluster(struct step *step)
+/* Does the most urgent kind of work. False: none is due, or the step can do no more. Sessions always follow their
+ * standing before the next input, and deliveries come last, behind all messages that return. */
+static bool work_next_kind(struct step *step)
 {
-    role_work(step);
-    follow_sweep(step);
-    replicas_review(step);
-    peers_flush(step);
+    const struct node *node = step->node;
+    if (work_exists(node, WORK_LEADER))
+        sessions_review(step);
+    else if (step->exhausted)
+        return false;
+    else if (work_exists(node, WORK_REVIEW))
+        replication_review(step);
+    else if (broker_of(node)->flushing > 0)
+        connections_flush(step);
+    else if (work_exists(node, WORK_SERVE))
+        desks_serve(step);
+    else if (broker_of(node)->answered.first != 0)
+        confirms_send(step);
+    else if (work_exists(node, WORK_RELEASE))
+        desks_release(step);
+    else if (node->busy >> WORK_SEND & ~(uint32_t)node->blocked)
+        replication_send(step);
+    else if (work_exists(node, WORK_DELIVER))
+        desks_deliver(step);
+    else
+        return false;
+    return true;
 }
-
-static void step_backlog(struct step *step)
-{
-    settle_backlog(step);
-    publish_backlog(step);
-    confirm_backlog(step);
-    connection_flush(step);
-    if (step->node->clustered)
-        step_cluster(step);
-    dispatch_backlog(step);
-    connection_discard(step);
-    log_compact(step);
-    fsync_start(step);
-    if (step->node->clustered)
-        replicas_timers(step);
-}
-
-static bool cluster_is_left_over(struct node *node)
-{
-    return work_exists(node, WORK_REVIEW) || role_is_busy(node) || work_exists(node, WORK_SWEEP) || peers_wait(node);
-}
-
-static bool step_is_left_over(struct node *node)
-{
-    if (node->phase != PHASE_SERVING)
-        return node->phase != PHASE_REFUSED;
-    return node->first_settling.at != 0 || node->first_routing.at != 0 || confirm_is_due(node) ||
-           connections_flush(node) || work_exists(node, WORK_DELIVER) || node->first_discarded.at != 0 ||
-           (node->clustered && cluster_is_left_over(node));
-}
-
-/* ---- the end ---- */
 
 static void step_end(struct step *step)
 {
     struct node *node = step->node;
+    struct broker *broker = broker_of(node);
     for (uint32_t i = 0; i < step->touched_count; i++) {
-        const struct queue *queue = queue_at(node, step->touched[i]);
-        if (queue->leads)
-            step_output(step, OUTPUT_OBSERVE)->u.observation = (struct observation){
-                .kind = OBSERVE_QUEUE,
-                .queue = step->touched[i],
-                .tag = queue->unacked,
-                .value = queue_ready(queue),
-            };
+        if (standing_at(node, step->touched[i])->office < OFFICE_LEADS)
+            continue;
+        struct observation *seen = step_report(step, OBSERVE_QUEUE, step->touched[i]);
+        seen->tag = queue_at(node, step->touched[i])->unacked;
+        seen->value = queue_at(node, step->touched[i])->ready;
     }
-    if (node->continues || !(step_is_left_over(node) || step->compacts))
+    if (broker->continues || !step->exhausted)
         return;
-    node->continues = 1;
+    broker->continues = 1;
     step_output(step, OUTPUT_CONTINUE);
 }
 
 int broker_step(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs)
 {
+    uint16_t touched[OUTPUTS_MAX];
     struct step step = {
         .node = node,
         .in = in,
         .out.list = ret_outputs,
+        .room = OUTPUTS_MAX - (node->clustered ? TAIL_CLUSTER_OUTPUTS : TAIL_OUTPUTS),
         .work = node->step_work,
         .picks = in->kind == INPUT_BLOCKED ? 0 : PICKS_MAX, /* the step before it may have made all choices */
+        .prepaid = true,
+        .touched = touched,
     };
     recv_input(&step, in);
-    if (node->phase == PHASE_SERVING)
-        step_backlog(&step);
+    if (broker_of(node)->phase == PHASE_SERVING) {
+        while (work_next_kind(&step))
+            continue;
+        replication_finish(&step);
+        if (node->clustered)
+            peers_arm(peers_at(node), &step.out);
+    }
     step_end(&step);
     if (in->tape != NULL)
         in->tape->marks |= node->marks;

@@ -1,18 +1,103 @@
 /* The canonical form of a node: its memory does not depend on its past, so equivalent states are equal bytes.
  *
- * All objects are allocated anew in a fixed order: the messages of each queue; for each connection its channels,
- * consumers and unsent frames; then channels without a connection, batches, routings and contents. No memory is free
- * between them. Counters are lowered to their anchors. A value below its anchor is a position that was passed long ago
- * (of an fsync) and becomes 0. Lineages become 1, or 0 for acknowledgements that are void.
- *
- * Epochs, operations and places of replicated queues mean the same on all nodes and stay as they are.
- *
- * canonical_clients.c copies the objects of clients, and canonical_links.c the references between all objects. */
-#include <string.h>
+ * All objects are allocated anew in a fixed order (models/base/mover.h), and counters are lowered to their anchors.
+ * Terms, indexes and places that other nodes know stay as they are. */
+#include "models/broker/desk.h"
+#include "models/broker/session.h"
 
-#include "models/broker/canonical.h"
+/* ---- anchors: the lowest live value of each counter ---- */
 
-uint64_t lowered_by(const struct canonical *canonical, enum anchor_space space, uint16_t of)
+struct anchors {
+    struct anchor *anchor;
+    int count;
+};
+
+static void anchor_add(struct anchors *anchors, enum anchor_space space, uint16_t of, uint64_t lowest)
+{
+    if (lowest == UINT64_MAX)
+        return;
+    CHECK(anchors->count < ANCHORS_MAX);
+    anchors->anchor[anchors->count++] = (struct anchor){.space = (uint16_t)space, .connection = of, .lowest = lowest};
+}
+
+static uint64_t lower_of(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+static const struct letter *letter_at(const struct node *node, uint32_t at)
+{
+    return object_at(node, at);
+}
+
+static bool channel_consumes(const struct channel *channel)
+{
+    return channel->subscriptions != 0 || channel->cancelled;
+}
+
+/* The channels of a connection have common anchors. */
+static void tags_anchor(const struct node *node, uint16_t slot, struct anchors *anchors)
+{
+    uint64_t delivery = UINT64_MAX, publish = UINT64_MAX;
+    for (uint32_t at = connection_at(node, slot)->channels, held; at != 0; at = channel_at(node, at)->next) {
+        const struct channel *channel = channel_at(node, at);
+        uint64_t tag = channel->next_tag;
+        omap_ceiling(&node->pool.arena, &channel->unacked, 0, &tag, &held);
+        delivery = channel_consumes(channel) ? lower_of(delivery, tag) : delivery;
+        for (uint32_t of = channel->first_ticket; of != 0; of = ticket_at(node, of)->after)
+            publish = ticket_at(node, of)->tag != 0 ? lower_of(publish, ticket_at(node, of)->tag) : publish;
+    }
+    for (uint32_t at = connection_at(node, slot)->unsent.first; at != 0; at = letter_at(node, at)->next) {
+        const struct frame *frame = &letter_at(node, at)->frame;
+        publish = frame->kind == FRAME_CONFIRM ? lower_of(publish, frame->tag) : publish;
+        delivery = frame->kind == FRAME_DELIVER ? lower_of(delivery, frame->tag) : delivery;
+    }
+    anchor_add(anchors, ANCHOR_DELIVERY_TAG, slot, delivery);
+    anchor_add(anchors, ANCHOR_PUBLISH_TAG, slot, publish);
+}
+
+/* A confirm can wait for a record that is trimmed already. */
+static uint64_t lowest_position(const struct node *node)
+{
+    uint64_t lowest = node->log.start;
+    for (uint16_t queue = 0; queue < node->queues; queue++)
+        for (uint32_t at = desk_at(node, queue)->outbox.first; at != 0; at = letter_at(node, at)->next)
+            if (letter_at(node, at)->safety.record > node->log.synced)
+                lowest = lower_of(lowest, letter_at(node, at)->safety.record - RECORD_MESSAGE_BYTES);
+    return lowest;
+}
+
+int broker_anchors(const struct node *node, struct anchor ret_anchors[ANCHORS_MAX])
+{
+    struct anchors anchors = {.anchor = ret_anchors};
+    if (broker_of(node)->phase != PHASE_SERVING)
+        return 0; /* it still reads its log by position */
+    for (uint16_t slot = 0; slot < broker_of(node)->peer_slots; slot++)
+        tags_anchor(node, slot, &anchors);
+    anchor_add(&anchors, ANCHOR_LOG, 0, lowest_position(node));
+    anchor_add(&anchors, ANCHOR_RECORD, 0, node->log.next_sequence);
+    for (uint16_t queue = 0; queue < node->queues; queue++) {
+        if (!queue_exists(node, queue) || queue_at(node, queue)->indexed || session_at(node, queue)->forwards)
+            continue;
+        uint64_t lowest = queue_lowest_place(&node->pool, queue_at(node, queue));
+        anchor_add(&anchors, ANCHOR_PLACE, queue, lower_of(lowest, standing_at(node, queue)->next_place));
+    }
+    return anchors.count;
+}
+
+/* ---- the copy ---- */
+
+struct canonical {
+    struct mover mover;
+    const struct node *from;
+    struct node *to;
+    const struct anchor *anchors;
+    int count;
+    uint16_t slot; /* of the connection that is being copied */
+};
+
+/* The number to subtract from a counter. Modulo 2^64, because the lowest position can be 0 and then becomes 1. */
+static uint64_t lowered_by(const struct canonical *canonical, enum anchor_space space, uint16_t of)
 {
     for (int i = 0; i < canonical->count; i++)
         if (canonical->anchors[i].space == space && canonical->anchors[i].connection == of)
@@ -20,230 +105,117 @@ uint64_t lowered_by(const struct canonical *canonical, enum anchor_space space, 
     return 0;
 }
 
-static uint64_t position_lowered(const struct canonical *canonical, uint64_t position)
+static void delivery_moved(void *context, void *copy)
 {
-    return position - lowered_by(canonical, ANCHOR_LOG, 0);
+    struct canonical *canonical = context;
+    struct delivery *delivery = copy;
+    uint16_t queue = subscription_at(canonical->from, delivery->subscription)->queue;
+    mover_follow(&canonical->mover, &delivery->subscription);
+    delivery->place = (delivery->place - lowered_by(canonical, ANCHOR_PLACE, queue)) & PLACE_MASK;
 }
 
-uint64_t record_lowered(const struct canonical *canonical, uint64_t position)
+static void subscription_moved(void *context, void *copy)
 {
-    return position == 0 ? 0 : position_lowered(canonical, position);
+    mover_follow(&((struct canonical *)context)->mover, &((struct subscription *)copy)->channel);
 }
 
-/* ---- entries ---- */
-
-/* The copy of an entry that is already in the map of its replica. */
-static bool copied_with_index(const struct canonical *canonical, const struct entry *entry, struct entry_ref *ret_copy)
+/* A list that has no reference to its last object. */
+static void chain_move(struct canonical *canonical, uint32_t *first, uint32_t units, mover_visitor visit)
 {
-    if (!queue_is_passive(canonical->from, entry->queue) || entry->state == ENTRY_GONE)
-        return false;
-    ret_copy->at = omap_get(&canonical->to->arena, &replica_at(canonical->to, entry->queue)->index, entry->place);
-    return ret_copy->at != 0;
+    struct list list = {.first = *first};
+    mover_list(&canonical->mover, &list, units, visit, canonical);
+    *first = list.first;
 }
 
-static struct entry_ref copy_entry(struct canonical *canonical, struct entry_ref ref)
+static void channel_moved(void *context, void *copy)
 {
-    struct node *to = canonical->to;
-    const struct entry *from = entry_at(canonical->from, ref);
-    struct entry_ref copy;
-    if (copied_with_index(canonical, from, &copy))
-        return copy;
-    copy.at = node_take(to, UNITS_OF(struct entry));
-    struct entry *entry = entry_at(to, copy);
-    *entry = *from; /* with the old content: copy_links() */
-    entry->place = (from->place - lowered_by(canonical, ANCHOR_PLACE, from->queue)) & COUNTER_MASK;
-    entry->record = record_lowered(canonical, from->record) & COUNTER_MASK;
-    entry->log_before.at = entry->log_after.at = 0;
-    entry->awaited = entry_awaits(canonical->from, from) ? from->awaited : 0;
-    return copy;
-}
-
-void copy_map(struct canonical *canonical, const struct omap *from, struct omap *to, uint64_t by)
-{
-    uint64_t key = 0;
-    *to = (struct omap){0};
-    for (struct entry_ref at; omap_ceiling(&canonical->from->arena, from, key, &key, &at.at); key++) {
-        bool put = omap_put(&canonical->to->arena, to, key - by, copy_entry(canonical, at).at);
-        CHECK(put);
+    struct canonical *canonical = context;
+    struct mover *mover = &canonical->mover;
+    struct channel *channel = copy;
+    uint64_t by = lowered_by(canonical, ANCHOR_DELIVERY_TAG, channel->slot);
+    channel->next_tag -= channel_consumes(channel) ? by : 0;
+    chain_move(canonical, &channel->subscriptions, UNITS_OF(struct subscription), subscription_moved);
+    mover_map(mover, &channel->unacked, by, UNITS_OF(struct delivery), delivery_moved, canonical);
+    for (uint32_t *link = &channel->first_ticket; *link != 0;) {
+        struct ticket *ticket = mover_object(mover, link, UNITS_OF(struct ticket));
+        mover_follow(mover, &ticket->channel);
+        mover_follow(mover, &ticket->before);
+        ticket->tag -= ticket->tag != 0 ? lowered_by(canonical, ANCHOR_PUBLISH_TAG, channel->slot) : 0;
+        link = &ticket->after;
     }
+    mover_follow(mover, &channel->last_ticket);
 }
 
-/* ---- queues ---- */
-
-static void copy_queue(struct canonical *canonical, uint16_t index)
+static void unsent_moved(void *context, void *copy)
 {
-    struct node *to = canonical->to;
-    const struct queue *from = queue_at(canonical->from, index);
-    struct queue *queue = queue_at(to, index);
-    uint64_t by = lowered_by(canonical, ANCHOR_PLACE, index);
-    queue->next_place -= by;
-    queue->takers = (struct omap){0}; /* copy_consumer() */
-    queue->turn = from->dispatch == DISPATCH_WEIGHTED ? 0 : from->turn;
-    queue->first.at = queue->last.at = 0;
-    for (struct entry_ref at = from->first; at.at != 0; at = entry_at(canonical->from, at)->next) {
-        struct entry_ref copy = copy_entry(canonical, at);
-        if (queue->first.at == 0)
-            queue->first = copy;
-        else
-            entry_at(to, queue->last)->next = copy;
-        queue->last = copy;
-    }
-    copy_map(canonical, &from->returned, &queue->returned, by);
+    const struct canonical *canonical = context;
+    struct frame *frame = &((struct letter *)copy)->frame;
+    if (frame->kind == FRAME_CONFIRM)
+        frame->tag -= lowered_by(canonical, ANCHOR_PUBLISH_TAG, canonical->slot);
+    else if (frame->kind == FRAME_DELIVER)
+        frame->tag -= lowered_by(canonical, ANCHOR_DELIVERY_TAG, canonical->slot);
 }
 
-static void copy_runs(struct canonical *canonical, const struct omap *from, struct omap *to)
+static void parcel_moved(void *context, void *copy)
 {
-    uint64_t first = 0;
-    uint32_t length;
-    *to = (struct omap){0};
-    for (; omap_ceiling(&canonical->from->arena, from, first, &first, &length); first++) {
-        bool put = omap_put(&canonical->to->arena, to, first, length);
-        CHECK(put);
-    }
+    struct mover *mover = context;
+    struct parcel *parcel = copy;
+    mover_follow(mover, &parcel->before);
+    mover_object(mover, &parcel->ticket, UNITS_OF(struct ticket));
+    content_move(mover, &parcel->content);
 }
 
-static void copy_ring(struct canonical *canonical, const struct ring *from, struct ring *ring)
+/* log.synced and log.asked matter only for the replies that they cover. */
+static void desk_letter_moved(void *context, void *copy)
 {
-    struct arena *to = &canonical->to->arena;
-    memset(arena_at(to, from->at), 0, (size_t)from->capacity * from->item_units * UNIT_BYTES);
-    ring->head = ring->count = 0;
-    for (uint32_t i = 0; i < from->count; i++) {
-        void *item = ring_push(to, ring);
-        memcpy(item, ring_item(&canonical->from->arena, from, i), (size_t)from->item_units * UNIT_BYTES);
-    }
+    struct canonical *canonical = context;
+    struct letter *letter = copy;
+    const struct log *log = &canonical->from->log;
+    uint64_t record = letter->safety.record;
+    content_move(&canonical->mover, &letter->content);
+    if (letter->frame.kind == FRAME_ACK)
+        letter->frame.tag -= lowered_by(canonical, ANCHOR_PLACE, letter->frame.queue);
+    letter->safety.record = record <= log->synced ? 0 : record - lowered_by(canonical, ANCHOR_LOG, 0);
+    if (record <= log->asked && canonical->to->log.asked < letter->safety.record)
+        canonical->to->log.asked = letter->safety.record;
 }
 
-static void copy_replica(struct canonical *canonical, uint16_t queue)
+static void queue_copy(struct canonical *canonical, uint16_t queue)
 {
-    const struct replica *from = replica_at(canonical->from, queue);
-    struct replica *replica = replica_at(canonical->to, queue);
-    replica->lineage = 1;
-    copy_map(canonical, &from->index, &replica->index, 0);
-    copy_runs(canonical, &from->kept.runs, &replica->kept.runs);
-    copy_ring(canonical, &from->ring, &replica->ring);
-    if (canonical->from->phase != PHASE_SERVING)
-        return;
-    replica->view_end = record_lowered(canonical, from->view_end);
-    replica->view_unsafe = record_lowered(canonical, from->view_unsafe);
-    replica->data_unsafe = record_lowered(canonical, from->data_unsafe);
-}
-
-/* ---- the log ---- */
-
-static uint64_t batches_covered(const struct node *node, const struct batch_list *list, uint64_t position,
-                                uint64_t most)
-{
-    for (struct batch_ref at = list->first; at.at != 0; at = batch_at(node, at)->next)
-        if (batch_at(node, at)->record <= position && batch_at(node, at)->record > most)
-            most = batch_at(node, at)->record;
-    return most;
-}
-
-/* A position that only determines which records it covers: the end of the last one that something waits for. */
-static uint64_t covered_lowered(const struct canonical *canonical, uint64_t position)
-{
-    const struct node *from = canonical->from;
-    uint64_t most = batches_covered(from, &from->batches, position, 0);
-    for (uint32_t queue = 0; queue < from->queues; queue++) {
-        if (!queue_is_passive(from, queue))
-            continue;
-        const struct replica *replica = replica_at(from, queue);
-        uint64_t entered = replica->booted ? replica->data_unsafe : from->log.end; /* replica_boot() */
-        if (entered <= position && entered > most)
-            most = entered;
-        most = batches_covered(from, &replica->batches, position, most);
-    }
-    return record_lowered(canonical, most);
-}
-
-static void copy_log(struct canonical *canonical)
-{
-    const struct log *from = &canonical->from->log;
-    struct log *log = &canonical->to->log;
-    log->first.at = log->last.at = log->live = 0;
-    if (canonical->from->phase != PHASE_SERVING)
-        return;
-    CHECK(from->moved == 0 || from->moved > from->synced);
-    log->start = position_lowered(canonical, from->start);
-    log->end = position_lowered(canonical, from->end);
-    log->asked = covered_lowered(canonical, from->asked);
-    log->synced = covered_lowered(canonical, from->synced);
-    log->moved = record_lowered(canonical, from->moved);
-    log->trim_to = record_lowered(canonical, from->trim_to);
-    log->trim_after = record_lowered(canonical, from->trim_after);
-    log->next_sequence -= lowered_by(canonical, ANCHOR_RECORD, 0);
-}
-
-/* ---- sets of queues ---- */
-
-/* Some sets can contain queues whose work was done by other means. */
-static void copy_work(struct canonical *canonical)
-{
-    const struct node *from = canonical->from;
-    struct node *to = canonical->to;
-    for (uint32_t queue = 0; queue < from->queues; queue++) {
-        queue_review_delivery(to, queue);
-        if (!queue_is_passive(from, queue))
-            continue;
-        const struct replica *replica = replica_at(from, queue);
-        work_change(to, WORK_CONFIRM, queue,
-                    batch_is_due(from, replica->batches.first) || forward_is_due(from, (uint16_t)queue));
-        work_change(to, WORK_ROLE, queue, role_works(from, (uint16_t)queue));
-        work_change(to, WORK_SYNC, queue, replica_awaits_sync(from, (uint16_t)queue));
-        for (uint16_t peer = 0; peer < from->nodes; peer++) {
-            work_done(to, WORK_SEND + peer, queue);
-            if (peer_is_open(from, peer) && peer_awaits(from, (uint16_t)queue, peer))
-                peer_sends(to, (uint16_t)queue, peer);
-        }
-    }
-}
-
-/* ---- the node ---- */
-
-static void copy_header(struct canonical *canonical, uint64_t block_bytes)
-{
-    const struct node *from = canonical->from;
-    struct node *to = canonical->to;
-    struct layout layout = {
-        .queues = from->queues,
-        .routes = from->routes,
-        .connections = from->connections,
-        .nodes = from->nodes,
-        .operations_max = from->operations_max,
-        .clustered = from->clustered != 0,
-        .forwards = from->forwards != 0,
-    };
-    if (from->routes > 0)
-        layout.route_queues = ((const uint32_t *)arena_at(&from->arena, from->route_table))[from->routes - 1];
-    for (uint32_t queue = 0; queue < from->queues; queue++)
-        layout.passive += queue_is_passive(from, queue);
-    node_lay_out(to, &layout, block_bytes);
-    CHECK(to->messages_max == from->messages_max && to->flush_table == from->flush_table);
-    struct arena arena = to->arena;
-    *to = *from;
-    to->arena = arena;
-    to->channels = to->consumers = 0;
-    uint64_t tables = (uint64_t)from->queue_table * UNIT_BYTES;
-    memcpy((char *)to + tables, (const char *)from + tables, arena_used_bytes(&arena) - tables);
+    struct mover *mover = &canonical->mover;
+    struct node *node = canonical->to;
+    struct session *session = session_at(node, queue);
+    uint64_t by = lowered_by(canonical, ANCHOR_PLACE, queue);
+    queue_move(mover, queue_at(node, queue), by);
+    standing_at(node, queue)->next_place -= by;
+    if (session->unavailable == UNAVAILABLE_BUFFER)
+        standing_at(node, queue)->had_leader = 0;
+    replication_move(mover, node, queue, lowered_by(canonical, ANCHOR_LOG, 0));
+    mover_list(mover, &session->sent, UNITS_OF(struct parcel), parcel_moved, mover);
+    mover_list(mover, &session->unsent, UNITS_OF(struct parcel), parcel_moved, mover);
+    mover_list(mover, &session->settled, UNITS_OF(struct delivery), NULL, NULL);
+    mover_map(mover, &session->subscriptions, 0, UNITS_OF(struct subscription), NULL, NULL);
+    mover_list(mover, &desk_at(node, queue)->inbox, UNITS_OF(struct letter), desk_letter_moved, canonical);
+    mover_list(mover, &desk_at(node, queue)->outbox, UNITS_OF(struct letter), desk_letter_moved, canonical);
 }
 
 void broker_canonical(const struct node *node, const struct anchor *anchors, int count, struct node *ret_node,
                       uint64_t block_bytes)
 {
+    CHECK(block_bytes / UNIT_BYTES == node->pool.arena.limit);
+    CHECK(broker_of(node)->fixed != 0); /* nothing was declared while it served */
     struct canonical canonical = {.from = node, .to = ret_node, .anchors = anchors, .count = count};
-    copy_header(&canonical, block_bytes);
-    for (uint16_t index = 0; index < node->queues; index++)
-        if (queue_is_passive(node, index))
-            copy_replica(&canonical, index);
-    for (uint16_t index = 0; index < node->queues; index++)
-        copy_queue(&canonical, index);
-    for (uint16_t slot = 0; slot < node->connections; slot++)
-        copy_connection(&canonical, slot);
-    copy_settling(&canonical);
-    copy_publishes(&canonical);
-    copy_discarded(&canonical);
-    copy_log(&canonical);
-    copy_links(&canonical);
-    copy_work(&canonical);
-    CHECK(ret_node->log.live == node->log.live);
+    struct mover *mover = &canonical.mover;
+    *mover = mover_begin(&node->pool.arena, &ret_node->pool.arena, broker_of(node)->fixed);
+    ret_node->log.asked = ret_node->log.synced = 0;
+    for (; canonical.slot < broker_of(node)->connections; canonical.slot++) {
+        struct connection *connection = connection_at(ret_node, canonical.slot);
+        chain_move(&canonical, &connection->channels, UNITS_OF(struct channel), channel_moved);
+        mover_list(mover, &connection->unsent, UNITS_OF(struct letter), unsent_moved, &canonical);
+    }
+    for (uint16_t queue = 0; queue < node->queues; queue++)
+        queue_copy(&canonical, queue);
+    mover_list(mover, &broker_of(ret_node)->answered, UNITS_OF(struct ticket), NULL, NULL);
+    log_move(mover, ret_node, lowered_by(&canonical, ANCHOR_LOG, 0), lowered_by(&canonical, ANCHOR_RECORD, 0));
+    mover_end(mover);
 }

@@ -1,161 +1,168 @@
 /* Connections: the life of a slot from OPENED to LOST or to a close by this node, and the effect of a full send window.
  *
- * While the window of a connection is full, its consumers take no messages, and answers to its publishes wait in their
- * order. When a connection is gone, its slot is free at once. Everything that takes longer than a step is moved out of
- * it: unacknowledged messages (channel.c), unconfirmed publishes (confirm.c) and unsent frames, whose memory is freed
- * in steps. */
-#include "models/broker/broker_core.h"
-
-static uint64_t *flush_set(const struct node *node)
-{
-    return arena_at(&node->arena, node->flush_table);
-}
+ * While the window of a connection is full, its frames wait in their order, and the consumers behind it take no
+ * messages. Those of a suspected node take none either, but keep the ones that they have. */
+#include "models/broker/desk.h"
+#include "models/broker/session.h"
 
 static void connection_flushes(struct node *node, uint16_t slot, bool flushes)
 {
-    bitset_change(flush_set(node), node->connections, slot, flushes);
+    struct broker *broker = broker_of(node);
+    if (bitset_change(node_table(node, broker->flush_table), broker->connections, slot, flushes))
+        broker->flushing = (uint16_t)(broker->flushing + (flushes ? 1 : -1));
 }
 
-bool connections_flush(const struct node *node)
+/* ---- other nodes ---- */
+
+static void bit_set(uint16_t *bits, uint16_t peer, bool set)
 {
-    return bitset_next(flush_set(node), node->connections, 0) != BITSET_NONE;
+    *bits = (uint16_t)(set ? *bits | 1u << peer : *bits & ~(1u << peer));
 }
+
+static void peer_opened(struct step *step, uint16_t slot)
+{
+    struct node *node = step->node;
+    uint16_t peer = peers_node_of(peers_at(node), slot);
+    if (peer_is_open(node, peer))
+        connection_close(step, peer_slot(node, peer));
+    peers_opened(peers_at(node), slot);
+    bit_set(&node->open, peer, true);
+    replication_peer(node, peer, PEER_CONNECTED);
+}
+
+static void peer_forget(struct step *step, uint16_t slot, enum peer_event event)
+{
+    struct node *node = step->node;
+    uint16_t peer = peers_node_of(peers_at(node), slot);
+    peers_lost(peers_at(node), slot);
+    bit_set(&node->open, peer, false);
+    bit_set(&node->blocked, peer, false);
+    bit_set(&node->suspected, peer, false);
+    replication_peer(node, peer, event);
+    for (uint16_t queue = 0; queue < node->queues; queue++) {
+        desk_lose(node, queue, peer);
+        if (session_at(node, queue)->leader == 1 + peer)
+            session_end(step, queue);
+    }
+}
+
+void connection_suspected(struct step *step, uint16_t slot, bool suspected)
+{
+    struct node *node = step->node;
+    if (connection_at(node, slot)->state != CONNECTION_OPEN)
+        return;
+    uint16_t peer = peers_node_of(peers_at(node), slot);
+    bit_set(&node->suspected, peer, suspected);
+    replication_peer(node, peer, suspected ? PEER_SUSPECTED : PEER_TRUSTED);
+    desks_pause(node, peer);
+}
+
+/* ---- the life of a slot ---- */
 
 void connection_opened(struct step *step, uint16_t slot)
 {
     struct connection *connection = connection_at(step->node, slot);
-    CHECK(!connection->open);
-    if (step->node->phase != PHASE_SERVING) {
+    CHECK(connection->state == CONNECTION_FREE);
+    if (broker_of(step->node)->phase != PHASE_SERVING) {
         step_output(step, OUTPUT_CLOSE)->connection = slot;
         return;
     }
-    connection->open = 1;
-    if (peer_is_slot(step->node, slot))
+    connection->state = CONNECTION_OPEN;
+    if (slot_is_of_peer(step->node, slot))
         peer_opened(step, slot);
 }
 
-static void connection_forget(struct node *node, uint16_t slot)
+static void connection_forget(struct step *step, uint16_t slot, enum peer_event event)
 {
+    struct node *node = step->node;
     struct connection *connection = connection_at(node, slot);
-    CHECK(connection->open);
+    bool open = connection->state == CONNECTION_OPEN;
+    channels_close(step, slot);
+    mark_if(&node->marks, MARK_WAITING_FRAMES_LOST, connection->unsent.first != 0);
+    while (connection->unsent.first != 0)
+        letter_pop(node, &connection->unsent);
     connection_flushes(node, slot, false);
-    channels_close(node, slot);
-    if (connection->unconfirmed > 0)
-        confirm_forget(node);
-    if (connection->unsent > 0) {
-        if (node->first_discarded.at == 0)
-            node->first_discarded = connection->first_unsent;
-        else
-            unsent_at(node, node->last_discarded)->next = connection->first_unsent;
-        mark_hit(&node->marks, MARK_WAITING_FRAMES_LOST);
-        node->last_discarded = connection->last_unsent;
-    }
-    *connection = (struct connection){.relay = connection->relay, .relayed = connection->relayed};
-    if (peer_is_slot(node, slot))
-        peer_forget(node, slot);
+    *connection = (struct connection){0};
+    if (open && slot_is_of_peer(node, slot))
+        peer_forget(step, slot, event);
 }
 
 void connection_lost(struct step *step, uint16_t slot)
 {
-    if ((step->in->flags & INPUT_SILENT) && peer_is_slot(step->node, slot))
-        peer_suspected(step->node, slot);
-    if (connection_at(step->node, slot)->open || !peer_is_slot(step->node, slot)) {
-        relay_end(step, slot);
-        connection_forget(step->node, slot);
-    } else {
+    if (connection_at(step->node, slot)->state != CONNECTION_FREE)
+        connection_forget(step, slot, step->in->flags & INPUT_SILENT ? PEER_GIVEN_UP : PEER_CLOSED);
+    else
         peers_lost(peers_at(step->node), slot); /* an attempt to connect has failed */
-    }
 }
 
 void connection_close(struct step *step, uint16_t slot)
 {
-    relay_end(step, slot);
-    connection_forget(step->node, slot);
-    step_output(step, OUTPUT_CLOSE)->connection = slot;
+    bool now = step_has_room(step, 1);
+    if (now)
+        step_output(step, OUTPUT_CLOSE)->connection = slot;
+    connection_forget(step, slot, PEER_CLOSED);
+    if (now)
+        return;
+    connection_at(step->node, slot)->state = CONNECTION_CLOSING;
+    connection_flushes(step->node, slot, true);
 }
 
 void connection_refuse(struct step *step, uint16_t slot, uint16_t queue, uint64_t tag)
 {
-    step_send(
-        step, slot,
-        &(struct frame){.kind = FRAME_NOT_LEADER, .queue = queue, .tag = tag, .hint = queue_hint(step->node, queue)});
+    uint16_t hint = replication_hint(step->node, queue);
+    step_send(step, slot, &(struct frame){.kind = FRAME_NOT_LEADER, .queue = queue, .tag = tag, .hint = hint});
     connection_close(step, slot);
 }
 
-void connection_blocked(struct step *step, uint16_t slot)
-{
-    struct connection *connection = connection_at(step->node, slot);
-    if (!connection->open) /* closed by the step that filled the window */
-        return;
-    connection->blocked = 1;
-    connection_flushes(step->node, slot, false);
-    channels_refresh(step->node, slot);
-}
+/* ---- the send window ---- */
 
-void connection_writable(struct step *step, uint16_t slot)
+void connection_blocked(struct step *step, uint16_t slot, bool blocked)
 {
-    struct connection *connection = connection_at(step->node, slot);
-    if (!connection->open)
+    struct node *node = step->node;
+    struct connection *connection = connection_at(node, slot);
+    if (connection->state != CONNECTION_OPEN) /* closed by the step that filled the window */
         return;
-    connection->blocked = 0;
-    if (connection->unsent > 0)
-        connection_flushes(step->node, slot, true);
-    else
-        channels_refresh(step->node, slot);
+    connection->blocked = blocked;
+    connection_flushes(node, slot, !blocked && connection->unsent_count > 0);
+    if (slot_is_of_peer(node, slot)) {
+        bit_set(&node->blocked, peers_node_of(peers_at(node), slot), blocked);
+        desks_pause(node, peers_node_of(peers_at(node), slot));
+    } else {
+        subscriptions_pause(step, slot, blocked || connection->unsent_count > 0);
+    }
 }
 
 void connection_send(struct step *step, uint16_t slot, const struct frame *frame)
 {
     struct node *node = step->node;
     struct connection *connection = connection_at(node, slot);
-    CHECK(connection->open);
-    if (!connection->blocked && connection->unsent == 0) {
+    CHECK(connection->state == CONNECTION_OPEN);
+    if (!connection->blocked && connection->unsent_count == 0 && step_has_room(step, 1)) {
         step_send(step, slot, frame);
         return;
     }
-    struct unsent_ref ref = {node_take(node, UNITS_OF(struct unsent))};
-    mark_hit(&node->marks, MARK_FRAME_WAITS);
-    unsent_at(node, ref)->frame = *frame;
-    if (connection->unsent++ == 0)
-        connection->first_unsent = ref;
-    else
-        unsent_at(node, connection->last_unsent)->next = ref;
-    connection->last_unsent = ref;
-    node->answers++;
-    channels_refresh(node, slot);
+    mark_if(&node->marks, MARK_FRAME_WAITS, connection->blocked);
+    letter_push(node, &connection->unsent, frame);
+    connection->unsent_count++;
+    connection_flushes(node, slot, !connection->blocked);
 }
 
-static void unsent_free(struct node *node, struct unsent_ref *first, struct unsent_ref *last)
-{
-    struct unsent_ref ref = *first;
-    *first = unsent_at(node, ref)->next;
-    if (first->at == 0)
-        last->at = 0;
-    arena_give(&node->arena, ref.at, UNITS_OF(struct unsent));
-    CHECK(node->answers > 0);
-    node->answers--;
-}
-
-void connection_flush(struct step *step)
+void connections_flush(struct step *step)
 {
     struct node *node = step->node;
-    for (uint32_t slot; (slot = bitset_next(flush_set(node), node->connections, 0)) != BITSET_NONE;) {
-        if (!step_afford(step, 1))
-            return;
-        struct connection *connection = connection_at(node, (uint16_t)slot);
-        CHECK(connection->open && !connection->blocked && connection->unsent > 0);
-        step_send(step, (uint16_t)slot, &unsent_at(node, connection->first_unsent)->frame);
-        unsent_free(node, &connection->first_unsent, &connection->last_unsent);
-        if (--connection->unsent > 0)
+    const struct broker *broker = broker_of(node);
+    while (broker->flushing > 0 && step_afford(step, 1)) {
+        uint16_t slot = (uint16_t)bitset_next(node_table(node, broker->flush_table), broker->connections, 0);
+        struct connection *connection = connection_at(node, slot);
+        if (connection->state == CONNECTION_CLOSING) {
+            connection_close(step, slot);
             continue;
-        connection_flushes(node, (uint16_t)slot, false);
-        channels_refresh(node, (uint16_t)slot);
+        }
+        struct letter letter = letter_pop(node, &connection->unsent);
+        step_send(step, slot, &letter.frame);
+        if (--connection->unsent_count > 0)
+            continue;
+        connection_flushes(node, slot, false);
+        subscriptions_pause(step, slot, false);
     }
-}
-
-void connection_discard(struct step *step)
-{
-    struct node *node = step->node;
-    while (node->first_discarded.at != 0 && step_afford(step, 0))
-        unsent_free(node, &node->first_discarded, &node->last_discarded);
 }

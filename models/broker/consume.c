@@ -1,61 +1,291 @@
-/* basic.consume, with the prefetch of basic.qos, and the answers of consumers: basic.ack, basic.nack, basic.reject.
+/* basic.consume, with the prefetch of basic.qos, and the answers of consumers: basic.ack, basic.nack, basic.reject. The
+ * node of a client numbers its deliveries; the queue knows them by their places.
  *
  * A consumer of a queue that does not exist (404 NOT_FOUND), or with a number that is in use on its connection (530
  * NOT_ALLOWED), closes the connection. So does an unknown delivery tag, which was never delivered or is settled already
  * (406 PRECONDITION_FAILED, 1.8.3.13). As in RabbitMQ, the tag of a multiple acknowledgement must be outstanding; 0
  * covers all. */
-#include "models/broker/broker_core.h"
+#include "models/broker/session.h"
+
+static struct delivery *delivery_at(const struct node *node, uint32_t at)
+{
+    return object_at(node, at);
+}
+
+static uint16_t subscription_number(const struct subscription *subscription)
+{
+    return (uint16_t)(subscription->name >> 16);
+}
+
+static void request(struct step *step, const struct subscription *subscription, struct frame *frame)
+{
+    frame->queue = subscription->queue;
+    frame->hint = subscription->name;
+    session_request(step, frame, (struct content_ref){0});
+}
+
+static void subscribe(struct step *step, const struct subscription *subscription, bool paused)
+{
+    request(step, subscription,
+            &(struct frame){.kind = FRAME_CONSUME,
+                            .flags = paused ? FRAME_NEGATIVE : 0,
+                            .count = subscription->prefetch,
+                            .tag = subscription->hint});
+}
+
+/* ---- consumers come and go ---- */
+
+static bool number_is_used(const struct node *node, uint16_t slot, uint16_t number)
+{
+    for (uint32_t at = connection_at(node, slot)->channels; at != 0; at = channel_at(node, at)->next)
+        for (uint32_t of = channel_at(node, at)->subscriptions; of != 0; of = subscription_at(node, of)->next)
+            if (subscription_number(subscription_at(node, of)) == number)
+                return true;
+    return false;
+}
+
+/* NULL: there are too many. */
+static struct subscription *subscription_new(struct node *node, uint32_t channel, const struct frame *frame)
+{
+    struct broker *broker = broker_of(node);
+    struct omap *all = &session_at(node, frame->queue)->subscriptions;
+    uint64_t name = consumer_name(node->node, channel_at(node, channel)->slot, frame->consumer, 0);
+    if (omap_get(&node->pool.arena, all, name) != 0) {
+        mark_hit(&node->marks, MARK_RELAY_SLOT_REUSED);
+        name = omap_run_end(&node->pool.arena, all, name, name + UINT16_MAX) + 1;
+    }
+    if ((uint16_t)name == UINT16_MAX ||
+        broker->subscriptions >= (uint64_t)broker->connections + node->pool.messages_max)
+        return NULL;
+    uint32_t *link = &channel_at(node, channel)->subscriptions;
+    while (*link != 0 && subscription_at(node, *link)->name < name)
+        link = &subscription_at(node, *link)->next;
+    uint32_t at = pool_take(&node->pool, UNITS_OF(struct subscription));
+    bool auto_ack = (frame->flags & FRAME_AUTO_ACK) != 0;
+    *subscription_at(node, at) = (struct subscription){.next = *link,
+                                                       .channel = channel,
+                                                       .name = name,
+                                                       .hint = frame->hint,
+                                                       .prefetch = auto_ack ? 0 : frame->count,
+                                                       .queue = frame->queue,
+                                                       .auto_ack = auto_ack};
+    *link = at;
+    pool_put(&node->pool, all, name, at);
+    broker->subscriptions++;
+    return subscription_at(node, at);
+}
 
 void recv_consume(struct step *step, uint16_t slot, const struct frame *frame)
 {
     struct node *node = step->node;
-    struct channel_ref channel = {0};
-    if (frame->queue >= node->queues || !channel_find(node, slot, frame->channel, &channel)) {
-        connection_close(step, slot);
-        return;
-    }
-    bool relayed = relay_takes(node, slot, frame);
-    if ((!queue_at(node, frame->queue)->serves && !relayed) || connection_is_relayed(connection_at(node, slot))) {
+    uint32_t channel = queue_exists(node, frame->queue) ? channel_find(node, slot, frame->channel) : 0;
+    if (channel != 0 && standing_at(node, frame->queue)->office != OFFICE_SERVES &&
+        !session_at(node, frame->queue)->forwards) {
         connection_refuse(step, slot, frame->queue, 0);
         return;
     }
-    struct consumer_ref ref;
-    if (!channel_consume(node, channel, frame->consumer, &ref)) {
+    const struct subscription *subscription = NULL;
+    if (channel != 0 && !number_is_used(node, slot, frame->consumer))
+        subscription = subscription_new(node, channel, frame);
+    if (subscription == NULL)
         connection_close(step, slot);
-        return;
-    }
-    struct consumer *consumer = consumer_at(node, ref);
-    consumer->queue = frame->queue;
-    consumer->prefetch = frame->count;
-    consumer->auto_ack = (frame->flags & FRAME_AUTO_ACK) != 0;
-    if (relayed)
-        relay_begin(step, slot, frame->hint);
     else
-        dispatch_join(node, ref, frame->hint);
+        subscribe(step, subscription, connection_at(node, slot)->paused);
 }
 
-bool ack_settle(struct step *step, struct channel_ref channel, const struct frame *frame)
+void subscription_free(struct node *node, uint16_t queue, uint64_t name)
+{
+    uint32_t at = omap_remove(&node->pool.arena, &session_at(node, queue)->subscriptions, name);
+    CHECK(subscription_at(node, at)->channel == 0);
+    arena_give(&node->pool.arena, at, UNITS_OF(struct subscription));
+    broker_of(node)->subscriptions--;
+}
+
+/* Takes a consumer and its deliveries from its channel. The queue returns these messages by itself. */
+static void subscription_cancel(struct step *step, uint32_t at)
 {
     struct node *node = step->node;
-    uint8_t flags = frame->flags & (FRAME_NEGATIVE | FRAME_REQUEUE | FRAME_MULTIPLE);
-    bool multiple = (flags & FRAME_MULTIPLE) != 0;
-    uint64_t tag = frame->tag;
-    uint32_t entry;
-    if (multiple && tag == 0 &&
-        !omap_floor(&node->arena, &channel_at(node, channel)->unacked, UINT64_MAX, &tag, &entry))
-        return true;
-    if (!channel_holds(node, channel, tag))
-        return false;
-    if (multiple)
-        settle_up_to(step, channel, tag, flags);
+    struct arena *block = &node->pool.arena;
+    struct subscription *subscription = subscription_at(node, at);
+    struct channel *channel = channel_at(node, subscription->channel);
+    uint32_t *link = &channel->subscriptions, held;
+    for (uint64_t tag = 0; omap_ceiling(block, &channel->unacked, tag, &tag, &held); tag++)
+        if (delivery_at(node, held)->subscription == at)
+            arena_give(block, omap_remove(block, &channel->unacked, tag), UNITS_OF(struct delivery));
+    while (*link != at)
+        link = &subscription_at(node, *link)->next;
+    *link = subscription->next;
+    subscription->next = subscription->channel = 0;
+    bool evicted = standing_at(node, subscription->queue)->office == OFFICE_LEADS;
+    if (session_at(node, subscription->queue)->leader == 0)
+        subscription_free(node, subscription->queue, subscription->name);
     else
-        settle_one(step, channel, tag, flags);
-    return true;
+        request(step, subscription, &(struct frame){.kind = FRAME_CANCEL, .flags = evicted ? FRAME_MULTIPLE : 0});
+}
+
+void subscriptions_close(struct step *step, struct channel *channel)
+{
+    while (channel->subscriptions != 0)
+        subscription_cancel(step, channel->subscriptions);
+}
+
+void subscriptions_pause(struct step *step, uint16_t slot, bool paused)
+{
+    struct node *node = step->node;
+    struct connection *connection = connection_at(node, slot);
+    if (connection->paused == paused)
+        return;
+    connection->paused = paused;
+    for (uint32_t at = connection->channels; at != 0; at = channel_at(node, at)->next)
+        for (uint32_t of = channel_at(node, at)->subscriptions; of != 0; of = subscription_at(node, of)->next)
+            request(step, subscription_at(node, of), &(struct frame){.kind = FRAME_FLOW, .count = !paused});
+}
+
+/* ---- deliveries and answers ---- */
+
+/* A settlement is kept until it is committed. A requeue need not be: the next leader returns all unreported
+ * messages. */
+static void delivery_answer(struct step *step, uint32_t at, uint8_t flags)
+{
+    struct node *node = step->node;
+    struct delivery *delivery = delivery_at(node, at);
+    const struct subscription *subscription = subscription_at(node, delivery->subscription);
+    struct session *session = session_at(node, subscription->queue);
+    struct frame frame = {.kind = FRAME_ACK, .flags = flags, .tag = delivery->place};
+    mark_if(&node->marks, MARK_ANSWER_DURING_REPORT, session->leader == 0);
+    if (session->resumes && !((flags & FRAME_NEGATIVE) && (flags & FRAME_REQUEUE))) {
+        delivery->subscription = 0;
+        delivery->flags = flags & FRAME_NEGATIVE;
+        list_push(&node->pool.arena, &session->settled, at);
+    } else {
+        arena_give(&node->pool.arena, at, UNITS_OF(struct delivery));
+    }
+    request(step, subscription, &frame);
 }
 
 void recv_ack(struct step *step, uint16_t slot, const struct frame *frame)
 {
-    struct channel_ref channel = {0};
-    if (!channel_find(step->node, slot, frame->channel, &channel) || !ack_settle(step, channel, frame))
+    struct arena *block = &step->node->pool.arena;
+    uint32_t at = channel_find(step->node, slot, frame->channel);
+    if (at == 0) {
         connection_close(step, slot);
+        return;
+    }
+    struct channel *channel = channel_at(step->node, at);
+    uint8_t flags = frame->flags & (FRAME_NEGATIVE | FRAME_REQUEUE | FRAME_MULTIPLE);
+    bool multiple = (flags & FRAME_MULTIPLE) != 0, all = multiple && frame->tag == 0;
+    uint32_t named = omap_remove(block, &channel->unacked, frame->tag);
+    uint64_t tag;
+    if (named == 0 && !all && !(channel->cancelled && frame->tag < channel->next_tag)) {
+        connection_close(step, slot);
+        return;
+    }
+    while (multiple && omap_ceiling(block, &channel->unacked, 0, &tag, &at) && (all || tag < frame->tag))
+        delivery_answer(step, omap_remove(block, &channel->unacked, tag), flags);
+    if (named != 0)
+        delivery_answer(step, named, flags);
+}
+
+static void settled_forget_first(struct node *node, struct session *session)
+{
+    arena_give(&node->pool.arena, list_pop(&node->pool.arena, &session->settled), UNITS_OF(struct delivery));
+}
+
+void subscription_delivered(struct step *step, const struct frame *frame)
+{
+    struct node *node = step->node;
+    struct session *session = session_at(node, frame->queue);
+    uint32_t taker = omap_get(&node->pool.arena, &session->subscriptions, frame->hint);
+    const struct subscription *subscription = subscription_at(node, taker);
+    for (uint32_t i = 0; i < frame->count; i++)
+        settled_forget_first(node, session);
+    mark_if(&node->marks, MARK_DELIVERY_AFTER_CANCEL, subscription->channel == 0);
+    if (subscription->channel == 0)
+        return;
+    struct channel *channel = channel_at(node, subscription->channel);
+    uint64_t tag = channel->next_tag++;
+    uint32_t at = pool_take(&node->pool, UNITS_OF(struct delivery));
+    *delivery_at(node, at) = (struct delivery){.subscription = taker, .place = frame->tag & PLACE_MASK};
+    connection_send(step, channel->slot,
+                    &(struct frame){.kind = FRAME_DELIVER,
+                                    .flags = frame->flags,
+                                    .queue = frame->queue,
+                                    .tag = tag,
+                                    .message = frame->message,
+                                    .channel = channel->number,
+                                    .consumer = subscription_number(subscription)});
+    if (!subscription->auto_ack) {
+        pool_put(&node->pool, &channel->unacked, tag, at);
+        return;
+    }
+    struct observation *seen = step_report(step, OBSERVE_DISPATCHED, frame->queue);
+    seen->connection = channel->slot;
+    seen->tag = tag;
+    seen->value = frame->tag;
+    seen->message = frame->message;
+    step->prepaid = true;
+    delivery_answer(step, at, 0);
+}
+
+/* ---- sessions begin and end ---- */
+
+/* The consumer is paused until the leader has counted its messages. */
+static void subscription_report(struct step *step, uint32_t at)
+{
+    const struct node *node = step->node;
+    const struct subscription *subscription = subscription_at(node, at);
+    const struct channel *channel = channel_at(node, subscription->channel);
+    bool paused = connection_at(node, channel->slot)->paused, holds = channel->unacked.count > 0;
+    uint32_t held;
+    subscribe(step, subscription, paused || holds);
+    for (uint64_t tag = 0; omap_ceiling(&node->pool.arena, &channel->unacked, tag, &tag, &held); tag++)
+        if (delivery_at(node, held)->subscription == at)
+            request(step, subscription, &(struct frame){.kind = FRAME_HELD, .tag = delivery_at(node, held)->place});
+    if (holds && !paused)
+        request(step, subscription, &(struct frame){.kind = FRAME_FLOW, .count = 1});
+}
+
+/* The leader of term 1 has made all deliveries itself, so it needs no REPORTED. */
+void subscriptions_report(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    const struct session *session = session_at(node, queue);
+    uint32_t at;
+    mark_if(&node->marks, MARK_ANSWER_REPORTED, session->settled.first != 0);
+    for (at = session->settled.first; at != 0; at = delivery_at(node, at)->next) {
+        const struct delivery *delivery = delivery_at(node, at);
+        struct frame frame = {.kind = FRAME_ACK,
+                              .flags = (uint8_t)(delivery->flags | FRAME_FIRST),
+                              .queue = queue,
+                              .tag = delivery->place};
+        session_request(step, &frame, (struct content_ref){0});
+    }
+    for (uint64_t name = 0; omap_ceiling(&node->pool.arena, &session->subscriptions, name, &name, &at); name++)
+        subscription_report(step, at);
+    if (session->resumes && session->term > 1)
+        session_request(step, &(struct frame){.kind = FRAME_REPORTED, .queue = queue}, (struct content_ref){0});
+}
+
+void subscriptions_interrupt(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct session *session = session_at(node, queue);
+    uint32_t at;
+    for (uint64_t name = 0; omap_ceiling(&node->pool.arena, &session->subscriptions, name, &name, &at); name++) {
+        const struct subscription *subscription = subscription_at(node, at);
+        if (subscription->channel == 0) {
+            subscription_free(node, queue, name);
+        } else if (!session->resumes) {
+            struct channel *channel = channel_at(node, subscription->channel);
+            struct frame frame = {.kind = FRAME_CANCEL,
+                                  .queue = queue,
+                                  .channel = channel->number,
+                                  .consumer = subscription_number(subscription)};
+            channel->cancelled = 1;
+            connection_send(step, channel->slot, &frame);
+            subscription_cancel(step, at);
+        }
+    }
+    while (!session->resumes && session->settled.first != 0)
+        settled_forget_first(node, session);
 }

@@ -1,231 +1,260 @@
 /* basic.publish: a message enters each queue that its exchange routes it to, once (AMQP 0-9-1, 3.1.3).
  *
- * The configuration contains the queues of each exchange and routing key (exchange.c). A message for one queue enters
- * it at once. A message for several queues enters them one after the other, in as many steps as necessary; publishes
- * that arrive meanwhile wait behind it, so every queue keeps the order of the publishes.
+ * A publish gets a ticket, and a parcel for the session of each queue. Its confirm waits for all of them. If one queue
+ * rejects the message, the confirm is negative and the other queues keep it, as in RabbitMQ.
  *
  * A message without a queue is confirmed at once, after its return if it is mandatory: a confirm is an answer and does
- * not prove storage, as in RabbitMQ. If a publisher has too many unconfirmed messages, or the memory of the node is
- * full, the node closes the connection, and the publisher sends its unconfirmed messages again. A node that does not
- * lead the queue answers with the node that does. */
-#include "models/broker/broker_core.h"
+ * not prove storage. If a publisher has too many unconfirmed messages, or the memory of the node is full, the node
+ * closes the connection, and the publisher sends its unconfirmed messages again. */
+#include "models/broker/session.h"
 
-/* ---- routes ---- */
+#define SENT_MAX (UINT16_MAX / 2) /* publishes are counted modulo 2^16 */
 
-struct targets {
-    const uint16_t *queues;
-    uint32_t count;
-};
+/* ---- parcels ---- */
 
-/* `own` has room for the queue of a message to the default exchange. */
-static struct targets publish_targets(const struct node *node, uint16_t route, uint16_t *own)
+static struct parcel *parcel_at(const struct node *node, uint32_t at)
 {
-    if (route < node->queues) {
-        *own = route;
-        return (struct targets){.queues = own, .count = 1};
+    return object_at(node, at);
+}
+
+static void parcel_end(struct node *node, uint32_t at, bool rejected)
+{
+    const struct parcel *parcel = parcel_at(node, at);
+    content_release(&node->pool, parcel->content);
+    ticket_answer(node, parcel->ticket, rejected);
+    arena_give(&node->pool.arena, at, UNITS_OF(struct parcel));
+    broker_of(node)->parcels--;
+}
+
+static uint32_t sent_remove(struct node *node, struct session *session, uint32_t at)
+{
+    struct parcel *parcel = parcel_at(node, at);
+    *(parcel->before != 0 ? &parcel_at(node, parcel->before)->next : &session->sent.first) = parcel->next;
+    *(parcel->next != 0 ? &parcel_at(node, parcel->next)->before : &session->sent.last) = parcel->before;
+    parcel->next = parcel->before = 0;
+    session->sent_count--;
+    return at;
+}
+
+/* A publish without a confirm stays, because its client would not send it again. */
+static void unsent_forget(struct node *node, uint16_t queue)
+{
+    struct list *unsent = &session_at(node, queue)->unsent, kept = {0};
+    while (unsent->first != 0) {
+        uint32_t at = list_pop(&node->pool.arena, unsent);
+        const struct ticket *ticket = ticket_at(node, parcel_at(node, at)->ticket);
+        bool forgets = ticket->channel == 0 && ticket->tag != 0;
+        mark_if(&node->marks, MARK_FORWARD_FORGOTTEN, forgets);
+        if (forgets)
+            parcel_end(node, at, false);
+        else
+            list_push(&node->pool.arena, &kept, at);
     }
-    uint32_t index = route - node->queues;
-    if (index >= node->routes)
-        return (struct targets){0};
-    const uint32_t *ends = arena_at(&node->arena, node->route_table);
-    const uint16_t *queues = (const uint16_t *)(ends + node->routes);
-    uint32_t first = index == 0 ? 0 : ends[index - 1];
-    return (struct targets){.queues = queues + first, .count = ends[index] - first};
+    *unsent = kept;
+    work_change(node, WORK_UNSENT, queue, kept.first != 0);
 }
 
-/* ---- queues that no node serves ---- */
-
-/* Whether the replicated queue has lost its leader, or the only node of another queue is away. A node that has not met
- * it since its boot does not know. */
-static bool queue_is_unavailable(const struct node *node, uint16_t queue)
+static bool session_takes(const struct session *session)
 {
-    if (queue_is_passive(node, queue))
-        return replica_at(node, queue)->had_primary && queue_hint(node, queue) == 0;
-    uint16_t serves = (uint16_t)(queue_hint(node, queue) - 1);
-    return (node->met >> serves & 1) != 0 && !peer_is_open(node, serves);
+    return session->leader != 0 &&
+           (!session->resumes || (session->count == COUNT_KNOWN && session->sent_count < SENT_MAX));
 }
 
-/* Whether this node answers publishes to a queue in this way now. */
-static bool queue_answers(const struct node *node, uint16_t queue, enum unavailable answer)
-{
-    const struct queue *it = queue_at(node, queue);
-    return it->unavailable == answer && !it->serves && queue_is_unavailable(node, queue);
-}
-
-/* ---- one queue ---- */
-
-/* In a quorum queue, the place of a message is the number of its operation. So a comparison tells whether a majority
- * has it. */
-static uint64_t publish_place(struct node *node, uint16_t index)
-{
-    if (queue_is_passive(node, index) && replica_is_quorum(replica_at(node, index)))
-        return primary_next(node, index);
-    return queue_at(node, index)->next_place++;
-}
-
-void publish_enter(struct step *step, struct content_ref content, uint16_t index, uint8_t sender,
-                   struct batch *ret_waits)
+static void parcel_send(struct step *step, uint16_t queue, uint32_t at)
 {
     struct node *node = step->node;
-    struct queue *queue = queue_at(node, index);
-    bool passive = queue_is_passive(node, index);
-    struct entry_ref ref = queue_enter(node, index, content, publish_place(node, index));
-    const struct entry *entry = entry_at(node, ref);
-    if (queue->durable && (entry_message(node, entry)->flags & MESSAGE_PERSISTENT))
-        log_append_message(step, ref, primary_next(node, index));
-    else if (passive)
-        log_omit_message(step, index);
-    step_observe(step, OBSERVE_APPENDED, entry)->tag = operation_name(node, index, primary_next(node, index));
-    queue_append(step, ref);
-    ret_waits->record = entry->record;
-    ret_waits->queue = QUEUE_NONE;
-    if (!passive)
+    struct session *session = session_at(node, queue);
+    struct parcel *parcel = parcel_at(node, at);
+    struct content_ref content = parcel->content;
+    parcel->content = session->resumes ? content_share(&node->pool, content) : (struct content_ref){0};
+    parcel->before = session->sent.last;
+    list_push(&node->pool.arena, &session->sent, at);
+    session->sent_count++;
+    session_request(step, &(struct frame){.kind = FRAME_FORWARD, .queue = queue}, content);
+}
+
+void parcels_send(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct session *session = session_at(node, queue);
+    bool unknown = session->count == COUNT_UNKNOWN && session->unsent.first != 0;
+    if (session->leader != 0 && !session->asked && (unknown || session->count == COUNT_DOUBTED)) {
+        session->asked = 1;
+        session_request(step, &(struct frame){.kind = FRAME_RESUME, .flags = unknown ? FRAME_FIRST : 0, .queue = queue},
+                        (struct content_ref){0});
+    }
+    while (session->unsent.first != 0 && session_takes(session))
+        parcel_send(step, queue, list_pop(&node->pool.arena, &session->unsent));
+    work_change(node, WORK_UNSENT, queue, session->unsent.first != 0);
+}
+
+void parcels_answered(struct step *step, const struct frame *frame)
+{
+    struct node *node = step->node;
+    struct session *session = session_at(node, frame->queue);
+    bool rejected = (frame->flags & FRAME_NEGATIVE) != 0;
+    CHECK(frame->tag + frame->count <= session->sent_count);
+    uint32_t at = frame->tag == 0 ? session->sent.first : session->sent.last;
+    for (uint64_t older = session->sent_count - 1; frame->tag != 0 && older > frame->tag; older--)
+        at = parcel_at(node, at)->before;
+    for (uint32_t i = 0, next; i < frame->count; i++, at = next) {
+        next = parcel_at(node, at)->next;
+        parcel_end(node, sent_remove(node, session, at), rejected);
+    }
+    if (session->resumes && !rejected)
+        session->entered = (uint16_t)(session->entered + frame->count);
+    if (session->unsent.first != 0)
+        parcels_send(step, frame->queue);
+}
+
+/* The publishes of a node enter in their order, so the count tells which ones did. It can only be out of range if the
+ * queue has lost committed entries. */
+void parcels_resumed(struct step *step, const struct frame *frame)
+{
+    struct node *node = step->node;
+    struct session *session = session_at(node, frame->queue);
+    struct list again = {0};
+    uint32_t entered = (uint16_t)(frame->count - session->entered);
+    entered = entered <= session->sent_count ? entered : 0;
+    mark_if(&node->marks, MARK_FORWARDER_ELECTED, entered > 0 && session->leader == 1 + node->node);
+    mark_if(&node->marks, MARK_FORWARD_REPEATED, entered < session->sent_count);
+    for (; entered > 0; entered--)
+        parcel_end(node, sent_remove(node, session, session->sent.first), false);
+    while (session->sent.first != 0)
+        list_push(&node->pool.arena, &again, sent_remove(node, session, session->sent.first));
+    while (session->unsent.first != 0)
+        list_push(&node->pool.arena, &again, list_pop(&node->pool.arena, &session->unsent));
+    session->unsent = again;
+    session->entered = (uint16_t)frame->count;
+    session->count = COUNT_KNOWN;
+    session->asked = 0;
+    unsent_forget(node, frame->queue);
+    parcels_send(step, frame->queue);
+}
+
+/* With `unavailable: buffer`, the client must send them again, which it does on its next connection. */
+void parcels_abandon(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct session *session = session_at(node, queue);
+    while (session->sent.first != 0 || session->unsent.first != 0) {
+        uint32_t at = session->sent.first != 0 ? sent_remove(node, session, session->sent.first)
+                                               : list_pop(&node->pool.arena, &session->unsent);
+        uint32_t channel = ticket_at(node, parcel_at(node, at)->ticket)->channel;
+        mark_if(&node->marks, MARK_FORWARD_ABANDONED, channel != 0);
+        if (channel != 0 && session->unavailable == UNAVAILABLE_BUFFER)
+            connection_close(step, channel_at(node, channel)->slot);
+        parcel_end(node, at, session->unavailable != UNAVAILABLE_DROP);
+    }
+}
+
+void parcels_forget(struct node *node)
+{
+    for (uint16_t queue = 0; (queue = work_next(node, WORK_UNSENT, queue)) != QUEUE_NONE; queue++)
+        unsent_forget(node, queue);
+}
+
+/* ---- a publish ---- */
+
+enum way { WAY_HERE, WAY_FORWARD, WAY_REDIRECT, WAY_REJECT, WAY_DROP };
+
+/* A node that has not met a leader since its boot does not know whether the queue is unavailable. */
+static enum way way_to(const struct node *node, uint16_t queue)
+{
+    const struct standing *standing = standing_at(node, queue);
+    const struct session *session = session_at(node, queue);
+    if (standing->office == OFFICE_SERVES)
+        return WAY_HERE;
+    if (!queue_exists(node, queue))
+        return WAY_DROP;
+    bool away = standing->had_leader && (standing->leader == 0 || standing->office != OFFICE_NONE);
+    if (away && session->unavailable != UNAVAILABLE_BUFFER)
+        return session->unavailable == UNAVAILABLE_REJECT ? WAY_REJECT : WAY_DROP;
+    return session->forwards ? WAY_FORWARD : WAY_REDIRECT;
+}
+
+/* `ticket` 0: nothing waits for the answer. */
+static void parcel_post(struct step *step, uint16_t queue, struct content_ref content, uint32_t ticket)
+{
+    struct node *node = step->node;
+    struct session *session = session_at(node, queue);
+    if (ticket == 0) {
+        session_request(step, &(struct frame){.kind = FRAME_FORWARD, .flags = FRAME_AUTO_ACK, .queue = queue}, content);
         return;
-    primary_perform(step, entry, OPERATION_ENTER, sender);
-    const struct replica *replica = replica_at(node, index);
-    ret_waits->queue = index;
-    ret_waits->index = replica->confirm_after == CONFIRM_AFTER_PRIMARY ? 0 : replica->view.data_index;
-}
-
-/* ---- several queues ---- */
-
-static void routing_begin(struct node *node, struct channel_ref channel, uint64_t tag, const struct message *message)
-{
-    struct routing_ref ref = {node_take(node, UNITS_OF(struct routing))};
-    *routing_at(node, ref) = (struct routing){.channel = channel, .content = content_new(node, message), .tag = tag};
-    mark_if(&node->marks, MARK_ROUTING_WAITS, node->first_routing.at != 0);
-    if (node->first_routing.at == 0)
-        node->first_routing = ref;
-    else
-        routing_at(node, node->last_routing)->next = ref;
-    node->last_routing = ref;
-    channel_at(node, channel)->uses++;
-    node->answers++;
-}
-
-/* The slot of the publisher; SLOT_NONE: its connection is gone. */
-static uint16_t routing_slot(const struct node *node, const struct routing *routing)
-{
-    return routing->channel.at == 0 ? SLOT_NONE : channel_at(node, routing->channel)->slot;
-}
-
-static void routing_end(struct step *step)
-{
-    struct node *node = step->node;
-    struct routing_ref ref = node->first_routing;
-    struct routing routing = *routing_at(node, ref);
-    node->first_routing = routing.next;
-    if (routing.next.at == 0)
-        node->last_routing.at = 0;
-    arena_give(&node->arena, ref.at, UNITS_OF(struct routing));
-    node->answers--;
-    content_release(node, routing.content);
-    struct batch waits = {.record = routing.record, .queue = QUEUE_NONE};
-    if (routing_slot(node, &routing) != SLOT_NONE)
-        confirm_owe(step, routing.channel, routing.tag, &waits);
-    if (routing.channel.at != 0)
-        channel_release(node, routing.channel);
-}
-
-void publish_backlog(struct step *step)
-{
-    struct node *node = step->node;
-    while (node->first_routing.at != 0 && step_afford(step, 4)) {
-        struct routing *routing = routing_at(node, node->first_routing);
-        uint16_t own;
-        struct targets targets = publish_targets(node, content_at(node, routing->content)->route, &own);
-        struct batch waits = {0};
-        bool left = routing->reached < targets.count, room = node->messages < node->messages_max;
-        uint16_t queue = left ? targets.queues[routing->reached] : QUEUE_NONE;
-        if (left && queue_answers(node, queue, UNAVAILABLE_DROP)) {
-            routing->reached++;
-            continue;
-        }
-        if (left && queue_at(node, queue)->serves && room) {
-            publish_enter(step, content_share(node, routing->content), queue, 0, &waits);
-            routing->record = waits.record > routing->record ? waits.record : routing->record;
-            routing->reached++;
-            continue;
-        }
-        if (left) { /* no memory, or no leader any more: the publisher gets no confirm and sends the message again */
-            node->full |= !room;
-            uint16_t slot = routing_slot(node, routing);
-            if (slot != SLOT_NONE)
-                connection_close(step, slot);
-        }
-        routing_end(step);
     }
-}
-
-/* ---- the frame ---- */
-
-static void publish_unroutable(struct step *step, uint16_t slot, struct channel_ref channel, const struct frame *frame)
-{
-    if (frame->message.flags & MESSAGE_MANDATORY) {
-        struct frame returned = {.kind = FRAME_RETURN, .message = frame->message};
-        returned.channel = frame->channel;
-        connection_send(step, slot, &returned);
+    uint32_t at = pool_take(&node->pool, UNITS_OF(struct parcel));
+    *parcel_at(node, at) = (struct parcel){.ticket = ticket, .content = content};
+    broker_of(node)->parcels++;
+    ticket_at(node, ticket)->waits++;
+    if (session->unsent.first == 0 && session_takes(session)) {
+        parcel_send(step, queue, at);
+        return;
     }
-    confirm_owe(step, channel, frame->tag, &(struct batch){.queue = QUEUE_NONE});
+    list_push(&node->pool.arena, &session->unsent, at);
+    parcels_send(step, queue);
 }
 
-/* A queue that this node does not serve, although it does not drop its messages; QUEUE_NONE: there is none. */
-static uint16_t targets_elsewhere(const struct node *node, const struct targets *targets)
+/* The channel of a publish; 0: the node cannot take it. */
+static uint32_t publish_admit(struct node *node, uint16_t slot, const struct frame *frame, uint32_t count)
 {
-    for (uint32_t i = 0; i < targets->count; i++)
-        if (!queue_at(node, targets->queues[i])->serves && !queue_answers(node, targets->queues[i], UNAVAILABLE_DROP))
-            return targets->queues[i];
-    return QUEUE_NONE;
-}
-
-/* Whether each replicated queue that this node leads has enough replicas in sync. */
-static bool targets_accept(const struct node *node, const struct targets *targets)
-{
-    for (uint32_t i = 0; i < targets->count; i++) {
-        uint16_t queue = targets->queues[i];
-        if (queue_at(node, queue)->serves && queue_is_passive(node, queue) && !view_suffices(node, queue))
-            return false;
-    }
-    return true;
-}
-
-static bool elsewhere_is_forwarded(const struct node *node, uint16_t queue)
-{
-    return forward_takes(node, queue) && !queue_answers(node, queue, UNAVAILABLE_REJECT) &&
-           !queue_answers(node, queue, UNAVAILABLE_DROP);
-}
-
-void recv_publish(struct step *step, uint16_t slot, const struct frame *frame)
-{
-    struct node *node = step->node;
+    const struct broker *broker = broker_of(node);
     const struct connection *connection = connection_at(node, slot);
-    bool room = node_has_room(node);
+    uint64_t most = node->pool.messages_max;
+    bool room = (uint64_t)node->pool.messages + broker->entering + count <= most &&
+                (uint64_t)broker->parcels + count <= most && broker->tickets < most;
     node->full |= !room;
-    struct channel_ref channel = {0};
-    if (!room || connection->unconfirmed + connection->unsent >= node->unconfirmed_max ||
-        !channel_find(node, slot, frame->channel, &channel)) {
+    if (!room || connection->unconfirmed + connection->unsent_count >= broker->unconfirmed_max)
+        return 0;
+    return channel_find(node, slot, frame->channel);
+}
+
+void publish_to(struct step *step, uint16_t slot, const struct frame *frame, const uint16_t *queues, uint32_t count)
+{
+    struct node *node = step->node;
+    uint32_t channel = publish_admit(node, slot, frame, count), ways = 0;
+    bool tracked = frame->tag != 0;
+    if (channel == 0) {
         connection_close(step, slot);
         return;
     }
-    uint16_t own;
-    struct targets targets = publish_targets(node, frame->message.route, &own);
-    uint16_t elsewhere = targets_elsewhere(node, &targets);
-    if (targets.count == 1 && elsewhere_is_forwarded(node, targets.queues[0])) {
-        forward_publish(step, channel, targets.queues[0], frame);
-    } else if (elsewhere != QUEUE_NONE && !queue_answers(node, elsewhere, UNAVAILABLE_REJECT)) {
-        connection_refuse(step, slot, elsewhere, frame->tag);
-    } else if (elsewhere != QUEUE_NONE || !targets_accept(node, &targets)) {
-        confirm_reject(step, channel, frame->tag);
-    } else if (targets.count > 1 || (targets.count == 1 && node->first_routing.at != 0)) {
-        routing_begin(node, channel, frame->tag, &frame->message);
-    } else if (targets.count == 0) {
-        publish_unroutable(step, slot, channel, frame);
-    } else if (!queue_at(node, targets.queues[0])->serves) { /* dropped */
-        confirm_owe(step, channel, frame->tag, &(struct batch){.queue = QUEUE_NONE});
-    } else {
-        struct batch waits = {0};
-        publish_enter(step, content_new(node, &frame->message), targets.queues[0], 0, &waits);
-        channel_at(node, channel)->published = (uint16_t)(1 + targets.queues[0]);
-        confirm_owe(step, channel, frame->tag, &waits);
+    for (uint32_t i = 0; i < count; i++) {
+        ways |= 1U << way_to(node, queues[i]);
+        tracked |= session_at(node, queues[i])->forwards;
+        if (ways >> WAY_REDIRECT & 1) {
+            connection_refuse(step, slot, queues[i], frame->tag);
+            return;
+        }
     }
+    if (count == 0 && (frame->message.flags & MESSAGE_MANDATORY))
+        connection_send(step, slot,
+                        &(struct frame){.kind = FRAME_RETURN, .message = frame->message, .channel = frame->channel});
+    uint32_t ticket = tracked ? ticket_new(node, channel, frame->tag, ways >> WAY_FORWARD & 1) : 0;
+    struct content_ref content = content_new(&node->pool, &frame->message);
+    for (uint32_t i = 0; i < count; i++) {
+        enum way way = way_to(node, queues[i]);
+        if (way == WAY_HERE)
+            channel_at(node, channel)->published = (uint16_t)(1 + queues[i]);
+        if (way <= WAY_FORWARD)
+            parcel_post(step, queues[i], content_share(&node->pool, content), ticket);
+    }
+    content_release(&node->pool, content);
+    if (ticket != 0)
+        ticket_answer(node, ticket, ways >> WAY_REJECT & 1);
+    if (ways >> WAY_FORWARD & 1)
+        flow_review(step, channel_at(node, channel));
+}
+
+/* The table of routes contains the end of each route's queues, then the queues. */
+void recv_publish(struct step *step, uint16_t slot, const struct frame *frame)
+{
+    const struct node *node = step->node;
+    const struct broker *broker = broker_of(node);
+    uint32_t route = frame->message.route - node->queues;
+    if (frame->message.route < node->queues || route >= broker->routes) {
+        publish_to(step, slot, frame, &frame->message.route, queue_exists(node, frame->message.route));
+        return;
+    }
+    const uint32_t *ends = node_table(node, broker->route_table);
+    uint32_t first = route == 0 ? 0 : ends[route - 1];
+    publish_to(step, slot, frame, (const uint16_t *)(ends + broker->routes) + first, ends[route] - first);
 }

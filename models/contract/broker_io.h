@@ -36,7 +36,7 @@ struct message {
     uint8_t priority;
     union {
         uint32_t references; /* in the memory of a node: how often it is referred to */
-        uint32_t failures;   /* elsewhere: how often its delivery has failed (failures.c) */
+        uint32_t failures;   /* elsewhere: how often its delivery has failed */
     };
 };
 static_assert(sizeof(struct message) == 32, "no padding in stored structs");
@@ -91,8 +91,8 @@ enum frame_kind {
     FRAME_RECORD,   /* primary -> all: store this view */
     FRAME_RECORDED, /* the answer, after it was stored. count: the version */
     /* primary -> replica: operation `tag`, made in epoch `term` - `count`. The message enters at a place, or leaves
-     * (FRAME_SETTLE), or its delivery has failed (FRAME_REQUEUE). hint: the place, and the node that forwarded the
-     * message (ship_place(), ship_sender()). FRAME_FIRST: the epoch of a primary begins */
+     * (FRAME_SETTLE), or its delivery has failed (FRAME_REQUEUE). hint: the place.
+     * FRAME_FIRST: the epoch of a primary begins */
     FRAME_SHIP,
     FRAME_SHIPPED, /* replica -> primary: all operations up to `tag`, made in epoch `hint`, are as safe here as the
                       queue's fsync demands */
@@ -115,17 +115,22 @@ enum frame_kind {
     FRAME_RAFT_APPENDED,
     FRAME_RAFT_MISMATCH,
     FRAME_RAFT_TAKE_OVER,
-    FRAME_FORWARD, /* replica -> primary: a client of the sender publishes this message */
-    /* primary -> replica: operations up to `tag` are confirmed. FRAME_FIRST: the answer to a JOIN; hint: the last
-     * operation at that time */
-    FRAME_COMMITTED,
-    FRAME_CANCEL, /* replica -> primary: a client that consumed `queue` is gone */
-    FRAME_FLOW,   /* node -> client. count: 0: publish nothing for now, 1: continue (AMQP channel.flow) */
-    /* replica -> new primary: a client has the message at place `tag`. FRAME_LAST, without a place: those were all */
-    FRAME_HELD,
-    FRAME_REPORTED, /* replica -> new primary: the same about all clients of the replica */
+    /* The session of a node with the leader of `queue` in `term`. It also uses CONSUME, DELIVER and ACK.
+     * models/broker/session.h describes the members */
+    FRAME_FORWARD,   /* a client publishes this message */
+    FRAME_COMMITTED, /* the answer to publishes */
+    FRAME_CANCEL,    /* a consumer is gone. Also node -> client: its queue is gone (AMQP basic.cancel) */
+    FRAME_FLOW,      /* count: 0: send no message for now, 1: continue. Also node -> client (AMQP channel.flow) */
+    FRAME_HELD,      /* a consumer has a message from an earlier session */
+    FRAME_REPORTED,  /* those were all */
+    FRAME_CANCELLED, /* the answer to a CANCEL */
+    FRAME_RESUME,    /* how many publishes of this node have entered? */
+    FRAME_RESUMED,   /* the answer */
+    /* The copy of a quorum queue, with COPY, KEEP and SHIP. models/replication/quorum_copy.c describes the members */
+    FRAME_COPY_OFFERED,
+    FRAME_COPY_WANTED,
 };
-#define FRAME_KINDS (FRAME_REPORTED + 1)
+#define FRAME_KINDS (FRAME_COPY_WANTED + 1)
 
 enum frame_flag {
     FRAME_MULTIPLE = 1,
@@ -134,8 +139,8 @@ enum frame_flag {
     FRAME_REDELIVERED = 8,
     FRAME_AUTO_ACK = 16,
     FRAME_SETTLE = 32,  /* SHIP */
-    FRAME_FIRST = 64,   /* SHIP, COPY, JOIN, COMMITTED; between nodes: CONSUME, ACK (relay.c) */
-    FRAME_LAST = 128,   /* COPY, JOIN, HELD; between nodes: ACK (relay.c) */
+    FRAME_FIRST = 64,   /* SHIP, COPY, JOIN; in a session: ACK, RESUME */
+    FRAME_LAST = 128,   /* COPY, JOIN */
     FRAME_COMMAND = 16, /* RAFT_ENTRY: the entry is a published message */
 };
 
@@ -154,7 +159,7 @@ struct frame {
         struct {       /* between a client and a node */
             uint16_t channel;
             uint16_t consumer; /* CONSUME, DELIVER: a number that the client chooses, unique on its connection */
-            uint32_t epoch;    /* 0; if a node passes the frame on to another one: of the primary (relay.c) */
+            uint32_t epoch;    /* 0 */
         };
     };
     uint64_t hint;
@@ -175,7 +180,7 @@ static inline bool frame_has_message(const struct frame *frame)
     case FRAME_COPY:
         return (frame->flags & (FRAME_FIRST | FRAME_LAST)) == 0;
     case FRAME_RAFT_ENTRY:
-        return (frame->flags & FRAME_COMMAND) != 0;
+        return (frame->flags & FRAME_COMMAND) != 0 && frame->message.sequence != 0;
     default:
         return false;
     }
@@ -201,6 +206,7 @@ enum record_kind {
     RECORD_RAFT_ENTRY,
     RECORD_RAFT_START,
     RECORD_FAILURE, /* another delivery of the message at `place` has failed. message: as it is now; 64 bytes */
+    RECORD_SENDERS, /* of a quorum queue, see models/replication/quorum.h; 64 bytes */
 };
 enum record_flag {
     /* VIEW: the stored messages correspond to no position, because a copy is incomplete or some messages are not in the
@@ -208,6 +214,9 @@ enum record_flag {
     RECORD_COPYING = 1,
     RECORD_LOST = 2,      /* VIEW: written after the disk was lost: the node does not vote yet and cannot be elected */
     RECORD_OPERATION = 4, /* MESSAGE, SETTLE, FAILURE: it is operation `index` of a replicated queue */
+    RECORD_UNDO = 8,      /* MESSAGE, SETTLE, FAILURE: it takes back entry `index` of a quorum queue */
+    RECORD_GONE = 1,      /* MESSAGE: entry `index` of a quorum queue has removed it, and may not be committed */
+    RECORD_REPEATED = 2,  /* RAFT_ENTRY: it was performed at an earlier record */
     RECORD_COMMAND = 16,  /* RAFT_ENTRY: the entry is a published message */
     RECORD_TERM = 32,     /* RAFT_ENTRY: it is the first one of a leader, and has no command */
 };
@@ -251,6 +260,7 @@ struct disk_view {
 enum placed_by {                      /* value of OBSERVE_PLACED */
                  PLACED_BY_EPOCH = 1, /* the first operation of a new epoch */
                  PLACED_BY_COPY,      /* a copy or an undo */
+                 PLACED_BY_ENTRY,     /* an entry of a quorum queue that neither adds nor removes a message */
 };
 
 enum observation_kind {
@@ -267,7 +277,7 @@ enum observation_kind {
     OBSERVE_DROPPED,    /* the message left the queue by a declared rule, or was rejected without requeue; otherwise as
                         SETTLED */
     OBSERVE_REQUEUED,   /* the message is ready again. FRAME_NEGATIVE: because its delivery has failed, which counts
-                           (failures.c); tag as in SETTLED */
+                          ; tag as in SETTLED */
     OBSERVE_RECOVERED,  /* the message is in the queue again after a boot; position as in APPENDED */
     OBSERVE_RECOVERY_DONE, /* the boot is complete. position: the end of the accepted log; value: enum refuse_reason;
                               tag, set by the host: 1: the log on the disk ends elsewhere */
@@ -310,14 +320,15 @@ enum observation_kind {
      * including this one */
     OBSERVE_CHECK,
     OBSERVE_SYNCED, /* everything before `position` is safe on the disk of `actor` */
-    OBSERVE_LOG,    /* value: size of the log of `actor` on its disk; tag: 1: the node is working */
+    OBSERVE_LOG,    /* value: size of the log of `actor` on its disk; tag: 1: the node is working; position:
+                       the sum of queue_view.pending */
     OBSERVE_REVIEW, /* a quarter of the time that recovery may take has passed; flags: enum review_flag; position: bit
                        per node that works and reaches the others of the set */
     OBSERVE_QUIET,  /* only faults and time-outs can still happen; value: 1: a time-out of a node is pending */
     /* by a node, about the log of a Raft group. position: a digest of all entries up to `value` */
     OBSERVE_LOGGED,  /* entries were added or replaced. value: the last one; tag: its term */
     OBSERVE_APPLIED, /* entries were applied. value: the last one of them; tag: the term of the node */
-    /* by a node, about a message (failures.c); otherwise as SETTLED */
+    /* by a node, about a message; otherwise as SETTLED */
     OBSERVE_EXHAUSTED, /* it left the queue, because its delivery has failed too often */
     OBSERVE_FAILED,    /* a replica has counted a failed delivery */
     OBSERVE_WIRE,      /* by the host of a run, about a connection of a node. value: enum wire_event (oracle.h) */

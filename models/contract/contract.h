@@ -74,8 +74,12 @@ struct queue_config {
     /* PASSIVE: with fewer replicas in sync, the primary rejects publishes, and confirms none that it has; 0: any */
     uint16_t min_in_sync;
     uint8_t unavailable;     /* NONE, PASSIVE: enum unavailable */
-    uint8_t hasty;           /* CONFIRM_AFTER_MAJORITY: a replica stands even if a majority has a leader (elect.c) */
-    uint16_t delivery_limit; /* a message is removed when its delivery fails more often (failures.c); 0: never */
+    uint8_t hasty;           /* CONFIRM_AFTER_MAJORITY: a replica stands even if a majority has a leader */
+    uint16_t delivery_limit; /* a message is removed when its delivery fails more often; 0: never */
+    uint8_t forwards;        /* clients can use it through every node; otherwise they are redirected to its leader */
+    uint8_t undeclared;      /* it does not exist yet, or not any more. Its records in the log are ignored */
+    uint8_t delivers_committed; /* PASSIVE: consumers get only messages that all replicas in sync have */
+    uint8_t unclean;            /* PASSIVE: a replica that is not in sync can be elected if no other one is there */
 };
 
 /* The queues that messages of one exchange and routing key enter: queue_number[first .. first + count), ascending. */
@@ -105,7 +109,7 @@ struct broker_config {
     uint16_t connections;       /* slots: first those of clients, then 2 * peer + turn for each node */
     uint16_t peer_slots;        /* the first slot of another node; == connections: this node is alone */
     uint8_t partition_handling; /* enum partition_handling */
-    uint8_t forwards; /* clients can publish to a quorum queue on each node that has a replica (forward.c) */
+    uint8_t forwards;           /* at least one queue forwards, or will do so */
     uint32_t operations_max;  /* of a replicated queue, kept in memory for replicas that lack only the newest ones */
     uint32_t unconfirmed_max; /* unconfirmed publishes of a connection; beyond them it is closed */
     uint32_t routes;          /* a message with route queues + i uses route[i] */
@@ -113,6 +117,7 @@ struct broker_config {
     const struct route_config *route;
     const uint16_t *queue_number; /* see struct route_config */
     struct core_sizes sizes;
+    uint8_t keeps_clients; /* a node that stops serving a queue that forwards does not disconnect its clients */
 };
 
 /* The timers of a node. */
@@ -160,6 +165,7 @@ struct queue_view {
     uint8_t paused;   /* a primary that reaches no majority */
     uint8_t leaves;   /* a primary that hands over its leadership */
     uint8_t reserved[3];
+    uint64_t pending;  /* records that the log needs besides messages and views, such as uncommitted entries */
 };
 
 #endif

@@ -22,6 +22,7 @@ static uint32_t record_length(const struct record *record)
     case RECORD_FAILURE:
     case RECORD_VIEW:
     case RECORD_RAFT_START:
+    case RECORD_SENDERS:
         return RECORD_MESSAGE_BYTES;
     case RECORD_RAFT_ENTRY:
         return (record->flags & RECORD_TERM) != 0 ? RECORD_SETTLE_BYTES : RECORD_MESSAGE_BYTES;

@@ -27,8 +27,10 @@ static void queue_note_apart(const struct oracle *oracle, uint16_t number, uint3
 {
     struct audit_queue *queue = audit_queue(oracle, number);
     uint32_t leader = queue_state(oracle, number)->primary;
+    const struct oracle_queue *config = &queue_state(oracle, number)->config;
+    bool led = queue->led || (config->forwards && config->replication == REPLICATION_NONE);
     uint32_t apart = 0;
-    for (uint32_t node = 0; node < oracle->config.nodes && queue->led; node++)
+    for (uint32_t node = 0; node < oracle->config.nodes && led; node++)
         apart |= (uint32_t)(node != leader && !nodes_are_connected(audit_of(oracle), node, leader)) << node;
     for (uint32_t left = apart | queue->apart; left != 0; left &= left - 1)
         audit_replica(oracle, number, (uint32_t)__builtin_ctz(left))->apart = moment;

@@ -1,5 +1,5 @@
 /* log-matching for passive queues: two replicas that have an operation with the same number and epoch have the same
- * history up to it (models/broker/history.c).
+ * history up to it (models/replication/passive_history.c).
  *
  * Nodes report each operation that they perform. The judge adds up their digests for each replica. Whenever two
  * replicas have the same last operation, their digests must be equal, so one comparison covers all operations that both

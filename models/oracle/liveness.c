@@ -123,6 +123,20 @@ static bool link_waits(const struct link_view *link, uint32_t nodes)
     return link->open && (nodes >> link->slot / 2 & 1) != 0 && (link->unanswered.runs.count > 0 || link->held_back);
 }
 
+/* A publish for several queues needs the answer of each. Returns whether one of them may withhold it. */
+static bool producer_is_held_up(const struct oracle *oracle, const struct client_view *producer, uint32_t nodes,
+                                bool time_outs)
+{
+    for (uint32_t i = 0; i <= producer->config.further_count && producer->config.further_count > 0; i++) {
+        uint16_t queue = client_view(oracle, view_of_queue(oracle, producer, i))->config.queue;
+        const struct queue_state *state = queue_state(oracle, queue);
+        if (!queue_works(oracle, state, nodes) || !queue_confirms(state, nodes) ||
+            !(state->config.promised >> PROPERTY_SERVES & 1) || (time_outs && !queue_is_whole(oracle, queue, nodes)))
+            return true;
+    }
+    return false;
+}
+
 /* ---- at rest ---- */
 
 static void live_at_rest(struct judgement *judgement, struct live *live, const struct message *message)
@@ -163,7 +177,7 @@ static void link_at_rest(struct judgement *judgement, uint32_t client, const str
     judge_exercise(judgement, PROPERTY_SERVES);
     if (whole)
         judge_exercise(judgement, PROPERTY_ANSWERED);
-    if (link_waits(link, nodes))
+    if (link_waits(link, nodes) && !producer_is_held_up(oracle, client_view(oracle, client), nodes, time_outs))
         judge_breach(judgement, whole ? PROPERTY_ANSWERED : PROPERTY_SERVES, &message);
 }
 
@@ -244,7 +258,8 @@ void liveness_backlog(struct judgement *judgement)
 bool liveness_parked(const struct oracle *oracle, uint16_t queue, const struct link_view *link, uint32_t nodes)
 {
     const struct queue_state *state = queue_state(oracle, queue);
-    return state->config.forwards && link->open && ((nodes | state->leading) >> link->slot / 2 & 1) == 0 &&
+    uint32_t evicting = state->config.keeps ? 0 : state->leading;
+    return state->config.forwards && link->open && ((nodes | evicting) >> link->slot / 2 & 1) == 0 &&
            !node_view(oracle, link->slot / 2u)->down;
 }
 
@@ -254,7 +269,7 @@ enum wait {
     WAIT_CONSUMER_IDLE = 2,
     WAIT_CONSUMER_AWAY = 4, /* a consumer is connected to a node that the leader does not reach */
     WAIT_DELIVERIES = 8,
-    WAIT_PRODUCER_PARKED = 16, /* see liveness_parked() */
+    WAIT_PRODUCER_PARKED = 16, /* see liveness_parked() and producer_is_held_up() */
 };
 
 static bool answers_wait(const struct oracle *oracle, uint32_t view, uint32_t nodes)
@@ -308,7 +323,7 @@ static bool producer_waits(const struct oracle *oracle, const struct client_view
 }
 
 /* Deliveries wait only if a consumer is idle, so producers are asked about them in a second pass. */
-static void client_review(const struct oracle *oracle, uint32_t view, uint32_t nodes, bool second)
+static void client_review(const struct oracle *oracle, uint32_t view, uint32_t nodes, bool second, bool held_up)
 {
     const struct client_view *client = client_view(oracle, view);
     if (client->config.queue >= oracle->config.queues)
@@ -317,10 +332,10 @@ static void client_review(const struct oracle *oracle, uint32_t view, uint32_t n
     bool produces = client->config.kind == ORACLE_PRODUCER;
     bool idle =
         (state->waits & (WAIT_CONSUMER_IDLE | WAIT_CONSUMER_AWAY)) != 0 && (state->progress & PROGRESS_DELIVERIES) == 0;
-    if (!second && produces && (state->waits & WAIT_ANSWERS) == 0 && answers_wait(oracle, view, nodes))
+    if (!second && produces && !held_up && (state->waits & WAIT_ANSWERS) == 0 && answers_wait(oracle, view, nodes))
         state->waits |= WAIT_ANSWERS;
-    if (!second && produces && view < oracle->clients &&
-        liveness_parked(oracle, client->config.queue, link_view(oracle, client, 0), nodes))
+    const struct link_view *link = link_view(oracle, client_view(oracle, view_client(oracle, view)), 0);
+    if (!second && produces && (held_up || liveness_parked(oracle, client->config.queue, link, nodes)))
         state->waits |= WAIT_PRODUCER_PARKED;
     if (!second && !produces && (state->waits & WAIT_CONSUMER_IDLE) == 0 && consumer_is_idle(oracle, client, nodes))
         state->waits |= WAIT_CONSUMER_IDLE;
@@ -334,8 +349,12 @@ static void client_review(const struct oracle *oracle, uint32_t view, uint32_t n
 static void clients_review(const struct oracle *oracle, uint32_t nodes)
 {
     for (int second = 0; second < 2; second++)
-        for (uint32_t view = 0; view < oracle->views; view++)
-            client_review(oracle, view, nodes, second == 1);
+        for (uint32_t number = 0; number < oracle->clients; number++) {
+            const struct client_view *client = client_view(oracle, number);
+            bool held_up = producer_is_held_up(oracle, client, nodes, false);
+            for (uint32_t i = 0; i <= client->config.further_count; i++)
+                client_review(oracle, view_of_queue(oracle, client, i), nodes, second == 1, held_up);
+        }
 }
 
 /* An open obligation is overdue after `enough` points; this review adds `points` of them. */

@@ -78,7 +78,8 @@ struct oracle_queue {
     uint8_t drops;          /* messages are confirmed and discarded while no node serves the queue */
     uint8_t delivery_limit; /* a message is removed when its delivery fails more often; 0: never */
     /* for the audit */
-    uint8_t dispatch : 6; /* enum dispatch_policy */
+    uint8_t dispatch : 5; /* enum dispatch_policy */
+    uint8_t keeps : 1;    /* with `forwards`: a leader that is cut off keeps its clients */
     uint8_t forwards : 1; /* a follower keeps its clients, even while it reaches no leader */
     uint8_t rejects : 1;  /* publishes are rejected while no node serves the queue */
 };
@@ -166,6 +167,8 @@ struct promise_question {
     uint8_t logs;         /* the nodes report their Raft logs */
     uint8_t dedupe_short; /* ... with a window that may be too short */
     uint8_t audits;       /* see struct oracle_config */
+    uint8_t forwards;     /* clients use the queue through any node */
+    uint8_t unclean;      /* a replica that is not in sync can be elected */
     /* faults */
     uint8_t power_loss; /* of a node's machine */
     uint8_t crash;      /* of a node's process */

@@ -77,6 +77,8 @@ void oracle_init(struct oracle *oracle, const struct oracle_config *config, cons
         struct queue_state *state = queue_state(oracle, queue);
         state->config = queues[queue];
         state->in_sync = state->proposed = queues[queue].replicas;
+        if (queues[queue].forwards && queues[queue].replication == REPLICATION_NONE)
+            state->primary = (uint16_t)__builtin_ctz(queues[queue].replicas);
     }
     for (uint32_t view = 0; view < oracle->views; view++)
         client_view(oracle, view)->config = clients[view];

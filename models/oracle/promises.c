@@ -84,7 +84,8 @@ static bool keeps_messages(const struct promise_question *question)
         return false;
     bool shipped = question->confirm_after != CONFIRM_AFTER_PRIMARY;
     bool elected = question->partition_handling == PARTITION_PAUSE_MINORITY;
-    return question->replication != REPLICATION_PASSIVE || !(crashes || question->suspicion) || (shipped && elected);
+    return question->replication != REPLICATION_PASSIVE || !(crashes || question->suspicion) ||
+           (shipped && elected && !question->unclean);
 }
 
 /* Whether messages stay in order. Two deliveries can overtake each other if they go to two consumers, to the old and
@@ -94,7 +95,7 @@ static bool keeps_order(const struct promise_question *question)
 {
     if (question->auto_ack && (question->crash || question->power_loss))
         return false;
-    bool fails_over = question->replication == REPLICATION_PASSIVE &&
+    bool fails_over = (question->replication == REPLICATION_PASSIVE || question->forwards) &&
                       (question->crash || question->power_loss || question->suspicion);
     return question->consumers == 1 && !question->disconnect && !question->consumer_crash && !fails_over &&
            question->replication != REPLICATION_ACTIVE;
@@ -156,7 +157,7 @@ static uint32_t promises_of_replicas(const struct promise_question *question)
         return 0;
     if (elected)
         promised |= 1u << PROPERTY_SINGLE_LEADER | 1u << PROPERTY_LEADER_RETURNS | 1u << PROPERTY_LOG_MATCHING;
-    if (elected && remembers && !drops_messages(question))
+    if (elected && remembers && !question->unclean && !drops_messages(question))
         promised |= 1u << PROPERTY_REPLICAS_AGREE;
     if (question->logs)
         promised |= 1u << PROPERTY_LOG_MATCHING | 1u << PROPERTY_LEADER_COMPLETENESS | 1u << PROPERTY_STATE_MACHINE;

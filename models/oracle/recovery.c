@@ -52,7 +52,7 @@ void recovery_done(struct judgement *judgement)
 
 /* ---- bounded disk ---- */
 
-/* The limits of models/broker/log.c. Dead records behind the oldest live one may take four times the space of the live
+/* The limits of models/store/log.c. Dead records behind the oldest live one may take four times the space of the live
  * ones. Dead records before it, and old views of replicated queues, may take one slack each. */
 #define LOG_BYTES_PER_LIVE (5 * RECORD_MESSAGE_BYTES)
 #define LOG_SLACKS 3
@@ -65,6 +65,8 @@ void bounded_disk_log(struct judgement *judgement)
     const struct node_view *node = node_view(judgement->oracle, judgement->seen->actor);
     uint64_t views = (uint64_t)config->queues * LOG_VIEWS_PER_QUEUE * RECORD_MESSAGE_BYTES;
     uint64_t most = node->written * LOG_BYTES_PER_LIVE + LOG_SLACKS * (uint64_t)config->log_slack_bytes + views;
+    /* An uncommitted entry counts like a view, and can keep the message that it removes. */
+    most += judgement->seen->position * (LOG_VIEWS_PER_QUEUE * RECORD_MESSAGE_BYTES + LOG_BYTES_PER_LIVE);
     if (judgement->seen->tag != 0)
         most += LOG_AT_WORK_BYTES;
     struct message none = no_message();

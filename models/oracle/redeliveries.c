@@ -69,14 +69,16 @@ static struct claim claim_new(const struct oracle *oracle, const struct observat
 {
     const struct queue_state *state = queue_state(oracle, seen->queue);
     const struct audit_end *end = audit_end(oracle, seen->actor, seen->connection);
-    bool kept = end->blocked != 0 && state->config.confirm_after == CONFIRM_AFTER_MAJORITY;
+    bool quorum = state->config.confirm_after == CONFIRM_AFTER_MAJORITY;
+    bool kept = end->blocked != 0 && (quorum || state->config.forwards);
     return (struct claim){
         .moment = kept ? end->blocked : audit_of(oracle)->moment,
         .tag = (uint32_t)seen->tag,
         .node = seen->actor,
         .slot = seen->connection,
         .failures = (uint8_t)seen->message.failures,
-        .fragile = kept || state->primary == seen->actor || !live_held_by(live, seen->actor),
+        .fragile = kept || (state->config.forwards && !quorum) ||
+                   state->primary == seen->actor || !live_held_by(live, seen->actor),
         .shared = node_is_apart(oracle, seen->queue, seen->actor),
     };
 }

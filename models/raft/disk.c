@@ -17,12 +17,15 @@ static struct raft_record raft_vote_record(const struct raft *raft)
 bool raft_next_record(struct raft *raft, struct arena *block, struct raft_record *ret_record)
 {
     struct raft_log *log = &raft->log;
+    if (raft->lost && raft->speculative)
+        raft_regain(raft, block);
     if (raft->vote == RAFT_CHANGED) {
         raft->vote = RAFT_RECORDED;
         *ret_record = raft_vote_record(raft);
     } else if (!log->start_recorded) {
         log->start_recorded = 1;
         *ret_record = raft_start_record(&log->stored);
+        ret_record->entry.command[3] = raft->voided;
     } else if (log->recorded < raft_log_last(log)) {
         log->recorded++;
         *ret_record = (struct raft_record){
@@ -40,7 +43,20 @@ void raft_record_all(struct raft *raft)
     raft->log.recorded = raft->log.stored.index;
 }
 
+struct raft_record raft_record_head(struct raft *raft)
+{
+    raft->log.start_recorded = 0;
+    return raft_vote_record(raft);
+}
+
 /* ---- fsyncs ---- */
+
+void raft_assume_written(struct raft *raft, struct arena *block)
+{
+    raft->log.written = raft->log.recorded;
+    if (raft->role == RAFT_LEADER)
+        raft_advance_commit(raft, block);
+}
 
 bool raft_wants_sync(const struct raft *raft)
 {
@@ -65,7 +81,7 @@ void raft_synced(struct raft *raft, struct arena *block)
         raft->vote = RAFT_SAFE;
     if (raft->role == RAFT_LEADER)
         raft_advance_commit(raft, block);
-    else
+    else if (raft->role != RAFT_FOLLOWER)
         raft_count_votes(raft, block); /* its own vote counts now */
 }
 
@@ -74,6 +90,8 @@ void raft_synced(struct raft *raft, struct arena *block)
 static void raft_recover_entry(struct raft *raft, struct arena *block, const struct raft_record *record)
 {
     struct raft_log *log = &raft->log;
+    if (raft->speculative && (record->index != raft_log_last(log) + 1 || raft->voided))
+        return; /* it is a repetition, or will be repeated */
     CHECK(record->index > log->stored.index && record->index <= raft_log_last(log) + 1);
     mark_if(&raft->marks, MARK_RAFT_REPLACEMENT_RECOVERED, record->index <= raft_log_last(log));
     if (record->index <= raft_log_last(log))
@@ -96,7 +114,11 @@ void raft_recover(struct raft *raft, struct arena *block, const struct raft_reco
         break;
     case RAFT_RECORD_START:
         start = raft_recorded_start(record);
-        raft_log_begin(&raft->log, block, &start);
+        raft->voided = record->entry.command[3] != 0;
+        if (raft->voided)
+            raft_clear_log(raft, block);
+        else
+            raft_log_begin(&raft->log, block, &start);
         break;
     default:
         check_failed(__FILE__, __LINE__, "a kind of record");

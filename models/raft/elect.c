@@ -40,7 +40,7 @@ bool raft_may_stand(const struct raft *raft)
     uint16_t voters = log->members.voters;
     if (log->members_at > raft->committed)
         voters |= log->former_voters;
-    return (voters & raft_bit(raft->node)) != 0 && !raft->lost && raft_log_has_room(log);
+    return (voters & raft_bit(raft->node)) != 0 && !raft->lost && !raft->voided && raft_log_has_room(log);
 }
 
 /* ---- roles and terms ---- */
@@ -53,7 +53,8 @@ static void raft_step_down(struct raft *raft)
     for (uint16_t node = 0; node < raft->nodes; node++) {
         struct raft_peer *peer = &raft->peers[node];
         uint8_t due = peer->stream == RAFT_STREAM_NONE ? 0 : RAFT_DUE_TERM;
-        *peer = (struct raft_peer){.connected = peer->connected, .due = due};
+        *peer = (struct raft_peer){
+            .connected = peer->connected, .suspected = peer->suspected, .roll = peer->roll, .due = due};
     }
 }
 
@@ -122,11 +123,21 @@ static void raft_lead(struct raft *raft, struct arena *block)
     CHECK(raft_log_push(&raft->log, block, &entry) != 0);
 }
 
+void raft_found(struct raft *raft, uint16_t founder)
+{
+    raft_enter_term(raft, 1);
+    raft->voted = (uint16_t)(1 + founder);
+    if (founder != raft->node)
+        return;
+    raft->role = RAFT_LEADER;
+    raft->leader = raft->voted;
+}
+
 void raft_count_votes(struct raft *raft, struct arena *block)
 {
     if (!raft_is_majority(raft, raft->granted))
         return;
-    if (raft->role == RAFT_PRE_CANDIDATE)
+    if (raft->role == RAFT_PRE_CANDIDATE && raft_may_stand(raft))
         raft_stand(raft, block, false);
     else if (raft->role == RAFT_CANDIDATE && raft->vote == RAFT_SAFE)
         raft_lead(raft, block);
@@ -139,7 +150,7 @@ void raft_timeout(struct raft *raft, struct arena *block)
             raft->transfer = raft->handed = 0;
         else if (!raft_is_majority(raft, raft_reached(raft)))
             raft_take_role(raft, RAFT_FOLLOWER);
-    } else if (raft->leader == 0 && raft_may_stand(raft)) {
+    } else if (!raft_trusts_leader(raft) && raft_may_stand(raft)) {
         if (raft->pre_vote) {
             raft_become_candidate(raft, RAFT_PRE_CANDIDATE);
             raft_count_votes(raft, block);
@@ -160,7 +171,8 @@ static bool raft_is_as_new(const struct raft *raft, const struct arena *block, u
 
 void raft_receive_request(struct raft *raft, struct arena *block, uint16_t peer, const struct raft_message *message)
 {
-    if (raft->lost || !raft_is_as_new(raft, block, message->index, message->entry_term))
+    if (raft_is_silenced(raft) || !raft_reaches_floor(raft, message->index, message->entry_term) ||
+        !raft_is_as_new(raft, block, message->index, message->entry_term))
         return;
     if (message->kind == RAFT_PRE_VOTE) {
         raft->peers[peer].due |= RAFT_DUE_PRE_VOTED;

@@ -36,7 +36,7 @@ static void raft_miss(struct raft *raft, uint64_t possible)
     raft->possible = possible;
 }
 
-/* Adds the entry at `index`, unless it is there. False: there is no room. */
+/* Adds the entry at `index`, unless it is there. False: there is no room, or the host must undo entries first. */
 static bool raft_accept(struct raft *raft, struct arena *block, uint64_t index, const struct raft_entry *entry)
 {
     if (raft_log_has(&raft->log, block, index, entry->term))
@@ -44,14 +44,29 @@ static bool raft_accept(struct raft *raft, struct arena *block, uint64_t index, 
     if (index <= raft_log_last(&raft->log)) {
         CHECK(index > raft->committed);
         mark_hit(&raft->marks, MARK_RAFT_ENTRY_REPLACED);
+        if (raft->speculative)
+            return false;
         raft_log_truncate(&raft->log, block, index);
     }
     return raft_log_push(&raft->log, block, entry) != 0;
 }
 
+static bool raft_has_diverged(const struct raft *raft, const struct arena *block, const struct raft_message *message)
+{
+    if (raft->phase == RAFT_PHASE_FLOWS && message->index == raft->matched && message->index > raft->committed)
+        return false;
+    return raft_contradicts(raft, block, message->index, message->entry_term) ||
+           (message->kind == RAFT_ENTRY && raft_contradicts(raft, block, message->index + 1, message->entry.term));
+}
+
 static void raft_match(struct raft *raft, struct arena *block, const struct raft_message *message)
 {
     uint64_t match = message->index;
+    if (raft->speculative && (raft->voided || raft_has_diverged(raft, block, message))) {
+        raft_void(raft);
+        raft_miss(raft, 0);
+        return;
+    }
     if (!raft_log_has(&raft->log, block, match, message->entry_term)) {
         bool found = raft_log_match(&raft->log, block, match, message->entry_term, &match);
         CHECK(found); /* the start was committed, so the leader has it */
@@ -61,6 +76,8 @@ static void raft_match(struct raft *raft, struct arena *block, const struct raft
     if (message->kind == RAFT_ENTRY) {
         if (!raft_accept(raft, block, match + 1, &message->entry)) {
             raft_miss(raft, match);
+            if (raft->speculative && match < raft_log_last(&raft->log))
+                raft->phase = RAFT_PHASE_UNDOES;
             return;
         }
         match++;
@@ -81,7 +98,7 @@ void raft_receive_entry(struct raft *raft, struct arena *block, uint16_t peer, c
     if ((message->flags & RAFT_QUESTION) != 0 || raft->phase == RAFT_PHASE_MATCHES || raft->phase == RAFT_PHASE_FLOWS)
         raft_match(raft, block, message);
     uint64_t committed = message->commit < raft->matched ? message->commit : raft->matched;
-    if (raft->committed < committed)
+    if (raft->committed < committed && !raft->voided)
         raft->committed = committed;
 }
 
@@ -108,9 +125,9 @@ static bool raft_answer_is_due(const struct raft *raft)
 
 bool raft_next_answer(struct raft *raft, const struct arena *block, struct raft_message *message)
 {
-    if (!raft_answer_is_due(raft))
+    if (!raft_answer_is_due(raft) || (raft->speculative && raft_is_silenced(raft)))
         return false;
-    message->flags = raft->lost ? RAFT_LOST : 0;
+    message->flags = raft->voided ? RAFT_VOID : raft_is_silenced(raft) ? RAFT_LOST : 0;
     if (raft->phase == RAFT_PHASE_MISSES) {
         raft->phase = RAFT_PHASE_IGNORES;
         message->kind = RAFT_MISMATCH;

@@ -58,10 +58,12 @@ static struct raft_members raft_entry_members(const struct raft_entry *entry)
 }
 
 /* Moves a start behind the next entry. */
-static void raft_start_advance(struct raft_start *start, const struct raft_entry *entry)
+static void raft_start_advance(const struct raft_log *log, struct raft_start *start, const struct raft_entry *entry)
 {
     start->index++;
     start->term = entry->term;
+    if (log->plain)
+        return;
     start->digest = raft_digest(start->digest, entry);
     if (entry->kind == RAFT_ENTRY_MEMBERS)
         start->members = raft_entry_members(entry);
@@ -71,8 +73,10 @@ struct raft_start raft_log_start_at(const struct raft_log *log, const struct are
 {
     struct raft_start start = index < log->stored.index ? log->start : log->stored;
     CHECK(index >= start.index && index <= raft_log_last(log));
+    if (log->plain && start.index < index)
+        start.index = index - 1;
     while (start.index < index)
-        raft_start_advance(&start, raft_log_entry(log, block, start.index + 1));
+        raft_start_advance(log, &start, raft_log_entry(log, block, start.index + 1));
     return start;
 }
 
@@ -81,6 +85,8 @@ struct raft_start raft_log_start_at(const struct raft_log *log, const struct are
 /* Updates the digest and the members by the entry at `index`, the last one so far. */
 static void raft_log_read(struct raft_log *log, uint64_t index, const struct raft_entry *entry)
 {
+    if (log->plain)
+        return;
     log->digest = raft_digest(log->digest, entry);
     if (entry->kind == RAFT_ENTRY_MEMBERS) {
         log->former_voters = log->members.voters;
@@ -96,7 +102,7 @@ static void raft_log_reread(struct raft_log *log, const struct arena *block)
     log->members = log->stored.members;
     log->members_at = log->stored.index;
     log->former_voters = 0;
-    for (uint64_t index = log->stored.index + 1; index <= raft_log_last(log); index++)
+    for (uint64_t index = log->stored.index + 1; index <= raft_log_last(log) && !log->plain; index++)
         raft_log_read(log, index, raft_log_entry(log, block, index));
 }
 
@@ -118,7 +124,7 @@ uint64_t raft_log_push(struct raft_log *log, struct arena *block, const struct r
         return 0;
     raft_log_grow(log, block);
     if (log->entries.count == log->entries.capacity) {
-        raft_start_advance(&log->start, raft_log_entry(log, block, log->start.index + 1));
+        raft_start_advance(log, &log->start, raft_log_entry(log, block, log->start.index + 1));
         ring_pop(block, &log->entries);
     }
     struct raft_entry *item = ring_push(block, &log->entries);

@@ -29,6 +29,9 @@ uint32_t raft_init(struct arena *block, const struct raft_config *config)
     raft->nodes = config->nodes;
     raft->window = config->window;
     raft->pre_vote = config->pre_vote;
+    raft->speculative = config->speculative;
+    raft->log.plain = config->speculative != 0;
+    raft->commit_lag = config->commit_lag;
     raft->log.start.members.voters = config->members;
     raft->log.stored = raft->log.start;
     raft->log.members = raft->log.start.members;
@@ -50,6 +53,8 @@ void raft_connected(struct raft *raft, uint16_t peer)
 {
     CHECK(peer < raft->nodes && peer != raft->node && !raft->peers[peer].connected);
     raft->peers[peer].connected = 1;
+    if (raft->lost && raft->speculative)
+        raft_call_roll(raft);
     if (raft_is_blank(raft))
         raft->peers[peer].due |= RAFT_DUE_TERM;
     if (raft->role == RAFT_LEADER)
@@ -66,6 +71,14 @@ void raft_disconnected(struct raft *raft, uint16_t peer)
         raft_leave_leader(raft);
     if (raft->transfer == 1 + peer)
         raft->transfer = raft->handed = 0;
+}
+
+void raft_suspect(struct raft *raft, uint16_t peer, bool suspected)
+{
+    CHECK(peer < raft->nodes && raft->peers[peer].connected);
+    raft->peers[peer].suspected = suspected;
+    if (raft->role == RAFT_PRE_CANDIDATE && raft_trusts_leader(raft))
+        raft_take_role(raft, RAFT_FOLLOWER);
 }
 
 static bool raft_is_request(const struct raft_message *message)
@@ -94,7 +107,7 @@ static bool raft_heed(struct raft *raft, uint16_t peer, const struct raft_messag
     if (raft->leader == 1 + peer && (!of_leader || message->term > raft->term))
         raft_leave_leader(raft);
     bool transfer = (message->flags & RAFT_TRANSFER) != 0 && message->term > raft->term;
-    if (request && raft->leader != 0 && !transfer) {
+    if (request && raft_trusts_leader(raft) && !transfer) {
         if (raft->role == RAFT_LEADER && message->term <= raft->term)
             raft_correct(raft, peer);
         return false;
@@ -109,6 +122,10 @@ static bool raft_heed(struct raft *raft, uint16_t peer, const struct raft_messag
 void raft_receive(struct raft *raft, struct arena *block, uint16_t peer, const struct raft_message *message)
 {
     CHECK(peer < raft->nodes && raft->peers[peer].connected);
+    if (message->kind == RAFT_TERM && (message->flags & (RAFT_QUESTION | RAFT_PRESENT)) != 0) {
+        raft_receive_roll(raft, peer, message);
+        return;
+    }
     if (!raft_heed(raft, peer, message))
         return;
     switch (message->kind) {
@@ -166,6 +183,7 @@ bool raft_hand_over(struct raft *raft)
     uint16_t most = raft->nodes;
     for (uint16_t peer = 0; peer < raft->nodes; peer++)
         if ((raft->log.members.voters & raft_bit(peer)) != 0 && raft->peers[peer].connected &&
+            !raft->peers[peer].suspected &&
             (most == raft->nodes || raft->peers[peer].matched > raft->peers[most].matched))
             most = peer;
     return most < raft->nodes && raft_transfer(raft, most);
@@ -178,8 +196,10 @@ bool raft_next_message(struct raft *raft, struct arena *block, uint16_t peer, st
     if (!raft->peers[peer].connected || raft->vote != RAFT_SAFE)
         return false;
     struct raft_message message = {.term = raft->term};
-    bool due = false;
-    if (raft->role == RAFT_LEADER)
+    bool due = true;
+    if (raft->peers[peer].roll != 0)
+        raft_fill_roll(raft, block, peer, &message);
+    else if (raft->role == RAFT_LEADER)
         due = raft_next_leader_message(raft, block, peer, &message);
     else
         due = raft_next_election_message(raft, block, peer, &message) ||
@@ -195,7 +215,8 @@ bool raft_next_applied(struct raft *raft, struct arena *block, uint64_t *ret_ind
         return false;
     *ret_index = ++raft->applied;
     *ret_entry = *raft_log_entry(&raft->log, block, raft->applied);
-    raft->applied_digest = raft_digest(raft->applied_digest, ret_entry);
+    if (!raft->log.plain)
+        raft->applied_digest = raft_digest(raft->applied_digest, ret_entry);
     return true;
 }
 
@@ -205,7 +226,7 @@ bool raft_wants_timer(struct raft *raft, bool *ret_anew)
     raft->timer_anew = 0;
     if (raft->role == RAFT_LEADER)
         return raft->transfer != 0 || !raft_is_majority(raft, raft_reached(raft));
-    return raft->leader == 0 && raft_may_stand(raft);
+    return !raft_trusts_leader(raft) && raft_may_stand(raft);
 }
 
 struct raft_view raft_view(const struct raft *raft, const struct arena *block)
@@ -227,7 +248,33 @@ struct raft_view raft_view(const struct raft *raft, const struct arena *block)
         .leader = raft->leader,
         .role = raft->role,
         .lost = raft->lost,
+        .voided = raft->voided,
     };
+}
+
+uint64_t raft_last(const struct raft *raft)
+{
+    return raft_log_last(&raft->log);
+}
+
+uint64_t raft_applied(const struct raft *raft)
+{
+    return raft->applied;
+}
+
+const struct raft_entry *raft_entry_at(const struct raft *raft, const struct arena *block, uint64_t index)
+{
+    return index > raft->log.start.index && index <= raft_last(raft) ? raft_log_entry(&raft->log, block, index) : NULL;
+}
+
+uint64_t raft_applied_term(const struct raft *raft, const struct arena *block)
+{
+    return raft_log_term(&raft->log, block, raft->applied);
+}
+
+bool raft_reaches_majority(const struct raft *raft)
+{
+    return raft_is_majority(raft, raft_reached(raft));
 }
 
 uint64_t raft_take_marks(struct raft *raft)
@@ -243,11 +290,17 @@ void raft_canonical(const struct raft *raft, const struct arena *block, struct r
     uint8_t doublings = ret_raft->log.doublings;
     memcpy(ret_raft, raft, sizeof *raft + raft->nodes * sizeof raft->peers[0]);
     ret_raft->log.entries = entries;
-    ret_raft->log.doublings = doublings;
+    ret_raft->log.doublings = doublings & 0x7fu;
     ret_raft->marks = 0;
     for (uint32_t i = 0; i < raft->log.entries.count; i++) {
         raft_log_grow(&ret_raft->log, ret_block);
         struct raft_entry *copy = ring_push(ret_block, &ret_raft->log.entries);
         *copy = *(const struct raft_entry *)ring_item(block, &raft->log.entries, i);
     }
+}
+
+void raft_move(struct mover *mover, struct raft *raft)
+{
+    raft->marks = 0;
+    mover_ring(mover, &raft->log.entries);
 }

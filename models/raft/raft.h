@@ -29,7 +29,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "models/base/arena.h"
+#include "models/base/mover.h"
 
 /* ---- entries ---- */
 
@@ -67,6 +67,8 @@ enum raft_message_flag {
     RAFT_LOST = 2,     /* TERM, APPENDED, MISMATCH: the sender's disk was lost, see raft_recovered() */
     RAFT_QUESTION = 4, /* APPEND, ENTRY: the leader sends nothing more before the answer */
     RAFT_RENEWED = 8,  /* APPEND, ENTRY: the receiver, whose disk was lost, is a new member now */
+    RAFT_PRESENT = 8,  /* TERM: the answer to a TERM with QUESTION. (index, entry_term): the last entry of the sender */
+    RAFT_VOID = 1,     /* MISMATCH: the sender needs a copy in any case */
 };
 
 struct raft_message {
@@ -120,6 +122,9 @@ struct raft_config {
      * leaders and for changes of the members, so that a log full of uncommitted commands cannot prevent an election. */
     uint32_t entries_max;
     uint32_t window; /* unacknowledged entries that may be on their way to a node */
+    /* 1: see "speculative hosts" below. The members never change, and there are no digests */
+    uint8_t speculative;
+    uint8_t commit_lag; /* a follower may miss so many commits before the leader sends a message only to tell them */
 };
 
 struct raft; /* raft_block.h */
@@ -136,16 +141,22 @@ struct raft *raft_at(const struct arena *block, uint32_t at);
  * report that no election has begun yet (renew.c). */
 void raft_recover(struct raft *raft, struct arena *block, const struct raft_record *record);
 void raft_recovered(struct raft *raft, bool lost);
+/* Before raft_recovered() on all nodes of a new group: `founder` leads term 1 without an election. */
+void raft_found(struct raft *raft, uint16_t founder);
 
 /* ---- events ---- */
 
 void raft_connected(struct raft *raft, uint16_t peer);
 void raft_disconnected(struct raft *raft, uint16_t peer); /* broken, or given up by a detector */
+/* A follower that suspects its leader still follows it, but also votes, and stands when its timer fires. */
+void raft_suspect(struct raft *raft, uint16_t peer, bool suspected);
 void raft_receive(struct raft *raft, struct arena *block, uint16_t peer, const struct raft_message *message);
 void raft_timeout(struct raft *raft, struct arena *block); /* the election timer fired */
 /* An fsync begins, which covers all records so far; it has ended. There is one at a time. */
 void raft_syncing(struct raft *raft);
 void raft_synced(struct raft *raft, struct arena *block);
+/* For hosts that do not wait for the fsync of entries: all recorded ones count as written. */
+void raft_assume_written(struct raft *raft, struct arena *block);
 
 /* Leader only. Returns the index of the new entry. 0: not the leader, its leadership is being transferred, or the
  * log has no room (raft_wants_room). */
@@ -197,7 +208,36 @@ bool raft_copied(struct raft *raft, struct arena *block, uint16_t peer, uint64_t
  * record. False: the state here is as new, and the copy must be dropped. */
 bool raft_install(struct raft *raft, struct arena *block, const struct raft_record *start);
 
+/* ---- speculative hosts (speculate.c) ----
+ *
+ * They perform each entry at raft_next_record(), which they call before the next event. Their log may lose its oldest
+ * records at any point before the last raft_record_head() that they completed by repeating the unapplied entries. A
+ * START with entry.command[3] = 1 says that the log is void. Nodes that are no members learn who leads. */
+
+/* Returns the record of the vote, and lets raft_next_record() return that of the start again. */
+struct raft_record raft_record_head(struct raft *raft);
+/* While raft_must_undo(), the host calls raft_next_undone(), which removes the last entry; false: that was all. The
+ * host records each removal, and repeats it in a recovery. */
+bool raft_must_undo(const struct raft *raft);
+bool raft_next_undone(struct raft *raft, struct arena *block, uint64_t *ret_index, struct raft_entry *ret_entry);
+void raft_recover_undone(struct raft *raft, struct arena *block, uint64_t index);
+void raft_recover_committed(struct raft *raft, uint64_t index); /* after raft_recovered(), if the host knows it */
+/* Leader, if raft_needs_copy(): the host passes the result to the follower, and copies while raft_is_offered(). */
+void raft_offer_copy(struct raft *raft, uint16_t peer, uint64_t *ret_index, uint64_t *ret_term);
+bool raft_is_offered(const struct raft *raft, uint16_t peer);
+/* Follower. False: it needs no copy. Otherwise the host undoes entries, and receives while raft_awaits_copy(). */
+bool raft_accept_copy(struct raft *raft, const struct arena *block, uint64_t index, uint64_t term);
+bool raft_awaits_copy(const struct raft *raft);
+void raft_finish_copy(struct raft *raft, struct arena *block, uint64_t index, uint64_t term);
+
 /* ---- questions ---- */
+
+uint64_t raft_last(const struct raft *raft);
+uint64_t raft_applied(const struct raft *raft);
+/* NULL: the entry is not in memory. */
+const struct raft_entry *raft_entry_at(const struct raft *raft, const struct arena *block, uint64_t index);
+uint64_t raft_applied_term(const struct raft *raft, const struct arena *block);
+bool raft_reaches_majority(const struct raft *raft); /* with its open connections */
 
 struct raft_view {
     uint64_t term;
@@ -211,6 +251,7 @@ struct raft_view {
     uint8_t role;    /* enum raft_role */
     uint8_t lost;    /* its disk was lost, and it is not a new member yet */
     uint8_t leaves;  /* leader: it transfers its leadership */
+    uint8_t voided;  /* its state matches no entry until a copy is complete */
 };
 struct raft_view raft_view(const struct raft *raft, const struct arena *block);
 /* The rare situations since the last call (models/base/marks.h). A host need not ask. */
@@ -219,5 +260,8 @@ uint64_t raft_take_marks(struct raft *raft);
 /* Copies a group into zeroed memory of another block, which raft_init() has laid out, so that equivalent states are
  * equal bytes. */
 void raft_canonical(const struct raft *raft, const struct arena *block, struct raft *ret_raft, struct arena *ret_block);
+
+/* The same for a group that a mover has copied with the fixed part of its block. */
+void raft_move(struct mover *mover, struct raft *raft);
 
 #endif

@@ -16,6 +16,8 @@
  *   follow.c       the follower's side
  *   members.c      changes of the members
  *   renew.c        nodes that lost their disk
+ *   roll_call.c    the same if the members never change
+ *   speculate.c    hosts that perform entries before they are committed
  *   copy.c         copies of the state
  *   raft.c         events, commands and questions of the host */
 #ifndef CRASHQ_RAFT_BLOCK_H
@@ -51,7 +53,8 @@ struct raft_log {
     struct raft_members members; /* since then */
     uint16_t former_voters;      /* before that; 0: forgotten */
     uint8_t start_recorded;      /* raft_next_record() returned `stored` */
-    uint8_t doublings;           /* how often the ring can still double its capacity */
+    uint8_t doublings : 7;       /* how often the ring can still double its capacity */
+    uint8_t plain : 1;           /* the members never change, and there are no digests */
 };
 static_assert(sizeof(struct raft_log) == 144, "no padding in stored structs");
 
@@ -110,6 +113,9 @@ enum raft_stream {
     RAFT_STREAM_ASKED, /* nothing is sent before the answer */
     RAFT_STREAM_FLOWS, /* entries follow each other */
     RAFT_STREAM_COPY,  /* the host sends a copy of the state. The follower has applied the entries before `next` */
+    RAFT_STREAM_OFFERED, /* ... a speculative host has begun. The next MISMATCH ends this */
+    RAFT_STREAM_TELL,    /* no member: one message tells it who leads */
+    RAFT_STREAM_TOLD,
 };
 
 /* Leader: a node that lost its disk, see renew.c. */
@@ -128,7 +134,9 @@ struct raft_peer {
     uint8_t due;     /* bits of enum raft_due */
     uint8_t stream;  /* enum raft_stream */
     uint8_t renewal; /* enum raft_renewal */
-    uint8_t reserved[4];
+    uint8_t roll;    /* RAFT_QUESTION, RAFT_PRESENT: a TERM with these flags is due */
+    uint8_t suspected;
+    uint8_t reserved[2];
 };
 static_assert(sizeof(struct raft_peer) == 32, "no padding in stored structs");
 
@@ -149,6 +157,8 @@ enum raft_phase {
     RAFT_PHASE_MATCHES, /* the log has the entry in question. The answer waits until it is on the disk */
     RAFT_PHASE_MISSES,  /* it does not. The answer waits until there is room for the next one */
     RAFT_PHASE_FLOWS,   /* entries follow each other */
+    RAFT_PHASE_UNDOES,  /* the host undoes the entries behind `possible`; MISSES follows */
+    RAFT_PHASE_COPIES,  /* the host receives a copy */
 };
 
 struct raft {
@@ -171,13 +181,17 @@ struct raft {
     uint8_t pre_vote;
     uint8_t lost;       /* the disk was lost, and the node is not a new member yet */
     uint8_t timer_anew; /* the election timer must start again */
-    uint8_t reserved[7];
+    uint8_t speculative, commit_lag;
+    uint8_t voided; /* see speculate.c */
+    uint8_t reserved[2];
+    uint16_t heard; /* lost: nodes that have answered the roll call */
     uint16_t blank; /* lost, in term 0: nodes that have reported term 0 since the boot */
     uint64_t marks; /* since raft_take_marks() */
+    uint64_t floor_index, floor_term; /* lost: the newest entry in the answers to the roll call */
     struct raft_log log;
     struct raft_peer peers[];
 };
-static_assert(sizeof(struct raft) == 240, "no padding in stored structs");
+static_assert(sizeof(struct raft) == 256, "no padding in stored structs");
 
 static inline uint16_t raft_bit(uint16_t node)
 {
@@ -187,6 +201,11 @@ static inline uint16_t raft_bit(uint16_t node)
 static inline bool raft_is_member(const struct raft *raft, uint16_t node)
 {
     return ((raft->log.members.voters | raft->log.members.learners) & raft_bit(node)) != 0;
+}
+
+static inline bool raft_trusts_leader(const struct raft *raft)
+{
+    return raft->leader != 0 && !raft->peers[raft->leader - 1].suspected;
 }
 
 /* ---- elect.c ---- */
@@ -227,6 +246,22 @@ void raft_end_renewals(struct raft *raft);
 void raft_renew(struct raft *raft);
 bool raft_is_blank(const struct raft *raft);
 void raft_receive_term(struct raft *raft, uint16_t node, const struct raft_message *message);
+
+/* ---- roll_call.c ---- */
+
+void raft_call_roll(struct raft *raft);
+bool raft_is_silenced(const struct raft *raft); /* it lost its disk, and no roll call is complete */
+bool raft_reaches_floor(const struct raft *raft, uint64_t index, uint64_t term);
+void raft_receive_roll(struct raft *raft, uint16_t node, const struct raft_message *message);
+void raft_fill_roll(struct raft *raft, const struct arena *block, uint16_t node, struct raft_message *message);
+void raft_regain(struct raft *raft, const struct arena *block);
+
+/* ---- speculate.c ---- */
+
+void raft_void(struct raft *raft);
+void raft_clear_log(struct raft *raft, struct arena *block);
+/* Whether a log with this entry cannot have all entries that are committed here. */
+bool raft_contradicts(const struct raft *raft, const struct arena *block, uint64_t index, uint64_t term);
 
 /* ---- copy.c ---- */
 

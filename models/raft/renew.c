@@ -56,7 +56,7 @@ void raft_renew(struct raft *raft)
 
 bool raft_is_blank(const struct raft *raft)
 {
-    return raft->lost && raft->term == 0;
+    return raft->lost && raft->term == 0 && !raft->speculative;
 }
 
 /* The sender is in the same term. Between two blank nodes, the question of each one answers that of the other. */

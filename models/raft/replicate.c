@@ -19,14 +19,14 @@ void raft_begin_stream(struct raft *raft, uint16_t node)
     struct raft_peer *peer = &raft->peers[node];
     if (!peer->connected || peer->stream != RAFT_STREAM_NONE)
         return;
-    peer->stream = RAFT_STREAM_ASK;
+    peer->stream = raft->speculative && !raft_is_member(raft, node) ? RAFT_STREAM_TELL : RAFT_STREAM_ASK;
     peer->next = raft_log_last(&raft->log) + 1;
 }
 
 void raft_begin_streams(struct raft *raft)
 {
     for (uint16_t node = 0; node < raft->nodes; node++)
-        if (raft_is_member(raft, node))
+        if (raft_is_member(raft, node) || raft->speculative)
             raft_begin_stream(raft, node);
 }
 
@@ -60,7 +60,8 @@ void raft_advance_commit(struct raft *raft, struct arena *block)
     if (committed > raft->committed && raft_log_term(&raft->log, block, committed) == raft->term)
         raft->committed = committed;
     mark_if(&raft->marks, MARK_RAFT_OLD_TERM_WAITS, committed > raft->committed);
-    raft_review_members(raft, block);
+    if (!raft->speculative)
+        raft_review_members(raft, block);
 }
 
 /* ---- answers of followers ---- */
@@ -69,7 +70,8 @@ static void raft_receive_mismatch(struct raft *raft, const struct arena *block, 
                                   const struct raft_message *message)
 {
     uint64_t match;
-    if (raft_log_match(&raft->log, block, message->index, message->entry_term, &match)) {
+    if (!(message->flags & RAFT_VOID) &&
+        raft_log_match(&raft->log, block, message->index, message->entry_term, &match)) {
         peer->stream = RAFT_STREAM_ASK;
         peer->next = match + 1;
     } else {
@@ -92,6 +94,8 @@ void raft_receive_answer(struct raft *raft, struct arena *block, uint16_t node, 
             peer->matched = message->index;
         if (peer->stream == RAFT_STREAM_ASKED)
             peer->stream = RAFT_STREAM_FLOWS;
+        if (raft->speculative && raft->transfer != 0 && !raft->handed && peer->matched == raft_log_last(&raft->log))
+            raft->transfer = (uint16_t)(1 + node); /* the first one that has caught up */
     }
     raft_advance_commit(raft, block);
 }
@@ -122,6 +126,11 @@ bool raft_next_leader_message(struct raft *raft, const struct arena *block, uint
 {
     struct raft_peer *peer = &raft->peers[node];
     uint64_t last = raft_log_last(&raft->log);
+    if (peer->stream == RAFT_STREAM_TELL) {
+        peer->stream = RAFT_STREAM_TOLD;
+        message->kind = RAFT_APPEND;
+        return true;
+    }
     if ((peer->stream != RAFT_STREAM_ASK && peer->stream != RAFT_STREAM_FLOWS) || !raft_is_served(raft, node))
         return false;
     if (peer->next <= raft->log.start.index) { /* forgotten: ask for the last entry that was applied there */
@@ -131,7 +140,7 @@ bool raft_next_leader_message(struct raft *raft, const struct arena *block, uint
     bool asks = peer->stream == RAFT_STREAM_ASK;
     bool entry = peer->next <= last && (asks || peer->next <= peer->matched + raft->window);
     mark_if(&raft->marks, MARK_RAFT_WINDOW_FULL, !entry && peer->next <= last);
-    if (asks || entry || peer->told < raft->committed) {
+    if (asks || entry || peer->told + raft->commit_lag < raft->committed) {
         raft_fill_append(raft, block, peer, entry, message);
         if (asks) {
             message->flags |= RAFT_QUESTION;

@@ -10,6 +10,7 @@
 
 #include "models/base/check.h"
 #include "sim/check/explore.h"
+#include "sim/world/wire.h"
 
 #define LOOK_UP_BATCH 64u
 
@@ -317,7 +318,7 @@ static void expand_quiet(struct expansion *expansion, uint32_t state)
             continue;
         timeouts |= awaits_timeout(part_content(expansion, node));
         quiet_observe(expansion, &quiet,
-                      (struct observation){.kind = OBSERVE_LOG, .actor = (uint16_t)node, .value = log.end - log.start});
+                      wire_log(explorer->shape, node, part_content(expansion, node)->bytes, log.end - log.start));
     }
     quiet_observe(expansion, &quiet, (struct observation){.kind = OBSERVE_QUIET, .value = timeouts});
     if (quiet.kind != SUCCESSOR_DONE) {

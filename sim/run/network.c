@@ -43,7 +43,7 @@ void network_init(struct simulator *sim)
 /* Whether a message identifies the frame. Other frames between nodes use the same bytes for other data. */
 static bool frame_names_message(const struct frame *frame)
 {
-    return (frame->kind < FRAME_JOIN || frame->kind == FRAME_SHIP || frame->kind == FRAME_COPY ||
+    return (frame->kind < FRAME_JOIN || frame->kind == FRAME_SHIP ||
             frame_has_message(frame)) &&
            frame->message.sequence != 0;
 }

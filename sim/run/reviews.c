@@ -164,12 +164,13 @@ static bool window_is_busy(const struct simulator *sim, uint32_t nodes)
 
 static void review_logs(struct simulator *sim)
 {
-    for (uint32_t node = 0; node < sim->shape->node_count; node++)
-        if (world_actor_up(sim->world, node))
-            simulator_judge(sim, &(struct observation){.kind = OBSERVE_LOG,
-                                                       .actor = (uint16_t)node,
-                                                       .tag = 1,
-                                                       .value = world_log_bytes(sim->world, node)});
+    for (uint32_t node = 0; node < sim->shape->node_count; node++) {
+        if (!world_actor_up(sim->world, node))
+            continue;
+        struct observation seen = world_log(sim->world, node);
+        seen.tag = 1;
+        simulator_judge(sim, &seen);
+    }
 }
 
 static void review_backlogs(struct simulator *sim, uint32_t nodes)

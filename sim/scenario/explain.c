@@ -62,6 +62,8 @@ static char *default_text(const struct scenario *scenario, const struct key *key
     if (key->place == IN_ELECTION && !scenario->queues[index].quorum) {
         if (g_str_equal(key->name, "pre-vote") || g_str_equal(key->name, "timeout"))
             return NULL;
+        if (g_str_equal(key->name, "kind"))
+            return g_strdup(key->fallback);
         const struct tree_node *disconnect = map ? tree_get(map, "on-disconnect") : NULL;
         return g_strdup(disconnect ? disconnect->text : "0s");
     }

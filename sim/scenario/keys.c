@@ -140,13 +140,13 @@ const struct key keys[] = {
      .words = "pause-minority|ignore", .fallback = "pause-minority",
      .line = "a node that reaches no majority stops serving (pause-minority) or continues (ignore)",
      .range = "15*-|ignore"},
-    {IN_CLUSTER, "routing", KEY_WORD, FIELD(scenario, forwards), .words = "redirect|forward", .fallback = "forward",
-     .line = "clients of quorum queues use any node, which forwards their messages, or only the leader (redirect)",
-     .range = "4*-|redirect"},
-    {IN_CLUSTER, "notice-kills", KEY_WORD, FIELD(scenario, ignores_kills), .words = "at-once|by-detector",
-     .fallback = "at-once",
-     .line = "when nodes react to a killed peer; by-detector: after its silence or its restart, as in Kafka",
-     .not_drawn = "peers see the same after a power-off"},
+    {IN_CLUSTER, "routing", KEY_WORD, FIELD(scenario, routing), .words = "auto|forward|redirect", .fallback = "auto",
+     .line = "clients use a queue through any node (forward), or only through its leader (redirect). auto: forward "
+             "for quorum queues and for messages that enter queues on several nodes",
+     .range = "3*-|3*forward|redirect"},
+    {IN_CLUSTER, "keep-clients", KEY_BOOL, FIELD(scenario, keeps_clients), .fallback = "false",
+     .line = "a node that forwards keeps its clients when it loses its leadership or its majority, and they wait; "
+             "false: it disconnects them", .range = "-|true"},
     {IN_CLUSTER, "placement", KEY_WORD, .words = "balanced", .fallback = "balanced",
      .line = "the first leaders of the queues are spread over the nodes in their order",
      .not_drawn = "it has only one value"},
@@ -226,6 +226,9 @@ const struct key keys[] = {
     {IN_QUEUE, "min-in-sync", KEY_COUNT, FIELD(scenario_queue, min_in_sync), .min = 1, .with = "passive",
      .fallback = "1", .line = "passive: with fewer replicas in sync (counting the leader), publishes are rejected",
      .range = "3*-|<2..3>"},
+    {IN_QUEUE, "deliver-after", KEY_WORD, FIELD(scenario_queue, delivers_committed), .words = "primary|all",
+     .with = "passive", .fallback = "primary", .range = "5*-|all",
+     .line = "passive: consumers get a message when the leader has it, or all replicas in sync (as in Kafka)"},
     {IN_QUEUE, "unavailable", KEY_WORD, FIELD(scenario_queue, unavailable), .words = "buffer|reject|drop",
      .fallback = "buffer",
      .line = "without a leader, or if the only node is down: publishes wait in the client (buffer), are rejected, or "
@@ -267,6 +270,9 @@ const struct key keys[] = {
      .line = "quorum: the same after the last message from the leader, as in Raft. The first cluster.detector then "
              "acts when a node is silent for the shortest timeout of all queues, whatever its kind is",
      .range = "8*-|uniform(<400..1000>ms..<1200..2500>ms)"},
+    {IN_ELECTION, "kind", KEY_WORD, FIELD(scenario_queue, unclean), .words = "clean|unclean", .fallback = "clean",
+     .line = "passive: unclean elects a replica that is not in sync if no other one is left, and can lose confirmed "
+             "messages", .range = "7*-|unclean"},
     {IN_ELECTION, "pre-vote", KEY_BOOL, FIELD(scenario_queue, pre_vote), .fallback = "true",
      .line = "quorum: a follower stands only if a majority has no leader; false: it raises the term at once, and can "
              "depose a working leader", .range = "2*-|false"},

@@ -70,7 +70,7 @@ static void from_read(struct loading *loading, const struct tree_node *node, str
 bool scenario_nodes_talk(const struct scenario *scenario)
 {
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-        if (scenario->queues[queue].replication == REPLICATION_PASSIVE ||
+        if (scenario->forwards || scenario->queues[queue].replication == REPLICATION_PASSIVE ||
             scenario->queues[queue].unavailable != UNAVAILABLE_BUFFER)
             return scenario->node_count > 1;
     return false;

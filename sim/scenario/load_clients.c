@@ -40,33 +40,34 @@ static void routing_key_read(struct loading *loading, const struct tree_node *ma
                     "'queue' and 'routing-key' both name a queue: remove one of them");
 }
 
-/* A message is in several queues at once only if one node serves them all. */
+/* Unless one node always serves all queues of a message, the nodes must forward it. */
 static void route_check(struct loading *loading, const struct tree_node *exchange,
                         const struct scenario_producer *producer)
 {
-    const struct scenario_queue *queues = loading->scenario->queues;
+    struct scenario *scenario = loading->scenario;
+    struct scenario_queue *queues = scenario->queues;
+    bool spread = false;
     for (uint32_t i = 0; i < producer->further_count; i++) {
         const struct scenario_queue *first = &queues[producer->queue], *other = &queues[producer->further[i]];
-        const struct scenario_queue *replicated = first->replication != REPLICATION_NONE   ? first
-                                                  : other->replication != REPLICATION_NONE ? other
-                                                                                           : NULL;
-        if (!replicated && other->first == first->first)
+        const struct scenario_queue *active = first->replication == REPLICATION_ACTIVE ? first : other;
+        spread |= first->replication != REPLICATION_NONE || other->replication != REPLICATION_NONE ||
+                  other->first != first->first;
+        if (active->replication != REPLICATION_ACTIVE && !(spread && scenario->routing == ROUTING_REDIRECT))
             continue;
-        g_autofree char *one = problem_shown(first->name), *two = problem_shown(other->name),
-                        *copied = problem_shown(replicated ? replicated->name : "");
-        if (replicated)
+        g_autofree char *one = problem_shown(first->name), *two = problem_shown(other->name);
+        if (active->replication == REPLICATION_ACTIVE)
             problem_add(&loading->problems, exchange->at,
-                        "the messages enter '%s' and '%s', but '%s' is replicated: this is not supported yet. Remove "
-                        "its 'replication'",
-                        one, two, copied);
+                        "the messages enter '%s' and '%s', but producers send to each replica of '%s' themselves: "
+                        "use replication: passive or quorum",
+                        one, two, active == first ? one : two);
         else
             problem_add(&loading->problems, exchange->at,
-                        "the messages enter '%s' on %s and '%s' on %s: queues on different nodes are not supported "
-                        "yet. Use cluster: {nodes: 1}",
-                        one, loading->scenario->nodes[first->first].name, two,
-                        loading->scenario->nodes[other->first].name);
+                        "the messages enter '%s' and '%s', which different nodes can lead: remove 'routing: redirect'",
+                        one, two);
         return;
     }
+    for (uint32_t i = 0; spread && i < producer->further_count; i++)
+        scenario->forwards = queues[producer->queue].forwards = queues[producer->further[i]].forwards = true;
 }
 
 static void exchange_read(struct loading *loading, const struct tree_node *map, struct scenario_producer *producer)

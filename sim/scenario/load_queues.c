@@ -85,6 +85,8 @@ static void election_read(struct loading *loading, const struct tree_node *map, 
         if (tree_get(election, of_quorum[i]))
             problem_add(&loading->problems, tree_key(election, of_quorum[i])->at, "'%s' needs replication: quorum",
                         of_quorum[i]);
+    if (!passive && queue->unclean)
+        problem_add(&loading->problems, tree_key(election, "kind")->at, "'kind: unclean' needs replication: passive");
     if (!passive && election && tree_get(election, "timeout"))
         timeout_read(loading, tree_get(election, "timeout"), &queue->timeout);
     if (!wait_read(loading, election, "on-disconnect", passive, &queue->on_disconnect) && passive)
@@ -244,8 +246,6 @@ void load_queues(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *queues = tree_get(root, "queues");
     struct scenario *scenario = loading->scenario;
-    bool forwards = scenario->forwards;
-    scenario->forwards = false; /* without quorum queues */
     if (!queues || queues->kind != TREE_MAP)
         return;
     scenario->queues = g_new0(struct scenario_queue, queues->items->len / 2);
@@ -262,7 +262,11 @@ void load_queues(struct loading *loading, const struct tree_node *root)
         if (fsync)
             fsync_read(loading, fsync, queue);
         replication_read(loading, node, queue);
-        scenario->forwards |= forwards && queue->quorum;
+        if (scenario->routing == ROUTING_FORWARD)
+            queue->forwards = scenario->node_count > 1 && queue->replication != REPLICATION_ACTIVE;
+        else
+            queue->forwards = scenario->routing == ROUTING_AUTO && queue->quorum;
+        scenario->forwards |= queue->forwards;
     }
 }
 

@@ -20,6 +20,8 @@ struct scenario_place { /* position in the file; line and column from 1, 0: a de
     uint32_t line, column;
 };
 
+enum routing { ROUTING_AUTO, ROUTING_FORWARD, ROUTING_REDIRECT };
+
 struct scenario_node {
     char *name;
 };
@@ -46,6 +48,9 @@ struct scenario_queue {
     uint8_t unavailable;     /* NONE, PASSIVE: enum unavailable */
     uint32_t acks_needed;    /* ACTIVE: confirms that a producer waits for; 0: from all connected replicas */
     uint32_t delivery_limit; /* a message whose delivery fails more often is removed; 0: never */
+    bool forwards;           /* see scenario_forwards() */
+    uint8_t delivers_committed; /* PASSIVE: `deliver-after: all` */
+    uint8_t unclean;            /* PASSIVE: `election.kind: unclean` */
 };
 
 #define SCENARIO_NO_EXCHANGE UINT32_MAX
@@ -382,7 +387,9 @@ struct scenario {
     int64_t step_gap_ns; /* before a node continues its work */
 
     uint8_t partition_handling;   /* enum partition_handling */
-    bool forwards;                /* routing: forward, and there are quorum queues */
+    bool forwards;                /* at least one queue does, see scenario_forwards() */
+    uint8_t routing;              /* enum routing */
+    bool keeps_clients;           /* a node that stops serving a queue that forwards keeps its clients */
     bool ignores_kills;           /* only detectors tell a node that the process of a peer was killed */
     struct detector_config detector, client_detector; /* between nodes, and between clients and nodes */
     struct detector_config further_detectors[DETECTORS_MAX - 1]; /* between nodes, after `detector` */
@@ -416,7 +423,8 @@ struct scenario {
  * producer need not exist. */
 static inline bool scenario_forwards(const struct scenario *scenario, uint32_t queue)
 {
-    return scenario->forwards && queue < scenario->queue_count && scenario->queues[queue].quorum;
+    return scenario->forwards && queue < scenario->queue_count &&
+           (scenario->queues[queue].quorum || scenario->queues[queue].forwards);
 }
 
 /* The failure detectors between nodes. */

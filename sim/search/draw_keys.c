@@ -53,6 +53,26 @@ static struct tree_node *value_draw(struct drawing *drawing, const struct key *k
     return text == NULL ? NULL : g_str_equal(text, "{}") ? tree_collection(TREE_MAP, at) : tree_text(text, at);
 }
 
+/* A detector that only suspects gets a slower one that closes, because only that bounds the time of recovery. So does
+ * every third other one, which then mostly only suspects. */
+static void second_detector_draw(struct drawing *drawing, struct tree_node *cluster, uint64_t path)
+{
+    struct stream dice = drawing_dice(drawing, path);
+    struct place at = drawing_place(path);
+    struct tree_node *first = tree_get(cluster, "detector");
+    bool suspects = tree_get(first, "action") != NULL || tree_get(first, "margin") != NULL;
+    g_autofree char *action = drawing_text(drawing, suspects ? "suspect" : "12*-|5*suspect|close", &dice);
+    g_autofree char *timeout = drawing_text(drawing, "<1000..4000>ms", &dice);
+    if (action == NULL || drawing_gave_up(drawing, path))
+        return;
+    struct tree_node *list = tree_collection(TREE_LIST, at), *second = tree_collection(TREE_MAP, at);
+    tree_put(first, "action", tree_text(action, at));
+    tree_put(second, "timeout", tree_text(timeout, at));
+    g_ptr_array_add(list->items, tree_take(cluster, "detector"));
+    g_ptr_array_add(list->items, second);
+    tree_put(cluster, "detector", list);
+}
+
 void key_draw(struct drawing *drawing, const struct key *key, struct tree_node *map, uint64_t path)
 {
     uint64_t own = path_below(path, key->name, 0);
@@ -69,6 +89,8 @@ void key_draw(struct drawing *drawing, const struct key *key, struct tree_node *
     tree_put(map, key->name, value);
     if (value->kind != TREE_TEXT && key->inner != IN_FAULT)
         inside_draw(drawing, key, value, own);
+    if (value->kind == TREE_MAP && key->inner == IN_DETECTOR)
+        second_detector_draw(drawing, map, path_below(own, "entry", 1));
     if (value->kind != TREE_TEXT && value->items->len == 0 && !key->optional)
         tree_remove(map, key->name);
 }

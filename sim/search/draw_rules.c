@@ -79,7 +79,7 @@ static bool has_fixed_faults(const struct context *context)
     return faults != NULL && faults->kind == TREE_LIST && faults->items->len > 0;
 }
 
-/* Only there can a message enter any set of queues. */
+/* Many queues cost little there. */
 static bool has_one_node(const struct context *context)
 {
     return drawing_nodes(context->drawing) == 1;
@@ -98,6 +98,11 @@ static bool has_many_queues(const struct context *context)
 static bool is_passive(const struct context *context)
 {
     return setting_is(entry_of(context, "queues"), "replication", "passive");
+}
+
+static bool is_not_passive(const struct context *context)
+{
+    return !is_passive(context);
 }
 
 static bool is_closed_loop(const struct context *context)
@@ -164,6 +169,7 @@ static const struct {
     {IN_SCENARIO, "bindings", has_many_queues, "<8..48>"},
     {IN_ELECTION, "timeout", is_passive, NULL},
     {IN_ELECTION, "pre-vote", is_passive, NULL},
+    {IN_ELECTION, "kind", is_not_passive, NULL},
     {IN_PRODUCER, "messages", is_closed_loop, "<messages>"},
     {IN_PRODUCER, "messages", has_fixed_arrivals, NULL},
     {IN_RETRY, "attempts", has_timeout, "<1..3>|4*<8..16>"},

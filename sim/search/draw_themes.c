@@ -105,18 +105,18 @@ static const struct theme_range copies[] = {
     {0},
 };
 
-/* Clients on the followers of a quorum queue, with slow consumers beside fast ones. The load outlasts the faults. */
+/* Clients on the followers of a queue, with slow consumers beside fast ones. The load outlasts the faults. */
 static const struct theme_range relays[] = {
     {IN_SCENARIO, "model", "-"},
     {IN_SCENARIO, "duration", "<40..70>s"},
     {IN_SCENARIO, "queues", "1"},
     {IN_SCENARIO, "consumers", "1|2*2|3"},
     {IN_CLUSTER, "nodes", "4*3|5"},
-    {IN_CLUSTER, "routing", "-"},
+    {IN_CLUSTER, "routing", "forward"},
     {IN_DISK, "fsync", "-|<1..10>ms"},
     {IN_DETECTOR, "timeout", "<150..400>ms"},
     {IN_NETWORK, "latency", "-|uniform(0s..<2..60>ms)"},
-    {IN_QUEUE, "replication", "quorum"},
+    {IN_QUEUE, "replication", "-|passive|6*quorum"},
     {IN_CONSUMER, "prefetch", "<1..30>"},
     {IN_CONSUMER, "prefetch", "2*1|<2..5>"},
     {IN_CONSUMER, "service", "exponential(<1..100>ms)"},
@@ -142,6 +142,28 @@ static const struct theme_range routes[] = {
     {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
     {IN_FAULT, "every", "exponential(<200..1000>ms)"},
     {IN_FAULT, "restart", "<1..30>ms"},
+    {0},
+};
+
+/* Messages that enter queues of all modes, with different leaders. */
+static const struct theme_range spreads[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<3..12>s"},
+    {IN_SCENARIO, "queues", "2|3*<3..5>"},
+    {IN_SCENARIO, "exchanges", "6*1|2"},
+    {IN_SCENARIO, "bindings", "<8..16>"},
+    {IN_SCENARIO, "consumers", "<1..5>"},
+    {IN_CLUSTER, "nodes", "2|6*3|4|5"},
+    {IN_CLUSTER, "routing", "-|forward"},
+    {IN_DETECTOR, "timeout", "<200..600>ms"},
+    {IN_QUEUE, "replication", "-|passive|2*quorum"},
+    {IN_QUEUE, "unavailable", "6*-|5*reject|drop"},
+    {IN_EXCHANGE, "type", "2*fanout|topic"},
+    {IN_PRODUCER, "messages", "<20..150>"},
+    {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
+    {IN_FAULT, "every", "exponential(<300..2500>ms)"},
+    {IN_FAULT, "for", "<300..1500>ms"},
+    {IN_FAULT, "restart", "<1..20>ms|exponential(<20..1000>ms)"},
     {0},
 };
 
@@ -209,6 +231,7 @@ static const struct theme themes[] = {
     {2, relays, {{"cut", "leader of <queue> <-> random"}, {"kill|stop|disconnect|2*-", NULL}}},
     {2, relays, {{"2*kill|disconnect", "consumer <consumer>"}, {"kill|stop|disconnect|2*-", "leader of <queue>"}}},
     {2, routes, {{"3*power-off|kill|disconnect", "all"}}},
+    {6, spreads, {{"2*kill|power-off|stop|disconnect", "random"}, {"cut|partition|pause|3*-", NULL}}},
     {2, trickles, {{"kill", "followers of <queue>|random"}, {"power-off", "followers of <queue>|random|all"}}},
     {.weight = 2, .ranges = farewells},
     {.weight = 1, .ranges = fair_weather},

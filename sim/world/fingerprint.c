@@ -179,7 +179,8 @@ static bool record_has_own_place(const struct world_shape *shape, uint32_t node,
 {
     const struct broker_config *config = &shape->broker[node];
     return record->place != 0 && record->kind != RECORD_VIEW &&
-           (record->queue >= config->queues || config->queue[record->queue].replication != REPLICATION_PASSIVE);
+           (record->queue >= config->queues || (config->queue[record->queue].replication != REPLICATION_PASSIVE &&
+                                                !config->queue[record->queue].forwards));
 }
 
 /* A torn record is read as far as its bytes go; the rest counts as 0. Records that a node wrote behind a torn one are

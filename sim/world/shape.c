@@ -96,7 +96,7 @@ static bool scenario_replicates(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->queue_count && scenario->node_count > 1; i++)
         if (scenario->queues[i].replication == REPLICATION_PASSIVE || queue_unavailable(&scenario->queues[i]))
             return true;
-    return false;
+    return scenario->forwards;
 }
 
 #define FAULTS_EXPECTED 8 /* of each kind without a limit; a check with more of them reports that it reached a limit */
@@ -235,6 +235,9 @@ static struct queue_config queue_config(const struct world_shape *shape, const s
         .min_in_sync = (uint16_t)scenario->min_in_sync,
         .unavailable = queue_unavailable(scenario),
         .hasty = scenario->quorum && !scenario->pre_vote,
+        .forwards = scenario_forwards(shape->scenario, (uint32_t)(scenario - shape->scenario->queues)),
+        .delivers_committed = scenario->delivers_committed,
+        .unclean = scenario->unclean,
         .delivery_limit =
             runs || scenario->delivery_limit <= CHECK_DELIVERY_LIMIT_MAX ? (uint16_t)scenario->delivery_limit : 0,
     };
@@ -257,6 +260,7 @@ static void shape_configure_node(struct world_shape *shape, uint32_t node)
         .peer_slots = (uint16_t)shape_peer_slots(shape),
         .partition_handling = scenario->partition_handling,
         .forwards = scenario->forwards,
+        .keeps_clients = scenario->keeps_clients,
         .sizes = scenario->sizes,
         .operations_max = shape->pair_count == 0 ? 0 : operations,
         .unconfirmed_max = (uint32_t)messages_room(shape, RUN_UNCONFIRMED_MAX),
@@ -522,7 +526,7 @@ static uint64_t check_disk_bytes(const struct world_shape *shape)
     uint64_t copies = check_copies(shape->scenario);
     uint64_t records = copies * (2 * RECORD_MESSAGE_BYTES + RECORD_SETTLE_BYTES);
     if (shape->pair_count > 0)
-        records *= 4;
+        records *= 8;
     return block_bytes(records);
 }
 

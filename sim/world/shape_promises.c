@@ -189,7 +189,7 @@ static int64_t slowest_queue_ns(const struct scenario *scenario)
 static int64_t recovery_ns(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
-    bool silent = may_suspect(shape) || may_crash(shape, true);
+    bool silent = may_suspect(shape) || may_crash(shape, true) || (scenario->ignores_kills && may_crash(shape, false));
     int64_t nodes_ns = suspicion_settled_ns(scenario);
     int64_t clients_ns = detector_slowest_ns(clients_slowest_detector(shape));
     if (silent && (nodes_ns == NS_NEVER || !detector_watches(clients_slowest_detector(shape))))
@@ -224,6 +224,8 @@ static struct promise_question queue_question(const struct scenario_queue *queue
     question.min_in_sync = (uint8_t)queue->min_in_sync;
     question.drops = queue->replication != REPLICATION_ACTIVE && queue->unavailable == UNAVAILABLE_DROP;
     question.durable = queue->durable;
+    question.forwards = queue->forwards;
+    question.unclean = queue->unclean;
     question.fsync = queue->fsync;
     question.persistent = question.confirms = 1;
     if (queue->quorum)
@@ -246,7 +248,7 @@ static bool is_hasty(const struct world_shape *shape, const struct scenario_prod
 {
     const struct scenario *scenario = shape->scenario;
     const struct scenario_queue *queue = &scenario->queues[number];
-    int64_t ways = queue->replication != REPLICATION_PASSIVE ? 2 : scenario_forwards(scenario, number) ? 6 : 4;
+    int64_t ways = (queue->replication != REPLICATION_PASSIVE ? 2 : 4) + 2 * scenario_forwards(scenario, number);
     int64_t way_ns = ns_later(variate_at(&scenario->latency, ONE_IN_1000), variate_at(&scenario->cpu, ONE_IN_1000));
     int64_t wait_ns = ns_later(queue->ship_delay_ns, queue->ship_every_ns);
     wait_ns = ns_later(wait_ns, fsync_before_confirm(queue->fsync) ? queue->fsync_interval_ns : 0);
@@ -307,6 +309,8 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
         }
         for (uint32_t further = 0; further < producer->further_count; further++) {
             asked_add_producer(&ret_asked[producer->further[further]], producer);
+            ret_asked[producer->further[further]].question.impatient |=
+                is_impatient(scenario, producer, producer->further[further]);
             ret_asked[producer->further[further]].hasty |= is_hasty(shape, producer, producer->further[further]);
         }
     }
@@ -362,7 +366,7 @@ static struct oracle_queue queue_promise(const struct scenario_queue *scenario, 
         .min_in_sync = question->min_in_sync,
         .drops = question->drops,
         .delivery_limit = question->delivery_limit,
-        .dispatch = (uint8_t)(question->audits * scenario->dispatch) & 0x3fu,
+        .dispatch = (uint8_t)(question->audits * scenario->dispatch) & 0x0fu,
         .rejects = question->audits && scenario->unavailable == UNAVAILABLE_REJECT,
     };
 }
@@ -400,6 +404,7 @@ void shape_promise(struct world_shape *shape)
         stored |= question->durable && question->producers && question->persistent;
         shape->oracle_queue[queue] = queue_promise(&scenario->queues[queue], question, restarts, slow_elections);
         shape->oracle_queue[queue].forwards = shape->oracle.audits && scenario_forwards(scenario, queue);
+        shape->oracle_queue[queue].keeps = scenario->keeps_clients;
         if (asked[queue].hasty)
             shape->oracle_queue[queue].promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
         promised |= shape->oracle_queue[queue].promised;

@@ -44,6 +44,11 @@ void wire_input(const struct world_shape *shape, const struct part_input *in, st
         wire_report(shape, in->part, in->connection, WIRE_BLOCKED, effects);
 }
 
+static bool is_vote(const struct frame *frame)
+{
+    return frame->kind == FRAME_RAFT_VOTED || (frame->kind == FRAME_VOTE && !(frame->flags & FRAME_NEGATIVE));
+}
+
 static void frame_sent(const struct world_shape *shape, uint32_t node, const struct broker_output *output,
                        struct part_effects *effects)
 {
@@ -53,15 +58,18 @@ static void frame_sent(const struct world_shape *shape, uint32_t node, const str
         seen->queue = frame->queue;
         seen->tag = frame->tag;
         seen->message = frame->message;
+    } else if (frame->kind == FRAME_CANCEL && slot_is_of_client(shape, output->connection)) {
+        wire_report(shape, node, output->connection, WIRE_CLOSED, effects); /* for its deliveries */
+        wire_report(shape, node, output->connection, WIRE_OPENED, effects);
     } else if (frame->kind == FRAME_JOIN && !(frame->flags & FRAME_FIRST) && frame->view.data_index != 0) {
         struct observation *seen = wire_report(shape, node, output->connection, WIRE_POSITION, effects);
         seen->queue = frame->queue;
         seen->tag = frame->view.data_epoch << 32 | (uint32_t)frame->view.data_index;
-    } else if (frame->kind == FRAME_ASK_VOTE || (frame->kind == FRAME_VOTE && !(frame->flags & FRAME_NEGATIVE))) {
+    } else if (frame->kind == FRAME_ASK_VOTE || frame->kind == FRAME_RAFT_VOTE || is_vote(frame)) {
         struct observation *seen = wire_report(shape, node, output->connection, WIRE_VOTE, effects);
         seen->queue = frame->queue;
         seen->tag = frame->term;
-        seen->position = frame->kind == FRAME_VOTE ? output->connection / 2U - shape->client_count : node;
+        seen->position = is_vote(frame) ? output->connection / 2U - shape->client_count : node;
     }
 }
 
@@ -89,4 +97,13 @@ void wire_output(const struct part_context *context, uint32_t node, const struct
         struct observation *done = &effects->inputs[effects->input_count - 1].u.observation;
         done->tag = log_end(context->disk, outputs, count) != done->position;
     }
+}
+
+/* The oracle permits three slacks in any case, so a shorter log needs no look at the queues. */
+struct observation wire_log(const struct world_shape *shape, uint32_t node, const void *part, uint64_t log_bytes)
+{
+    struct observation seen = {.kind = OBSERVE_LOG, .actor = (uint16_t)node, .value = log_bytes};
+    for (uint16_t queue = 0; queue < shape->oracle.queues && log_bytes / 3 >= shape->oracle.log_slack_bytes; queue++)
+        seen.position += shape->model->queue_view(actor_core(part), queue).pending;
+    return seen;
 }

@@ -12,4 +12,7 @@ void wire_input(const struct world_shape *shape, const struct part_input *in, st
 void wire_output(const struct part_context *context, uint32_t node, const struct broker_output *outputs, uint32_t index,
                  uint32_t count, struct part_effects *effects);
 
+/* The OBSERVE_LOG of a node that is up. `part`: its block. */
+struct observation wire_log(const struct world_shape *shape, uint32_t node, const void *part, uint64_t log_bytes);
+
 #endif

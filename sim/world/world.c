@@ -8,6 +8,7 @@
 #include "models/base/host.h"
 #include "sim/world/models.h"
 #include "sim/world/text.h"
+#include "sim/world/wire.h"
 
 #define BLOCK_ALIGNMENT UINT64_C(64)
 
@@ -370,8 +371,7 @@ void world_judge_quiet(struct world *world, const struct world_effects **ret_eff
     for (uint32_t node = 0; node < world->shape->node_count; node++) {
         if (!world_actor_up(world, node))
             continue;
-        seen[count++] = (struct observation){
-            .kind = OBSERVE_LOG, .actor = (uint16_t)node, .value = world_log_bytes(world, node)};
+        seen[count++] = world_log(world, node);
         time_outs |= node_awaits_timeout(world, node);
     }
     seen[count++] = (struct observation){.kind = OBSERVE_QUIET, .value = time_outs};
@@ -441,6 +441,11 @@ uint64_t world_log_bytes(const struct world *world, uint32_t node)
     CHECK(node < world->shape->node_count);
     const struct disk *disk = world_block(world, shape_part_disk(world->shape, node));
     return disk->end - disk->start;
+}
+
+struct observation world_log(const struct world *world, uint32_t node)
+{
+    return wire_log(world->shape, node, world_block(world, node), world_log_bytes(world, node));
 }
 
 uint32_t world_primary(const struct world *world, uint16_t queue)

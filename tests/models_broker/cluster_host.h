@@ -25,7 +25,7 @@ struct wire_item {
 };
 
 struct wire_end {
-    bool open, opening, cut, blocked;
+    bool open, opening, cut, blocked, suspects;
     unsigned life; /* number of the connection; the opener counts, the acceptor receives the number */
     struct wire_item *inbox;
     unsigned count;
@@ -121,7 +121,7 @@ static inline void end_gone(struct wire_end *end, struct wire_end *far)
 {
     if (end->open || end->opening)
         end_push(far, ITEM_LOST, end->life, NULL);
-    end->open = end->opening = end->cut = end->blocked = false;
+    end->open = end->opening = end->cut = end->blocked = end->suspects = false;
 }
 
 /* ---- outputs ---- */
@@ -393,7 +393,7 @@ static inline void cluster_deliver(struct cluster *cluster, uint16_t self, uint1
         end->opening = false;
         in.kind = INPUT_OPENED;
     } else if (item.kind == ITEM_LOST) {
-        end->open = end->opening = end->cut = end->blocked = false;
+        end->open = end->opening = end->cut = end->blocked = end->suspects = false;
         in.kind = INPUT_LOST;
         in.flags = 0;
     } else {
@@ -440,6 +440,21 @@ static inline void cluster_give_up(struct cluster *cluster, uint16_t self, uint1
         cluster_step(cluster, self,
                      (struct broker_input){
                          .kind = INPUT_LOST, .flags = INPUT_SILENT, .connection = cluster_peer_slot(peer, turn)});
+    }
+}
+
+/* The failure detector of `self` suspects `peer` and keeps the connection, or trusts it again. */
+static inline void cluster_suspect(struct cluster *cluster, uint16_t self, uint16_t peer, bool suspects)
+{
+    for (unsigned turn = 0; turn < 2; turn++) {
+        struct wire_end *end = cluster_end(cluster, self, peer, turn);
+        if (!end->open || end->suspects == suspects)
+            continue;
+        end->suspects = suspects;
+        cluster_step(cluster, self,
+                     (struct broker_input){.kind = suspects ? INPUT_SUSPECTED : INPUT_TRUSTED,
+                                           .connection = cluster_peer_slot(peer, turn),
+                                           .value = peer});
     }
 }
 

@@ -9,7 +9,8 @@
 #define CRASHQ_TESTS_CLUSTER_LAWS_H
 
 #include "cluster_host.h"
-#include "models/broker/broker_block.h"
+#include "models/replication/passive.h"
+#include "models/replication/quorum.h"
 
 #define EPOCHS 4096
 #define LAW_PLACES (4 * CLUSTER_SEQUENCES)
@@ -23,6 +24,11 @@ struct laws {
     bool proposing[CLUSTER_NODES];            /* the proposal is not valid yet */
     uint16_t set[CLUSTER_NODES];              /* of a primary: the valid in-sync set */
 };
+
+static inline bool is_quorum(const struct cluster *cluster)
+{
+    return cluster->config.queue[0].confirm_after == CONFIRM_AFTER_MAJORITY;
+}
 
 /* ---- disks ---- */
 
@@ -41,8 +47,10 @@ static inline void disk_walk(const struct cluster_node *node, uint64_t end, reco
 
 static inline void note_view(void *context, const struct record *record)
 {
-    if (record->kind == RECORD_VIEW)
-        *(struct record *)context = *record;
+    struct record *newest = context;
+    if (record->kind == RECORD_VIEW || record->kind == RECORD_RAFT_VOTE)
+        *newest = *record;
+    newest->place -= record->kind == RECORD_RAFT_VOTE; /* it holds 1 + the term */
 }
 
 /* The newest promise and view that the node would find after a power failure now. */
@@ -61,13 +69,18 @@ struct contents {
 static inline void note_message(void *context, const struct record *record)
 {
     struct contents *contents = context;
-    if (record->kind == RECORD_VIEW || record->kind == RECORD_FAILURE)
+    union quorum_entry entry = {.message = record->message};
+    bool performed = record->kind == RECORD_RAFT_ENTRY && record->flags == RECORD_COMMAND;
+    bool leaves = performed && entry.change.kind == QUORUM_LEAVE;
+    bool enters = performed ? entry.change.kind == QUORUM_ENTER
+                            : record->kind == RECORD_MESSAGE && !(record->flags & RECORD_GONE);
+    if (!enters && !leaves && record->kind != RECORD_SETTLE)
         return;
     assert_true(record->place < LAW_PLACES);
-    uint16_t *at = &contents->at[record->place];
+    uint16_t *at = &contents->at[leaves ? entry.change.place : record->place];
     if (*at != 0)
         contents->copies[*at]--;
-    *at = record->kind == RECORD_MESSAGE ? (uint16_t)record->message.sequence : 0;
+    *at = enters ? (uint16_t)record->message.sequence : 0;
     if (*at != 0)
         contents->copies[*at]++;
 }
@@ -109,9 +122,9 @@ static inline void law_of_records(struct cluster *cluster, struct laws *laws, ui
 static inline void laws_told(struct cluster *cluster, struct laws *laws, uint16_t self, uint16_t peer,
                              const struct frame *frame)
 {
-    if (frame->kind == FRAME_VOTE && !(frame->flags & FRAME_NEGATIVE))
+    if ((frame->kind == FRAME_VOTE && !(frame->flags & FRAME_NEGATIVE)) || frame->kind == FRAME_RAFT_VOTED)
         law_of_votes(cluster, laws, self, peer, frame->term);
-    if (frame->kind == FRAME_ASK_VOTE)
+    if (frame->kind == FRAME_ASK_VOTE || frame->kind == FRAME_RAFT_VOTE)
         law_of_votes(cluster, laws, self, self, frame->term);
     if (frame->kind == FRAME_RECORDED)
         law_of_records(cluster, laws, self, frame);
@@ -136,11 +149,13 @@ static inline void law_of_majorities(struct cluster *cluster, const struct laws 
     for (uint16_t node = 0; node < cluster->config.nodes; node++)
         if (quorum && !(queue->replicas >> node & 1))
             continue;
+        else if (quorum)
+            count += laws->voted[node][laws->epoch[self]] == self + 1;
         else if (node == self)
             count += safe.view.epoch == laws->epoch[self] && safe.view.version >= laws->version[self];
         else
             count += laws->recorded[node][laws->epoch[self]] > laws->version[self];
-    if (cluster->config.partition_handling != PARTITION_IGNORE && 2 * count <= voters)
+    if ((quorum || cluster->config.partition_handling != PARTITION_IGNORE) && 2 * count <= voters)
         fail_msg("view %u of epoch %u counts without a majority", laws->version[self], (unsigned)laws->epoch[self]);
 }
 
@@ -155,7 +170,7 @@ static inline bool laws_observed(struct cluster *cluster, struct laws *laws, uin
     if (seen->kind == OBSERVE_PROPOSED)
         laws_proposed(laws, self, seen->tag, (uint16_t)(laws->epoch[self] == seen->tag ? laws->version[self] + 1 : 1),
                       set);
-    if (!role || seen->value != ROLE_PRIMARY)
+    if (!role || (seen->value != ROLE_PRIMARY && !cluster_view(cluster, self).paused)) /* a paused one says SEEKING */
         return false;
     bool counts = laws->proposing[self] && set == laws->wanted[self];
     if (counts)
@@ -170,9 +185,13 @@ static inline bool laws_observed(struct cluster *cluster, struct laws *laws, uin
 static inline bool position_of(const struct cluster *cluster, uint16_t self, struct view *ret_view)
 {
     const struct cluster_node *node = &cluster->node[self];
-    if (!node->up || node->torn || node->node->phase != PHASE_SERVING ||
-        !(cluster->config.queue[0].replicas >> self & 1))
+    if (!node->up || node->torn || !node->serves || !(cluster->config.queue[0].replicas >> self & 1))
         return false;
+    if (is_quorum(cluster)) {
+        struct raft_view view = raft_view(quorum_raft(node->node, quorum_at(node->node, 0)), &node->node->pool.arena);
+        *ret_view = (struct view){.data_epoch = view.last_term, .data_index = view.last};
+        return !view.voided;
+    }
     const struct replica *replica = replica_at(node->node, 0);
     *ret_view = replica->view;
     return replica->booted && !replica->lost && !replica->unplaced && replica->sweeping == SWEEP_NONE &&
@@ -182,12 +201,13 @@ static inline bool position_of(const struct cluster *cluster, uint16_t self, str
 /* Failed deliveries of all messages together. */
 static inline uint64_t failures_at(const struct cluster_node *node)
 {
-    const struct omap *index = &replica_at(node->node, 0)->index;
+    const struct omap *index = &queue_at(node->node, 0)->index;
     uint64_t place = 0, failures = 0;
     for (struct entry_ref ref;
-         queue_at(node->node, 0)->failed > 0 && omap_ceiling(&node->node->arena, index, place, &place, &ref.at);
+         queue_at(node->node, 0)->failed > 0 && omap_ceiling(&node->node->pool.arena, index, place, &place, &ref.at);
          place++)
-        failures += entry_at(node->node, ref)->failures;
+        if (entry_at(&node->node->pool, ref)->state != ENTRY_GONE)
+            failures += entry_at(&node->node->pool, ref)->failures;
     return failures;
 }
 

@@ -20,6 +20,7 @@ struct schedule_client {
 /* The first member of the struct that a test stores in `judge` of the cluster. */
 struct schedule {
     struct stream stream;
+    bool suspects;                                      /* most detectors keep their connections */
     uint64_t sequence;                                  /* the last sequence number */
     bool acked[CLUSTER_SEQUENCES];                      /* by sequence: acknowledged by a consumer */
     struct schedule_client client[CLUSTER_NODES][2];    /* slot 0 publishes, slot 1 consumes */
@@ -36,10 +37,15 @@ static inline uint64_t schedule_below(struct cluster *cluster, uint64_t n)
     return draw_below(stream_next(&schedule_of(cluster)->stream), n);
 }
 
-/* Handles frames to a client: deliveries, or the end of the connection. */
+/* Handles frames to a client: deliveries, or the end of the connection. A cancelled consumer answers its messages, and
+ * then subscribes again. */
 static inline void schedule_delivered(struct cluster *cluster, uint16_t node, uint16_t slot, const struct frame *frame)
 {
     struct schedule_client *client = &schedule_of(cluster)->client[node][slot];
+    if (frame->kind == FRAME_CANCEL) {
+        client->consumes = false;
+        return;
+    }
     unsigned at = client->holding++;
     assert_true(at < SCHEDULE_HELD);
     client->tag[at] = frame->tag;
@@ -90,7 +96,7 @@ static inline void client_acts(struct cluster *cluster, uint16_t node)
         cluster_open(cluster, node, slot);
     } else if (slot == 0) {
         client_publishes(cluster, node);
-    } else if (!client->consumes) {
+    } else if (!client->consumes && client->holding == 0) {
         client_subscribes(cluster, node);
     } else if (client->holding > 0) {
         client_acknowledges(cluster, node);
@@ -120,10 +126,22 @@ static inline void node_goes_down(struct cluster *cluster, uint16_t self)
         cluster_crash(cluster, self);
 }
 
-/* Ends the isolation of all nodes. */
+static inline void detector_acts(struct cluster *cluster, uint16_t self, uint16_t peer)
+{
+    if (schedule_of(cluster)->suspects && schedule_below(cluster, 4) != 0)
+        cluster_suspect(cluster, self, peer, true);
+    else
+        cluster_give_up(cluster, self, peer);
+}
+
+/* Ends the isolation of all nodes, and their suspicions. */
 static inline void something_heals(struct cluster *cluster)
 {
     memset(cluster->apart, 0, sizeof cluster->apart);
+    for (uint16_t self = 0; self < cluster->config.nodes; self++)
+        for (uint16_t peer = 0; peer < cluster->config.nodes; peer++)
+            if (peer != self)
+                cluster_suspect(cluster, self, peer, false);
 }
 
 /* Isolates `self`: it cannot receive, or cannot send, or neither. */
@@ -155,7 +173,7 @@ static inline void something_breaks(struct cluster *cluster, uint16_t self)
         return;
     case 1:
     case 2:
-        cluster_give_up(cluster, self, other);
+        detector_acts(cluster, self, other);
         return;
     case 3:
         cluster->apart[self][other] = !cluster->apart[self][other];
@@ -181,7 +199,7 @@ static inline void something_breaks(struct cluster *cluster, uint16_t self)
     case 11: /* all other nodes suspect this one */
         for (uint16_t peer = 0; peer < nodes; peer++)
             if (peer != self && cluster->node[peer].up)
-                cluster_give_up(cluster, peer, self);
+                detector_acts(cluster, peer, self);
         return;
     default: /* a crash in the middle of a step */
         cluster->cut = (int)schedule_below(cluster, 8);
@@ -264,7 +282,9 @@ static inline struct broker_config schedule_config(uint64_t seed)
     config.queue[0].ship_delay_ns = seed / 100 % 4 == 2 ? 5000 : 0;
     config.queue[0].suspicion_min_ns = config.queue[0].suspicion_max_ns = seed / 3 % 3 == 1 ? 5000 : 0;
     config.partition_handling = seed % 11 == 3 ? PARTITION_IGNORE : PARTITION_PAUSE_MINORITY;
-    config.forwards = seed % 17 % 2 == 0;
+    config.forwards = config.queue[0].forwards = seed % 17 % 2 == 0;
+    config.keeps_clients = seed % 29 % 2 == 0;
+    config.queue[0].delivers_committed = seed % 31 < 6;
     config.queue[0].delivery_limit = seed % 9 == 4 ? 2 : 0;
     config.queue[0].hasty = confirm_after == CONFIRM_AFTER_MAJORITY && seed / 4 % 3 == 1;
     config.operations_max = seed % 7 == 0 ? 3 : seed % 7 == 1 ? 16 : 200;
@@ -281,6 +301,7 @@ static inline struct cluster *schedule_new(struct broker_config config, uint64_t
     cluster->judge = judge;
     cluster->window = seed % 3 == 0 ? 4 : 0;
     cluster->watch = watch;
+    schedule_of(cluster)->suspects = seed % 23 < 10;
     stream_seed(&schedule_of(cluster)->stream, seed, DRAW_PICK, 0);
     for (uint16_t self = 0; self < config.nodes; self++)
         cluster_boot(cluster, self, true);

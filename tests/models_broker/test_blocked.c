@@ -1,5 +1,6 @@
 /* A full send window: no frame is sent, lost or reordered. */
 #include "broker_host.h"
+#include "models/broker/broker_block.h"
 
 static void confirms_wait_in_order_until_the_window_opens(void **state)
 {
@@ -115,8 +116,9 @@ static void unsent_frames_of_a_lost_connection_are_freed(void **state)
         host_block(host, 0);
         for (uint64_t tag = 1; tag <= 50; tag++)
             host_send(host, 0, (struct frame){.kind = FRAME_PUBLISH, .tag = tag, .message = host_message(9, tag)});
+        assert_int_equal(broker_of(host->node)->letters, 50);
         host_lose(host, 0);
-        assert_int_equal(host_finish(host), 3); /* 50 frames, 16 a step */
+        assert_int_equal(broker_of(host->node)->letters, 0);
     }
     host_open(host, 0);
     host_expect_nothing(host, 0);

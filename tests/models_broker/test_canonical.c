@@ -254,6 +254,13 @@ static void canonical_is_stepped(struct cluster *cluster, uint16_t self, const s
     if (in->kind == INPUT_BOOT)
         return;
     struct anchors_of of = cluster_canonical(cluster, cluster->node[self].node, bench->stepped);
+    for (struct anchor *anchor = of.anchors; anchor < of.anchors + of.count; anchor++)
+        if (in->frame.kind == FRAME_ACK && anchor->space == ANCHOR_DELIVERY_TAG &&
+            anchor->connection == in->connection && in->frame.tag < anchor->lowest) {
+            anchor->lowest = in->frame.tag; /* a cancelled consumer still has a tag that its node has forgotten */
+            clear(bench->stepped);
+            broker_canonical(cluster->node[self].node, of.anchors, of.count, bench->stepped, cluster->block_bytes);
+        }
     struct canonical_bench lowering = {.count = of.count};
     memcpy(lowering.anchors, of.anchors, sizeof of.anchors);
     struct broker_input input = canonical_input(&lowering, *in);
@@ -281,7 +288,7 @@ static void canonical_is_compared(struct cluster *cluster, uint16_t self, const 
 
 static void client_hears(struct cluster *cluster, uint16_t node, uint16_t slot, const struct frame *frame)
 {
-    if (frame->kind == FRAME_DELIVER)
+    if (frame->kind == FRAME_DELIVER || frame->kind == FRAME_CANCEL)
         schedule_delivered(cluster, node, slot, frame);
 }
 

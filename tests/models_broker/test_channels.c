@@ -90,8 +90,8 @@ static void all_channels_of_a_lost_connection_return_their_messages(void **state
     host_finish(host);
     host_expect_length(host, 0, 3, 0);
     host_expect_length(host, 1, 3, 0);
-    assert_int_equal(host->node->channels, 1); /* of the publisher */
-    assert_int_equal(host->node->consumers, 0);
+    assert_int_equal(broker_of(host->node)->channels, 1); /* of the publisher */
+    assert_int_equal(broker_of(host->node)->subscriptions, 0);
     host_free(host);
 }
 
@@ -144,8 +144,10 @@ static void a_message_for_many_queues_is_stored_once(void **state)
     assert_true(host_finish(host) > 1); /* it takes several steps */
     for (uint16_t queue = 0; queue < QUEUES; queue++)
         host_expect_length(host, queue, 1, 0);
-    assert_int_equal(host->node->messages, QUEUES);
-    assert_int_equal(host->node->contents, 1);
+    assert_int_equal(host->node->pool.messages, QUEUES);
+    const struct pool *pool = &host->node->pool;
+    struct content_ref content = entry_at(pool, queue_head(pool, queue_at(host->node, 0)))->content;
+    assert_int_equal(content_at(pool, content)->references, QUEUES);
     host_expect_confirm(host, 0, 1, 0);
     host_free(host);
 }
@@ -186,7 +188,7 @@ static void a_lost_publisher_does_not_stop_its_message(void **state)
     host_lose(host, 0);
     host_finish(host);
     host_expect_length(host, QUEUES - 1, 1, 0);
-    assert_int_equal(host->node->channels, 0);
+    assert_int_equal(broker_of(host->node)->channels, 0);
     host_free(host);
 }
 

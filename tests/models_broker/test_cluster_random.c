@@ -146,27 +146,43 @@ static bool primary_holds(struct cluster *cluster, uint16_t primary, uint64_t se
 {
     struct judge *judge = judge_of(cluster);
     const struct cluster_node *node = &cluster->node[primary];
-    if (node->node->phase == PHASE_SERVING)
+    if (node->serves)
         return node->held[sequence] > 0;
     disk_contents(node, node->end, &judge->contents);
     return judge->contents.copies[sequence] > 0;
 }
 
+/* The message is on the disks of a majority. A replica that receives a copy keeps the messages that it has. */
+static void judge_majority(struct cluster *cluster, uint64_t sequence)
+{
+    struct judge *judge = judge_of(cluster);
+    int holders = 0;
+    for (uint16_t member = 0; member < cluster->config.nodes; member++) {
+        const struct cluster_node *node = &cluster->node[member];
+        bool synced = fsync_before_confirm(cluster->config.queue[0].fsync) && node->synced < node->end;
+        disk_contents(node, synced ? node->synced : node->end, &judge->contents);
+        holders += judge->contents.copies[sequence] > 0;
+    }
+    if (2 * holders <= __builtin_popcount(cluster->config.queue[0].replicas))
+        fail_msg("message %u was confirmed, and is safe on only %d nodes", (unsigned)sequence, holders);
+}
+
+/* A node that forwards passes a confirm on some time after the primary has judged its set. */
 static void judge_confirmed(struct cluster *cluster, uint16_t node, uint64_t sequence)
 {
     struct judge *judge = judge_of(cluster);
     const struct queue_config *queue = &cluster->config.queue[0];
     uint16_t primary = (uint16_t)(judge->primary_of[judge->newest] - 1);
     bool forwarded = cluster->config.forwards && cluster_view(cluster, node).role != ROLE_PRIMARY;
-    if (queue->confirm_after == CONFIRM_AFTER_MAJORITY && forwarded)
-        assert_true(queue->replicas >> node & 1);
-    else if (queue->confirm_after != CONFIRM_AFTER_PRIMARY)
+    if (!forwarded && queue->confirm_after != CONFIRM_AFTER_PRIMARY)
         assert_true(__builtin_popcount(judge->laws.set[node]) >= queue->min_in_sync);
     judge->confirms++;
     judge->confirmed[sequence] = true;
-    judge->confirmed_in[sequence] = cluster_view(cluster, node).epoch;
-    if (is_owed(judge, sequence) && cluster->config.queue[0].confirm_after == CONFIRM_AFTER_ALL)
+    judge->confirmed_in[sequence] = forwarded ? 0 : cluster_view(cluster, node).epoch;
+    if (is_owed(judge, sequence) && queue->confirm_after == CONFIRM_AFTER_ALL && !forwarded)
         judge_safety(cluster, node, sequence);
+    if (is_owed(judge, sequence) && is_quorum(cluster))
+        judge_majority(cluster, sequence);
     if (forwarded && cluster_view(cluster, primary).role != ROLE_PRIMARY)
         return; /* a power loss can take the message from the primary after it was confirmed */
     if (is_owed(judge, sequence) && cluster->node[primary].up && !primary_holds(cluster, primary, sequence))
@@ -204,7 +220,7 @@ static void judge_sent(struct cluster *cluster, uint16_t node, uint16_t slot, co
 {
     if (frame->kind == FRAME_CONFIRM)
         judge_answer(cluster, node, frame);
-    else if (frame->kind == FRAME_DELIVER)
+    else if (frame->kind == FRAME_DELIVER || frame->kind == FRAME_CANCEL)
         schedule_delivered(cluster, node, slot, frame);
 }
 
@@ -311,7 +327,12 @@ static void judge_equal(struct cluster *cluster)
 static void judge_publishes(struct cluster *cluster)
 {
     const struct judge *judge = judge_of(cluster);
-    fire_time_outs(cluster); /* the last publishes wait for an fsync */
+    for (uint64_t round = 0, steps = 0; steps != cluster->steps; round++) { /* the last publishes wait for fsyncs */
+        assert_true(round < 1000);
+        steps = cluster->steps;
+        fire_time_outs(cluster);
+        ship_all(cluster);
+    }
     for (uint16_t node = 0; node < cluster->config.nodes; node++) {
         for (uint64_t sequence = 1; sequence <= judge->schedule.sequence; sequence++)
             if (cluster->node[node].held[sequence] > 1)
@@ -339,7 +360,7 @@ static void consumers_work(struct cluster *cluster)
         cluster->node[node].frame_count = 0;
         if (!cluster->node[node].client_open[1])
             cluster_open(cluster, node, 1);
-        if (!client->consumes)
+        if (!client->consumes && client->holding == 0)
             client_subscribes(cluster, node);
         while (client->holding > 0)
             client_acknowledges(cluster, node);
@@ -408,7 +429,7 @@ static void seeds_that_once_failed_pass(void **state)
         3333,   /* a replica without data after a power loss could never vote again */
         5879,   /* an acknowledgement of the history before a copy counted for the new one */
         6461,   /* a primary asked a replica to undo the beginning of its history, again and again */
-        12069,  /* a replica with half a copy was elected, and had a message twice; see test_merge.c */
+        12069,  /* a replica with half a copy was elected, and had a message twice */
         106343, /* a primary was left alone in its in-sync set before its first record was safe, and lost it */
     };
     for (size_t i = 0; i < sizeof seeds / sizeof *seeds; i++)

@@ -1,7 +1,6 @@
 /* Which consumer gets the next message, policy by policy. */
 #include "broker_host.h"
 #include "models/base/draw.h"
-#include "models/broker/broker_core.h"
 
 #define SLOTS 130 /* three words of a slot set */
 

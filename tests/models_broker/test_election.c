@@ -108,8 +108,7 @@ static void a_vote_does_not_change_the_wait_after_a_suspicion(void **state)
     struct cluster *cluster = with_a_suspected_leader();
     cluster->node[2].armed_ns[BROKER_TIMER_SUSPICION] = 3; /* it is running */
     cluster_fire(cluster, 1, BROKER_TIMER_SUSPICION);
-    cluster_synced(cluster, 1);
-    cluster_run_until_heard(cluster, 2, FRAME_ASK_VOTE, 1);
+    cluster_run_until_heard(cluster, 2, FRAME_RAFT_VOTE, 1);
     assert_int_equal(cluster->node[2].armed_ns[BROKER_TIMER_SUSPICION], 3);
     assert_false(cluster_armed(cluster, 2, BROKER_TIMER_ELECTION));
     cluster_free(cluster);

@@ -177,10 +177,13 @@ static void a_message_returns_when_a_majority_knows_its_failure(void **state)
 static void a_copy_contains_the_failures(void **state)
 {
     (void)state;
-    struct cluster *cluster = cluster_with_messages(quorum_config(3), 4);
+    struct cluster *cluster = cluster_with_messages(quorum_config(3), 20); /* so its log has a start */
     cluster_crash(cluster, 1);
     cluster_run(cluster);
     reject_often(cluster, 0, 5);
+    for (uint64_t i = 21; i <= 40; i++)
+        cluster_publish(cluster, 0, 0, i);
+    cluster_run(cluster);
     cluster_boot(cluster, 1, false);
     cluster_run(cluster);
     cluster_reconnect(cluster);
@@ -226,7 +229,7 @@ static void an_undone_failure_does_not_count(void **state)
 static struct cluster *cluster_with_relay(void)
 {
     struct broker_config config = quorum_config(64);
-    config.forwards = 1;
+    config.forwards = config.queue[0].forwards = 1;
     struct cluster *cluster = cluster_with_messages(config, 2);
     reject_often(cluster, 1, 0);
     assert_int_equal(cluster_take(cluster, 1, 1).message.sequence, 1);

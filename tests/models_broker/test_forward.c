@@ -1,12 +1,12 @@
-/* Clients of a quorum queue publish to any node with a replica, and consume from it. Each publish enters the queue once
- * and is confirmed, even if the leader changes meanwhile. */
+/* Clients of a quorum queue publish to any node, and consume from it. Each publish enters the queue once and is
+ * confirmed, even if the leader changes meanwhile. */
 #include "cluster_host.h"
 
 /* Node 0 leads. A client is connected to node 1, which forwards. */
 static struct cluster *forward_new(uint16_t nodes, uint16_t replicas)
 {
     struct broker_config config = cluster_config(nodes, replicas, CONFIRM_AFTER_MAJORITY);
-    config.forwards = 1;
+    config.forwards = config.queue[0].forwards = 1;
     struct cluster *cluster = cluster_new(config);
     cluster_open(cluster, 1, 0);
     return cluster;
@@ -67,6 +67,7 @@ static void publishes_wait_for_the_next_leader_in_their_order(void **state)
         cluster_expect_confirm(cluster, 1, 0, i);
     cluster_open(cluster, 2, 1);
     cluster_consume(cluster, 2, 1, 0);
+    cluster_run(cluster);
     for (uint64_t i = 1; i <= 3; i++)
         assert_int_equal(cluster_take(cluster, 2, 1).message.sequence, i);
     cluster_free(cluster);
@@ -203,10 +204,10 @@ static void a_publisher_waits_while_32_publishes_are_unconfirmed(void **state)
     cluster_free(cluster);
 }
 
-static void a_node_without_a_replica_redirects(void **state)
+static void without_forwarding_a_node_without_a_replica_names_the_leader(void **state)
 {
     (void)state;
-    struct cluster *cluster = forward_new(5, 3);
+    struct cluster *cluster = cluster_new(cluster_config(5, 3, CONFIRM_AFTER_MAJORITY));
     cluster_open(cluster, 4, 0);
     cluster_publish(cluster, 4, 0, 1);
     struct frame answer = cluster_take(cluster, 4, 0);
@@ -386,10 +387,14 @@ static void a_node_that_becomes_the_leader_keeps_the_messages_of_its_consumer(vo
     cluster_free(cluster);
 }
 
-/* Node 2 is the new leader. It has a consumer and a message, and waits for the report of node 1. */
+/* Node 2 is the new leader. It has a consumer and message 2, and lacks the report of node 1, which has message 1. */
 static struct cluster *leader_without_a_report(void)
 {
     struct cluster *cluster = forward_new(5, 5);
+    cluster_open(cluster, 1, 1);
+    cluster_consume(cluster, 1, 1, 0);
+    cluster_publish(cluster, 1, 0, 1);
+    cluster_run(cluster);
     cluster_crash(cluster, 0);
     cluster_open(cluster, 2, 1);
     cluster_run(cluster);
@@ -399,30 +404,21 @@ static struct cluster *leader_without_a_report(void)
     assert_int_equal(cluster_view(cluster, 2).role, ROLE_PRIMARY);
     cluster_consume(cluster, 2, 1, 0);
     cluster_open(cluster, 3, 0);
-    cluster_publish(cluster, 3, 0, 1);
+    cluster_publish(cluster, 3, 0, 2);
     cluster_run(cluster);
-    cluster_expect_nothing(cluster, 2, 1);
     return cluster;
 }
 
-static void a_new_leader_delivers_nothing_before_all_nodes_have_reported(void **state)
+static void a_new_leader_holds_back_the_messages_of_a_node_until_it_is_given_up(void **state)
 {
     (void)state;
     struct cluster *cluster = leader_without_a_report();
-    cluster_expect_confirm(cluster, 3, 0, 1);
-    cluster->apart[2][1] = false;
-    cluster_run(cluster);
-    expect_delivery(cluster, 2, 1, 1, 1);
-    cluster_free(cluster);
-}
-
-static void a_new_leader_does_not_wait_for_a_node_that_is_suspected(void **state)
-{
-    (void)state;
-    struct cluster *cluster = leader_without_a_report();
+    cluster_expect_confirm(cluster, 3, 0, 2);
+    expect_delivery(cluster, 2, 1, 1, 2);
+    cluster_expect_nothing(cluster, 2, 1);
     cluster_give_up(cluster, 2, 1);
     cluster_run(cluster);
-    expect_delivery(cluster, 2, 1, 1, 1);
+    expect_delivery(cluster, 2, 1, 2, 1);
     cluster_free(cluster);
 }
 
@@ -497,15 +493,6 @@ static void an_unknown_tag_closes_only_its_client(void **state)
     cluster_free(cluster);
 }
 
-static void a_consumer_with_automatic_acknowledgements_is_redirected(void **state)
-{
-    (void)state;
-    struct cluster *cluster = forward_new(3, 3);
-    cluster_say(cluster, 1, 0, (struct frame){.kind = FRAME_CONSUME, .flags = FRAME_AUTO_ACK});
-    assert_int_equal(cluster_take(cluster, 1, 0).kind, FRAME_NOT_LEADER);
-    cluster_free(cluster);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -519,7 +506,7 @@ int main(void)
         cmocka_unit_test(a_node_forgets_the_unsent_publishes_of_a_lost_client),
         cmocka_unit_test(a_paused_leader_accepts_no_publishes),
         cmocka_unit_test(a_publisher_waits_while_32_publishes_are_unconfirmed),
-        cmocka_unit_test(a_node_without_a_replica_redirects),
+        cmocka_unit_test(without_forwarding_a_node_without_a_replica_names_the_leader),
         cmocka_unit_test(a_consumer_of_a_follower_receives_and_acknowledges),
         cmocka_unit_test(messages_of_a_lost_client_return_to_the_leader),
         cmocka_unit_test(a_new_client_in_the_slot_receives_only_its_own_deliveries),
@@ -529,13 +516,11 @@ int main(void)
         cmocka_unit_test(tags_stay_valid_when_the_leader_changes),
         cmocka_unit_test(an_ack_without_a_leader_takes_effect_at_the_next_one),
         cmocka_unit_test(a_node_that_becomes_the_leader_keeps_the_messages_of_its_consumer),
-        cmocka_unit_test(a_new_leader_delivers_nothing_before_all_nodes_have_reported),
-        cmocka_unit_test(a_new_leader_does_not_wait_for_a_node_that_is_suspected),
+        cmocka_unit_test(a_new_leader_holds_back_the_messages_of_a_node_until_it_is_given_up),
         cmocka_unit_test(messages_of_a_node_that_dies_with_the_leader_return),
         cmocka_unit_test(a_client_keeps_what_a_broken_connection_has_taken_from_it),
         cmocka_unit_test(a_leader_that_stops_takes_no_messages_from_consumers_of_other_nodes),
         cmocka_unit_test(an_unknown_tag_closes_only_its_client),
-        cmocka_unit_test(a_consumer_with_automatic_acknowledgements_is_redirected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

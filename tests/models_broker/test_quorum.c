@@ -2,8 +2,6 @@
  * node that has all of these messages. */
 #include "cluster_host.h"
 
-#include "models/broker/broker_block.h"
-
 static struct cluster *quorum_new(uint16_t nodes, uint16_t replicas)
 {
     struct cluster *cluster = cluster_new(cluster_config(nodes, replicas, CONFIRM_AFTER_MAJORITY));

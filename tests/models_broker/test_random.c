@@ -32,6 +32,11 @@ struct model {
         unsigned message;               /* + 1 */
     } publish[TRAFFIC_SLOTS][MESSAGES]; /* by publish number, for the current connection */
     uint64_t next_tag[TRAFFIC_SLOTS];
+    struct model_waiting {
+        struct message message; /* sequence 0: it does not wait */
+        uint64_t tag;           /* 0: no client waits for its confirm */
+        uint16_t slot;
+    } waiting[MESSAGES]; /* by sequence: publishes that have not entered their queue yet */
 };
 
 /* ---- outputs of the node ---- */
@@ -46,7 +51,7 @@ static struct model_message *model_at(struct model *model, const struct observat
     return NULL;
 }
 
-static void model_appended(struct model *model, const struct broker_input *in, const struct observation *seen)
+static void model_appended(struct model *model, const struct observation *seen)
 {
     assert_true(model->count < MESSAGES);
     for (unsigned i = 0; i < model->count; i++)
@@ -58,9 +63,12 @@ static void model_appended(struct model *model, const struct broker_input *in, c
         .place = seen->value,
         .position = seen->position,
     };
-    assert_memory_equal(&seen->message, &in->frame.message, sizeof seen->message);
-    model->publish[in->connection][in->frame.tag].position = seen->position;
-    model->publish[in->connection][in->frame.tag].message = model->count;
+    struct model_waiting *waiting = &model->waiting[seen->message.sequence];
+    assert_memory_equal(&seen->message, &waiting->message, sizeof seen->message);
+    assert_true(waiting->tag == 0 || model->publish[waiting->slot][waiting->tag].owed);
+    model->publish[waiting->slot][waiting->tag].position = seen->position;
+    model->publish[waiting->slot][waiting->tag].message = model->count;
+    *waiting = (struct model_waiting){0};
 }
 
 static void model_delivered(struct model *model, uint16_t slot, const struct frame *frame)
@@ -121,6 +129,9 @@ static void model_lose(struct model *model, uint16_t slot)
             model->message[i].slot = UINT16_MAX;
             model->message[i].fate = model->message[i].fate != 0 ? model->message[i].fate : OBSERVE_REQUEUED;
         }
+    for (uint64_t sequence = 1; sequence <= model->traffic.sequence; sequence++)
+        if (model->waiting[sequence].slot == slot)
+            model->waiting[sequence].tag = 0;
     memset(model->publish[slot], 0, sizeof model->publish[slot]);
     model->next_tag[slot] = 0;
 }
@@ -155,10 +166,13 @@ static void model_hear(struct model *model, const struct broker_input *in)
         model->publish[in->connection][in->frame.tag].owed = in->frame.tag != 0;
         model->publish[in->connection][in->frame.tag].position = 0;
         model->publish[in->connection][in->frame.tag].message = 0;
+        assert_true(in->frame.message.sequence < MESSAGES);
+        model->waiting[in->frame.message.sequence] =
+            (struct model_waiting){.message = in->frame.message, .tag = in->frame.tag, .slot = in->connection};
     }
 }
 
-static void model_see(struct model *model, const struct broker_input *in)
+static void model_see(struct model *model)
 {
     for (int i = 0; i < model->host->count; i++) {
         const struct broker_output *output = &model->host->outputs[i];
@@ -172,7 +186,7 @@ static void model_see(struct model *model, const struct broker_input *in)
             continue;
         const struct observation *seen = &output->u.observation;
         if (seen->kind == OBSERVE_APPENDED)
-            model_appended(model, in, seen);
+            model_appended(model, seen);
         if (seen->kind == OBSERVE_SETTLED || seen->kind == OBSERVE_DROPPED || seen->kind == OBSERVE_REQUEUED)
             model_settled(model, seen);
         if (seen->kind == OBSERVE_MOVED)
@@ -269,7 +283,7 @@ static void model_adopt(struct model *model)
         if (known)
             continue;
         assert_int_equal(++adopted, 1);
-        assert_int_equal(seen->message.sequence, model->traffic.sequence);
+        assert_int_equal(seen->message.sequence, model->waiting[seen->message.sequence].message.sequence);
         model->message[model->count++] = (struct model_message){
             .queue = seen->queue, .sequence = seen->message.sequence, .place = seen->value, .position = seen->position};
     }
@@ -319,7 +333,7 @@ static void model_step(struct model *model)
     host->tape.key = model->traffic.sequence;
     model_hear(model, &in);
     host_step_cut(host, in, crash ? (int)traffic_below(&model->traffic, 6) : OUTPUTS_MAX);
-    model_see(model, &in);
+    model_see(model);
     traffic_hear(&model->traffic, host);
     host->seen_count = host->frame_count = 0;
     if (crash)

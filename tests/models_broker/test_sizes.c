@@ -5,7 +5,7 @@
 static struct broker_config quorum_with(struct core_sizes sizes)
 {
     struct broker_config config = cluster_config(3, 3, CONFIRM_AFTER_MAJORITY);
-    config.forwards = 1;
+    config.forwards = config.queue[0].forwards = 1;
     config.sizes = sizes;
     return config;
 }
@@ -47,16 +47,16 @@ static void a_step_delivers_no_more_than_its_work_permits(void **state)
 }
 
 /* Otherwise the voters of a long queue stand themselves, and no election ever ends. */
-static void an_elected_node_announces_itself_before_it_prepares_its_messages(void **state)
+static void an_election_takes_no_steps_for_the_messages(void **state)
 {
     (void)state;
     struct cluster *cluster = cluster_with_messages(quorum_with((struct core_sizes){.step_work = 2}), 100);
     cluster_crash(cluster, 0);
     cluster_run(cluster);
     cluster_fire(cluster, 1, BROKER_TIMER_ELECTION);
-    cluster_run_until_heard(cluster, 2, FRAME_RECORD, 1);
-    assert_false(replica_at(cluster->node[1].node, 0)->prepared);
+    uint64_t steps = cluster->steps;
     cluster_run(cluster);
+    assert_true(cluster->steps - steps < 100 / 2);
     assert_int_equal(cluster_view(cluster, 1).role, ROLE_PRIMARY);
     cluster_free(cluster);
 }
@@ -84,7 +84,9 @@ static bool ten_settled_messages_are_trimmed(uint32_t slack_bytes)
         cluster_with_messages(quorum_with((struct core_sizes){.log_slack_bytes = slack_bytes}), 10);
     cluster_open(cluster, 0, 1);
     cluster_consume(cluster, 0, 1, 0);
+    cluster_run(cluster);
     cluster_say(cluster, 0, 1, (struct frame){.kind = FRAME_ACK, .flags = FRAME_MULTIPLE, .tag = 10});
+    cluster_publish(cluster, 0, 0, 11); /* removals are committed with the next entry */
     cluster_run(cluster);
     bool trimmed = cluster->node[0].start > 0;
     cluster_free(cluster);
@@ -113,7 +115,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_the_step_that_reaches_the_forwarding_limit_has_its_mark),
         cmocka_unit_test(a_step_delivers_no_more_than_its_work_permits),
-        cmocka_unit_test(an_elected_node_announces_itself_before_it_prepares_its_messages),
+        cmocka_unit_test(an_election_takes_no_steps_for_the_messages),
         cmocka_unit_test(a_multiple_acknowledgement_counts_although_its_relayed_client_leaves_at_once),
         cmocka_unit_test(the_slack_decides_when_a_log_is_trimmed),
         cmocka_unit_test(each_mark_has_a_description_and_a_name_of_its_own),

@@ -1,5 +1,5 @@
-cluster: {nodes: 2}
-queues: {orders: {}, audit: {}, copied: {replication: passive}}
+cluster: {nodes: 2, routing: redirect}
+queues: {orders: {}, audit: {}, copied: {replication: active}}
 exchanges:
   events: {type: topics, alternate: missing}
   one: {alternate: two}

@@ -403,6 +403,12 @@ bool world_apply(struct world *world, const struct action *action, int64_t now_n
     return true;
 }
 
+struct observation wire_log(const struct world_shape *shape, uint32_t node, const void *part, uint64_t log_bytes)
+{
+    (void)shape, (void)part;
+    return (struct observation){.kind = OBSERVE_LOG, .actor = (uint16_t)node, .value = log_bytes};
+}
+
 void world_judge_quiet(struct world *world, const struct world_effects **ret_effects)
 {
     struct part_input quiet = toy_input(MONITOR, PART_MONITOR_OBSERVE);

@@ -36,6 +36,8 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_int_equal(a->confirm_after, b->confirm_after);
     assert_int_equal(a->catch_up, b->catch_up);
     assert_int_equal(a->min_in_sync, b->min_in_sync);
+    assert_int_equal(a->delivers_committed, b->delivers_committed);
+    assert_int_equal(a->unclean, b->unclean);
     assert_int_equal(a->unavailable, b->unavailable);
     assert_int_equal(a->replicas, b->replicas);
     assert_int_equal(a->first, b->first);
@@ -207,6 +209,8 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_int_equal(a->loss_ppm, b->loss_ppm);
     assert_int_equal(a->partition_handling, b->partition_handling);
     assert_int_equal(a->forwards, b->forwards);
+    assert_int_equal(a->routing, b->routing);
+    assert_int_equal(a->keeps_clients, b->keeps_clients);
     assert_memory_equal(&a->detector, &b->detector, sizeof a->detector);
     assert_int_equal(a->further_detector_count, b->further_detector_count);
     assert_memory_equal(a->further_detectors, b->further_detectors, sizeof a->further_detectors);

@@ -125,7 +125,7 @@ static void draw_fields(GRand *rand, GString *out, enum key_place place, unsigne
                             g_str_equal(key->name, "restarts") || g_str_equal(key->name, "replication") ||
                             g_str_equal(key->name, "election") || g_str_equal(key->name, "cluster") ||
                             g_str_equal(key->name, "ticks") || g_str_equal(key->name, "ship") ||
-                            g_str_equal(key->name, "min-in-sync") ||
+                            g_str_equal(key->name, "min-in-sync") || g_str_equal(key->name, "deliver-after") ||
                             g_str_equal(key->name, "model"); /* a journal has no consumers */
         if (key->place != place || !bound || later_word || decided_here ||
             (key->kinds != 0 && (key->kinds >> kind & 1) == 0) || g_rand_boolean(rand))
@@ -186,7 +186,7 @@ static void draw_fault(GRand *rand, GString *out)
 #define REPLICATIONS                                                                                                   \
     "active|active\n    confirm-after: majority|active\n    replicas: 3\n    confirm-after: one|passive|"              \
     "passive\n    ship: {delay: 5ms}|passive\n    confirm-after: one\n    catch-up: false\n    ship: {every: 1s}|"     \
-    "passive\n    min-in-sync: 2|"                                                                                     \
+    "passive\n    min-in-sync: 2\n    deliver-after: all|"                                                             \
     "passive\n    election: {on-disconnect: uniform(1s..2s)}|passive\n    election: {on-suspect: uniform(7ms..8ms)}"
 
 static char *drawn_scenario(GRand *rand)

@@ -55,7 +55,7 @@ static void keys_note(GHashTable *seen, enum key_place place, const struct tree_
         const struct key *key = key_find(place, name->text);
         if (value->kind != TREE_TEXT || g_strcmp0(value->text, key->fallback) != 0)
             g_hash_table_add(seen, g_strdup_printf("%u %s", key->place, key->name));
-        if (key->shape != KEY_NAMED && key->shape != KEY_LIST)
+        if (key->shape != KEY_NAMED && value->kind != TREE_LIST)
             keys_note(seen, key->inner, value);
         else
             for (guint entry = 0; entry < value->items->len; entry++)

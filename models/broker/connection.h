@@ -1,0 +1,72 @@
+/* Connections to clients and other nodes (connection.c), and the channels of clients (channel.c). Private to this
+ * folder. */
+#ifndef CRASHQ_BROKER_CONNECTION_H
+#define CRASHQ_BROKER_CONNECTION_H
+
+#include "models/broker/broker_block.h"
+
+enum connection_state {
+    CONNECTION_FREE,
+    CONNECTION_OPEN,
+    CONNECTION_CLOSING, /* the node has forgotten it, and had no room for the OUTPUT_CLOSE yet */
+};
+
+struct connection {
+    struct list unsent; /* letters */
+    uint32_t unsent_count;
+    uint32_t channels;    /* the first one */
+    uint32_t unconfirmed; /* publishes that no frame answers yet */
+    uint32_t forwarded;   /* ... with or without a tag, for queues that this node did not serve */
+    uint8_t state;        /* enum connection_state */
+    uint8_t blocked;      /* its send window is full */
+    uint8_t paused;       /* ... or was, and frames still wait: its consumers take no messages */
+    uint8_t stopped;      /* its client was told to wait with further publishes */
+    uint32_t reserved;
+};
+static_assert(sizeof(struct connection) == 32, "no padding in stored structs");
+
+struct channel {
+    uint32_t next;                      /* of the same connection, by number */
+    uint32_t subscriptions;             /* the first one */
+    uint32_t first_ticket, last_ticket; /* its unanswered publishes */
+    struct omap unacked;                /* delivery tag -> struct delivery */
+    uint64_t next_tag;                  /* of the next delivery */
+    uint16_t slot, number;
+    uint16_t published; /* 1 + the last queue that it published to while this node served it; 0: none */
+    uint16_t cancelled; /* the node has cancelled a consumer, whose answers may still arrive */
+    uint64_t reserved;
+};
+static_assert(sizeof(struct channel) == 48, "no padding in stored structs");
+
+static inline struct connection *connection_at(const struct node *node, uint16_t slot)
+{
+    CHECK(slot < broker_of(node)->connections);
+    return (struct connection *)node_table(node, broker_of(node)->connection_table) + slot;
+}
+
+static inline struct channel *channel_at(const struct node *node, uint32_t at)
+{
+    return object_at(node, at);
+}
+
+static inline bool slot_is_of_peer(const struct node *node, uint16_t slot)
+{
+    return slot >= broker_of(node)->peer_slots;
+}
+
+void connection_opened(struct step *step, uint16_t slot);
+void connection_lost(struct step *step, uint16_t slot);
+void connection_blocked(struct step *step, uint16_t slot, bool blocked);
+void connection_suspected(struct step *step, uint16_t slot, bool suspected);
+/* Sends NOT_LEADER and closes the connection. `tag`: of the refused publish, or 0. */
+void connection_refuse(struct step *step, uint16_t slot, uint16_t queue, uint64_t tag);
+/* These two need no room in the step. Their outputs follow in connections_flush() if necessary. */
+void connection_close(struct step *step, uint16_t slot);
+void connection_send(struct step *step, uint16_t slot, const struct frame *frame);
+void connections_flush(struct step *step);
+
+/* Finds a channel of an open connection, or begins it. 0: there are too many. */
+uint32_t channel_find(struct node *node, uint16_t slot, uint16_t number);
+void channels_close(struct step *step, uint16_t slot);
+
+#endif

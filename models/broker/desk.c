@@ -1,0 +1,447 @@
+/* A confirm waits until its message is safe. A delivery waits only in a queue that lends, until the replicas know its
+ * holder. So a leader of such a queue that is cut off from the others neither confirms nor delivers.
+ *
+ * A reply to this node can cause the next request at once, so each function replies last. */
+#include "models/broker/desk.h"
+
+#include "models/broker/session.h"
+
+#define COMMAND_OUTPUTS (RECORD_OUTPUTS + 1)
+#define DELIVERY_OUTPUTS (COMMAND_OUTPUTS + 3) /* with an automatic acknowledgement */
+
+static struct account *account_at(const struct node *node, uint16_t queue, uint16_t of)
+{
+    return (struct account *)node_table(node, broker_of(node)->account_table) + queue * node->nodes + of;
+}
+
+static uint8_t node_pauses(const struct node *node, uint16_t of)
+{
+    return ((node->blocked | node->suspected) >> of & 1) ? PAUSED_BY_NODE : 0;
+}
+
+/* ---- replies ---- */
+
+static void reply_now(struct step *step, uint16_t to, struct frame *frame, struct safety safety)
+{
+    struct standing *standing = standing_at(step->node, frame->queue);
+    frame->term = standing->term;
+    if (standing->relied < safety.index)
+        standing->relied = safety.index;
+    if (to == step->node->node)
+        session_receive(step, to, frame);
+    else
+        connection_send(step, peer_slot(step->node, to), frame);
+}
+
+static void reply_later(struct node *node, uint16_t to, const struct frame *frame, struct safety safety)
+{
+    struct letter *letter = letter_push(node, &desk_at(node, frame->queue)->outbox, frame);
+    letter->node = to;
+    letter->safety = safety;
+    if (safety.record != 0)
+        work_add(node, WORK_OWED, frame->queue);
+    if (replication_is_safe(node, frame->queue, safety))
+        work_add(node, WORK_RELEASE, frame->queue);
+}
+
+/* Replies about consumers keep their order. */
+static void reply_in_order(struct step *step, uint16_t to, struct frame *frame, struct safety safety)
+{
+    if (queue_at(step->node, frame->queue)->lends)
+        reply_later(step->node, to, frame, safety);
+    else
+        reply_now(step, to, frame, safety);
+}
+
+/* Publishes that wait only for the same fsync share a letter. */
+static void publish_answer(struct step *step, uint16_t queue, uint16_t to, uint8_t flags, struct safety safety)
+{
+    struct node *node = step->node;
+    struct account *account = account_at(node, queue, to);
+    uint32_t at = desk_at(node, queue)->outbox.last;
+    struct letter *last = at == 0 ? NULL : object_at(node, at);
+    struct frame frame = {.kind = FRAME_COMMITTED, .flags = flags, .queue = queue, .count = 1};
+    if (safety.record == 0 && safety.index == 0) {
+        frame.tag = account->unanswered;
+        reply_now(step, to, &frame, safety);
+        return;
+    }
+    account->unanswered++;
+    if (last == NULL || last->node != to || last->safety.record <= node->log.asked || safety.index != 0) {
+        reply_later(node, to, &frame, safety);
+        return;
+    }
+    last->frame.count++;
+    last->safety = safety;
+}
+
+static const struct letter *outbox_due(const struct node *node, uint16_t queue)
+{
+    uint32_t first = desk_at(node, queue)->outbox.first;
+    const struct letter *letter = first == 0 ? NULL : object_at(node, first);
+    return letter != NULL && replication_is_safe(node, queue, letter->safety) ? letter : NULL;
+}
+
+static void release_first(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct list *outbox = &desk_at(node, queue)->outbox;
+    struct letter letter = letter_pop(node, outbox);
+    if (letter.frame.kind == FRAME_COMMITTED) {
+        const struct letter *next;
+        while ((next = outbox_due(node, queue)) && next->frame.kind == FRAME_COMMITTED && next->node == letter.node) {
+            letter.frame.count += next->frame.count;
+            letter.safety = letter_pop(node, outbox).safety;
+        }
+        account_at(node, queue, (uint16_t)letter.node)->unanswered -= letter.frame.count;
+        step->work += letter.node == node->node; /* confirms_send() counts it */
+    }
+    reply_now(step, (uint16_t)letter.node, &letter.frame, letter.safety);
+}
+
+void desks_release(struct step *step)
+{
+    struct node *node = step->node;
+    for (uint16_t queue; (queue = work_next(node, WORK_RELEASE, 0)) != QUEUE_NONE;) {
+        for (; outbox_due(node, queue) != NULL; release_first(step, queue))
+            if (!step_afford(step, DELIVERY_OUTPUTS))
+                return;
+        work_done(node, WORK_RELEASE, queue);
+        if (desk_at(node, queue)->outbox.first == 0)
+            work_done(node, WORK_OWED, queue);
+    }
+}
+
+void desks_synced(struct node *node)
+{
+    for (uint16_t queue = 0; (queue = work_next(node, WORK_OWED, queue)) != QUEUE_NONE; queue++)
+        work_add(node, WORK_RELEASE, queue);
+}
+
+/* ---- commands ---- */
+
+static void desk_wake(struct node *node, const struct queue *queue)
+{
+    if (queue_must_return(queue))
+        work_add(node, WORK_SERVE, queue->number);
+    else if (queue_can_deliver(queue))
+        work_add(node, WORK_DELIVER, queue->number);
+}
+
+/* A command about a node, which changes no message yet. */
+static void node_apply(struct node *node, uint16_t queue, enum queue_command_kind kind, uint16_t of)
+{
+    struct queue_command command = {.kind = (uint8_t)kind, .node = of, .pauses = node_pauses(node, of)};
+    queue_apply(&node->pool, queue_at(node, queue), &command);
+    desk_wake(node, queue_at(node, queue));
+}
+
+static void delivery_reply(struct step *step, uint16_t queue, const struct queue_effect *effect, struct safety safety)
+{
+    struct node *node = step->node;
+    const struct entry *entry = entry_at(&node->pool, effect->entry);
+    struct account *account = account_at(node, queue, consumer_node(effect->consumer));
+    struct frame frame = {.kind = FRAME_DELIVER,
+                          .flags = effect->redelivered ? FRAME_REDELIVERED : 0,
+                          .queue = queue,
+                          .count = account->settled,
+                          .tag = entry->place,
+                          .message = entry_copy(&node->pool, entry),
+                          .hint = effect->consumer};
+    account->settled = 0;
+    reply_in_order(step, consumer_node(effect->consumer), &frame, safety);
+}
+
+/* Returns when the effect is safe. */
+static struct safety perform(struct step *step, uint16_t queue, const struct queue_command *command)
+{
+    struct node *node = step->node;
+    struct queue_effect effect = queue_apply(&node->pool, queue_at(node, queue), command);
+    desk_wake(node, queue_at(node, queue));
+    if (effect.change == CHANGE_NONE)
+        return (struct safety){0};
+    step_touch(step, queue);
+    struct safety safety = replication_record(step, queue, &effect, command->node);
+    if (effect.delivers)
+        delivery_reply(step, queue, &effect, safety);
+    return safety;
+}
+
+/* ---- deliveries ---- */
+
+static bool can_deliver(const struct node *node, uint16_t number)
+{
+    const struct standing *standing = standing_at(node, number);
+    struct queue *queue = queue_at(node, number);
+    return queue_can_deliver(queue) && standing->office == OFFICE_SERVES && standing->accepts &&
+           (standing->hidden == 0 || entry_at(&node->pool, queue_head(&node->pool, queue))->place < standing->hidden);
+}
+
+/* Reserves the choice of the next consumer, if there is one to make. */
+static bool pick_afford(struct step *step, const struct queue *queue)
+{
+    if (queue_picks(queue) && step->picks == 0)
+        return false;
+    step->picks -= queue_picks(queue);
+    return true;
+}
+
+static void deliver(struct step *step, uint16_t queue)
+{
+    step->exhausted |= !pick_afford(step, queue_at(step->node, queue));
+    if (step_afford(step, DELIVERY_OUTPUTS))
+        perform(step, queue, &(struct queue_command){.kind = QUEUE_DELIVER, .tape = step->in->tape});
+}
+
+/* Queues take turns, one message each. */
+void desks_deliver(struct step *step)
+{
+    struct node *node = step->node;
+    struct broker *broker = broker_of(node);
+    for (uint16_t queue; (queue = work_next_in_turn(node, WORK_DELIVER, broker->turn)) != QUEUE_NONE;) {
+        if (can_deliver(node, queue)) {
+            deliver(step, queue);
+            if (step->exhausted)
+                return;
+            broker->turn = queue + 1U < node->queues ? (uint16_t)(queue + 1) : 0;
+        }
+        if (!can_deliver(node, queue))
+            work_done(node, WORK_DELIVER, queue);
+    }
+}
+
+/* ---- requests ---- */
+
+/* If the holder is replicated, a consumer that is free gets the message in the same entry. */
+static void publish_perform(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content)
+{
+    struct node *node = step->node;
+    const struct standing *standing = standing_at(node, frame->queue);
+    const struct queue *queue = queue_at(node, frame->queue);
+    struct queue_command command = {
+        .kind = QUEUE_ENQUEUE, .node = from, .content = content, .place = standing->next_place};
+    struct safety safety = {0};
+    bool rejects = standing->rejects || pool_is_full(&node->pool);
+    node->full |= pool_is_full(&node->pool);
+    if (queue->lends && queue->ready == 0 && pick_afford(step, queue))
+        command.tape = step->in->tape;
+    if (rejects)
+        content_release(&node->pool, content);
+    else
+        safety = perform(step, frame->queue, &command);
+    if (!(frame->flags & FRAME_AUTO_ACK))
+        publish_answer(step, frame->queue, from, rejects ? FRAME_NEGATIVE : 0, safety);
+}
+
+static void resume_perform(struct step *step, uint16_t from, const struct frame *frame)
+{
+    uint16_t count;
+    struct safety safety = replication_count(step, frame->queue, from, frame->flags & FRAME_FIRST, &count);
+    reply_later(step->node, from, &(struct frame){.kind = FRAME_RESUMED, .queue = frame->queue, .count = count},
+                safety);
+}
+
+/* A single negative answer is a basic.reject, which counts as a failure. A multiple one is a basic.nack, which does not
+ * (https://www.rabbitmq.com/docs/quorum-queues#poison-message-handling, RabbitMQ 4.3). */
+static uint8_t answer_of(uint8_t flags)
+{
+    if (!(flags & FRAME_NEGATIVE))
+        return QUEUE_ACKNOWLEDGED;
+    if (!(flags & FRAME_REQUEUE))
+        return QUEUE_REJECTED;
+    return flags & FRAME_MULTIPLE ? QUEUE_REQUEUED : QUEUE_FAILED;
+}
+
+static void deliveries_withdraw(struct step *step, uint16_t queue, uint64_t consumer)
+{
+    const struct letter *letter;
+    for (uint32_t at = desk_at(step->node, queue)->outbox.first; at != 0; at = letter->next) {
+        letter = object_at(step->node, at);
+        if (letter->frame.kind == FRAME_DELIVER && letter->frame.hint == consumer)
+            perform(step, queue,
+                    &(struct queue_command){.kind = QUEUE_WITHDRAW, .consumer = consumer, .place = letter->frame.tag});
+    }
+}
+
+static void consumer_perform(struct step *step, uint16_t from, const struct frame *frame)
+{
+    struct node *node = step->node;
+    struct queue_command command = {.node = from, .consumer = frame->hint, .place = frame->tag};
+    switch (frame->kind) {
+    case FRAME_ACK:
+        command.kind = frame->flags & FRAME_FIRST ? QUEUE_SETTLE : QUEUE_ANSWER;
+        command.answer = answer_of(frame->flags);
+        if (session_at(node, frame->queue)->resumes && command.answer < QUEUE_REQUEUED)
+            account_at(node, frame->queue, from)->settled++;
+        break;
+    case FRAME_CONSUME:
+        command.kind = QUEUE_SUBSCRIBE;
+        command.prefetch = frame->count;
+        command.hint = frame->tag;
+        command.pauses = (uint8_t)(node_pauses(node, from) | (frame->flags & FRAME_NEGATIVE ? PAUSED_BY_CLIENT : 0));
+        if (from != node->node)
+            work_add(node, WORK_REMOTE, frame->queue);
+        break;
+    case FRAME_FLOW:
+        command.kind = QUEUE_PAUSE;
+        command.pauses = frame->count == 0 ? PAUSED_BY_CLIENT : 0;
+        break;
+    case FRAME_HELD:
+        command.kind = QUEUE_CLAIM;
+        mark_hit(&node->marks, MARK_HELD_MESSAGE_REPORTED);
+        mark_if(&node->marks, MARK_HELD_MESSAGE_GONE,
+                queue_find(&node->pool, queue_at(node, frame->queue), frame->tag).at == 0);
+        break;
+    case FRAME_CANCEL:
+        deliveries_withdraw(step, frame->queue, frame->hint);
+        command.kind = QUEUE_CANCEL;
+        command.answer = frame->flags & FRAME_MULTIPLE ? QUEUE_REQUEUED : QUEUE_FAILED;
+        break;
+    default:
+        command.kind = QUEUE_RECLAIM;
+        break;
+    }
+    struct safety safety = perform(step, frame->queue, &command);
+    if (frame->kind == FRAME_CANCEL)
+        reply_in_order(step, from, &(struct frame){.kind = FRAME_CANCELLED, .queue = frame->queue, .hint = frame->hint},
+                       safety);
+}
+
+static void request_perform(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content)
+{
+    if (frame->kind == FRAME_FORWARD)
+        publish_perform(step, from, frame, content);
+    else if (frame->kind == FRAME_RESUME)
+        resume_perform(step, from, frame);
+    else
+        consumer_perform(step, from, frame);
+}
+
+static bool request_is_possible(const struct standing *standing, const struct frame *frame)
+{
+    return standing->accepts && (frame->kind != FRAME_FORWARD || standing->office == OFFICE_SERVES);
+}
+
+static bool request_afford(struct step *step)
+{
+    bool prepaid = step->prepaid && step_has_room(step, COMMAND_OUTPUTS);
+    step->prepaid = false;
+    return prepaid || step_afford(step, COMMAND_OUTPUTS);
+}
+
+void desk_receive(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content)
+{
+    struct node *node = step->node;
+    struct desk *desk = desk_at(node, frame->queue);
+    const struct standing *standing = standing_at(node, frame->queue);
+    if (frame->term != desk->term) { /* that session is over */
+        mark_if(&node->marks, MARK_FORWARD_REFUSED, frame->kind == FRAME_FORWARD);
+        content_release(&node->pool, content);
+    } else if (desk->inbox.first == 0 && !queue_must_return(queue_at(node, frame->queue)) &&
+               request_is_possible(standing, frame) && request_afford(step)) {
+        request_perform(step, from, frame, content);
+    } else {
+        mark_if(&node->marks, MARK_ROUTING_WAITS, frame->kind == FRAME_FORWARD);
+        mark_if(&node->marks, MARK_LOST_WHILE_SETTLING, frame->kind == FRAME_CANCEL && desk->inbox.first != 0);
+        struct letter *letter = letter_push(node, &desk->inbox, frame);
+        letter->node = from;
+        letter->content = content;
+        broker_of(node)->entering += content.at != 0;
+        work_add(node, WORK_SERVE, frame->queue);
+    }
+}
+
+/* Returning messages come first, because they precede the next deliveries. Where deliveries need room in the log, they
+ * alternate with publishes, which could otherwise take all of it. False: there is nothing to do now. */
+static bool serve_next(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct desk *desk = desk_at(node, queue);
+    const struct letter *first = desk->inbox.first == 0 ? NULL : object_at(node, desk->inbox.first);
+    if (standing_at(node, queue)->accepts && queue_must_return(queue_at(node, queue))) {
+        if (step_afford(step, COMMAND_OUTPUTS))
+            perform(step, queue, &(struct queue_command){.kind = QUEUE_RETURN});
+    } else if (first == NULL || !request_is_possible(standing_at(node, queue), &first->frame)) {
+        return false;
+    } else if (first->frame.kind == FRAME_FORWARD && queue_at(node, queue)->lends &&
+               standing_at(node, queue)->next_place % 2 == 0 && can_deliver(node, queue)) {
+        deliver(step, queue);
+    } else if (step_afford(step, COMMAND_OUTPUTS)) {
+        struct letter letter = letter_pop(node, &desk->inbox);
+        broker_of(node)->entering -= letter.content.at != 0;
+        request_perform(step, (uint16_t)letter.node, &letter.frame, letter.content);
+    }
+    return true;
+}
+
+void desks_serve(struct step *step)
+{
+    struct node *node = step->node;
+    for (uint16_t queue; (queue = work_next(node, WORK_SERVE, 0)) != QUEUE_NONE;) {
+        while (serve_next(step, queue))
+            if (step->exhausted)
+                return;
+        desk_wake(node, queue_at(node, queue));
+        work_done(node, WORK_SERVE, queue);
+    }
+}
+
+/* ---- sessions end ---- */
+
+static void letters_drop(struct node *node, struct list *list, uint16_t of)
+{
+    struct list kept = {0};
+    while (list->first != 0) {
+        if (((const struct letter *)object_at(node, list->first))->node != of) {
+            list_push(&node->pool.arena, &kept, list_pop(&node->pool.arena, list));
+            continue;
+        }
+        struct content_ref content = letter_pop(node, list).content;
+        broker_of(node)->entering -= content.at != 0;
+        content_release(&node->pool, content);
+    }
+    *list = kept;
+}
+
+void desk_lose(struct node *node, uint16_t queue, uint16_t peer)
+{
+    struct desk *desk = desk_at(node, queue);
+    if (desk->term == 0)
+        return;
+    letters_drop(node, &desk->inbox, peer);
+    letters_drop(node, &desk->outbox, peer);
+    *account_at(node, queue, peer) = (struct account){0};
+    if (desk->leads)
+        node_apply(node, queue, QUEUE_NODE_DOWN, peer);
+    work_add(node, WORK_SERVE, queue);
+    work_add(node, WORK_RELEASE, queue);
+}
+
+/* A new leader leaves lent messages with every node that is connected, suspected or not, until that node reports. */
+void desk_review(struct node *node, uint16_t queue)
+{
+    const struct standing *standing = standing_at(node, queue);
+    struct desk *desk = desk_at(node, queue);
+    uint32_t term = standing->office == OFFICE_NONE ? 0 : standing->term;
+    if (desk->term != term) {
+        desk->leads = 0;
+        for (uint16_t of = 0; of < node->nodes; of++)
+            desk_lose(node, queue, of);
+        work_done(node, WORK_REMOTE, queue);
+        desk->term = term;
+    }
+    if (standing->office < OFFICE_LEADS)
+        return;
+    uint32_t reporting = session_at(node, queue)->resumes ? node->open | 1U << node->node : 0;
+    for (uint16_t of = 0; of < node->nodes && !desk->leads; of++)
+        if (!(reporting >> of & 1))
+            node_apply(node, queue, QUEUE_RECLAIM, of);
+    desk->leads = 1;
+    work_add(node, WORK_SERVE, queue);
+}
+
+void desks_pause(struct node *node, uint16_t peer)
+{
+    for (uint16_t queue = 0; (queue = work_next(node, WORK_REMOTE, queue)) != QUEUE_NONE; queue++)
+        node_apply(node, queue, QUEUE_PAUSE_NODE, peer);
+}

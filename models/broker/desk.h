@@ -1,0 +1,37 @@
+/* The leader's end of the sessions of a queue (session.h). It turns requests into commands of the queue, passes the
+ * effects to replication, and replies when they are safe. Private to this folder. */
+#ifndef CRASHQ_BROKER_DESK_H
+#define CRASHQ_BROKER_DESK_H
+
+#include "models/broker/broker_block.h"
+
+struct desk {
+    struct list inbox;  /* letters: requests that it could not perform yet */
+    struct list outbox; /* letters: replies that are not safe yet */
+    uint32_t term;      /* in which this node is the leader; 0: it is not */
+    uint32_t leads;     /* it has begun to apply commands */
+};
+
+/* Of one session. */
+struct account {
+    uint32_t unanswered; /* publishes in the outbox */
+    uint32_t settled;    /* answers since the last delivery */
+};
+
+static inline struct desk *desk_at(const struct node *node, uint16_t queue)
+{
+    return (struct desk *)node_table(node, broker_of(node)->desk_table) + queue;
+}
+
+/* Takes over the content of a FORWARD. */
+void desk_receive(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content);
+void desk_review(struct node *node, uint16_t queue);              /* the standing has changed */
+void desk_lose(struct node *node, uint16_t queue, uint16_t peer); /* the connection has ended */
+void desks_pause(struct node *node, uint16_t peer);               /* node.blocked or node.suspected has changed */
+void desks_synced(struct node *node);
+
+void desks_serve(struct step *step);   /* WORK_SERVE */
+void desks_release(struct step *step); /* WORK_RELEASE */
+void desks_deliver(struct step *step); /* WORK_DELIVER */
+
+#endif

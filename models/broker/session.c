@@ -1,0 +1,109 @@
+/* Sessions begin and end with the leaders of their queues.
+ *
+ * A node that stops serving a queue disconnects the clients of that queue, so that they look for the next leader. With
+ * `keeps_clients`, they stay and wait like the clients of any other node. */
+#include "models/broker/session.h"
+
+#include "models/broker/desk.h"
+
+void session_request(struct step *step, struct frame *frame, struct content_ref content)
+{
+    struct node *node = step->node;
+    const struct session *session = session_at(node, frame->queue);
+    frame->term = session->term;
+    if (session->leader == 1 + node->node) {
+        desk_receive(step, node->node, frame, content);
+        return;
+    }
+    if (content.at != 0)
+        frame->message = content_message(&node->pool, content);
+    content_release(&node->pool, content);
+    if (session->leader != 0 && peer_is_open(node, (uint16_t)(session->leader - 1)))
+        connection_send(step, peer_slot(node, (uint16_t)(session->leader - 1)), frame);
+}
+
+void session_receive(struct step *step, uint16_t leader, const struct frame *frame)
+{
+    const struct session *session = session_at(step->node, frame->queue);
+    if (session->leader != 1 + leader || session->term != frame->term)
+        return;
+    if (frame->kind == FRAME_DELIVER)
+        subscription_delivered(step, frame);
+    else if (frame->kind == FRAME_COMMITTED)
+        parcels_answered(step, frame);
+    else if (frame->kind == FRAME_RESUMED)
+        parcels_resumed(step, frame);
+    else
+        subscription_free(step->node, frame->queue, frame->hint);
+}
+
+void session_end(struct step *step, uint16_t queue)
+{
+    struct session *session = session_at(step->node, queue);
+    session->leader = session->asked = 0;
+    session->term = 0;
+    if (!session->resumes)
+        parcels_abandon(step, queue);
+    else if (session->sent_count > 0)
+        session->count = COUNT_DOUBTED;
+    subscriptions_interrupt(step, queue);
+}
+
+/* While no leader is known, the session with another node goes on: it may only be suspected. */
+static void session_review(struct step *step, uint16_t queue)
+{
+    const struct node *node = step->node;
+    const struct standing *standing = standing_at(node, queue);
+    struct session *session = session_at(node, queue);
+    session->served = standing->office == OFFICE_SERVES;
+    if (session->leader == standing->leader && session->term == standing->term)
+        return;
+    if (session->leader != 0 && (standing->leader != 0 || session->leader == 1 + node->node))
+        session_end(step, queue);
+    if (standing->leader == 0 || (standing->office == OFFICE_NONE && !session->forwards))
+        return;
+    session->leader = standing->leader;
+    session->term = standing->term;
+    subscriptions_report(step, queue);
+    parcels_send(step, queue);
+}
+
+/* ---- clients of queues that this node does not serve any more ---- */
+
+static bool queue_evicts(const struct node *node, uint16_t queue)
+{
+    const struct session *session = session_at(node, queue);
+    const struct standing *standing = standing_at(node, queue);
+    return session->served && (standing->office != OFFICE_SERVES || standing->term != session->term) &&
+           !(session->forwards && broker_of(node)->keeps_clients);
+}
+
+static bool client_is_evicted(const struct node *node, uint16_t slot)
+{
+    for (uint32_t at = connection_at(node, slot)->channels; at != 0; at = channel_at(node, at)->next) {
+        const struct channel *channel = channel_at(node, at);
+        if (channel->published != 0 && queue_evicts(node, (uint16_t)(channel->published - 1)))
+            return true;
+        for (uint32_t of = channel->subscriptions; of != 0; of = subscription_at(node, of)->next)
+            if (queue_evicts(node, subscription_at(node, of)->queue))
+                return true;
+    }
+    return false;
+}
+
+void sessions_review(struct step *step)
+{
+    struct node *node = step->node;
+    bool evicts = false;
+    for (uint16_t queue = 0; (queue = work_next(node, WORK_LEADER, queue)) != QUEUE_NONE; queue++) {
+        desk_review(node, queue);
+        evicts |= queue_evicts(node, queue);
+    }
+    for (uint16_t slot = 0; evicts && slot < broker_of(node)->peer_slots; slot++)
+        if (client_is_evicted(node, slot))
+            connection_close(step, slot);
+    for (uint16_t queue; (queue = work_next(node, WORK_LEADER, 0)) != QUEUE_NONE;) {
+        work_done(node, WORK_LEADER, queue);
+        session_review(step, queue);
+    }
+}

@@ -1,0 +1,266 @@
+/* The commands of a queue.
+ *
+ * A queue with a delivery limit removes a message when its delivery has failed more often than the limit, so that a
+ * message that no consumer can process does not return for ever. With a limit of 20, it can be delivered 21 times
+ * (https://www.rabbitmq.com/docs/quorum-queues#poison-message-handling). */
+#include <stddef.h>
+
+#include "models/queue/inside.h"
+
+static const struct queue_effect no_effect;
+
+static struct consumer_ref consumer_find(const struct pool *pool, const struct queue *queue, uint64_t name)
+{
+    return (struct consumer_ref){omap_get(&pool->arena, &queue->consumers, name)};
+}
+
+/* ---- messages go to consumers ---- */
+
+static struct queue_effect hold(struct pool *pool, struct queue *queue, struct consumer *consumer, struct entry_ref ref)
+{
+    struct entry *entry = entry_at(pool, ref);
+    struct queue_effect effect = {.change = CHANGE_HELD,
+                                  .entry = ref,
+                                  .before = queue_status(queue, entry),
+                                  .redelivered = entry->delivered || entry->place < queue->doubted,
+                                  .consumer = consumer->name};
+    entry_become(pool, queue, ref, ENTRY_HELD);
+    entry->delivered = 1;
+    entry->holder = consumer_node(consumer->name) & 15U;
+    pool_put(pool, &consumer->held, entry->place, ref.at);
+    return effect;
+}
+
+static struct queue_effect deliver(struct pool *pool, struct queue *queue, struct entry_ref head, struct tape *tape)
+{
+    const struct entry *entry = entry_at(pool, head);
+    struct consumer_ref taker = dispatch_pick(pool, queue, entry, tape);
+    struct consumer *consumer = consumer_at(pool, taker);
+    struct queue_effect effect = hold(pool, queue, consumer, head);
+    if (queue->indexed && queue->cursor <= entry->place)
+        queue->cursor = (uint64_t)entry->place + 1;
+    consumer->unacked++;
+    dispatch_refresh(pool, queue, taker);
+    effect.delivers = true;
+    return effect;
+}
+
+static struct queue_effect enqueue(struct pool *pool, struct queue *queue, const struct queue_command *command)
+{
+    struct queue_effect effect = {.entry = queue_insert(pool, queue, command->content, command->place, 0)};
+    if (command->tape != NULL && queue->ready == 1 && queue_can_deliver(queue))
+        effect = deliver(pool, queue, effect.entry, command->tape);
+    effect.change = CHANGE_ENTERED;
+    return effect;
+}
+
+/* The message at this place if no other consumer has it than perhaps one of this node; otherwise .at = 0. */
+static struct entry_ref claimable(const struct pool *pool, const struct queue *queue, uint16_t node, uint64_t place)
+{
+    struct entry_ref ref = queue_find(pool, queue, place);
+    if (ref.at == 0)
+        return ref;
+    const struct entry *entry = entry_at(pool, ref);
+    bool unclaimed = entry->state == ENTRY_READY || (entry->state == ENTRY_LENT && entry->holder == node);
+    return unclaimed && entry->delivered ? ref : (struct entry_ref){0};
+}
+
+/* If the message went to another consumer meanwhile, it still counts towards the prefetch of this one. */
+static struct queue_effect claim(struct pool *pool, struct queue *queue, const struct queue_command *command)
+{
+    struct consumer_ref claimant = consumer_find(pool, queue, command->consumer);
+    struct entry_ref ref = claimable(pool, queue, consumer_node(command->consumer), command->place);
+    consumer_at(pool, claimant)->unacked++;
+    dispatch_refresh(pool, queue, claimant);
+    if (ref.at == 0)
+        return no_effect;
+    bool lent = entry_at(pool, ref)->state == ENTRY_LENT;
+    struct queue_effect effect = hold(pool, queue, consumer_at(pool, claimant), ref);
+    return lent ? no_effect : effect;
+}
+
+/* ---- answers ---- */
+
+static enum queue_change answer_change(const struct queue *queue, const struct entry *entry, uint8_t answer)
+{
+    if (answer == QUEUE_ACKNOWLEDGED)
+        return CHANGE_SETTLED;
+    if (answer == QUEUE_REJECTED)
+        return CHANGE_DROPPED;
+    if (answer == QUEUE_REQUEUED || queue->delivery_limit == 0)
+        return CHANGE_RETURNED;
+    return entry->failures >= queue->delivery_limit ? CHANGE_EXHAUSTED : CHANGE_FAILED;
+}
+
+static struct queue_effect release(struct pool *pool, struct queue *queue, struct entry_ref ref, uint8_t answer)
+{
+    struct entry *entry = entry_at(pool, ref);
+    struct queue_effect effect = {
+        .change = (uint8_t)answer_change(queue, entry, answer), .entry = ref, .before = queue_status(queue, entry)};
+    if (effect.change == CHANGE_FAILED)
+        entry_set_failures(queue, entry, (uint8_t)(entry->failures + 1));
+    entry_become(pool, queue, ref, change_removes(effect.change) ? ENTRY_GONE : ENTRY_READY);
+    return effect;
+}
+
+static struct queue_effect settle(struct pool *pool, struct queue *queue, uint16_t node,
+                                  const struct queue_command *command)
+{
+    struct entry_ref ref = claimable(pool, queue, node, command->place);
+    return ref.at != 0 && command->answer < QUEUE_REQUEUED ? release(pool, queue, ref, command->answer) : no_effect;
+}
+
+static struct queue_effect answer(struct pool *pool, struct queue *queue, const struct queue_command *command)
+{
+    struct consumer_ref holder = consumer_find(pool, queue, command->consumer);
+    struct consumer *consumer = consumer_at(pool, holder);
+    struct entry_ref ref = {omap_remove(&pool->arena, &consumer->held, command->place)};
+    CHECK(consumer->unacked > 0);
+    consumer->unacked--;
+    dispatch_refresh(pool, queue, holder);
+    if (ref.at == 0)
+        return settle(pool, queue, consumer_node(command->consumer), command);
+    return release(pool, queue, ref, command->answer);
+}
+
+/* ---- consumers come and go ---- */
+
+static void subscribe(struct pool *pool, struct queue *queue, const struct queue_command *command)
+{
+    CHECK(consumer_find(pool, queue, command->consumer).at == 0);
+    struct consumer_ref ref = {pool_take(pool, UNITS_OF(struct consumer))};
+    *consumer_at(pool, ref) =
+        (struct consumer){.name = command->consumer, .prefetch = command->prefetch, .pauses = command->pauses};
+    pool_put(pool, &queue->consumers, command->consumer, ref.at);
+    dispatch_join(pool, queue, ref, command->hint);
+}
+
+static void pause_set(struct pool *pool, struct queue *queue, struct consumer_ref ref, uint8_t reason, uint8_t pauses)
+{
+    struct consumer *consumer = consumer_at(pool, ref);
+    consumer->pauses = (uint8_t)((consumer->pauses & ~reason) | pauses);
+    dispatch_refresh(pool, queue, ref);
+}
+
+static void return_later(struct pool *pool, struct queue *queue, struct entry_ref ref, bool fails)
+{
+    entry_become(pool, queue, ref, ENTRY_RETURNING);
+    entry_at(pool, ref)->fails = fails;
+    pool_put(pool, &queue->returning, entry_at(pool, ref)->place, ref.at);
+}
+
+static struct entry_ref map_pop(struct pool *pool, struct omap *map)
+{
+    uint64_t place;
+    uint32_t at;
+    CHECK(omap_ceiling(&pool->arena, map, 0, &place, &at));
+    return (struct entry_ref){omap_remove(&pool->arena, map, place)};
+}
+
+static struct queue_effect return_next(struct pool *pool, struct queue *queue)
+{
+    struct entry_ref ref = map_pop(pool, &queue->returning);
+    return release(pool, queue, ref, entry_at(pool, ref)->fails ? QUEUE_FAILED : QUEUE_REQUEUED);
+}
+
+static void withdraw(struct pool *pool, struct queue *queue, const struct queue_command *command)
+{
+    struct consumer *consumer = consumer_at(pool, consumer_find(pool, queue, command->consumer));
+    struct entry_ref ref = {omap_remove(&pool->arena, &consumer->held, command->place)};
+    if (ref.at != 0)
+        return_later(pool, queue, ref, false);
+}
+
+static void cancel(struct pool *pool, struct queue *queue, struct consumer_ref ref, bool fails)
+{
+    struct consumer *consumer = consumer_at(pool, ref);
+    while (consumer->held.count > 0)
+        return_later(pool, queue, map_pop(pool, &consumer->held), fails);
+    dispatch_leave(pool, queue, ref);
+    omap_remove(&pool->arena, &queue->consumers, consumer->name);
+    arena_give(&pool->arena, ref.at, UNITS_OF(struct consumer));
+}
+
+/* Lent messages were delivered, so they are among the first ones. */
+static void reclaim(struct pool *pool, struct queue *queue, uint16_t node)
+{
+    struct entry_ref ref;
+    uint32_t left = queue->lent;
+    for (uint64_t place = 0; left > 0 && omap_ceiling(&pool->arena, &queue->index, place, &place, &ref.at); place++) {
+        const struct entry *entry = entry_at(pool, ref);
+        left -= entry->state == ENTRY_LENT;
+        if (entry->state == ENTRY_LENT && entry->holder == node)
+            return_later(pool, queue, ref, false);
+    }
+}
+
+/* PAUSE_NODE and NODE_DOWN. */
+static void node_apply(struct pool *pool, struct queue *queue, const struct queue_command *command)
+{
+    struct consumer_ref ref;
+    uint64_t name = consumer_name(command->node, 0, 0, 0);
+    for (; omap_ceiling(&pool->arena, &queue->consumers, name, &name, &ref.at); name++) {
+        if (consumer_node(name) != command->node)
+            break;
+        if (command->kind == QUEUE_NODE_DOWN)
+            cancel(pool, queue, ref, false);
+        else
+            pause_set(pool, queue, ref, PAUSED_BY_NODE, command->pauses);
+    }
+    if (command->kind == QUEUE_NODE_DOWN)
+        reclaim(pool, queue, command->node);
+}
+
+static void resign(struct pool *pool, struct queue *queue)
+{
+    struct consumer_ref ref;
+    uint64_t name;
+    while (omap_ceiling(&pool->arena, &queue->consumers, 0, &name, &ref.at))
+        cancel(pool, queue, ref, false);
+    while (queue_must_return(queue))
+        entry_become(pool, queue, map_pop(pool, &queue->returning), queue->lends ? ENTRY_LENT : ENTRY_READY);
+    if (queue->indexed)
+        omap_clear(&pool->arena, &queue->returned);
+    queue->cursor = queue->doubted = queue->turn = 0;
+}
+
+struct queue_effect queue_apply(struct pool *pool, struct queue *queue, const struct queue_command *command)
+{
+    switch ((enum queue_command_kind)command->kind) {
+    case QUEUE_ENQUEUE:
+        return enqueue(pool, queue, command);
+    case QUEUE_DELIVER:
+        return deliver(pool, queue, queue_head(pool, queue), command->tape);
+    case QUEUE_ANSWER:
+        return answer(pool, queue, command);
+    case QUEUE_SETTLE:
+        return settle(pool, queue, command->node, command);
+    case QUEUE_CLAIM:
+        return claim(pool, queue, command);
+    case QUEUE_RETURN:
+        return return_next(pool, queue);
+    case QUEUE_SUBSCRIBE:
+        subscribe(pool, queue, command);
+        break;
+    case QUEUE_PAUSE:
+        pause_set(pool, queue, consumer_find(pool, queue, command->consumer), PAUSED_BY_CLIENT, command->pauses);
+        break;
+    case QUEUE_WITHDRAW:
+        withdraw(pool, queue, command);
+        break;
+    case QUEUE_CANCEL:
+        cancel(pool, queue, consumer_find(pool, queue, command->consumer), command->answer == QUEUE_FAILED);
+        break;
+    case QUEUE_RECLAIM:
+        reclaim(pool, queue, command->node);
+        break;
+    case QUEUE_PAUSE_NODE:
+    case QUEUE_NODE_DOWN:
+        node_apply(pool, queue, command);
+        break;
+    case QUEUE_RESIGN:
+        resign(pool, queue);
+        break;
+    }
+    return no_effect;
+}

@@ -1,0 +1,39 @@
+/* The parts of a queue. Private to this folder. */
+#ifndef CRASHQ_QUEUE_INSIDE_H
+#define CRASHQ_QUEUE_INSIDE_H
+
+#include "models/queue/queue.h"
+
+struct consumer {
+    struct omap held; /* place -> entry */
+    uint64_t name;
+    uint64_t rank;     /* part of its key among the takers */
+    uint32_t prefetch; /* 0: unlimited */
+    uint32_t unacked;  /* also messages that it claimed too late */
+    uint16_t weight;   /* DISPATCH_WEIGHTED */
+    uint8_t pauses;    /* enum queue_pause */
+    uint8_t takes;     /* it is among the takers */
+    uint32_t reserved[3];
+};
+static_assert(sizeof(struct consumer) == 48, "no padding in stored structs");
+
+struct consumer_ref {
+    uint32_t at;
+};
+
+static inline struct consumer *consumer_at(const struct pool *pool, struct consumer_ref ref)
+{
+    return arena_at(&pool->arena, ref.at);
+}
+
+/* messages.c */
+void entry_become(struct pool *pool, struct queue *queue, struct entry_ref ref, enum entry_state state);
+void entry_set_failures(struct queue *queue, struct entry *entry, uint8_t failures);
+
+/* dispatch.c */
+void dispatch_join(struct pool *pool, struct queue *queue, struct consumer_ref ref, uint64_t hint);
+void dispatch_refresh(struct pool *pool, struct queue *queue, struct consumer_ref ref); /* whether it is a taker */
+void dispatch_leave(struct pool *pool, struct queue *queue, struct consumer_ref ref);
+struct consumer_ref dispatch_pick(struct pool *pool, struct queue *queue, const struct entry *head, struct tape *tape);
+
+#endif

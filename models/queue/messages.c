@@ -1,0 +1,128 @@
+/* The messages of a queue, their states and their order.
+ *
+ * Without an index, new messages form a list. With one, a cursor moves through it, so a follower that becomes the
+ * leader has nothing to prepare. In both cases, returned messages are in a map and precede the others. */
+#include "models/queue/inside.h"
+
+#define STATUS_DELIVERED 0x100U
+#define STATUS_LENT 0x200U
+#define STATUS_HOLDER_SHIFT 10
+
+static void entry_leave_state(struct pool *pool, struct queue *queue, struct entry_ref ref, const struct entry *entry)
+{
+    if (entry->state != ENTRY_READY) {
+        queue->unacked -= entry->state != ENTRY_GONE;
+        queue->lent -= entry->state == ENTRY_LENT;
+        return;
+    }
+    queue->ready--;
+    if (queue->fresh.first == ref.at)
+        list_pop(&pool->arena, &queue->fresh);
+    else if (queue->returned.count > 0)
+        omap_remove(&pool->arena, &queue->returned, entry->place);
+}
+
+void entry_become(struct pool *pool, struct queue *queue, struct entry_ref ref, enum entry_state state)
+{
+    struct entry *entry = entry_at(pool, ref);
+    entry_leave_state(pool, queue, ref, entry);
+    entry->state = state & 7U;
+    entry->next = 0;
+    if (state != ENTRY_READY) {
+        queue->unacked += state != ENTRY_GONE;
+        queue->lent += state == ENTRY_LENT;
+        return;
+    }
+    queue->ready++;
+    entry->holder = 0;
+    if (!queue->indexed || entry->place < queue->cursor)
+        pool_put(pool, &queue->returned, entry->place, ref.at);
+}
+
+void entry_set_failures(struct queue *queue, struct entry *entry, uint8_t failures)
+{
+    queue->failed -= entry->failures > 0;
+    queue->failed += failures > 0;
+    entry->failures = failures;
+}
+
+struct entry_ref queue_head(const struct pool *pool, struct queue *queue)
+{
+    struct entry_ref ref = {queue->fresh.first};
+    uint64_t place;
+    CHECK(queue->ready > 0);
+    if ((queue->returned.count > 0 && omap_ceiling(&pool->arena, &queue->returned, 0, &place, &ref.at)) ||
+        !queue->indexed)
+        return ref;
+    for (;; queue->cursor++) {
+        CHECK(omap_ceiling(&pool->arena, &queue->index, queue->cursor, &queue->cursor, &ref.at));
+        if (entry_at(pool, ref)->state == ENTRY_READY)
+            return ref;
+    }
+}
+
+uint16_t queue_status(const struct queue *queue, const struct entry *entry)
+{
+    uint32_t status = entry->failures;
+    if (queue->lends && entry->delivered)
+        status |= STATUS_DELIVERED;
+    if (queue->lends && entry->state != ENTRY_READY)
+        status |= STATUS_LENT | (uint32_t)entry->holder << STATUS_HOLDER_SHIFT;
+    return (uint16_t)status;
+}
+
+void queue_set_status(struct pool *pool, struct queue *queue, struct entry_ref ref, uint32_t status)
+{
+    struct entry *entry = entry_at(pool, ref);
+    CHECK(queue->indexed && entry->state != ENTRY_HELD && entry->state != ENTRY_RETURNING);
+    entry_set_failures(queue, entry, status_failures(status));
+    entry->delivered = (status & STATUS_DELIVERED) != 0;
+    entry->holder = status >> STATUS_HOLDER_SHIFT & 15U;
+    entry_become(pool, queue, ref, queue->lends && (status & STATUS_LENT) ? ENTRY_LENT : ENTRY_READY);
+}
+
+struct entry_ref queue_insert(struct pool *pool, struct queue *queue, struct content_ref content, uint64_t place,
+                              uint32_t status)
+{
+    CHECK(!pool_is_full(pool));
+    CHECK(place > 0 && place >= queue->cursor && place <= PLACE_MASK);
+    struct entry_ref ref = {pool_take(pool, UNITS_OF(struct entry))};
+    *entry_at(pool, ref) =
+        (struct entry){.content = content, .place = place & PLACE_MASK, .queue = queue->number, .state = ENTRY_READY};
+    pool->messages++;
+    queue->ready++;
+    if (queue->indexed)
+        pool_put(pool, &queue->index, place, ref.at);
+    else
+        list_push(&pool->arena, &queue->fresh, ref.at);
+    if (status != 0)
+        queue_set_status(pool, queue, ref, status);
+    return ref;
+}
+
+void queue_remove(struct pool *pool, struct queue *queue, struct entry_ref ref)
+{
+    entry_become(pool, queue, ref, ENTRY_GONE);
+}
+
+void queue_forget(struct pool *pool, struct queue *queue, struct entry_ref ref)
+{
+    struct entry *entry = entry_at(pool, ref);
+    CHECK(entry->state == ENTRY_GONE);
+    queue->failed -= entry->failures > 0;
+    if (queue->indexed)
+        omap_remove(&pool->arena, &queue->index, entry->place);
+    content_release(pool, entry->content);
+    arena_give(&pool->arena, ref.at, UNITS_OF(struct entry));
+    pool->messages--;
+}
+
+void queue_drop_index(struct pool *pool, struct queue *queue)
+{
+    uint64_t place;
+    uint32_t at;
+    CHECK(queue->ready == queue->index.count && queue->cursor == 0);
+    while (omap_ceiling(&pool->arena, &queue->index, 0, &place, &at))
+        list_push(&pool->arena, &queue->fresh, omap_remove(&pool->arena, &queue->index, place));
+    queue->indexed = 0;
+}

@@ -1,0 +1,173 @@
+/* A queue as a state machine: queue_apply() takes a command and returns its effect. The queue has no connection, log or
+ * clock. Its caller stores and replicates the effects, and decides when clients may see them.
+ *
+ * An effect changes at most one message, so each command needs a bounded number of records and frames. Longer work is a
+ * command that the caller repeats while it is due: RETURN, then DELIVER.
+ *
+ * Only a leader applies commands. Followers and recoveries repeat the effects ("replicas" below). So a rule that uses
+ * time or chance needs no agreement between the replicas.
+ *
+ * Messages are delivered in the order of their places (AMQP 0-9-1, 4.7), and a returned message keeps its place. */
+#ifndef CRASHQ_QUEUE_H
+#define CRASHQ_QUEUE_H
+
+#include "models/queue/pool.h"
+
+/* All zero except for the settings: an empty queue. */
+struct queue {
+    struct omap index;     /* `indexed`: place -> entry, for all entries */
+    struct list fresh;     /* otherwise: messages that were never delivered */
+    struct omap returned;  /* place -> entry: ready messages that precede the cursor, or the list */
+    struct omap returning; /* place -> entry */
+    struct omap consumers; /* by name */
+    struct omap takers;    /* consumers that can take a message; dispatch.c describes the keys */
+    uint64_t cursor;       /* `indexed`: the search for the next ready message begins at this place */
+    uint64_t doubted;      /* another leader may have delivered the messages before this place */
+    uint64_t turn;         /* the search for the next taker begins here */
+    uint32_t ready;
+    uint32_t unacked; /* HELD, LENT or RETURNING */
+    uint32_t lent;
+    uint32_t failed; /* entries whose delivery has failed */
+    /* settings */
+    uint16_t number;
+    uint8_t dispatch;       /* enum dispatch_policy */
+    uint8_t delivery_limit; /* see struct queue_config */
+    uint8_t indexed;        /* messages can be found by their place, for 32 bytes each */
+    uint8_t lends;          /* holders are part of the replicated state. Needs `indexed` */
+    uint8_t reserved[2];
+};
+static_assert(sizeof(struct queue) == 96, "no padding in stored structs");
+
+/* ---- commands and effects ---- */
+
+/* The name of a consumer. `life` distinguishes it from cancelled ones with the same other numbers. */
+static inline uint64_t consumer_name(uint16_t node, uint16_t slot, uint16_t number, uint16_t life)
+{
+    return (uint64_t)node << 48 | (uint64_t)slot << 32 | (uint64_t)number << 16 | life;
+}
+
+static inline uint16_t consumer_node(uint64_t name)
+{
+    return (uint16_t)(name >> 48);
+}
+
+enum queue_answer {
+    QUEUE_ACKNOWLEDGED,
+    QUEUE_REJECTED, /* without a requeue */
+    QUEUE_REQUEUED,
+    QUEUE_FAILED, /* requeued, which counts towards the delivery limit */
+};
+
+/* Why a consumer takes no message. */
+enum queue_pause { PAUSED_BY_CLIENT = 1, PAUSED_BY_NODE = 2 };
+
+enum queue_command_kind {
+    QUEUE_ENQUEUE,    /* content, whose reference it takes over; place; tape: deliver it at once if it is the next */
+    QUEUE_DELIVER,    /* the next message, if queue_can_deliver(). tape */
+    QUEUE_ANSWER,     /* consumer, place, answer */
+    QUEUE_SETTLE,     /* node, place, answer: one that an earlier leader may have missed */
+    QUEUE_SUBSCRIBE,  /* consumer, prefetch, hint, pauses */
+    QUEUE_CLAIM,      /* consumer, place: it got this message before it subscribed here */
+    QUEUE_PAUSE,      /* consumer, pauses: PAUSED_BY_CLIENT or 0 */
+    QUEUE_PAUSE_NODE, /* all consumers of `node`. pauses: PAUSED_BY_NODE or 0 */
+    QUEUE_WITHDRAW,   /* consumer, place: before its CANCEL. The delivery was never sent, so it has not failed */
+    QUEUE_CANCEL,     /* consumer; answer: for the messages that it holds, REQUEUED or FAILED */
+    QUEUE_RECLAIM,    /* the messages that are lent to `node` will return */
+    QUEUE_NODE_DOWN,  /* the same, and the consumers of `node` are cancelled */
+    QUEUE_RETURN,     /* the next message of a consumer that is gone, if queue_must_return() */
+    QUEUE_RESIGN,     /* it becomes a replica, without consumers. Their messages are lent, or else ready */
+};
+
+struct queue_command {
+    uint8_t kind;   /* enum queue_command_kind */
+    uint8_t answer; /* enum queue_answer */
+    uint8_t pauses; /* enum queue_pause */
+    uint16_t node;
+    struct content_ref content;
+    uint32_t prefetch; /* 0: unlimited */
+    uint64_t consumer, place;
+    uint64_t hint;     /* see FRAME_CONSUME */
+    struct tape *tape; /* one pick, if queue_picks() */
+};
+
+enum queue_change {
+    CHANGE_NONE,
+    CHANGE_ENTERED,
+    CHANGE_HELD,
+    CHANGE_RETURNED,
+    CHANGE_FAILED, /* returned, with one more failure */
+    /* The entry is GONE: */
+    CHANGE_SETTLED,
+    CHANGE_DROPPED,
+    CHANGE_EXHAUSTED, /* its delivery has failed too often */
+};
+
+struct queue_effect {
+    struct entry_ref entry;
+    uint16_t before; /* its status until now */
+    uint8_t change;  /* enum queue_change */
+    bool delivers : 1, redelivered : 1;
+    uint64_t consumer; /* `delivers`: it must get the message */
+};
+
+struct queue_effect queue_apply(struct pool *pool, struct queue *queue, const struct queue_command *command);
+
+static inline bool change_removes(uint8_t change)
+{
+    return change >= CHANGE_SETTLED;
+}
+
+static inline bool queue_must_return(const struct queue *queue)
+{
+    return queue->returning.count > 0;
+}
+
+static inline bool queue_can_deliver(const struct queue *queue)
+{
+    return queue->ready > 0 && queue->takers.count > 0 && !queue_must_return(queue);
+}
+
+/* Whether the next delivery makes a choice. */
+static inline bool queue_picks(const struct queue *queue)
+{
+    return queue->takers.count > 1 && (queue->dispatch == DISPATCH_RANDOM || queue->dispatch == DISPATCH_TWO_CHOICES);
+}
+
+/* The first ready message. There must be one. */
+struct entry_ref queue_head(const struct pool *pool, struct queue *queue);
+/* Frees an entry that is GONE. */
+void queue_forget(struct pool *pool, struct queue *queue, struct entry_ref ref);
+
+/* ---- replicas: indexed queues without consumers ---- */
+
+/* All that replicas know about a message besides its content: its failures (8 bits), and if the queue lends, whether it
+ * was delivered and which node holds it. 0: a new message. */
+uint16_t queue_status(const struct queue *queue, const struct entry *entry);
+
+static inline uint8_t status_failures(uint32_t status)
+{
+    return (uint8_t)status;
+}
+
+/* .at = 0: there is none. It may be GONE. */
+static inline struct entry_ref queue_find(const struct pool *pool, const struct queue *queue, uint64_t place)
+{
+    return (struct entry_ref){omap_get(&pool->arena, &queue->index, place)};
+}
+
+/* The place must be free. It takes over the reference to the content. */
+struct entry_ref queue_insert(struct pool *pool, struct queue *queue, struct content_ref content, uint64_t place,
+                              uint32_t status);
+/* Also brings back a message that is GONE. */
+void queue_set_status(struct pool *pool, struct queue *queue, struct entry_ref ref, uint32_t status);
+void queue_remove(struct pool *pool, struct queue *queue, struct entry_ref ref); /* it is GONE afterwards */
+void queue_drop_index(struct pool *pool, struct queue *queue);                   /* all messages must be ready */
+
+/* ---- equal states ---- */
+
+/* UINT64_MAX: there is no message. The queue must not be indexed. */
+uint64_t queue_lowest_place(const struct pool *pool, const struct queue *queue);
+/* Completes the copy of a queue, and lowers its places by `by`. */
+void queue_move(struct mover *mover, struct queue *queue, uint64_t by);
+
+#endif

@@ -1,0 +1,54 @@
+/* A mode of replication is one row of functions. Private to this folder. */
+#ifndef CRASHQ_REPLICATION_MODE_H
+#define CRASHQ_REPLICATION_MODE_H
+
+#include "models/replication/replication.h"
+
+#define REVIEW_OUTPUTS 12
+#define CHECKPOINT_OUTPUTS 6
+
+struct wait {
+    int64_t min_ns, max_ns;
+};
+
+/* Most functions correspond to those of replication.h. */
+struct mode {
+    uint64_t (*units)(const struct broker_config *config);
+    void (*init)(struct node *node, uint16_t queue, const struct broker_config *config,
+                 const struct queue_config *settings);
+    enum refuse_reason (*recover)(struct node *node, const struct record *record);
+    void (*recovered)(struct node *node, uint16_t queue, bool first);
+    struct safety (*record)(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender);
+    void (*peer)(struct node *node, uint16_t queue, uint16_t peer, enum peer_event event);
+    void (*view)(const struct node *node, uint16_t queue, struct queue_view *view);
+    /* NULL if the mode has no followers: */
+    bool (*receive)(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame);
+    void (*review)(struct step *step, uint16_t queue);
+    bool (*send)(struct step *step, uint16_t queue, uint16_t peer); /* at most one frame. False: nothing is left */
+    void (*syncing)(struct node *node, uint16_t queue);             /* WORK_SYNC: an fsync begins */
+    void (*synced)(struct node *node, uint16_t queue);
+    struct wait (*wait)(const struct node *node, uint16_t queue); /* WORK_SEEK, WORK_SUSPECT */
+    void (*timeout)(struct node *node, uint16_t queue);
+    void (*hand_over)(struct node *node, uint16_t queue);
+    void (*checkpoint)(struct step *step, uint16_t queue); /* the next records that move its pin */
+    void (*end)(struct node *node, uint16_t queue);        /* frees its objects */
+    void (*move)(struct mover *mover, struct node *node, uint16_t queue, uint64_t by);
+};
+
+extern const struct mode single_mode, passive_mode, quorum_mode;
+
+/* The only function that changes these members. A queue whose node stops leading loses its consumers. */
+void standing_set(struct node *node, uint16_t queue, enum office office, uint16_t leader, uint64_t term);
+
+/* Writes the record of an effect, if its message needs one, as operation `index` (0: none). */
+void effect_log(struct step *step, const struct queue_effect *effect, uint64_t index);
+/* `operation`: see OBSERVE_APPENDED. */
+void effect_observe(struct step *step, const struct queue_effect *effect, uint64_t operation);
+
+static inline void peers_send(struct node *node, uint16_t queue) /* there may be frames for all connected nodes */
+{
+    for (uint32_t open = node->open; open != 0; open &= open - 1)
+        work_add(node, WORK_SEND + (uint32_t)__builtin_ctz(open), queue);
+}
+
+#endif

@@ -1,0 +1,396 @@
+/* The host of a quorum queue's Raft group: it passes events to models/raft, and turns its role into a standing.
+ *
+ * A new leader serves when its first entry is committed, because only then does it know all that its predecessors have
+ * committed. A leader that has lost the connections to a majority pauses, and continues when they return. It steps down
+ * only if it still has a follower, whose vote the others may need. */
+#include "models/replication/quorum.h"
+
+#define ENTRIES_MIN 16U /* half of them are for the first entries of leaders that commit nothing */
+#define STRIDE_MAX 16U
+
+/* ---- configuration ---- */
+
+static struct raft_config raft_config_of(const struct broker_config *config)
+{
+    uint32_t entries = config->operations_max > ENTRIES_MIN ? config->operations_max : ENTRIES_MIN;
+    return (struct raft_config){.node = config->node,
+                                .nodes = config->nodes,
+                                .entries_max = entries,
+                                .window = entries, /* the send window of the connection is the limit */
+                                .speculative = 1};
+}
+
+static uint64_t quorum_bytes(const struct broker_config *config)
+{
+    return sizeof(struct quorum) + config->nodes * sizeof(struct outgoing_copy);
+}
+
+static uint64_t quorum_units(const struct broker_config *config)
+{
+    struct raft_config raft = raft_config_of(config);
+    return (uint64_t)units_for(quorum_bytes(config)) + raft_units(&raft);
+}
+
+static void quorum_init(struct node *node, uint16_t queue, const struct broker_config *config,
+                        const struct queue_config *settings)
+{
+    CHECK((settings->replicas >> settings->first & 1) != 0 && settings->replicas >> node->nodes == 0);
+    struct raft_config raft = raft_config_of(config);
+    standing_at(node, queue)->state = node_reserve(node, quorum_bytes(config));
+    queue_at(node, queue)->lends = 1;
+    struct quorum *quorum = quorum_at(node, queue);
+    quorum->election = (struct wait){settings->election_min_ns, settings->election_max_ns};
+    quorum->suspicion = (struct wait){settings->suspicion_min_ns, settings->suspicion_max_ns};
+    quorum->replicas = raft.members = settings->replicas;
+    quorum->founder = settings->first;
+    quorum->stride = STRIDE_MAX;
+    while (quorum->stride > raft.entries_max / 4)
+        quorum->stride /= 2;
+    raft.commit_lag = STRIDE_MAX;
+    raft.pre_vote = !settings->hasty;
+    quorum->raft = raft_init(&node->pool.arena, &raft);
+    CHECK(quorum->raft != 0);
+}
+
+/* ---- roles ---- */
+
+static uint16_t trusted_leader(const struct node *node, const struct raft_view *view)
+{
+    return view->leader != 0 && (node->suspected >> (view->leader - 1) & 1) ? 0 : view->leader;
+}
+
+/* Term 1 has no first entry, because it has no predecessor. */
+static bool has_begun(const struct node *node, const struct raft *raft, const struct raft_view *view)
+{
+    return view->term == 1 || raft_applied_term(raft, &node->pool.arena) == view->term;
+}
+
+static enum broker_role role_of(const struct node *node, const struct quorum *quorum, const struct raft_view *view)
+{
+    if (view->role == RAFT_LEADER)
+        return has_begun(node, quorum_raft(node, quorum), view) ? ROLE_PRIMARY : ROLE_ELECT;
+    if (!(quorum->replicas >> node->node & 1))
+        return ROLE_NONE;
+    if (view->role == RAFT_CANDIDATE)
+        return ROLE_CANDIDATE;
+    return trusted_leader(node, view) != 0 ? ROLE_BACKUP : ROLE_SEEKING;
+}
+
+static void role_observe(struct step *step, uint16_t queue, enum broker_role role, uint64_t term)
+{
+    struct quorum *quorum = quorum_at(step->node, queue);
+    if (role == quorum->role && term == quorum->term && quorum->booted)
+        return;
+    quorum->role = (uint8_t)role;
+    quorum->term = (uint32_t)term;
+    struct observation *seen = step_report(step, OBSERVE_ROLE, queue);
+    seen->value = role;
+    seen->tag = term;
+    seen->position = quorum->replicas;
+}
+
+/* Without an fsync before the confirm, the status of a delivered message can be lost. So every message of an earlier
+ * leader carries the redelivered flag. */
+static void lead_begin(struct step *step, uint16_t queue, uint64_t last)
+{
+    struct quorum *quorum = quorum_at(step->node, queue);
+    quorum->entered = quorum->committed;
+    queue_at(step->node, queue)->doubted = last;
+    standing_at(step->node, queue)->next_place = last + 1;
+    step_touch(step, queue);
+}
+
+/* The successor must have all entries on its disk, which a last entry brings about. */
+static void lead_hand_over(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct quorum *quorum = quorum_at(node, queue);
+    struct standing *standing = standing_at(node, queue);
+    if (!standing->accepts && !quorum->unsure)
+        return;
+    if (standing->accepts && quorum->awaited + 1 < standing->next_place &&
+        standing->committed + 1 < standing->next_place)
+        quorum_propose_nothing(step, queue);
+    quorum->leaves = 0;
+    if (!quorum->unsure && raft_hand_over(quorum_raft(node, quorum)))
+        standing->accepts = 0;
+    work_add(node, WORK_REVIEW, queue);
+}
+
+static void lead_advance(struct node *node, uint16_t queue, const struct raft *raft, bool transfers)
+{
+    struct standing *standing = standing_at(node, queue);
+    bool accepts = !raft_wants_room(raft) && !transfers;
+    if (accepts && !standing->accepts)
+        work_add(node, WORK_SERVE, queue);
+    standing->accepts = accepts;
+    if (standing->committed == raft_applied(raft))
+        return;
+    standing->committed = raft_applied(raft);
+    work_add(node, WORK_RELEASE, queue);
+}
+
+static void lead_review(struct step *step, uint16_t queue, const struct raft_view *view)
+{
+    struct node *node = step->node;
+    struct quorum *quorum = quorum_at(node, queue);
+    bool begins = standing_at(node, queue)->office < OFFICE_LEADS;
+    if (begins) {
+        lead_begin(step, queue, view->last);
+        role_observe(step, queue, ROLE_PRIMARY, view->term);
+    }
+    mark_if(&node->marks, MARK_LEADER_PAUSES, quorum->unsure);
+    mark_if(&node->marks, MARK_LEADER_RESUMES, !quorum->unsure && quorum->role == ROLE_SEEKING);
+    role_observe(step, queue, quorum->unsure ? ROLE_SEEKING : ROLE_PRIMARY, view->term);
+    bool serves = !quorum->unsure && !view->leaves;
+    standing_set(node, queue, serves ? OFFICE_SERVES : OFFICE_LEADS, view->leader, view->term);
+    lead_advance(node, queue, quorum_raft(node, quorum), view->leaves);
+    if (quorum->leaves)
+        lead_hand_over(step, queue);
+}
+
+static void timer_review(struct node *node, uint16_t queue, const struct raft_view *view)
+{
+    struct quorum *quorum = quorum_at(node, queue);
+    bool anew, wants = raft_wants_timer(quorum_raft(node, quorum), &anew);
+    if (view->role == RAFT_LEADER && !view->leaves)
+        wants = quorum->unsure && (node->open & quorum->replicas) != 0;
+    if (trusted_leader(node, view) != 0)
+        quorum->suspects = 0;
+    node->election_anew |= anew;
+    work_change(node, WORK_SEEK, queue, wants && !quorum->suspects);
+    work_change(node, WORK_SUSPECT, queue, wants && quorum->suspects);
+}
+
+/* The records that a recovery has read may not be safe yet. */
+static void boot(struct step *step, uint16_t queue, const struct raft_view *view)
+{
+    struct node *node = step->node;
+    struct quorum *quorum = quorum_at(node, queue);
+    role_observe(step, queue, (quorum->replicas >> node->node & 1) ? ROLE_SEEKING : ROLE_NONE, view->term);
+    quorum->booted = 1;
+    mark_if(&node->marks, MARK_RECOVERED_WITHOUT_POSITION, view->voided);
+    if (view->last != 0)
+        quorum_observe_place(step, queue, PLACED_BY_COPY, view->last_term, view->last);
+    if (raft_wants_sync(quorum_raft(node, quorum))) {
+        work_add(node, WORK_SYNC, queue);
+        fsync_hurry(step);
+    }
+}
+
+/* A deposed leader gives up its consumers before it performs an entry of its successor. */
+static void lead_end(struct node *node, uint16_t queue)
+{
+    struct quorum *quorum = quorum_at(node, queue);
+    mark_if(&node->marks, MARK_DEPOSED_BEFORE_SERVING, standing_at(node, queue)->office == OFFICE_ELECTED);
+    standing_set(node, queue, OFFICE_NONE, 0, 0);
+    quorum->entered = (struct senders){0};
+    quorum->awaited = quorum->unsure = quorum->leaves = 0;
+}
+
+static void quorum_review(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct quorum *quorum = quorum_at(node, queue);
+    struct raft *raft = quorum_raft(node, quorum);
+    struct raft_view view = raft_view(raft, &node->pool.arena);
+    if (!quorum->booted)
+        boot(step, queue, &view);
+    if (view.role != RAFT_LEADER && standing_at(node, queue)->office != OFFICE_NONE)
+        lead_end(node, queue);
+    quorum_commit(step, queue);
+    if (raft_must_undo(raft)) {
+        quorum_undo(step, queue);
+        work_add(node, WORK_REVIEW, queue);
+    }
+    quorum_copy_review(step, queue);
+    quorum->unsure = quorum->unsure && view.role == RAFT_LEADER && !raft_reaches_majority(raft);
+    enum broker_role role = role_of(node, quorum, &view);
+    if (role == ROLE_PRIMARY) {
+        lead_review(step, queue, &view);
+    } else {
+        role_observe(step, queue, role, view.term);
+        standing_set(node, queue, role == ROLE_ELECT ? OFFICE_ELECTED : OFFICE_NONE, trusted_leader(node, &view),
+                     view.term);
+    }
+    timer_review(node, queue, &view);
+    node->marks |= raft_take_marks(raft);
+    peers_send(node, queue);
+}
+
+/* ---- events ---- */
+
+static void quorum_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_event event)
+{
+    struct quorum *quorum = quorum_at(node, queue);
+    struct raft *raft = quorum_raft(node, quorum);
+    if (event != PEER_CONNECTED && event != PEER_TRUSTED && standing_at(node, queue)->leader == 1 + peer) {
+        /* Equal waits need no distinction, which would only multiply the states of a check. */
+        quorum->suspects =
+            event != PEER_CLOSED && memcmp(&quorum->election, &quorum->suspicion, sizeof(struct wait)) != 0;
+        standing_set(node, queue, OFFICE_NONE, 0, 0);
+    }
+    if (event == PEER_CONNECTED) {
+        raft_connected(raft, peer);
+    } else if (event == PEER_SUSPECTED || event == PEER_TRUSTED) {
+        raft_suspect(raft, peer, event == PEER_SUSPECTED);
+    } else {
+        raft_disconnected(raft, peer);
+        quorum->unsure = 1;
+    }
+    work_add(node, WORK_REVIEW, queue);
+}
+
+/* Whether this message can only add or commit entries, as most do. It then needs no whole review. */
+static bool is_routine(const struct node *node, uint16_t queue, uint16_t peer, const struct raft_message *message)
+{
+    const struct standing *standing = standing_at(node, queue);
+    if (message->term != standing->term || message->flags != 0)
+        return false;
+    if (message->kind == RAFT_ENTRY)
+        return standing->leader == 1 + peer;
+    return message->kind == RAFT_APPENDED && standing->office == OFFICE_SERVES && !quorum_at(node, queue)->leaves;
+}
+
+static void message_receive(struct step *step, uint16_t queue, uint16_t peer, const struct raft_message *message)
+{
+    struct node *node = step->node;
+    struct raft *raft = quorum_raft(node, quorum_at(node, queue));
+    uint64_t last = raft_last(raft), applied = raft_applied(raft);
+    raft_receive(raft, &node->pool.arena, peer, message);
+    if (!is_routine(node, queue, peer, message) || (message->kind == RAFT_ENTRY && raft_last(raft) == last)) {
+        quorum_review(step, queue);
+        if (raft_wants_sync(raft)) /* the leader may wait for entries that had no fsync of their own */
+            quorum_want_sync(node, queue);
+        return;
+    }
+    quorum_commit(step, queue);
+    work_add(node, WORK_SEND + peer, queue);
+    if (message->kind == RAFT_ENTRY || raft_applied(raft) == applied)
+        return;
+    lead_advance(node, queue, raft, false);
+    peers_send(node, queue);
+}
+
+static bool quorum_receive(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame)
+{
+    struct node *node = step->node;
+    struct raft_message message;
+    if (pool_is_full(&node->pool) && (frame->kind == FRAME_COPY || frame_has_message(frame))) {
+        node->full = 1;
+        return false;
+    }
+    if (bitset_has(work_set(node, WORK_REVIEW), queue))
+        quorum_review(step, queue);
+    if (raft_frame_is(frame)) {
+        raft_frame_read(frame, &message);
+        message_receive(step, queue, peer, &message);
+        return true;
+    }
+    bool fits = quorum_copy_receive(step, queue, peer, frame);
+    quorum_review(step, queue);
+    return fits;
+}
+
+static bool quorum_send(struct step *step, uint16_t queue, uint16_t peer)
+{
+    struct node *node = step->node;
+    struct raft *raft = quorum_raft(node, quorum_at(node, queue));
+    struct raft_message message;
+    if (!raft_next_message(raft, &node->pool.arena, peer, &message)) {
+        node->marks |= raft_take_marks(raft);
+        return quorum_copy_send(step, queue, peer);
+    }
+    struct broker_output *output = step_output(step, OUTPUT_SEND);
+    output->connection = peer_slot(node, peer);
+    raft_frame_write(&message, queue, &output->u.frame);
+    return true;
+}
+
+static void quorum_syncing(struct node *node, uint16_t queue)
+{
+    raft_syncing(quorum_raft(node, quorum_at(node, queue)));
+}
+
+static void quorum_synced(struct node *node, uint16_t queue)
+{
+    const struct quorum *quorum = quorum_at(node, queue);
+    struct raft *raft = quorum_raft(node, quorum);
+    raft_synced(raft, &node->pool.arena);
+    if (!raft_wants_sync(raft))
+        work_done(node, WORK_SYNC, queue);
+    if (quorum->role == ROLE_BACKUP)
+        peers_send(node, queue);
+    else
+        work_add(node, WORK_REVIEW, queue);
+}
+
+static struct wait quorum_wait(const struct node *node, uint16_t queue)
+{
+    const struct quorum *quorum = quorum_at(node, queue);
+    return quorum->suspects ? quorum->suspicion : quorum->election;
+}
+
+static void quorum_timeout(struct node *node, uint16_t queue)
+{
+    struct quorum *quorum = quorum_at(node, queue);
+    quorum->suspects = 0;
+    raft_timeout(quorum_raft(node, quorum), &node->pool.arena);
+    standing_at(node, queue)->accepts = 0; /* it may have stepped down */
+    work_add(node, WORK_REVIEW, queue);
+}
+
+static void quorum_hand_over(struct node *node, uint16_t queue)
+{
+    quorum_at(node, queue)->leaves = 1;
+    work_add(node, WORK_REVIEW, queue);
+}
+
+/* ---- the row ---- */
+
+static void quorum_view(const struct node *node, uint16_t queue, struct queue_view *view)
+{
+    const struct quorum *quorum = quorum_at(node, queue);
+    struct raft_view raft = raft_view(quorum_raft(node, quorum), &node->pool.arena);
+    view->role = quorum->booted ? (uint8_t)role_of(node, quorum, &raft) : ROLE_NONE;
+    view->epoch = raft.term;
+    view->in_sync = view->role == ROLE_PRIMARY ? quorum->replicas : 0;
+    view->paused = view->role == ROLE_PRIMARY && quorum->unsure;
+    view->leaves = quorum->leaves || raft.leaves;
+    view->pending = quorum_pinned(quorum_raft(node, quorum));
+}
+
+static void quorum_end(struct node *node, uint16_t queue)
+{
+    seqset_clear(&node->pool.arena, &quorum_at(node, queue)->incoming.kept);
+}
+
+static void quorum_move(struct mover *mover, struct node *node, uint16_t queue, uint64_t by)
+{
+    struct quorum *quorum = quorum_at(node, queue);
+    raft_move(mover, quorum_raft(node, quorum));
+    mover_map(mover, &quorum->incoming.kept.runs, 0, 0, NULL, NULL);
+    quorum->checkpoint_at = position_lowered(quorum->checkpoint_at, by);
+    standing_at(node, queue)->relied = 0;
+}
+
+const struct mode quorum_mode = {
+    .units = quorum_units,
+    .init = quorum_init,
+    .recover = quorum_recover,
+    .recovered = quorum_recovered,
+    .record = quorum_record,
+    .peer = quorum_peer,
+    .view = quorum_view,
+    .receive = quorum_receive,
+    .review = quorum_review,
+    .send = quorum_send,
+    .syncing = quorum_syncing,
+    .synced = quorum_synced,
+    .wait = quorum_wait,
+    .timeout = quorum_timeout,
+    .hand_over = quorum_hand_over,
+    .checkpoint = quorum_checkpoint,
+    .end = quorum_end,
+    .move = quorum_move,
+};

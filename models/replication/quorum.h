@@ -1,0 +1,130 @@
+/* A quorum queue is a Raft group (models/raft) whose entries are the effects of the leader's commands. Its replicated
+ * state consists of the messages, their delivery counts, the node whose consumer holds each of them, and the number of
+ * publishes of each node. Private to this folder.
+ *
+ * Each replica performs an entry when it writes it. Confirms and deliveries wait until their entry is committed. A
+ * removed message stays as GONE until then, so that each entry can be undone. The place of a message is the index of
+ * the entry that added it.
+ *
+ * The snapshot is not a file. It consists of the records of the node's log that are still needed:
+ *
+ *   RAFT_ENTRY                an entry. If it adds a message, it is the record of that message
+ *   MESSAGE, FAILURE, SETTLE  see models/store/log.h: a moved message, a part of a copy, or an undo (RECORD_UNDO)
+ *   RAFT_VOTE                 term and vote
+ *   SENDERS, RAFT_START       Raft's log begins behind this entry, with these numbers of publishes (in `message`)
+ *
+ * Each record sets a message to a state, so a recovery can repeat them from any point of the log. To move its pin, a
+ * queue writes VOTE, SENDERS, START and its uncommitted entries (RECORD_REPEATED) again.
+ *
+ *   quorum.c          roles, events and frames
+ *   quorum_entries.c  entries are proposed, performed, committed and undone
+ *   quorum_disk.c     checkpoints and recovery
+ *   quorum_copy.c     the snapshot travels to a follower */
+#ifndef CRASHQ_REPLICATION_QUORUM_H
+#define CRASHQ_REPLICATION_QUORUM_H
+
+#include <string.h>
+
+#include "models/base/seqset.h"
+#include "models/contract/quorum_entry.h"
+#include "models/node/raft_io.h"
+#include "models/replication/mode.h"
+
+struct senders {
+    uint16_t publishes[NODES_MAX]; /* by node, modulo 2^16 */
+};
+static_assert(sizeof(struct senders) == sizeof(struct message), "it takes the place of a message");
+
+enum copy_phase {
+    COPY_NONE,
+    COPY_OFFERED, /* follower: it must answer */
+    COPY_WANTED,  /* the first frame is next */
+    COPY_FLOWS,
+    COPY_SWEEPS, /* follower: it removes the messages that the copy does not contain */
+};
+
+struct outgoing_copy {
+    uint64_t next;   /* the next entry whose change the follower may need */
+    uint64_t copied; /* places up to this one were sent */
+    uint64_t known;  /* it has the messages up to this place, and perhaps some that have left */
+    uint64_t phase;  /* enum copy_phase */
+};
+
+struct incoming_copy {
+    struct seqset kept; /* the places that the copy contains */
+    uint64_t known;
+    uint64_t sweep; /* the next place to look at */
+    uint64_t index; /* SWEEPS: the last entry that the copy contains */
+    uint32_t term;  /* ... */
+    uint32_t phase; /* enum copy_phase */
+};
+
+struct quorum {
+    struct wait election, suspicion;
+    struct senders committed;
+    struct senders entered; /* leader: with the uncommitted ones. In a recovery: of the last SENDERS */
+    struct incoming_copy incoming;
+    uint64_t awaited;       /* leader: the last entry that all replicas sync without a further one */
+    uint64_t repeat;        /* a checkpoint is in progress, and repeats this entry next; 0: none is */
+    uint64_t checkpoint_at; /* ... 1 + the position of its first record */
+    uint32_t raft;
+    uint32_t term; /* of `role` */
+    uint16_t replicas, founder;
+    uint16_t copies;  /* leader: bit per follower with an outgoing copy */
+    uint8_t role;     /* enum broker_role, as last observed */
+    uint8_t stride;   /* removals get no fsync of their own, unless their index is a multiple of this power of two */
+    uint8_t found;    /* a recovery has read a vote */
+    uint8_t booted;   /* the first review is over */
+    uint8_t suspects; /* a failure detector took its leader, and the wait for this is not over */
+    uint8_t unsure;   /* leader: it has lost a connection since it last reached a majority */
+    uint8_t leaves;   /* leader: it will hand over as soon as it can */
+    uint8_t reserved[11];
+    struct outgoing_copy outgoing[]; /* by node */
+};
+static_assert(sizeof(struct quorum) == 192, "no padding in stored structs");
+
+static inline struct quorum *quorum_at(const struct node *node, uint16_t queue)
+{
+    return node_table(node, standing_at(node, queue)->state);
+}
+
+static inline struct raft *quorum_raft(const struct node *node, const struct quorum *quorum)
+{
+    return node_table(node, quorum->raft);
+}
+
+/* Entries of Raft itself change nothing. */
+static inline union quorum_entry quorum_entry_of(const struct raft_entry *entry)
+{
+    union quorum_entry result = {.change.kind = QUORUM_NOTHING};
+    if (entry->kind == RAFT_ENTRY_COMMAND)
+        memcpy(&result, entry->command, sizeof result);
+    return result;
+}
+
+/* quorum_entries.c */
+struct safety quorum_record(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender);
+void quorum_propose_nothing(struct step *step, uint16_t queue);
+/* The last record of the log is this entry. Returns the message that it has changed; .at = 0: none. */
+struct entry_ref quorum_perform(struct node *node, uint16_t queue, uint64_t index, const union quorum_entry *entry);
+void quorum_write(struct step *step, uint16_t queue);  /* all new records of Raft */
+void quorum_commit(struct step *step, uint16_t queue); /* ... and its newly committed entries */
+void quorum_undo(struct step *step, uint16_t queue);   /* the last entry */
+void quorum_discard(struct step *step, struct entry_ref ref, uint8_t flags, uint64_t index);
+void quorum_observe_place(struct step *step, uint16_t queue, enum placed_by why, uint64_t term, uint64_t index);
+
+/* quorum_disk.c */
+void quorum_append(struct step *step, uint16_t queue, const struct raft_record *record, uint8_t flags);
+void quorum_want_sync(struct node *node, uint16_t queue); /* for all entries so far */
+uint32_t quorum_pinned(const struct raft *raft);          /* the records of a checkpoint */
+void quorum_checkpoint(struct step *step, uint16_t queue);
+enum refuse_reason quorum_recover(struct node *node, const struct record *record);
+void quorum_recovered(struct node *node, uint16_t queue, bool first);
+
+/* quorum_copy.c */
+void quorum_copies_pass(struct quorum *quorum, uint64_t index, const union quorum_entry *entry); /* it is committed */
+bool quorum_copy_send(struct step *step, uint16_t queue, uint16_t peer);
+bool quorum_copy_receive(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame);
+void quorum_copy_review(struct step *step, uint16_t queue);
+
+#endif

@@ -1,0 +1,231 @@
+/* The entries of a quorum queue are proposed, performed, committed and undone.
+ *
+ * No client waits for the removal of a message, and a lost one only causes a redelivery. So removals share the fsync of
+ * a later entry. Every `stride`th one gets its own, so that they do not fill Raft's log. */
+#include "models/replication/quorum.h"
+
+static uint64_t entry_name(uint64_t term, uint64_t index)
+{
+    return term << 32 | (uint32_t)index;
+}
+
+void quorum_observe_place(struct step *step, uint16_t queue, enum placed_by why, uint64_t term, uint64_t index)
+{
+    struct observation *seen = step_report(step, OBSERVE_PLACED, queue);
+    seen->value = why;
+    seen->tag = entry_name(term, index);
+}
+
+static bool entry_is_urgent(const struct quorum *quorum, uint64_t index, const union quorum_entry *entry)
+{
+    return entry->change.kind != QUORUM_LEAVE || (index & (quorum->stride - 1U)) == 0;
+}
+
+/* ---- the leader ---- */
+
+/* Writes a new entry and returns its index. */
+static uint64_t propose(struct step *step, uint16_t queue, const union quorum_entry *entry)
+{
+    struct node *node = step->node;
+    struct quorum *quorum = quorum_at(node, queue);
+    struct raft *raft = quorum_raft(node, quorum);
+    struct standing *standing = standing_at(node, queue);
+    struct raft_record record;
+    uint64_t command[4];
+    memcpy(command, entry, sizeof command);
+    uint64_t index = raft_propose(raft, &node->pool.arena, command);
+    CHECK(index == standing->next_place);
+    CHECK(raft_next_record(raft, &node->pool.arena, &record) && record.kind == RAFT_RECORD_ENTRY);
+    quorum_append(step, queue, &record, 0);
+    standing->next_place++;
+    if (entry_is_urgent(quorum, index, entry)) {
+        quorum->awaited = index;
+        quorum_want_sync(node, queue);
+    }
+    standing->accepts = !raft_wants_room(raft);
+    if (!standing->accepts || quorum->replicas == 1U << node->node)
+        work_add(node, WORK_REVIEW, queue);
+    log_pin_size(node, queue, quorum_pinned(raft));
+    peers_send(node, queue);
+    return index;
+}
+
+void quorum_propose_nothing(struct step *step, uint16_t queue)
+{
+    uint64_t index = propose(step, queue, &(union quorum_entry){.change.kind = QUORUM_NOTHING});
+    quorum_observe_place(step, queue, PLACED_BY_ENTRY, standing_at(step->node, queue)->term, index);
+}
+
+struct safety quorum_record(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender)
+{
+    struct node *node = step->node;
+    struct entry *message = entry_at(&node->pool, effect->entry);
+    union quorum_entry entry = {.change = {.place = message->place, .before = effect->before}};
+    entry.change.kind = change_removes(effect->change) ? QUORUM_LEAVE : QUORUM_STATUS;
+    if (effect->change == CHANGE_ENTERED) {
+        entry.message = entry_copy(&node->pool, message);
+        entry.change.kind = QUORUM_ENTER;
+        entry.change.sender = (uint8_t)sender;
+        quorum_at(node, queue)->entered.publishes[sender]++;
+    }
+    entry.change.status = queue_status(queue_at(node, queue), message);
+    uint64_t index = propose(step, queue, &entry), term = standing_at(node, queue)->term;
+    if (entry.change.kind == QUORUM_ENTER)
+        log_link(node, effect->entry);
+    else if (entry.change.kind == QUORUM_LEAVE)
+        message->removal = (uint32_t)index;
+    effect_observe(step, effect, entry_name(term, index));
+    if (effect->change == CHANGE_HELD || effect->change == CHANGE_RETURNED)
+        quorum_observe_place(step, queue, PLACED_BY_ENTRY, term, index);
+    return (struct safety){.index = index};
+}
+
+struct safety replication_count(struct step *step, uint16_t queue, uint16_t sender, bool proves, uint16_t *ret_count)
+{
+    CHECK(queue_at(step->node, queue)->lends);
+    const struct quorum *quorum = quorum_at(step->node, queue);
+    if (proves)
+        quorum_propose_nothing(step, queue);
+    *ret_count = quorum->entered.publishes[sender];
+    return (struct safety){.index = quorum->awaited};
+}
+
+/* ---- followers and recoveries ---- */
+
+/* A recovery does not find a message whose first record was trimmed. */
+struct entry_ref quorum_perform(struct node *node, uint16_t queue, uint64_t index, const union quorum_entry *entry)
+{
+    struct pool *pool = &node->pool;
+    struct queue *messages = queue_at(node, queue);
+    struct entry_ref ref = {0};
+    if (entry->change.kind == QUORUM_ENTER) {
+        ref = queue_insert(pool, messages, content_new(pool, &entry->message), index, entry->change.status);
+        log_link(node, ref);
+        return ref;
+    }
+    ref = queue_find(pool, messages, entry->change.place);
+    if (ref.at == 0 || entry_at(pool, ref)->state == ENTRY_GONE)
+        return (struct entry_ref){0};
+    if (entry->change.kind == QUORUM_STATUS) {
+        queue_set_status(pool, messages, ref, entry->change.status);
+    } else {
+        queue_remove(pool, messages, ref);
+        entry_at(pool, ref)->removal = (uint32_t)index;
+    }
+    return ref;
+}
+
+static void follow(struct step *step, uint16_t queue, const struct raft_record *record)
+{
+    static const uint8_t kinds[] = {
+        [QUORUM_ENTER] = OBSERVE_APPENDED, [QUORUM_STATUS] = OBSERVE_FAILED, [QUORUM_LEAVE] = OBSERVE_SETTLED};
+    struct node *node = step->node;
+    union quorum_entry entry = quorum_entry_of(&record->entry);
+    struct entry_ref ref = quorum_perform(node, queue, record->index, &entry);
+    bool fails = status_failures(entry.change.status) != status_failures(entry.change.before);
+    if (ref.at == 0 || (entry.change.kind == QUORUM_STATUS && !fails))
+        quorum_observe_place(step, queue, record->entry.kind == RAFT_ENTRY_TERM ? PLACED_BY_EPOCH : PLACED_BY_ENTRY,
+                             record->entry.term, record->index);
+    else
+        step_observe(step, kinds[entry.change.kind], entry_at(&node->pool, ref))->tag =
+            entry_name(record->entry.term, record->index);
+    if (entry_is_urgent(quorum_at(node, queue), record->index, &entry))
+        quorum_want_sync(node, queue);
+}
+
+void quorum_write(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct raft *raft = quorum_raft(node, quorum_at(node, queue));
+    struct raft_record record;
+    while (raft_next_record(raft, &node->pool.arena, &record)) {
+        quorum_append(step, queue, &record, 0);
+        if (record.kind == RAFT_RECORD_ENTRY) {
+            follow(step, queue, &record);
+        } else if (record.kind == RAFT_RECORD_VOTE) {
+            work_add(node, WORK_SYNC, queue);
+            fsync_hurry(step);
+        }
+    }
+}
+
+/* ---- commits ---- */
+
+/* The message that this entry has removed; .at = 0: it is not here. */
+static struct entry_ref removed_by(const struct node *node, uint16_t queue, const union quorum_entry *entry)
+{
+    struct entry_ref ref = queue_find(&node->pool, queue_at(node, queue), entry->change.place);
+    return ref.at != 0 && entry_at(&node->pool, ref)->state == ENTRY_GONE ? ref : (struct entry_ref){0};
+}
+
+void quorum_commit(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct quorum *quorum = quorum_at(node, queue);
+    struct raft *raft = quorum_raft(node, quorum);
+    struct raft_entry committed;
+    uint64_t index;
+    quorum_write(step, queue);
+    while (raft_next_applied(raft, &node->pool.arena, &index, &committed)) {
+        union quorum_entry entry = quorum_entry_of(&committed);
+        struct entry_ref gone = {0};
+        if (entry.change.kind == QUORUM_ENTER)
+            quorum->committed.publishes[entry.change.sender % NODES_MAX]++;
+        else if (entry.change.kind == QUORUM_LEAVE)
+            gone = removed_by(node, queue, &entry);
+        if (gone.at != 0)
+            log_forget(node, gone);
+        quorum_copies_pass(quorum, index, &entry);
+    }
+    if (raft_wants_room(raft)) {
+        raft_forget(raft, &node->pool.arena, raft_applied(raft));
+        quorum_write(step, queue);
+    }
+    log_pin_size(node, queue, quorum_pinned(raft));
+}
+
+/* ---- undoing ---- */
+
+void quorum_discard(struct step *step, struct entry_ref ref, uint8_t flags, uint64_t index)
+{
+    struct node *node = step->node;
+    const struct entry *entry = entry_at(&node->pool, ref);
+    queue_remove(&node->pool, queue_at(node, entry->queue), ref);
+    log_append_entry(step, RECORD_SETTLE, ref, flags, index);
+    step_observe(step, OBSERVE_DISCARDED, entry);
+    log_forget(node, ref);
+}
+
+/* One record takes back both the entry and its change, so a crash cannot separate them. */
+void quorum_undo(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct quorum *quorum = quorum_at(node, queue);
+    struct raft_entry undone;
+    uint64_t index;
+    if (!raft_next_undone(quorum_raft(node, quorum), &node->pool.arena, &index, &undone))
+        return;
+    quorum->repeat = quorum->repeat < index ? quorum->repeat : index;
+    union quorum_entry entry = quorum_entry_of(&undone);
+    bool enters = entry.change.kind == QUORUM_ENTER;
+    struct entry_ref ref = queue_find(&node->pool, queue_at(node, queue), enters ? index : entry.change.place);
+    if (ref.at == 0) {
+        log_append(
+            step,
+            &(struct record){
+                .kind = RECORD_SETTLE, .flags = RECORD_UNDO, .queue = queue, .index = (uint32_t)index, .place = index});
+    } else if (enters) {
+        mark_hit(&node->marks, MARK_PUBLISH_UNDONE);
+        mark_if(&node->marks, MARK_FORWARD_UNDONE, entry.change.sender == node->node);
+        quorum_discard(step, ref, RECORD_UNDO, index);
+    } else {
+        const struct entry *message = entry_at(&node->pool, ref);
+        bool gone = message->state == ENTRY_GONE;
+        mark_if(&node->marks, MARK_SETTLEMENT_UNDONE, gone);
+        mark_if(&node->marks, MARK_FAILURE_UNDONE, message->failures > status_failures(entry.change.before));
+        queue_set_status(&node->pool, queue_at(node, queue), ref, entry.change.before);
+        log_append_entry(step, gone ? RECORD_MESSAGE : RECORD_FAILURE, ref, RECORD_UNDO, index);
+        if (gone)
+            step_observe(step, OBSERVE_APPENDED, message);
+    }
+}

@@ -1,0 +1,272 @@
+/* Passes events and work to the modes of the queues.
+ *
+ * One input can concern many queues, such as the loss of a connection between nodes. So events only store the new facts
+ * and add the queue to WORK_REVIEW. Frames are not queued: a mode composes each one when the connection has room, and
+ * queues take turns. All queues that wait for an election share its timer. */
+#include "models/replication/passive.h"
+
+enum { MODE_SINGLE = 1, MODE_PASSIVE, MODE_QUORUM };
+
+static const struct mode *const modes[] = {
+    [MODE_SINGLE] = &single_mode, [MODE_PASSIVE] = &passive_mode, [MODE_QUORUM] = &quorum_mode};
+
+static uint8_t mode_number(const struct queue_config *queue)
+{
+    if (queue->replication != REPLICATION_PASSIVE)
+        return MODE_SINGLE;
+    return queue->confirm_after == CONFIRM_AFTER_MAJORITY ? MODE_QUORUM : MODE_PASSIVE;
+}
+
+static const struct mode *mode_of(const struct node *node, uint16_t queue)
+{
+    return modes[standing_at(node, queue)->mode];
+}
+
+void standing_set(struct node *node, uint16_t queue, enum office office, uint16_t leader, uint64_t term)
+{
+    struct standing *standing = standing_at(node, queue);
+    CHECK(term <= UINT32_MAX);
+    term = leader == 0 ? 0 : term;
+    if (standing->office == office && standing->leader == leader && standing->term == term)
+        return;
+    if (standing->office >= OFFICE_LEADS && office < OFFICE_LEADS) {
+        queue_apply(&node->pool, queue_at(node, queue), &(struct queue_command){.kind = QUEUE_RESIGN});
+        standing->committed = standing->relied = standing->hidden = standing->next_place = 0;
+        standing->accepts = standing->rejects = 0;
+    }
+    standing->office = (uint8_t)office;
+    standing->leader = leader;
+    standing->term = (uint32_t)term;
+    standing->had_leader |= leader != 0;
+    work_add(node, WORK_LEADER, queue);
+}
+
+struct safety replication_record(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender)
+{
+    CHECK(standing_at(step->node, queue)->accepts);
+    return mode_of(step->node, queue)->record(step, queue, effect, sender);
+}
+
+/* ---- the life of a queue ---- */
+
+bool replication_needs_peers(const struct queue_config *queue)
+{
+    return mode_number(queue) != MODE_SINGLE;
+}
+
+uint64_t replication_units(const struct broker_config *config, const struct queue_config *queue)
+{
+    if (!queue->undeclared)
+        return modes[mode_number(queue)]->units(config);
+    uint64_t passive = passive_mode.units(config), quorum = quorum_mode.units(config);
+    return passive > quorum ? passive : quorum;
+}
+
+bool replication_is_here(const struct broker_config *config, const struct queue_config *queue)
+{
+    if (config->nodes <= 1)
+        return true;
+    return queue->replication == REPLICATION_NONE ? queue->first == config->node
+                                                  : (queue->replicas >> config->node & 1);
+}
+
+void replication_init(struct node *node, uint16_t queue, const struct broker_config *config,
+                      const struct queue_config *settings)
+{
+    CHECK(!queue_exists(node, queue) && settings->dispatch < DISPATCH_POLICIES);
+    *queue_at(node, queue) = (struct queue){.number = queue,
+                                            .dispatch = settings->dispatch,
+                                            .delivery_limit = (uint8_t)settings->delivery_limit,
+                                            .indexed = 1};
+    *standing_at(node, queue) = (struct standing){.mode = mode_number(settings), .durable = settings->durable};
+    mode_of(node, queue)->init(node, queue, config, settings);
+}
+
+enum refuse_reason replication_recover(struct node *node, const struct record *record)
+{
+    if (record->queue >= node->queues)
+        return REFUSE_CORRUPT;
+    return queue_exists(node, record->queue) ? mode_of(node, record->queue)->recover(node, record) : REFUSE_NOTHING;
+}
+
+void replication_recovered(struct node *node, uint16_t queue, bool first)
+{
+    const struct mode *mode = mode_of(node, queue);
+    mode->recovered(node, queue, first);
+    for (uint16_t peer = 0; node->open >> peer != 0; peer++) {
+        if (peer_is_open(node, peer))
+            mode->peer(node, queue, peer, PEER_CONNECTED);
+        if (node->suspected >> peer & 1)
+            mode->peer(node, queue, peer, PEER_SUSPECTED);
+    }
+}
+
+void replication_end(struct node *node, uint16_t queue)
+{
+    struct queue *messages = queue_at(node, queue);
+    struct entry_ref ref;
+    uint64_t place;
+    standing_set(node, queue, OFFICE_NONE, 0, 0);
+    while (omap_ceiling(&node->pool.arena, &messages->index, 0, &place, &ref.at) || messages->ready > 0) {
+        if (!messages->indexed)
+            ref = queue_head(&node->pool, messages);
+        queue_remove(&node->pool, messages, ref);
+        log_forget(node, ref);
+    }
+    if (mode_of(node, queue)->end != NULL) {
+        mode_of(node, queue)->end(node, queue);
+        log_unpin(node, queue);
+        log_pin_size(node, queue, 0);
+    }
+    for (uint32_t work = 0; work < WORK_SEND + NODES_MAX; work++)
+        work_done(node, work, queue);
+    *standing_at(node, queue) = (struct standing){0};
+}
+
+/* ---- events ---- */
+
+void replication_peer(struct node *node, uint16_t peer, enum peer_event event)
+{
+    for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++) {
+        if (queue_exists(node, queue))
+            mode_of(node, queue)->peer(node, queue, peer, event);
+        if (!peer_is_open(node, peer))
+            work_done(node, WORK_SEND + peer, queue);
+    }
+}
+
+bool replication_receive(struct step *step, uint16_t peer, const struct frame *frame)
+{
+    const struct mode *mode = mode_of(step->node, frame->queue);
+    return mode->receive != NULL && mode->receive(step, frame->queue, peer, frame);
+}
+
+void replication_timer(struct step *step, enum broker_timer timer)
+{
+    struct node *node = step->node;
+    if (timer == BROKER_TIMER_SHIP) {
+        primary_timer(step);
+        return;
+    }
+    uint8_t *armed = timer == BROKER_TIMER_SUSPICION ? &node->suspicion : &node->election;
+    enum work work = timer == BROKER_TIMER_SUSPICION ? WORK_SUSPECT : WORK_SEEK;
+    CHECK(*armed);
+    *armed = 0;
+    for (uint16_t queue = 0; (queue = work_next(node, work, queue)) != QUEUE_NONE; queue++)
+        mode_of(node, queue)->timeout(node, queue);
+}
+
+void replication_synced(struct node *node)
+{
+    for (uint16_t queue = 0; (queue = work_next(node, WORK_SYNC, queue)) != QUEUE_NONE; queue++)
+        mode_of(node, queue)->synced(node, queue);
+}
+
+void replication_hand_over(struct node *node)
+{
+    for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++)
+        if (standing_at(node, queue)->office != OFFICE_NONE && mode_of(node, queue)->hand_over != NULL)
+            mode_of(node, queue)->hand_over(node, queue);
+}
+
+/* ---- work ---- */
+
+void replication_review(struct step *step)
+{
+    struct node *node = step->node;
+    while (work_exists(node, WORK_REVIEW) && step_afford(step, REVIEW_OUTPUTS)) {
+        uint16_t queue = work_next(node, WORK_REVIEW, 0);
+        work_done(node, WORK_REVIEW, queue);
+        mode_of(node, queue)->review(step, queue);
+    }
+}
+
+static void peer_flush(struct step *step, uint16_t peer)
+{
+    struct node *node = step->node;
+    uint16_t *turn = &peers_at(node)->peer[peer].queue;
+    while (work_exists(node, WORK_SEND + peer) && step_afford(step, 1)) {
+        uint16_t queue = work_next_in_turn(node, WORK_SEND + peer, *turn);
+        if (mode_of(node, queue)->send(step, queue, peer)) {
+            *turn = queue + 1U < node->queues ? (uint16_t)(queue + 1) : 0;
+        } else {
+            work_done(node, WORK_SEND + peer, queue);
+            step->work++;
+        }
+    }
+}
+
+void replication_send(struct step *step)
+{
+    const struct node *node = step->node;
+    for (uint32_t due = node->busy >> WORK_SEND & node->open & ~(uint32_t)node->blocked; due != 0; due &= due - 1)
+        peer_flush(step, (uint16_t)__builtin_ctz(due));
+}
+
+static void compact(struct step *step)
+{
+    struct node *node = step->node;
+    log_move_messages(step);
+    for (uint16_t queue; (queue = log_stale_pin(node)) != QUEUE_NONE && step_afford(step, CHECKPOINT_OUTPUTS);) {
+        mode_of(node, queue)->checkpoint(step, queue);
+        node->log.moved = node->log.end;
+        fsync_want_trim(step);
+    }
+    log_trim(step);
+}
+
+/* The timer gets the range of the first queue that waits for it. Returns whether it is armed. */
+static bool election_arm(struct step *step, enum broker_timer timer, enum work work, bool armed, bool anew)
+{
+    uint16_t first = work_next(step->node, work, 0);
+    if (first != QUEUE_NONE && (!armed || anew)) {
+        struct wait wait = mode_of(step->node, first)->wait(step->node, first);
+        struct broker_output *output = step_output(step, OUTPUT_ARM);
+        output->flags = OUTPUT_TIMEOUT;
+        output->timer = (uint16_t)timer;
+        output->u.arm.min_ns = wait.min_ns;
+        output->u.arm.max_ns = wait.max_ns;
+    } else if (first == QUEUE_NONE && armed) {
+        step_output(step, OUTPUT_CANCEL)->timer = (uint16_t)timer;
+    }
+    return first != QUEUE_NONE;
+}
+
+void replication_finish(struct step *step)
+{
+    struct node *node = step->node;
+    if (log_may_shrink(&node->log))
+        compact(step);
+    if (fsync_start(step))
+        for (uint16_t queue = 0; (queue = work_next(node, WORK_SYNC, queue)) != QUEUE_NONE; queue++)
+            mode_of(node, queue)->syncing(node, queue);
+    if (!node->clustered)
+        return;
+    node->election = election_arm(step, BROKER_TIMER_ELECTION, WORK_SEEK, node->election, node->election_anew);
+    node->suspicion = election_arm(step, BROKER_TIMER_SUSPICION, WORK_SUSPECT, node->suspicion, false);
+    node->election_anew = 0;
+    primary_arm(step);
+}
+
+/* ---- questions ---- */
+
+uint16_t replication_hint(const struct node *node, uint16_t queue)
+{
+    const struct standing *standing = standing_at(node, queue);
+    uint32_t hint = standing->mode == MODE_SINGLE ? 1 + standing->state : standing->leader;
+    return hint == 0 || standing->office != OFFICE_NONE || (node->suspected >> (hint - 1) & 1) ? 0 : (uint16_t)hint;
+}
+
+struct queue_view replication_view(const struct node *node, uint16_t queue)
+{
+    struct queue_view view = {.ready = queue_at(node, queue)->ready, .unacknowledged = queue_at(node, queue)->unacked};
+    if (queue_exists(node, queue))
+        mode_of(node, queue)->view(node, queue, &view);
+    return view;
+}
+
+void replication_move(struct mover *mover, struct node *node, uint16_t queue, uint64_t by)
+{
+    if (queue_exists(node, queue) && mode_of(node, queue)->move != NULL)
+        mode_of(node, queue)->move(mover, node, queue, by);
+}

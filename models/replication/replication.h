@@ -1,0 +1,113 @@
+/* Replication decides which node leads a queue, and makes the effects of the leader's commands safe. There are three
+ * modes (mode.h), and no code outside this folder knows which one a queue has:
+ *
+ *   single    one node and its disk. Also each replica of a queue that its clients replicate
+ *   passive   a leader and its in-sync set (passive.h)
+ *   quorum    a Raft group (quorum.h)
+ *
+ * The leader applies a command to its queue at once, and passes the effect to replication_record(). The result says
+ * when a client may learn of it. Followers repeat the effects, and undo those that a later leader lacks.
+ *
+ * Replication reports through the standing of a queue and through sets of work: WORK_LEADER if the standing has
+ * changed, WORK_RELEASE if more is committed, WORK_SERVE if it accepts effects again. */
+#ifndef CRASHQ_REPLICATION_H
+#define CRASHQ_REPLICATION_H
+
+#include "models/store/node.h"
+
+/* The part of this node in a queue. Each value includes the earlier ones. */
+enum office {
+    OFFICE_NONE,
+    OFFICE_ELECTED, /* it is the leader of `term` */
+    OFFICE_LEADS,   /* it applies commands */
+    OFFICE_SERVES,  /* ... also publishes and deliveries: it reaches a majority, and does not hand over */
+};
+
+struct standing {
+    uint64_t committed;  /* leader: see struct safety */
+    uint64_t relied;     /* ... the highest index for which a reply has left. The caller raises it */
+    uint64_t hidden;     /* ... consumers must not get the messages from this place on; 0: no limit */
+    uint64_t next_place; /* ... for the next message */
+    uint32_t term;       /* of `leader`. A node never leads a term again after it has left its office */
+    uint32_t state;      /* of the mode */
+    uint16_t leader;     /* 1 + this node or a connected one; 0: none */
+    uint8_t office;      /* enum office */
+    uint8_t accepts;     /* leader: it can record an effect now */
+    uint8_t rejects;     /* leader: too few replicas are in sync for publishes */
+    uint8_t had_leader;  /* since the boot */
+    uint8_t durable;
+    uint8_t mode; /* 0: the queue does not exist */
+};
+static_assert(sizeof(struct standing) == 48, "no padding in stored structs");
+
+static inline struct standing *standing_at(const struct node *node, uint32_t queue)
+{
+    return (struct standing *)node_table(node, node->standing_table) + queue;
+}
+
+static inline bool queue_exists(const struct node *node, uint32_t queue)
+{
+    return queue < node->queues && standing_at(node, queue)->mode != 0;
+}
+
+/* ---- the leader ---- */
+
+/* An effect is safe when the log is synced up to `record`, and standing.committed has reached `index`. */
+struct safety {
+    uint64_t record, index;
+};
+
+static inline bool replication_is_safe(const struct node *node, uint16_t queue, struct safety safety)
+{
+    return safety.record <= node->log.synced && safety.index <= standing_at(node, queue)->committed;
+}
+
+#define RECORD_OUTPUTS 4
+/* Needs standing.accepts. `sender`: the node whose client has published the message. Frees an entry that is GONE. */
+struct safety replication_record(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender);
+/* Only queues that lend. How many publishes of a node have entered, modulo 2^16; no later leader knows another number
+ * once the result is safe. `proves`: ... and no later leader was elected before this call. Needs standing.accepts. */
+struct safety replication_count(struct step *step, uint16_t queue, uint16_t sender, bool proves, uint16_t *ret_count);
+
+/* ---- the life of a queue ---- */
+
+bool replication_needs_peers(const struct queue_config *queue);
+uint64_t replication_units(const struct broker_config *config, const struct queue_config *queue);
+bool replication_is_here(const struct broker_config *config, const struct queue_config *queue); /* it has a replica */
+/* Then all its records in their order, then replication_recovered(). `first`: it never existed before. */
+void replication_init(struct node *node, uint16_t queue, const struct broker_config *config,
+                      const struct queue_config *settings);
+enum refuse_reason replication_recover(struct node *node, const struct record *record);
+void replication_recovered(struct node *node, uint16_t queue, bool first);
+void replication_end(struct node *node, uint16_t queue); /* it is deleted, with its messages */
+
+/* ---- events ---- */
+
+enum peer_event {
+    PEER_CONNECTED,
+    PEER_CLOSED,
+    PEER_GIVEN_UP, /* closed by a failure detector */
+    PEER_SUSPECTED,
+    PEER_TRUSTED,
+};
+
+void replication_peer(struct node *node, uint16_t peer, enum peer_event event);        /* after node.open has changed */
+bool replication_receive(struct step *step, uint16_t peer, const struct frame *frame); /* false: it does not fit */
+void replication_timer(struct step *step, enum broker_timer timer);
+void replication_synced(struct node *node);
+void replication_hand_over(struct node *node);
+
+/* ---- work ---- */
+
+void replication_review(struct step *step); /* WORK_REVIEW */
+void replication_send(struct step *step);   /* WORK_SEND */
+void replication_finish(struct step *step); /* at the end of a step: compaction, fsync, timers */
+
+/* ---- questions ---- */
+
+uint16_t replication_hint(const struct node *node, uint16_t queue); /* 1 + the node that clients should try; 0: none */
+struct queue_view replication_view(const struct node *node, uint16_t queue);
+/* Completes a canonical form. Positions in the log are lowered by `by`. */
+void replication_move(struct mover *mover, struct node *node, uint16_t queue, uint64_t by);
+
+#endif
