@@ -1,6 +1,7 @@
 /* A replica of a quorum queue undoes entries, receives a copy or trims its log, and crashes after each of the records
  * that it writes meanwhile. Afterwards it must have the leader's messages, and deliver them as the next leader. */
 #include "cluster_words.h"
+#include "models/replication/quorum.h"
 
 static struct cluster *with_ten_messages(uint32_t log_slack_bytes)
 {
@@ -36,6 +37,15 @@ static struct cluster *diverged(uint64_t last, uint32_t log_slack_bytes)
     return cluster;
 }
 
+/* Otherwise the node could be elected with an entry whose message it has taken back. */
+static void has_the_messages_of_its_entries(const struct node *node)
+{
+    const struct raft *raft = quorum_raft(node, quorum_at(node, 0));
+    for (uint64_t index = raft_applied(raft) + 1; index <= raft_last(raft); index++)
+        if (quorum_entry_of(raft_entry_at(raft, &node->pool.arena, index)).change.kind == QUORUM_ENTER)
+            assert_int_not_equal(queue_find(&node->pool, queue_at(node, 0), index).at, 0);
+}
+
 /* The cluster runs until node 0 has written so many bytes. The rest of them is lost, as far as it is not synced.
  * False: it never writes that much. */
 static bool crashes_after(struct cluster *cluster, uint64_t bytes)
@@ -58,6 +68,8 @@ static bool crashes_after(struct cluster *cluster, uint64_t bytes)
     cluster_crash_power(cluster, 0, records);
     cluster_run(cluster);
     cluster_boot(cluster, 0, false);
+    cluster_run(cluster);
+    has_the_messages_of_its_entries(node->node);
     cluster_reconnect(cluster);
     cluster_reconnect(cluster);
     return reached;

@@ -77,7 +77,7 @@ static void consumer_restarts(uint16_t node)
 
 static void consumers_subscribe(void)
 {
-    for (uint16_t node = 0; node < NODES; node++) {
+    for (uint16_t node = 0; node < (uint16_t)NODES; node++) {
         subscribe(&leader, node, PREFETCH);
         for (unsigned i = 0; i < messages_at(node); i++)
             assert_int_equal(says(&leader, node, QUEUE_CLAIM, nth_at(node, i), 0).change, CHANGE_NONE);

@@ -72,8 +72,8 @@ static struct raft *with_three_entries(void)
 
 static void undoes_the_last_two(struct raft *raft)
 {
-    struct raft_entry entry;
-    uint64_t index;
+    struct raft_entry entry = {0};
+    uint64_t index = 0;
     for (uint64_t expected = 3; expected > 1; expected--) {
         assert_true(raft_must_undo(raft) && raft_next_undone(raft, block, &index, &entry));
         assert_int_equal(index, expected);
