@@ -37,7 +37,8 @@ struct broker {
     uint8_t phase;     /* enum node_phase */
     uint8_t continues; /* an OUTPUT_CONTINUE is pending */
     uint8_t keeps_clients;
-    uint8_t reserved[5];
+    uint8_t reserved;
+    uint32_t topology_table; /* declare.c; 0: none */
 };
 static_assert(sizeof(struct broker) == sizeof(struct node) + 96, "no padding in stored structs");
 

@@ -1,6 +1,7 @@
 /* One step: the input, then the work that is due, then the reports and requests at the end. */
 #include "models/broker/desk.h"
 #include "models/broker/session.h"
+#include "models/broker/declare.h"
 
 /* The most outputs at the end of a step, besides one for each touched queue: trim, fsync, its timer twice, continue. In
  * a cluster also the timers of elections, shipping and connecting. */
@@ -41,7 +42,9 @@ static bool recv_of_peer(struct step *step, uint16_t peer, const struct frame *f
 
 static bool recv_of_client(struct step *step, uint16_t slot, const struct frame *frame)
 {
-    if (frame->kind == FRAME_PUBLISH)
+    if (frame->kind == FRAME_PUBLISH && (step->in->flags & INPUT_ADDRESSED))
+        recv_addressed(step, slot, frame, step->in->address);
+    else if (frame->kind == FRAME_PUBLISH)
         recv_publish(step, slot, frame);
     else if (frame->kind == FRAME_ACK)
         recv_ack(step, slot, frame);
@@ -127,7 +130,8 @@ static void recv_input(struct step *step, const struct broker_input *in)
     case INPUT_NONE:
         break;
     }
-    check_failed(__FILE__, __LINE__, "an input of a node");
+    CHECK(in->kind == INPUT_DECLARE);
+    recv_declare(step, in->declaration);
 }
 
 /* ---- the work ---- */

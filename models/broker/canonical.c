@@ -4,6 +4,7 @@
  * Terms, indexes and places that other nodes know stay as they are. */
 #include "models/broker/desk.h"
 #include "models/broker/session.h"
+#include "models/broker/declare.h"
 
 /* ---- anchors: the lowest live value of each counter ---- */
 
@@ -217,5 +218,7 @@ void broker_canonical(const struct node *node, const struct anchor *anchors, int
         queue_copy(&canonical, queue);
     mover_list(mover, &broker_of(ret_node)->answered, UNITS_OF(struct ticket), NULL, NULL);
     log_move(mover, ret_node, lowered_by(&canonical, ANCHOR_LOG, 0), lowered_by(&canonical, ANCHOR_RECORD, 0));
+    if (broker_of(node)->topology_table != 0)
+        topology_canonical(node, ret_node);
     mover_end(mover);
 }

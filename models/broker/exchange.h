@@ -17,7 +17,7 @@
 #define CRASHQ_EXCHANGE_H
 
 #include "models/base/omap.h"
-#include "models/contract/contract.h"
+#include "models/contract/declaration.h"
 
 #define EXCHANGE_NONE UINT32_MAX
 #define EXCHANGES_MAX (UINT32_C(1) << 31)
@@ -44,19 +44,10 @@ struct binding_config {
     const uint32_t *words; /* of the key; not kept */
 };
 
-/* After a failure, the table is unchanged. */
-enum exchanges_result {
-    EXCHANGES_DONE,    /* also if it existed already */
-    EXCHANGES_UNKNOWN, /* an exchange of the binding is not declared */
-    EXCHANGES_DIFFERS, /* the exchange exists with another type or alternate */
-    EXCHANGES_FULL,    /* the arena has no room */
-};
-
 /* `alternate` is EXCHANGE_NONE or any number. While that exchange is not declared, it receives nothing. */
-enum exchanges_result exchanges_declare(struct arena *block, struct exchanges *exchanges, uint32_t number,
-                                        enum exchange_type type, uint32_t alternate);
-enum exchanges_result exchanges_bind(struct arena *block, struct exchanges *exchanges,
-                                     const struct binding_config *binding);
+enum declared exchanges_declare(struct arena *block, struct exchanges *exchanges, uint32_t number,
+                                enum exchange_type type, uint32_t alternate);
+enum declared exchanges_bind(struct arena *block, struct exchanges *exchanges, const struct binding_config *binding);
 
 /* These three free the memory, and do nothing about an entry that does not exist. */
 void exchanges_unbind(struct arena *block, struct exchanges *exchanges, const struct binding_config *binding);

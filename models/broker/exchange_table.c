@@ -178,32 +178,31 @@ bool exchanges_has(const struct arena *block, const struct exchanges *exchanges,
     return omap_get(block, &exchanges->declared, number) != 0;
 }
 
-enum exchanges_result exchanges_declare(struct arena *block, struct exchanges *exchanges, uint32_t number,
-                                        enum exchange_type type, uint32_t alternate)
+enum declared exchanges_declare(struct arena *block, struct exchanges *exchanges, uint32_t number,
+                                enum exchange_type type, uint32_t alternate)
 {
     CHECK(number < EXCHANGES_MAX);
     CHECK(type <= EXCHANGE_TOPIC);
     const struct exchange *known = exchange_find(block, exchanges, number);
     if (known != NULL)
-        return known->type == type && known->alternate == alternate ? EXCHANGES_DONE : EXCHANGES_DIFFERS;
+        return known->type == type && known->alternate == alternate ? DECLARED : DECLARED_DIFFERS;
     uint32_t at = arena_take(block, EXCHANGE_UNITS), root = arena_take(block, TRIE_UNITS);
     if (at != 0 && root != 0 && omap_put(block, &exchanges->declared, number, at)) {
         *(struct exchange *)arena_at(block, at) = (struct exchange){.type = type, .alternate = alternate, .root = root};
-        return EXCHANGES_DONE;
+        return DECLARED;
     }
     if (at != 0)
         arena_give(block, at, EXCHANGE_UNITS);
     if (root != 0)
         arena_give(block, root, TRIE_UNITS);
-    return EXCHANGES_FULL;
+    return DECLARED_FULL;
 }
 
-enum exchanges_result exchanges_bind(struct arena *block, struct exchanges *exchanges,
-                                     const struct binding_config *binding)
+enum declared exchanges_bind(struct arena *block, struct exchanges *exchanges, const struct binding_config *binding)
 {
     const struct exchange *exchange = exchange_find(block, exchanges, binding->exchange);
     if (exchange == NULL || (binding->to_exchange && !exchanges_has(block, exchanges, binding->to)))
-        return EXCHANGES_UNKNOWN;
+        return DECLARED_UNKNOWN;
     uint32_t at = exchange->root, words = 0;
     for (; words < binding->count; words++) {
         uint32_t child = trie_extend(block, at, binding->words[words]);
@@ -212,9 +211,9 @@ enum exchanges_result exchanges_bind(struct arena *block, struct exchanges *exch
         at = child;
     }
     if (words == binding->count && binding_add(block, exchanges, at, binding_target(binding)))
-        return EXCHANGES_DONE;
+        return DECLARED;
     trie_prune(block, at);
-    return EXCHANGES_FULL;
+    return DECLARED_FULL;
 }
 
 void exchanges_unbind(struct arena *block, struct exchanges *exchanges, const struct binding_config *binding)
@@ -272,8 +271,7 @@ void exchanges_copy(const struct arena *block, const struct exchanges *exchanges
     uint32_t at;
     for (uint64_t number = 0; omap_ceiling(block, &exchanges->declared, number, &number, &at); number++) {
         const struct exchange *exchange = arena_at(block, at);
-        CHECK(exchanges_declare(ret_block, ret, (uint32_t)number, exchange->type, exchange->alternate) ==
-              EXCHANGES_DONE);
+        CHECK(exchanges_declare(ret_block, ret, (uint32_t)number, exchange->type, exchange->alternate) == DECLARED);
         const struct exchange *copy = arena_at(ret_block, omap_get(ret_block, &ret->declared, number));
         trie_copy(block, exchange->root, ret_block, ret, copy->root);
     }

@@ -3,6 +3,7 @@
 
 #include "models/broker/desk.h"
 #include "models/broker/session.h"
+#include "models/broker/declare.h"
 
 #define MAP_UNITS 2 /* for each key */
 /* A channel with a consumer at both ends of a session, and four letters: two that the node permits before it refuses
@@ -68,6 +69,8 @@ static uint32_t tables_lay_out(struct broker *broker, const struct broker_config
     broker->connection_table = table_add(&units, config->connections * sizeof(struct connection));
     broker->flush_table = table_add(&units, bitset_words(config->connections) * sizeof(uint64_t));
     broker->route_table = table_add(&units, routes);
+    if (config->exchange_bytes > 0)
+        broker->topology_table = table_add(&units, config->exchange_bytes);
     return units;
 }
 
@@ -191,6 +194,8 @@ void broker_init(struct node *node, const struct broker_config *config, uint64_t
     log_configure(&node->log, config);
     sizes_configure(broker, config, block_bytes);
     routes_init(node, config);
+    if (config->exchange_bytes > 0)
+        topology_init(node, config->exchange_bytes);
     for (uint16_t queue = 0; queue < config->queues; queue++)
         if (!config->queue[queue].undeclared)
             queue_init(node, queue, config);

@@ -1,8 +1,8 @@
 /* The inputs and outputs of a step: the vocabulary that nodes, clients, the judge and every host share.
  *
  * A step is a pure function: a block and one input give the new block and a list of outputs. The host performs the
- * outputs in their order, and the actor can crash after any of them. The only pointers are the view of the disk and the
- * tape, which are valid during the step. No struct has padding, because they are hashed as bytes. */
+ * outputs in their order, and the actor can crash after any of them. The only pointers are those of an input,
+ * which are valid during the step. No struct has padding, because they are hashed as bytes. */
 #ifndef CRASHQ_BROKER_IO_H
 #define CRASHQ_BROKER_IO_H
 
@@ -332,6 +332,7 @@ enum observation_kind {
     OBSERVE_EXHAUSTED, /* it left the queue, because its delivery has failed too often */
     OBSERVE_FAILED,    /* a replica has counted a failed delivery */
     OBSERVE_WIRE,      /* by the host of a run, about a connection of a node. value: enum wire_event (oracle.h) */
+    OBSERVE_DECLARED,  /* by a node: the answer to INPUT_DECLARE. value: enum declared */
 };
 
 /* REVIEW: circumstances that excuse a queue without progress. */
@@ -398,10 +399,13 @@ enum input_kind {
     INPUT_SUSPECTED,
     INPUT_TRUSTED, /* no detector suspects it any more. LOST and OUTPUT_CLOSE end a suspicion without this input */
 };
+/* `declaration`, after the recovery. No member of enum input_kind, which a model can switch over completely. */
+enum { INPUT_DECLARE = 64 };
 enum input_flag {
     INPUT_PEER_NODE = 1,
     INPUT_SILENT = 2,     /* LOST: the failure detector gave it up; otherwise it was closed or reset */
     INPUT_FIRST_BOOT = 4, /* BOOT: the first one of this node. Later, an empty disk is a lost one */
+    INPUT_ADDRESSED = 128, /* FRAME: a publish that goes to `address`, instead of message.route */
 };
 
 struct broker_input {
@@ -414,7 +418,11 @@ struct broker_input {
     int64_t now_ns;  /* monotonic; 0 in a check */
     int64_t wall_ns; /* changed by clock jumps */
     struct frame frame;
-    const struct disk_view *disk; /* BOOT, and CONTINUE of a booting node; otherwise NULL */
+    union { /* NULL in other inputs */
+        const struct disk_view *disk;          /* BOOT, and CONTINUE of a booting node */
+        const struct declaration *declaration; /* DECLARE; see declaration.h */
+        const struct address *address;         /* INPUT_ADDRESSED */
+    };
     struct tape *tape;
 };
 

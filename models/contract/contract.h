@@ -118,6 +118,7 @@ struct broker_config {
     const uint16_t *queue_number; /* see struct route_config */
     struct core_sizes sizes;
     uint8_t keeps_clients; /* a node that stops serving a queue that forwards does not disconnect its clients */
+    uint32_t exchange_bytes; /* room for exchanges and bindings; 0: the node gets no declarations (declaration.h) */
 };
 
 /* The timers of a node. */

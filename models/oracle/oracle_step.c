@@ -329,6 +329,7 @@ static void seen_at_any(struct judgement *judgement)
         detection_check(judgement);
         break;
     case OBSERVE_WIRE:
+    case OBSERVE_DECLARED:
         if (judgement->seen->value == WIRE_BACKLOG)
             liveness_backlog(judgement);
         break;

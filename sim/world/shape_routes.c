@@ -59,7 +59,7 @@ static void routes_declare(struct routes *routes, const struct scenario *scenari
     for (uint32_t i = 0; i < scenario->exchange_count; i++) {
         uint32_t alternate = scenario->exchanges[i].alternate;
         CHECK(exchanges_declare(&routes->arena, &routes->exchanges, i, scenario->exchanges[i].type,
-                                alternate == SCENARIO_NO_EXCHANGE ? EXCHANGE_NONE : alternate) == EXCHANGES_DONE);
+                                alternate == SCENARIO_NO_EXCHANGE ? EXCHANGE_NONE : alternate) == DECLARED);
     }
     for (uint32_t i = 0; i < scenario->binding_count; i++) {
         const struct scenario_binding *from = &scenario->bindings[i];
@@ -67,7 +67,7 @@ static void routes_declare(struct routes *routes, const struct scenario *scenari
         struct binding_config binding = {
             .exchange = from->exchange, .to = from->to, .to_exchange = from->to_exchange, .words = words};
         binding.count = key_split(routes, from->routing_key, words);
-        CHECK(exchanges_bind(&routes->arena, &routes->exchanges, &binding) == EXCHANGES_DONE);
+        CHECK(exchanges_bind(&routes->arena, &routes->exchanges, &binding) == DECLARED);
     }
 }
 

@@ -77,10 +77,10 @@ int main(void)
     struct exchanges *exchanges = &(struct exchanges){0};
     block = calloc(1, BLOCK_BYTES);
     arena_init(block, sizeof *block, BLOCK_BYTES);
-    CHECK(exchanges_declare(block, exchanges, 0, EXCHANGE_TOPIC, EXCHANGE_NONE) == EXCHANGES_DONE);
+    CHECK(exchanges_declare(block, exchanges, 0, EXCHANGE_TOPIC, EXCHANGE_NONE) == DECLARED);
     for (uint32_t i = 0; i < BINDINGS; i++) {
         struct binding_config binding = {.to = i, .words = patterns + i * WORDS_EACH, .count = WORDS_EACH};
-        CHECK(exchanges_bind(block, exchanges, &binding) == EXCHANGES_DONE);
+        CHECK(exchanges_bind(block, exchanges, &binding) == DECLARED);
     }
     CHECK(route_by_trie(exchanges, KEYS) == route_naively(KEYS));
     double begin = bench_seconds();

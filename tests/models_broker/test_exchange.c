@@ -47,7 +47,7 @@ static struct topology *topology_new(uint64_t bytes)
 static uint32_t declare_with(struct topology *topology, enum exchange_type type, uint32_t alternate)
 {
     uint32_t number = topology->exchanges.declared.count;
-    assert_int_equal(exchanges_declare(TABLE(topology), number, type, alternate), EXCHANGES_DONE);
+    assert_int_equal(exchanges_declare(TABLE(topology), number, type, alternate), DECLARED);
     return number;
 }
 
@@ -67,12 +67,12 @@ static const struct binding_config *binding_of(uint32_t exchange, const char *ke
 
 static void bind(struct topology *topology, uint32_t exchange, const char *key, uint32_t queue)
 {
-    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(exchange, key, queue, false)), EXCHANGES_DONE);
+    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(exchange, key, queue, false)), DECLARED);
 }
 
 static void bind_exchange(struct topology *topology, uint32_t exchange, const char *key, uint32_t to)
 {
-    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(exchange, key, to, true)), EXCHANGES_DONE);
+    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(exchange, key, to, true)), DECLARED);
 }
 
 static void unbind(struct topology *topology, uint32_t exchange, const char *key, uint32_t queue)
@@ -295,9 +295,9 @@ static void a_repeated_declaration_must_be_equal(void **state)
 {
     struct topology *topology = *state;
     bind(topology, declare(topology, EXCHANGE_TOPIC), "*", 0);
-    assert_int_equal(exchanges_declare(TABLE(topology), 0, EXCHANGE_TOPIC, EXCHANGE_NONE), EXCHANGES_DONE);
-    assert_int_equal(exchanges_declare(TABLE(topology), 0, EXCHANGE_DIRECT, EXCHANGE_NONE), EXCHANGES_DIFFERS);
-    assert_int_equal(exchanges_declare(TABLE(topology), 0, EXCHANGE_TOPIC, 1), EXCHANGES_DIFFERS);
+    assert_int_equal(exchanges_declare(TABLE(topology), 0, EXCHANGE_TOPIC, EXCHANGE_NONE), DECLARED);
+    assert_int_equal(exchanges_declare(TABLE(topology), 0, EXCHANGE_DIRECT, EXCHANGE_NONE), DECLARED_DIFFERS);
+    assert_int_equal(exchanges_declare(TABLE(topology), 0, EXCHANGE_TOPIC, 1), DECLARED_DIFFERS);
     assert_string_equal(route(topology, 0, "a"), "A");
 }
 
@@ -321,8 +321,8 @@ static void a_deleted_exchange_loses_the_bindings_from_it_and_to_it(void **state
     bind(topology, second, "", 0);
     exchanges_delete(TABLE(topology), second);
     assert_string_equal(route(topology, second, ""), "");
-    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(second, "", 0, false)), EXCHANGES_UNKNOWN);
-    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(first, "", second, true)), EXCHANGES_UNKNOWN);
+    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(second, "", 0, false)), DECLARED_UNKNOWN);
+    assert_int_equal(exchanges_bind(TABLE(topology), binding_of(first, "", second, true)), DECLARED_UNKNOWN);
     bind(topology, declare(topology, EXCHANGE_FANOUT), "", 1);
     assert_string_equal(route(topology, second, ""), "B");
     assert_string_equal(route(topology, first, ""), "");
@@ -335,12 +335,12 @@ static void a_full_arena_refuses_an_entry_and_keeps_no_part_of_it(void **state)
     for (uint64_t bytes = 80; !bound; bytes += UNIT_BYTES) {
         struct topology *topology = topology_new(bytes);
         uint32_t before = units_used(topology);
-        enum exchanges_result result = exchanges_declare(TABLE(topology), 0, EXCHANGE_TOPIC, EXCHANGE_NONE);
-        for (int i = 0; i < 2 && result == EXCHANGES_DONE; i++) {
+        enum declared result = exchanges_declare(TABLE(topology), 0, EXCHANGE_TOPIC, EXCHANGE_NONE);
+        for (int i = 0; i < 2 && result == DECLARED; i++) {
             before = units_used(topology);
             result = exchanges_bind(TABLE(topology), binding_of(0, i == 0 ? "a.c" : "a.*.#", 0, false));
         }
-        bound = result != EXCHANGES_FULL;
+        bound = result != DECLARED_FULL;
         assert_true(bound || units_used(topology) == before);
         assert_string_equal(route(topology, 0, "a.b"), bound ? "A" : "");
         free(topology);
@@ -372,7 +372,7 @@ static void change_both(struct topology *topology, struct listed *listed, uint64
     uint32_t queue = (uint32_t)(bits >> 24) % TARGETS, percent = (uint32_t)(bits >> 32) % 100;
     if (percent < 2) {
         exchanges_delete(TABLE(topology), type);
-        assert_int_equal(exchanges_declare(TABLE(topology), type, type, EXCHANGE_NONE), EXCHANGES_DONE);
+        assert_int_equal(exchanges_declare(TABLE(topology), type, type, EXCHANGE_NONE), DECLARED);
         memset(listed->bound[type], 0, sizeof listed->bound[type]);
     } else if (percent < 5) {
         exchanges_forget_queue(TABLE(topology), queue);

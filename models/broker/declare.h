@@ -1,0 +1,16 @@
+/* Declarations, and publishes that the node routes by their key. Private to this folder. */
+#ifndef CRASHQ_BROKER_DECLARE_H
+#define CRASHQ_BROKER_DECLARE_H
+
+#include "models/broker/broker_block.h"
+
+/* Exchanges and bindings have an arena of their own among the tables, so they take no room from messages. */
+void topology_init(struct node *node, uint32_t bytes);
+/* For broker_canonical(), after the tables were copied. */
+void topology_canonical(const struct node *node, struct node *ret_node);
+
+void recv_declare(struct step *step, const struct declaration *declaration);
+/* A publish to an unknown exchange closes the connection (AMQP 404). */
+void recv_addressed(struct step *step, uint16_t slot, const struct frame *frame, const struct address *address);
+
+#endif
