@@ -66,18 +66,24 @@ static void table_print(const struct audit *audit)
 
 /* ---- risks ---- */
 
+/* The risks of one queue in a paragraph. */
+struct member {
+    const struct audit_risk *worst;
+    unsigned failures, harms; /* bits */
+};
+
 /* Risks of one harm, or of both outages, with the same advice and outcome. */
 struct paragraph {
     char *advice;
     const struct audit_risk *worst, *worst_after;
-    unsigned failures, harms, new_harms; /* bits */
-    GPtrArray *queues;                   /* names */
+    unsigned new_harms; /* bits */
+    GArray *members;
 };
 
 static void paragraph_clear(void *paragraph)
 {
     g_free(((struct paragraph *)paragraph)->advice);
-    g_ptr_array_unref(((struct paragraph *)paragraph)->queues);
+    g_array_unref(((struct paragraph *)paragraph)->members);
 }
 
 static const struct audit_figure *before(const struct audit_risk *risk)
@@ -100,6 +106,20 @@ static char *advice_text(const struct audit *audit, const struct audit_risk *ris
                        advice, NULL);
 }
 
+static void members_add(GArray *members, const struct audit_risk *risk)
+{
+    guint i = 0;
+    while (i < members->len && g_array_index(members, struct member, i).worst->queue != risk->queue)
+        i++;
+    if (i == members->len)
+        g_array_append_vals(members, &(struct member){.worst = risk}, 1);
+    struct member *member = &g_array_index(members, struct member, i);
+    if (before(risk)->value > before(member->worst)->value)
+        member->worst = risk;
+    member->harms |= 1u << risk->harm;
+    member->failures |= 1u << (risk->trial->failure - standard_failures);
+}
+
 static void paragraphs_add(GArray *paragraphs, const struct audit *audit, const struct audit_risk *risk)
 {
     g_autofree char *advice = advice_text(audit, risk);
@@ -107,21 +127,20 @@ static void paragraphs_add(GArray *paragraphs, const struct audit *audit, const 
     while (i < paragraphs->len && !g_str_equal(g_array_index(paragraphs, struct paragraph, i).advice, advice))
         i++;
     if (i == paragraphs->len)
-        g_array_append_vals(paragraphs, &(struct paragraph){g_strdup(advice), risk, risk, .queues = g_ptr_array_new()},
+        g_array_append_vals(paragraphs,
+                            &(struct paragraph){g_strdup(advice), risk, risk,
+                                                .members = g_array_new(FALSE, FALSE, sizeof(struct member))},
                             1);
     struct paragraph *paragraph = &g_array_index(paragraphs, struct paragraph, i);
     if (before(risk)->value > before(paragraph->worst)->value)
         paragraph->worst = risk;
     if (after(risk)->value > after(paragraph->worst_after)->value)
         paragraph->worst_after = risk;
-    paragraph->harms |= 1u << risk->harm;
-    paragraph->failures |= 1u << (risk->trial->failure - standard_failures);
     for (enum harm harm = 0; risk->remedied != NULL && harm < HARMS; harm++)
         if (audit_is_risk(audit, risk->remedied, risk->queue, harm) &&
             !audit_is_risk(audit, risk->trial, risk->queue, harm))
             paragraph->new_harms |= 1u << harm;
-    if (!g_ptr_array_find(paragraph->queues, queue_name(audit, risk->queue), NULL))
-        g_ptr_array_add(paragraph->queues, audit->scenario->queues[risk->queue].name);
+    members_add(paragraph->members, risk);
 }
 
 static void failures_print(unsigned failures)
@@ -153,7 +172,7 @@ static void remedy_print(const struct audit *audit, const struct paragraph *para
     for (unsigned rest = paragraph->new_harms; rest != 0; rest &= rest - 1)
         printf("%s%s", rest == paragraph->new_harms ? "; new risk: " : ", ", harm_titles[__builtin_ctz(rest)]);
     printf(")\n     ");
-    if (paragraph->queues->len > 1)
+    if (paragraph->members->len > 1)
         printf(" for %s:", queue_name(audit, risk->queue));
     setup_changes(risk->remedied->setup, risk->queue, sets);
     for (guint i = 0; i < sets->len; i++) {
@@ -163,21 +182,38 @@ static void remedy_print(const struct audit *audit, const struct paragraph *para
     real_settings_print(audit->scenario, sets);
 }
 
+/* One line for the queues with the same harms and failures as member `first`, unless an earlier line has them. */
+static void members_print(const struct audit *audit, const GArray *members, guint first)
+{
+    struct member all = g_array_index(members, struct member, first);
+    g_autoptr(GString) names = g_string_new(NULL);
+    guint count = 0, shown = audit->options->all ? G_MAXUINT : NAMES_SHOWN_MAX;
+    for (guint i = 0; i < members->len; i++) {
+        const struct member *member = &g_array_index(members, struct member, i);
+        if (member->failures != all.failures || member->harms != all.harms)
+            continue;
+        if (i < first)
+            return;
+        if (before(member->worst)->value > before(all.worst)->value)
+            all.worst = member->worst;
+        if (count++ < shown)
+            g_string_append_printf(names, "%s%s", count > 1 ? ", " : "", queue_name(audit, member->worst->queue));
+    }
+    if (count > shown)
+        g_string_append_printf(names, " and %u more", count - shown);
+    g_autofree char *most = figure_text(before(all.worst), all.worst->harm);
+    bool several = count > 1 || __builtin_popcount(all.failures) > 1;
+    printf("  %s: %s%s in %s (", __builtin_popcount(all.harms) > 1 ? "outage" : harm_titles[all.worst->harm],
+           several && *most != '>' ? "up to " : "", most, names->str);
+    failures_print(all.failures);
+    printf(")\n");
+}
+
 static void paragraph_print(const struct audit *audit, const struct paragraph *paragraph)
 {
-    const GPtrArray *queues = paragraph->queues;
-    guint shown = audit->options->all ? queues->len : MIN(queues->len, NAMES_SHOWN_MAX);
-    g_autofree char *most = figure_text(before(paragraph->worst), paragraph->worst->harm);
-    bool several = queues->len > 1 || __builtin_popcount(paragraph->failures) > 1;
-    printf("  %s: %s%s in", __builtin_popcount(paragraph->harms) > 1 ? "outage" : harm_titles[paragraph->worst->harm],
-           several && *most != '>' ? "up to " : "", most);
-    for (guint i = 0; i < shown; i++)
-        printf("%s %s", i > 0 ? "," : "", (const char *)queues->pdata[i]);
-    if (shown < queues->len)
-        printf(" and %u more", queues->len - shown);
-    printf(" (");
-    failures_print(paragraph->failures);
-    printf(")\n    %s", paragraph->advice);
+    for (guint i = 0; i < paragraph->members->len; i++)
+        members_print(audit, paragraph->members, i);
+    printf("    %s", paragraph->advice);
     if (paragraph->worst->remedied != NULL)
         remedy_print(audit, paragraph);
     printf("\n");

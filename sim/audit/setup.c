@@ -125,7 +125,7 @@ char *setup_advice(const struct setup *setup, uint32_t queue)
     for (unsigned rest = setup_changes(setup, queue, NULL); rest != 0; rest &= rest - 1) {
         int remedy = __builtin_ctz(rest);
         g_string_append_printf(text, "%s%s%s", text->len > 0 ? ", and " : "", remedies[remedy].advice,
-                               (own >> remedy & 1) != 0 ? "" : " (the other queues of its producers)");
+                               (own >> remedy & 1) != 0 ? "" : " for the other queues of its producers");
     }
     return g_string_free(text, FALSE);
 }
