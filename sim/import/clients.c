@@ -1,8 +1,6 @@
 /* Each binding gets a producer whose key matches it, queues that receive no message then get a producer of their own,
- * and each queue with messages gets a consumer, as long as the scenario has room for clients.
- *
- * To find the queues of each producer, the scenario is loaded once without replication, because messages cannot enter
- * several queues of a cluster yet. */
+ * and each queue with messages gets a consumer, as long as the scenario has room for clients. To find the queues of each
+ * producer, the scenario is loaded once. */
 #include "sim/import/clients.h"
 
 #include <string.h>
@@ -120,11 +118,7 @@ static void exchange_producers_add(struct clients *clients)
     struct scenario *scenario = candidates->items->len > 0 ? routes_load(import, candidates) : NULL;
     for (uint32_t i = 0; scenario != NULL && i < scenario->producer_count; i++) {
         const struct scenario_producer *producer = &scenario->producers[i];
-        if (producer->further_count > 0 && import->nodes > 1)
-            problem_note(&import->problems, NOWHERE, true,
-                         "exchange '%s' has no producer: messages cannot enter several queues of a cluster yet",
-                         scenario->exchanges[producer->exchange].name);
-        else if (room_take(clients, producer))
+        if (room_take(clients, producer))
             tree_put(import->producers, producer->name, tree_copy(tree_get(candidates, producer->name)));
     }
     scenario_free(scenario);

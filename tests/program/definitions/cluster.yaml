@@ -2,7 +2,6 @@
 # Not imported, or changed:
 #   the nearest profile for version 3.8.2 is rabbitmq-3.10
 #   definitions name no nodes, so the scenario has 5: change it with --set cluster.nodes=N
-#   exchange '/:all' has no producer: messages cannot enter several queues of a cluster yet
 #   exchange '/:x': its alternate exchange is left out: there is no exchange 'gone' in the virtual host '/'
 #   'ha-sync-mode' is manual, so a mirror that was away stays out of sync; in RabbitMQ it is in sync again when the older messages are consumed: queue '/:b'
 #   RabbitMQ can promote a mirror that is out of sync, and lose messages; this is not simulated: queue '/:b'
@@ -20,6 +19,7 @@ bindings:
   - {exchange: "/:x", queue: "/:b", routing-key: k}
   - {exchange: "/:x", queue: "/:a", routing-key: ""}
 producers:
+  producer1: {exchange: "/:all", rate: 10/s}
   producer2: {exchange: "/:x", routing-key: k, rate: 10/s}
   producer3: {exchange: "/:x", routing-key: "", rate: 10/s}
   producer4: {queue: "shop:a", rate: 10/s}
