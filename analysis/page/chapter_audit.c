@@ -132,7 +132,7 @@ void chapter_of_audit(struct subject *subject)
     answers_copy(subject, "problems", "Problem: ");
     chapter_add(chapter, BLOCK_ANSWER, "The audit found %u risk%s in %u pairs of a queue and a failure.%s", risks,
                 plural_ending(risks), field_count(subject->result, "cells"),
-                risks > 0 ? " A risk breaks no promise, and does not change the verdict." : "");
+                risks > 0 ? " Risks do not change the verdict, even if 'expect' forbids them." : "");
     if (risks > 0)
         chapter_add(chapter, BLOCK_SECTION, "Risks and remedies");
     struct page_table *table = chapter_table(chapter, "Risks, the worst first. Each remedy was simulated.",

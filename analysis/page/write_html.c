@@ -154,7 +154,7 @@ static void conclusion_write(const struct html *html, const struct chapter *chap
     }
     g_string_append(out, "</ul>");
     if (verdict_outcome(chapter->verdict) == CASE_PASSED)
-        g_string_append(out, "<p class=\"note\">'Held' means that no expectation and no promise failed. "
+        g_string_append(out, "<p class=\"note\">'Held' means that no tested expectation or promise failed. "
                              "A configuration can permit losses and outages.</p>");
     g_string_append_printf(out, "</section>\n<nav class=\"sections\" aria-label=\"Sections of result %u\">",
                            html->chapter);
