@@ -133,6 +133,16 @@ struct verdict {
     struct message violation; /* of the first violation */
 };
 
+/* Member by member, because gcc clears the whole struct with an instruction that is slow to start. */
+static inline void verdict_clear(struct verdict *verdict)
+{
+    verdict->exercised = verdict->breached = verdict->violated = verdict->pending = 0;
+    verdict->breaches = verdict->violations = 0;
+    verdict->message = (struct message){0};
+    verdict->violation = (struct message){0};
+}
+static_assert(sizeof(struct verdict) == 88, "verdict_clear() knows all members");
+
 uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t messages_max);
 void oracle_init(struct oracle *oracle, const struct oracle_config *config, const struct oracle_queue *queues,
                  const struct oracle_client *clients, uint64_t block_bytes);

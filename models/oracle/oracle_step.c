@@ -474,7 +474,7 @@ static void seen_at_client(struct judgement *judgement)
 bool oracle_step(struct oracle *oracle, const struct observation *seen, struct verdict *ret_verdict)
 {
     struct judgement judgement = {.oracle = oracle, .seen = seen, .verdict = ret_verdict};
-    memset(ret_verdict, 0, sizeof *ret_verdict);
+    verdict_clear(ret_verdict);
     seen_at_client(&judgement);
     if (oracle->config.audits)
         audit_step(&judgement);

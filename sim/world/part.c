@@ -102,16 +102,14 @@ struct pending *effect_pending(struct part_effects *effects, enum pending_kind k
 
 /* The monitor: one oracle that judges the observations of all actors and of the host, in the order in which they
  * happen. The first observation initialises it. */
-static void monitor_step(const struct part_context *context, struct oracle *oracle, const struct part_input *in,
-                         struct part_effects *effects)
+bool monitor_observe(const struct world_shape *shape, struct oracle *oracle, const struct part_input *in,
+                     struct verdict *ret_verdict)
 {
-    const struct world_shape *shape = context->shape;
     CHECK(in->kind == PART_MONITOR_OBSERVE);
     CHECK(in->u.observation.actor < shape->actor_count);
     if (arena_used_bytes((const struct arena *)oracle) == 0)
         oracle_init(oracle, &shape->oracle, shape->oracle_queue, shape->oracle_client, shape->oracle_bytes);
-    if (!oracle_step(oracle, &in->u.observation, &effects->verdict))
-        effects->truncated = BOUND_MONITOR;
+    return oracle_step(oracle, &in->u.observation, ret_verdict);
 }
 
 void part_step(const struct part_context *context, void *block, const struct part_input *in,
@@ -122,7 +120,7 @@ void part_step(const struct part_context *context, void *block, const struct par
     ret_effects->input_count = ret_effects->pending_count = 0;
     ret_effects->outputs = ret_effects->truncated = 0;
     ret_effects->digest = (struct digest){0};
-    ret_effects->verdict = (struct verdict){0};
+    verdict_clear(&ret_effects->verdict);
     if (in->part < shape->actor_count)
         actor_step(context, block, in, ret_effects);
     else if (in->part < shape_part_connection(shape, 0))
@@ -132,7 +130,7 @@ void part_step(const struct part_context *context, void *block, const struct par
     else if (in->part < shape_part_monitor(shape))
         suspicion_step(context, block, in, ret_effects);
     else if (in->part == shape_part_monitor(shape))
-        monitor_step(context, block, in, ret_effects);
+        ret_effects->truncated = monitor_observe(shape, block, in, &ret_effects->verdict) ? BOUND_NONE : BOUND_MONITOR;
     else
         budget_step(block, in);
 }

@@ -228,4 +228,8 @@ struct digest world_fingerprint_of(const struct part_fingerprint *const *parts, 
 /* The second summand of the fingerprint: the distances. The first one is the sum of the digests of the parts. */
 struct digest world_distances_of(const struct part_fingerprint *const *parts, uint32_t count, uint64_t *lowest);
 
+/* The step of the monitor, whose only effect is a verdict. False: BOUND_MONITOR. */
+bool monitor_observe(const struct world_shape *shape, struct oracle *oracle, const struct part_input *in,
+                     struct verdict *ret_verdict);
+
 #endif

@@ -126,14 +126,19 @@ struct cascade {
     uint32_t cut;
 };
 
-static void cascade_note_observation(struct cascade *cascade, const struct part_input *in,
-                                     const struct part_effects *effects)
+/* Half of all inputs are observations, and they cause no further ones. */
+static bool cascade_observe(struct world *world, const struct part_input *in)
 {
-    struct world *world = cascade->world;
-    CHECK(world->effects.observation_count < world->input_room);
-    uint32_t i = world->effects.observation_count++;
+    uint32_t i = world->effects.observation_count;
+    CHECK(i < world->input_room);
+    if (!monitor_observe(world->shape, world_block(world, in->part), in, &world->verdicts[i])) {
+        world->full_part = in->part;
+        world->full_bound = BOUND_MONITOR;
+        return false;
+    }
     world->observations[i] = in->u.observation;
-    world->verdicts[i] = effects->verdict;
+    world->effects.observation_count++;
+    return true;
 }
 
 /* Sets the cut and the disk view for a step of an actor. */
@@ -160,8 +165,15 @@ static void cascade_note_outputs(struct cascade *cascade, const struct part_inpu
     cascade->actor = UINT32_MAX;
 }
 
+static bool cascade_part(struct cascade *cascade, const struct part_input *in);
+
+static inline bool cascade_step(struct cascade *cascade, const struct part_input *in)
+{
+    return in->kind == PART_MONITOR_OBSERVE ? cascade_observe(cascade->world, in) : cascade_part(cascade, in);
+}
+
 /* Steps one part, then processes the inputs among its effects, depth first. Returns false when a limit was reached. */
-static bool cascade_step(struct cascade *cascade, const struct part_input *in)
+static bool cascade_part(struct cascade *cascade, const struct part_input *in)
 {
     struct world *world = cascade->world;
     const struct world_shape *shape = world->shape;
@@ -184,8 +196,6 @@ static bool cascade_step(struct cascade *cascade, const struct part_input *in)
     world->effects.pending_count += effects.pending_count;
     if (acts)
         cascade_note_outputs(cascade, in, &effects);
-    else if (in->part == shape_part_monitor(shape))
-        cascade_note_observation(cascade, in, &effects);
     for (uint32_t i = 0; i < effects.input_count; i++)
         if (!cascade_step(cascade, &effects.inputs[i]))
             return false;
