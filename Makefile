@@ -131,6 +131,10 @@ $(BUILD)/tests/sim_scenario/test_alone: $(BUILD)/tests/sim_scenario/test_alone.o
 		$(foreach room,oracle detector contract base,$(call LIB,models/$(room)))
 	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(LTO_APART) $(ALL_LDFLAGS) $^ -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
 
+# its toy replaces sim/world, which the tables of the program would bring back
+$(BUILD)/tests/sim_check/test_by_hand: $(BUILD)/tests/sim_check/test_by_hand.o $(filter-out %/tables.o,$(SUPPORT_OBJ)) $(ARCHIVES)
+	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(LTO_APART) $(ALL_LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
+
 # the one benchmark that must be able to leave the fingerprint out
 $(BUILD)/tests/bench/bench_run: ALL_LDFLAGS += -Wl,--wrap=history_outputs,--wrap=history_fold
 
