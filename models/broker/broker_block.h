@@ -26,7 +26,8 @@ struct broker {
     uint64_t search;      /* SEARCH: the next position; REBUILD: the next place */
     uint32_t connection_table, session_table, desk_table, account_table, route_table, flush_table;
     uint32_t fixed; /* units before the first object */
-    uint32_t routes;
+    uint16_t routes;
+    uint16_t sent_max; /* unanswered publishes in a session, see publish.c */
     uint32_t unconfirmed_max;
     uint32_t forwarded_many;                                     /* see struct core_sizes */
     uint32_t letters, tickets, parcels, channels, subscriptions; /* numbers of objects */

@@ -1,9 +1,9 @@
 /* From a configuration to a node: the size of its memory, the layout of its tables, and their first contents. */
 #include <string.h>
 
+#include "models/broker/declare.h"
 #include "models/broker/desk.h"
 #include "models/broker/session.h"
-#include "models/broker/declare.h"
 
 #define MAP_UNITS 2 /* for each key */
 /* A channel with a consumer at both ends of a session, and four letters: two that the node permits before it refuses
@@ -18,6 +18,8 @@
 #define SPARE_UNITS (3 * ARENA_SIZES)
 
 #define FORWARDED_MANY 32u /* unconfirmed publishes of a connection, see confirm.c */
+#define SENT_MIN 32u
+#define SENT_MAX (UINT16_MAX / 2u) /* publishes are counted modulo 2^16 */
 
 #define LOG_SLACK_BYTES_MAX 65536u
 #define LOG_SLACK_QUEUE_BYTES 1024u  /* so that many idle queues do not write their views all the time */
@@ -168,6 +170,8 @@ static void sizes_configure(struct broker *broker, const struct broker_config *c
         sizes->log_slack_bytes != 0 ? sizes->log_slack_bytes : broker_log_slack_bytes(block_bytes, config->queues);
     broker->forwarded_many = sizes->forwarded != 0 ? sizes->forwarded : FORWARDED_MANY;
     broker->unconfirmed_max = config->unconfirmed_max;
+    uint32_t sent = config->operations_max > SENT_MIN ? config->operations_max : SENT_MIN;
+    broker->sent_max = (uint16_t)(sent < SENT_MAX ? sent : SENT_MAX);
 }
 
 void broker_init(struct node *node, const struct broker_config *config, uint64_t block_bytes)
@@ -180,7 +184,8 @@ void broker_init(struct node *node, const struct broker_config *config, uint64_t
     node->node = config->node;
     node->nodes = nodes_of(config);
     node->ignores = config->partition_handling == PARTITION_IGNORE;
-    broker->routes = config->routes;
+    CHECK(config->routes <= UINT16_MAX);
+    broker->routes = (uint16_t)config->routes;
     broker->keeps_clients = config->keeps_clients;
     broker->connections = config->connections;
     broker->peer_slots = config->nodes > 1 ? config->peer_slots : config->connections;

@@ -8,8 +8,6 @@
  * closes the connection, and the publisher sends its unconfirmed messages again. */
 #include "models/broker/session.h"
 
-#define SENT_MAX (UINT16_MAX / 2) /* publishes are counted modulo 2^16 */
-
 /* ---- parcels ---- */
 
 static struct parcel *parcel_at(const struct node *node, uint32_t at)
@@ -54,10 +52,13 @@ static void unsent_forget(struct node *node, uint16_t queue)
     work_change(node, WORK_UNSENT, queue, kept.first != 0);
 }
 
-static bool session_takes(const struct session *session)
+/* The log of a queue that lends has limited room. Further publishes wait here and not in the leader's inbox, where they
+ * would hold up consumers and outlive their clients. */
+static bool session_takes(const struct node *node, uint16_t queue)
 {
-    return session->leader != 0 &&
-           (!session->resumes || (session->count == COUNT_KNOWN && session->sent_count < SENT_MAX));
+    const struct session *session = session_at(node, queue);
+    return session->leader != 0 && session->count == COUNT_KNOWN &&
+           (!queue_at(node, queue)->lends || session->sent_count < broker_of(node)->sent_max);
 }
 
 static void parcel_send(struct step *step, uint16_t queue, uint32_t at)
@@ -83,7 +84,7 @@ void parcels_send(struct step *step, uint16_t queue)
         session_request(step, &(struct frame){.kind = FRAME_RESUME, .flags = unknown ? FRAME_FIRST : 0, .queue = queue},
                         (struct content_ref){0});
     }
-    while (session->unsent.first != 0 && session_takes(session))
+    while (session->unsent.first != 0 && session_takes(node, queue))
         parcel_send(step, queue, list_pop(&node->pool.arena, &session->unsent));
     work_change(node, WORK_UNSENT, queue, session->unsent.first != 0);
 }
@@ -186,7 +187,7 @@ static void parcel_post(struct step *step, uint16_t queue, struct content_ref co
     *parcel_at(node, at) = (struct parcel){.ticket = ticket, .content = content};
     broker_of(node)->parcels++;
     ticket_at(node, ticket)->waits++;
-    if (session->unsent.first == 0 && session_takes(session)) {
+    if (session->unsent.first == 0 && session_takes(node, queue)) {
         parcel_send(step, queue, at);
         return;
     }
@@ -219,7 +220,7 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
     }
     for (uint32_t i = 0; i < count; i++) {
         ways |= 1U << way_to(node, queues[i]);
-        tracked |= session_at(node, queues[i])->forwards;
+        tracked |= session_at(node, queues[i])->forwards || queue_at(node, queues[i])->lends;
         if (ways >> WAY_REDIRECT & 1) {
             connection_refuse(step, slot, queues[i], frame->tag);
             return;
