@@ -64,7 +64,7 @@ do for [p = 1:panels] {
             }
         }
         plot for [i = 1:lines] $points using (own(i)):(to_y($4)) with lines lw 1.4 lc rgb colour(i), \
-             for [i = 1:lines] $points using (own(i)):(to_y($4)):(to_y(low(4))):(to_y(high(4))) with yerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
+             for [i = 1:lines] $points using (own(i)):(to_y($4)):(own(i)):(own(i)):(to_y(low(4))):(to_y(high(4))) with xyerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
              for [i = 1:lines] $points using (own(i)):(to_y($4)) with points pt mark(i) ps 0.8 * size lc rgb colour(i), \
              for [i = 1:lines] $points using ($7 == 0 ? own(i) : NaN):(to_y($4)) with points pt mark(i) ps 0.45 * size lc rgb "white"
         unset label
