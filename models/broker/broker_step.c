@@ -88,7 +88,7 @@ static void recv_input(struct step *step, const struct broker_input *in)
 {
     struct broker *broker = broker_of(step->node);
     CHECK((in->kind == INPUT_BOOT) == (broker->phase == PHASE_DOWN));
-    switch ((enum input_kind)in->kind) {
+    switch (in->kind) {
     case INPUT_BOOT:
         recv_boot(step);
         return;

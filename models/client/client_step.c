@@ -227,8 +227,6 @@ int client_step(struct client *client, const struct broker_input *in, struct bro
     case INPUT_NONE:
     case INPUT_SYNCED:
     case INPUT_HAND_OVER:
-    case INPUT_SUSPECTED:
-    case INPUT_TRUSTED:
         check_failed(__FILE__, __LINE__, "an input of a client");
     }
     step_finish(&step);

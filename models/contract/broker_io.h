@@ -394,9 +394,12 @@ enum input_kind {
     INPUT_SYNCED,    /* the running fsync is complete: everything before position `value` is safe */
     INPUT_CONTINUE,  /* requested by the previous step. A booting node also gets `disk` */
     INPUT_HAND_OVER, /* the node will stop: another one takes over the queues that it leads. Only after its recovery */
+};
+/* Further kinds. They stand apart, so that the switch of a model without them still covers enum input_kind. */
+enum optional_input_kind {
     /* A failure detector suspects node `value` at the other end of `connection`, which stays open and can still deliver
      * frames. Only for models with the fact `takes_suspicions` */
-    INPUT_SUSPECTED,
+    INPUT_SUSPECTED = INPUT_HAND_OVER + 1,
     INPUT_TRUSTED, /* no detector suspects it any more. LOST and OUTPUT_CLOSE end a suspicion without this input */
 };
 /* `declaration`, after the recovery. No member of enum input_kind, which a model can switch over completely. */

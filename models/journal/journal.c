@@ -228,8 +228,6 @@ static void recv_input(struct step *step, const struct broker_input *in)
         for (uint16_t queue = 0; queue < node->queues; queue++)
             raft_hand_over(group_raft(node, group_at(node, queue)));
         return;
-    case INPUT_SUSPECTED:
-    case INPUT_TRUSTED:
     case INPUT_NONE:
         break;
     }

@@ -90,7 +90,7 @@ static void actor_crash(const struct part_context *context, struct actor *actor,
 
 /* ---- inputs ---- */
 
-static enum input_kind actor_input_kind(enum part_input_kind kind)
+static uint8_t actor_input_kind(enum part_input_kind kind)
 {
     switch (kind) {
     case PART_ACTOR_START:
@@ -145,7 +145,7 @@ static void actor_input(const struct part_context *context, const struct part_in
 {
     static const struct broker_input none;
     *ret_input = none;
-    ret_input->kind = (uint8_t)actor_input_kind((enum part_input_kind)in->kind);
+    ret_input->kind = actor_input_kind((enum part_input_kind)in->kind);
     ret_input->flags = actor_input_flags(in);
     ret_input->connection = in->connection;
     ret_input->timer = in->timer;
