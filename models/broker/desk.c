@@ -229,7 +229,9 @@ static void publish_perform(struct step *step, uint16_t from, const struct frame
         content_release(&node->pool, content);
     else
         safety = perform(step, frame->queue, &command);
-    if (!(frame->flags & FRAME_AUTO_ACK))
+    if (rejects && queue->lends && from != node->node) /* RESUMED could not tell of a rejection that got lost */
+        connection_close(step, peer_slot(node, from));
+    else if (!(frame->flags & FRAME_AUTO_ACK))
         publish_answer(step, frame->queue, from, rejects ? FRAME_NEGATIVE : 0, safety);
 }
 

@@ -119,7 +119,7 @@ static inline bool work_exists(const struct node *node, uint32_t work)
 static inline void work_add(struct node *node, uint32_t work, uint32_t queue)
 {
     if (node->work_words == 1)
-        *work_set(node, work) |= UINT64_C(1) << queue;
+        *work_set(node, work) |= UINT64_C(1) << queue % 64;
     else
         bitset_change(work_set(node, work), node->queues, queue, true);
     node->busy |= 1U << work;
@@ -131,7 +131,7 @@ static inline void work_done(struct node *node, uint32_t work, uint32_t queue)
         return;
     uint64_t *set = work_set(node, work);
     if (node->work_words == 1)
-        *set &= ~(UINT64_C(1) << queue);
+        *set &= ~(UINT64_C(1) << queue % 64);
     else
         bitset_change(set, node->queues, queue, false);
     if (*set == 0 && (node->work_words == 1 || bitset_next_word(set, node->queues, 0) == BITSET_NONE))

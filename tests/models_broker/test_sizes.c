@@ -110,6 +110,47 @@ static void each_mark_has_a_description_and_a_name_of_its_own(void **state)
     }
 }
 
+/* Returns the memory of the leader afterwards. */
+static uint64_t bytes_after(struct cluster *cluster, uint64_t first, uint64_t last)
+{
+    for (uint64_t sequence = first; sequence <= last; sequence++) {
+        cluster_publish(cluster, 0, 0, sequence);
+        cluster_run(cluster);
+    }
+    assert_int_equal(cluster_view(cluster, 0).ready, last);
+    return arena_used_bytes(&cluster->node[0].node->pool.arena);
+}
+
+static void a_waiting_message_takes_at_most_100_bytes_in_each_mode(void **state)
+{
+    (void)state;
+    for (int mode = 0; mode < 3; mode++) {
+        struct broker_config config = cluster_config(3, 3, mode == 2 ? CONFIRM_AFTER_MAJORITY : CONFIRM_AFTER_ALL);
+        config.queue[0].replication = mode == 0 ? REPLICATION_NONE : REPLICATION_PASSIVE;
+        struct cluster *cluster = cluster_with_messages(config, 0);
+        uint64_t before = bytes_after(cluster, 1, 100);
+        assert_in_range(bytes_after(cluster, 101, 500) - before, 1, 400 * 100);
+        cluster_free(cluster);
+    }
+}
+
+/* If a rejection got lost, the next session would take a later publish for the rejected one. */
+static void a_full_quorum_leader_ends_the_session_instead_of_rejecting(void **state)
+{
+    (void)state;
+    struct cluster *cluster = cluster_with_messages(quorum_with((struct core_sizes){0}), 2);
+    cluster->node[0].node->pool.messages_max = 2;
+    cluster_open(cluster, 1, 0);
+    cluster_publish(cluster, 1, 0, 3);
+    cluster_run(cluster);
+    cluster_expect_nothing(cluster, 1, 0);
+    cluster->node[0].node->pool.messages_max = CLUSTER_MESSAGES;
+    cluster_reconnect(cluster);
+    cluster_expect_confirm(cluster, 1, 0, 3);
+    assert_int_equal(cluster->node[0].held[3], 1);
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -118,6 +159,8 @@ int main(void)
         cmocka_unit_test(an_election_takes_no_steps_for_the_messages),
         cmocka_unit_test(a_multiple_acknowledgement_counts_although_its_relayed_client_leaves_at_once),
         cmocka_unit_test(the_slack_decides_when_a_log_is_trimmed),
+        cmocka_unit_test(a_waiting_message_takes_at_most_100_bytes_in_each_mode),
+        cmocka_unit_test(a_full_quorum_leader_ends_the_session_instead_of_rejecting),
         cmocka_unit_test(each_mark_has_a_description_and_a_name_of_its_own),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
