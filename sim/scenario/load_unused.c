@@ -87,13 +87,19 @@ static bool always_needs_a_majority(const struct usage *usage, uint32_t cluster)
     return true;
 }
 
-static bool has_no_quorum(const struct usage *usage, uint32_t cluster)
+static bool forwards_nothing(const struct usage *usage, uint32_t cluster)
+{
+    (void)cluster;
+    return !usage->scenario->forwards;
+}
+
+static bool routes_as_without(const struct usage *usage, uint32_t cluster)
 {
     (void)cluster;
     for (uint32_t i = 0; i < usage->scenario->queue_count; i++)
         if (usage->scenario->queues[i].quorum)
             return false;
-    return true;
+    return !usage->scenario->forwards;
 }
 
 static bool restarts_no_node(const struct usage *usage, uint32_t cluster)
@@ -194,7 +200,8 @@ static const struct {
     {IN_CLUSTER, "detector", "action", NULL, has_no_peers, no_peers},
     {IN_CLUSTER, NULL, "partition-handling", NULL, always_needs_a_majority,
      "only queues with 'replication: passive' use it"},
-    {IN_CLUSTER, NULL, "routing", NULL, has_no_quorum, "only queues with 'replication: quorum' use it"},
+    {IN_CLUSTER, NULL, "routing", NULL, routes_as_without, "no node forwards here, with or without it"},
+    {IN_CLUSTER, NULL, "keep-clients", "false", forwards_nothing, "no node forwards; see 'cluster.routing'"},
     {IN_CLUSTER, NULL, "boot-time", NULL, restarts_no_node, "no fault restarts a node"},
     {IN_CHECK, NULL, "stops", "0", has_no_peers, no_peers},
     {IN_CHECK, NULL, "suspicions", "0", has_no_peers, no_peers},

@@ -143,7 +143,10 @@ static void nodes_forward_only_to_quorum_queues(void **state)
 {
     (void)state;
     assert_notes("cluster: {nodes: 3, routing: redirect}\nqueues: {q: {replication: passive}}\n" WEB,
-                 "1:30: 'routing' has no effect: only queues with 'replication: quorum' use it\n");
+                 "1:30: 'routing' has no effect: no node forwards here, with or without it\n");
+    assert_notes("cluster: {nodes: 3, routing: forward, keep-clients: true}\nqueues: {q: {}}\n" WEB, "");
+    assert_notes("cluster: {nodes: 3, keep-clients: true}\nqueues: {q: {replication: passive}}\n" WEB,
+                 "1:35: 'keep-clients' has no effect: no node forwards; see 'cluster.routing'\n");
     assert_notes("cluster: {nodes: 3, routing: redirect}\nqueues: {q: {replication: quorum}}\n" WEB, "");
 }
 
