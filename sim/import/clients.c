@@ -1,6 +1,6 @@
 /* Each binding gets a producer whose key matches it, queues that receive no message then get a producer of their own,
- * and each queue with messages gets a consumer, as long as the scenario has room for clients. To find the queues of each
- * producer, the scenario is loaded once. */
+ * and each queue with messages gets a consumer, as long as the scenario has room for clients. To find the queues
+ * of each producer, the scenario is loaded once. */
 #include "sim/import/clients.h"
 
 #include <string.h>
