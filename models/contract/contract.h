@@ -165,7 +165,8 @@ struct queue_view {
     uint8_t role;     /* enum broker_role */
     uint8_t paused;   /* a primary that reaches no majority */
     uint8_t leaves;   /* a primary that hands over its leadership */
-    uint8_t reserved[3];
+    uint8_t crowded;  /* a primary whose log has no room for more uncommitted entries */
+    uint8_t reserved[2];
     uint64_t pending;  /* records that the log needs besides messages and views, such as uncommitted entries */
 };
 

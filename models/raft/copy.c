@@ -35,7 +35,7 @@ void raft_forget(struct raft *raft, struct arena *block, uint64_t index)
 
 bool raft_wants_room(const struct raft *raft)
 {
-    return raft_log_last(&raft->log) - raft->log.stored.index >= raft_log_capacity(&raft->log) / 2;
+    return raft_log_last(&raft->log) - raft->log.stored.index >= (raft_log_capacity(&raft->log) - raft->log.spare) / 2;
 }
 
 bool raft_needs_copy(const struct raft *raft, uint16_t peer, uint64_t *ret_applied)

@@ -73,6 +73,8 @@ static void raft_match(struct raft *raft, struct arena *block, const struct raft
         raft_miss(raft, match);
         return;
     }
+    if (raft->speculative && raft->matched < match) /* the commit of these entries makes room for the next one */
+        raft->matched = match;
     if (message->kind == RAFT_ENTRY) {
         if (!raft_accept(raft, block, match + 1, &message->entry)) {
             raft_miss(raft, match);
@@ -112,8 +114,8 @@ static uint64_t raft_reportable(const struct raft *raft)
 static bool raft_answer_is_due(const struct raft *raft)
 {
     switch (raft->phase) {
-    case RAFT_PHASE_MISSES: /* there is room for the entry after the possible match */
-        return raft->possible < raft_log_last(&raft->log) || raft_log_has_room(&raft->log);
+    case RAFT_PHASE_MISSES: /* there is room for the entry after the possible match, or will be */
+        return raft->speculative || raft->possible < raft_log_last(&raft->log) || raft_log_has_room(&raft->log);
     case RAFT_PHASE_MATCHES:
         return raft->log.written >= raft->matched;
     case RAFT_PHASE_FLOWS:

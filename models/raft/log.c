@@ -123,7 +123,7 @@ uint64_t raft_log_push(struct raft_log *log, struct arena *block, const struct r
     if (!raft_log_has_room(log))
         return 0;
     raft_log_grow(log, block);
-    if (log->entries.count == log->entries.capacity) {
+    while (log->entries.count + log->spare >= log->entries.capacity && log->start.index < log->stored.index) {
         raft_start_advance(log, &log->start, raft_log_entry(log, block, log->start.index + 1));
         ring_pop(block, &log->entries);
     }

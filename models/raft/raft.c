@@ -14,13 +14,14 @@ static uint32_t raft_fixed_units(const struct raft_config *config)
 
 uint32_t raft_units(const struct raft_config *config)
 {
-    return raft_fixed_units(config) + (config->grows ? 2u : 1u) * config->entries_max * (uint32_t)RAFT_ENTRY_UNITS;
+    return raft_fixed_units(config) +
+           ((config->grows ? 2u : 1u) * config->entries_max + config->spare) * (uint32_t)RAFT_ENTRY_UNITS;
 }
 
 uint32_t raft_init(struct arena *block, const struct raft_config *config)
 {
     CHECK(config->nodes <= NODES_MAX && config->node < config->nodes);
-    CHECK(config->entries_max >= 4 && config->window >= 1);
+    CHECK(config->entries_max >= 4 && config->window >= 1 && !(config->grows && config->spare));
     if (arena_room(block, raft_units(config)) == 0)
         return 0;
     uint32_t at = arena_reserve(block, raft_fixed_units(config));
@@ -38,7 +39,9 @@ uint32_t raft_init(struct arena *block, const struct raft_config *config)
     raft->log.start_recorded = 1;
     while (config->grows && config->entries_max >> raft->log.doublings > FIRST_ENTRIES_MAX)
         raft->log.doublings++;
-    CHECK(ring_init(block, &raft->log.entries, RAFT_ENTRY_UNITS, config->entries_max >> raft->log.doublings));
+    raft->log.spare = config->spare;
+    uint32_t capacity = (config->entries_max >> raft->log.doublings) + config->spare;
+    CHECK(ring_init(block, &raft->log.entries, RAFT_ENTRY_UNITS, capacity));
     return at;
 }
 

@@ -125,6 +125,7 @@ struct raft_config {
     /* 1: see "speculative hosts" below. The members never change, and there are no digests */
     uint8_t speculative;
     uint8_t commit_lag; /* a follower may miss so many commits before the leader sends a message only to tell them */
+    uint16_t spare; /* room beyond entries_max, only for the first entries of leaders that commit nothing */
 };
 
 struct raft; /* raft_block.h */

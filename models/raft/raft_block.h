@@ -55,8 +55,10 @@ struct raft_log {
     uint8_t start_recorded;      /* raft_next_record() returned `stored` */
     uint8_t doublings : 7;       /* how often the ring can still double its capacity */
     uint8_t plain : 1;           /* the members never change, and there are no digests */
+    uint32_t spare;              /* see struct raft_config; part of the capacity */
+    uint32_t reserved[3];
 };
-static_assert(sizeof(struct raft_log) == 144, "no padding in stored structs");
+static_assert(sizeof(struct raft_log) == 160, "no padding in stored structs");
 
 #define RAFT_ENTRY_UNITS (sizeof(struct raft_entry) / UNIT_BYTES)
 
@@ -191,7 +193,7 @@ struct raft {
     struct raft_log log;
     struct raft_peer peers[];
 };
-static_assert(sizeof(struct raft) == 256, "no padding in stored structs");
+static_assert(sizeof(struct raft) == 272, "no padding in stored structs");
 
 static inline uint16_t raft_bit(uint16_t node)
 {

@@ -7,6 +7,7 @@
 
 #define ENTRIES_MIN 16U /* half of them are for the first entries of leaders that commit nothing */
 #define STRIDE_MAX 16U
+#define ENTRIES_SPARE 240U /* for more such leaders, if a scenario shortens the log */
 
 /* ---- configuration ---- */
 
@@ -17,6 +18,7 @@ static struct raft_config raft_config_of(const struct broker_config *config)
                                 .nodes = config->nodes,
                                 .entries_max = entries,
                                 .window = entries, /* the send window of the connection is the limit */
+                                .spare = config->sizes.operations != 0 ? ENTRIES_SPARE : 0,
                                 .speculative = 1};
 }
 
@@ -358,6 +360,7 @@ static void quorum_view(const struct node *node, uint16_t queue, struct queue_vi
     view->paused = view->role == ROLE_PRIMARY && quorum->unsure;
     view->leaves = quorum->leaves || raft.leaves;
     view->pending = quorum_pinned(quorum_raft(node, quorum));
+    view->crowded = view->role == ROLE_PRIMARY && raft_wants_room(quorum_raft(node, quorum));
 }
 
 static void quorum_end(struct node *node, uint16_t queue)
