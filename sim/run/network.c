@@ -268,6 +268,12 @@ bool network_holds_up(struct simulator *sim, const struct due *due)
     return true;
 }
 
+/* A restarted machine sends a notice on all its connections, also on those that are just being opened. */
+static bool notice_is_real(const struct simulator *sim, const struct due *due)
+{
+    return world_end_is_disconnected(sim->world, due->connection, due->end);
+}
+
 void network_arrive(struct simulator *sim, const struct due *due)
 {
     struct lane *lane = lane_of(sim, due->connection, due->end);
@@ -275,7 +281,7 @@ void network_arrive(struct simulator *sim, const struct due *due)
     if ((!provokes_reset && due_is_void(sim, due)) || network_holds_up(sim, due))
         return;
     lane_heard(sim, lane);
-    lane->ended |= due->argument == ACTION_NOTICE;
+    lane->ended |= due->argument == ACTION_NOTICE && notice_is_real(sim, due);
     struct due next = *due;
     next.kind = DUE_SERVE;
     station_serve(sim, &next);
@@ -287,7 +293,7 @@ static void network_release(struct simulator *sim, const struct due *due)
     struct lane *lane = lane_of(sim, due->connection, due->end);
     const enum action_kind kinds[3] = {due->end == 1 ? ACTION_ACCEPT : ACTION_ESTABLISHED, ACTION_DELIVER,
                                        ACTION_NOTICE};
-    lane->ended |= lane->stalled[2] > 0;
+    lane->ended |= lane->stalled[2] > 0 && notice_is_real(sim, due);
     for (unsigned class = 0; class < 3; class ++)
         for (; lane->stalled[class] > 0; lane->stalled[class]--)
             network_token(sim, due->connection, due->end, DUE_SERVE, kinds[class], sim->now_ns);

@@ -408,6 +408,11 @@ static const struct connection *world_connection(const struct world *world, uint
     return world_block(world, shape_part_connection(world->shape, connection));
 }
 
+bool world_end_is_disconnected(const struct world *world, uint32_t connection, unsigned end)
+{
+    return world_connection(world, connection)->disconnected[end];
+}
+
 bool world_end_is_open(const struct world *world, uint32_t connection, unsigned end)
 {
     return world_connection(world, connection)->end[end] == END_OPEN;

@@ -108,6 +108,8 @@ const void *world_part(const struct world *world, uint32_t part, uint64_t *ret_b
 /* ---- questions about the state, for schedulers ---- */
 bool world_actor_up(const struct world *world, uint32_t actor);
 bool world_end_is_open(const struct world *world, uint32_t connection, unsigned end);
+/* Whether the connection is gone, and this end has not noticed it yet. */
+bool world_end_is_disconnected(const struct world *world, uint32_t connection, unsigned end);
 uint32_t world_frames_under_way(const struct world *world, uint32_t connection, unsigned end);
 /* The next frame that arrives at this end; NULL: none is on its way. Valid until the next action. */
 const struct frame *world_next_frame(const struct world *world, uint32_t connection, unsigned end);
