@@ -13,6 +13,8 @@
 static bool operation_continues(const struct observation *seen, uint64_t last)
 {
     bool begins = seen->kind == OBSERVE_PLACED && seen->value == PLACED_BY_EPOCH;
+    if (seen->kind == OBSERVE_PLACED && seen->value == PLACED_BY_COPY) /* even if it replaces a single operation */
+        return false;
     return (uint32_t)seen->tag == (uint32_t)last + 1 && (begins || seen->tag >> 32 == last >> 32);
 }
 

@@ -288,12 +288,14 @@ static bool link_takes(const struct client_view *consumer, const struct link_vie
            (consumer->config.auto_ack || prefetch == 0 || link->unacked.count < prefetch);
 }
 
-static bool consumer_is_idle(const struct oracle *oracle, const struct client_view *consumer, uint32_t nodes)
+/* The nodes at which the consumer has room. */
+static uint16_t consumer_idle_at(const struct oracle *oracle, const struct client_view *consumer, uint32_t nodes)
 {
+    uint32_t idle = 0;
     for (uint32_t link = 0; link < consumer->config.links; link++)
         if (link_takes(consumer, link_view(oracle, consumer, link), nodes))
-            return true;
-    return false;
+            idle |= 1u << link_view(oracle, consumer, link)->slot / 2;
+    return (uint16_t)idle;
 }
 
 /* An elected leader that was cut off must pause, so that its consumers connect to the new one. */
@@ -311,9 +313,13 @@ static bool producer_waits(const struct oracle *oracle, const struct client_view
     uint64_t sequence = 0;
     uint32_t at;
     for (; omap_ceiling(&oracle->arena, &producer->live, sequence, &sequence, &at); sequence++) {
-        const struct live *live = live_at(oracle, (struct live_ref){at});
+        struct live *live = live_at(oracle, (struct live_ref){at});
         bool owed = (live->flags & (LIVE_CONFIRMED | LIVE_DONE | LIVE_LOST)) == LIVE_CONFIRMED;
         if (!owed || live->held > 0 || live->in_flight > 0)
+            continue;
+        /* If it was lost and sent again, the holder of its first copy may have taken `held` along. */
+        if (sequence <= producer->forgotten && oracle->config.audits && live_claim(oracle, live)->moment != 0 &&
+            claim_is_open(oracle, live_claim(oracle, live)))
             continue;
         for (uint32_t left = leaders; left != 0; left &= left - 1)
             if (live_held_by(live, (uint32_t)__builtin_ctz(left)))
@@ -337,12 +343,16 @@ static void client_review(const struct oracle *oracle, uint32_t view, uint32_t n
     const struct link_view *link = link_view(oracle, client_view(oracle, view_client(oracle, view)), 0);
     if (!second && produces && (held_up || liveness_parked(oracle, client->config.queue, link, nodes)))
         state->waits |= WAIT_PRODUCER_PARKED;
-    if (!second && !produces && (state->waits & WAIT_CONSUMER_IDLE) == 0 && consumer_is_idle(oracle, client, nodes))
+    if (!second && !produces)
+        state->idle |= consumer_idle_at(oracle, client, nodes);
+    if (state->idle != 0)
         state->waits |= WAIT_CONSUMER_IDLE;
     if (!second && !produces && consumer_is_away(state, oracle, client, nodes))
         state->waits |= WAIT_CONSUMER_AWAY;
+    /* A replica of an active queue delivers only over its own connections. */
+    uint32_t delivering = state->config.replication == REPLICATION_ACTIVE ? state->idle : nodes;
     if (second && produces && idle && (state->waits & WAIT_DELIVERIES) == 0 &&
-        producer_waits(oracle, client, queue_leaders(state, nodes)))
+        producer_waits(oracle, client, queue_leaders(state, delivering)))
         state->waits |= WAIT_DELIVERIES;
 }
 
@@ -549,7 +559,7 @@ static void queues_review(struct judgement *judgement, uint32_t nodes)
             state->stirred = REVIEWS;
         else if (state->stirred > 0)
             state->stirred--;
-        state->progress = state->waits = 0;
+        state->idle = state->progress = state->waits = 0;
     }
     judgement->verdict->exercised |= oracle->calm;
 }

@@ -96,7 +96,8 @@ struct queue_state {
     uint8_t calm;                   /* the last review found nothing open; see liveness.c */
     uint8_t stirred;                /* REVIEWS at progress or a change of the faults; each other review subtracts 1 */
     uint8_t backing_off;            /* reviews that did not count, because the waiting producers were not connected */
-    uint8_t reserved2[3];
+    uint8_t reserved2;
+    uint16_t idle; /* only during a review: bit per node at which a consumer has room */
 };
 
 /* An entry in the logs of a Raft group. Several entries with the same index are ordered by term and digest. */

@@ -173,11 +173,22 @@ static void review_logs(struct simulator *sim)
     }
 }
 
+/* A log of the default size holds more entries than a send window, so it does not limit the rate of its queue. */
+static bool node_is_crowded(const struct simulator *sim, uint16_t node)
+{
+    const struct scenario *scenario = sim->shape->scenario;
+    for (uint16_t queue = 0; queue < scenario->queue_count && scenario->sizes.operations != 0; queue++)
+        if (world_queue(sim->world, node, queue).crowded)
+            return true;
+    return false;
+}
+
 static void review_backlogs(struct simulator *sim, uint32_t nodes)
 {
     for (uint32_t left = nodes; left != 0; left &= left - 1) {
         uint16_t node = (uint16_t)__builtin_ctz(left);
-        if (world_is_enabled(sim->world, &(struct action){.kind = ACTION_CONTINUE, .actor = node}))
+        if (world_is_enabled(sim->world, &(struct action){.kind = ACTION_CONTINUE, .actor = node}) ||
+            node_is_crowded(sim, node))
             simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE, .actor = node, .value = WIRE_BACKLOG});
     }
 }
