@@ -147,6 +147,10 @@ const struct key keys[] = {
     {IN_CLUSTER, "keep-clients", KEY_BOOL, FIELD(scenario, keeps_clients), .fallback = "false",
      .line = "a node that forwards keeps its clients when it loses its leadership or its majority, and they wait; "
              "false: it disconnects them", .range = "-|true"},
+    {IN_CLUSTER, "notice-kills", KEY_WORD, FIELD(scenario, ignores_kills), .words = "at-once|by-detector",
+     .fallback = "at-once",
+     .line = "when nodes react to a killed peer; by-detector: after its silence or its restart, as in Kafka",
+     .not_drawn = "peers see the same after a power-off"},
     {IN_CLUSTER, "placement", KEY_WORD, .words = "balanced", .fallback = "balanced",
      .line = "the first leaders of the queues are spread over the nodes in their order",
      .not_drawn = "it has only one value"},
