@@ -9,7 +9,7 @@ description: >
 duration: 60s
 cluster: {nodes: 3}
 network: {latency: exponential(20ms)}
-queues: {orders: {replication: quorum, election: {on-disconnect: uniform(10ms..100ms)}}}
+queues: {orders: {replication: passive, election: {on-disconnect: uniform(10ms..100ms)}}}
 producers: {web: {queue: orders, rate: 50/s}}
 consumers: {worker: {queue: orders}}
 faults:

@@ -6,15 +6,15 @@ description: >
   Here a slow disk widens the gap. The worker receives an order and loses its connection, and the order never returns. Without
   the bug, it is delivered again. `tests/mutants/run quorum-old-term-counted` gives the bug to the broker of crashq.
 duration: 60s
-cluster: {nodes: 3, routing: redirect} # fewer frames, so the check is short
+cluster: {nodes: 3, keep-clients: true}
 queues: {orders: {replication: quorum}}
-producers: {web: {queue: orders, every: 11s, messages: 4, retry: {attempts: 1}}}
+producers: {web: {queue: orders, every: 11s, messages: 4, connect: n1, retry: {attempts: 1, timeout: never}}}
 consumers: {worker: {queue: orders, service: 100ms}}
 faults:
   - {name: link, at: 9s, cut: n1 <-> n2, for: 12s}
   - {name: apart, at: 10s, cut: n1 <-> n3, for: 11s}
   - {name: second-leader, when: {event: elected, of: n2}, kill: n2, in-flight: lost, restart: 30s}
   - {name: slow, when: {event: elected, of: n1}, slow-disk: n3, factor: 100000, for: 20s}
-  - {name: power, when: {event: delivered, of: consumer worker}, power-off: n3, restart: 7s}
-  - {name: third-leader, when: {event: delivered, of: consumer worker}, kill: n1, restart: 25s}
+  - {name: power, when: {event: confirmed, of: n1}, power-off: n3, restart: 7s}
+  - {name: third-leader, when: {event: confirmed, of: n1}, kill: n1, restart: 25s}
 check: {from: 32s, messages: 0, kills: 1, power-offs: 1, disconnects: 0, suspicions: 0}

@@ -17,6 +17,7 @@ faults:
   - {name: link, at: 9s, cut: n1 <-> n3, for: 12s}
   - {name: apart, at: 10s, cut: n1 <-> n2, for: 11s}
   - {name: follower, when: {event: elected, of: n2}, kill: n3, restart: 30s}
+  - {name: backlog, at: 24s, kill: consumer worker, restart: 30s}
   - {name: power, when: {event: confirmed, of: n2}, power-off: n1, restart: 5s}
   - {name: leader, at: 30s, kill: n2, restart: 25s}
 expect: {lost: 0}

@@ -1,7 +1,7 @@
 name: a leader counts a failed delivery while it is cut off, and leads again later
 duration: 8s
 cluster: {nodes: 3, detector: {timeout: 200ms}}
-queues: {orders: {replication: quorum, delivery-limit: 1}}
+queues: {orders: {replication: passive, delivery-limit: 1}}
 producers: {web: {queue: orders, rate: 50/s, messages: 5}}
 consumers: {worker: {queue: orders, service: 2s, connect: n1}}
 faults:
