@@ -4,7 +4,7 @@ description: >
   one. In RabbitMQ before version 4.3.3, the old leader then still reported its old, higher position as written. So the new
   leader confirmed messages that no majority had on disk, and a power loss removed them:
   https://github.com/rabbitmq/ra/pull/637. Here ten reports are published after the link is repaired, and the old leader
-  loses power as soon as the first one is confirmed. Without the bug, none is lost.
+  loses power as soon as the first one is confirmed. The worker is away meanwhile. Without the bug, none is lost.
   `tests/mutants/run quorum-written-stays-high` gives the bug to the broker of crashq, which then loses up to ten reports.
 duration: 60s
 cluster: {nodes: 3}
