@@ -3,6 +3,7 @@ description: >
   Rebuilds a recording of a real cluster (../data/README.md): its arrivals, its round trip, its clients connected to the followers,
   and the process of its leader killed after 10 s. `make fidelity` compares the longest gap between two confirms with the
   recorded one. No setting is fitted to it.
+profile: rabbitmq-3.10
 duration: 17s
 drain: {for: 20s}
 cluster: {nodes: 3}

@@ -1,7 +1,7 @@
 name: leader killed
 description: >
   A first scenario for `crashq live`: the leader of a quorum queue is killed while a backlog waits in it. The clients use the
-  other two nodes. crashq's default elections are those of RabbitMQ; the variant has those of NATS.
+  other two nodes. The scenario names no profile, so `live` chooses that of the broker.
 duration: 15s
 warm-up: 1s
 cluster: {nodes: 3}
@@ -12,6 +12,3 @@ faults:
   - {name: backlog, at: 3s, stall: consumer worker, for: 2s}
   - {name: kill, at: uniform(4s..5s), kill: leader of orders, restart: 10s}
 expect: {lost: 0}
-variants:
-  nats: # see ../profiles/nats-jetstream.yaml
-    queues.orders.election: {timeout: uniform(4s..9s), on-disconnect: uniform(4s..9s), pre-vote: false}

@@ -52,7 +52,7 @@ static void clients_add(GPtrArray *clients, const struct tree_node *root, const 
     const struct tree_node *group;
     for (guint i = 0; (group = tree_entry(root, section, i)) != NULL; i++) {
         const struct tree_node *client = tree_get(group, "client");
-        if (client && !g_str_equal(client->text, PROFILE_NONE))
+        if (client && !g_str_equal(client->text, PROFILE_NONE) && !g_str_equal(client->text, RECORDED_CLIENT))
             word_add(clients, client->text);
     }
 }

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "models/base/check.h"
+#include "sim/scenario/detector_list.h"
 #include "sim/scenario/profile.h"
-#include "sim/scenario/value.h"
 
 struct choice {
     const struct profile *profile; /* NULL: none */
@@ -99,18 +99,15 @@ static bool detector_takes(const struct tree_node *detector, const struct tree_n
 {
     const struct key *key = key_find(IN_DETECTOR, name);
     const char *kind = text_under(detector, "kind");
-    struct detector_config config = {0};
-    g_autofree char *problem = value_word(kind ? kind : "", key_find(IN_DETECTOR, "kind")->words, &config.kind);
-    return !problem && key && detector_has_key(key, &config) &&
+    return key && kind && detector_map_has_key(key, detector) &&
            (!tree_get(own, "kind") || g_strcmp0(text_under(own, "kind"), kind) == 0);
 }
 
 /* For a path such as cluster.detector.2.timeout. */
 static bool position_adjust(struct tree_node *detectors, const char *name, const struct tree_node *own)
 {
-    guint64 position;
-    if (detectors->kind != TREE_LIST ||
-        !g_ascii_string_to_unsigned(name, 10, 1, detectors->items->len, &position, NULL))
+    guint position = detector_list_position(name);
+    if (detectors->kind != TREE_LIST || position == 0 || position > detectors->items->len)
         return false;
     struct tree_node *old = detectors->items->pdata[position - 1], *entry = tree_copy(own);
     if (detector_takes(old, own, "kind"))
@@ -275,12 +272,16 @@ static bool has_several_nodes(const struct tree_node *cluster)
 static void broker_fill(struct tree_node *root, const struct choice *broker)
 {
     struct tree_node *cluster = collection_under(root, "cluster", TREE_MAP), *queue;
-    rows_fill(cluster, IN_CLUSTER, broker, FOR_CLUSTER);
+    unsigned queues = 0;
     for (guint i = 0; (queue = tree_entry(root, "queues", i)) != NULL; i++) {
         if (has_several_nodes(cluster))
             rows_fill(queue, IN_QUEUE, broker, FOR_REPLICATION);
-        rows_fill(queue, IN_QUEUE, broker, profile_queue_scope(queue) & broker->profile->queues);
+        unsigned scope = profile_queue_scope(queue) & broker->profile->queues;
+        rows_fill(queue, IN_QUEUE, broker, scope);
+        queues |= scope;
     }
+    bool passive = (queues & (FOR_PASSIVE | FOR_QUORUM)) == FOR_PASSIVE;
+    rows_fill(cluster, IN_CLUSTER, broker, FOR_CLUSTER | (passive ? FOR_PASSIVE_CLUSTER : FOR_OTHER_CLUSTER));
 }
 
 static void group_fill(struct loading *loading, struct tree_node *group, enum key_place place,

@@ -22,6 +22,9 @@ enum profile_scope {
     /* These two come first, because their values choose other rows. */
     FOR_REPLICATION = 1 << 6, /* queues, if there are several nodes */
     FOR_CLIENT = 1 << 7,      /* groups of clients */
+    /* The cluster again: if all its replicated queues are passive, and otherwise. */
+    FOR_PASSIVE_CLUSTER = 1 << 8,
+    FOR_OTHER_CLUSTER = 1 << 9,
     FOR_QUEUES = FOR_SINGLE | FOR_PASSIVE | FOR_QUORUM,
 };
 
@@ -47,6 +50,7 @@ enum profile_situation {
     WHEN_CONSUMERS_SHARE = 1 << 8,
     WHEN_BACKLOG_GROWS = 1 << 9,
     WHEN_SHARED_LOG_FAILS = 1 << 10, /* power fails, and the fsyncs of one queue also save another */
+    WHEN_QUORUM_SUSPECTS = 1 << 11,  /* a node is silent, and some queue is a quorum queue */
     WHEN_NODE_FAILS = WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_NODES_SPLIT,
 };
 

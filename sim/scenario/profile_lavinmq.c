@@ -4,6 +4,7 @@
 #define LEASE "etcd.cr: lease_grant; etcd/lease.cr: keepalive_loop"
 
 static const struct profile_row rows[] = {
+    {FOR_CLUSTER, "routing", "redirect", .source = "clustering/proxy.cr: a connection ends with its leader"},
     {FOR_CLUSTER, "detector.kind", "freshness", .source = "clustering/follower.cr: ACK_TIMEOUT"},
     {FOR_CLUSTER, "detector.alpha", "3s", .source = "clustering/follower.cr: ACK_TIMEOUT"},
     {FOR_CLUSTER, "client-detector.kind", "heartbeat", .source = "amqp/client.cr: heartbeat_timeout"},

@@ -4,8 +4,13 @@
 #define ELECTION "raft.go: minElectionTimeoutDefault, maxElectionTimeoutDefault"
 
 static const struct profile_row rows[] = {
-    {FOR_CLUSTER, "detector.kind", "heartbeat", .source = "raft.go: sendHeartbeat"},
-    {FOR_CLUSTER, "detector.timeout", "2s", .source = "raft.go: twice hbIntervalDefault"},
+    {FOR_CLUSTER, "routing", "forward", .source = "route.go: processInboundRoutedMsg"},
+    {FOR_CLUSTER, "keep-clients", "true", .source = "jetstream_cluster.go: processStreamLeaderChange"},
+    {FOR_CLUSTER, "detector.1.kind", "heartbeat", .source = "raft.go: sendHeartbeat"},
+    {FOR_CLUSTER, "detector.1.timeout", "2s", .source = "raft.go: twice hbIntervalDefault"},
+    {FOR_CLUSTER, "detector.1.action", "suspect", .source = "raft.go: switchToCandidate closes no route"},
+    {FOR_CLUSTER, "detector.2.kind", "heartbeat", .source = "const.go: DEFAULT_PING_MAX_OUT"},
+    {FOR_CLUSTER, "detector.2.timeout", "30s", .source = "route.go: defaultRouteMaxPingInterval"},
     {FOR_CLUSTER, "client-detector.kind", "heartbeat", .source = "const.go: DEFAULT_PING_MAX_OUT"},
     {FOR_CLUSTER, "client-detector.timeout", "2m", .source = "const.go: DEFAULT_PING_INTERVAL"},
     {FOR_QUEUES, "fsync", "{background: 2m}", .source = "filestore.go: defaultSyncInterval"},

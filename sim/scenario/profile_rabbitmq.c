@@ -7,10 +7,21 @@
 
 enum { V3_10 = 1, V3_13 = 2, V4_2 = 4, V4_3 = 8, V3 = V3_10 | V3_13, V4 = V4_2 | V4_3 };
 
+#define TICKS "Erlang's kernel 10.2.7, dist_util.erl: send_tick, 4 times in net_ticktime"
+
 static const struct profile_row rows[] = {
-    {FOR_CLUSTER, "detector.kind", "monitor", .source = "aten, aten_detector.erl: poll"},
-    {FOR_CLUSTER, "detector.interval", "100ms", .source = "aten, aten_emitter.erl: INTERVAL"},
-    {FOR_CLUSTER, "detector.poll", "5s", .source = "rabbit_prelaunch_conf.erl: poll_interval"},
+    {FOR_CLUSTER, "routing", "forward", .source = "rabbit_queue_type.erl: deliver"},
+    {FOR_CLUSTER, "keep-clients", "true", .source = "rabbit_fifo_client.erl: resend_all_pending"},
+    {FOR_OTHER_CLUSTER, "detector.1.kind", "monitor", .source = "aten, aten_detector.erl: poll"},
+    {FOR_OTHER_CLUSTER, "detector.1.interval", "100ms", .source = "aten, aten_emitter.erl: INTERVAL"},
+    {FOR_OTHER_CLUSTER, "detector.1.poll", "5s", .source = "rabbit_prelaunch_conf.erl: poll_interval"},
+    {FOR_OTHER_CLUSTER, "detector.1.action", "suspect", .source = "ra, ra_server_proc.erl: node_event"},
+    {FOR_OTHER_CLUSTER, "detector.2.kind", "heartbeat", .source = TICKS},
+    {FOR_OTHER_CLUSTER, "detector.2.timeout", "15s", .source = TICKS},
+    {FOR_OTHER_CLUSTER, "detector.2.misses", "4", .source = TICKS},
+    {FOR_PASSIVE_CLUSTER, "detector.kind", "heartbeat", .source = TICKS},
+    {FOR_PASSIVE_CLUSTER, "detector.timeout", "15s", .source = TICKS},
+    {FOR_PASSIVE_CLUSTER, "detector.misses", "4", .source = TICKS},
     {FOR_CLUSTER, "client-detector.kind", "heartbeat", .source = "rabbit_heartbeat.erl: two checks with no change"},
     {FOR_CLUSTER, "client-detector.timeout", "60s", .source = "deps/rabbit/Makefile: heartbeat"},
     {FOR_CLUSTER, "partition-handling", "ignore", "deps/rabbit/Makefile: cluster_partition_handling",
@@ -45,6 +56,7 @@ static const struct profile_gap gaps[] = {
     {FOR_QUORUM, WHEN_NODE_FAILS, "consumer_disconnected_timeout (60 s)", .only = V4_3},
     {FOR_QUORUM, WHEN_CONSUMER_REJECTS, "basic.nack, which the delivery limit ignores", .only = V4_3},
     {FOR_QUORUM, WHEN_CONSUMER_REJECTS, "requeue at the back without a delivery limit", .only = V3},
+    {FOR_PASSIVE, WHEN_QUORUM_SUSPECTS, .rule = "the wait of mirrors for net_ticktime beside quorum queues"},
     {FOR_PASSIVE, WHEN_NODE_FAILS, .rule = "promotion of unsynchronised mirrors"},
     {0},
 };

@@ -10,9 +10,18 @@
 
 #define NODES 3
 #define LENGTH_MAX_NS (30 * NS_PER_S) /* longer faults meet timers that no recording has reached */
+#define UNRECORDED (WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_REJECTS | WHEN_CONSUMERS_SHARE | WHEN_BACKLOG_GROWS)
 
 /* tests/program/check_evidence compares the counts with the table that `make fidelity` writes. */
 static const struct recorded_kind kinds[] = {
+    {"rabbitmq-4.2", "4.2.5", "kill", 3, {5, 0}, {2, 0}},
+    {"rabbitmq-4.2", "4.2.5", "stop", 3, {5, 0}, {2, 1}},
+    {"rabbitmq-4.2", "4.2.5", "pause", 12, {5, 1}, {2, 0}},
+    {"rabbitmq-4.2", "4.2.5", "partition", 15, {5, 0}, {2, 0}},
+    {"rabbitmq-4.2", "4.2.5", "power-off", 12, {5, 0}, {2, 0}},
+    {"rabbitmq-3.10", "3.10.8", "kill", 3, {5, 0}, {2, 1}},
+    {"rabbitmq-3.10", "3.10.8", "pause", 12, {5, 1}, {2, 0}},
+    {"nats-jetstream", "2.9.10", "kill", 10, {5, 0}, {2, 1}},
     {0},
 };
 
@@ -70,10 +79,8 @@ static bool consumer_is_plain(const struct scenario_consumer *consumer)
 
 const struct recorded_kind *recorded_kind_of(const struct scenario *scenario)
 {
-    bool plain =
-        scenario->fault_count == 1 && fault_is_plain(scenario->faults) && cluster_is_plain(scenario) &&
-        scenario->consumer_count == scenario->queue_count &&
-        (situations_of(scenario) & ~(unsigned)(WHEN_NODE_FAILS | WHEN_POWER_FAILS | WHEN_SHARED_LOG_FAILS)) == 0;
+    bool plain = scenario->fault_count == 1 && fault_is_plain(scenario->faults) && cluster_is_plain(scenario) &&
+                 scenario->consumer_count == scenario->queue_count && (situations_of(scenario) & UNRECORDED) == 0;
     for (uint32_t i = 0; plain && i < scenario->producer_count; i++)
         plain = producer_is_plain(&scenario->producers[i]);
     for (uint32_t i = 0; plain && i < scenario->consumer_count; i++)

@@ -4,6 +4,8 @@
 
 #include "sim/scenario/scenario.h"
 
+#define RECORDED_CLIENT "librabbitmq"
+
 struct recorded_kind {
     const char *profile, *version, *fault;
     unsigned length_s;

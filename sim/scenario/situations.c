@@ -80,8 +80,11 @@ unsigned situations_of(const struct scenario *scenario)
     unsigned found = consumers_situations(scenario, messages) | (bytes > BACKLOG_BYTES ? WHEN_BACKLOG_GROWS : 0);
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         found |= fault_situations(scenario, &scenario->faults[i]);
-    for (uint32_t i = 1; i < scenario->queue_count && (found & WHEN_POWER_FAILS) != 0; i++)
-        if (scenario->queues[i].fsync != scenario->queues[0].fsync)
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        if ((found & WHEN_POWER_FAILS) != 0 && scenario->queues[i].fsync != scenario->queues[0].fsync)
             found |= WHEN_SHARED_LOG_FAILS;
+        if ((found & (WHEN_NODE_SILENT | WHEN_NODES_SPLIT)) != 0 && scenario->queues[i].quorum)
+            found |= WHEN_QUORUM_SUSPECTS;
+    }
     return found;
 }
