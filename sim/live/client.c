@@ -217,11 +217,20 @@ static void driver_wait(struct driver *driver, int64_t until_ns)
     }
 }
 
+/* The drain also waits for a consumer that works or reconnects, because it may process a message again. */
+static bool driver_has_plans(const struct driver *driver)
+{
+    const int64_t *timers_ns = driver->timers_ns;
+    if (driver->wanted.producer != NULL)
+        return timers_ns[TIMER_ARRIVAL] != NS_NEVER;
+    return driver->opens || timers_ns[TIMER_SERVICE] != NS_NEVER || timers_ns[TIMER_RECONNECT] != NS_NEVER;
+}
+
 /* The libraries connect synchronously. Messages that come due meanwhile keep their intended times. */
 static void driver_turn(struct driver *driver)
 {
     int64_t until_ns = timers_fire(driver);
-    driver->log->attempts[driver->config->actor] = driver->timers_ns[TIMER_ARRIVAL] != NS_NEVER;
+    driver->log->attempts[driver->config->actor] = driver_has_plans(driver);
     if (driver->opens) {
         driver->opens = false;
         driver->session = driver->broker->open(&driver->wanted, driver->slot / 2u, driver->config->connect_timeout_ns);

@@ -48,7 +48,7 @@ struct live_log {
     bool delays, resets; /* the kernel can delay packets; it can reset connections */
     struct live_machine machine;
     struct live_order orders[LIVE_ACTORS_MAX];
-    _Atomic bool attempts[LIVE_ACTORS_MAX]; /* the producer has more messages, which may be overdue */
+    _Atomic bool attempts[LIVE_ACTORS_MAX]; /* it will still publish, process or subscribe */
     struct live_record records[];
 };
 
