@@ -230,6 +230,10 @@ void delivery_limit_failed(struct judgement *judgement)
     bool too_many = counted > live->failures + 1u && (live->flags & LIVE_DEPOSED) == 0;
     if (counted < failures_least(queue, live) || too_many || removed != (counted > queue->config.delivery_limit))
         judge_breach(judgement, PROPERTY_DELIVERY_LIMIT, &seen->message);
+    /* If the histories of the replicas may differ, as after an unclean election, the one with more can return. */
+    if (counted < live->failures && queue->config.replication == REPLICATION_PASSIVE &&
+        (queue->config.promised >> PROPERTY_REPLICAS_AGREE & 1) == 0)
+        live->flags |= LIVE_DEPOSED;
     live->failures = (uint8_t)counted;
     live->flags &= (uint8_t)~LIVE_UNSURE;
 }
