@@ -4,9 +4,10 @@ description: >
   them. Here the node is killed and starts again after 15 s. It boots for 4 to 11 s, and 4,500 confirmed messages are lost on
   average. If the broker rejects them (`unavailable: reject`, as RabbitMQ 4.2 and NATS JetStream do), your producers notice
   it. If the client keeps them, they arrive late.
+profile: rabbitmq-3.10
 duration: 60s
 cluster: {nodes: 3, boot-time: uniform(4s..11s)}
-queues: {orders: {unavailable: drop}}
+queues: {orders: {}}
 producers: {web: {queue: orders, rate: 200/s}}
 consumers: {worker: {queue: orders}}
 faults:
@@ -15,8 +16,8 @@ expect: {lost: 3500..5500, availability.publish.max-outage: 0s}
 variants:
   drop: {}
   reject:
-    queues: {orders: {unavailable: reject}}
+    profile: rabbitmq-4.2
     expect: {lost: 0, messages.rejected: 3500..5500}
   buffer:
-    queues: {orders: {unavailable: buffer}}
+    profile: none
     expect: {lost: 0, messages.rejected: 0}

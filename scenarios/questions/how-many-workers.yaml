@@ -3,6 +3,7 @@ description: >
   A load of 50 tasks per second, each 100 ms long, keeps five workers busy, so five never remove a backlog. Each further
   worker removes 10 tasks per second. When all workers stop for 30 s, tasks are late for 170 s with six workers, 76 s with
   eight and 56 s with ten.
+profile: rabbitmq-4.2
 duration: 4m
 drain: {for: 60s}
 measures: {deadline: 2s}

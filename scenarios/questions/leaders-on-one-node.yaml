@@ -2,6 +2,7 @@ name: After a rolling restart, all leaders are on one node. What does its failur
 description: >
   It interrupts all producers instead of one in three. Each restart moves the leaders of a node to another one, and nothing
   moves them back, so the node that restarted first leads all queues in the end.
+profile: none
 duration: 60s
 measures: {deadline: 50ms}
 cluster: {nodes: 3}

@@ -3,6 +3,7 @@ description: >
   Nowhere. The broker confirms and drops them, so the producer notices nothing: 500 messages in 10 s. If the exchange has an
   alternate exchange, they wait in a queue of their own. Orders match two bindings of the topic exchange, so both queues
   receive them.
+profile: rabbitmq-4.2
 duration: 10s
 queues: {orders: {}, audit: {}, unmatched: {}}
 exchanges:

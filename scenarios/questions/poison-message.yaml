@@ -3,6 +3,7 @@ description: >
   A quorum queue removes the message after 21 attempts, as in RabbitMQ 4. The others wait for 2 s meanwhile, because each
   attempt takes 100 ms. A classic queue has no such limit: the message returns for ever, and always precedes the others, so
   the worker never gets to them.
+profile: rabbitmq-4.2
 duration: 60s
 cluster: {nodes: 3}
 queues: {tasks: {}}

@@ -3,6 +3,7 @@ description: >
   The broker restarts within 1 s, but then it must accept a thousand connections. If each handshake costs 10 ms of CPU time, as
   with TLS and long RSA keys, publishing is interrupted for 12 s. With 1 ms per handshake (elliptic curves), it is 1 s. Set
   `cluster.connect` to the cost that you measure.
+profile: rabbitmq-4.2
 duration: 55s
 warm-up: 25s
 measures: {deadline: 2s}

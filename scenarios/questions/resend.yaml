@@ -3,6 +3,7 @@ description: >
   The producer cannot know which of its unconfirmed messages arrived. In a minute with 12 broken connections, 26 messages
   are processed twice if it sends them again, and 37 never arrive if it does not. So send them again, and let the consumer
   remove the duplicates. Then each message is processed once.
+profile: rabbitmq-4.2
 duration: 60s
 network: {latency: 10ms}
 queues: {orders: {}}

@@ -2,7 +2,8 @@ name: Which heartbeat timeout should I set?
 description: >
   More than half of the longest pause that your nodes make. A dead machine interrupts publishing for two to three times the
   timeout of the clients: 2.7 s with 1s, 10 s with 4s, 24 s with 10s. But nodes with a timeout of 500ms also replace a leader
-  that only pauses for 2 s, and 5 messages are processed twice.
+  that only pauses for 2 s, and 6 messages are processed twice.
+profile: none
 duration: 60s
 measures: {deadline: 50ms, window: 100ms}
 cluster: {nodes: 3, detector: {timeout: 2s}, client-detector: {timeout: 4s}}
