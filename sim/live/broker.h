@@ -23,7 +23,8 @@ struct session { /* a connection of a client; the first member of the broker's o
     const struct scenario_producer *producer; /* NULL: a consumer */
     const struct scenario_consumer *consumer;
     int socket;
-    bool unsent; /* call poll() when the socket is writable */
+    bool unsent;    /* call poll() when the socket is writable */
+    int64_t due_ns; /* call poll() at this time; 0: no need */
 };
 
 struct live_broker {

@@ -208,8 +208,10 @@ static void driver_wait(struct driver *driver, int64_t until_ns)
     int64_t now_ns = live_now_ns(driver->log);
     if (session != NULL && (driver->blocked || session->unsent))
         socket.events |= POLLOUT;
-    ppoll(&socket, 1, &(struct timespec){.tv_nsec = CLAMP(until_ns - now_ns, 0, SLEEP_MAX_NS)}, NULL);
-    if (session != NULL && (socket.revents != 0 || now_ns >= driver->polled_ns + SLEEP_MAX_NS))
+    bool due = session != NULL && session->due_ns != 0 && session->due_ns <= until_ns;
+    int64_t wait_ns = (due ? session->due_ns : until_ns) - now_ns;
+    ppoll(&socket, 1, &(struct timespec){.tv_nsec = CLAMP(wait_ns, 0, SLEEP_MAX_NS)}, NULL);
+    if (session != NULL && (socket.revents != 0 || due || now_ns >= driver->polled_ns + SLEEP_MAX_NS))
         driver_receive(driver);
     if (driver->blocked && (socket.revents & POLLOUT) != 0) {
         driver->blocked = false;
@@ -267,7 +269,7 @@ _Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor)
     sigaction(SIGALRM, &(struct sigaction){.sa_sigaction = on_retry_timeout, .sa_flags = SA_SIGINFO}, NULL);
     prctl(PR_SET_TIMERSLACK, 1); /* the default adds 50 us to each service time */
     struct client_config config = *driver.config;
-    config.socket_bytes = 0; /* the socket is real */
+    config.socket_bytes = 0;     /* the socket is real */
     config.closes_on_cancel = 1; /* a subscription to a queue that is away would end the only channel */
     client_init(driver.client, &config, self->block_bytes);
     driver_step(&driver, (struct broker_input){.kind = INPUT_BOOT});

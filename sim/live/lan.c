@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
+#include <stdio.h>
 #include <sys/mount.h>
 #include <unistd.h>
 
@@ -54,6 +55,17 @@ static bool host_create(struct lan *lan, uint32_t host)
     return created;
 }
 
+/* With the module br_netfilter, each bridged packet would also pass the hooks of IP. The setting belongs to this
+ * namespace, and does not exist without the module. */
+static void bridge_skip_ip_hooks(void)
+{
+    FILE *setting = fopen("/proc/sys/net/bridge/bridge-nf-call-iptables", "r+e");
+    if (setting != NULL) {
+        fputs("0\n", setting);
+        fclose(setting);
+    }
+}
+
 bool lan_create(struct lan *lan, struct live_log *log, uint32_t hosts)
 {
     CHECK(getpid() == 1 && hosts <= LIVE_ACTORS_MAX);
@@ -62,6 +74,7 @@ bool lan_create(struct lan *lan, struct live_log *log, uint32_t hosts)
     lan->log = log;
     lan->hosts = hosts;
     host_name(lan, LAN_HUB);
+    bridge_skip_ip_hooks();
     g_string_append_printf(script, "address add %s/24 dev hub\n", lan->address[LAN_HUB]);
     for (uint32_t host = 0; host < hosts; host++) {
         if (!host_create(lan, host))

@@ -16,6 +16,9 @@
 #define SUBJECT_BYTES 96
 #define ADMIN_PATIENCE_MS 2000
 #define LEADER_PATIENCE_MS 500 /* only a leader answers */
+#define SPENT_MAX 256
+#define COLLECT_NS NS_PER_MS /* as _flusher() in conn.c of libnats 3.4.1 */
+#define COLLECT_WINDOW_MIN 16
 
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(natsOptions, natsOptions_Destroy)
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(natsStatistics, natsStatistics_Destroy)
@@ -246,7 +249,22 @@ struct link {
     uint64_t confirmed;    /* number of those taken from it */
     GQueue held;           /* char*: the subjects for the acks of the last deliveries, the oldest first */
     uint64_t delivered;    /* the tag of the last one */
+    GPtrArray *spent;      /* natsMsg* */
+    int64_t collects_ns;   /* until then, writes stay in the buffer */
 };
+
+static void message_destroy(void *message)
+{
+    natsMsg_Destroy(message);
+}
+
+/* natsMsg_Destroy() wakes a thread of the library, so messages are destroyed in batches. */
+static void link_discard(struct link *link, natsMsg *message)
+{
+    g_ptr_array_add(link->spent, message);
+    if (link->spent->len == SPENT_MAX)
+        g_ptr_array_set_size(link->spent, 0);
+}
 
 static natsStatus loop_attach(void **ret_data, void *link, G_GNUC_UNUSED natsConnection *connection, natsSock socket)
 {
@@ -275,14 +293,31 @@ static void nats_close(struct session *session)
     natsInbox_Destroy(link->inbox);
     g_clear_pointer(&link->confirms, g_async_queue_unref);
     g_queue_clear_full(&link->held, g_free);
+    g_ptr_array_unref(link->spent);
     g_free(link);
+}
+
+/* With a small window, collecting would limit the rate. A single thread cannot write during its next task. */
+static int64_t session_collect_ns(const struct session *session)
+{
+    if (session->consumer != NULL && session->consumer->shares_thread)
+        return 0;
+    uint32_t window = session->consumer != NULL ? session->consumer->prefetch : session->producer->in_flight_max;
+    return window == 0 || window >= COLLECT_WINDOW_MIN ? COLLECT_NS : 0;
 }
 
 static bool link_flush(struct link *link)
 {
-    if (natsConnection_Buffered(link->connection) > 0)
+    int64_t now_ns = live_now_ns(link->session.cluster->log);
+    bool buffered = natsConnection_Buffered(link->connection) > 0;
+    bool collects = link->collects_ns != 0 && now_ns < link->collects_ns;
+    link->session.due_ns = buffered && collects ? link->collects_ns : 0;
+    link->session.unsent = false;
+    if (buffered && !collects) {
         natsConnection_ProcessWriteEvent(link->connection);
-    link->session.unsent = natsConnection_Buffered(link->connection) > 0;
+        link->session.unsent = natsConnection_Buffered(link->connection) > 0;
+        link->collects_ns = link->session.unsent ? 0 : now_ns + session_collect_ns(&link->session);
+    }
     return natsConnection_Status(link->connection) == NATS_CONN_STATUS_CONNECTED;
 }
 
@@ -313,6 +348,7 @@ static struct session *nats_open(const struct session *wanted, uint32_t node, in
 {
     struct link *link = g_new0(struct link, 1);
     link->session = *wanted;
+    link->spent = g_ptr_array_new_with_free_func(message_destroy);
     g_autoptr(natsOptions) options = options_new(wanted->cluster, node, timeout_ns / NS_PER_MS);
     natsOptions_SetPingInterval(options, live_heartbeat_s(wanted->cluster->scenario) * 1000);
     natsOptions_SetEventLoop(options, link, loop_attach, loop_watch, loop_watch, loop_detach);
@@ -392,11 +428,12 @@ static void confirms_take(struct link *link, GArray *frames)
     natsConnection_GetStats(link->connection, statistics);
     natsStatistics_GetCounts(statistics, &count, NULL, NULL, NULL, NULL);
     for (; link->confirmed < count; link->confirmed++) {
-        g_autoptr(natsMsg) message = g_async_queue_timeout_pop(link->confirms, G_TIME_SPAN_SECOND);
+        natsMsg *message = g_async_queue_timeout_pop(link->confirms, G_TIME_SPAN_SECOND);
         if (message == NULL)
             return;
         struct frame frame = confirm_read(message);
         g_array_append_val(frames, frame);
+        link_discard(link, message);
     }
 }
 
@@ -412,6 +449,7 @@ static void deliveries_take(struct link *link, GArray *frames)
             continue;
         struct frame frame = delivery_read(link, message);
         g_array_append_val(frames, frame);
+        link_discard(link, g_steal_pointer(&message));
     }
 }
 
