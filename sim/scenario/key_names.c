@@ -1,0 +1,157 @@
+/* Finds keys by their names, and suggests the nearest name for an unknown one. */
+#include <string.h>
+
+#include <glib.h>
+
+#include "sim/scenario/keys.h"
+#include "sim/scenario/tables.h"
+
+/* ---- keys by name ---- */
+
+static const struct key *table_find(const struct key *table, enum key_place place, const char *name)
+{
+    for (const struct key *key = table; key->name; key++)
+        if (key->place == place && (!name || g_str_equal(key->name, name)))
+            return key;
+    return NULL;
+}
+
+const struct key *keys_of(enum key_place place)
+{
+    bool of_random = place == IN_FAILURES || place == IN_CHAOS || place == IN_WEIGHTS;
+    for (size_t i = 0; of_random && scenario_tables.faults[i]; i++)
+        if (table_find(scenario_tables.faults[i]->keys, place, NULL))
+            return scenario_tables.faults[i]->keys;
+    return keys;
+}
+
+const struct key *key_find(enum key_place place, const char *name)
+{
+    const struct key *found = table_find(keys_of(place), place, name);
+    /* keys that only some faults have */
+    for (size_t i = 0; !found && place == IN_FAULT && scenario_tables.faults[i]; i++)
+        found = table_find(scenario_tables.faults[i]->keys, place, name);
+    return found;
+}
+
+const struct key *key_find_loosely(enum key_place place, const char *name)
+{
+    g_autofree char *dashed = g_strdelimit(g_strdup(name), "_", '-');
+    return key_find(place, dashed);
+}
+
+const char *key_place_name(enum key_place place)
+{
+    static const char *const names[KEY_PLACES] = {
+        [IN_SCENARIO] = "a scenario",
+        [IN_DRAIN] = "drain",
+        [IN_MEASURES] = "measures",
+        [IN_CLUSTER] = "cluster",
+        [IN_SIZES] = "cluster.sizes",
+        [IN_DISK] = "cluster.disk",
+        [IN_DETECTOR] = "cluster.detector",
+        [IN_CLIENT_DETECTOR] = "cluster.client-detector",
+        [IN_NETWORK] = "network",
+        [IN_QUEUE] = "queues.NAME",
+        [IN_FSYNC] = "queues.NAME.fsync",
+        [IN_SHIP] = "queues.NAME.ship",
+        [IN_ELECTION] = "queues.NAME.election",
+        [IN_EXCHANGE] = "exchanges.NAME",
+        [IN_BINDING] = "a binding",
+        [IN_PRODUCER] = "producers.NAME",
+        [IN_CLOSED_LOOP] = "producers.NAME.closed-loop",
+        [IN_RETRY] = "producers.NAME.retry",
+        [IN_CONSUMER] = "consumers.NAME",
+        [IN_BATCH] = "producers.NAME.batch",
+        [IN_RECONNECT] = "consumers.NAME.retry",
+        [IN_BALANCER] = "cluster.balancer",
+        [IN_DEDUPE] = "consumers.NAME.dedupe",
+        [IN_REJECT] = "consumers.NAME.reject",
+        [IN_FAULT] = "a fault",
+        [IN_WHEN] = "a fault's when",
+        [IN_FAILURES] = "a fault's failures",
+        [IN_CHAOS] = "a fault's chaos",
+        [IN_WEIGHTS] = "a fault's chaos.weights",
+        [IN_EXPECT] = "expect",
+        [IN_JUDGE] = "expect.PATH",
+        [IN_CHECK] = "check",
+    };
+    return names[place];
+}
+
+/* ---- the nearest name ---- */
+
+enum { NAME_MAX_BYTES = 40, EDITS_MAX = 2 };
+
+/* Damerau-Levenshtein distance, restricted to one edit per substring ("optimal string alignment"). */
+static unsigned edits(const char *a, const char *b)
+{
+    size_t rows = strlen(a), columns = strlen(b);
+    unsigned cell[NAME_MAX_BYTES + 1][NAME_MAX_BYTES + 1];
+    for (unsigned i = 0; i <= rows; i++)
+        for (unsigned j = 0; j <= columns; j++) {
+            if (i == 0 || j == 0) {
+                cell[i][j] = i + j;
+                continue;
+            }
+            unsigned changed = cell[i - 1][j - 1] + (a[i - 1] != b[j - 1]);
+            cell[i][j] = MIN(changed, MIN(cell[i - 1][j], cell[i][j - 1]) + 1);
+            if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
+                cell[i][j] = MIN(cell[i][j], cell[i - 2][j - 2] + 1);
+        }
+    return cell[rows][columns];
+}
+
+void nearest_offer(struct nearest *nearest, const char *name)
+{
+    size_t length = strlen(nearest->text), other = strlen(name);
+    if (length > NAME_MAX_BYTES || other > NAME_MAX_BYTES)
+        return;
+    unsigned distance = edits(nearest->text, name);
+    /* Two edits turn any name of two letters into any other. */
+    if (distance > EDITS_MAX || distance >= length || distance >= other)
+        return;
+    if (nearest->best && distance == nearest->distance && !g_str_equal(nearest->best, name))
+        nearest->tied = true;
+    if (!nearest->best || distance < nearest->distance) {
+        nearest->best = name;
+        nearest->distance = distance;
+        nearest->tied = false;
+    }
+}
+
+#define NAMED_KEYS_MAX 8 /* more are not a help in an error message */
+
+/* The keys that are valid in a place. */
+static char *keys_named(enum key_place place)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    for (const struct key *key = keys_of(place); key->name; key++)
+        if (key->place == place)
+            g_ptr_array_add(names, (gpointer)key->name);
+    if (names->len == 0 || names->len > NAMED_KEYS_MAX || place == IN_FAULT)
+        return g_strdup_printf("; 'crashq list %s' prints the valid keys", place == IN_FAULT ? "faults" : "keys");
+    g_ptr_array_add(names, NULL);
+    g_autofree char *list = g_strjoinv(", ", (char **)names->pdata);
+    return g_strdup_printf("; valid keys: %s", list);
+}
+
+char *key_hint(enum key_place place, const char *name)
+{
+    struct nearest nearest = {.text = name};
+    const struct key *elsewhere = NULL;
+    for (const struct key *key = keys_of(place); key->name; key++)
+        if (key->place == place)
+            nearest_offer(&nearest, key->name);
+    for (enum key_place other = 0; other < KEY_PLACES && !elsewhere; other++)
+        elsewhere = other != place ? table_find(keys_of(other), other, name) : NULL;
+    for (size_t i = 0; place == IN_FAULT && scenario_tables.faults[i]; i++)
+        for (const struct key *key = scenario_tables.faults[i]->keys; key->name; key++)
+            if (key->place == IN_FAULT)
+                nearest_offer(&nearest, key->name);
+    if (nearest.best && (nearest.distance == 1 || !elsewhere))
+        return g_strdup_printf(", did you mean '%s'?", nearest.best);
+    if (elsewhere)
+        return g_strdup_printf(": it is a key of %s", key_place_name(elsewhere->place));
+    return keys_named(place);
+}
