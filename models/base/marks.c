@@ -79,7 +79,7 @@ const struct mark_row mark_rows[MARK_COUNT] = {
     [MARK_ANSWER_DURING_REPORT] = {"answer-during-report", MARK_AREA_BROKER,
                                    "a consumer answers while its node has no leader"},
     [MARK_DELIVERY_AFTER_CANCEL] = {"delivery-after-cancel", MARK_AREA_BROKER,
-                                      "a delivery reaches a node whose consumer is gone"},
+                                    "a delivery reaches a node whose consumer is gone"},
     [MARK_RELAY_SLOT_REUSED] = {"relay-slot-reused", MARK_AREA_BROKER,
                                 "a consumer subscribes before the leader forgets its predecessor"},
     [MARK_RAFT_ENTRY_REPLACED] = {"raft-entry-replaced", MARK_AREA_JOURNAL,

@@ -77,8 +77,8 @@ static struct claim claim_new(const struct oracle *oracle, const struct observat
         .node = seen->actor,
         .slot = seen->connection,
         .failures = (uint8_t)seen->message.failures,
-        .fragile = kept || (state->config.forwards && !quorum) ||
-                   state->primary == seen->actor || !live_held_by(live, seen->actor),
+        .fragile = kept || (state->config.forwards && !quorum) || state->primary == seen->actor ||
+                   !live_held_by(live, seen->actor),
         .shared = node_is_apart(oracle, seen->queue, seen->actor),
     };
 }

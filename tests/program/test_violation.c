@@ -13,9 +13,9 @@
 #include "analysis/report/checked.h"
 #include "analysis/report/report.h"
 #include "analysis/story/violation.h"
-#include "sim/scenario/load.h"
 #include "models/broker/broker.h"
 #include "sim/program/commands.h"
+#include "sim/scenario/load.h"
 
 static struct scenario *loaded(const char *text)
 {
