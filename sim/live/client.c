@@ -208,14 +208,9 @@ static void driver_wait(struct driver *driver, int64_t until_ns)
     int64_t now_ns = live_now_ns(driver->log);
     if (session != NULL && (driver->blocked || session->unsent))
         socket.events |= POLLOUT;
-    /* While a producer's session collects writes, a new message cannot leave earlier, and needs no wake-up. */
-    bool due = session != NULL && session->due_ns != 0 && (session->due_ns <= until_ns || session->producer != NULL);
+    bool due = session != NULL && session->due_ns != 0 && session->due_ns <= until_ns;
     int64_t wait_ns = (due ? session->due_ns : until_ns) - now_ns;
     ppoll(&socket, 1, &(struct timespec){.tv_nsec = CLAMP(wait_ns, 0, SLEEP_MAX_NS)}, NULL);
-    if (due && session->producer != NULL) {
-        timers_fire(driver);
-        session = driver->broken ? NULL : driver->session;
-    }
     if (session != NULL && (socket.revents != 0 || due || now_ns >= driver->polled_ns + SLEEP_MAX_NS))
         driver_receive(driver);
     if (driver->blocked && (socket.revents & POLLOUT) != 0) {

@@ -395,7 +395,7 @@ static bool nats_send(struct session *session, const struct frame *frame)
     natsStatus status = frame->kind == FRAME_PUBLISH   ? link_publish(link, frame)
                         : frame->kind == FRAME_CONSUME ? link_consume(link, frame->queue)
                                                        : link_settle(link, frame->tag, frame->flags);
-    return status == NATS_OK && (session->due_ns != 0 || link_flush(link));
+    return status == NATS_OK && link_flush(link);
 }
 
 static struct frame confirm_read(const natsMsg *message)
