@@ -27,7 +27,7 @@ static uint64_t copies_reason(const struct copies *copies)
         return LOST_NEVER_STORED;
     if (copies->had == 0)
         return copies->removed != 0 ? copies->removed | LOST_REMOVED : 0;
-    return copies->had | ((copies->had & copies->memory) != 0 ? LOST_MEMORY : 0);
+    return copies->had | ((copies->had & ~copies->memory) == 0 ? LOST_MEMORY : 0);
 }
 
 struct selection {

@@ -74,7 +74,7 @@ struct event {
     uint32_t lost; /* LOST: number of messages; `message` is the first */
     bool earlier;  /* it happened before the beginning of the trace, and still has an effect */
 };
-#define LOST_MEMORY (UINT64_C(1) << 32)  /* at least one node had it only in memory */
+#define LOST_MEMORY (UINT64_C(1) << 32)  /* each of them had it only in memory */
 #define LOST_REMOVED (UINT64_C(1) << 33) /* they had removed it before a consumer received it */
 #define LOST_NEVER_STORED (UINT64_C(1) << 34)
 
