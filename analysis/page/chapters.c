@@ -193,7 +193,7 @@ static void head_write(const struct subject *subject, const struct result_kind *
     }
 }
 
-/* The stored verdict is a case of its own, so CI agrees with it whatever the other cases cover. */
+/* The stored verdict is a case of its own, so a failed result always fails in CI. */
 static void tail_write(const struct subject *subject)
 {
     struct chapter *chapter = subject->chapter;

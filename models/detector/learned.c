@@ -5,7 +5,7 @@
  *   follows a change of the network within one window.
  * - A factor, which stands for the tail that no window is long enough to show. It begins with the value for an
  *   exponential tail. Each false alarm raises its logarithm by STEP, and it falls by STEP in the time in which one
- *   mistake is allowed. So, while the margin is within its limits and whatever the distribution is,
+ *   mistake is allowed. So, while the margin is within its limits, and for any distribution,
  *
  *       mistakes = allowed mistakes + change of the logarithm / STEP.
  *

@@ -32,7 +32,7 @@ struct position {
 };
 #define EPOCHS_KNOWN 4
 
-/* What a remote node gets from the primary. */
+/* The stream from the leader to a remote node. */
 enum remote_state {
     REMOTE_WAITS,   /* nothing: it has not asked to follow on this connection */
     REMOTE_FOLLOWS, /* operations in their order */

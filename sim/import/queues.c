@@ -136,7 +136,7 @@ static void queue_stream(const struct settings *settings, struct place at)
                "elections are not simulated");
 }
 
-/* `policy`: the definition that applies whatever the name; NULL: the name decides. */
+/* `policy`: the definition that applies to every name; NULL: the name decides. */
 static void queue_add(struct import *import, const struct tree_node *entry, const char *name,
                       const struct tree_node *policy)
 {

@@ -8,7 +8,7 @@
  * each seed.
  *
  * If a queue has an `election.timeout`, the first detector between nodes acts after the shortest one without any byte,
- * whatever its kind is.
+ * regardless of its kind.
  *
  * A paused process sends no heartbeats and makes no checks. Its first check after the pause is late, but heartbeats
  * that arrived during the pause are in the buffers of its sockets and count from their arrival. */

@@ -272,7 +272,7 @@ const struct key keys[] = {
      .range = "6*-|3*uniform(<1..100>ms..<300..2000>ms)|uniform(<1..20>ms..<40..400>ms)"},
     {IN_ELECTION, "timeout", KEY_DISTRIBUTION, FIELD(scenario_queue, timeout), .zero = "never", .fallback = "never",
      .line = "quorum: the same after the last message from the leader, as in Raft. The first cluster.detector then "
-             "acts when a node is silent for the shortest timeout of all queues, whatever its kind is",
+             "acts when a node is silent for the shortest timeout of all queues, regardless of its kind",
      .range = "8*-|uniform(<400..1000>ms..<1200..2500>ms)"},
     {IN_ELECTION, "kind", KEY_WORD, FIELD(scenario_queue, unclean), .words = "clean|unclean", .fallback = "clean",
      .line = "passive: unclean elects a replica that is not in sync if no other one is left, and can lose confirmed "
