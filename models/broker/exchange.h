@@ -4,6 +4,7 @@
  *   fanout    each binding matches every key
  *   topic     keys consist of words between dots. In a binding, `*` matches one word, and `#` any number of words, even
  *             none
+ *   headers   a binding matches if the message has all, or any, of its headers. The key has no effect
  *
  * The default exchange is a direct exchange with a binding for each queue, whose key is the name of the queue.
  *
@@ -12,7 +13,12 @@
  * cycles do no harm, and a message enters each queue once, no matter how many bindings lead there.
  *
  * Words, queues and exchanges are numbers that the caller chooses; equal words have the same one. The empty key has no
- * word. */
+ * word. Separators add the optional parts, in this order:
+ *
+ *   message   KEY [WORD_OR KEY]... [WORD_HEADERS NAME VALUE NAME VALUE ...] [WORD_EXCEPT QUEUE...]
+ *   binding   KEY [WORD_MATCH + enum headers_match NAME VALUE NAME VALUE ...]     only at a headers exchange
+ *
+ * Two bindings are the same if all their words are, so a caller that unbinds gives the headers in a fixed order. */
 #ifndef CRASHQ_EXCHANGE_H
 #define CRASHQ_EXCHANGE_H
 
@@ -28,6 +34,19 @@ enum exchange_word {
     WORD_ANY = 2,   /* `#` */
     WORD_FIRST = 3, /* of all other words */
 };
+
+#define HEADER_VOID 0U               /* a value. In a binding, it matches every value */
+#define HEADER_X (UINT32_C(1) << 31) /* added to a name that begins with "x-" */
+
+#define WORD_SEPARATORS (UINT32_MAX - 6) /* all other words are lower */
+#define WORD_OR WORD_SEPARATORS          /* a further key, as in the headers CC and BCC of RabbitMQ */
+#define WORD_HEADERS (WORD_SEPARATORS + 1)
+#define WORD_EXCEPT (WORD_SEPARATORS + 2) /* queues that the message does not enter, although a binding matches */
+#define WORD_MATCH (WORD_SEPARATORS + 3)
+
+/* The argument `x-match` of a binding, which is not among its headers. The first two ignore names with HEADER_X. If no
+ * header is left, `all` matches every message, and `any` none. */
+enum headers_match { MATCH_ALL, MATCH_ANY, MATCH_ALL_WITH_X, MATCH_ANY_WITH_X };
 
 /* The table of exchanges and bindings, whose entries lie in an arena. All zero: empty. */
 struct exchanges {
