@@ -18,13 +18,22 @@
 enum message_flag {
     MESSAGE_PERSISTENT = 1, /* delivery-mode 2 (AMQP 0-9-1 basic, 4.2.6.1) */
     MESSAGE_MANDATORY = 2,  /* returned if no queue accepts it */
+    MESSAGE_DEAD_LETTER = 4, /* `deaths` and `trail` take the place of `epoch`, which was 0 */
+    /* Only inside and between nodes: a time takes the place of `body` and the higher flags (models/queue/stamp.h) */
+    MESSAGE_STAMPED = 8,
 };
 
 /* A message in frames, records and observations. (producer, epoch, sequence) identifies it; a message that its producer
  * sends again is the same message. The payload is not stored: `body` stands for it. */
 struct message {
     uint32_t producer; /* number of the publishing actor */
-    uint32_t epoch;    /* number of restarts of the producer */
+    union {
+        uint32_t epoch; /* number of restarts of the producer */
+        struct {
+            uint16_t deaths; /* how often it has become a dead letter; 1 follows 65535 */
+            uint16_t trail;  /* see struct dead_turn */
+        };
+    };
     uint64_t sequence; /* from 1 */
     uint32_t body;     /* message_body() of the other members */
     uint32_t size_bytes;
@@ -43,6 +52,17 @@ static_assert(sizeof(struct message) == 32, "no padding in stored structs");
 
 /* The digest of the payload of an intact message. */
 uint32_t message_body(uint32_t producer, uint32_t epoch, uint64_t sequence, uint32_t size_bytes);
+
+static inline uint16_t message_deaths(const struct message *message)
+{
+    return message->flags & MESSAGE_DEAD_LETTER ? message->deaths : 0;
+}
+
+/* The epoch that identifies a message, and that its body was computed from. */
+static inline uint32_t message_epoch(const struct message *message)
+{
+    return message->flags & MESSAGE_DEAD_LETTER ? 0 : message->epoch;
+}
 
 /* ---- views: the leader of a replicated queue ---- */
 
@@ -64,14 +84,15 @@ static_assert(sizeof(struct view) == 32, "no padding in stored structs");
 
 enum frame_kind {
     FRAME_NONE,
-    /* client -> node. tag: number of the publish on its channel, from 1 (confirm mode); 0: no confirm is wanted */
+    /* client -> node. tag: number of the publish on its channel, from 1 (confirm mode); 0: no confirm is wanted.
+     * hint: 1 + the TTL of the message in ms; 0: it has none */
     FRAME_PUBLISH,
     /* node -> client. tag; FRAME_MULTIPLE: answers all unanswered publishes up to tag; FRAME_NEGATIVE: a nack */
     FRAME_CONFIRM,
     FRAME_RETURN, /* node -> client: a mandatory message that no queue accepts; precedes its confirm */
     /* client -> node. queue; count: prefetch, 0: unlimited; FRAME_AUTO_ACK. hint, depending on the queue's dispatch:
      * weighted: the weight of the consumer, 0: 1; consistent-hash: a number that it keeps when it reconnects, 0: its
-     * slot */
+     * slot. tag: its priority, an int16_t */
     FRAME_CONSUME,
     FRAME_DELIVER, /* node -> client. queue; tag: delivery tag on the channel, from 1; FRAME_REDELIVERED */
     FRAME_ACK,     /* client -> node. tag; FRAME_MULTIPLE; FRAME_NEGATIVE: a nack; with it FRAME_REQUEUE */
@@ -120,7 +141,9 @@ enum frame_kind {
     FRAME_FORWARD,   /* a client publishes this message */
     FRAME_COMMITTED, /* the answer to publishes */
     FRAME_CANCEL,    /* a consumer is gone. Also node -> client: its queue is gone (AMQP basic.cancel) */
-    FRAME_FLOW,      /* count: 0: send no message for now, 1: continue. Also node -> client (AMQP channel.flow) */
+    /* count: 0: send no message for now, 1: continue. Also node -> client (AMQP channel.flow); then hint: the alarms
+     * that block the connection (connection.blocked), 0: none do */
+    FRAME_FLOW,
     FRAME_HELD,      /* a consumer has a message from an earlier session */
     FRAME_REPORTED,  /* those were all */
     FRAME_CANCELLED, /* the answer to a CANCEL */
@@ -129,8 +152,19 @@ enum frame_kind {
     /* The copy of a quorum queue, with COPY, KEEP and SHIP. models/replication/quorum_copy.c describes the members */
     FRAME_COPY_OFFERED,
     FRAME_COPY_WANTED,
+    FRAME_COPY_CONSUMER,
+    FRAME_SUBSCRIBED, /* in a session: the subscription `hint` is committed */
+    FRAME_FULL,       /* in a session: count: 1: reject publishes, 0: accept them again */
+    FRAME_ALARM,      /* node -> node, about no queue. count: the alarms of the sender */
+    /* Requests of clients and their answer: see requests.h. Sessions pass some of them on */
+    FRAME_GET,
+    FRAME_COUNT,
+    FRAME_PURGE,
+    FRAME_QOS,
+    FRAME_CLOSE,
+    FRAME_DONE,
 };
-#define FRAME_KINDS (FRAME_COPY_WANTED + 1)
+#define FRAME_KINDS (FRAME_DONE + 1)
 
 enum frame_flag {
     FRAME_MULTIPLE = 1,
@@ -141,6 +175,7 @@ enum frame_flag {
     FRAME_SETTLE = 32,  /* SHIP */
     FRAME_FIRST = 64,   /* SHIP, COPY, JOIN; in a session: ACK, RESUME */
     FRAME_LAST = 128,   /* COPY, JOIN */
+    FRAME_NACK = 32,    /* ACK of a client: a basic.nack of one message */
     FRAME_COMMAND = 16, /* RAFT_ENTRY: the entry is a published message */
 };
 
@@ -155,7 +190,7 @@ struct frame {
         struct view view; /* between nodes, see enum frame_kind */
     };
     union {
-        uint64_t term; /* between nodes */
+        uint64_t term; /* between nodes. On the wire, its upper half is queue_config.generation */
         struct {       /* between a client and a node */
             uint16_t channel;
             uint16_t consumer; /* CONSUME, DELIVER: a number that the client chooses, unique on its connection */
@@ -207,6 +242,7 @@ enum record_kind {
     RECORD_RAFT_START,
     RECORD_FAILURE, /* another delivery of the message at `place` has failed. message: as it is now; 64 bytes */
     RECORD_SENDERS, /* of a quorum queue, see models/replication/quorum.h; 64 bytes */
+    RECORD_CONSUMER, /* ... */
 };
 enum record_flag {
     /* VIEW: the stored messages correspond to no position, because a copy is incomplete or some messages are not in the
@@ -231,7 +267,7 @@ struct record {
     uint16_t queue;
     /* RECORD_OPERATION: the low half of its number. The last VIEW before it contains its epoch */
     uint32_t index;
-    uint64_t place; /* position in the order of the queue, from 1 */
+    uint64_t place; /* position in the order of the queue, from 1. From bit 48 on: queue_config.generation */
     union {
         struct message message; /* RECORD_MESSAGE, RECORD_FAILURE */
         struct view view;       /* RECORD_VIEW */
@@ -274,8 +310,8 @@ enum observation_kind {
                            acknowledgements. Its SETTLED follows */
     OBSERVE_SETTLED,    /* the message left the queue, because a consumer acknowledged it. position: the log position at
                         the end of the record of this; 0: the message had no record */
-    OBSERVE_DROPPED,    /* the message left the queue by a declared rule, or was rejected without requeue; otherwise as
-                        SETTLED */
+    OBSERVE_DROPPED,    /* the message left the queue by a declared rule, or was rejected without requeue; `reason`;
+                        otherwise as SETTLED. Only by a leader; its followers report SETTLED */
     OBSERVE_REQUEUED,   /* the message is ready again. FRAME_NEGATIVE: because its delivery has failed, which counts
                           ; tag as in SETTLED */
     OBSERVE_RECOVERED,  /* the message is in the queue again after a boot; position as in APPENDED */
@@ -335,6 +371,50 @@ enum observation_kind {
     OBSERVE_DECLARED,  /* by a node: the answer to INPUT_DECLARE. value: enum declared */
 };
 
+/* Why a message leaves a queue without an acknowledgement. */
+enum removal {
+    REMOVAL_REJECTED, /* by a consumer */
+    REMOVAL_EXPIRED,
+    REMOVAL_OVERFLOW,
+    REMOVAL_EXHAUSTED, /* see OBSERVE_EXHAUSTED; never the reason of a DROPPED */
+    REMOVAL_PURGED,    /* no dead letter follows */
+    REMOVAL_PASSED_ON, /* it has DIED before, and the targets of its dead letter have confirmed it */
+};
+
+enum dead_end {
+    DEAD_END_NO_ROUTE,
+    DEAD_END_CYCLE,       /* also if other queues get it */
+    DEAD_END_UNAVAILABLE, /* a target has no leader, or the node has no memory */
+};
+
+enum alarm { ALARM_MEMORY = 1, ALARM_DISK = 2 };
+
+/* Further kinds, about rules (rules.h). `message` and `value` are as in SETTLED, unless they are named. */
+enum rule_observation {
+    /* by a leader, if rules_are_observed(). tag: the consumer (node << 48 | slot << 32 | number << 16 | a counter) */
+    OBSERVE_ASSIGNED = OBSERVE_DECLARED + 1, /* it gets the message. FRAME_FIRST: it had it before; FRAME_LAST: a GET */
+    OBSERVE_SUBSCRIBED,                      /* value: its priority, an int16_t */
+    /* it takes no more messages. FRAME_MULTIPLE: nor do the others of its node. This one comes at the end of the step
+     * or before the next report about the queue. A leader that resigns reports none */
+    OBSERVE_UNSUBSCRIBED,
+    OBSERVE_ACTIVATED, /* it has become the single active consumer. Before its first ASSIGNED */
+    /* by a leader */
+    OBSERVE_DIED, /* instead of DROPPED or EXHAUSTED: it stays until its dead letter is confirmed; `reason` */
+    /* The dead letter of the message is published, perhaps again; `reason`. tag: 0, or the host must route it, and
+     * answer with INPUT_DEAD_LETTER. value: 0 unless the message stays until it is confirmed */
+    OBSERVE_DEAD_LETTERED,
+    OBSERVE_DEAD_END, /* ... and misses a queue. tag: enum dead_end. A target that is full reports REFUSED instead */
+    /* value 1: it has fallen back, and confirms without its followers; 2: confirms wait again; 0: the followers also
+     * have all that it confirmed, or it leads no more */
+    OBSERVE_AT_RISK,
+    /* by any node */
+    OBSERVE_REFUSED,   /* the message does not enter `queue`, which is full; value: 0 */
+    OBSERVE_TIMED_OUT, /* delivery `tag` on `connection` is overdue. No message; value: its place */
+    OBSERVE_ALARM,     /* value: its own alarms; tag: those of the cluster, as it knows them. A boot begins with none */
+    OBSERVE_DELETED,   /* `queue` is gone from this node, with all its messages */
+    OBSERVE_CANCELLED, /* by a consumer: the node on `connection` has cancelled it */
+};
+
 /* REVIEW: circumstances that excuse a queue without progress. */
 enum review_flag {
     REVIEW_DISTURBED = 1, /* a fault began or ended since the last review */
@@ -364,7 +444,10 @@ enum refuse_reason {
 
 struct observation {
     uint8_t kind;        /* enum observation_kind */
-    uint8_t flags;       /* enum frame_flag */
+    union {
+        uint8_t flags;  /* enum frame_flag */
+        uint8_t reason; /* enum removal */
+    };
     uint16_t actor;      /* set by the host: nodes first, then clients */
     uint16_t connection; /* the observer's own slot */
     uint16_t queue;
@@ -404,6 +487,13 @@ enum optional_input_kind {
 };
 /* `declaration`, after the recovery. No member of enum input_kind, which a model can switch over completely. */
 enum { INPUT_DECLARE = 64 };
+/* Only for the broker, after its recovery. */
+enum {
+    INPUT_ALARM = INPUT_DECLARE + 1, /* value: the alarms that hold whatever the backlog is, until a crash */
+    /* The answer to OBSERVE_DEAD_LETTERED, unless the node has crashed since. frame: queue; term: its tag; tag: its
+     * value; message: the dead letter, which can be any message. It goes to message.route, or INPUT_ADDRESSED */
+    INPUT_DEAD_LETTER,
+};
 enum input_flag {
     INPUT_PEER_NODE = 1,
     INPUT_SILENT = 2,     /* LOST: the failure detector gave it up; otherwise it was closed or reset */

@@ -5,8 +5,10 @@
 
 #include "models/base/arena.h"
 #include "models/contract/broker_io.h"
+#include "models/contract/requests.h"
+#include "models/contract/rules.h"
 
-enum exchange_type { EXCHANGE_DIRECT, EXCHANGE_FANOUT, EXCHANGE_TOPIC }; /* see exchange.h */
+enum exchange_type { EXCHANGE_DIRECT, EXCHANGE_FANOUT, EXCHANGE_TOPIC, EXCHANGE_HEADERS }; /* see exchange.h */
 
 enum fsync_policy {
     FSYNC_EACH,       /* an fsync starts at once; records that are written during an fsync share the next one */
@@ -80,6 +82,10 @@ struct queue_config {
     uint8_t undeclared;      /* it does not exist yet, or not any more. Its records in the log are ignored */
     uint8_t delivers_committed; /* PASSIVE: consumers get only messages that all replicas in sync have */
     uint8_t unclean;            /* PASSIVE: a replica that is not in sync can be elected if no other one is there */
+    uint16_t generation;        /* how often its number was used before, see declaration.h */
+    /* PASSIVE: after a confirm has waited so long for followers, none waits until they catch up; 0: never */
+    int64_t fall_back_ns;
+    struct queue_rules rules;
 };
 
 /* The queues that messages of one exchange and routing key enter: queue_number[first .. first + count), ascending. */
@@ -119,6 +125,10 @@ struct broker_config {
     struct core_sizes sizes;
     uint8_t keeps_clients; /* a node that stops serving a queue that forwards does not disconnect its clients */
     uint32_t exchange_bytes; /* room for exchanges and bindings; 0: the node gets no declarations (declaration.h) */
+    /* Dead letters and alarms reach other nodes only with `forwards`, which then needs no queue that forwards */
+    struct dead_routes dead_routes;
+    struct alarm_limits alarms;
+    uint8_t channel_errors; /* see requests.h */
 };
 
 /* The timers of a node. */
@@ -132,6 +142,13 @@ enum broker_timer {
     BROKER_TIMER_SUSPICION, /* OUTPUT_TIMEOUT: the failure detector gave the primary up, and no other one came */
 };
 #define BROKER_TIMERS (BROKER_TIMER_SUSPICION + 1)
+/* Further timers of the broker. They stand apart, so that a model's switch and its own numbers stay valid. */
+enum optional_timer {
+    BROKER_TIMER_FALL_BACK = BROKER_TIMERS, /* OUTPUT_TIMEOUT: see queue_config.fall_back_ns */
+    BROKER_TIMER_RULES,    /* OUTPUT_TIMEOUT: a message expires, a dead letter is due again, or a node stays away */
+    BROKER_TIMER_CONSUMER, /* OUTPUT_TIMEOUT: a delivery may be overdue */
+    BROKER_TIMER_ALARM,    /* see alarm_limits.check_ns */
+};
 
 /* The whole state of a node, which each model defines for itself. It begins with a struct arena. */
 struct node;
@@ -168,6 +185,7 @@ struct queue_view {
     uint8_t crowded;  /* a primary whose log has no room for more uncommitted entries */
     uint8_t reserved[2];
     uint64_t pending;  /* records that the log needs besides messages and views, such as uncommitted entries */
+    uint64_t consumers; /* at the leader */
 };
 
 #endif

@@ -2,7 +2,8 @@
  *
  * The host keeps the definitions and their names; a node knows only numbers, and does not log them. So the host
  *
- *   - reserves queues in the configuration (queue_config.undeclared), and never uses the number of a deleted one again;
+ *   - reserves queues in the configuration (queue_config.undeclared). It can use the number of a deleted one again at
+ *     once, with the next queue_config.generation. Nodes ignore the frames and records of other generations;
  *   - gives each declaration to all nodes that serve, before their next frame;
  *   - boots a node with the queues that exist then. After OBSERVE_RECOVERY_DONE and before the first frame, it gives
  *     the node the later changes of queues, and all exchanges and bindings.
@@ -13,11 +14,16 @@
 
 #include "models/contract/contract.h"
 
+struct headers;
+
 /* An exchange and a routing key; models/broker/exchange.h describes the words. */
 struct address {
     uint32_t exchange;
     uint32_t count;
     const uint32_t *words;
+    const struct headers *headers; /* of a binding or a message; NULL: none */
+    const uint16_t *skipped;       /* a dead letter does not enter these queues */
+    uint32_t skipped_count;
 };
 
 enum declaration_kind {

@@ -1,0 +1,32 @@
+/* The requests of a client that get an answer. Only the broker accepts them, through any node if the queue forwards.
+ *
+ * Each one names its `channel` and gets exactly one FRAME_DONE, with the kind of the request in `hint`, unless the
+ * channel ends first. Requests about a queue follow the earlier publishes and acknowledgements of their node.
+ *
+ *   GET      `queue`, FRAME_AUTO_ACK. If a message is ready, a DELIVER with FRAME_FIRST precedes the answer.
+ *            Answer: count: the ready messages that are left
+ *   COUNT    `queue`. Answer: count: its ready messages; tag: its consumers
+ *   PURGE    `queue` loses its ready messages. Answer: count: their number
+ *   CANCEL   `consumer` gets no message after the answer, which names it. It need not exist. Its unacknowledged
+ *            messages stay with the channel
+ *   QOS      the consumers of the channel hold at most `count` messages together; 0: any number
+ *   CLOSE    the messages of the channel return, and its publishes still enter, without confirms. The answer is its
+ *            last frame, and its number is free again
+ *
+ * FRAME_NEGATIVE in the answer to GET, COUNT or PURGE: the queue does not exist, its only node is away, or it has no
+ * leader and does not buffer publishes. basic.recover is an ACK of tag 0 with MULTIPLE, NEGATIVE and REQUEUE.
+ *
+ * With broker_config.channel_errors, the node sends CLOSE (count: enum channel_error; tag: of the delivery) where it
+ * would otherwise close the connection. The messages of the channel return, and the node ignores its frames until the
+ * client sends CLOSE, too. A CONSUME of an unknown queue then gets a CANCEL, and an unknown exchange routes nowhere. */
+#ifndef CRASHQ_CONTRACT_REQUESTS_H
+#define CRASHQ_CONTRACT_REQUESTS_H
+
+#include "models/contract/broker_io.h"
+
+enum channel_error {
+    CHANNEL_UNKNOWN_TAG = 1,
+    CHANNEL_TIMED_OUT, /* queue_rules.consumer_timeout_ns */
+};
+
+#endif
