@@ -75,7 +75,7 @@ static void recv_frame(struct step *step, uint16_t slot, const struct frame *fra
 
 static void recv_timer(struct step *step, uint16_t timer)
 {
-    CHECK(timer < BROKER_TIMERS);
+    CHECK(timer <= BROKER_TIMER_ALARM);
     if (timer == BROKER_TIMER_FSYNC)
         fsync_timer(step);
     else if (timer == BROKER_TIMER_CONNECT || timer == BROKER_TIMER_ATTEMPT)

@@ -34,7 +34,8 @@ struct queue {
     uint8_t delivery_limit; /* see struct queue_config */
     uint8_t indexed;        /* messages can be found by their place, for 32 bytes each */
     uint8_t lends;          /* holders are part of the replicated state. Needs `indexed` */
-    uint8_t reserved[2];
+    uint8_t ranked;         /* its messages have priorities */
+    uint8_t reserved;
 };
 static_assert(sizeof(struct queue) == 96, "no padding in stored structs");
 
@@ -96,6 +97,7 @@ enum queue_change {
     CHANGE_HELD,
     CHANGE_RETURNED,
     CHANGE_FAILED, /* returned, with one more failure */
+    CHANGE_DIED,   /* it stays until its dead letter is confirmed */
     /* The entry is GONE: */
     CHANGE_SETTLED,
     CHANGE_DROPPED,
@@ -107,6 +109,7 @@ struct queue_effect {
     uint16_t before; /* its status until now */
     uint8_t change;  /* enum queue_change */
     bool delivers : 1, redelivered : 1;
+    bool awaited : 1;  /* a removal whose commit something waits for */
     uint64_t consumer; /* `delivers`: it must get the message */
 };
 

@@ -41,6 +41,7 @@ struct node {
     struct pool pool;
     struct log log;
     int64_t ship_armed_ns; /* the time for which BROKER_TIMER_SHIP is armed; 0: not armed */
+    int64_t fall_back_armed_ns; /* the same for BROKER_TIMER_FALL_BACK */
     uint64_t marks;        /* of the running step; 0 between steps */
     uint32_t queues;
     uint32_t queue_table, standing_table, work_table;
@@ -60,7 +61,7 @@ struct node {
     uint8_t election_anew; /* ... and must start again */
     uint8_t suspicion;     /* BROKER_TIMER_SUSPICION is armed */
 };
-static_assert(sizeof(struct node) == 224, "no padding in stored structs");
+static_assert(sizeof(struct node) == 232, "no padding in stored structs");
 static_assert(offsetof(struct node, pool.arena) == 0, "a block begins with its arena");
 
 static inline void *node_table(const struct node *node, uint32_t table)
