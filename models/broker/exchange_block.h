@@ -70,4 +70,12 @@ uint32_t trie_find(const struct arena *block, uint32_t root, const uint32_t *wor
 /* Visits a trie in the order of its keys, from its root. 0: this was the last node. */
 uint32_t trie_next(const struct arena *block, uint32_t at);
 
+struct words {
+    const uint32_t *word;
+    uint32_t count;
+};
+
+/* Whether the bindings that end at a node match a message with these names and values. */
+bool trie_matches_headers(const struct arena *block, uint32_t at, struct words headers);
+
 #endif

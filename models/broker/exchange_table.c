@@ -182,7 +182,7 @@ enum declared exchanges_declare(struct arena *block, struct exchanges *exchanges
                                 enum exchange_type type, uint32_t alternate)
 {
     CHECK(number < EXCHANGES_MAX);
-    CHECK(type <= EXCHANGE_TOPIC);
+    CHECK(type <= EXCHANGE_HEADERS);
     const struct exchange *known = exchange_find(block, exchanges, number);
     if (known != NULL)
         return known->type == type && known->alternate == alternate ? DECLARED : DECLARED_DIFFERS;
