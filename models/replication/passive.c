@@ -4,7 +4,7 @@
  * member of its in-sync set that has never connected. After the failure detector gave the primary up, the queue waits
  * for BROKER_TIMER_SUSPICION instead, usually longer. Later events do not shorten this wait, and a new primary ends it.
  * All queues that wait for a timer share it. */
-#include "models/replication/passive.h"
+#include "models/replication/passive_fall_back.h"
 #include "models/base/units.h"
 
 /* Without a configured time, the other members ask again after this one. */
@@ -53,7 +53,7 @@ static uint64_t replica_bytes(const struct broker_config *config)
 /* Each operation can keep a content, for which a canonical form borrows one more unit. */
 static uint64_t passive_units(const struct broker_config *config)
 {
-    return units_for(replica_bytes(config)) +
+    return units_for(replica_bytes(config)) + UNITS_OF(struct fall_back) +
            (uint64_t)operations_max(config) * (UNITS_OF(struct operation) + UNITS_OF(struct message) + 1);
 }
 
@@ -62,8 +62,12 @@ static void passive_init(struct node *node, uint16_t queue, const struct broker_
 {
     CHECK((settings->replicas >> settings->first & 1) != 0 && settings->replicas >> node->nodes == 0);
     CHECK(settings->min_in_sync <= node->nodes);
-    standing_at(node, queue)->state = node_reserve(node, replica_bytes(config));
+    bool falls_back = settings->fall_back_ns > 0 && settings->confirm_after != CONFIRM_AFTER_PRIMARY;
+    standing_at(node, queue)->state = node_reserve(node, replica_bytes(config) + falls_back * sizeof(struct fall_back));
     struct replica *replica = replica_at(node, queue);
+    replica->falls_back = falls_back;
+    if (falls_back)
+        fall_back_at(node, queue)->after_ns = settings->fall_back_ns;
     CHECK(ring_init(&node->pool.arena, &replica->ring, UNITS_OF(struct operation), operations_max(config)));
     replica->replicas = settings->replicas;
     replica->first = settings->first;
@@ -183,6 +187,8 @@ static void replica_review(struct step *step, uint16_t queue)
         elect_finish(step, queue);
     if (replica->role == ROLE_PRIMARY)
         view_settle(step, queue);
+    if (replica->role == ROLE_PRIMARY && replica->falls_back)
+        fall_back_review(step, queue);
     if (replica->role == ROLE_PRIMARY && replica->leaves)
         hand_over(step, queue);
     if (replica->candidacy != CANDIDACY_NONE)

@@ -23,7 +23,7 @@ struct operation {
     uint32_t epoch;             /* of the primary that made it */
     struct content_ref content; /* of the message, even if it has left: so the operation can be undone */
     uint32_t failures;          /* ... and how often its delivery has failed */
-    uint32_t reserved;
+    uint32_t made_us;           /* primary that can fall back: the low half of the time at which it entered */
 };
 
 /* Operation number `index`, made in `epoch`. Equal positions mean equal histories. */
@@ -145,7 +145,8 @@ struct replica {
     uint8_t owes;        /* follower: an acknowledgement waits for an fsync */
     uint8_t founds;      /* until the first review: the queue is new */
     uint8_t delivers_committed, unclean; /* see struct queue_config */
-    uint8_t reserved[2];
+    uint8_t falls_back;                  /* a struct fall_back follows `remote` */
+    uint8_t reserved;
     struct remote remote[]; /* by node */
 };
 

@@ -9,7 +9,7 @@
  * the present: a process that was paused arms its timer for times that have passed, and the host fires it at once.
  *
  * An elected node that is not the primary yet notes which nodes ask to follow, and sends nothing. */
-#include "models/replication/passive.h"
+#include "models/replication/passive_fall_back.h"
 
 /* ---- making operations ---- */
 
@@ -41,6 +41,8 @@ static void primary_add(struct step *step, uint16_t queue, struct operation oper
         replica->released = replica->view.data_index + 1;
     else
         operation_schedule(step, queue, &operation);
+    if (replica->falls_back && operation.kind == OPERATION_ENTER)
+        fall_back_entered(step, queue, &operation);
     if (replica->ring.count == replica->ring.capacity)
         copies_pass(node, queue, history_first(node, queue));
     history_append(node, queue, &operation);
@@ -273,7 +275,7 @@ void primary_timer(struct step *step)
         int64_t due = replica_at(node, queue)->due_ns;
         if (due != 0 && due <= at)
             primary_release(node, (uint16_t)queue, at);
-        work_change(node, WORK_DELAY, queue, replica_at(node, queue)->due_ns != 0);
+        work_change(node, WORK_DELAY, queue, replica_is_timed(node, (uint16_t)queue));
     }
     int64_t next = primary_earliest(node);
     if (next != 0)

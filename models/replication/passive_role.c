@@ -6,7 +6,7 @@
  *   CANDIDATE  asks for votes                      -> SEEKING, BACKUP, ELECT
  *   ELECT      was elected. Its view is being recorded -> PRIMARY, SEEKING
  *   PRIMARY    makes operations and serves clients -> SEEKING */
-#include "models/replication/passive.h"
+#include "models/replication/passive_fall_back.h"
 
 bool role_leads(const struct replica *replica)
 {
@@ -108,5 +108,7 @@ void role_step_down(struct step *step, uint16_t queue)
     if (replica->candidacy == CANDIDACY_NONE)
         replica->candidacy = CANDIDACY_IN_TURN;
     role_take(step, queue, ROLE_SEEKING);
+    if (replica->falls_back)
+        fall_back_review(step, queue);
     remotes_notify(node, queue, NOTICE_JOIN);
 }

@@ -18,7 +18,7 @@
  *
  * A node that lost its disk has forgotten its promises. It follows, but neither votes nor records until every other
  * node has reported its epochs, because the node that received its vote remembers the epoch. */
-#include "models/replication/passive.h"
+#include "models/replication/passive_fall_back.h"
 
 bool view_older(const struct view *a, const struct view *b)
 {
@@ -236,7 +236,7 @@ bool view_suffices(const struct node *node, uint16_t queue)
 }
 
 /* With CONFIRM_AFTER_ONE, the backup must be in both sets. Otherwise the next election could succeed without it. */
-void view_replicated(struct node *node, uint16_t queue)
+static void commit_advance(struct node *node, uint16_t queue)
 {
     struct replica *replica = replica_at(node, queue);
     uint32_t self = 1u << node->node, joining = joining_nodes(node, queue);
@@ -264,6 +264,19 @@ void view_replicated(struct node *node, uint16_t queue)
     standing->committed = one < all ? one : all;
 }
 
+void view_replicated(struct node *node, uint16_t queue)
+{
+    struct standing *standing = standing_at(node, queue);
+    commit_advance(node, queue);
+    if (replica_at(node, queue)->falls_back && standing->office >= OFFICE_LEADS && !standing->rejects)
+        standing->committed = fall_back_replicated(node, queue, standing->committed);
+}
+
+static uint64_t view_relied(const struct node *node, uint16_t queue)
+{
+    return replica_at(node, queue)->falls_back ? fall_back_relied(node, queue) : standing_at(node, queue)->relied;
+}
+
 /* Whether the next set contains this node. */
 static bool belongs_in_sync(const struct node *node, uint16_t queue, uint16_t peer)
 {
@@ -275,7 +288,7 @@ static bool belongs_in_sync(const struct node *node, uint16_t queue, uint16_t pe
         return (nodes_present(node) >> peer & 1) || !(replica->absent >> peer & 1);
     if (!(remote->flags & REMOTE_GATES))
         return false;
-    return replica->confirm_after == CONFIRM_AFTER_PRIMARY || remote->acked >= standing_at(node, queue)->relied;
+    return replica->confirm_after == CONFIRM_AFTER_PRIMARY || remote->acked >= view_relied(node, queue);
 }
 
 static void view_propose(struct step *step, uint16_t queue)
@@ -289,7 +302,7 @@ static void view_propose(struct step *step, uint16_t queue)
         return;
     backups = set & ~(1u << node->node);
     if (replica->confirm_after == CONFIRM_AFTER_ONE && backups != 0 &&
-        acked_by_one(node, queue, backups) < standing_at(node, queue)->relied)
+        acked_by_one(node, queue, backups) < view_relied(node, queue))
         return; /* one of the remaining members must have all confirmed messages; its acknowledgement will come */
     replica->view.in_sync = (uint16_t)set;
     replica->view.version++;

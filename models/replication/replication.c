@@ -3,7 +3,7 @@
  * One input can concern many queues, such as the loss of a connection between nodes. So events only store the new facts
  * and add the queue to WORK_REVIEW. Frames are not queued: a mode composes each one when the connection has room, and
  * queues take turns. All queues that wait for an election share its timer. */
-#include "models/replication/passive.h"
+#include "models/replication/passive_fall_back.h"
 
 enum { MODE_SINGLE = 1, MODE_PASSIVE, MODE_QUORUM };
 
@@ -148,6 +148,10 @@ void replication_timer(struct step *step, enum broker_timer timer)
         primary_timer(step);
         return;
     }
+    if (timer == BROKER_TIMER_FALL_BACK) {
+        fall_back_timer(node);
+        return;
+    }
     uint8_t *armed = timer == BROKER_TIMER_SUSPICION ? &node->suspicion : &node->election;
     enum work work = timer == BROKER_TIMER_SUSPICION ? WORK_SUSPECT : WORK_SEEK;
     CHECK(*armed);
@@ -235,6 +239,8 @@ static bool election_arm(struct step *step, enum broker_timer timer, enum work w
 void replication_finish(struct step *step)
 {
     struct node *node = step->node;
+    if (work_exists(node, WORK_DELAY) || node->fall_back_armed_ns != 0)
+        fall_back_arm(step);
     if (log_may_shrink(&node->log))
         compact(step);
     if (fsync_start(step))

@@ -1,0 +1,162 @@
+/* Semi-synchronous replication with a time-out, after the idea of MySQL's rpl_semi_sync_source_timeout.
+ *
+ *   NONE     confirms wait for followers    -> GROWS    one has waited for `after_ns`
+ *   GROWS    they wait only for the disk    -> SHRINKS  the followers lag by less than half of `after_ns`
+ *   SHRINKS  they wait for followers again  -> NONE     the followers have all that was confirmed; or GROWS
+ *
+ * A leader that waited for a moment without any lag would never return under a steady load. Half of the time-out leaves
+ * a margin, so that it does not fall back again at once.
+ *
+ * The in-sync set and the elections keep their rules. So a failover loses only messages of the current risk. */
+#include "models/replication/passive_fall_back.h"
+
+#include "models/base/units.h"
+
+/* The values of OBSERVE_AT_RISK. */
+enum risk { RISK_NONE, RISK_GROWS, RISK_SHRINKS };
+
+static int64_t now_us(const struct step *step)
+{
+    return (step->in->now_ns + NS_PER_US - 1) / NS_PER_US;
+}
+
+void fall_back_entered(struct step *step, uint16_t queue, struct operation *operation)
+{
+    operation->made_us = (uint32_t)now_us(step);
+    fall_back_at(step->node, queue)->published = replica_at(step->node, queue)->view.data_index + 1;
+    replica_changed(step->node, queue);
+}
+
+uint64_t fall_back_replicated(struct node *node, uint16_t queue, uint64_t replicated)
+{
+    struct fall_back *state = fall_back_at(node, queue);
+    if (state->replicated != replicated)
+        replica_changed(node, queue);
+    state->advanced |= state->replicated < replicated;
+    state->replicated = replicated;
+    return state->risk == RISK_GROWS ? UINT64_MAX : replicated;
+}
+
+/* A follower that had to have all confirmed messages could never join a leader that confirms ahead of it. */
+uint64_t fall_back_relied(const struct node *node, uint16_t queue)
+{
+    const struct fall_back *state = fall_back_at(node, queue);
+    return state->risk == RISK_NONE ? standing_at(node, queue)->relied : state->preserved;
+}
+
+/* ---- the lag ---- */
+
+/* When the first publish behind an operation entered. If the history has forgotten it, the last deadline stays; without
+ * one, the oldest known publish stands for it. */
+static int64_t publish_behind(const struct step *step, uint16_t queue, uint64_t index)
+{
+    const struct node *node = step->node;
+    const struct fall_back *state = fall_back_at(node, queue);
+    uint64_t first = history_first(node, queue);
+    if (index + 1 < first && state->deadline_ns != 0)
+        return state->deadline_ns - state->after_ns;
+    index = index + 1 < first ? first : index + 1;
+    for (; index <= state->published; index++) {
+        const struct operation *operation = operation_at(node, queue, index);
+        if (operation->kind == OPERATION_ENTER && operation->epoch == replica_at(node, queue)->promised)
+            return (now_us(step) - (uint32_t)((uint32_t)now_us(step) - operation->made_us)) * NS_PER_US;
+    }
+    return step->in->now_ns;
+}
+
+static bool followers_are_close(const struct step *step, uint16_t queue)
+{
+    const struct fall_back *state = fall_back_at(step->node, queue);
+    if (state->replicated >= state->published)
+        return true;
+    return state->advanced && state->replicated + 1 >= history_first(step->node, queue) &&
+           step->in->now_ns - publish_behind(step, queue, state->replicated) < state->after_ns / 2;
+}
+
+/* A leader without a majority, or below `min_in_sync`, does not fall back. */
+static int64_t next_deadline(const struct step *step, uint16_t queue)
+{
+    const struct fall_back *state = fall_back_at(step->node, queue);
+    const struct standing *standing = standing_at(step->node, queue);
+    if (state->risk == RISK_GROWS || standing->rejects || replica_at(step->node, queue)->paused)
+        return 0;
+    uint64_t answered = state->replicated > standing->relied ? state->replicated : standing->relied;
+    return answered >= state->published ? 0 : publish_behind(step, queue, answered) + state->after_ns;
+}
+
+/* ---- decisions ---- */
+
+static enum risk next_risk(const struct step *step, uint16_t queue)
+{
+    const struct fall_back *state = fall_back_at(step->node, queue);
+    if (state->expired || (state->risk == RISK_GROWS && !followers_are_close(step, queue)))
+        return RISK_GROWS;
+    return state->risk != RISK_NONE && state->replicated < standing_at(step->node, queue)->relied ? RISK_SHRINKS
+                                                                                                  : RISK_NONE;
+}
+
+void fall_back_review(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct fall_back *state = fall_back_at(node, queue);
+    bool leads = replica_at(node, queue)->role == ROLE_PRIMARY;
+    enum risk risk = leads ? next_risk(step, queue) : RISK_NONE;
+    state->expired = state->advanced = 0;
+    if (risk != state->risk) {
+        state->preserved = risk == RISK_NONE ? 0 : fall_back_relied(node, queue);
+        state->risk = (uint8_t)risk;
+        step_report(step, OBSERVE_AT_RISK, queue)->value = risk;
+        view_replicated(node, queue);
+    }
+    if (leads)
+        state->deadline_ns = next_deadline(step, queue);
+    else
+        *state = (struct fall_back){.after_ns = state->after_ns};
+    work_change(node, WORK_DELAY, queue, replica_is_timed(node, queue));
+}
+
+/* ---- the timer, which all queues share ---- */
+
+static int64_t deadline_of(const struct node *node, uint16_t queue)
+{
+    return replica_at(node, queue)->falls_back ? fall_back_at(node, queue)->deadline_ns : 0;
+}
+
+bool replica_is_timed(const struct node *node, uint16_t queue)
+{
+    return replica_at(node, queue)->due_ns != 0 || deadline_of(node, queue) != 0;
+}
+
+void fall_back_timer(struct node *node)
+{
+    for (uint16_t queue = 0; (queue = work_next(node, WORK_DELAY, queue)) != QUEUE_NONE; queue++) {
+        if (deadline_of(node, queue) == 0 || deadline_of(node, queue) > node->fall_back_armed_ns)
+            continue;
+        fall_back_at(node, queue)->expired = 1;
+        fall_back_at(node, queue)->deadline_ns = 0;
+        replica_changed(node, queue);
+    }
+    node->fall_back_armed_ns = 0;
+}
+
+/* A timer for an earlier deadline stays, and has no effect when it fires. */
+void fall_back_arm(struct step *step)
+{
+    struct node *node = step->node;
+    int64_t earliest = 0, armed = node->fall_back_armed_ns;
+    for (uint16_t queue = 0; (queue = work_next(node, WORK_DELAY, queue)) != QUEUE_NONE; queue++)
+        if (deadline_of(node, queue) != 0 && (earliest == 0 || deadline_of(node, queue) < earliest))
+            earliest = deadline_of(node, queue);
+    if (earliest == armed || (armed != 0 && armed < earliest))
+        return;
+    if (!step_has_room(step, 1)) {
+        step->exhausted = true;
+        return;
+    }
+    struct broker_output *output = step_output(step, earliest == 0 ? OUTPUT_CANCEL : OUTPUT_ARM);
+    output->timer = BROKER_TIMER_FALL_BACK;
+    output->flags = earliest == 0 ? 0 : OUTPUT_TIMEOUT;
+    if (earliest > step->in->now_ns)
+        output->u.arm.min_ns = output->u.arm.max_ns = earliest - step->in->now_ns;
+    node->fall_back_armed_ns = earliest;
+}

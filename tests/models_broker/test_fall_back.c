@@ -1,0 +1,169 @@
+/* A passive queue whose confirms wait at most 100 ms for followers. */
+#include "cluster_words.h"
+#include "models/base/units.h"
+
+static char risks[16]; /* the values of OBSERVE_AT_RISK, as digits */
+
+static void risk_note(struct cluster *cluster, uint16_t node, const struct observation *seen)
+{
+    (void)cluster;
+    (void)node;
+    if (seen->kind != OBSERVE_AT_RISK)
+        return;
+    assert_true(strlen(risks) + 1 < sizeof risks);
+    risks[strlen(risks)] = (char)('0' + seen->value);
+}
+
+/* Node 0 leads, node 1 follows, and node 2 only votes. */
+static struct cluster *pair(enum confirm_after confirm_after, uint16_t min_in_sync)
+{
+    struct broker_config config = cluster_config(3, 2, confirm_after);
+    config.queue[0].fall_back_ns = 100 * NS_PER_MS;
+    config.queue[0].min_in_sync = min_in_sync;
+    struct cluster *cluster = cluster_with_clients(config);
+    cluster->watch.observed = risk_note;
+    memset(risks, 0, sizeof risks);
+    return cluster;
+}
+
+static struct cluster *at(struct cluster *cluster, int64_t ms)
+{
+    cluster->now_ns = ms * NS_PER_MS;
+    return cluster;
+}
+
+static void times_out(struct cluster *cluster)
+{
+    cluster_fire(cluster, 0, BROKER_TIMER_FALL_BACK);
+    cluster_run(cluster);
+}
+
+static void follower_gets_one_message(struct cluster *cluster)
+{
+    cluster_deliver(cluster, 1, 0, cluster_end(cluster, 1, 0, 1)->count > 0);
+    cluster_run(cluster);
+}
+
+/* Message 1 was confirmed at 100 ms, and is still on its way to the follower. */
+static struct cluster *fallen_back(enum confirm_after confirm_after)
+{
+    struct cluster *cluster = pair(confirm_after, 0);
+    cluster->apart[1][0] = true;
+    publishes(cluster, 0, 1);
+    cluster_expect_nothing(cluster, 0, PUBLISHER);
+    assert_int_equal(cluster->node[0].armed_ns[BROKER_TIMER_FALL_BACK], 100 * NS_PER_MS);
+    times_out(at(cluster, 100));
+    is_answered(cluster, 0, 1, 0);
+    assert_string_equal(risks, "1");
+    return cluster;
+}
+
+static void after_the_time_out_a_confirm_waits_only_for_the_disk(void **state)
+{
+    (void)state;
+    for (enum confirm_after after = CONFIRM_AFTER_ONE; after <= CONFIRM_AFTER_ALL; after++) {
+        struct cluster *cluster = fallen_back(after);
+        cluster_publish(cluster, 0, PUBLISHER, 2);
+        cluster_expect_nothing(cluster, 0, PUBLISHER);
+        cluster_run(cluster);
+        is_answered(cluster, 0, 2, 0);
+        cluster_free(cluster);
+    }
+}
+
+/* The second start lies shortly before 2^32 microseconds. */
+static void each_confirm_has_its_own_deadline(void **state)
+{
+    (void)state;
+    for (int64_t start = 0; start <= 4294900; start += 4294900) {
+        struct cluster *cluster = pair(CONFIRM_AFTER_ONE, 0);
+        cluster->apart[1][0] = true;
+        publishes(at(cluster, start), 0, 1);
+        publishes(at(cluster, start + 30), 0, 2);
+        follower_gets_one_message(at(cluster, start + 90));
+        is_answered(cluster, 0, 1, 0);
+        times_out(at(cluster, start + 100));
+        cluster_expect_nothing(cluster, 0, PUBLISHER);
+        assert_int_equal(cluster->node[0].armed_ns[BROKER_TIMER_FALL_BACK], 30 * NS_PER_MS);
+        follower_gets_one_message(cluster);
+        assert_false(cluster_armed(cluster, 0, BROKER_TIMER_FALL_BACK));
+        assert_string_equal(risks, "");
+        cluster_free(cluster);
+    }
+}
+
+static void confirms_wait_again_below_half_of_the_time_out_and_the_risk_ends_later(void **state)
+{
+    (void)state;
+    struct cluster *cluster = fallen_back(CONFIRM_AFTER_ONE);
+    publishes(at(cluster, 150), 0, 2);
+    publishes(at(cluster, 151), 0, 3);
+    follower_gets_one_message(at(cluster, 200));
+    assert_string_equal(risks, "1");
+    follower_gets_one_message(cluster);
+    publishes(cluster, 0, 4);
+    assert_string_equal(risks, "12");
+    follower_gets_one_message(cluster);
+    assert_string_equal(risks, "120");
+    is_answered(cluster, 0, 2, 0);
+    is_answered(cluster, 0, 3, 0);
+    cluster_expect_nothing(cluster, 0, PUBLISHER);
+    follower_gets_one_message(cluster);
+    is_answered(cluster, 0, 4, 0);
+    cluster_free(cluster);
+}
+
+static void the_risk_lasts_until_a_dead_follower_has_returned(void **state)
+{
+    (void)state;
+    struct cluster *cluster = pair(CONFIRM_AFTER_ONE, 0);
+    cluster_crash(cluster, 1);
+    for (uint64_t i = 1; i <= 100; i++) /* more than the history keeps */
+        publishes(at(cluster, (int64_t)i), 0, i);
+    times_out(at(cluster, 101));
+    assert_string_equal(risks, "1");
+    cluster_boot(cluster, 1, false);
+    cluster_reconnect(cluster);
+    assert_string_equal(risks, "10");
+    assert_int_equal(cluster_view(cluster, 0).in_sync, 3);
+    cluster_free(cluster);
+}
+
+static void a_failover_loses_the_messages_at_risk(void **state)
+{
+    (void)state;
+    struct cluster *cluster = fallen_back(CONFIRM_AFTER_ONE);
+    cluster_break(cluster, 0, 1);
+    cluster_break(cluster, 0, 2);
+    cluster->apart[1][0] = false;
+    takes_over(cluster, 1);
+    cluster_reconnect(cluster);
+    assert_int_equal(cluster->node[0].held[1] + cluster->node[1].held[1], 0);
+    assert_string_equal(risks, "10");
+    cluster_free(cluster);
+}
+
+static void a_leader_with_too_few_replicas_in_sync_does_not_fall_back(void **state)
+{
+    (void)state;
+    struct cluster *cluster = pair(CONFIRM_AFTER_ALL, 2);
+    cluster_publish(cluster, 0, PUBLISHER, 1);
+    cluster_crash(cluster, 1);
+    cluster_run(cluster);
+    assert_false(cluster_armed(cluster, 0, BROKER_TIMER_FALL_BACK));
+    cluster_expect_nothing(cluster, 0, PUBLISHER);
+    cluster_free(cluster);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(after_the_time_out_a_confirm_waits_only_for_the_disk),
+        cmocka_unit_test(each_confirm_has_its_own_deadline),
+        cmocka_unit_test(confirms_wait_again_below_half_of_the_time_out_and_the_risk_ends_later),
+        cmocka_unit_test(the_risk_lasts_until_a_dead_follower_has_returned),
+        cmocka_unit_test(a_failover_loses_the_messages_at_risk),
+        cmocka_unit_test(a_leader_with_too_few_replicas_in_sync_does_not_fall_back),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
