@@ -10,7 +10,11 @@ enum quorum_entry_kind {
     QUORUM_STATUS,    /* a consumer gets the message at `place`, or the message returns */
     QUORUM_LEAVE,     /* it leaves the queue */
     QUORUM_NOTHING,
+    QUORUM_SUBSCRIBE, /* a consumer comes. place: QUORUM_CONSUMER + its name; status: its priority */
+    QUORUM_CANCEL,    /* ... or goes */
 };
+
+#define QUORUM_CONSUMER (UINT64_C(1) << 63) /* no message has such a place */
 
 union quorum_entry {
     struct message message; /* ENTER. The last three members of `change` replace `failures` */
@@ -19,7 +23,7 @@ union quorum_entry {
         uint64_t zero[2]; /* the sequence number and size of a message */
         uint32_t before;  /* the status that an undo restores */
         uint16_t status;  /* see queue_status() */
-        uint8_t sender;   /* ENTER: the node whose client has published it */
+        uint8_t sender;   /* ENTER: the node whose client has published it. LEAVE: 1: its commit is awaited */
         uint8_t kind;     /* enum quorum_entry_kind */
     } change;
 };

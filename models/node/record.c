@@ -23,6 +23,7 @@ static uint32_t record_length(const struct record *record)
     case RECORD_VIEW:
     case RECORD_RAFT_START:
     case RECORD_SENDERS:
+    case RECORD_CONSUMER:
         return RECORD_MESSAGE_BYTES;
     case RECORD_RAFT_ENTRY:
         return (record->flags & RECORD_TERM) != 0 ? RECORD_SETTLE_BYTES : RECORD_MESSAGE_BYTES;
@@ -56,8 +57,8 @@ bool record_read(const struct disk_view *disk, uint64_t position, struct record 
     memcpy(&record, bytes, record.length);
     if (record.checksum != record_checksum(&record))
         return false;
-    if (record.sequence == 0 || record.sequence >= RECORD_COUNTER_MAX || record.place == 0 ||
-        record.place >= RECORD_COUNTER_MAX)
+    uint64_t place = record.place & COUNTER_MASK;
+    if (record.sequence == 0 || record.sequence >= RECORD_COUNTER_MAX || place == 0 || place >= RECORD_COUNTER_MAX)
         return false;
     *ret_record = record;
     return true;

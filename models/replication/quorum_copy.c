@@ -41,7 +41,20 @@ static uint32_t committed_status(const struct node *node, const struct raft *raf
     return status;
 }
 
-/* Messages are first delivered in their order, so those behind an undelivered one are undelivered, too. */
+/* The last of the consecutive places behind an undelivered message whose messages are undelivered, too. Without
+ * priorities all of them are, because messages are first delivered in their order. */
+static uint64_t undelivered_end(const struct pool *pool, const struct queue *queue, uint64_t place, uint64_t most)
+{
+    if (!queue->ranked)
+        return omap_run_end(&pool->arena, &queue->index, place, most);
+    for (; place < most; place++) {
+        struct entry_ref next = queue_find(pool, queue, place + 1);
+        if (next.at == 0 || queue_status(queue, entry_at(pool, next)) != 0)
+            break;
+    }
+    return place;
+}
+
 static bool next_message(const struct node *node, const struct raft *raft, struct outgoing_copy *copy,
                          struct frame *frame)
 {
@@ -54,7 +67,7 @@ static bool next_message(const struct node *node, const struct raft *raft, struc
     frame->count = committed_status(node, raft, entry_at(&node->pool, ref));
     if (place <= copy->known && frame->count == 0) {
         frame->kind = FRAME_KEEP;
-        frame->tag = copy->copied = omap_run_end(&node->pool.arena, index, place, copy->known);
+        frame->tag = copy->copied = undelivered_end(&node->pool, queue_at(node, frame->queue), place, copy->known);
     } else {
         frame->message = entry_copy(&node->pool, entry_at(&node->pool, ref));
     }

@@ -1,7 +1,8 @@
 /* The entries of a quorum queue are proposed, performed, committed and undone.
  *
  * No client waits for the removal of a message, and a lost one only causes a redelivery. So removals share the fsync of
- * a later entry. Every `stride`th one gets its own, so that they do not fill Raft's log. */
+ * a later entry. Every `stride`th one gets its own, so that they do not fill Raft's log, and so does one that a
+ * dead letter or a reply waits for. */
 #include "models/replication/quorum.h"
 
 static uint64_t entry_name(uint64_t term, uint64_t index)
@@ -18,7 +19,7 @@ void quorum_observe_place(struct step *step, uint16_t queue, enum placed_by why,
 
 static bool entry_is_urgent(const struct quorum *quorum, uint64_t index, const union quorum_entry *entry)
 {
-    return entry->change.kind != QUORUM_LEAVE || (index & (quorum->stride - 1U)) == 0;
+    return entry->change.kind != QUORUM_LEAVE || entry->change.sender != 0 || (index & (quorum->stride - 1U)) == 0;
 }
 
 /* ---- the leader ---- */
@@ -62,6 +63,7 @@ struct safety quorum_record(struct step *step, uint16_t queue, const struct queu
     struct entry *message = entry_at(&node->pool, effect->entry);
     union quorum_entry entry = {.change = {.place = message->place, .before = effect->before}};
     entry.change.kind = change_removes(effect->change) ? QUORUM_LEAVE : QUORUM_STATUS;
+    entry.change.sender = effect->awaited;
     if (effect->change == CHANGE_ENTERED) {
         entry.message = entry_copy(&node->pool, message);
         entry.change.kind = QUORUM_ENTER;
@@ -75,7 +77,7 @@ struct safety quorum_record(struct step *step, uint16_t queue, const struct queu
     else if (entry.change.kind == QUORUM_LEAVE)
         message->removal = (uint32_t)index;
     effect_observe(step, effect, entry_name(term, index));
-    if (effect->change == CHANGE_HELD || effect->change == CHANGE_RETURNED)
+    if (effect->change == CHANGE_HELD || effect->change == CHANGE_RETURNED || effect->change == CHANGE_DIED)
         quorum_observe_place(step, queue, PLACED_BY_ENTRY, term, index);
     return (struct safety){.index = index};
 }
