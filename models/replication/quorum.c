@@ -3,7 +3,7 @@
  * A new leader serves when its first entry is committed, because only then does it know all that its predecessors have
  * committed. A leader that has lost the connections to a majority pauses, and continues when they return. It steps down
  * only if it still has a follower, whose vote the others may need. */
-#include "models/replication/quorum.h"
+#include "models/replication/quorum_roster.h"
 
 #define ENTRIES_MIN 16U /* half of them are for the first entries of leaders that commit nothing */
 #define STRIDE_MAX 16U
@@ -30,7 +30,7 @@ static uint64_t quorum_bytes(const struct broker_config *config)
 static uint64_t quorum_units(const struct broker_config *config)
 {
     struct raft_config raft = raft_config_of(config);
-    return (uint64_t)units_for(quorum_bytes(config)) + raft_units(&raft);
+    return (uint64_t)units_for(quorum_bytes(config) + sizeof(struct roster)) + raft_units(&raft);
 }
 
 static void quorum_init(struct node *node, uint16_t queue, const struct broker_config *config,
@@ -38,12 +38,14 @@ static void quorum_init(struct node *node, uint16_t queue, const struct broker_c
 {
     CHECK((settings->replicas >> settings->first & 1) != 0 && settings->replicas >> node->nodes == 0);
     struct raft_config raft = raft_config_of(config);
-    standing_at(node, queue)->state = node_reserve(node, quorum_bytes(config));
+    bool has_roster = settings->rules.single_active != 0;
+    standing_at(node, queue)->state = node_reserve(node, quorum_bytes(config) + has_roster * sizeof(struct roster));
     queue_at(node, queue)->lends = 1;
     struct quorum *quorum = quorum_at(node, queue);
     quorum->election = (struct wait){settings->election_min_ns, settings->election_max_ns};
     quorum->suspicion = (struct wait){settings->suspicion_min_ns, settings->suspicion_max_ns};
     quorum->replicas = raft.members = settings->replicas;
+    quorum->has_roster = has_roster;
     quorum->founder = settings->first;
     quorum->stride = STRIDE_MAX;
     while (quorum->stride > raft.entries_max / 4)
@@ -100,6 +102,8 @@ static void lead_begin(struct step *step, uint16_t queue, uint64_t last)
     queue_at(step->node, queue)->doubted = last;
     standing_at(step->node, queue)->next_place = last + 1;
     step_touch(step, queue);
+    if (quorum->has_roster)
+        roster_lead_begin(step->node, queue);
 }
 
 /* The successor must have all entries on its disk, which a last entry brings about. */
@@ -147,6 +151,8 @@ static void lead_review(struct step *step, uint16_t queue, const struct raft_vie
     bool serves = !quorum->unsure && !view->leaves;
     standing_set(node, queue, serves ? OFFICE_SERVES : OFFICE_LEADS, view->leader, view->term);
     lead_advance(node, queue, quorum_raft(node, quorum), view->leaves);
+    if (quorum->has_roster)
+        roster_lead_review(step, queue);
     if (quorum->leaves)
         lead_hand_over(step, queue);
 }
@@ -188,6 +194,8 @@ static void lead_end(struct node *node, uint16_t queue)
     standing_set(node, queue, OFFICE_NONE, 0, 0);
     quorum->entered = (struct senders){0};
     quorum->awaited = quorum->unsure = quorum->leaves = 0;
+    if (quorum->has_roster)
+        roster_lead_end(node, queue);
 }
 
 static void quorum_review(struct step *step, uint16_t queue)
@@ -251,7 +259,8 @@ static bool is_routine(const struct node *node, uint16_t queue, uint16_t peer, c
         return false;
     if (message->kind == RAFT_ENTRY)
         return standing->leader == 1 + peer;
-    return message->kind == RAFT_APPENDED && standing->office == OFFICE_SERVES && !quorum_at(node, queue)->leaves;
+    return message->kind == RAFT_APPENDED && standing->office == OFFICE_SERVES && !quorum_at(node, queue)->leaves &&
+           standing->hidden == 0;
 }
 
 static void message_receive(struct step *step, uint16_t queue, uint16_t peer, const struct raft_message *message)
@@ -359,13 +368,17 @@ static void quorum_view(const struct node *node, uint16_t queue, struct queue_vi
     view->in_sync = view->role == ROLE_PRIMARY ? quorum->replicas : 0;
     view->paused = view->role == ROLE_PRIMARY && quorum->unsure;
     view->leaves = quorum->leaves || raft.leaves;
-    view->pending = quorum_pinned(quorum_raft(node, quorum));
+    view->pending = quorum_pinned(node, queue);
     view->crowded = view->role == ROLE_PRIMARY && raft_wants_room(quorum_raft(node, quorum));
 }
 
 static void quorum_end(struct node *node, uint16_t queue)
 {
     seqset_clear(&node->pool.arena, &quorum_at(node, queue)->incoming.kept);
+    if (!quorum_at(node, queue)->has_roster)
+        return;
+    roster_lead_end(node, queue);
+    roster_clear(node, queue);
 }
 
 static void quorum_move(struct mover *mover, struct node *node, uint16_t queue, uint64_t by)
@@ -373,6 +386,8 @@ static void quorum_move(struct mover *mover, struct node *node, uint16_t queue, 
     struct quorum *quorum = quorum_at(node, queue);
     raft_move(mover, quorum_raft(node, quorum));
     mover_map(mover, &quorum->incoming.kept.runs, 0, 0, NULL, NULL);
+    if (quorum->has_roster)
+        roster_move(mover, roster_at(node, queue));
     quorum->checkpoint_at = position_lowered(quorum->checkpoint_at, by);
     standing_at(node, queue)->relied = 0;
 }

@@ -1,6 +1,6 @@
 /* A quorum queue is a Raft group (models/raft) whose entries are the effects of the leader's commands. Its replicated
- * state consists of the messages, their delivery counts, the node whose consumer holds each of them, and the number of
- * publishes of each node. Private to this folder.
+ * state consists of the messages, their delivery counts, the node whose consumer holds each of them, the number of
+ * publishes of each node, and the consumers (quorum_roster.h). Private to this folder.
  *
  * Each replica performs an entry when it writes it. Confirms and deliveries wait until their entry is committed. A
  * removed message stays as GONE until then, so that each entry can be undone. The place of a message is the index of
@@ -14,7 +14,7 @@
  *   SENDERS, RAFT_START       Raft's log begins behind this entry, with these numbers of publishes (in `message`)
  *
  * Each record sets a message to a state, so a recovery can repeat them from any point of the log. To move its pin, a
- * queue writes VOTE, SENDERS, START and its uncommitted entries (RECORD_REPEATED) again.
+ * queue writes VOTE, SENDERS, START, its uncommitted entries (RECORD_REPEATED) and its roster again.
  *
  *   quorum.c          roles, events and frames
  *   quorum_entries.c  entries are proposed, performed, committed and undone
@@ -78,7 +78,8 @@ struct quorum {
     uint8_t suspects; /* a failure detector took its leader, and the wait for this is not over */
     uint8_t unsure;   /* leader: it has lost a connection since it last reached a majority */
     uint8_t leaves;   /* leader: it will hand over as soon as it can */
-    uint8_t reserved[11];
+    uint8_t has_roster; /* a struct roster follows `outgoing` */
+    uint8_t reserved[10];
     struct outgoing_copy outgoing[]; /* by node */
 };
 static_assert(sizeof(struct quorum) == 192, "no padding in stored structs");
@@ -104,6 +105,7 @@ static inline union quorum_entry quorum_entry_of(const struct raft_entry *entry)
 
 /* quorum_entries.c */
 struct safety quorum_record(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender);
+uint64_t quorum_propose(struct step *step, uint16_t queue, const union quorum_entry *entry); /* about no message */
 void quorum_propose_nothing(struct step *step, uint16_t queue);
 /* The last record of the log is this entry. Returns the message that it has changed; .at = 0: none. */
 struct entry_ref quorum_perform(struct node *node, uint16_t queue, uint64_t index, const union quorum_entry *entry);
@@ -116,7 +118,7 @@ void quorum_observe_place(struct step *step, uint16_t queue, enum placed_by why,
 /* quorum_disk.c */
 void quorum_append(struct step *step, uint16_t queue, const struct raft_record *record, uint8_t flags);
 void quorum_want_sync(struct node *node, uint16_t queue); /* for all entries so far */
-uint32_t quorum_pinned(const struct raft *raft);          /* the records of a checkpoint */
+uint32_t quorum_pinned(const struct node *node, uint16_t queue);          /* the records of a checkpoint */
 void quorum_checkpoint(struct step *step, uint16_t queue);
 enum refuse_reason quorum_recover(struct node *node, const struct record *record);
 void quorum_recovered(struct node *node, uint16_t queue, bool first);

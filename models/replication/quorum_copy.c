@@ -7,18 +7,19 @@
  *   KEEP              the known messages from place `hint` to place `tag` still exist and were never delivered
  *   COPY              the message at place `hint`, with the status `count`
  *   SHIP              the copied message at place `hint` has the status `count` now, or has left (SETTLE)
+ *   COPY_CONSUMER     the consumer `hint` has the rank `tag` now; 0: it is gone
  *   COPY with LAST    the copy corresponds to entry `tag` of term `count`. message: struct senders
  *
  * The queue goes on meanwhile. If the leader forgets a change before it could send it, the copy begins again, with KEEP
  * for the places that were copied. At the end, the follower removes the messages at all other places. */
-#include "models/replication/quorum.h"
+#include "models/replication/quorum_roster.h"
 
 /* ---- the leader ---- */
 
 static bool copy_needs(const struct outgoing_copy *copy, const union quorum_entry *entry)
 {
     bool changes = entry->change.kind == QUORUM_STATUS || entry->change.kind == QUORUM_LEAVE;
-    return changes && entry->change.place <= copy->copied;
+    return (changes && entry->change.place <= copy->copied) || entry_is_of_consumer(entry);
 }
 
 void quorum_copies_pass(struct quorum *quorum, uint64_t index, const union quorum_entry *entry)
@@ -74,6 +75,22 @@ static bool next_message(const struct node *node, const struct raft *raft, struc
     return true;
 }
 
+static bool consumer_frame(const struct node *node, uint64_t name, struct frame *frame)
+{
+    frame->kind = FRAME_COPY_CONSUMER;
+    frame->hint = name;
+    frame->tag = roster_rank(node, frame->queue, name);
+    return true;
+}
+
+static bool next_consumer(const struct node *node, uint16_t peer, struct frame *frame)
+{
+    if (!quorum_at(node, frame->queue)->has_roster)
+        return false;
+    uint64_t *name = &roster_at(node, frame->queue)->copied[peer];
+    return roster_next(node, frame->queue, name) != 0 && consumer_frame(node, (*name)++, frame);
+}
+
 static bool next_change(const struct node *node, const struct raft *raft, struct outgoing_copy *copy,
                         struct frame *frame)
 {
@@ -81,6 +98,8 @@ static bool next_change(const struct node *node, const struct raft *raft, struct
         union quorum_entry entry = quorum_entry_of(raft_entry_at(raft, &node->pool.arena, copy->next++));
         if (!copy_needs(copy, &entry))
             continue;
+        if (entry_is_of_consumer(&entry))
+            return consumer_frame(node, entry.change.place - QUORUM_CONSUMER, frame);
         frame->kind = FRAME_SHIP;
         frame->flags = entry.change.kind == QUORUM_LEAVE ? FRAME_SETTLE : FRAME_REQUEUE;
         frame->hint = entry.change.place;
@@ -107,7 +126,10 @@ static void next_frame(const struct node *node, uint16_t peer, struct frame *fra
         uint64_t known = copy->copied > copy->known ? copy->copied : copy->known;
         *copy = (struct outgoing_copy){.phase = COPY_FLOWS, .next = applied + 1, .known = known <= applied ? known : 0};
         frame->flags = FRAME_FIRST;
-    } else if (!next_change(node, raft, copy, frame) && !next_message(node, raft, copy, frame)) {
+        if (quorum->has_roster)
+            roster_at(node, frame->queue)->copied[peer] = 0;
+    } else if (!next_change(node, raft, copy, frame) && !next_message(node, raft, copy, frame) &&
+               !next_consumer(node, peer, frame)) {
         frame->flags = FRAME_LAST;
         frame->tag = applied;
         frame->count = (uint32_t)raft_applied_term(raft, &node->pool.arena);
@@ -189,6 +211,9 @@ static void part_receive(struct step *step, struct quorum *quorum, const struct 
             quorum_discard(step, ref, 0, 0);
         else if (ref.at != 0)
             status_receive(step, ref, frame->count);
+    } else if (frame->kind == FRAME_COPY_CONSUMER) {
+        CHECK(quorum->has_roster);
+        roster_copy_receive(step, frame);
     } else if (frame->kind == FRAME_KEEP) {
         mark_hit(&node->marks, MARK_COPY_KEEPS);
         CHECK(seqset_append(&node->pool.arena, &copy->kept, frame->hint, frame->tag));
@@ -224,12 +249,15 @@ bool quorum_copy_receive(struct step *step, uint16_t queue, uint16_t peer, const
         }
         return true;
     case FRAME_COPY:
+    case FRAME_COPY_CONSUMER:
     case FRAME_KEEP:
     case FRAME_SHIP:
         if (!of_leader || !raft_awaits_copy(raft) || raft_must_undo(raft))
             return true;
         mark_if(&node->marks, MARK_COPY_OVERTAKEN,
                 (frame->flags & FRAME_FIRST) && quorum->incoming.phase == COPY_FLOWS);
+        if ((frame->flags & FRAME_FIRST) && quorum->has_roster)
+            roster_copy_begin(step, queue);
         if (frame->flags & FRAME_FIRST)
             incoming_reset(node, quorum, COPY_FLOWS);
         else if (quorum->incoming.phase == COPY_FLOWS)

@@ -1,5 +1,5 @@
 /* A quorum queue in the log of its node: checkpoints and recovery. quorum.h describes the records. */
-#include "models/replication/quorum.h"
+#include "models/replication/quorum_roster.h"
 
 #define HEAD_RECORDS 3 /* VOTE, SENDERS, START */
 
@@ -35,13 +35,16 @@ void quorum_want_sync(struct node *node, uint16_t queue)
 
 /* ---- checkpoints ---- */
 
-uint32_t quorum_pinned(const struct raft *raft)
+uint32_t quorum_pinned(const struct node *node, uint16_t queue)
 {
-    return HEAD_RECORDS + (uint32_t)(raft_last(raft) - raft_applied(raft));
+    const struct quorum *quorum = quorum_at(node, queue);
+    const struct raft *raft = quorum_raft(node, quorum);
+    uint32_t roster = quorum->has_roster ? roster_at(node, queue)->members.count + 2 : 0;
+    return HEAD_RECORDS + (uint32_t)(raft_last(raft) - raft_applied(raft)) + roster;
 }
 
-/* The pin moves when the repetition has caught up with the newest entry. */
-void quorum_checkpoint(struct step *step, uint16_t queue)
+/* Returns whether the repetition has caught up with the newest entry. */
+static bool entries_repeat(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct arena *block = &node->pool.arena;
@@ -57,11 +60,21 @@ void quorum_checkpoint(struct step *step, uint16_t queue)
     }
     for (; quorum->repeat <= raft_last(raft); quorum->repeat++) {
         if (!step_has_room(step, 2))
-            return;
+            return false;
         struct raft_record record = {
             .kind = RAFT_RECORD_ENTRY, .index = quorum->repeat, .entry = *raft_entry_at(raft, block, quorum->repeat)};
         quorum_append(step, queue, &record, RECORD_REPEATED);
     }
+    return true;
+}
+
+void quorum_checkpoint(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct quorum *quorum = quorum_at(node, queue);
+    bool repeated = (quorum->has_roster && roster_at(node, queue)->saving != 0) || entries_repeat(step, queue);
+    if (!repeated || (quorum->has_roster && !roster_save(step, queue)))
+        return;
     log_pin(node, queue, quorum->checkpoint_at - 1);
     quorum->repeat = quorum->checkpoint_at = 0;
 }
@@ -95,12 +108,18 @@ enum refuse_reason quorum_recover(struct node *node, const struct record *record
         memcpy(&quorum->entered, &record->message, sizeof quorum->entered);
         return REFUSE_NOTHING;
     }
+    if (record->kind == RECORD_CONSUMER && quorum->has_roster) {
+        roster_recover(node, record);
+        return REFUSE_NOTHING;
+    }
     if (!raft_record_is(record)) {
         if (record->flags & RECORD_UNDO)
             raft_recover_undone(raft, &node->pool.arena, index_widen(raft, record->index));
         return log_replay(node, record);
     }
     raft_record_read(record, &read);
+    if (read.kind == RAFT_RECORD_START && quorum->has_roster)
+        roster_replay(node, record->queue, &read);
     raft_recover(raft, &node->pool.arena, &read);
     quorum->found |= read.kind == RAFT_RECORD_VOTE;
     for (uint32_t i = 0; i < NODES_MAX && read.kind == RAFT_RECORD_START; i++)

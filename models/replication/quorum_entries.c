@@ -3,7 +3,7 @@
  * No client waits for the removal of a message, and a lost one only causes a redelivery. So removals share the fsync of
  * a later entry. Every `stride`th one gets its own, so that they do not fill Raft's log, and so does one that a
  * dead letter or a reply waits for. */
-#include "models/replication/quorum.h"
+#include "models/replication/quorum_roster.h"
 
 static uint64_t entry_name(uint64_t term, uint64_t index)
 {
@@ -46,15 +46,21 @@ static uint64_t propose(struct step *step, uint16_t queue, const union quorum_en
     standing->accepts = !raft_wants_room(raft);
     if (!standing->accepts || quorum->replicas == 1U << node->node)
         work_add(node, WORK_REVIEW, queue);
-    log_pin_size(node, queue, quorum_pinned(raft));
+    log_pin_size(node, queue, quorum_pinned(node, queue));
     peers_send(node, queue);
+    return index;
+}
+
+uint64_t quorum_propose(struct step *step, uint16_t queue, const union quorum_entry *entry)
+{
+    uint64_t index = propose(step, queue, entry);
+    quorum_observe_place(step, queue, PLACED_BY_ENTRY, standing_at(step->node, queue)->term, index);
     return index;
 }
 
 void quorum_propose_nothing(struct step *step, uint16_t queue)
 {
-    uint64_t index = propose(step, queue, &(union quorum_entry){.change.kind = QUORUM_NOTHING});
-    quorum_observe_place(step, queue, PLACED_BY_ENTRY, standing_at(step->node, queue)->term, index);
+    quorum_propose(step, queue, &(union quorum_entry){.change.kind = QUORUM_NOTHING});
 }
 
 struct safety quorum_record(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender)
@@ -175,6 +181,8 @@ void quorum_commit(struct step *step, uint16_t queue)
             quorum->committed.publishes[entry.change.sender % NODES_MAX]++;
         else if (entry.change.kind == QUORUM_LEAVE)
             gone = removed_by(node, queue, &entry);
+        else if (quorum->has_roster && entry_is_of_consumer(&entry))
+            roster_apply(node, queue, index, &entry);
         if (gone.at != 0)
             log_forget(node, gone);
         quorum_copies_pass(quorum, index, &entry);
@@ -183,7 +191,7 @@ void quorum_commit(struct step *step, uint16_t queue)
         raft_forget(raft, &node->pool.arena, raft_applied(raft));
         quorum_write(step, queue);
     }
-    log_pin_size(node, queue, quorum_pinned(raft));
+    log_pin_size(node, queue, quorum_pinned(node, queue));
 }
 
 /* ---- undoing ---- */

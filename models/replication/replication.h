@@ -69,6 +69,16 @@ struct safety replication_record(struct step *step, uint16_t queue, const struct
  * once the result is safe. `proves`: ... and no later leader was elected before this call. Needs standing.accepts. */
 struct safety replication_count(struct step *step, uint16_t queue, uint16_t sender, bool proves, uint16_t *ret_count);
 
+/* Consumers. These four have an effect only if the queue replicates them.
+ *
+ * Before QUEUE_SUBSCRIBE, which takes `ret_since`. Needs standing.accepts and two outputs. If the result has an index,
+ * the subscription is new, and its node must learn when it is safe. `again`: it learnt this in an earlier session. */
+struct safety replication_subscribe(struct step *step, uint16_t queue, uint64_t name, int16_t priority, bool again,
+                                    uint64_t *ret_since);
+void replication_cancel(struct node *node, uint16_t queue, uint64_t name);
+void replication_reported(struct node *node, uint16_t queue, uint16_t of);  /* after QUEUE_RECLAIM */
+void replication_node_down(struct node *node, uint16_t queue, uint16_t of); /* before QUEUE_NODE_DOWN */
+
 /* ---- the life of a queue ---- */
 
 bool replication_needs_peers(const struct queue_config *queue);

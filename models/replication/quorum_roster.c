@@ -1,0 +1,138 @@
+/* The roster of a replica: committed entries, snapshots, copies and recovery. */
+#include "models/replication/quorum_roster.h"
+
+enum { ROSTER_BEGINS = 1, ROSTER_ENDS = 2 }; /* flags of RECORD_CONSUMER */
+
+/* The second half of a record. */
+struct stored_member {
+    uint64_t name, rank;
+    uint64_t ones[2]; /* because a torn record ends in zeros */
+};
+static_assert(sizeof(struct stored_member) == sizeof(struct message), "it takes the place of a message");
+
+static struct roster_member *member_next(const struct node *node, uint16_t queue, uint64_t *name)
+{
+    uint32_t at;
+    bool found = omap_ceiling(&node->pool.arena, &roster_at(node, queue)->members, *name, name, &at);
+    return found ? arena_at(&node->pool.arena, at) : NULL;
+}
+
+uint64_t roster_next(const struct node *node, uint16_t queue, uint64_t *name)
+{
+    const struct roster_member *member = member_next(node, queue, name);
+    return member != NULL ? member->rank : 0;
+}
+
+uint64_t roster_rank(const struct node *node, uint16_t queue, uint64_t name)
+{
+    uint64_t found = name, rank = roster_next(node, queue, &found);
+    return found == name ? rank : 0;
+}
+
+static void rank_set(struct node *node, uint16_t queue, uint64_t name, uint64_t rank)
+{
+    struct omap *members = &roster_at(node, queue)->members;
+    uint32_t at = omap_remove(&node->pool.arena, members, name);
+    if (at != 0)
+        arena_give(&node->pool.arena, at, UNITS_OF(struct roster_member));
+    if (rank == 0)
+        return;
+    at = pool_take(&node->pool, UNITS_OF(struct roster_member));
+    *(struct roster_member *)arena_at(&node->pool.arena, at) = (struct roster_member){.rank = rank};
+    pool_put(&node->pool, members, name, at);
+}
+
+void roster_apply(struct node *node, uint16_t queue, uint64_t index, const union quorum_entry *entry)
+{
+    uint64_t rank = (uint64_t)(INT16_MAX - (int16_t)entry->change.status) << COUNTER_BITS | index;
+    rank_set(node, queue, entry->change.place - QUORUM_CONSUMER, entry->change.kind == QUORUM_SUBSCRIBE ? rank : 0);
+}
+
+void roster_clear(struct node *node, uint16_t queue)
+{
+    for (uint64_t name = 0; roster_next(node, queue, &name) != 0;)
+        rank_set(node, queue, name, 0);
+}
+
+void roster_move(struct mover *mover, struct roster *roster)
+{
+    mover_map(mover, &roster->members, 0, UNITS_OF(struct roster_member), NULL, NULL);
+    mover_map(mover, &roster->line, 0, 0, NULL, NULL);
+    mover_map(mover, &roster->gone, 0, 0, NULL, NULL);
+}
+
+/* ---- snapshots and copies ---- */
+
+static void member_append(struct step *step, uint16_t queue, uint8_t flags, uint64_t name, uint64_t rank)
+{
+    struct record record = {.kind = RECORD_CONSUMER, .flags = flags, .queue = queue, .place = 1};
+    struct stored_member stored = {.name = name, .rank = rank, .ones = {UINT64_MAX, UINT64_MAX}};
+    memcpy(&record.message, &stored, sizeof stored);
+    log_append(step, &record);
+}
+
+bool roster_save(struct step *step, uint16_t queue)
+{
+    struct roster *roster = roster_at(step->node, queue);
+    while (step_has_room(step, 2)) {
+        if (roster->saving == 0) {
+            member_append(step, queue, ROSTER_BEGINS, 0, 0);
+            roster->saving = 1;
+            continue;
+        }
+        uint64_t name = roster->saving - 1, rank = roster_next(step->node, queue, &name);
+        if (rank == 0) {
+            member_append(step, queue, ROSTER_ENDS, 0, 0);
+            roster->saving = 0;
+            return true;
+        }
+        member_append(step, queue, 0, name, rank);
+        roster->saving = name + 2;
+    }
+    return false;
+}
+
+void roster_copy_begin(struct step *step, uint16_t queue)
+{
+    roster_clear(step->node, queue);
+    member_append(step, queue, ROSTER_BEGINS | ROSTER_ENDS, 0, 0);
+}
+
+void roster_copy_receive(struct step *step, const struct frame *frame)
+{
+    rank_set(step->node, frame->queue, frame->hint, frame->tag);
+    member_append(step, frame->queue, 0, frame->hint, frame->tag);
+}
+
+/* ---- recovery ---- */
+
+void roster_recover(struct node *node, const struct record *record)
+{
+    if (record->flags == 0) {
+        struct stored_member stored;
+        memcpy(&stored, &record->message, sizeof stored);
+        rank_set(node, record->queue, stored.name, stored.rank);
+        return;
+    }
+    struct roster_member *member;
+    for (uint64_t name = 0; (member = member_next(node, record->queue, &name)) != NULL; name++) {
+        member->doubted |= (record->flags & ROSTER_BEGINS) != 0;
+        if (member->doubted && (record->flags & ROSTER_ENDS))
+            rank_set(node, record->queue, name, 0);
+    }
+}
+
+/* A START shows that the entries before it are committed. If the log lacks them, a copy has come before this record, or
+ * a snapshot follows. */
+void roster_replay(struct node *node, uint16_t queue, const struct raft_record *start)
+{
+    const struct raft *raft = quorum_raft(node, quorum_at(node, queue));
+    const struct raft_entry *last = raft_entry_at(raft, &node->pool.arena, start->index);
+    struct roster *roster = roster_at(node, queue);
+    while (last != NULL && last->term == start->term && roster->replayed < start->index) {
+        union quorum_entry entry = quorum_entry_of(raft_entry_at(raft, &node->pool.arena, ++roster->replayed));
+        if (entry_is_of_consumer(&entry))
+            roster_apply(node, queue, roster->replayed, &entry);
+    }
+    roster->replayed = start->index;
+}
