@@ -40,6 +40,7 @@ enum action_kind {
     ACTION_SUSPECT,
     ACTION_TRUST,
     ACTION_HANG_UP,
+    ACTION_GUEST, /* actor: a step that the real program of `crashq serve` causes, see world_offer() */
     ACTION_KINDS,
 };
 

@@ -26,6 +26,7 @@
     ROW(BEAT,        "beat",        FROM_END, NONE,  NONE,     NONE, CONNECTION_BEAT,        TICKS,       NEVER)      \
     ROW(HEARTBEAT,   "heartbeat",   TO_END,   NONE,  NONE,     NONE, CONNECTION_HEARTBEAT,   NOTHING,     NEVER)      \
     ROW(LOOK,        "look",        FROM_END, NONE,  END,      NONE, CONNECTION_LOOK,        TICKS,       NEVER)      \
+    ROW(GUEST,       "guest",       ACTOR,    NONE,  ACTOR,    NONE, NONE,                   NOTHING,     NEVER)      \
     ROW(BREAK,       "break",       BOTH,     KEEP,  NONE,     NONE, CONNECTION_BREAK,       DISCONNECTS, FAULT)
 /* clang-format on */
 

@@ -190,6 +190,7 @@ bool part_offers_action(const struct world_shape *shape, const void *block, cons
     case ACTION_BREAK:
         return connection->end[0] != END_NONE && connection->end[1] != END_NONE && !connection->disconnected[0] &&
                action->keep[0] <= connection->inbound[0].count && action->keep[1] <= connection->inbound[1].count;
+    case ACTION_GUEST: /* the host offers it */
     case ACTION_NONE:
     case ACTION_KINDS:
         break;

@@ -7,6 +7,7 @@
 
 struct world {
     const struct world_shape *shape;
+    const struct guest_step *guest_step;
     uint64_t range_bytes;
     uint64_t *offset; /* of each part's block in `blocks` */
     uint8_t *blocks;

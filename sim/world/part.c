@@ -107,8 +107,12 @@ bool monitor_observe(const struct world_shape *shape, struct oracle *oracle, con
 {
     CHECK(in->kind == PART_MONITOR_OBSERVE);
     CHECK(in->u.observation.actor < shape->actor_count);
-    if (arena_used_bytes((const struct arena *)oracle) == 0)
+    if (arena_used_bytes((const struct arena *)oracle) == 0) {
+        verdict_clear(ret_verdict);
+        if (shape->oracle.actors == 0) /* no oracle: `crashq serve` judges its run afterwards */
+            return true;
         oracle_init(oracle, &shape->oracle, shape->oracle_queue, shape->oracle_client, shape->oracle_bytes);
+    }
     return oracle_step(oracle, &in->u.observation, ret_verdict);
 }
 

@@ -38,6 +38,8 @@ enum part_input_kind {
     PART_ACTOR_HAND_OVER,
     PART_ACTOR_SUSPECTED,
     PART_ACTOR_TRUSTED,
+    PART_ACTOR_DECLARE,     /* see struct guest_step */
+    PART_ACTOR_DEAD_LETTER, /* u.frame */
     /* clears the block and its timers; effects: the disk crashes (the monitor is told instead if this is a client), and
      * the actor's ends of all connections die */
     PART_ACTOR_CRASH,
@@ -134,12 +136,22 @@ uint64_t part_block_bytes(const struct world_shape *shape, uint32_t part);
 /* Bytes in use: [0, used) is the whole state, and the rest is zero. */
 uint64_t part_used_bytes(const struct world_shape *shape, uint32_t part, const void *block);
 
+/* The content of an ACTION_GUEST: one input of a node, or observations of the guest. */
+#define GUEST_STEP_INPUTS 16
+struct guest_step {
+    struct part_input input[GUEST_STEP_INPUTS];
+    uint32_t count;
+    const struct declaration *declaration; /* PART_ACTOR_DECLARE */
+    const struct address *address;         /* an input with the flag INPUT_ADDRESSED */
+};
+
 struct part_context {
     const struct world_shape *shape;
     const struct disk_view *disk; /* the acting node's disk, for START and CONTINUE; NULL: none */
     struct tape *tape;            /* actors */
     int64_t now_ns;
     uint32_t cut; /* actors: 0: all outputs are performed; otherwise only the first `cut` */
+    const struct guest_step *guest_step; /* of ACTION_GUEST */
 };
 /* Steps the part in->part, whose block is `block`. Changes nothing but `block`, ret_effects and the tape. */
 void part_step(const struct part_context *context, void *block, const struct part_input *in,

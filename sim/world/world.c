@@ -202,10 +202,28 @@ static bool cascade_part(struct cascade *cascade, const struct part_input *in)
     return true;
 }
 
+void world_offer(struct world *world, const struct guest_step *step)
+{
+    world->guest_step = step;
+}
+
+const struct guest_step *world_guest_step(const struct world *world)
+{
+    return world->guest_step;
+}
+
+static uint32_t guest_inputs(struct cascade *cascade, struct part_input *ret_inputs)
+{
+    const struct guest_step *step = cascade->context.guest_step = cascade->world->guest_step;
+    memcpy(ret_inputs, step->input, step->count * sizeof *ret_inputs);
+    return step->count;
+}
+
 static bool cascade_run(struct cascade *cascade, const struct action *action)
 {
     struct part_input *first = cascade->world->inputs + cascade->input_count;
-    uint32_t count = action_inputs(cascade->world->shape, action, first);
+    uint32_t count = action->kind == ACTION_GUEST ? guest_inputs(cascade, first)
+                                                  : action_inputs(cascade->world->shape, action, first);
     cascade->input_count += count;
     for (uint32_t i = 0; i < count; i++)
         if (!cascade_step(cascade, &first[i]))
@@ -242,7 +260,7 @@ bool world_apply(struct world *world, const struct action *action, int64_t now_n
                  struct action *ret_action, const struct world_effects **ret_effects)
 {
     const struct world_shape *shape = world->shape;
-    CHECK(world_is_enabled(world, action));
+    CHECK(world_is_enabled(world, action) || (action->kind == ACTION_GUEST && world->guest_step != NULL));
     struct tape listed;
     if (tape == NULL) {
         tape_read_picks(&listed, action);

@@ -54,6 +54,8 @@ enum pending_kind {
     PENDING_DOWN,        /* actor: crashed; all its timers, continues and fsyncs are void */
     PENDING_SERVE,       /* actor: a restarted node, which serves when it has booted */
 };
+/* actor: a node; connection: its slot of a real connection; frame: it sends this; NULL: it closes the connection */
+enum { PENDING_GUEST = PENDING_SERVE + 1 };
 struct pending {
     uint8_t kind, end, flags, reserved;
     uint16_t actor, timer;
@@ -79,6 +81,11 @@ struct world_effects {
  * full. Only world_bound_text() and world_restore() may follow; a check reports "truncated", and a run fails. */
 bool world_apply(struct world *world, const struct action *action, int64_t now_ns, struct tape *tape,
                  struct action *ret_action, const struct world_effects **ret_effects);
+
+/* Permits ACTION_GUEST, which then performs the present content of `step` (part.h). It is borrowed. */
+struct guest_step;
+void world_offer(struct world *world, const struct guest_step *step);
+const struct guest_step *world_guest_step(const struct world *world);
 
 /* Writes the limit that made world_apply() fail, and a remedy for the user. */
 #define WORLD_BOUND_TEXT 240
