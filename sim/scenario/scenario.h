@@ -51,6 +51,38 @@ struct scenario_queue {
     bool forwards;           /* see scenario_forwards() */
     uint8_t delivers_committed; /* PASSIVE: `deliver-after: all` */
     uint8_t unclean;            /* PASSIVE: `election.kind: unclean` */
+    int64_t fall_back_ns;       /* PASSIVE: a confirm waits at most so long for followers; 0: no limit */
+    struct queue_rules rules;
+    uint32_t priorities;           /* as written, with UINT32_MAX for `fair`; `rules` has its effect */
+    uint32_t dead_letter_exchange; /* with rules.dead_letters: index; SCENARIO_NO_EXCHANGE: the default exchange */
+    char *dead_letter_key;         /* ... NULL: a message keeps its key */
+    bool receives_letters;         /* it is a target of a turn */
+};
+
+/* Whether a TTL or a length limit can remove or refuse messages. */
+static inline bool scenario_queue_expires(const struct scenario_queue *queue)
+{
+    return queue->rules.has_ttl || queue->rules.message_ttls || queue->rules.has_max_length ||
+           queue->rules.has_max_bytes;
+}
+
+struct scenario_turn { /* a struct dead_turn with its queues */
+    uint16_t trail, queue, next_trail;
+    bool rejected, cycles;
+    uint32_t *targets; /* ascending */
+    uint32_t target_count;
+};
+
+#define SCENARIO_HEADERS_MAX 128
+
+struct scenario_header {
+    char *name, *value; /* value NULL, in a binding: any */
+};
+
+struct scenario_headers {
+    struct scenario_header *list;
+    uint32_t count;
+    bool any, with_x; /* `x-match` of a binding */
 };
 
 #define SCENARIO_NO_EXCHANGE UINT32_MAX
@@ -61,11 +93,17 @@ struct scenario_exchange {
     uint32_t alternate; /* index, or SCENARIO_NO_EXCHANGE */
 };
 
+static inline bool exchange_reads_keys(uint8_t type)
+{
+    return type == EXCHANGE_DIRECT || type == EXCHANGE_TOPIC;
+}
+
 struct scenario_binding {
     uint32_t exchange;
     uint32_t to; /* index of a queue, or of an exchange if `to_exchange` */
     bool to_exchange;
     char *routing_key; /* may be "" */
+    struct scenario_headers arguments;
 };
 
 enum scenario_arrivals { ARRIVALS_POISSON, ARRIVALS_PERIODIC, ARRIVALS_TRACE, ARRIVALS_CLOSED_LOOP };
@@ -113,6 +151,11 @@ struct scenario_producer {
     struct scenario_access access;
     uint32_t socket_bytes, batch_bytes;
     int64_t linger_ns; /* 0: no batches */
+    uint32_t priority;
+    bool has_ttl;
+    int64_t ttl_ns;
+    struct scenario_headers headers;
+    uint16_t trail; /* of its messages before their first death; 0: none */
 };
 
 /* The position of a queue among those that the messages of a producer enter; UINT32_MAX: they do not enter it. */
@@ -154,6 +197,8 @@ struct scenario_consumer {
     uint8_t after_disconnect; /* enum after_disconnect */
     bool closes_on_cancel;    /* after-cancel: reconnect */
     bool shares_thread;       /* heartbeats: shared */
+    bool nacks;               /* reject.method: nack */
+    int16_t priority;
 };
 
 struct key;  /* sim/scenario/keys.h */
@@ -179,6 +224,7 @@ enum fault_effects { /* bits: decide which promises hold, and which outages a fa
     FAULT_DISCONNECTS = 4, /* connections between living actors break */
     FAULT_SILENCES = 8,    /* living actors receive nothing, so that detectors can suspect their peers */
     FAULT_DELAYS = 16,     /* living actors receive answers late */
+    FAULT_BLOCKS = 32,     /* an alarm blocks the publishers of all nodes */
 };
 
 enum fault_slows { /* the work that takes `factor` times as long during the fault */
@@ -383,6 +429,10 @@ struct scenario {
     int64_t connect_ns;           /* CPU time of a node to accept a connection */
     struct variate disk_append, disk_fsync;
     uint64_t disk_bandwidth;      /* bytes per second, 0 = unlimited */
+    uint64_t disk_capacity_bytes, disk_free_bytes; /* as written; `alarms` has their difference */
+    struct alarm_limits alarms;
+    bool has_alarms; /* by a limit or by a fault */
+    bool has_dead_letters;
     struct core_sizes sizes;
     int64_t step_gap_ns; /* before a node continues its work */
 
@@ -406,6 +456,8 @@ struct scenario {
     uint32_t exchange_count;
     struct scenario_binding *bindings;
     uint32_t binding_count;
+    struct scenario_turn *turns; /* the ways of dead letters, ascending by trail, queue and `rejected` */
+    uint32_t turn_count;
     struct scenario_producer *producers;
     uint32_t producer_count;
     struct scenario_consumer *consumers;
@@ -425,6 +477,12 @@ static inline bool scenario_forwards(const struct scenario *scenario, uint32_t q
 {
     return scenario->forwards && queue < scenario->queue_count &&
            (scenario->queues[queue].quorum || scenario->queues[queue].forwards);
+}
+
+/* Whether nodes pass publishes, dead letters or alarms to each other. */
+static inline bool scenario_relays(const struct scenario *scenario)
+{
+    return scenario->forwards || (scenario->node_count > 1 && (scenario->has_alarms || scenario->has_dead_letters));
 }
 
 /* The failure detectors between nodes. */
