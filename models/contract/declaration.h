@@ -14,16 +14,11 @@
 
 #include "models/contract/contract.h"
 
-struct headers;
-
 /* An exchange and a routing key; models/broker/exchange.h describes the words. */
 struct address {
     uint32_t exchange;
     uint32_t count;
     const uint32_t *words;
-    const struct headers *headers; /* of a binding or a message; NULL: none */
-    const uint16_t *skipped;       /* a dead letter does not enter these queues */
-    uint32_t skipped_count;
 };
 
 enum declaration_kind {

@@ -18,7 +18,8 @@
  *
  * With broker_config.channel_errors, the node sends CLOSE (count: enum channel_error; tag: of the delivery) where it
  * would otherwise close the connection. The messages of the channel return, and the node ignores its frames until the
- * client sends CLOSE, too. A CONSUME of an unknown queue then gets a CANCEL, and an unknown exchange routes nowhere. */
+ * client sends CLOSE, too. A CONSUME of an unknown queue then gets a CANCEL, and an unknown exchange routes nowhere.
+ * Channel 0 stands for the connection, as in AMQP, so none of this applies to it. */
 #ifndef CRASHQ_CONTRACT_REQUESTS_H
 #define CRASHQ_CONTRACT_REQUESTS_H
 
