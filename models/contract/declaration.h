@@ -21,6 +21,9 @@ struct address {
     const uint32_t *words;
 };
 
+/* As the exchange of a publish or a dead letter: the words are its queues, ascending. */
+#define ADDRESS_QUEUES (UINT32_MAX - 1)
+
 enum declaration_kind {
     DECLARE_QUEUE,            /* `queue`, as in `config`. If it exists, it stays as it is */
     DECLARE_EXCHANGE,         /* address.exchange, with `type` and `other` as its alternate */
