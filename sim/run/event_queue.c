@@ -147,6 +147,11 @@ bool event_queue_pop(struct event_queue *queue, int64_t until_ns, int64_t *ret_t
     }
 }
 
+int64_t event_queue_next_ns(const struct event_queue *queue)
+{
+    return queue->near_count > 0 ? queue->near[queue->near_count - 1].time_ns : radix_heap_next_ns(&queue->far);
+}
+
 void event_queue_foreach(const struct event_queue *queue, void (*visit)(void *, const struct due *), void *context)
 {
     for (uint64_t slot = 0; slot < queue->slots.count; slot++)

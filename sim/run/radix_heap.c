@@ -249,6 +249,11 @@ static int64_t level_beyond(const struct radix_heap *heap, unsigned level)
     return unbiased(bucket_start(heap, level, filled == 0 ? RADIX_DIGITS : (unsigned)__builtin_ctzll(filled)));
 }
 
+int64_t radix_heap_next_ns(const struct radix_heap *heap)
+{
+    return heap->count == 0 ? INT64_MAX : level_beyond(heap, (unsigned)__builtin_ctz(heap->levels));
+}
+
 uint32_t radix_heap_take(struct radix_heap *heap, int64_t until_ns, struct due_entry run[RADIX_RUN],
                          int64_t *ret_beyond_ns)
 {

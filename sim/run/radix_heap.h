@@ -48,6 +48,7 @@ void radix_heap_copy(struct radix_heap *to, const struct radix_heap *from); /* `
 /* Sets the base of an empty heap: no entry may be earlier than `time_ns`. */
 void radix_heap_rebase(struct radix_heap *heap, int64_t time_ns);
 int64_t radix_heap_base(const struct radix_heap *heap);
+int64_t radix_heap_next_ns(const struct radix_heap *heap); /* no entry is earlier; INT64_MAX: it is empty */
 /* Adds an entry at or after the base, whose key is higher than all keys of the same time. */
 void radix_heap_push(struct radix_heap *heap, struct due_entry entry);
 /* Puts an entry of the last run back. It must be at or after the base, and before all other entries by (time, key). */

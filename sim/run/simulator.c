@@ -348,6 +348,8 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
     case DUE_LOAD_ENDS:
         simulator_load_ends(sim);
         break;
+    case DUE_WIRE:
+        break;
     case DUE_END:
         simulator_end(sim);
         break;

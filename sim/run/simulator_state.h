@@ -41,6 +41,7 @@ enum due_kind {
     DUE_REVIEW,
     DUE_LOAD_ENDS,
     DUE_END,
+    DUE_WIRE, /* wires.h */
 };
 
 struct lane {            /* one direction of one connection */
@@ -142,6 +143,7 @@ struct simulator {
     uint64_t awaited;      /* bit per enum event_kind that a fault waits for */
     struct vector targets; /* struct fault_target, of every fault, in the order in which they were hit */
     struct balancer balancer;
+    struct wires *wires; /* of scenario->guest; NULL: none */
     /* arrays in the same allocation, after this struct */
     struct host_slot *host_slots; /* by actor */
     struct lane *lanes;           /* connection * 2 + end */

@@ -32,6 +32,22 @@ static void events_leave_by_time(void **state)
     assert_true(is_empty(queue));
 }
 
+static void waiting_for_the_next_time_meets_each_event_on_time(void **state)
+{
+    struct event_queue *queue = *state;
+    struct due due;
+    int64_t now_ns = 0, time_ns;
+    for (uint64_t i = 1; i <= 1000; i++)
+        push(queue, (int64_t)(i * i * i), i);
+    for (unsigned waits = 0; queue->live > 0; waits++) {
+        assert_true(event_queue_next_ns(queue) > now_ns && waits < 2000);
+        now_ns = event_queue_next_ns(queue);
+        while (event_queue_pop(queue, now_ns, &time_ns, &due))
+            assert_int_equal(time_ns, now_ns);
+    }
+    assert_int_equal(event_queue_next_ns(queue), INT64_MAX);
+}
+
 static void events_of_one_time_leave_in_the_order_of_insertion(void **state)
 {
     struct event_queue *queue = *state;
@@ -219,6 +235,7 @@ int main(void)
 #define ON_A_QUEUE(test) cmocka_unit_test_setup_teardown(test, queue_make, queue_drop)
     const struct CMUnitTest tests[] = {
         ON_A_QUEUE(events_leave_by_time),
+        ON_A_QUEUE(waiting_for_the_next_time_meets_each_event_on_time),
         ON_A_QUEUE(events_of_one_time_leave_in_the_order_of_insertion),
         ON_A_QUEUE(what_is_pushed_while_its_time_is_served_comes_last),
         ON_A_QUEUE(nothing_leaves_before_its_time),
