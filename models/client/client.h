@@ -19,6 +19,8 @@
  * it, or acks `ack_every` messages at once. When its connection is lost, it cannot acknowledge its messages any more,
  * because delivery tags are valid only on their connection. `after_disconnect` says which ones it still processes.
  *
+ * A producer that an alarm blocks knows why its confirms are missing, so its retry timeout begins anew after the alarm.
+ *
  * A node can cancel a consumer (FRAME_CANCEL). Its delivery tags are then invalid, as after a lost connection, and it
  * subscribes again on the same connection after a back-off.
  *
@@ -83,7 +85,10 @@ struct client_config {
     uint16_t queue;
     uint16_t nodes;    /* number of nodes in the cluster */
     uint16_t first_node; /* the first node to try; the others follow in order */
-    uint8_t message_flags; /* producer: enum message_flag */
+    union {
+        uint8_t message_flags; /* producer: enum message_flag */
+        uint8_t nacks;         /* consumer: it rejects with basic.nack */
+    };
     /* producer, with confirms: keeps in_flight_max messages in flight. TIMER_ARRIVAL is armed when one of them is
      * answered or given up. */
     uint8_t closed_loop;
@@ -109,7 +114,10 @@ struct client_config {
     int64_t connect_timeout_ns; /* 0: none */
     int64_t deadline_ns; /* producer: a message that would be sent, or sent again, later than this after it came due is
                             given up (and at most twice as late: producer.c); 0 = never */
-    uint64_t dispatch_hint; /* consumer: `hint` of its CONSUME */
+    union {
+        uint64_t dispatch_hint; /* consumer: `hint` of its CONSUME */
+        uint64_t ttl_hint;      /* producer: `hint` of its PUBLISHes */
+    };
     uint64_t addresses;     /* the nodes that it knows, in the order to try; see client_address() */
     uint8_t address_count;  /* 0: it knows all nodes */
     uint8_t balanced;       /* it connects through a load balancer */
@@ -117,7 +125,7 @@ struct client_config {
     uint8_t after_disconnect; /* consumer: enum after_disconnect */
     uint8_t shares_thread;    /* consumer: during a task it does not connect, and its host sends no heartbeats */
     uint8_t closes_on_cancel; /* consumer: it subscribes again on a new connection */
-    uint8_t reserved[2];
+    int16_t priority;         /* producer: of its messages; consumer: its own */
     uint32_t socket_bytes; /* producer: its socket takes this much while the node reads nothing (buffers.c) */
     uint32_t batch_bytes;  /* producer: a batch of this size does not linger */
     int64_t linger_ns;     /* producer: a batch collects messages for this long; 0: there are no batches */

@@ -72,6 +72,7 @@ enum link_block {
     BLOCKED_BY_WINDOW = 1, /* the send window is full */
     BLOCKED_BY_NODE = 2,   /* the node asked the producer to wait (FRAME_FLOW) */
     BLOCKED_BY_CANCEL = 4, /* the node cancelled the consumer, which has not subscribed again yet */
+    BLOCKED_BY_ALARM = 8,  /* the reason of BLOCKED_BY_NODE */
 };
 
 struct link {
@@ -207,6 +208,7 @@ void producer_lost(struct step *step, uint32_t link);
 void producer_confirm(struct step *step, uint32_t link, const struct frame *frame);
 void producer_returned(struct step *step, uint32_t link, const struct message *message);
 void producer_redirected(struct step *step, uint32_t link, uint64_t tag);
+void producer_alarm(struct step *step, uint32_t link, bool raised);
 void producer_retry(struct step *step);
 void producer_deadline(struct step *step);
 void producer_pump(struct step *step); /* sends as much as the connections and the step permit */

@@ -166,7 +166,7 @@ void connect_redirected(struct step *step, uint32_t index, const struct frame *f
     CHECK(frame->hint <= client->config.nodes);
     if (client->config.replicas == 0)
         link->hint = (uint8_t)frame->hint;
-    if (frame->tag != 0)
+    if (frame->tag != 0 && client->config.kind == CLIENT_PRODUCER)
         producer_redirected(step, index, frame->tag);
     uint8_t most = redirects_most(&client->config);
     if (link->redirects < most && (link->tried >> link->node & 1) == 0) /* a stale hint must not count twice */

@@ -167,6 +167,7 @@ static void step_frame(struct step *step, uint32_t index)
         break;
     case FRAME_FLOW:
         step_block(step, BLOCKED_BY_NODE, frame->count == 0);
+        producer_alarm(step, index, frame->count == 0 && frame->hint != 0);
         break;
     default:
         check_failed(__FILE__, __LINE__, "a frame that a node sends to a client");

@@ -56,7 +56,7 @@ static void held_discard(struct client *client, struct held_list *list)
 
 static uint64_t dedupe_key(const struct message *message)
 {
-    return digest_u64((uint64_t)message->producer << 32 | message->epoch, message->sequence);
+    return digest_u64((uint64_t)message->producer << 32 | message_epoch(message), message->sequence);
 }
 
 static bool dedupe_knows(const struct client *client, const struct message *message)
@@ -135,7 +135,8 @@ static void consumer_reject(struct step *step, struct link *link)
     if (ack_collects(client, link))
         ack_complete(step, link, FRAME_MULTIPLE, 1);
     ack_collect(client, link);
-    ack_complete(step, link, (uint8_t)(FRAME_NEGATIVE | (client->config.requeue ? FRAME_REQUEUE : 0)), 1);
+    int flags = FRAME_NEGATIVE | (client->config.requeue ? FRAME_REQUEUE : 0) | (client->config.nacks ? FRAME_NACK : 0);
+    ack_complete(step, link, (uint8_t)flags, 1);
 }
 
 static bool link_may_ack(const struct client *client, const struct link *link)
@@ -168,6 +169,7 @@ void consumer_opened(struct step *step, uint32_t link)
                                 .flags = flags,
                                 .queue = config->queue,
                                 .count = config->prefetch,
+                                .tag = (uint16_t)config->priority,
                                 .hint = config->dispatch_hint});
 }
 

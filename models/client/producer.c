@@ -10,7 +10,8 @@ static struct message producer_message(const struct client *client, const struct
                             .body = message_body(config->actor, 0, copy->sequence, copy->size_bytes),
                             .size_bytes = copy->size_bytes,
                             .route = config->queue,
-                            .flags = config->message_flags};
+                            .flags = config->message_flags,
+                            .priority = (uint8_t)config->priority};
 }
 
 /* ---- attempts ---- */
@@ -217,7 +218,8 @@ static void producer_work_answers(struct step *step)
 static const struct publish *link_oldest(const struct client *client, uint32_t index)
 {
     const struct link *link = link_at(client, index);
-    return link->state == LINK_OPEN && link->sent > 0 ? &outgoing_at(client, link->waiting)->publish[index] : NULL;
+    bool waits = link->state == LINK_OPEN && link->sent > 0 && (link->blocked & BLOCKED_BY_ALARM) == 0;
+    return waits ? &outgoing_at(client, link->waiting)->publish[index] : NULL;
 }
 
 static void producer_retry_arm(struct step *step)
@@ -250,6 +252,18 @@ static void producer_retry_forget(struct step *step)
     if (client->retry_armed)
         client_cancel(step, TIMER_RETRY);
     client->retry_armed = 0;
+}
+
+void producer_alarm(struct step *step, uint32_t index, bool raised)
+{
+    struct client *client = step->client;
+    struct link *link = link_at(client, index);
+    if (raised == ((link->blocked & BLOCKED_BY_ALARM) != 0))
+        return;
+    link->blocked ^= BLOCKED_BY_ALARM;
+    link->retry_tag = 0;
+    for (struct outgoing_ref ref = link->waiting; ref.at != link->unsent.at; ref = outgoing_at(client, ref)->after)
+        outgoing_at(client, ref)->publish[index].sent_ns = step->in->now_ns;
 }
 
 void producer_retry(struct step *step)
@@ -402,10 +416,12 @@ static void producer_send(struct step *step, uint32_t index)
     copy->returned = 0;
     copy->publish[index] =
         (struct publish){.tag = client->config.confirms ? link->next_tag++ : 0, .sent_ns = step->in->now_ns};
-    client_send(
-        step, link,
-        &(struct frame){
-            .kind = FRAME_PUBLISH, .queue = message.route, .tag = copy->publish[index].tag, .message = message});
+    client_send(step, link,
+                &(struct frame){.kind = FRAME_PUBLISH,
+                                .queue = message.route,
+                                .tag = copy->publish[index].tag,
+                                .message = message,
+                                .hint = client->config.ttl_hint});
     struct observation *seen = client_observe(step, link, OBSERVE_SENT);
     seen->message = message;
     seen->tag = copy->publish[index].tag;

@@ -1,4 +1,5 @@
 /* Frees a scenario. */
+#include "sim/scenario/headers.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
 
@@ -10,11 +11,18 @@ static void lists_free(struct scenario *scenario)
         g_free(scenario->producers[i].trace_size);
         g_free(scenario->producers[i].routing_key);
         g_free(scenario->producers[i].further);
+        headers_clear(&scenario->producers[i].headers);
     }
     for (uint32_t i = 0; i < scenario->exchange_count; i++)
         g_free(scenario->exchanges[i].name);
-    for (uint32_t i = 0; i < scenario->binding_count; i++)
+    for (uint32_t i = 0; i < scenario->binding_count; i++) {
         g_free(scenario->bindings[i].routing_key);
+        headers_clear(&scenario->bindings[i].arguments);
+    }
+    for (uint32_t i = 0; i < scenario->turn_count; i++)
+        g_free(scenario->turns[i].targets);
+    g_free(scenario->turns);
+    g_free(scenario->trail_origin);
     for (uint32_t i = 0; i < scenario->expectation_count; i++) {
         g_free(scenario->expectations[i].path);
         g_free(scenario->expectations[i].text);
@@ -56,12 +64,16 @@ void scenario_free(struct scenario *scenario)
 {
     if (!scenario)
         return;
+    if (scenario->guest)
+        scenario->guest_free(scenario->guest);
     lists_free(scenario);
     points_free(scenario);
     for (uint32_t i = 0; i < scenario->node_count; i++)
         g_free(scenario->nodes[i].name);
-    for (uint32_t i = 0; i < scenario->queue_count; i++)
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
         g_free(scenario->queues[i].name);
+        g_free(scenario->queues[i].dead_letter_key);
+    }
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
         g_free(scenario->consumers[i].name);
     for (uint32_t i = 0; i < scenario->fault_count; i++)

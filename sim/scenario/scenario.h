@@ -458,6 +458,8 @@ struct scenario {
     uint32_t binding_count;
     struct scenario_turn *turns; /* the ways of dead letters, ascending by trail, queue and `rejected` */
     uint32_t turn_count;
+    uint16_t *trail_origin; /* by trail: the queue in which its messages first died; UINT16_MAX: they have not */
+    uint32_t trail_count;   /* with the unused trail 0; below 0x8000 */
     struct scenario_producer *producers;
     uint32_t producer_count;
     struct scenario_consumer *consumers;
@@ -469,7 +471,16 @@ struct scenario {
     struct scenario_check check;
     struct scenario_table *tables; /* values of empirical distributions */
     uint32_t table_count;
+    /* The real program of `crashq serve` (guest.h), which is the last group of producers; NULL: there is none */
+    struct guest *guest;
+    void (*guest_free)(struct guest *guest);
 };
+
+/* The queues that a node has room for. Routes are numbered behind them. */
+static inline uint32_t scenario_queue_room(const struct scenario *scenario)
+{
+    return scenario->guest ? QUEUES_MAX : scenario->queue_count;
+}
 
 /* Whether clients of the queue can use any node, because it forwards their messages to the leader. The queue of a
  * producer need not exist. */

@@ -10,6 +10,8 @@ static const struct scenario_access *group_access(const struct scenario *scenari
 /* A check has too few messages for buffers to matter, and delays any frame by itself. */
 static void producer_setup(const struct scenario_producer *producer, bool timed, struct client_config *config)
 {
+    config->priority = (int16_t)producer->priority;
+    config->ttl_hint = producer->has_ttl ? 1 + (uint64_t)(producer->ttl_ns / NS_PER_MS) : 0;
     if (!timed)
         return;
     config->socket_bytes = producer->socket_bytes;
@@ -25,6 +27,8 @@ static void consumer_setup(const struct scenario_consumer *consumer, bool timed,
 {
     bool covered = !timed && consumer->after_disconnect == AFTER_DISCONNECT_ABANDON;
     config->after_disconnect = covered ? AFTER_DISCONNECT_INTERRUPT : consumer->after_disconnect;
+    config->priority = consumer->priority;
+    config->nacks = consumer->nacks;
     config->closes_on_cancel = consumer->closes_on_cancel;
     config->shares_thread = timed && consumer->shares_thread;
 }

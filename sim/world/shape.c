@@ -7,6 +7,7 @@
 #include "models/base/host.h"
 #include "sim/world/client_setup.h"
 #include "sim/world/part.h"
+#include "sim/world/shape_rules.h"
 #include "sim/world/text.h"
 
 /* Limits of a run. They are far larger than a scenario needs, which costs nothing, because memory is committed when it
@@ -96,7 +97,7 @@ static bool scenario_replicates(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->queue_count && scenario->node_count > 1; i++)
         if (scenario->queues[i].replication == REPLICATION_PASSIVE || queue_unavailable(&scenario->queues[i]))
             return true;
-    return scenario->forwards;
+    return scenario_relays(scenario);
 }
 
 #define FAULTS_EXPECTED 8 /* of each kind without a limit; a check with more of them reports that it reached a limit */
@@ -114,6 +115,8 @@ static uint64_t check_copies(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         producers += (uint64_t)group_members(scenario, SHAPE_CHECK, scenario->producers[i].count) *
                      (1 + scenario->producers[i].further_count);
+    for (uint32_t i = 0; i < scenario->turn_count; i++)
+        producers += scenario->turns[i].target_count;
     const struct scenario_check *check = &scenario->check;
     uint64_t again = faults_expected(check->kills) + faults_expected(check->power_offs) +
                      faults_expected(check->restarts) + faults_expected(check->disconnects) +
@@ -135,7 +138,7 @@ static uint64_t run_copies(const struct scenario *scenario)
             return UINT64_MAX;
         copies += RUN_COPIES * producer->messages * producer->count * (1 + producer->further_count);
     }
-    return copies;
+    return dead_letters_multiply(scenario) ? UINT64_MAX : scenario->turn_count > 0 ? 4 * copies : copies;
 }
 
 /* The most messages that a part may hold: in a run at most `run`, in a check as many as its faults can cause. */
@@ -154,35 +157,6 @@ static uint64_t block_bytes(uint64_t core_bytes)
 }
 
 /* ---- names ---- */
-
-static const char *const client_timers[] = {
-    [TIMER_ARRIVAL] = "arrival",           [TIMER_SERVICE] = "service",           [TIMER_RETRY] = "retry",
-    [TIMER_DEADLINE] = "deadline",         [TIMER_RECONNECT] = "reconnect",       [TIMER_RECONNECT + 1] = "reconnect-2",
-    [TIMER_RECONNECT + 2] = "reconnect-3", [TIMER_RECONNECT + 3] = "reconnect-4", [TIMER_RECONNECT + 4] = "reconnect-5",
-    [TIMER_CONNECT] = "connect",           [TIMER_CONNECT + 1] = "connect-2",     [TIMER_CONNECT + 2] = "connect-3",
-    [TIMER_CONNECT + 3] = "connect-4",     [TIMER_CONNECT + 4] = "connect-5",     [TIMER_BATCH] = "batch",
-};
-
-static const char *const node_timers[] = {
-    [BROKER_TIMER_FSYNC] = "fsync", [BROKER_TIMER_CONNECT] = "connect", [BROKER_TIMER_ELECTION] = "election",
-    [BROKER_TIMER_SHIP] = "ship",   [BROKER_TIMER_ATTEMPT] = "attempt", [BROKER_TIMER_SUSPICION] = "suspicion",
-};
-
-const char *shape_timer_name(const struct world_shape *shape, uint32_t actor, uint32_t timer)
-{
-    bool is_node = shape_is_node(shape, actor);
-    uint32_t named = is_node ? sizeof node_timers / sizeof *node_timers : sizeof client_timers / sizeof *client_timers;
-    if (timer >= named)
-        return NULL;
-    return is_node ? node_timers[timer] : client_timers[timer];
-}
-
-bool shape_timer_is_timeout(const struct world_shape *shape, uint32_t actor, uint32_t timer)
-{
-    if (shape_is_node(shape, actor))
-        return timer == BROKER_TIMER_ELECTION || timer == BROKER_TIMER_ATTEMPT || timer == BROKER_TIMER_SUSPICION;
-    return timer == TIMER_RETRY || timer == TIMER_DEADLINE || (timer >= TIMER_CONNECT && timer < TIMER_BATCH);
-}
 
 static char *name_put(char **names, const char *name, uint32_t number)
 {
@@ -212,7 +186,7 @@ static struct variate suspicion_wait(const struct world_shape *shape, const stru
     return scenario_uses_on_suspect(shape->scenario) ? queue->on_suspect : queue->on_disconnect;
 }
 
-static struct queue_config queue_config(const struct world_shape *shape, const struct scenario_queue *scenario)
+struct queue_config shape_queue_config(const struct world_shape *shape, const struct scenario_queue *scenario)
 {
     bool runs = is_run(shape->scenario, shape->purpose);
     const struct variate *disconnect = &scenario->on_disconnect, suspect = suspicion_wait(shape, scenario);
@@ -238,6 +212,8 @@ static struct queue_config queue_config(const struct world_shape *shape, const s
         .forwards = scenario_forwards(shape->scenario, (uint32_t)(scenario - shape->scenario->queues)),
         .delivers_committed = scenario->delivers_committed,
         .unclean = scenario->unclean,
+        .fall_back_ns = scenario->fall_back_ns,
+        .rules = shape_queue_rules(shape->scenario, scenario, runs),
         .delivery_limit =
             runs || scenario->delivery_limit <= CHECK_DELIVERY_LIMIT_MAX ? (uint16_t)scenario->delivery_limit : 0,
     };
@@ -255,11 +231,13 @@ static void shape_configure_node(struct world_shape *shape, uint32_t node)
     *config = (struct broker_config){
         .node = (uint16_t)node,
         .nodes = (uint16_t)scenario->node_count,
-        .queues = (uint16_t)scenario->queue_count,
+        .queues = (uint16_t)scenario_queue_room(scenario),
         .connections = (uint16_t)shape_slots(shape, node),
         .peer_slots = (uint16_t)shape_peer_slots(shape),
         .partition_handling = scenario->partition_handling,
-        .forwards = scenario->forwards,
+        .forwards = scenario_relays(scenario),
+        .dead_routes = shape->dead_routes,
+        .alarms = shape_alarm_limits(scenario, is_run(scenario, shape->purpose)),
         .keeps_clients = scenario->keeps_clients,
         .sizes = scenario->sizes,
         .operations_max = shape->pair_count == 0 ? 0 : operations,
@@ -404,6 +382,8 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
     client_replicate(scenario, &config);
     client_setup(scenario, group, is_run(scenario, shape->purpose), &config);
     shape->client[client] = config;
+    if (config.kind == CLIENT_PRODUCER && shape->producer_trail != NULL)
+        shape->producer_trail[*actor] = scenario->producers[group].trail;
     shape->oracle_client[client] = (struct oracle_client){
         .kind = config.kind,
         .confirms = config.confirms,
@@ -466,37 +446,6 @@ static void shape_configure_oracle(struct world_shape *shape)
     shape->oracle_bytes = block_bytes(oracle_block_bytes(&shape->oracle, messages));
 }
 
-/* ---- size of a checked world ----
- *
- * A fingerprint contains the lowest value of each counter in each part, and the memory for these is limited. The
- * largest possible number is computed with every client connected to every node over both slots, so that a world
- * that is too large is refused before the check begins. */
-
-static uint64_t anchors_of_node(const struct world_shape *shape)
-{
-    return 2 * (uint64_t)shape->client_count + shape->oracle.queues + 2; /* tags; places; positions and records */
-}
-
-static uint64_t anchors_of_disk(const struct world_shape *shape)
-{
-    return (uint64_t)shape->oracle.queues + 2;
-}
-
-/* Tags of all links; log positions of nodes. */
-static uint64_t anchors_of_monitor(const struct world_shape *shape)
-{
-    uint64_t anchors = shape->node_count;
-    for (uint32_t client = 0; client < shape->client_count; client++)
-        anchors += shape->oracle_client[client].links;
-    return anchors;
-}
-
-bool shape_can_be_checked(const struct world_shape *shape)
-{
-    uint64_t node = anchors_of_node(shape), disk = anchors_of_disk(shape), monitor = anchors_of_monitor(shape);
-    return node <= ANCHORS_MAX && disk <= ANCHORS_MAX && monitor <= ANCHORS_MAX;
-}
-
 /* ---- life ---- */
 
 static uint64_t shape_bytes(uint64_t actors, uint64_t nodes, uint64_t queues, uint64_t further)
@@ -555,7 +504,7 @@ struct world_shape *shape_new(const struct scenario *scenario, enum shape_purpos
     uint64_t further = shape_further_count(scenario, purpose);
     CHECK(scenario->node_count >= 1 && scenario->node_count <= NODES_MAX && scenario->queue_count <= QUEUES_MAX);
     CHECK(2 * actors < UINT16_MAX); /* actors and slots have 16-bit numbers */
-    uint64_t bytes = shape_bytes(actors, scenario->node_count, scenario->queue_count, further);
+    uint64_t bytes = shape_bytes(actors, scenario->node_count, scenario_queue_room(scenario), further);
     struct shape_memory *memory = host_reserve(bytes);
     memory->bytes = bytes;
     struct world_shape *shape = &memory->shape;
@@ -566,15 +515,15 @@ struct world_shape *shape_new(const struct scenario *scenario, enum shape_purpos
     shape_count(shape);
     shape->broker = (struct broker_config *)(memory + 1);
     shape->queue = (struct queue_config *)(shape->broker + shape->node_count);
-    shape->client = (struct client_config *)(shape->queue + scenario->queue_count);
+    shape->client = (struct client_config *)(shape->queue + scenario_queue_room(scenario));
     shape->actors = (struct shape_actor *)(shape->client + actors);
     shape->oracle_client = (struct oracle_client *)(shape->actors + actors);
     shape->oracle_queue = (struct oracle_queue *)(shape->oracle_client + actors + further);
-    char *names = (char *)(shape->oracle_queue + scenario->queue_count);
+    char *names = (char *)(shape->oracle_queue + scenario_queue_room(scenario));
 
     routes_make(shape);
     for (uint32_t i = 0; i < scenario->queue_count; i++)
-        shape->queue[i] = queue_config(shape, &scenario->queues[i]);
+        shape->queue[i] = shape_queue_config(shape, &scenario->queues[i]);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         shape_configure_node(shape, i);
         shape->actors[i].name = name_put(&names, scenario->nodes[i].name, 0);

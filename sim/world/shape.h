@@ -53,6 +53,8 @@ struct world_shape {
     const struct model *model; /* the functions of the nodes */
     uint32_t node_count, client_count, actor_count, connection_count, part_count;
     uint32_t client_connections; /* connections with this number or a higher one join nodes */
+    uint32_t guest;              /* the actor of scenario->guest; 0: none */
+    uint32_t wires;              /* slots of each node for its connections, behind those of the clients */
     uint32_t pair_count;         /* pairs of nodes that connect to each other: all or none */
     uint8_t pair[SHAPE_PAIRS_MAX][2]; /* opener, acceptor */
     uint32_t window_frames;     /* frames on their way in one direction; beyond them the sender is blocked */
@@ -71,7 +73,9 @@ struct world_shape {
     uint16_t *route_queue;
     uint32_t route_count;
     uint16_t *producer_route;
-    struct routes *routes; /* NULL: the scenario has no exchanges */
+    struct dead_routes dead_routes;
+    uint16_t *producer_trail; /* the table of dead_routes, by actor; NULL: there are no dead letters */
+    struct routes *routes; /* NULL: the scenario has neither exchanges nor dead letters */
     uint32_t promised;   /* bits of enum property: promised for the nodes or for at least one queue */
     int64_t silence_ns;  /* scenario_silence_ns() */
     int64_t recovery_ns; /* in a run, the time that recovery may take after the last fault; NS_NEVER: unlimited */
@@ -79,6 +83,7 @@ struct world_shape {
 
 struct world_shape *shape_new(const struct scenario *scenario, enum shape_purpose purpose);
 void shape_free(struct world_shape *shape);
+struct queue_config shape_queue_config(const struct world_shape *shape, const struct scenario_queue *scenario);
 
 /* Whether the world is small enough to be checked: fingerprints have room for a limited number of counters
  * (fingerprint.c). */
@@ -127,7 +132,7 @@ static inline unsigned shape_end_of(const struct world_shape *s, uint32_t connec
 }
 
 /* A node's first slot to other nodes, and the number of slots of an actor. */
-static inline uint32_t shape_peer_slots(const struct world_shape *s) { return 2 * s->client_count; }
+static inline uint32_t shape_peer_slots(const struct world_shape *s) { return 2 * s->client_count + s->wires; }
 static inline uint32_t shape_slots(const struct world_shape *s, uint32_t actor)
 {
     if (!shape_is_node(s, actor))
@@ -158,8 +163,10 @@ static inline uint32_t shape_connection_between(const struct world_shape *s, uin
 static inline uint32_t shape_connection_of(const struct world_shape *s, uint32_t actor, uint32_t slot)
 {
     uint32_t peer = slot / 2;
+    if (shape_is_node(s, actor) && slot - 2 * s->client_count < s->wires)
+        return SHAPE_NO_CONNECTION;
     if (shape_is_node(s, actor))
-        peer = slot < shape_peer_slots(s) ? s->node_count + peer : peer - s->client_count;
+        peer = slot < shape_peer_slots(s) ? s->node_count + peer : (slot - shape_peer_slots(s)) / 2;
     return shape_connection_between(s, actor, peer, slot % 2);
 }
 

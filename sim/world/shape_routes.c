@@ -1,5 +1,6 @@
 /* The routes of a scenario: for each group of producers, the queues that its exchange and routing key lead to. The core
- * computes them from the declarations, once for all messages, because the keys are fixed. */
+ * computes them from the declarations, once for all messages, because the keys are fixed. The loader has found those of
+ * dead letters. */
 #include <string.h>
 
 #include "models/base/digest.h"
@@ -10,6 +11,7 @@
 
 #define ROUTES_BYTES (UINT64_C(1) << 32) /* committed when it is first used */
 #define KEY_WORDS_MAX 256u               /* a routing key has at most 255 bytes */
+#define WORDS_MAX (KEY_WORDS_MAX + 1 + 2 * SCENARIO_HEADERS_MAX)
 
 struct routes {
     struct arena arena; /* all tables, and the map */
@@ -52,6 +54,28 @@ static uint32_t key_split(struct routes *routes, const char *key, uint32_t *ret_
     return count;
 }
 
+/* Writes the separator and the headers, and returns the number of these words. */
+static uint32_t headers_split(struct routes *routes, uint32_t separator, const struct scenario_headers *headers,
+                              uint32_t *ret_words)
+{
+    uint32_t count = 0;
+    ret_words[count++] = separator;
+    for (uint32_t i = 0; i < headers->count; i++) {
+        const char *name = headers->list[i].name, *value = headers->list[i].value;
+        bool is_x = name[0] == 'x' && name[1] == '-';
+        ret_words[count++] = word_number(routes, name, strlen(name)) + (is_x ? HEADER_X : 0);
+        ret_words[count++] = value == NULL ? HEADER_VOID : word_number(routes, value, strlen(value));
+    }
+    return count;
+}
+
+static enum headers_match match_of(const struct scenario_headers *arguments)
+{
+    if (arguments->with_x)
+        return arguments->any ? MATCH_ANY_WITH_X : MATCH_ALL_WITH_X;
+    return arguments->any ? MATCH_ANY : MATCH_ALL;
+}
+
 /* ---- declarations ---- */
 
 static void routes_declare(struct routes *routes, const struct scenario *scenario)
@@ -63,48 +87,91 @@ static void routes_declare(struct routes *routes, const struct scenario *scenari
     }
     for (uint32_t i = 0; i < scenario->binding_count; i++) {
         const struct scenario_binding *from = &scenario->bindings[i];
-        uint32_t words[KEY_WORDS_MAX];
+        uint32_t words[WORDS_MAX];
         struct binding_config binding = {
             .exchange = from->exchange, .to = from->to, .to_exchange = from->to_exchange, .words = words};
         binding.count = key_split(routes, from->routing_key, words);
+        if (scenario->exchanges[from->exchange].type == EXCHANGE_HEADERS)
+            binding.count +=
+                headers_split(routes, WORD_MATCH + match_of(&from->arguments), &from->arguments, words + binding.count);
         CHECK(exchanges_bind(&routes->arena, &routes->exchanges, &binding) == DECLARED);
     }
 }
 
 /* ---- routes ---- */
 
-/* A message for one queue has the number of this queue as its route. */
+/* Where the queues of the next route belong. */
+static uint16_t *route_room(const struct world_shape *shape)
+{
+    const struct route_config *last = shape->route_count == 0 ? NULL : &shape->route[shape->route_count - 1];
+    return shape->route_queue + (last == NULL ? 0 : last->first + last->count);
+}
+
+/* The route of the queues in route_room(). A message for one queue has the number of this queue as its route. */
+static uint16_t route_add(struct world_shape *shape, uint32_t count)
+{
+    const uint16_t *queues = route_room(shape);
+    if (count < 2)
+        return count == 1 ? queues[0] : UINT16_MAX;
+    shape->route[shape->route_count] =
+        (struct route_config){.first = (uint32_t)(queues - shape->route_queue), .count = count};
+    return (uint16_t)(scenario_queue_room(shape->scenario) + shape->route_count++);
+}
+
 static void producer_route(struct world_shape *shape, struct routes *routes, uint32_t group)
 {
     const struct scenario_producer *producer = &shape->scenario->producers[group];
-    const struct route_config *last = shape->route_count == 0 ? NULL : &shape->route[shape->route_count - 1];
-    uint32_t words[KEY_WORDS_MAX], first = last == NULL ? 0 : last->first + last->count;
+    uint32_t words[WORDS_MAX];
     uint32_t length = producer->routing_key == NULL ? 0 : key_split(routes, producer->routing_key, words);
-    uint16_t *queues = shape->route_queue + first;
-    uint32_t count = exchanges_route(&routes->arena, &routes->exchanges, producer->exchange, words, length, queues);
-    shape->producer_route[group] = count == 1 ? queues[0] : UINT16_MAX;
-    if (count < 2)
-        return;
-    shape->producer_route[group] = (uint16_t)(shape->scenario->queue_count + shape->route_count);
-    shape->route[shape->route_count++] = (struct route_config){.first = first, .count = count};
+    if (producer->headers.count > 0)
+        length += headers_split(routes, WORD_HEADERS, &producer->headers, words + length);
+    uint32_t count =
+        exchanges_route(&routes->arena, &routes->exchanges, producer->exchange, words, length, route_room(shape));
+    shape->producer_route[group] = route_add(shape, count);
+}
+
+static void dead_routes_make(struct world_shape *shape, struct routes *routes)
+{
+    const struct scenario *scenario = shape->scenario;
+    struct dead_turn *turns = table_new(routes, scenario->turn_count, sizeof *turns);
+    for (uint32_t i = 0; i < scenario->turn_count; i++) {
+        const struct scenario_turn *turn = &scenario->turns[i];
+        for (uint32_t target = 0; target < turn->target_count; target++)
+            route_room(shape)[target] = (uint16_t)turn->targets[target];
+        turns[i] = (struct dead_turn){.trail = turn->trail,
+                                      .queue = turn->queue,
+                                      .rejected = turn->rejected,
+                                      .cycles = turn->cycles,
+                                      .route = route_add(shape, turn->target_count),
+                                      .next_trail = turn->next_trail};
+    }
+    shape->producer_trail = table_new(routes, shape->actor_count, sizeof *shape->producer_trail);
+    shape->dead_routes = (struct dead_routes){.turns = scenario->turn_count,
+                                              .producers = shape->actor_count,
+                                              .turn = turns,
+                                              .producer_trail = shape->producer_trail};
 }
 
 void routes_make(struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
-    if (scenario->exchange_count == 0)
+    if (scenario->exchange_count == 0 && scenario->turn_count == 0)
         return;
     struct routes *routes = host_reserve(ROUTES_BYTES);
     arena_init(&routes->arena, sizeof *routes, ROUTES_BYTES);
     routes_declare(routes, scenario);
     shape->routes = routes;
     shape->producer_route = table_new(routes, scenario->producer_count, sizeof *shape->producer_route);
-    shape->route = table_new(routes, scenario->producer_count, sizeof *shape->route);
-    shape->route_queue =
-        table_new(routes, (uint64_t)scenario->producer_count * scenario->queue_count, sizeof *shape->route_queue);
+    uint64_t targets = (uint64_t)scenario->producer_count * scenario->queue_count;
+    for (uint32_t i = 0; i < scenario->turn_count; i++)
+        targets += scenario->turns[i].target_count;
+    shape->route = table_new(routes, scenario->producer_count + scenario->turn_count, sizeof *shape->route);
+    shape->route_queue = table_new(routes, targets, sizeof *shape->route_queue);
     for (uint32_t group = 0; group < scenario->producer_count; group++)
         if (scenario->producers[group].exchange != SCENARIO_NO_EXCHANGE)
             producer_route(shape, routes, group);
+    if (scenario->turn_count > 0)
+        dead_routes_make(shape, routes);
 }
 
 void routes_release(struct world_shape *shape)
@@ -116,7 +183,7 @@ void routes_release(struct world_shape *shape)
 uint16_t route_of(const struct world_shape *shape, uint32_t group)
 {
     const struct scenario_producer *producer = &shape->scenario->producers[group];
-    uint16_t nowhere = (uint16_t)(shape->scenario->queue_count + shape->route_count), route = nowhere;
+    uint16_t nowhere = (uint16_t)(scenario_queue_room(shape->scenario) + shape->route_count), route = nowhere;
     if (producer->exchange != SCENARIO_NO_EXCHANGE)
         route = shape->producer_route[group];
     else if (producer->queue < shape->scenario->queue_count)

@@ -1,0 +1,12 @@
+/* The rules of queues and the alarms in the configuration of the nodes. `timed`: a run, or a check that continues one. */
+#ifndef CRASHQ_SHAPE_RULES_H
+#define CRASHQ_SHAPE_RULES_H
+
+#include "sim/world/shape.h"
+
+struct queue_rules shape_queue_rules(const struct scenario *scenario, const struct scenario_queue *queue, bool timed);
+struct alarm_limits shape_alarm_limits(const struct scenario *scenario, bool timed);
+/* Whether a dead letter can enter several queues. In a cycle, the copies of one message then have no limit. */
+bool dead_letters_multiply(const struct scenario *scenario);
+
+#endif

@@ -1,0 +1,42 @@
+/* The names of timers, and which of them are time-outs. */
+#include <stddef.h>
+
+#include "sim/world/shape.h"
+
+static const char *const client_timers[] = {
+    [TIMER_ARRIVAL] = "arrival",           [TIMER_SERVICE] = "service",           [TIMER_RETRY] = "retry",
+    [TIMER_DEADLINE] = "deadline",         [TIMER_RECONNECT] = "reconnect",       [TIMER_RECONNECT + 1] = "reconnect-2",
+    [TIMER_RECONNECT + 2] = "reconnect-3", [TIMER_RECONNECT + 3] = "reconnect-4", [TIMER_RECONNECT + 4] = "reconnect-5",
+    [TIMER_CONNECT] = "connect",           [TIMER_CONNECT + 1] = "connect-2",     [TIMER_CONNECT + 2] = "connect-3",
+    [TIMER_CONNECT + 3] = "connect-4",     [TIMER_CONNECT + 4] = "connect-5",     [TIMER_BATCH] = "batch",
+};
+
+static const char *const node_timers[] = {
+    [BROKER_TIMER_FSYNC] = "fsync", [BROKER_TIMER_CONNECT] = "connect", [BROKER_TIMER_ELECTION] = "election",
+    [BROKER_TIMER_SHIP] = "ship",   [BROKER_TIMER_ATTEMPT] = "attempt", [BROKER_TIMER_SUSPICION] = "suspicion",
+    [BROKER_TIMER_FALL_BACK] = "fall-back", [BROKER_TIMER_RULES] = "rules", [BROKER_TIMER_CONSUMER] = "consumer", [BROKER_TIMER_ALARM] = "alarm",
+};
+
+/* Another model uses the numbers of the optional timers in its own way. */
+static bool is_foreign(const struct world_shape *shape, uint32_t actor, uint32_t timer)
+{
+    return shape_is_node(shape, actor) && timer >= BROKER_TIMERS && shape->scenario->model != MODEL_BROKER;
+}
+
+const char *shape_timer_name(const struct world_shape *shape, uint32_t actor, uint32_t timer)
+{
+    bool is_node = shape_is_node(shape, actor);
+    uint32_t named = is_node ? sizeof node_timers / sizeof *node_timers : sizeof client_timers / sizeof *client_timers;
+    if (timer >= named || is_foreign(shape, actor, timer))
+        return NULL;
+    return is_node ? node_timers[timer] : client_timers[timer];
+}
+
+bool shape_timer_is_timeout(const struct world_shape *shape, uint32_t actor, uint32_t timer)
+{
+    if (is_foreign(shape, actor, timer))
+        return false;
+    if (shape_is_node(shape, actor))
+        return timer == BROKER_TIMER_ELECTION || timer == BROKER_TIMER_ATTEMPT || timer == BROKER_TIMER_SUSPICION || timer == BROKER_TIMER_FALL_BACK || timer == BROKER_TIMER_RULES || timer == BROKER_TIMER_CONSUMER;
+    return timer == TIMER_RETRY || timer == TIMER_DEADLINE || (timer >= TIMER_CONNECT && timer < TIMER_BATCH);
+}
