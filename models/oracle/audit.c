@@ -205,6 +205,7 @@ static void wire_seen(struct judgement *judgement)
         contents_compare(judgement);
         break;
     case WIRE_BACKLOG: /* liveness.c */
+    case WIRE_ALARM:
         break;
     case WIRE_VOTE:
         vote_sent(judgement);

@@ -43,6 +43,7 @@ enum property {
     PROPERTY_ENQUEUED_ONCE,
     PROPERTY_COUNT,
 };
+#define PROPERTIES_ALL (UINT32_MAX >> (32 - PROPERTY_COUNT))
 #define PROPERTIES_OF_LIVENESS ((2u << PROPERTY_REDUNDANCY_RETURNS) - (1u << PROPERTY_DELIVERED))
 
 struct oracle_config {
@@ -56,10 +57,15 @@ struct oracle_config {
     /* A verdict about several messages names this one if it is among them; sequence 0: always the first */
     uint32_t followed_producer;
     uint32_t further;   /* number of `further` entries behind the clients, see struct oracle_client */
-    uint16_t groups;    /* 1: at least one queue has a Raft group (CONFIRM_AFTER_MAJORITY) */
-    uint16_t audits;    /* 1: the host reports what passes the connections of nodes (audit.h) */
-    uint16_t histories; /* 1: at least one queue is replicated passively */
-    uint16_t continues; /* 1: all properties are judged after a violation, too */
+    uint8_t groups;    /* 1: at least one queue has a Raft group (CONFIRM_AFTER_MAJORITY) */
+    uint8_t audits;    /* 1: the host reports what passes the connections of nodes (audit.h) */
+    uint8_t histories; /* 1: at least one queue is replicated passively */
+    uint8_t continues; /* 1: all properties are judged after a violation, too */
+    uint8_t rules;     /* 1: the host calls oracle_step_ruled(), because there are rules or a guest */
+    uint8_t ledgers;   /* 1: ... in a run, where the judge follows each decision about a rule */
+    uint8_t guests;    /* 1: one client is an ORACLE_GUEST */
+    uint8_t reserved[5];
+    uint32_t spare; /* pairs of a queue and a producer whose dead letters enter it, or of a queue and the guest */
     uint64_t followed_sequence;
 };
 
@@ -83,6 +89,14 @@ struct oracle_queue {
     uint8_t forwards : 1; /* a follower keeps its clients, even while it reaches no leader */
     uint8_t rejects : 1;  /* publishes are rejected while no node serves the queue */
 };
+
+/* The kind of a client. A guest stands for all real programs, which publish to any queue and consume from any. Its host
+ * reports only ATTEMPTED and ANSWERED for each queue of a message, DELIVERED and ACKED for each message, and DELETED.
+ * Its slots at the nodes follow those of the clients. */
+enum { ORACLE_PRODUCER, ORACLE_CONSUMER, ORACLE_GUEST };
+
+/* What a guest does with a queue. */
+enum guest_use { GUEST_PUBLISHES = 1, GUEST_TRANSIENT = 2, GUEST_CONSUMES = 4, GUEST_AUTO_ACK = 8 };
 
 /* The configuration of the client with number actor - nodes.
  *
@@ -115,6 +129,7 @@ enum wire_event {
     WIRE_POSITION, /* it told a node that `tag` is its last operation of `queue`, named as in OBSERVE_APPENDED */
     WIRE_BACKLOG,  /* before a review: the node has work left for further steps */
     WIRE_VOTE,     /* it sent its vote for node `position` in term `tag` of `queue`; a candidate votes for itself */
+    WIRE_ALARM,    /* faults force the alarms `tag` on it */
 };
 
 struct oracle; /* begins with a struct arena */
@@ -151,6 +166,19 @@ void oracle_init(struct oracle *oracle, const struct oracle_config *config, cons
  * be consequences (config.continues: all are judged). Returns false when the block is full: a check reports
  * "truncated", and a run fails. */
 bool oracle_step(struct oracle *oracle, const struct observation *seen, struct verdict *ret_verdict);
+
+/* What the judge needs for rules. It is not part of its block, which a check stores with each state. */
+struct circumstances {
+    const struct broker_config *broker; /* of any node */
+    int64_t now_ns;                     /* 0: unknown */
+    int64_t end_ns;                     /* of the run */
+    int64_t ttl_ns;                     /* that the producer gave the observed message; NS_NEVER: none; -1: unknown */
+};
+bool oracle_step_ruled(struct oracle *oracle, const struct circumstances *circumstances, const struct observation *seen,
+                       struct verdict *ret_verdict);
+
+/* The marks that the judge has seen, as in mark_set.of_rules. */
+uint64_t oracle_marks(const struct oracle *oracle);
 
 int oracle_anchors(const struct oracle *oracle, struct anchor ret_anchors[ANCHORS_MAX]);
 void oracle_canonical(const struct oracle *oracle, const struct anchor *anchors, int count, struct oracle *ret_oracle,

@@ -147,8 +147,6 @@ struct node_view {
     uint8_t reserved[4];
 };
 
-enum { ORACLE_PRODUCER, ORACLE_CONSUMER }; /* struct oracle_client's kind, as in enum client_kind */
-
 #define SENT_AGAIN (UINT64_C(1) << 62)
 
 struct client_view {
@@ -183,7 +181,7 @@ struct oracle {
     uint32_t audit_table;   /* 0: there is no audit (audit.h) */
     uint16_t worked;        /* bit per node that has added or removed a message since the last review */
     uint16_t excuses;       /* enum review_flag: for the next review */
-    uint32_t reserved;
+    uint32_t rules_table;   /* 0: there are neither rules nor a guest (rules.h) */
 };
 
 static_assert(sizeof(struct live) == 8 && sizeof(struct live_copies) == 6, "no padding in stored structs");

@@ -1,0 +1,26 @@
+#include "sim/world/monitor.h"
+
+#include "models/base/units.h"
+
+static int64_t message_ttl_ns(const struct world_shape *shape, const struct message *message)
+{
+    if (message->producer < shape->node_count || message->producer >= shape->actor_count)
+        return NS_NEVER;
+    uint8_t kind = shape->oracle_client[message->producer - shape->node_count].kind;
+    if (kind != ORACLE_PRODUCER)
+        return kind == ORACLE_GUEST ? -1 : NS_NEVER;
+    const struct scenario_producer *producer = &shape->scenario->producers[shape->actors[message->producer].group];
+    return producer->has_ttl ? producer->ttl_ns : NS_NEVER;
+}
+
+bool monitor_judge_ruled(const struct world_shape *shape, struct oracle *oracle, const struct observation *seen,
+                         int64_t now_ns, struct verdict *ret_verdict)
+{
+    const struct circumstances circumstances = {
+        .broker = &shape->broker[0],
+        .now_ns = seen->kind == OBSERVE_REVIEW ? (int64_t)seen->value : now_ns,
+        .end_ns = ns_later(shape->scenario->duration_ns, shape->scenario->drain_ns),
+        .ttl_ns = message_ttl_ns(shape, &seen->message),
+    };
+    return oracle_step_ruled(oracle, &circumstances, seen, ret_verdict);
+}
