@@ -289,6 +289,8 @@ static void simulator_end(struct simulator *sim)
     } else {
         reviews_end(sim);
     }
+    uint64_t bytes;
+    sim->totals.rule_marks = oracle_marks(world_part(sim->world, shape_part_monitor(sim->shape), &bytes));
     sim->totals.simulated_ns = sim->now_ns;
     simulator_record(sim, &(struct history_event){.kind = HISTORY_PHASE, .value = PHASE_END});
     sim->status = SIMULATOR_DONE;

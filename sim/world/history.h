@@ -50,6 +50,7 @@ struct history_totals { /* kept by the scheduler */
     int64_t disturbed_ns; /* time at which the last fault began or ended */
     uint32_t fault_fired[64]; /* for the first 64 faults of the scenario */
     uint64_t marks;           /* bits of enum mark (models/base/marks.h): rare situations that the run reached */
+    uint64_t rule_marks;      /* see oracle_marks() */
     struct digest fingerprint;
     int64_t simulated_ns;
 };
