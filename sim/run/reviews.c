@@ -225,6 +225,7 @@ static void review(struct simulator *sim, uint32_t flags)
     simulator_judge(sim, &(struct observation){.kind = OBSERVE_REVIEW,
                                                .flags = (uint8_t)flags,
                                                .tag = backoff_reviews(sim),
+                                               .value = (uint64_t)sim->now_ns,
                                                .position = nodes});
     review_logs(sim);
 }

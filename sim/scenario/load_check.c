@@ -70,7 +70,7 @@ static void from_read(struct loading *loading, const struct tree_node *node, str
 bool scenario_nodes_talk(const struct scenario *scenario)
 {
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-        if (scenario->forwards || scenario->queues[queue].replication == REPLICATION_PASSIVE ||
+        if (scenario_relays(scenario) || scenario->queues[queue].replication == REPLICATION_PASSIVE ||
             scenario->queues[queue].unavailable != UNAVAILABLE_BUFFER)
             return scenario->node_count > 1;
     return false;
@@ -80,7 +80,7 @@ void load_check(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *map = tree_get(root, "check");
     struct scenario_check *check = &loading->scenario->check;
-    check->properties = (UINT32_C(1) << PROPERTY_COUNT) - 1;
+    check->properties = PROPERTIES_ALL;
     if (map && map->kind != TREE_MAP)
         map = NULL;
     const struct tree_node *properties = map ? tree_get(map, "properties") : NULL;
