@@ -1,0 +1,112 @@
+/* AMQP 0-9-1 in front of a cluster: the bytes of clients on one side, frames and declarations of the core on the other.
+ *
+ * One gateway serves all nodes. It keeps the things that nodes know only as numbers: names, definitions and payloads.
+ * It has no socket and no clock. Its host reports events, which are only noted, and then calls gateway_run(). Only that
+ * function and gateway_define_*() call hooks, so a hook may report further events at once. */
+#ifndef CRASHQ_AMQP_GATEWAY_H
+#define CRASHQ_AMQP_GATEWAY_H
+
+#include <stddef.h>
+
+#include "models/contract/declaration.h"
+#include "sim/scenario/scenario.h"
+
+struct gateway;
+struct link; /* a connection of a client to a node */
+
+/* A queue that a client declares. */
+struct queue_wish {
+    const char *name;
+    uint16_t node;     /* of the client: the only node of a classic queue, the first leader of a quorum queue */
+    bool quorum;
+    uint16_t replicas; /* of a quorum queue; 0: the default */
+    struct queue_config config; /* `durable` and the rules. The host adds replication, fsync and `forwards` */
+};
+
+/* A message from a client, or a dead letter. The pointers are valid during the hook. */
+struct publication {
+    struct address address;
+    const char *exchange, *routing_key;
+    const void *id, *body; /* id: the property message-id, or NULL */
+    size_t id_bytes, body_bytes;
+    const struct message *dead; /* a dead letter: the message that has left the queue `dead->route`; otherwise NULL */
+    uint16_t node;
+};
+
+/* `host` and `socket` are the arguments of gateway_new() and link_new(). */
+struct gateway_hooks {
+    /* The client has logged in; frames follow. `name` is its connection_name, or NULL. */
+    void (*opened)(void *host, void *socket, const char *name);
+    /* A frame for the node. The host keeps the order of send() and publish(), and takes any number of them. */
+    void (*send)(void *host, void *socket, const struct frame *frame);
+    /* The same for a PUBLISH. The host first sets producer, epoch, sequence and body of frame->message, to an identity
+     * that no other publish has. Without a socket, `frame` is that of an INPUT_DEAD_LETTER for publication->node. Its
+     * message has an identity already, whose `trail` means nothing, so the nodes must have no dead_routes. */
+    void (*publish)(void *host, void *socket, struct frame *frame, const struct publication *publication);
+    /* May be NULL. Changes the defaults in wish->config, which are those of RabbitMQ 4.2, before arguments apply. */
+    void (*queue_defaults)(void *host, struct queue_wish *wish);
+    /* Declares a queue to all nodes, with the number that has been free for longest. False: there is no room. */
+    bool (*queue_new)(void *host, const struct queue_wish *wish, uint16_t *ret_queue);
+    /* Any other declaration, without `config`. The host gives it to all nodes before their next frame, and to nodes
+     * that boot later. False: there is no room. */
+    bool (*declare)(void *host, const struct declaration *declaration);
+    /* link_output(), link_reads() or link_end() may have changed. */
+    void (*changed)(void *host, void *socket);
+    /* The gateway has closed a channel or connection with an error, or has accepted a setting that has no effect here.
+     * The user must see this line. It is valid UTF-8 without control characters. `socket` can be NULL. */
+    void (*note)(void *host, void *socket, const char *text);
+};
+
+struct gateway *gateway_new(const struct gateway_hooks *hooks, void *host, const char *user, const char *password);
+/* Also frees the links. */
+void gateway_free(struct gateway *gateway);
+
+/* Once, before the first link: declares the standard exchanges, and the exchanges and bindings of the scenario. Its
+ * queues exist already, with their indexes as numbers and `queues` as their configuration. The scenario must outlive
+ * the gateway. False: there is no room. */
+bool gateway_define_scenario(struct gateway *gateway, const struct scenario *scenario,
+                             const struct queue_config *queues);
+
+/* Every observation of a node, and OBSERVE_CRASHED of a node, with `actor` set. */
+void gateway_observe(struct gateway *gateway, const struct observation *observation);
+
+/* Does all work that is possible now. Returns when it must be called again without an event; INT64_MAX: never.
+ * `now_ns` is monotonic, `wall_s` is Unix time. */
+int64_t gateway_run(struct gateway *gateway, int64_t now_ns, int64_t wall_s);
+
+/* ---- links ---- */
+
+enum link_end {
+    LINK_LIVES,
+    LINK_CLOSED,  /* by the client, in good order. The node has received all frames */
+    LINK_DROPPED, /* the client has closed its socket without a word. The node has received all frames */
+    LINK_REFUSED, /* by the gateway, with an error */
+    LINK_SILENT,  /* the client has missed its heartbeats, or its time for the handshake */
+};
+
+struct link *link_new(struct gateway *gateway, uint16_t node, void *socket);
+/* At any time; no hook names its socket afterwards. The host closes the connection to the node. */
+void link_free(struct link *link);
+
+void link_receive_bytes(struct link *link, const void *bytes, size_t count);
+/* The socket has no more bytes. The link performs the commands that it has, and then ends. */
+void link_receive_end(struct link *link);
+void link_receive_frame(struct link *link, const struct frame *frame);
+/* Ends the link with 320 CONNECTION_FORCED, for example because its node stops in good order. */
+void link_force_close(struct link *link, const char *reason);
+/* While its node is paused, dead or cut off from the client, a link performs no command, and neither sends nor expects
+ * heartbeats. */
+void link_freeze(struct link *link, bool frozen);
+
+/* The next bytes for the socket, valid until the next call for this gateway. After link_written(), gateway_run() may
+ * produce more. */
+const uint8_t *link_output(const struct link *link, size_t *ret_count);
+void link_written(struct link *link, size_t count);
+/* False: enough input waits, so do not read from the socket. */
+bool link_reads(const struct link *link);
+/* True: the client reads too slowly, so hold the frames of the node back, which fills its send window. */
+bool link_is_full(const struct link *link);
+/* After the end, the host writes the output if the socket takes it, closes the socket and frees the link. */
+enum link_end link_end(const struct link *link);
+
+#endif
