@@ -2,7 +2,7 @@
  *
  * One gateway serves all nodes. It keeps the things that nodes know only as numbers: names, definitions and payloads.
  * It has no socket and no clock. Its host reports events, which are only noted, and then calls gateway_run(). Only that
- * function and gateway_define_*() call hooks, so a hook may report further events at once. */
+ * function, gateway_define_scenario() and link_abandon() call hooks. A hook may report frames and observations. */
 #ifndef CRASHQ_AMQP_GATEWAY_H
 #define CRASHQ_AMQP_GATEWAY_H
 
@@ -31,6 +31,7 @@ struct publication {
     size_t id_bytes, body_bytes;
     const struct message *dead; /* a dead letter: the message that has left the queue `dead->route`; otherwise NULL */
     uint16_t node;
+    bool confirms; /* the client will learn the answer, by a confirm or a commit */
 };
 
 /* `host` and `socket` are the arguments of gateway_new() and link_new(). */
@@ -85,7 +86,7 @@ enum link_end {
 };
 
 struct link *link_new(struct gateway *gateway, uint16_t node, void *socket);
-/* At any time; no hook names its socket afterwards. The host closes the connection to the node. */
+/* At any time, but in no hook except changed(). The host closes the connection to the node. */
 void link_free(struct link *link);
 
 void link_receive_bytes(struct link *link, const void *bytes, size_t count);
@@ -94,9 +95,11 @@ void link_receive_end(struct link *link);
 void link_receive_frame(struct link *link, const struct frame *frame);
 /* Ends the link with 320 CONNECTION_FORCED, for example because its node stops in good order. */
 void link_force_close(struct link *link, const char *reason);
-/* While its node is paused, dead or cut off from the client, a link performs no command, and neither sends nor expects
- * heartbeats. */
-void link_freeze(struct link *link, bool frozen);
+/* The node is gone. Calls publish() at once for each complete publish that waits outside a transaction, so that the
+ * host can count it. From then on, the link does nothing else, and the call can be repeated for further bytes. */
+void link_abandon(struct link *link);
+/* As negotiated; 0: none. */
+uint32_t link_heartbeat_s(const struct link *link);
 
 /* The next bytes for the socket, valid until the next call for this gateway. After link_written(), gateway_run() may
  * produce more. */
