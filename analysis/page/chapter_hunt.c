@@ -93,12 +93,13 @@ void chapter_of_hunt(struct subject *subject)
     }
     answers_add(subject, failed, undecided, causes);
     marks_add(subject);
+    bool fixed = subject_has(subject, "fixed.yaml");
     GString *line = command_begin(subject, "hunt", subject_variant(subject));
     if (hunt_is_swarm(subject))
-        g_string_replace(line, "scenario.yaml", "--swarm", 1);
+        g_string_replace(line, "scenario.yaml", fixed ? "--swarm fixed.yaml" : "--swarm", 1);
     command_add(line, "--seed", field_text(subject->result, "seed"));
     repeat_add(subject, line);
-    if (hunt_is_swarm(subject))
+    if (hunt_is_swarm(subject) && !fixed)
         chapter_add(chapter, BLOCK_NOTE,
-                    "A swarm does not store its fixed keys. Add the file and each --set that it had.");
+                    "This swarm did not store its fixed keys. Add the file and each --set that it had.");
 }

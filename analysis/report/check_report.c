@@ -174,7 +174,7 @@ char *checked_vacuous(const struct checked *checked)
         return NULL;
     if (result->verdict == CHECK_TRUNCATED && result->round_count == 0)
         return g_strdup_printf("no round was finished (reason: %s)", result->truncated_by);
-    uint32_t wanted = asked->properties == (1u << PROPERTY_COUNT) - 1 ? 0 : asked->properties;
+    uint32_t wanted = asked->properties == PROPERTIES_ALL ? 0 : asked->properties;
     if (asked->messages > 0)
         wanted |= asked->properties & checked->expected;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
