@@ -41,6 +41,7 @@ enum action_kind {
     ACTION_TRUST,
     ACTION_HANG_UP,
     ACTION_GUEST, /* actor: a step that the real program of `crashq serve` causes, see world_offer() */
+    ACTION_ALARM, /* node; argument: bits of enum alarm that a fault raises from now on. Never in a check */
     ACTION_KINDS,
 };
 

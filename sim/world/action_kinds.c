@@ -27,6 +27,7 @@
     ROW(HEARTBEAT,   "heartbeat",   TO_END,   NONE,  NONE,     NONE, CONNECTION_HEARTBEAT,   NOTHING,     NEVER)      \
     ROW(LOOK,        "look",        FROM_END, NONE,  END,      NONE, CONNECTION_LOOK,        TICKS,       NEVER)      \
     ROW(GUEST,       "guest",       ACTOR,    NONE,  ACTOR,    NONE, NONE,                   NOTHING,     NEVER)      \
+    ROW(ALARM,       "alarm",       ACTOR,    NONE,  ACTOR,    UP,   ACTOR_ALARM,            NOTHING,     FAULT)      \
     ROW(BREAK,       "break",       BOTH,     KEEP,  NONE,     NONE, CONNECTION_BREAK,       DISCONNECTS, FAULT)
 /* clang-format on */
 

@@ -58,6 +58,7 @@ static void input_set_values(struct part_input *input, const struct action *acti
     switch ((enum action_values)action_rows[action->kind].values) {
     case VALUES_NONE:
         input->flags = action->kind == ACTION_RESTART || action->kind == ACTION_SERVE;
+        input->value = action->kind == ACTION_ALARM ? action->argument : 0;
         return;
     case VALUES_TIMER:
         input->timer = (uint16_t)action->argument;
@@ -161,6 +162,9 @@ bool part_offers_action(const struct world_shape *shape, const void *block, cons
                                                    : client_offers_crash(shape, actor, action);
     case ACTION_HAND_OVER:
         return shape_is_node(shape, action->actor) && shape->pair_count > 0 && actor->up && !actor->recovering;
+    case ACTION_ALARM:
+        return shape->purpose != SHAPE_CHECK && shape->scenario->has_alarms && shape_is_node(shape, action->actor) &&
+               actor->up && !actor->recovering;
     case ACTION_SYNCED:
         return disk->fsync != 0;
     case ACTION_ACCEPT:

@@ -40,6 +40,7 @@ enum part_input_kind {
     PART_ACTOR_TRUSTED,
     PART_ACTOR_DECLARE,     /* see struct guest_step */
     PART_ACTOR_DEAD_LETTER, /* u.frame */
+    PART_ACTOR_ALARM,       /* value: bits of enum alarm */
     /* clears the block and its timers; effects: the disk crashes (the monitor is told instead if this is a client), and
      * the actor's ends of all connections die */
     PART_ACTOR_CRASH,
