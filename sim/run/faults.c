@@ -190,7 +190,7 @@ static bool replicas_in_sync(const struct simulator *sim)
 {
     for (uint32_t queue = 0; queue < sim->scenario->queue_count; queue++) {
         const struct scenario_queue *scenario = &sim->scenario->queues[queue];
-        if (scenario->replication != REPLICATION_PASSIVE || !scenario->catch_up)
+        if (scenario->replication != REPLICATION_PASSIVE || !scenario->catch_up || sim->shape->queue[queue].undeclared)
             continue;
         uint32_t leader = world_primary(sim->world, (uint16_t)queue);
         if (leader == UINT32_MAX || world_queue(sim->world, leader, (uint16_t)queue).in_sync != scenario->replicas)

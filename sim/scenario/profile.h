@@ -45,13 +45,30 @@ enum profile_situation {
     WHEN_POWER_FAILS = 1 << 3,
     WHEN_PRODUCER_FAILS = 1 << 4,
     WHEN_CONSUMER_FAILS = 1 << 5,
-    WHEN_CONSUMER_HOLDS = 1 << 6, /* a message for longer than the profile's `patience_s` */
+    WHEN_CONSUMER_HOLDS = 1 << 6, /* a message beyond its consumer timeout, or the profile's `patience_s` */
     WHEN_CONSUMER_REJECTS = 1 << 7,
     WHEN_CONSUMERS_SHARE = 1 << 8,
     WHEN_BACKLOG_GROWS = 1 << 9,
     WHEN_SHARED_LOG_FAILS = 1 << 10, /* power fails, and the fsyncs of one queue also save another */
     WHEN_QUORUM_SUSPECTS = 1 << 11,  /* a node is silent, and some queue is a quorum queue */
+    WHEN_MEMORY_FILLS = 1 << 12,     /* or the disk: the scenario has a limit */
+    WHEN_RANKED = 1 << 13,           /* some messages have a priority, and others have none */
     WHEN_NODE_FAILS = WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_NODES_SPLIT,
+};
+
+/* Bits: the rules of queues that a scenario can ask for. */
+enum profile_rule {
+    RULE_TTL = 1 << 0,
+    RULE_LENGTH = 1 << 1,
+    RULE_DEAD_LETTERS = 1 << 2,
+    RULE_AT_LEAST_ONCE = 1 << 3,
+    RULE_PRIORITIES = 1 << 4,
+    RULE_FAIR_PRIORITIES = 1 << 5,
+    RULE_SINGLE_ACTIVE = 1 << 6,
+    RULE_CONSUMER_PRIORITIES = 1 << 7,
+    RULE_HEADERS = 1 << 8,
+    RULE_ALARMS = 1 << 9,
+    RULES_OF_AMQP = RULE_TTL | RULE_LENGTH | RULE_DEAD_LETTERS | RULE_SINGLE_ACTIVE | RULE_CONSUMER_PRIORITIES | RULE_HEADERS,
 };
 
 /* A rule of the real broker that crashq lacks. It matters for these queues in any of these situations. */
@@ -71,6 +88,7 @@ struct profile {
     unsigned from[2]; /* it is the nearest profile from this major and minor version on */
     unsigned queues;  /* the kinds that the broker has */
     bool exchanges;
+    unsigned rules, quorum_rules; /* those that the broker has in this form, in other queues and in quorum queues */
     unsigned patience_s;            /* then it takes messages away from a consumer; 0: never */
     const struct profile_gap *gaps; /* ends with a NULL rule */
 };

@@ -179,6 +179,8 @@ static inline bool scenario_producer_enters(const struct scenario_producer *prod
     return scenario_producer_position(producer, queue) != UINT32_MAX;
 }
 
+enum reject_method { REJECT_BY_REJECT, REJECT_BY_NACK, REJECT_BY_CRASH };
+
 struct scenario_consumer {
     char *name;
     uint32_t count;
@@ -198,6 +200,7 @@ struct scenario_consumer {
     bool closes_on_cancel;    /* after-cancel: reconnect */
     bool shares_thread;       /* heartbeats: shared */
     bool nacks;               /* reject.method: nack */
+    uint8_t reject_method;    /* enum reject_method */
     int16_t priority;
 };
 
@@ -244,6 +247,7 @@ struct fault_kind {
     const char *ends_with;  /* the key that sets its length: "for" or "restart"; NULL: it has no duration */
     bool of_process;        /* it also ends when the process of its target dies */
     uint8_t slows;          /* OF_ACTORS: enum fault_slows */
+    uint8_t alarm;          /* FAULT_BLOCKS: enum alarm */
     bool in_turn;           /* nodes only: it hits the next one after it has ended for the previous one */
     int64_t lasts_ns;       /* default of `ends_with`; 0: until the drain */
     const struct fault_kind *const *ways; /* by scenario_fault.how: the kind that is applied to its targets */

@@ -30,7 +30,8 @@ static bool stop_must_wait(const struct simulator *sim, uint32_t node)
 {
     for (uint32_t queue = 0; queue < sim->scenario->queue_count; queue++) {
         const struct scenario_queue *scenario = &sim->scenario->queues[queue];
-        if (scenario->replication != REPLICATION_PASSIVE || (scenario->replicas >> node & 1) == 0)
+        if (scenario->replication != REPLICATION_PASSIVE || (scenario->replicas >> node & 1) == 0 ||
+            sim->shape->queue[queue].undeclared)
             continue;
         uint32_t leader = world_primary(sim->world, (uint16_t)queue);
         if (leader == UINT32_MAX || (leader == node && world_queue(sim->world, node, (uint16_t)queue).leaves))
