@@ -117,6 +117,12 @@ static uint8_t actor_input_kind(enum part_input_kind kind)
         return INPUT_SUSPECTED;
     case PART_ACTOR_TRUSTED:
         return INPUT_TRUSTED;
+    case PART_ACTOR_ALARM:
+        return INPUT_ALARM;
+    case PART_ACTOR_DECLARE:
+        return INPUT_DECLARE;
+    case PART_ACTOR_DEAD_LETTER:
+        return INPUT_DEAD_LETTER;
     default:
         check_failed(__FILE__, __LINE__, "an input for an actor");
     }
@@ -152,8 +158,14 @@ static void actor_input(const struct part_context *context, const struct part_in
     ret_input->value = in->value;
     ret_input->now_ns = ret_input->wall_ns = context->now_ns;
     ret_input->tape = context->tape;
-    if (in->kind == PART_ACTOR_FRAME)
+    if (in->kind == PART_ACTOR_FRAME || in->kind == PART_ACTOR_DEAD_LETTER)
         ret_input->frame = in->u.frame;
+    if (context->guest_step == NULL)
+        return;
+    if (in->kind == PART_ACTOR_DECLARE)
+        ret_input->declaration = context->guest_step->declaration;
+    else if (in->flags & INPUT_ADDRESSED)
+        ret_input->address = context->guest_step->address;
 }
 
 /* ---- outputs ---- */

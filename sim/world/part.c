@@ -6,6 +6,7 @@
 #include "models/base/check.h"
 #include "models/base/host.h"
 #include "sim/world/blocks.h"
+#include "sim/world/monitor.h"
 
 uint64_t part_block_bytes(const struct world_shape *shape, uint32_t part)
 {
@@ -102,18 +103,25 @@ struct pending *effect_pending(struct part_effects *effects, enum pending_kind k
 
 /* The monitor: one oracle that judges the observations of all actors and of the host, in the order in which they
  * happen. The first observation initialises it. */
-bool monitor_observe(const struct world_shape *shape, struct oracle *oracle, const struct part_input *in,
-                     struct verdict *ret_verdict)
+bool monitor_observe(const struct world_shape *shape, struct oracle *oracle, const struct observation *seen,
+                     int64_t now_ns, struct verdict *ret_verdict)
 {
-    CHECK(in->kind == PART_MONITOR_OBSERVE);
-    CHECK(in->u.observation.actor < shape->actor_count);
+    CHECK(seen->actor < shape->actor_count);
     if (arena_used_bytes((const struct arena *)oracle) == 0) {
         verdict_clear(ret_verdict);
         if (shape->oracle.actors == 0) /* no oracle: `crashq serve` judges its run afterwards */
             return true;
         oracle_init(oracle, &shape->oracle, shape->oracle_queue, shape->oracle_client, shape->oracle_bytes);
     }
-    return oracle_step(oracle, &in->u.observation, ret_verdict);
+    return monitor_judge(shape, oracle, seen, now_ns, ret_verdict);
+}
+
+static void monitor_step(const struct part_context *context, struct oracle *oracle, const struct part_input *in,
+                         struct part_effects *effects)
+{
+    CHECK(in->kind == PART_MONITOR_OBSERVE);
+    if (!monitor_observe(context->shape, oracle, &in->u.observation, context->now_ns, &effects->verdict))
+        effects->truncated = BOUND_MONITOR;
 }
 
 void part_step(const struct part_context *context, void *block, const struct part_input *in,
@@ -134,7 +142,7 @@ void part_step(const struct part_context *context, void *block, const struct par
     else if (in->part < shape_part_monitor(shape))
         suspicion_step(context, block, in, ret_effects);
     else if (in->part == shape_part_monitor(shape))
-        ret_effects->truncated = monitor_observe(shape, block, in, &ret_effects->verdict) ? BOUND_NONE : BOUND_MONITOR;
+        monitor_step(context, block, in, ret_effects);
     else
         budget_step(block, in);
 }

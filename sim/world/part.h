@@ -242,7 +242,7 @@ struct digest world_fingerprint_of(const struct part_fingerprint *const *parts, 
 struct digest world_distances_of(const struct part_fingerprint *const *parts, uint32_t count, uint64_t *lowest);
 
 /* The step of the monitor, whose only effect is a verdict. False: BOUND_MONITOR. */
-bool monitor_observe(const struct world_shape *shape, struct oracle *oracle, const struct part_input *in,
-                     struct verdict *ret_verdict);
+bool monitor_observe(const struct world_shape *shape, struct oracle *oracle, const struct observation *seen,
+                     int64_t now_ns, struct verdict *ret_verdict);
 
 #endif

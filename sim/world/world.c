@@ -127,11 +127,11 @@ struct cascade {
 };
 
 /* Half of all inputs are observations, and they cause no further ones. */
-static bool cascade_observe(struct world *world, const struct part_input *in)
+static bool cascade_observe(struct world *world, const struct part_input *in, int64_t now_ns)
 {
     uint32_t i = world->effects.observation_count;
     CHECK(i < world->input_room);
-    if (!monitor_observe(world->shape, world_block(world, in->part), in, &world->verdicts[i])) {
+    if (!monitor_observe(world->shape, world_block(world, in->part), &in->u.observation, now_ns, &world->verdicts[i])) {
         world->full_part = in->part;
         world->full_bound = BOUND_MONITOR;
         return false;
@@ -169,7 +169,8 @@ static bool cascade_part(struct cascade *cascade, const struct part_input *in);
 
 static inline bool cascade_step(struct cascade *cascade, const struct part_input *in)
 {
-    return in->kind == PART_MONITOR_OBSERVE ? cascade_observe(cascade->world, in) : cascade_part(cascade, in);
+    return in->kind == PART_MONITOR_OBSERVE ? cascade_observe(cascade->world, in, cascade->context.now_ns)
+                                            : cascade_part(cascade, in);
 }
 
 /* Steps one part, then processes the inputs among its effects, depth first. Returns false when a limit was reached. */
