@@ -6,6 +6,7 @@
 #include "models/base/check.h"
 #include "models/base/host.h"
 #include "models/base/units.h"
+#include "sim/run/alarms.h"
 #include "sim/run/simulator_state.h"
 #include "sim/run/watchers.h"
 
@@ -191,6 +192,8 @@ static void simulator_observe(struct simulator *sim, const struct world_effects 
             .kind = HISTORY_OBSERVED, .late_ns = simulator_lateness(sim, seen), .observation = seen};
         simulator_count_verdict(sim, &effects->verdicts[i]);
         simulator_record(sim, &event);
+        if (seen->kind == OBSERVE_RECOVERY_DONE)
+            alarms_recovered(sim, seen->actor);
         if (effects->verdicts[i].breached == 0)
             continue;
         event.kind = HISTORY_BREACH;

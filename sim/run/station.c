@@ -1,6 +1,7 @@
 /* The last stations of a token: it waits for the node's CPU and for the end of a pause, then its action is applied. */
 #include "models/base/check.h"
 #include "models/base/units.h"
+#include "sim/run/alarms.h"
 #include "sim/run/simulator_state.h"
 
 /* ---- work ----
@@ -275,6 +276,8 @@ void station_apply(struct simulator *sim, const struct due *due)
             action.value = balancer_choose(sim, due->actor);
     } else if (due_of_connection(due) && due->argument != ACTION_DELIVER && !world_is_enabled(sim->world, &action)) {
         station_too_early(sim, due);
+        return;
+    } else if (due->argument == ACTION_ALARM && !alarms_due(sim, &action)) {
         return;
     }
     simulator_apply(sim, &action);
