@@ -1,5 +1,7 @@
 /* Walks through the table of keys, and draws each key that the scenario does not have yet. The order of the table
  * matters: clients can name only the nodes and queues before them. */
+#include <string.h>
+
 #include "sim/search/drawing.h"
 
 /* Queues are named q1, q2, ..., producers p1, p2, ... */
@@ -36,6 +38,17 @@ static void inside_draw(struct drawing *drawing, const struct key *key, struct t
         keys_draw(drawing, key->inner, value, path);
 }
 
+/* "{}", or "{kind: a, zone: b}". */
+static struct tree_node *mapping_new(const char *text, struct place at)
+{
+    struct tree_node *map = tree_collection(TREE_MAP, at);
+    g_autofree char *inside = g_strndup(text + 1, strlen(text) - 2);
+    g_auto(GStrv) words = g_strsplit_set(inside, ":,", -1);
+    for (guint i = 0; i + 1 < g_strv_length(words); i += 2)
+        tree_put(map, g_strstrip(words[i]), tree_text(g_strstrip(words[i + 1]), at));
+    return map;
+}
+
 /* NULL: the key is left out. */
 static struct tree_node *value_draw(struct drawing *drawing, const struct key *key, const char *range, uint64_t path)
 {
@@ -50,7 +63,7 @@ static struct tree_node *value_draw(struct drawing *drawing, const struct key *k
         return list;
     }
     g_autofree char *text = drawing_text(drawing, range, &dice);
-    return text == NULL ? NULL : g_str_equal(text, "{}") ? tree_collection(TREE_MAP, at) : tree_text(text, at);
+    return text == NULL ? NULL : text[0] == '{' ? mapping_new(text, at) : tree_text(text, at);
 }
 
 /* A detector that only suspects gets a slower one that closes, because only that bounds the time of recovery. So does
@@ -97,7 +110,15 @@ void key_draw(struct drawing *drawing, const struct key *key, struct tree_node *
 
 void keys_draw(struct drawing *drawing, enum key_place place, struct tree_node *map, uint64_t path)
 {
-    for (const struct key *key = keys_of(place); key->name != NULL; key++)
-        if (key->place == place)
+    const struct key *queues = NULL; /* they follow the exchanges, to which they can send dead letters */
+    for (const struct key *key = keys_of(place); key->name != NULL; key++) {
+        if (key->place != place)
+            continue;
+        if (key->inner == IN_QUEUE)
+            queues = key;
+        else
             key_draw(drawing, key, map, path);
+        if (key->inner == IN_EXCHANGE && queues != NULL)
+            key_draw(drawing, queues, map, path);
+    }
 }

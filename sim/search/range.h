@@ -4,6 +4,7 @@
  *     3*a       this alternative has the weight 3 instead of 1
  *     -         the key is left out, and has its default
  *     {}        a mapping, whose keys are drawn in turn
+ *     {a: b}    this mapping
  *     <1..50>   a whole number; each order of magnitude is equally likely
  *     <node>    a value that depends on the scenario; draw_names.c lists these names */
 #ifndef CRASHQ_SEARCH_RANGE_H
