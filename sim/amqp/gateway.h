@@ -17,9 +17,9 @@ struct link; /* a connection of a client to a node */
 /* A queue that a client declares. */
 struct queue_wish {
     const char *name;
-    uint16_t node;     /* of the client: the only node of a classic queue, the first leader of a quorum queue */
+    uint16_t node; /* of the client: the only node of a classic queue, the first leader of a quorum queue */
     bool quorum;
-    uint16_t replicas; /* of a quorum queue; 0: the default */
+    uint16_t replicas;          /* of a quorum queue; 0: the default */
     struct queue_config config; /* `durable` and the rules. The host adds replication, fsync and `forwards` */
 };
 

@@ -1,0 +1,17 @@
+/* The answers of a client to deliveries. The channel checks their tags itself, so that no later command runs after an
+ * error, and tag 0 does not cover deliveries that the client has not got yet. */
+#ifndef CRASHQ_AMQP_ANSWERS_H
+#define CRASHQ_AMQP_ANSWERS_H
+
+#include "sim/amqp/state.h"
+
+void on_basic_ack(struct channel *channel, const void *arguments);
+void on_basic_nack(struct channel *channel, const void *arguments);
+void on_basic_reject(struct channel *channel, const void *arguments);
+void on_basic_recover(struct channel *channel, const void *arguments);
+void on_basic_recover_async(struct channel *channel, const void *arguments);
+
+/* The node has sent CLOSE. */
+void answers_failed(struct channel *channel, const struct frame *frame);
+
+#endif

@@ -1,0 +1,23 @@
+/* Messages between their two forms: an identity and an address for the nodes, and a payload for clients. */
+#ifndef CRASHQ_AMQP_LETTERS_H
+#define CRASHQ_AMQP_LETTERS_H
+
+#include "sim/amqp/state.h"
+
+amqp_basic_properties_t *letter_properties(amqp_pool_t *pool, const struct payload *payload);
+/* The further routing keys in the header CC or BCC. Only those for which field_is_name() holds count. */
+amqp_array_t letter_keys(const struct payload *payload, const amqp_table_t *headers, const char *name);
+
+/* Writes the keys and headers into gateway->address. */
+void letter_address(struct gateway *gateway, const struct payload *payload, const amqp_table_t *headers);
+/* Publishes to that address, and takes the payload. The caller has set `node` and `dead` of the publication. */
+void letter_post(struct gateway *gateway, void *socket, struct payload *payload,
+                 const amqp_basic_properties_t *properties, struct frame *frame, struct publication publication);
+
+/* NULL: it was freed, and the user is told. letter_for() then also closes the connection. */
+const struct payload *letter_find(struct gateway *gateway, const struct message *message);
+const struct payload *letter_for(struct channel *channel, const struct message *message);
+/* Sends the content. `failures` above 0 become the header x-delivery-count. */
+void letter_reply(struct channel *channel, const struct payload *payload, uint32_t failures);
+
+#endif

@@ -1,0 +1,25 @@
+/* basic.publish with its content, returns, confirms and connection.blocked. */
+#ifndef CRASHQ_AMQP_PUBLISHING_H
+#define CRASHQ_AMQP_PUBLISHING_H
+
+#include "sim/amqp/state.h"
+
+void on_basic_publish(struct channel *channel, const void *arguments);
+void on_confirm_select(struct channel *channel, const void *arguments);
+/* A packet of content, or any packet where content is due. */
+void publishing_continue(struct channel *channel, struct packet packet);
+
+/* Whether the link may publish now. If an alarm forbids it, the client is told. */
+bool publishing_may(struct link *link);
+/* After frames of the node: lets publishes and commits that wait try again. */
+void publishing_resume(struct link *link);
+
+/* Both take a staged payload. */
+void publishing_send(struct channel *channel, struct payload *payload);
+void publishing_discard(struct channel *channel, struct payload *payload);
+
+void publishing_confirmed(struct channel *channel, const struct frame *frame);
+void publishing_returned(struct channel *channel, const struct frame *frame);
+void publishing_forget(struct channel *channel);
+
+#endif
