@@ -6,6 +6,7 @@
 #include "models/base/check.h"
 #include "models/base/host.h"
 #include "sim/world/client_setup.h"
+#include "sim/world/guest.h"
 #include "sim/world/part.h"
 #include "sim/world/shape_rules.h"
 #include "sim/world/text.h"
@@ -440,6 +441,8 @@ static void shape_configure_oracle(struct world_shape *shape)
     };
     if (scenario->sizes.log_slack_bytes > shape->oracle.log_slack_bytes)
         shape->oracle.log_slack_bytes = scenario->sizes.log_slack_bytes;
+    if (scenario->guest != NULL)
+        shape_admit_guest(shape);
     shape_promise(shape);
     clients_limit_promises(shape);
     uint64_t messages = messages_room(shape, RUN_ORACLE_MESSAGES);
@@ -486,6 +489,7 @@ static void shape_count(struct world_shape *shape)
     shape->client_count = (uint32_t)shape_member_count(scenario, shape->purpose);
     shape->actor_count = shape->node_count + shape->client_count;
     shape->client_connections = shape->node_count * shape->client_count * 2;
+    shape->wires = scenario->guest != NULL ? GUEST_WIRES : 0;
     shape_pair_nodes(shape);
     shape->connection_count = shape->client_connections + 2 * shape->pair_count;
     shape->part_count = shape_part_budget(shape) + 1;

@@ -2,6 +2,7 @@
  * oldest still arrives. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
+#include "sim/run/wires.h"
 #include "sim/scenario/keys.h"
 
 static const struct key disconnect_keys[] = {
@@ -11,7 +12,7 @@ static const struct key disconnect_keys[] = {
 
 static bool disconnect_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
-    bool hit = false;
+    bool hit = sim->wires != NULL && wires_break(sim, actor);
     for (uint32_t slot = 0; slot < shape_slots(sim->shape, actor); slot++) {
         struct action action = {.kind = ACTION_BREAK, .connection = shape_connection_of(sim->shape, actor, slot)};
         for (unsigned end = 0; end < 2 && action.connection != SHAPE_NO_CONNECTION; end++) {

@@ -1,0 +1,90 @@
+/* The state of the wires. Private to wires*.c. */
+#ifndef CRASHQ_RUN_WIRES_STATE_H
+#define CRASHQ_RUN_WIRES_STATE_H
+
+#include "models/base/list.h"
+#include "models/base/omap.h"
+#include "sim/run/paced.h"
+#include "sim/run/wires.h"
+
+enum { TO_CLIENT, TO_NODE }; /* as the ends of other connections */
+
+enum parcel_kind { PARCEL_FRAME, PARCEL_OPEN, PARCEL_END, PARCEL_TOUCH, PARCEL_INPUT };
+
+struct wire_parcel {
+    uint32_t next;
+    uint32_t kind;  /* enum parcel_kind */
+    uint32_t input; /* a publish, or INPUT: where it stands in the inputs */
+    uint32_t loss;  /* END, to the client: enum wire_loss */
+    struct frame frame;
+};
+#define PARCEL_UNITS (sizeof(struct wire_parcel) / UNIT_BYTES)
+
+struct wire_way {
+    struct list parcels;
+    uint32_t count;
+    uint32_t arrived; /* so many of them have crossed the network, and wait at a cut or for a slow client */
+    uint8_t retries;  /* 0: no retransmission is pending */
+};
+
+enum node_end { NODE_END_GONE, NODE_END_AWAITED, NODE_END_OPEN };
+
+/* It is free when the client has ended it, and the node's end is gone. */
+struct wire {
+    uint32_t generation;
+    uint16_t node;
+    uint8_t node_end; /* enum node_end */
+    bool client;      /* from GUEST_OPEN to GUEST_END */
+    bool ending;      /* the news of its end is on the way to the client */
+    bool lost;        /* ... has arrived */
+    bool held, blocked;
+    int64_t gone_ns;   /* of the node's end */
+    int64_t silent_ns; /* see GUEST_SILENCE; 0: it is not silent */
+    struct wire_way way[2];
+    struct list serving; /* parcels that wait for the node's process */
+    uint32_t serving_count;
+    /* wires_client.c; by channel and number */
+    struct omap publishes;  /* without an answer -> 1 + where it stands in the inputs */
+    struct omap deliveries; /* without an acknowledgement -> parcel */
+    struct omap consumers;  /* -> parcel with its CONSUME, or with the channel's last GET */
+};
+
+struct wires {
+    struct arena arena;
+    struct wire_listener listener;
+    struct guest_step step;
+    struct guest_input next;     /* valid if next_bytes > 0 */
+    struct guest_input recalled; /* see wires_recall() */
+    uint32_t next_at, next_bytes;
+    int64_t input_ns;            /* of the last input */
+    uint32_t recovered;          /* bit per node */
+    struct list news[NODES_MAX]; /* inputs that a node has not taken yet */
+    struct wire wire[GUEST_WIRES];
+};
+
+/* wires.c */
+uint32_t wire_parcel_new(struct wires *wires, const struct wire_parcel *content);
+struct wire_parcel wire_parcel_take(struct wires *wires, uint32_t at); /* frees it */
+void wire_send(struct simulator *sim, struct wire *wire, unsigned way, const struct wire_parcel *content);
+void wire_flow(struct simulator *sim, struct wire *wire, unsigned way); /* passes on the parcels that have arrived */
+void wire_task(struct simulator *sim, const struct wire *wire, enum wire_task task);
+void wire_release(struct wires *wires, struct wire *wire); /* if it is free */
+/* Begins a step of a node, and performs it. */
+struct part_input *wires_step_begin(struct wires *wires, uint32_t node, enum part_input_kind kind);
+void wires_step(struct simulator *sim, uint32_t actor);
+
+/* wires_inputs.c */
+const struct guest_input *wires_recall(struct simulator *sim, uint32_t at); /* valid until the next call */
+void wires_step_routed(struct simulator *sim, const struct guest_input *input);
+struct due wires_news_token(const struct simulator *sim, uint32_t node);
+void wires_tell_news(struct simulator *sim, uint32_t node);
+
+/* wires_client.c: the observations of the guest */
+void guest_opened(struct simulator *sim, const struct wire *wire);
+void guest_published(struct simulator *sim, struct wire *wire, const struct guest_input *input, uint32_t at);
+void guest_sent(struct simulator *sim, struct wire *wire, const struct frame *frame);
+void guest_received(struct simulator *sim, struct wire *wire, const struct frame *frame);
+void guest_left(struct simulator *sim, struct wire *wire, bool forced);
+void guest_deleted(struct simulator *sim, uint16_t queue);
+
+#endif
