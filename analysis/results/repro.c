@@ -7,6 +7,7 @@
 
 #include "analysis/results/live_result.h"
 #include "analysis/results/result_directory.h"
+#include "analysis/results/served.h"
 #include "analysis/results/stored.h"
 #include "analysis/results/stored_json.h"
 #include "sim/cli/door.h"
@@ -19,7 +20,7 @@ char *repro_text(const struct repro *repro)
 {
     GString *text = g_string_new("# A crashq reproducer. Repeat it with: crashq replay FILE\n");
     g_string_append_printf(text, "crashq: %s\nschema: %d\nscheduler: %s\n", CRASHQ_VERSION, CRASHQ_FORMAT,
-                           repro->scheduler == REPRO_TIMED ? "timed" : "listed");
+                           repro->served ? "served" : repro->scheduler == REPRO_TIMED ? "timed" : "listed");
     if (repro->scheduler == REPRO_TIMED)
         g_string_append_printf(text, "seed: %" G_GUINT64_FORMAT "\n", repro->seed);
     g_string_append_printf(text, "fingerprint: \"%s\"\nproperty: %s\nsteps: %" G_GUINT64_FORMAT "\n",
@@ -55,11 +56,13 @@ static gboolean number_read(const struct tree_node *node, guint64 *ret)
     return node->kind == TREE_TEXT && g_ascii_string_to_unsigned(node->text, 10, 0, G_MAXUINT64, ret, NULL);
 }
 
-static gboolean scheduler_read(const struct tree_node *node, enum repro_scheduler *ret)
+static gboolean scheduler_read(const struct tree_node *node, struct repro *repro)
 {
     const char *text = node->kind == TREE_TEXT ? node->text : "";
-    *ret = g_str_equal(text, "listed") ? REPRO_LISTED : g_str_equal(text, "timed") ? REPRO_TIMED : REPRO_UNKNOWN;
-    return *ret != REPRO_UNKNOWN;
+    repro->served = g_str_equal(text, "served");
+    gboolean timed = repro->served || g_str_equal(text, "timed");
+    repro->scheduler = g_str_equal(text, "listed") ? REPRO_LISTED : timed ? REPRO_TIMED : REPRO_UNKNOWN;
+    return repro->scheduler != REPRO_UNKNOWN;
 }
 
 static gboolean property_read(const struct tree_node *node, char **ret)
@@ -100,7 +103,7 @@ static gboolean key_read(struct repro *repro, const char *key, const struct tree
     if (g_str_equal(key, "schema"))
         return number_read(value, &repro->format) && repro->format > 0;
     if (g_str_equal(key, "scheduler"))
-        return scheduler_read(value, &repro->scheduler);
+        return scheduler_read(value, repro);
     if (g_str_equal(key, "seed"))
         return repro->seed_given = number_read(value, &repro->seed);
     if (g_str_equal(key, "steps"))
@@ -292,7 +295,7 @@ void repro_free(struct repro *repro)
 static gboolean name_taken(const GPtrArray *recordings, const char *name)
 {
     static const char *const own[] = {"result.json", "repro.yaml", "scenario.yaml", "runs.csv", "timeline.csv",
-                                      "faults.csv",  NULL};
+                                      "faults.csv",  SERVED_PROGRAM_FILE, SERVED_INPUTS_FILE, NULL};
     if (g_strv_contains(own, name))
         return TRUE;
     for (guint i = 0; i < recordings->len; i++)
@@ -398,6 +401,9 @@ struct scenario *repro_scenario(const struct repro *repro)
     }
     if (scenario == NULL) /* notes were already printed by the original run */
         cli_problems_print(problems);
+    g_autofree char *directory = g_path_get_dirname(repro->file);
+    if (scenario != NULL && repro->served && !served_load(scenario, directory))
+        g_clear_pointer(&scenario, scenario_free);
     return scenario;
 }
 

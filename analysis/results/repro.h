@@ -14,6 +14,7 @@ struct repro {
     char *version;  /* of the program that wrote it; NULL: unknown */
     guint64 format; /* see CRASHQ_FORMAT */
     enum repro_scheduler scheduler;
+    gboolean served;   /* TIMED: with the inputs of a real program, which lie beside the file (served.h) */
     guint64 seed;      /* TIMED */
     gboolean seed_given;
     char *fingerprint;  /* 32 hexadecimal digits; TIMED: of the run, LISTED: of the last state */

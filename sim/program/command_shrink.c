@@ -91,7 +91,11 @@ int command_shrink(int argc, char **argv)
         fprintf(stderr, "crashq: shrink takes one result. Try: crashq shrink out/latest\n");
     else if (result_directory_available(&options))
         repro = repro_load(options.files->pdata[0], &status);
-    if (repro != NULL && repro->scheduler == REPRO_TIMED) {
+    if (repro != NULL && repro->served) {
+        fprintf(stderr, "crashq: a result of 'crashq serve' cannot be shrunk, because the program would answer other "
+                        "faults differently. 'crashq trace' shows its events\n");
+        status = EXIT_USAGE;
+    } else if (repro != NULL && repro->scheduler == REPRO_TIMED) {
         status = shrink_timed(repro, &options);
     } else if (repro != NULL) {
         fprintf(stderr, "crashq: a counterexample of 'crashq check' is already minimal: the check tries schedules with "

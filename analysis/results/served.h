@@ -1,0 +1,69 @@
+/* The scenario of `crashq serve`: that of a file, with a guest (sim/world/guest.h) and everything that it adds. A result
+ * stores the scenario of the file, and these additions in program.json and inputs.bin. */
+#ifndef CRASHQ_RESULTS_SERVED_H
+#define CRASHQ_RESULTS_SERVED_H
+
+#include "sim/scenario/tree.h"
+#include "sim/world/guest_input.h"
+
+#define SERVED_GUEST "program" /* its name as a client */
+#define SERVED_PROGRAM_FILE "program.json"
+#define SERVED_INPUTS_FILE "inputs.bin"
+#define SERVED_INPUT_BYTES_MAX (256U << 20) /* a run ends when it has more */
+
+struct served_queue {
+    char *name;
+    uint16_t node, replicas, delivery_limit; /* replicas 0: the default */
+    uint8_t quorum, durable;
+    struct queue_rules rules;
+};
+
+struct served_fault {
+    char *text;
+    uint32_t queues; /* of the scenario at that time */
+};
+
+struct served {
+    struct guest guest;
+    GByteArray *inputs;
+    GArray *queues;           /* struct served_queue, with escaped names */
+    GArray *faults;           /* struct served_fault */
+    GHashTable *names;        /* of the scenario's queues */
+    struct scenario *samples; /* has a classic queue, and with several nodes a quorum queue */
+    int64_t planned_ns;       /* the end of the scenario, after its drain */
+};
+
+static inline struct served *served_of(const struct scenario *scenario)
+{
+    return (struct served *)scenario->guest;
+}
+
+/* Functions that return a text return NULL, or a problem that the caller frees. */
+
+/* Adds a stand-in for the guest to the tree of a file, so that it loads and its faults can name the guest. */
+char *served_prepare(struct tree_node *root);
+/* Gives the scenario of such a tree its guest. */
+char *served_begin(struct scenario *scenario);
+
+/* These three keep the addresses of the scenario's queues and faults, so a simulator can be running. */
+void served_add_input(struct scenario *scenario, const struct guest_input *input);
+/* False: there is no room. */
+bool served_add_queue(struct scenario *scenario, const struct served_queue *queue);
+/* `text` is an entry of `faults` without a time, and can name the first `queues` queues. */
+char *served_add_fault(struct scenario *scenario, const char *text, uint32_t queues);
+char *served_check_fault(const struct scenario *scenario, const struct scenario_fault *fault);
+
+/* Fits the phases to the end of the guest. Events up to that time stay the same. */
+void served_end(struct scenario *scenario);
+
+/* ---- served_files.c ---- */
+
+extern const char *const served_endings[GUEST_TOO_LONG + 1];
+
+char *served_json(const struct scenario *scenario); /* the text of program.json */
+/* After served_begin(): repeats the additions, and ends the scenario. */
+char *served_read(struct scenario *scenario, const char *json, const uint8_t *inputs, size_t input_bytes);
+/* Both, with the files of a directory. False: an error was printed. */
+bool served_load(struct scenario *scenario, const char *directory);
+
+#endif
