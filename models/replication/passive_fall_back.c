@@ -105,7 +105,7 @@ void fall_back_review(struct step *step, uint16_t queue)
     if (risk != state->risk) {
         state->preserved = risk == RISK_NONE ? 0 : fall_back_relied(node, queue);
         state->risk = (uint8_t)risk;
-        step_report(step, OBSERVE_AT_RISK, queue)->value = risk;
+        step_report(step, (enum observation_kind)OBSERVE_AT_RISK, queue)->value = risk;
         view_replicated(node, queue);
     }
     if (leads)

@@ -141,7 +141,7 @@ bool replication_receive(struct step *step, uint16_t peer, const struct frame *f
     return mode->receive != NULL && mode->receive(step, frame->queue, peer, frame);
 }
 
-void replication_timer(struct step *step, enum broker_timer timer)
+void replication_timer(struct step *step, uint16_t timer)
 {
     struct node *node = step->node;
     if (timer == BROKER_TIMER_SHIP) {

@@ -103,7 +103,7 @@ enum peer_event {
 
 void replication_peer(struct node *node, uint16_t peer, enum peer_event event);        /* after node.open has changed */
 bool replication_receive(struct step *step, uint16_t peer, const struct frame *frame); /* false: it does not fit */
-void replication_timer(struct step *step, enum broker_timer timer);
+void replication_timer(struct step *step, uint16_t timer);
 void replication_synced(struct node *node);
 void replication_hand_over(struct node *node);
 
