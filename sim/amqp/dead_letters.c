@@ -1,6 +1,9 @@
 #include "sim/amqp/dead_letters.h"
 
 #include "sim/amqp/letters.h"
+#include "sim/amqp/replies.h"
+
+#define TRAIL_OF_QUEUE 0x8000
 
 static const char *const reasons[] = {[REMOVAL_REJECTED] = "rejected",
                                       [REMOVAL_EXPIRED] = "expired",
@@ -92,17 +95,24 @@ static void cycles_cut(struct gateway *gateway, amqp_array_t deaths)
     }
 }
 
-/* Copies of a message can die in several queues, with different headers. `trail` tells them apart. */
-static struct message identity_next(const struct gateway *gateway, const struct message *dead)
+/* `trail` names the queue of the first death, for the measures. Copies of a message can die with different headers, so
+ * `deaths` rises until the identity is free. Once it has gone round, an idle payload gives way. False: none is idle. */
+static bool identity_next(struct payloads *payloads, const struct observation *death, struct message *ret_message)
 {
-    struct message message = *dead;
-    message.flags = (uint8_t)((dead->flags & MESSAGE_PERSISTENT) | MESSAGE_DEAD_LETTER);
-    message.deaths = (uint16_t)(message_deaths(dead) % UINT16_MAX + 1);
+    struct message message = death->message;
+    if (!(message.flags & MESSAGE_DEAD_LETTER))
+        message.trail = TRAIL_OF_QUEUE | death->queue;
+    message.flags = (uint8_t)((message.flags & MESSAGE_PERSISTENT) | MESSAGE_DEAD_LETTER);
     message.failures = 0;
-    for (message.trail = 0; payloads_find(&gateway->payloads, &message) != NULL;)
-        if (++message.trail == 0)
-            message.deaths = (uint16_t)(message.deaths % UINT16_MAX + 1);
-    return message;
+    for (uint32_t tries = 1; tries < UINT16_MAX; tries++) {
+        message.deaths = (uint16_t)(message.deaths % UINT16_MAX + 1);
+        struct payload *other = payloads_find(payloads, &message);
+        if (other == NULL || (tries > QUEUES_MAX && payloads_drop_idle(payloads, other))) {
+            *ret_message = message;
+            return true;
+        }
+    }
+    return false;
 }
 
 void dead_letter_answer(struct gateway *gateway, const struct observation *death)
@@ -114,6 +124,11 @@ void dead_letter_answer(struct gateway *gateway, const struct observation *death
     const struct payload *old = letter_find(gateway, &death->message);
     if (old == NULL)
         return;
+    struct frame frame = {.kind = FRAME_PUBLISH, .queue = death->queue, .tag = death->value, .term = death->tag};
+    if (!identity_next(&gateway->payloads, death, &frame.message)) {
+        note_once(gateway, NULL, "crashq has dropped a dead letter, because one message has %u of them", UINT16_MAX);
+        return;
+    }
     CHECK(death->reason < G_N_ELEMENTS(reasons));
     amqp_basic_properties_t *properties = letter_properties(&gateway->pool, old);
     death_record(gateway, old, properties, queue->target.name, reasons[death->reason]);
@@ -125,11 +140,6 @@ void dead_letter_answer(struct gateway *gateway, const struct observation *death
     letter->has_died = true;
     letter_address(gateway, letter, &properties->headers);
     cycles_cut(gateway, field_named(&properties->headers, "x-death")->value.array);
-    struct frame frame = {.kind = FRAME_PUBLISH,
-                          .queue = death->queue,
-                          .tag = death->value,
-                          .message = identity_next(gateway, &death->message),
-                          .term = death->tag};
     letter_post(gateway, NULL, letter, properties, &frame,
                 (struct publication){.dead = &death->message, .node = death->actor});
 }

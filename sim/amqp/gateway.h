@@ -42,7 +42,7 @@ struct gateway_hooks {
     void (*send)(void *host, void *socket, const struct frame *frame);
     /* The same for a PUBLISH. The host first sets producer, epoch, sequence and body of frame->message, to an identity
      * that no other publish has. Without a socket, `frame` is that of an INPUT_DEAD_LETTER for publication->node. Its
-     * message has an identity already, whose `trail` means nothing, so the nodes must have no dead_routes. */
+     * message has an identity already, whose `trail` is no dead_turn, so the nodes must have no dead_routes. */
     void (*publish)(void *host, void *socket, struct frame *frame, const struct publication *publication);
     /* May be NULL. Changes the defaults in wish->config, which are those of RabbitMQ 4.2, before arguments apply. */
     void (*queue_defaults)(void *host, struct queue_wish *wish);

@@ -156,7 +156,7 @@ void on_connection_update_secret(struct channel *channel)
 void handshake_force_close(struct link *link)
 {
     link_channel(link, 0)->errand.method = 0;
-    if (link->phase == LINK_RUNS)
+    if (link->phase >= LINK_RUNS)
         refuse(link_channel(link, 0), AMQP_CONNECTION_FORCED, "%s", link->forced);
     else
         link_hang_up(link, LINK_REFUSED, link->forced);

@@ -172,10 +172,11 @@ void link_hang_up(struct link *link, enum link_end end, const char *reason)
     link_finish(link);
 }
 
+/* After a forced close, the channels stay as they are, for link_abandon(). */
 static void leaving_review(struct link *link)
 {
     bool waits = link->awaits_close_ok && !link->input_ended && !link->impatient;
-    for (guint i = 1; i < link->channels->len; i++) {
+    for (guint i = 1; i < link->channels->len && link->forced == NULL; i++) {
         struct channel *channel = link->channels->pdata[i];
         if (channel == NULL)
             continue;
@@ -288,7 +289,7 @@ static void packet_read(struct link *link, struct packet packet)
 {
     struct channel *zero = link_channel(link, 0);
     bool of_content = packet.type == AMQP_FRAME_HEADER || packet.type == AMQP_FRAME_BODY;
-    if (link->abandoned && packet.channel != 0 && packet.channel <= link->channels_max)
+    if ((link->abandoned || link->forced != NULL) && packet.channel != 0 && packet.channel <= link->channels_max)
         packet_route(link, packet);
     else if (link->abandoned || link->phase == LINK_LEAVES)
         farewell_read(link, packet);
@@ -369,7 +370,7 @@ void link_run(struct link *link)
     if (link->abandoned)
         return;
     frames_perform(link);
-    if (link->forced != NULL && link->phase < LINK_LEAVES)
+    if (link->forced != NULL && link->phase != LINK_ENDED && link->end != LINK_REFUSED)
         handshake_force_close(link);
     publishing_resume(link);
     held_perform(link);

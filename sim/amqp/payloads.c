@@ -176,14 +176,20 @@ void payloads_forget_queue(struct payloads *payloads, uint16_t queue)
         copies_observe(payloads, &(struct observation){.kind = OBSERVE_DELETED, .queue = queue});
 }
 
+bool payloads_drop_idle(struct payloads *payloads, struct payload *payload)
+{
+    if (payload->idle.data == NULL)
+        return false;
+    g_queue_unlink(&payloads->idle, &payload->idle);
+    payloads->bytes -= payload_bytes(payload);
+    payloads->idle_bytes -= payload_bytes(payload);
+    return g_hash_table_remove(payloads->all, payload);
+}
+
 void payloads_trim(struct payloads *payloads)
 {
-    while (payloads->idle.length > (payloads->bytes > PAYLOAD_BYTES_MAX ? 0 : IDLE_PAYLOADS_MAX)) {
-        struct payload *payload = g_queue_pop_head_link(&payloads->idle)->data;
-        payloads->bytes -= payload_bytes(payload);
-        payloads->idle_bytes -= payload_bytes(payload);
-        g_hash_table_remove(payloads->all, payload);
-    }
+    while (payloads->idle.length > (payloads->bytes > PAYLOAD_BYTES_MAX ? 0 : IDLE_PAYLOADS_MAX))
+        payloads_drop_idle(payloads, g_queue_peek_head(&payloads->idle));
 }
 
 bool payloads_are_full(const struct payloads *payloads)

@@ -46,6 +46,8 @@ struct payload *payloads_find(const struct payloads *payloads, const struct mess
 void payloads_answered(struct payloads *payloads, struct payload *payload);
 void payloads_observe(struct payloads *payloads, const struct observation *observation);
 void payloads_forget_queue(struct payloads *payloads, uint16_t queue);
+/* False: it is busy, and stays. */
+bool payloads_drop_idle(struct payloads *payloads, struct payload *payload);
 void payloads_trim(struct payloads *payloads);
 bool payloads_are_full(const struct payloads *payloads);
 
