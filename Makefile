@@ -72,7 +72,7 @@ PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 # Rooms: an archive each. Only the rooms outside the pure zone see glib and friends.
 PURE  := models/base models/contract models/detector models/raft models/node models/queue models/store models/replication models/broker models/journal models/client models/oracle sim/world sim/run sim/run/faults sim/check
 HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*.c analysis/*/*.c)))))
-LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c librabbitmq libnats
+LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra librabbitmq libnats
 LIBS_TESTS  := cmocka
 
 PKG_CFLAGS = $(shell pkg-config --cflags $(LIBS_HOSTED) 2>/dev/null)

@@ -60,6 +60,8 @@ struct options {      /* of all commands; the help of a command lists the option
     gboolean first; /* hunt: --first */
     gint64 for_ns;  /* hunt: --for; 0: not given */
     guint64 memory; /* check: --memory, bytes; 0: three quarters of the free memory */
+    char *epoch, *queue, *warning, *critical; /* export: --epoch; probe: --queue, --warning, --critical */
+    gint64 every_ns, timeout_ns;              /* export, alerts: --every; probe: --timeout; 0: not given */
     char *broker, *broker_dir, *against; /* live: --broker, --broker-dir, --against */
 };
 

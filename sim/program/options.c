@@ -38,6 +38,18 @@ static const char *const option_help[][4] = {
     {"against", "PATH=VALUE", "draw the paired differences to this value of a sweep, or to a variant", "plot"},
     {"output", "FILE", "FILE.html, FILE.md or FILE.xml (default: standard output); short form: -o FILE", "report"},
     {"as", "FORMAT", "html, markdown or junit (default: by the name of the file)", "report"},
+    {"as", "FORMAT", "openmetrics (default)", "export"},
+    {"output", "FILE", "the file to write (default: standard output); short form: -o FILE", "export"},
+    {"every", "TIME", "time between two samples (default: 1s, or more for a run of over an hour)", "export"},
+    {"epoch", "DATE", "the run begins at this time (default: 2026-01-01T00:00:00Z)", "export"},
+    {"every", "TIME", "Prometheus's scrape_interval and evaluation_interval (default: 15s)", "alerts"},
+    {"measure", "NAME", "one of the measures above (default: down)", "probe"},
+    {"queue", "NAME", "only this queue (default: the sum of all)", "probe"},
+    {"warning", "RANGE", "warn outside this range, such as 10, 1: or 10:20; short form: -w RANGE", "probe"},
+    {"critical", "RANGE", "the same for the status CRITICAL; short form: -c RANGE", "probe"},
+    {"timeout", "TIME", "wait this long for an answer (default: 2s); short form: -t SECONDS", "probe"},
+    {"for", "TIME", "measure a rate for this long (default: 1s)", "probe"},
+    {"as", "FORMAT", "nagios (default); for Zabbix: value (only the number) or discovery (the queues)", "probe"},
     {"width", "LENGTH", "width of the figure, such as 88mm or 3.5in", "plot"},
     {"font", "LENGTH", "size of the text, such as 8pt; it does not depend on the width", "plot"},
     {"data", NULL, "also write the numbers to FILE.csv, and the gnuplot script to FILE.gp", "plot"},
@@ -159,6 +171,13 @@ static gboolean parse_duration(const char *option, const char *text, gint64 *ret
     return FALSE;
 }
 
+/* Plugins of Nagios take seconds without a unit. */
+static gboolean parse_timeout(const char *text, gint64 *ret_ns)
+{
+    g_autofree char *whole = g_strconcat(text, text[strspn(text, G_CSET_DIGITS ".")] == '\0' ? "s" : "", NULL);
+    return parse_duration("timeout", whole, ret_ns);
+}
+
 /* A commit hash counts with its first 7 digits, so that a short one is the same seed. Decimal digits are a number. */
 static gboolean parse_seed(const char *text, guint64 *ret_seed)
 {
@@ -238,6 +257,8 @@ static char **option_text_member(struct options *options, const char *name)
         char **member;
     } texts[] = {{"along", &options->along},     {"panels", &options->panels},
                  {"out", &options->out},         {"only", &options->only},     {"around", &options->around},
+                 {"epoch", &options->epoch},     {"queue", &options->queue},
+                 {"warning", &options->warning}, {"critical", &options->critical},
                  {"minimize", &options->minimize}, {"maximize", &options->maximize},
                  {"as", &options->as},           {"kind", &options->kind},     {"measure", &options->measure},
                  {"output", &options->figure},   {"broker", &options->broker}, {"broker-dir", &options->broker_dir},
@@ -258,6 +279,10 @@ static gboolean option_take(struct options *options, const char *name, const cha
         return options->runs_given = parse_number(name, value, 1, RUNS_MAX, &options->runs);
     if (strcmp(name, "for") == 0)
         return parse_duration(name, value, &options->for_ns);
+    if (strcmp(name, "every") == 0)
+        return parse_duration(name, value, &options->every_ns);
+    if (strcmp(name, "timeout") == 0)
+        return parse_timeout(value, &options->timeout_ns);
     if (strcmp(name, "shard") == 0)
         return parse_shard(value, options);
     if (strcmp(name, "on") == 0)
@@ -322,10 +347,13 @@ static gboolean option_read(struct options *options, const struct command *comma
 {
     char *equals = strchr(argv[*at], '=');
     g_autofree char *name = equals == NULL ? g_strdup(argv[*at]) : g_strndup(argv[*at], (gsize)(equals - argv[*at]));
-    if (strcmp(name, "-o") == 0) {
-        g_free(name);
-        name = g_strdup("--output");
-    }
+    static const char *const shorts[][2] = {
+        {"-o", "--output"}, {"-w", "--warning"}, {"-c", "--critical"}, {"-t", "--timeout"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(shorts); i++)
+        if (strcmp(name, shorts[i][0]) == 0 && (i == 0 || command_takes(command, shorts[i][1] + 2))) {
+            g_free(name);
+            name = g_strdup(shorts[i][1]);
+        }
     if (strncmp(name, "--", 2) != 0 || !command_takes(command, name + 2)) {
         option_unknown(command, name);
         return FALSE;
@@ -392,6 +420,10 @@ void options_clear(struct options *options)
     g_free(options->minimize);
     g_free(options->maximize);
     g_free(options->kind);
+    g_free(options->epoch);
+    g_free(options->queue);
+    g_free(options->warning);
+    g_free(options->critical);
     g_free(options->figure);
     g_free(options->measure);
     g_free(options->along);
