@@ -9,6 +9,7 @@
 #include "sim/run/alarms.h"
 #include "sim/run/simulator_state.h"
 #include "sim/run/watchers.h"
+#include "sim/run/wires.h"
 
 /* ---- life ---- */
 
@@ -134,6 +135,8 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     sim->world = world_new(shape);
     event_queue_init(&sim->queue);
     vector_init(&sim->targets, sizeof(struct fault_target));
+    if (sim->scenario->guest != NULL)
+        wires_init(sim);
     host_slots_init(sim);
     simulator_boot(sim);
     network_init(sim);
@@ -153,6 +156,8 @@ void simulator_free(struct simulator *sim)
     vector_free(&sim->targets);
     host_slots_free(sim->host_slots, sim->shape->actor_count);
     event_queue_free(&sim->queue);
+    if (sim->wires != NULL)
+        wires_free(sim);
     world_free(sim->world);
     host_release(sim, sim->range_bytes);
 }
@@ -243,6 +248,8 @@ void simulator_apply(struct simulator *sim, struct action *action)
     if (sim->awaited != 0)
         triggers_applied(sim, action, effects);
     pending_schedule(sim, effects);
+    if (sim->wires != NULL)
+        wires_applied(sim, action, effects);
     if (sim->half_open)
         network_send_dropped(sim, effects);
     if (action->kind == ACTION_ACCEPT || action->kind == ACTION_ESTABLISHED)
@@ -354,6 +361,7 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
         simulator_load_ends(sim);
         break;
     case DUE_WIRE:
+        wires_arrive(sim, due);
         break;
     case DUE_END:
         simulator_end(sim);
@@ -377,11 +385,25 @@ static void slice_run(void *context)
         simulator_happen(sim, &due);
 }
 
+/* Each input of a guest follows the events up to its time. */
+static void slice_run_with_guest(void *context)
+{
+    const struct slice *slice = context;
+    struct simulator *sim = slice->sim;
+    for (int64_t input_ns; (input_ns = wires_input_ns(sim)) != NS_NEVER && input_ns <= slice->until_ns;) {
+        slice_run(&(struct slice){.sim = sim, .until_ns = input_ns, .stop = slice->stop});
+        if (sim->status != SIMULATOR_RUNNING || sim->totals.events >= slice->stop)
+            return;
+        wires_input(sim);
+    }
+    slice_run(context);
+}
+
 enum simulator_status simulator_run(struct simulator *sim, int64_t until_ns, uint64_t events_max)
 {
     struct slice slice = {
         .sim = sim, .until_ns = until_ns, .stop = events_max == 0 ? UINT64_MAX : sim->totals.events + events_max};
-    if (!host_try(slice_run, &slice, &sim->check))
+    if (!host_try(sim->wires != NULL ? slice_run_with_guest : slice_run, &slice, &sim->check))
         sim->status = SIMULATOR_BROKEN;
     return sim->status;
 }

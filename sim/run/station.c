@@ -3,6 +3,7 @@
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
 #include "sim/run/simulator_state.h"
+#include "sim/run/wires.h"
 
 /* ---- work ----
  *
@@ -85,15 +86,20 @@ void station_wait(struct simulator *sim, const struct due *due)
 
 /* ---- the CPU of a node: one token at a time, the others queue ---- */
 
+static bool due_publishes(const struct simulator *sim, const struct due *due)
+{
+    if (due->argument != ACTION_DELIVER)
+        return due->argument == ACTION_GUEST && due->end == TASK_PUBLISH;
+    return due->end == 1 && !shape_joins_nodes(sim->shape, due->connection) &&
+           sim->shape->actors[shape_actor_at(sim->shape, due->connection, 0)].kind == CLIENT_PRODUCER;
+}
+
 /* Only publishes and new connections use CPU time. A producer sends no other frames. */
 static int64_t cpu_time_ns(struct simulator *sim, const struct due *due)
 {
     if (due->argument == ACTION_ACCEPT && !due_is_void(sim, due) && world_actor_up(sim->world, due->actor))
         return faults_slow(sim, due->actor, FAULT_SLOWS_CPU, sim->scenario->connect_ns);
-    if (due->argument != ACTION_DELIVER || due->end != 1 || shape_joins_nodes(sim->shape, due->connection))
-        return 0;
-    uint32_t client = shape_actor_at(sim->shape, due->connection, 0);
-    if (sim->shape->actors[client].kind != CLIENT_PRODUCER || due_is_void(sim, due))
+    if (!due_publishes(sim, due) || due_is_void(sim, due))
         return 0;
     int64_t time_ns = variate_at(&sim->scenario->cpu, host_slot_draw(sim, due->actor, DRAW_CPU));
     return faults_slow(sim, due->actor, FAULT_SLOWS_CPU, time_ns);
@@ -265,6 +271,10 @@ void station_apply(struct simulator *sim, const struct due *due)
         return;
     if (host->pauses > 0 && due->argument != ACTION_RESTART) {
         station_wait(sim, due);
+        return;
+    }
+    if (due->argument == ACTION_GUEST) {
+        wires_serve(sim, due);
         return;
     }
     struct action action = due_action(sim, due);

@@ -5,6 +5,7 @@
 
 #include "models/base/check.h"
 #include "sim/world/blocks.h"
+#include "sim/world/guest.h"
 #include "sim/world/wire.h"
 
 bool part_actor_up(const void *actor_block)
@@ -176,7 +177,8 @@ static struct part_input *output_to_connection(const struct part_context *contex
     const struct world_shape *shape = context->shape;
     CHECK(slot < shape_slots(shape, self));
     uint32_t connection = shape_connection_of(shape, self, slot);
-    CHECK(connection != SHAPE_NO_CONNECTION);
+    if (connection == SHAPE_NO_CONNECTION)
+        return guest_output(shape, self, slot, kind, effects);
     struct part_input *input = effect_input(effects, shape_part_connection(shape, connection), kind);
     input->end = (uint8_t)shape_end_of(shape, connection, self);
     return input;
@@ -314,6 +316,10 @@ void actor_step(const struct part_context *context, struct actor *actor, const s
                 struct part_effects *effects)
 {
     const struct world_shape *shape = context->shape;
+    if (shape->guest != 0 && in->part == shape->guest) {
+        guest_actor_step(actor, in, effects);
+        return;
+    }
     if (in->kind == PART_ACTOR_CRASH) {
         actor_crash(context, actor, in, effects);
         return;
