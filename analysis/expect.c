@@ -93,7 +93,7 @@ static char *run_actual(const struct scenario_expectation *expectation, const st
 /* Counts and plain numbers have no unit, so their digits depend only on their size. */
 static char *mean_actual(enum measure_unit unit, const struct interval *interval)
 {
-    if (unit == MEASURE_SECONDS || unit == MEASURE_SHARE)
+    if (unit == MEASURE_SECONDS || unit == MEASURE_SHARE || interval->low < 0)
         return text_interval(unit, interval, false);
     return g_strdup_printf("%.5g +- %.2g", interval->centre, interval->high - interval->centre);
 }

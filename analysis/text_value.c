@@ -80,7 +80,8 @@ static double interval_size(const struct interval *interval)
     return fmax(fabs(interval->centre), fmax(fabs(interval->low), fabs(interval->high)));
 }
 
-static char *interval_write(const struct interval *interval, double scale, const char *name, bool sign)
+static char *interval_write(enum measure_unit unit, const struct interval *interval, double scale, const char *name,
+                            bool sign)
 {
     double size = interval_size(interval);
     double centre = interval->centre * scale, low = interval->low * scale, high = interval->high * scale;
@@ -92,6 +93,10 @@ static char *interval_write(const struct interval *interval, double scale, const
     if (interval->of_median)
         return g_strdup_printf(sign ? "%+.*f [%+.*f, %+.*f]%s" : "%.*f [%.*f, %.*f]%s", digits, centre, digits, low,
                                digits, high, name);
+    double most = unit == MEASURE_SHARE ? scale : INFINITY;
+    if (!sign && centre >= 0 && centre <= most && (low < 0 || high > most)) /* no value can be there */
+        return g_strdup_printf("%.*f (%.*f to %.*f)%s", digits, centre, low < 0 ? 0 : digits, fmax(low, 0),
+                               high > most ? 0 : digits, fmin(high, most), name);
     return g_strdup_printf(sign ? "%+.*f +- %.*f%s" : "%.*f +- %.*f%s", digits, centre, digits, high - centre, name);
 }
 
@@ -100,14 +105,14 @@ char *text_interval(enum measure_unit unit, const struct interval *interval, boo
     const char *name;
     double size = interval_size(interval);
     double scale = value_scale(unit, size <= 0 ? 1 : size, &name);
-    return interval_write(interval, scale, name, sign);
+    return interval_write(unit, interval, scale, name, sign);
 }
 
 char *text_interval_bare(enum measure_unit unit, const struct interval *interval, double typical)
 {
     const char *name;
     double scale = value_scale(unit, typical, &name);
-    return interval_write(interval, scale, "", false);
+    return interval_write(unit, interval, scale, "", false);
 }
 
 const char *text_unit(enum measure_unit unit, double typical)

@@ -51,6 +51,15 @@ static void a_mean_stands_before_half_of_its_interval(void **state)
     interval_reads(MEASURE_SHARE, (struct interval){1, 1, 1, 9, false, 0, 0}, "100 %");
 }
 
+static void an_interval_ends_with_the_possible_values(void **state)
+{
+    (void)state;
+    interval_reads(MEASURE_COUNT, (struct interval){2, -1, 5, 9, false, 0, 0}, "2.0 (0 to 5.0)");
+    interval_reads(MEASURE_SECONDS, (struct interval){0.1, -0.1, 0.3, 9, false, 0, 0}, "100 (0 to 300) ms");
+    interval_reads(MEASURE_SHARE, (struct interval){0.99, 0.97, 1.01, 9, false, 0, 0}, "99.0 (97.0 to 100) %");
+    interval_reads(MEASURE_COUNT, (struct interval){2, -1, 5, 9, false, 0, 0}, "+2.0 +- 3.0"); /* a difference */
+}
+
 static void a_median_stands_before_both_ends_of_its_interval(void **state)
 {
     (void)state;
@@ -108,6 +117,7 @@ int main(void)
         cmocka_unit_test(a_value_has_the_unit_that_suits_its_size),
         cmocka_unit_test(a_count_keeps_all_its_digits),
         cmocka_unit_test(a_mean_stands_before_half_of_its_interval),
+        cmocka_unit_test(an_interval_ends_with_the_possible_values),
         cmocka_unit_test(a_median_stands_before_both_ends_of_its_interval),
         cmocka_unit_test(nothing_is_no_fraction_of_a_second),
         cmocka_unit_test(what_an_expectation_got_has_its_unit),
