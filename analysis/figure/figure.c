@@ -43,6 +43,15 @@ const struct figure_kind *figure_kind_fitting(const struct results *results)
     return figure_kind_find(results_seeds(results) > 1 ? "seeds" : "timeline");
 }
 
+guint text_index(GPtrArray *texts, const char *text)
+{
+    guint index;
+    if (g_ptr_array_find_with_equal_func(texts, text, g_str_equal, &index))
+        return index;
+    g_ptr_array_add(texts, g_strdup(text));
+    return texts->len - 1;
+}
+
 void figure_refuse(const struct drawing *drawing, const char *format, ...)
 {
     va_list arguments;

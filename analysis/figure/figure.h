@@ -48,6 +48,9 @@ int figure_detector(struct drawing *drawing, const struct results *results);
 int figure_live(struct drawing *drawing, const struct results *results);
 int figure_latency(struct drawing *drawing, const struct results *results);
 
+/* The position of a text in a list, which gets a copy if it lacks the text. */
+guint text_index(GPtrArray *texts, const char *text);
+
 /* ---- variables of the script ---- */
 
 /* A string in double quotes that gnuplot reads back byte by byte, in a command or in a data block. */

@@ -19,15 +19,6 @@ static int rows_check(const struct drawing *drawing, const GPtrArray *rows, guin
     return EXIT_USAGE;
 }
 
-static guint text_index(GPtrArray *texts, const char *text)
-{
-    guint index;
-    if (g_ptr_array_find_with_equal_func(texts, text, g_str_equal, &index))
-        return index;
-    g_ptr_array_add(texts, g_strdup(text));
-    return texts->len - 1;
-}
-
 /* ---- failover ---- */
 
 static const char *const phases[] = {"detected", "elected", "first_confirm", "recovery"};

@@ -6,15 +6,6 @@
 
 enum { LINES_MAX = 8, FACETS_MAX = 36 };
 
-static guint text_index(GPtrArray *texts, const char *text)
-{
-    guint index;
-    if (g_ptr_array_find_with_equal_func(texts, text, g_str_equal, &index))
-        return index;
-    g_ptr_array_add(texts, g_strdup(text));
-    return texts->len - 1;
-}
-
 static guint values_count(const struct results *results, guint parameter)
 {
     g_autoptr(GPtrArray) values = parameter_values(results, parameter);
