@@ -79,14 +79,15 @@ static void faults_count(struct recorder *recorder, const struct history_event *
 static void faults_strike_queues(struct recorder *recorder, const struct history_event *event)
 {
     if (MAX(event->actor, event->value) >= recorder->nodes ||
-        (fault_effects(&recorder->scenario->faults[event->fault]) & ~FAULT_DELAYS) == 0)
+        (fault_effects(&recorder->scenario->faults[event->fault]) & ~(FAULT_DELAYS | FAULT_BLOCKS)) == 0)
         return;
     for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
         struct message_counts *counts = &recorder->traffic[queue].counts;
         if ((recorder->scenario->queues[queue].replicas & (1u << event->actor | 1u << event->value)) == 0)
             continue;
         counts->strikes++;
-        counts->at_risk = MAX(counts->at_risk, counts->acknowledged - counts->acknowledged_delivered);
+        uint64_t undelivered = counts->acknowledged - counts->acknowledged_delivered;
+        counts->at_risk = MAX(counts->at_risk, undelivered - MIN(undelivered, counts->withdrawn));
     }
 }
 
@@ -139,7 +140,8 @@ static void silence_change(const struct recorder *recorder, const struct history
 void silence_fault(struct recorder *recorder, const struct history_event *event)
 {
     uint32_t from = event->actor, to = event->value;
-    if (from >= recorder->nodes || to >= recorder->nodes)
+    if (from >= recorder->nodes || to >= recorder->nodes ||
+        (fault_effects(&recorder->scenario->faults[event->fault]) & FAULT_BLOCKS) != 0)
         return;
     if (from != to) {
         silence_change(recorder, event, from, to);

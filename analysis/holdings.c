@@ -3,10 +3,23 @@
  * A node holds a message if it is in memory, or in the part of the log that survived a crash. A message is `kept` at
  * the end of the run if a node holds it that may still serve it. For a passive queue, that is a member of the newest
  * in-sync set. */
-#include "analysis/recorder.h"
+#include "analysis/letters.h"
 
-static struct ledger_entry *holdings_entry(const struct recorder *recorder, const struct message *message)
+/* A follower that is down still has the messages that its leader has removed since. */
+bool holdings_keep(const struct recorder *recorder, uint32_t queue, const struct ledger_entry *entry)
 {
+    bool passive =
+        queue < recorder->scenario->queue_count && recorder->scenario->queues[queue].replication == REPLICATION_PASSIVE;
+    if (!passive || recorder->watches[queue].epoch == 0)
+        return entry->held_by != 0;
+    const struct queue_watch *watch = &recorder->watches[queue];
+    return (entry->held_by & ((entry->flags & LEDGER_REMOVED) != 0 ? 1u << watch->primary : watch->in_sync)) != 0;
+}
+
+struct ledger_entry *holdings_entry(struct recorder *recorder, const struct message *message)
+{
+    if (message_deaths(message) > 0)
+        return letter_stay(recorder, message);
     const struct producer_record *producer = recorder_record(recorder, message);
     return producer == NULL || producer->ledger == NULL ? NULL : ledger_find(producer->ledger, message->sequence);
 }
@@ -42,9 +55,11 @@ static void holdings_each(struct recorder *recorder, const struct observation *s
                           void (*visit)(void *context, uint64_t sequence, struct ledger_entry *entry))
 {
     struct observation context = *seen;
-    for (uint32_t record = 0; record < recorder->records; record++)
+    for (uint32_t record = 0; record < recorder->records; record++) {
         if (recorder->producers[record].ledger != NULL)
             ledger_foreach_open(recorder->producers[record].ledger, visit, &context);
+        letters_foreach(&recorder->producers[record], visit, &context);
+    }
 }
 
 static void crash_message(void *context, uint64_t sequence, struct ledger_entry *entry)

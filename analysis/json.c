@@ -160,7 +160,7 @@ static void json_close_object(struct json *json, const struct measures *measures
 {
     const char *name = open->pdata[open->len - 1];
     if ((open->len == 2 || open->len == 4) && strcmp(open->pdata[open->len - 2], "availability") == 0 &&
-        strcmp(name, "service") != 0)
+        (strcmp(name, "publish") == 0 || strcmp(name, "delivery") == 0))
         json_outages(
             json, measures_outages(measures, open->len == 2 ? OUTAGES_OF_ALL : queue, strcmp(name, "delivery") == 0));
     if (open->len == 1 && strcmp(name, "time") == 0 && !isnan(wall_s))

@@ -14,16 +14,23 @@ struct ledger {
     uint64_t capacity;      /* a power of two */
     uint64_t first, next;   /* sequences in the window: [first, next) */
     GHashTable *stragglers; /* uint64_t* -> struct ledger_entry* */
+    guint swept;            /* without a window: their number after the last sweep */
 };
+
+struct ledger *ledger_new_sparse(uint32_t nodes)
+{
+    struct ledger *ledger = g_new0(struct ledger, 1);
+    ledger->entry_bytes = ledger_entry_bytes(nodes);
+    ledger->first = ledger->next = 1;
+    ledger->stragglers = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
+    return ledger;
+}
 
 struct ledger *ledger_new(uint32_t nodes)
 {
-    struct ledger *ledger = g_new0(struct ledger, 1);
+    struct ledger *ledger = ledger_new_sparse(nodes);
     ledger->capacity = WINDOW_FIRST;
-    ledger->entry_bytes = sizeof(struct ledger_entry) + nodes * sizeof(struct ledger_hold);
     ledger->window = g_malloc0_n(ledger->capacity, ledger->entry_bytes);
-    ledger->first = ledger->next = 1;
-    ledger->stragglers = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
     return ledger;
 }
 
@@ -74,8 +81,27 @@ static void ledger_grow(struct ledger *ledger)
     g_free(old);
 }
 
+static gboolean straggler_closed(G_GNUC_UNUSED void *key, void *entry, G_GNUC_UNUSED void *context)
+{
+    return ledger_closed(entry);
+}
+
+static struct ledger_entry *sparse_attempt(struct ledger *ledger, uint64_t sequence)
+{
+    if (g_hash_table_size(ledger->stragglers) > 2 * ledger->swept + 64) {
+        g_hash_table_foreach_remove(ledger->stragglers, straggler_closed, NULL);
+        ledger->swept = g_hash_table_size(ledger->stragglers);
+    }
+    struct ledger_entry *entry = g_malloc0(ledger->entry_bytes);
+    g_hash_table_insert(ledger->stragglers, g_memdup2(&sequence, sizeof sequence), entry);
+    ledger->first = ledger->next = MAX(ledger->next, sequence + 1);
+    return entry;
+}
+
 struct ledger_entry *ledger_attempt(struct ledger *ledger, uint64_t sequence)
 {
+    if (ledger->window == NULL)
+        return sparse_attempt(ledger, sequence);
     CHECK(sequence == ledger->next);
     if (ledger->next - ledger->first == ledger->capacity)
         ledger_sweep(ledger);

@@ -5,6 +5,7 @@
 #define CRASHQ_LEDGER_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 enum ledger_flag {
@@ -17,8 +18,9 @@ enum ledger_flag {
     LEDGER_IN_FAULT = 64,    /* attempted while a fault was active */
     LEDGER_NO_CONFIRM = 128, /* its producer does not use confirms, so none is expected */
     LEDGER_RETURNED = 256,   /* mandatory, but no queue accepted it */
-    LEDGER_REMOVED = 512,    /* its delivery has failed too often, or a consumer has rejected it for ever */
+    LEDGER_REMOVED = 512,    /* by a rule of its queue, or because a consumer has rejected it for ever */
     LEDGER_STUCK = 1024,     /* it counts for messages.stuck */
+    LEDGER_DEAD_LETTERED = 2048, /* it has a journey (letters.h) */
 };
 
 struct ledger_hold {
@@ -37,8 +39,21 @@ struct ledger_entry {
     struct ledger_hold hold[]; /* by node */
 };
 
+static inline size_t ledger_entry_bytes(uint32_t nodes)
+{
+    return sizeof(struct ledger_entry) + nodes * sizeof(struct ledger_hold);
+}
+
+/* Whether it is a dead letter that no consumer has processed. */
+static inline bool ledger_travels(const struct ledger_entry *entry)
+{
+    return (entry->flags & (LEDGER_DEAD_LETTERED | LEDGER_COMPLETED)) == LEDGER_DEAD_LETTERED;
+}
+
 struct ledger;
 struct ledger *ledger_new(uint32_t nodes);
+/* Without a window, for sequence numbers with gaps and in any order. */
+struct ledger *ledger_new_sparse(uint32_t nodes);
 void ledger_free(struct ledger *ledger);
 /* Adds the next message, with all fields zero. Sequence numbers start at 1 and have no gaps. */
 struct ledger_entry *ledger_attempt(struct ledger *ledger, uint64_t sequence);

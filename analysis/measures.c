@@ -9,17 +9,7 @@
  * - For a list, the function is called with `run->entry` 0, 1, 2 and so on, until it returns NAN. */
 #include <math.h>
 
-#include "analysis/recorder.h"
-
-static double seconds(int64_t ns)
-{
-    return ns == NS_NEVER ? NAN : (double)ns / (double)NS_PER_S;
-}
-
-static double ratio(double part, double whole)
-{
-    return whole > 0 ? part / whole : NAN;
-}
+#include "analysis/measures_parts.h"
 
 /* ---- messages ---- */
 
@@ -89,7 +79,7 @@ static double messages_unprocessed(const struct measured_run *run)
 
 static double messages_exhausted(const struct measured_run *run)
 {
-    return (double)run->traffic->counts.exhausted;
+    return (double)run->traffic->counts.removed[REMOVED_EXHAUSTED];
 }
 
 static double messages_stuck(const struct measured_run *run)
@@ -378,103 +368,6 @@ static double time_events(const struct measured_run *run)
     return (double)run->totals->events;
 }
 
-/* ---- failure detectors, elections, failovers ---- */
-
-static bool run_elects(const struct measured_run *run)
-{
-    const struct scenario *scenario = run->recorder->scenario;
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-        if (scenario->queues[queue].replication == REPLICATION_PASSIVE)
-            return true;
-    return false;
-}
-
-static bool run_detects(const struct measured_run *run)
-{
-    const struct scenario *scenario = run->recorder->scenario;
-    for (uint32_t i = 0; i < scenario_detector_count(scenario); i++)
-        if (detector_watches(scenario_detector(scenario, i)))
-            return run_elects(run);
-    return false;
-}
-
-static double watched_s(const struct measured_run *run)
-{
-    return run_detects(run) ? (double)run->recorder->watched_ns / (double)NS_PER_S : 0;
-}
-
-static double mistaken_s(const struct measured_run *run)
-{
-    return (double)run->recorder->mistaken_ns / (double)NS_PER_S;
-}
-
-static double suspicions(const struct measured_run *run)
-{
-    return !run_detects(run) ? NAN : (double)(run->name == 0 ? run->recorder->detections : run->recorder->mistakes);
-}
-
-static double detection_time(const struct measured_run *run)
-{
-    const struct recorder *recorder = run->recorder;
-    return recorder->detections == 0 ? NAN
-           : run->name == 0          ? seconds(recorder->detection_sum_ns) / (double)recorder->detections
-                                     : seconds(recorder->detection_max_ns);
-}
-
-static double mistake_rate(const struct measured_run *run)
-{
-    return ratio((double)run->recorder->mistakes, watched_s(run));
-}
-
-static double mistake_recurrence(const struct measured_run *run)
-{
-    return ratio(watched_s(run), (double)run->recorder->mistakes);
-}
-
-static double mistake_duration(const struct measured_run *run)
-{
-    return ratio(mistaken_s(run), (double)run->recorder->mistakes);
-}
-
-static double query_accuracy(const struct measured_run *run)
-{
-    return 1 - ratio(mistaken_s(run), watched_s(run));
-}
-
-static double elections(const struct measured_run *run)
-{
-    const struct recorder *recorder = run->recorder;
-    return !run_elects(run) ? NAN : (double)(run->name == 0 ? recorder->elections_held : recorder->elections_split);
-}
-
-static double two_primaries(const struct measured_run *run)
-{
-    const struct recorder *recorder = run->recorder;
-    int64_t since_ns = recorder->two_primaries ? recorder->two_primaries_since_ns : recorder->end_ns;
-    return run_elects(run) ? seconds(recorder->two_primaries_ns + recorder->end_ns - since_ns) : NAN;
-}
-
-/* Seconds since the fault; INFINITY: it did not happen. */
-static double failover_value(const struct measured_run *run, uint32_t name)
-{
-    if (run->entry == run->recorder->failovers->len)
-        return NAN;
-    const struct failover *failover = &g_array_index(run->recorder->failovers, struct failover, run->entry);
-    const int64_t times_ns[] = {failover->detected_ns, failover->elected_ns, failover->first_confirm_ns,
-                                failover->recovery_ns};
-    return times_ns[name] == NS_NEVER ? INFINITY : seconds(times_ns[name] - failover->at_ns);
-}
-
-static double failover_elected(const struct measured_run *run)
-{
-    return failover_value(run, 1);
-}
-
-static double failover_time(const struct measured_run *run)
-{
-    return failover_value(run, run->name);
-}
-
 /* ---- the table ---- */
 
 #define CLIENT_SIDES "publish|delivery"
@@ -489,7 +382,7 @@ const struct measure_row measure_rows[] = {
     {"messages.returned", MEASURE_COUNT, BARE_EXACTLY, "rejected because no queue took them", messages_returned},
     {"messages.delivered|consumed", MEASURE_COUNT, BARE_EXACTLY, "delivered at least once; processed completely",
      messages_delivered},
-    {"messages.lost", MEASURE_COUNT, BARE_EXACTLY, "acknowledged, but neither delivered nor kept", messages_lost},
+    {"messages.lost", MEASURE_COUNT, BARE_EXACTLY, "acknowledged, but not delivered, kept or expired", messages_lost},
     {"messages.kept", MEASURE_COUNT, BARE_EXACTLY, "acknowledged, not delivered, and still in a queue at the end",
      messages_kept},
     {"messages.missing", MEASURE_COUNT, BARE_EXACTLY, "attempted and not delivered, whatever the answer",
@@ -507,6 +400,24 @@ const struct measure_row measure_rows[] = {
      "held by a stalled or paused consumer for longer than measures.deadline", messages_stuck},
     {"messages.at_risk", MEASURE_COUNT, BARE_AT_LEAST,
      "the most that were confirmed and not delivered when a fault hit a node of their queue", messages_at_risk},
+    {"messages.expired", MEASURE_COUNT, BARE_EXACTLY,
+     "acknowledged, not delivered, and removed for good by ttl, max-length, a purge or a cycle", measured_expired},
+    {"messages.discarded", MEASURE_COUNT, BARE_EXACTLY,
+     "unprocessed, because a consumer rejected them or a rule removed them for good", measured_discarded},
+    {"messages.dead_lettered", MEASURE_COUNT, BARE_EXACTLY,
+     "became dead letters; they still count for their first queue", measured_dead_lettered},
+    {"messages.dead_letters_kept|dead_letters_lost", MEASURE_COUNT, BARE_EXACTLY,
+     "of these: in a queue at the end; vanished on their way or in a later queue", measured_letter_ends},
+    {"messages.dead_letters_received", MEASURE_COUNT, BARE_EXACTLY,
+     "arrivals of dead letters in the queue", measured_letters_received},
+    {"messages.overflowed", MEASURE_COUNT, BARE_EXACTLY,
+     "publishes and dead letters that a full queue refused", measured_overflowed},
+    {"messages.timed_out", MEASURE_COUNT, BARE_EXACTLY,
+     "deliveries that ran into consumer-timeout", measured_timed_out},
+    {"messages.unroutable", MEASURE_COUNT, BARE_EXACTLY,
+     "no binding matches their routing key or headers", measured_unroutable},
+    {"messages.removed.ttl|max_length|rejected|purged|cycle", MEASURE_COUNT, BARE_EXACTLY,
+     "removals from the queue by their cause, with or without a dead letter", measured_removed},
     {"error_rate." CLIENT_SIDES, MEASURE_SHARE, BARE_AT_MOST, "share of messages not acknowledged; not delivered",
      error_rate},
     {"availability." CLIENT_SIDES ".requests", MEASURE_SHARE, BARE_AT_LEAST,
@@ -531,6 +442,10 @@ const struct measure_row measure_rows[] = {
      "share of time in which the queue has a leader that can confirm; needs no messages", service_up},
     {"availability.service.by_cause.no_majority|election", MEASURE_SHARE, BARE_AT_MOST,
      "share of time without it, because too few nodes reach each other; until a leader is elected", service_down},
+    {"availability.fall_back.count", MEASURE_COUNT, BARE_EXACTLY,
+     "number of times that a leader began to confirm without followers (fall-back-after)", measured_fall_backs},
+    {"availability.fall_back.at_risk", MEASURE_SECONDS, BARE_AT_MOST,
+     "time from then until the followers had all confirmed messages", measured_risk},
     {"latency." LATENCIES ".count", MEASURE_COUNT, BARE_EXACTLY, "number of measured latencies", latency_count},
     {"latency." LATENCIES "." STATISTICS, MEASURE_SECONDS, BARE_AT_MOST, "counted from the intended send time",
      latency},
@@ -555,6 +470,12 @@ const struct measure_row measure_rows[] = {
      in_sync_min},
     {"queues.*.divergent_messages", MEASURE_COUNT, BARE_EXACTLY, "messages that only some replicas appended (active)",
      divergent_messages},
+    {"queues.*.active_changes", MEASURE_COUNT, BARE_EXACTLY,
+     "number of times that another consumer became the single active one", measured_active_changes},
+    {"queues.*.consumers_cancelled", MEASURE_COUNT, BARE_EXACTLY,
+     "subscriptions that the broker ended, because the queue was gone", measured_cancelled},
+    {"queues.*.wait_high_priority|wait_low_priority", MEASURE_SECONDS, BARE_AT_MOST,
+     "mean time until the first delivery, for the highest and the lowest delivered priority", measured_priority_wait},
     {"consumers.*.share_max_over_mean", MEASURE_NUMBER, BARE_AT_MOST,
      "messages of the busiest client, relative to the mean", share_max_over_mean},
     {"consumers.*.jain", MEASURE_NUMBER, BARE_AT_LEAST, "Jain's fairness index: 1 if all clients got as many messages",
@@ -565,22 +486,27 @@ const struct measure_row measure_rows[] = {
     {"time.simulated|load", MEASURE_SECONDS, BARE_EXACTLY, "length of the run; of its load phase", time_length},
     {"time.events", MEASURE_COUNT, BARE_EXACTLY, "number of simulated actions", time_events},
     {"detector.detections|mistakes", MEASURE_COUNT, BARE_EXACTLY, "peers suspected during a fault; without a fault",
-     suspicions},
+     measured_suspicions},
     {"detector.detection_time.mean|max", MEASURE_SECONDS, BARE_AT_MOST, "from the fault until the suspicion",
-     detection_time},
+     measured_detection_time},
     {"detector.mistake_rate", MEASURE_NUMBER, BARE_AT_MOST, "mistakes per second, of one node about one other",
-     mistake_rate},
+     measured_mistake_rate},
     {"detector.mistake_recurrence", MEASURE_SECONDS, BARE_AT_LEAST,
-     "mean time between two mistakes of one node about one other", mistake_recurrence},
+     "mean time between two mistakes of one node about one other", measured_mistake_recurrence},
     {"detector.mistake_duration", MEASURE_SECONDS, BARE_AT_MOST,
-     "mean time from a mistake until the nodes were connected again", mistake_duration},
+     "mean time from a mistake until the nodes were connected again", measured_mistake_duration},
     {"detector.query_accuracy", MEASURE_SHARE, BARE_AT_LEAST,
-     "share of time without a mistake, while no fault separated the nodes", query_accuracy},
-    {"elections.held|split", MEASURE_COUNT, BARE_EXACTLY, "elections with a winner; without", elections},
+     "share of time without a mistake, while no fault separated the nodes", measured_query_accuracy},
+    {"alarms.memory|disk", MEASURE_COUNT, BARE_EXACTLY,
+     "number of times that a node raised this alarm", measured_alarms},
+    {"alarms.blocked", MEASURE_SECONDS, BARE_AT_MOST,
+     "time in which a node had an alarm, which blocks publishers", measured_blocked},
+    {"elections.held|split", MEASURE_COUNT, BARE_EXACTLY, "elections with a winner; without", measured_elections},
     {"two_primaries", MEASURE_SECONDS, BARE_AT_MOST,
-     "time in which two running nodes could serve the same queue as primary", two_primaries},
-    {"failover[]", MEASURE_COUNT, BARE_EXACTLY, "faults after which another node became primary", failover_elected},
+     "time in which two running nodes could serve the same queue as primary", measured_two_primaries},
+    {"failover[]", MEASURE_COUNT, BARE_EXACTLY, "faults after which another node became primary",
+     measured_failover_elected},
     {"failover[].detected|elected|first_confirm|recovery", MEASURE_SECONDS, BARE_AT_MOST,
-     "from the fault until detection, election, first confirm, all replicas in sync", failover_time},
+     "from the fault until detection, election, first confirm, all replicas in sync", measured_failover_time},
     {.pattern = NULL},
 };

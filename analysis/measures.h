@@ -56,6 +56,16 @@ enum recorder_view {
     VIEW_CLIENTS,
 };
 void recorder_restrict(struct recorder *recorder, enum recorder_view view);
+/* The trail of a dead letter that the scenario does not route is this plus the queue of its first death, or 0. */
+#define TRAIL_FROM_QUEUE 0x8000u
+/* After the run: each struct message that counts for messages.dead_letters_lost. The caller frees the array. */
+GArray *recorder_letters_lost(const struct recorder *recorder);
+/* After the run: each message of this producer that was never delivered, is in no queue, and was not removed by a rule,
+ * whatever its answer was. `route` is its queue; UINT16_MAX: none. */
+void recorder_foreach_gone(struct recorder *recorder, uint32_t actor,
+                           void (*visit)(void *context, const struct message *message), void *context);
+/* A consumer has processed this message before, under another sequence number. */
+void recorder_duplicate(struct recorder *recorder, int64_t now_ns, const struct message *message);
 /* A history_sink. `recorder` is its context. */
 void recorder_sink(void *recorder, const struct history_event *event);
 

@@ -9,97 +9,6 @@
 static const char *const latency_names[LATENCY_KINDS] = {"confirm", "delivery", "completion", "confirm_during_faults",
                                                          "confirm_otherwise"};
 
-/* ---- messages that are still open at the end of the run ---- */
-
-/* For the count of messages that are still open at the end of the run. */
-struct open_messages {
-    struct recorder *recorder;
-    struct queue_traffic *traffic;
-    uint32_t producer;   /* actor */
-    uint16_t serving;    /* nodes that may still deliver the messages that they hold */
-    uint32_t queue;      /* of the producer */
-    bool auto_ack;       /* the queue deletes messages when it sends them */
-    uint64_t *lost_from; /* by queue */
-};
-
-/* A request that is unanswered at the end of the run has failed. */
-static void open_request(const struct open_messages *open, const struct ledger_entry *entry)
-{
-    if (!recorder_counts(open->recorder, entry->intended_ns))
-        return;
-    if ((entry->flags & (LEDGER_ACKNOWLEDGED | LEDGER_REJECTED | LEDGER_NO_CONFIRM)) == 0)
-        availability_failure(open->traffic->publish, entry->intended_ns);
-    if ((entry->flags & LEDGER_DELIVERED) == 0)
-        availability_failure(open->traffic->delivery, entry->intended_ns);
-}
-
-static void open_message(void *context, uint64_t sequence, struct ledger_entry *entry)
-{
-    struct open_messages *open = context;
-    bool acknowledged = (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
-    bool delivered = (entry->flags & LEDGER_DELIVERED) != 0;
-    bool held = (entry->held_by & open->serving) != 0;
-    bool kept = acknowledged && !delivered && held;
-    bool lost = acknowledged && !delivered && !held;
-    bool removed = (entry->flags & LEDGER_REMOVED) != 0;
-    bool unprocessed = delivered && (entry->flags & LEDGER_COMPLETED) == 0 && !held;
-    open->traffic->counts.kept += kept;
-    open->traffic->counts.lost += lost;
-    open->traffic->counts.unprocessed += unprocessed;
-    if (open->queue < open->recorder->scenario->queue_count && open->recorder->view != VIEW_CLIENTS)
-        open->lost_from[open->queue] += lost || (acknowledged && unprocessed && !removed && !open->auto_ack);
-    open_request(open, entry);
-    const struct {
-        enum witness_kind kind;
-        bool shown;
-    } rows[] = {{WITNESS_UNANSWERED, (entry->flags & (LEDGER_ACKNOWLEDGED | LEDGER_REJECTED)) == 0},
-                {WITNESS_LOST, lost},
-                {WITNESS_KEPT, kept},
-                {WITNESS_MISSING, !delivered},
-                {WITNESS_RECOVERED, delivered && !acknowledged},
-                {WITNESS_UNPROCESSED, unprocessed}};
-    struct message message = {.producer = (uint16_t)open->producer, .sequence = sequence};
-    if (held)
-        stuck_release(open->recorder, open->traffic, entry, &message, open->recorder->end_ns);
-    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
-        if (rows[i].shown)
-            traffic_witness(open->traffic, rows[i].kind, entry->intended_ns, &message);
-}
-
-/* For a passive queue, only members of the newest in-sync set may deliver the messages that they hold. */
-static uint16_t recorder_serving(const struct recorder *recorder, uint32_t queue)
-{
-    bool passive =
-        queue < recorder->scenario->queue_count && recorder->scenario->queues[queue].replication == REPLICATION_PASSIVE;
-    return passive && recorder->watches[queue].epoch != 0 ? recorder->watches[queue].in_sync : UINT16_MAX;
-}
-
-/* By queue, and false for messages to no queue. Free it with g_free(). */
-static bool *queues_with_auto_ack(const struct scenario *scenario)
-{
-    bool *auto_ack = g_new0(bool, scenario->queue_count + 1);
-    for (uint32_t consumer = 0; consumer < scenario->consumer_count; consumer++)
-        auto_ack[scenario->consumers[consumer].queue] |= scenario->consumers[consumer].auto_ack;
-    return auto_ack;
-}
-
-static void messages_close(struct recorder *recorder, uint64_t *lost_from)
-{
-    struct open_messages open = {.recorder = recorder, .lost_from = lost_from};
-    g_autofree bool *auto_ack = queues_with_auto_ack(recorder->scenario);
-    for (uint32_t record = 0; record < recorder->records; record++) {
-        const struct producer_record *producer = &recorder->producers[record];
-        if (producer->ledger == NULL)
-            continue;
-        open.traffic = producer->traffic;
-        open.producer = recorder->nodes + producer->client;
-        open.queue = producer->queue;
-        open.auto_ack = auto_ack[MIN(open.queue, recorder->scenario->queue_count)];
-        open.serving = recorder_serving(recorder, producer->queue);
-        ledger_foreach_open(producer->ledger, open_message, &open);
-    }
-}
-
 /* ---- from rows to paths ---- */
 
 /* A row with one of the names of its last part. */
@@ -115,7 +24,7 @@ struct column {
 static const char *const moved[][2] = {
     {"time.", "messages.attempted"},
     {"messages.unprocessed", "messages.duplicated"},
-    {"messages.returned", "error_rate."},
+    {"messages.returned", "messages.expired"},
     {"queues.*.length_max", "queues.*.unacked_max"},
     {"system.", "cost."},
     {"detector.mistakes", "detector.mistake_rate"},
@@ -205,6 +114,8 @@ static GPtrArray *subject_paths(const struct scenario *scenario, const struct co
     const char *kind = column->parts[0], *names = column->parts[1];
     if (names == NULL) {
         g_ptr_array_add(paths, g_strdup(kind));
+    } else if (strpbrk(names, "*|") == NULL) {
+        g_ptr_array_add(paths, g_strconcat(kind, ".", names, NULL));
     } else if (strcmp(names, "*") != 0) {
         g_auto(GStrv) each = g_strsplit(names, "|", -1);
         for (guint i = 0; each[i] != NULL; i++)
@@ -240,9 +151,10 @@ static bool row_is_among(const struct measure_row *row, const char *const *begin
 static bool row_is_visible(const struct measure_row *row, enum recorder_view view)
 {
     static const char *const of_clients[] = {"messages.", "error_rate.", "availability.publish", "latency.",
-                                             "throughput.", "consumers.", "system.", "time.", NULL};
+                                             "throughput.", "consumers.", "system.", "time.", "queues.*.wait_", NULL};
     static const char *const of_rest[] = {"messages.lost", "messages.kept", "messages.unprocessed",
-                                          "messages.exhausted", NULL};
+                                          "messages.exhausted", "messages.expired", "messages.discarded",
+                                          "messages.dead_", "messages.removed", NULL};
     return view == VIEW_ALL || (row_is_among(row, of_clients) && (view != VIEW_CLIENTS || !row_is_among(row, of_rest)));
 }
 
@@ -362,7 +274,20 @@ static void witnesses_add(struct measures *measures, const char *beginning, cons
         [WITNESS_REORDERED_COMPLETION] = "reordered_completion",
         [WITNESS_UNEXPECTED] = "unexpected",
         [WITNESS_RETURNED] = "returned",
-        [WITNESS_EXHAUSTED] = "exhausted",
+        [WITNESS_REMOVED + REMOVED_TTL] = "removed.ttl",
+        [WITNESS_REMOVED + REMOVED_MAX_LENGTH] = "removed.max_length",
+        [WITNESS_REMOVED + REMOVED_REJECTED] = "removed.rejected",
+        [WITNESS_REMOVED + REMOVED_PURGED] = "removed.purged",
+        [WITNESS_REMOVED + REMOVED_CYCLE] = "removed.cycle",
+        [WITNESS_REMOVED + REMOVED_EXHAUSTED] = "exhausted",
+        [WITNESS_LETTER_KEPT] = "dead_letters_kept",
+        [WITNESS_LETTER_LOST] = "dead_letters_lost",
+        [WITNESS_OVERFLOWED] = "overflowed",
+        [WITNESS_TIMED_OUT] = "timed_out",
+        [WITNESS_DEAD_LETTERED] = "dead_lettered",
+        [WITNESS_EXPIRED] = "expired",
+        [WITNESS_DISCARDED] = "discarded",
+        [WITNESS_UNROUTABLE] = "unroutable",
         [WITNESS_STUCK] = "stuck",
         [WITNESS_UNANSWERED] = "unanswered",
         [WITNESS_LOST] = "lost",
@@ -445,6 +370,7 @@ struct measures *recorder_measures(struct recorder *recorder, const struct histo
     messages_close(recorder, measures->lost_from);
     service_changed(recorder, recorder->end_ns);
     traffic_judge(recorder, &all);
+    all.risk = recorder->risk;
     cluster_watched(recorder, recorder->end_ns);
     run_measure(measures, &run, "");
     measures_add_witnesses(measures, recorder, &all);

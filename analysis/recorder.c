@@ -4,6 +4,8 @@
  * Message counts include the warm-up, so that no loss is hidden. Latency, availability and throughput begin after
  * it. */
 #include "analysis/recorder.h"
+#include "analysis/letters.h"
+#include "analysis/rules.h"
 #include "sim/world/models.h"
 
 /* `position`: of the queue among those that the messages of the producer enter. */
@@ -25,6 +27,7 @@ static void producer_begin(const struct recorder *recorder, uint32_t record, uin
 static void producer_end(const struct recorder *recorder, struct producer_record *producer)
 {
     ledger_free(producer->ledger);
+    g_clear_pointer(&producer->journeys, g_hash_table_unref);
     for (uint32_t node = 0; producer->appended != NULL && node < recorder->nodes; node++)
         intervals_clear(&producer->appended[node]);
     g_free(producer->appended);
@@ -45,6 +48,7 @@ static void clients_begin(struct recorder *recorder)
                 producer_begin(recorder, further++, client, &scenario->producers[group], 1 + i);
         }
     recorder->producing = client;
+    recorder->guest = scenario->guest != NULL ? client - 1 : UINT32_MAX;
     for (uint32_t group = 0; group < scenario->consumer_count; group++)
         recorder->traffic[scenario->consumers[group].queue].consumed = true;
     for (uint32_t group = 0; group < scenario->consumer_count; group++)
@@ -67,6 +71,11 @@ struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, u
     recorder->traffic = g_new0(struct queue_traffic, scenario->queue_count + 1);
     for (uint32_t queue = 0; queue <= scenario->queue_count; queue++)
         traffic_init(&recorder->traffic[queue], scenario);
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        const struct queue_rules *rules = &scenario->queues[queue].rules;
+        recorder->traffic[queue].ranked = rules->max_priority > 0 || rules->fair_priorities;
+        recorder->traffic[queue].counts.can_fall_back = scenario->queues[queue].fall_back_ns > 0;
+    }
     clients_begin(recorder);
     recorder->active_faults = g_array_new(FALSE, FALSE, sizeof(struct active_fault));
     recorder->fault_targets = g_new0(uint32_t, scenario->fault_count + 1);
@@ -107,8 +116,9 @@ void recorder_free(struct recorder *recorder)
 
 /* Not inlined, because most producers have one queue. */
 static __attribute__((noinline)) struct producer_record *
-record_of_queue(const struct recorder *recorder, struct producer_record *producer, uint32_t queue)
+record_of_queue(const struct recorder *recorder, struct producer_record *producer, const struct message *message)
 {
+    uint32_t queue = message_deaths(message) > 0 ? letter_origin(recorder, producer, message) : message->route;
     uint32_t position = scenario_producer_position(producer->scenario, queue);
     return position == 0 || position == UINT32_MAX ? producer : &recorder->producers[producer->further + position - 1];
 }
@@ -119,13 +129,13 @@ struct producer_record *recorder_record(const struct recorder *recorder, const s
     if (message->producer < recorder->nodes || client >= recorder->clients)
         return NULL;
     struct producer_record *producer = &recorder->producers[client];
-    return producer->further == 0 ? producer : record_of_queue(recorder, producer, message->route);
+    return producer->further == 0 ? producer : record_of_queue(recorder, producer, message);
 }
 
 static struct producer_record *record_open(const struct recorder *recorder, struct producer_record *producer)
 {
     if (producer != NULL && producer->ledger == NULL)
-        producer->ledger = ledger_new(recorder->nodes);
+        producer->ledger = (producer->client == recorder->guest ? ledger_new_sparse : ledger_new)(recorder->nodes);
     return producer;
 }
 
@@ -239,6 +249,9 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
         traffic_witness(traffic, WITNESS_UNEXPECTED, now_ns, &seen->message);
         return;
     }
+    bool letter = message_deaths(&seen->message) > 0;
+    if (letter && letter_stay(recorder, &seen->message) != NULL)
+        letter_note(recorder, &seen->message, LETTER_DELIVERED, now_ns);
     struct ledger_entry *entry = ledger_find(producer->ledger, seen->message.sequence);
     if (entry == NULL)
         return;
@@ -251,16 +264,19 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
     traffic->counts.delivered++;
     continuity_answer(&traffic->continuity[1], now_ns);
     traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
-    if (seen->message.sequence < producer->delivered_max) {
+    bool ordered = !letter || seen->message.route == producer->queue; /* there is no order between queues */
+    if (ordered && seen->message.sequence < producer->delivered_max) {
         traffic->counts.reordered++;
         traffic_witness(traffic, WITNESS_REORDERED, now_ns, &seen->message);
     }
-    producer->delivered_max = MAX(producer->delivered_max, seen->message.sequence);
+    producer->delivered_max = MAX(producer->delivered_max, ordered ? seen->message.sequence : 0);
     if (!recorder_counts(recorder, entry->intended_ns))
         return;
     int64_t latency_ns = now_ns - entry->intended_ns;
     traffic_latency(traffic, LATENCY_DELIVERY, latency_ns, entry->intended_ns, &seen->message);
     availability_answer(traffic->delivery, entry->intended_ns, latency_ns);
+    if (traffic->ranked && !letter)
+        rules_waited(traffic, seen->message.priority, latency_ns);
 }
 
 static void recorder_completed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
@@ -270,6 +286,9 @@ static void recorder_completed(struct recorder *recorder, int64_t now_ns, const 
     struct ledger_entry *entry = producer == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
     if (seen->actor >= recorder->nodes && seen->actor < recorder->nodes + recorder->clients)
         recorder->completed_by[seen->actor - recorder->nodes]++;
+    bool letter = message_deaths(&seen->message) > 0;
+    if (letter && letter_completes_branch(recorder, &seen->message))
+        return;
     if (entry == NULL || (entry->flags & LEDGER_COMPLETED) != 0) {
         traffic->counts.duplicated++;
         traffic_witness(traffic, WITNESS_DUPLICATED, now_ns, &seen->message);
@@ -281,17 +300,25 @@ static void recorder_completed(struct recorder *recorder, int64_t now_ns, const 
     timeline_consumed(recorder->timeline, now_ns);
     recorder_in_system(recorder, now_ns, -1);
     recorder->completion_sum_ns += now_ns - entry->intended_ns;
-    if (seen->message.sequence < producer->completed_max) {
+    bool ordered = !letter || seen->message.route == producer->queue;
+    if (ordered && seen->message.sequence < producer->completed_max) {
         traffic->counts.reordered_completion++;
         traffic_witness(traffic, WITNESS_REORDERED_COMPLETION, now_ns, &seen->message);
     }
-    producer->completed_max = MAX(producer->completed_max, seen->message.sequence);
+    producer->completed_max = MAX(producer->completed_max, ordered ? seen->message.sequence : 0);
     if (recorder_counts(recorder, entry->intended_ns)) {
         traffic_latency(traffic, LATENCY_COMPLETION, now_ns - entry->intended_ns, entry->intended_ns, &seen->message);
         if (now_ns <= recorder->scenario->duration_ns)
             recorder->consumed_in_load++;
     }
     ledger_sweep(producer->ledger);
+}
+
+void recorder_duplicate(struct recorder *recorder, int64_t now_ns, const struct message *message)
+{
+    struct queue_traffic *traffic = recorder_record(recorder, message)->traffic;
+    traffic->counts.duplicated++;
+    traffic_witness(traffic, WITNESS_DUPLICATED, now_ns, message);
 }
 
 static void recorder_taken_back(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
@@ -302,26 +329,17 @@ static void recorder_taken_back(struct recorder *recorder, int64_t now_ns, const
         stuck_release(recorder, producer->traffic, entry, &seen->message, now_ns);
 }
 
-/* A node removed a message for ever, because it was rejected or because its delivery limit was reached. */
-static void recorder_removed(struct recorder *recorder, const struct observation *seen)
+/* An exhausted message counts as delivered, even if all its deliveries were lost with their connections. */
+static void recorder_removed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
-    const struct producer_record *producer = recorder_producer(recorder, &seen->message);
-    struct ledger_entry *entry = producer == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
-    if (entry != NULL)
-        entry->flags |= LEDGER_REMOVED;
-}
-
-/* The message counts as delivered, even if all its deliveries were lost with their connections. A new leader may remove
- * it again. */
-static void recorder_exhausted(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
-{
-    struct producer_record *producer = recorder_producer(recorder, &seen->message);
-    const struct ledger_entry *entry = producer == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
-    if (producer == NULL || (entry != NULL && (entry->flags & LEDGER_REMOVED) != 0))
-        return;
-    recorder_delivered(recorder, now_ns, seen);
-    producer->traffic->counts.exhausted++;
-    traffic_witness(producer->traffic, WITNESS_EXHAUSTED, now_ns, &seen->message);
+    enum removal reason = seen->kind == OBSERVE_EXHAUSTED ? REMOVAL_EXHAUSTED : (enum removal)seen->reason;
+    if (reason == REMOVAL_EXHAUSTED)
+        recorder_delivered(recorder, now_ns, seen);
+    else if (reason != REMOVAL_PASSED_ON)
+        recorder_taken_back(recorder, now_ns, seen);
+    rules_removed(recorder, now_ns, &seen->message, reason);
+    if (seen->kind != OBSERVE_DIED)
+        holdings_remove(recorder, seen);
 }
 
 static void recorder_appended(struct recorder *recorder, const struct observation *seen)
@@ -331,11 +349,26 @@ static void recorder_appended(struct recorder *recorder, const struct observatio
         intervals_add(&producer->appended[seen->actor], seen->message.sequence);
 }
 
+/* The guest reports each queue of a message by itself, and chooses confirms for each message. */
+static void guest_published(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    struct producer_record *producer = recorder_producer(recorder, &seen->message);
+    producer->without_confirms = seen->tag == 0;
+    if (seen->kind == OBSERVE_ATTEMPTED)
+        recorder_attempted(recorder, producer, now_ns, 0, seen->message.sequence);
+    else
+        recorder_answered(recorder, producer, now_ns, seen);
+}
+
 /* A producer attempts a message, or receives its answer: once for each queue that the message enters. */
 static void recorder_published(struct recorder *recorder, const struct history_event *event)
 {
     uint32_t client = event->observation->message.producer - recorder->nodes;
     const struct producer_record *first = &recorder->producers[client];
+    if (client == recorder->guest) {
+        guest_published(recorder, event->time_ns, event->observation);
+        return;
+    }
     for (uint32_t position = 0; position <= first->scenario->further_count; position++) {
         uint32_t record = position == 0 ? client : first->further + position - 1;
         struct producer_record *producer = record_open(recorder, &recorder->producers[record]);
@@ -353,6 +386,11 @@ static void recorder_connection(struct recorder *recorder, const struct observat
     uint32_t index = seen->actor - recorder->nodes;
     if (index >= recorder->clients)
         return;
+    if (index == recorder->guest) { /* its connections belong to no queue */
+        if (seen->kind == OBSERVE_OPENED && seen->value != 0 && seen->queue < recorder->scenario->queue_count)
+            recorder->traffic[seen->queue].consumed = true;
+        return;
+    }
     if ((seen->kind == OBSERVE_OPENED || seen->kind == OBSERVE_LOST) && seen->value != 0)
         return; /* only its subscription begins or ends */
     struct producer_record *client = &recorder->producers[index];
@@ -405,18 +443,13 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
     case OBSERVE_MOVED:
         holdings_add(recorder, seen);
         break;
-    case OBSERVE_EXHAUSTED:
-        recorder_exhausted(recorder, now_ns, seen);
-        recorder_removed(recorder, seen);
-        holdings_remove(recorder, seen);
-        break;
     case OBSERVE_REQUEUED:
         recorder_taken_back(recorder, now_ns, seen);
         break;
+    case OBSERVE_EXHAUSTED:
     case OBSERVE_DROPPED:
-        recorder_taken_back(recorder, now_ns, seen);
-        recorder_removed(recorder, seen);
-        holdings_remove(recorder, seen);
+    case OBSERVE_DIED:
+        recorder_removed(recorder, now_ns, seen);
         break;
     case OBSERVE_SETTLED:
     case OBSERVE_DISCARDED:
@@ -431,8 +464,10 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
         holdings_crashed(recorder, seen);
         cluster_crashed(recorder, now_ns, seen);
         queue_length_crashed(recorder, now_ns, seen);
-        if (seen->actor < recorder->nodes)
+        if (seen->actor < recorder->nodes) {
             recorder->serving &= (uint16_t) ~(1u << seen->actor);
+            rules_crashed(recorder, now_ns, seen->actor);
+        }
         service_changed(recorder, now_ns);
         break;
     case OBSERVE_ROLE:
@@ -443,6 +478,8 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
         queue_length_observed(recorder, now_ns, seen);
         break;
     default:
+        if (seen->kind >= OBSERVE_ACTIVATED)
+            rules_observed(recorder, now_ns, seen);
         break;
     }
 }

@@ -8,6 +8,7 @@
 #include "analysis/intervals.h"
 #include "analysis/ledger.h"
 #include "analysis/measures.h"
+#include "analysis/spell.h"
 #include "analysis/timeline.h"
 #include "models/base/units.h"
 
@@ -22,6 +23,9 @@ enum latency_kind {
     LATENCY_KINDS
 };
 
+enum removed_by { REMOVED_TTL, REMOVED_MAX_LENGTH, REMOVED_REJECTED, REMOVED_PURGED, REMOVED_CYCLE, REMOVED_EXHAUSTED };
+#define REMOVED_CAUSES (REMOVED_EXHAUSTED + 1)
+
 /* Examples for the report: the first message to which this happened. */
 enum witness_kind {
     WITNESS_REJECTED,
@@ -30,24 +34,42 @@ enum witness_kind {
     WITNESS_REORDERED_COMPLETION,
     WITNESS_UNEXPECTED,
     WITNESS_RETURNED,
-    WITNESS_EXHAUSTED,
-    WITNESS_STUCK,
+    WITNESS_OVERFLOWED,
+    WITNESS_TIMED_OUT,
+    WITNESS_DEAD_LETTERED,
+    WITNESS_REMOVED, /* one for each enum removed_by */
+    WITNESS_STUCK = WITNESS_REMOVED + REMOVED_CAUSES,
     WITNESS_UNANSWERED, /* this and the following ones are determined at the end of the run */
     WITNESS_LOST,
     WITNESS_KEPT,
     WITNESS_MISSING,
     WITNESS_RECOVERED,
     WITNESS_UNPROCESSED,
+    WITNESS_EXPIRED,
+    WITNESS_DISCARDED,
+    WITNESS_LETTER_KEPT,
+    WITNESS_LETTER_LOST,
+    WITNESS_UNROUTABLE,
     WITNESS_SLOWEST, /* one for each latency_kind */
     WITNESSES = WITNESS_SLOWEST + LATENCY_KINDS
 };
 
 struct message_counts { /* only members of type uint64_t: see traffic_merge() */
     uint64_t attempted, asked, acknowledged, rejected, delivered, consumed, duplicated, reordered, reordered_completion,
-        unexpected, returned, exhausted, stuck;
+        unexpected, returned, stuck;
     uint64_t acknowledged_delivered;  /* both, in either order */
     uint64_t lost, kept, unprocessed; /* determined at the end of the run */
     uint64_t strikes, at_risk;        /* faults of its nodes; the most confirmed messages that waited at one */
+    uint64_t removed[REMOVED_CAUSES], dead_lettered, dead_letters_received, overflowed, timed_out;
+    uint64_t expired, discarded, dead_letters_kept, dead_letters_lost, unroutable; /* determined at the end */
+    uint64_t withdrawn; /* removed for good before a delivery, so that they no longer wait */
+    uint64_t active_changes, consumers_cancelled, fall_backs, can_fall_back;
+};
+
+struct priority_wait { /* until the first deliveries of one priority */
+    int128 sum_ns;
+    uint64_t count;
+    uint8_t priority;
 };
 
 enum service_state {
@@ -68,6 +90,11 @@ struct queue_traffic {
     struct witness witness[WITNESSES];          /* time_ns NS_NEVER: none */
     struct availability_report availability[2]; /* of publishing and of delivery; computed at the end of the run */
     int64_t service_ns[SERVICE_STATES];         /* all 0 for an active queue */
+    bool ranked;                                /* the queue has priorities */
+    struct priority_wait waits[2];              /* of the highest one, and of the lowest */
+    uint64_t active;                            /* 1 + its single active consumer; 0: none yet */
+    uint16_t risky;                             /* bit per leader that has fallen back */
+    struct spell risk;
 };
 
 struct queue_length { /* of the serving node; for an active queue, of the longest replica */
@@ -120,6 +147,7 @@ struct producer_record {
     uint32_t client;
     uint32_t further; /* the record of its second queue, followed by those of the other queues; 0: it has one queue */
     struct ledger *ledger;
+    GHashTable *journeys; /* letters.c; NULL: none */
     uint32_t queue;
     struct queue_traffic *traffic;         /* of its queue; consumers have it, too */
     struct intervals *appended;            /* for an active queue: one set for each node; otherwise NULL */
@@ -165,13 +193,24 @@ struct recorder {
     int64_t watched_until_ns;
     bool two_primaries;
     int64_t two_primaries_since_ns, two_primaries_ns;
+    uint8_t alarms[NODES_MAX]; /* enum alarm */
+    uint64_t alarms_raised[2]; /* memory, disk */
+    struct spell alarmed, risk;
+    int64_t crashed_ns; /* the last crash of a node */
+    uint32_t guest;     /* the client that stands for the real program of `crashq serve`; UINT32_MAX: none */
     int64_t end_ns;
 };
+
+static inline bool recorder_dead_letters(const struct recorder *recorder, uint32_t queue)
+{
+    return queue < recorder->scenario->queue_count && recorder->scenario->queues[queue].rules.dead_letters != 0;
+}
 
 /* Whether a message with this intended time counts for latency, availability and throughput (recorder.c). */
 bool recorder_counts(const struct recorder *recorder, int64_t intended_ns);
 
-/* The record of a message in the queue that its route names; NULL: no client published it. */
+/* The record of a message in the queue that its route names, or of a dead letter in its first queue; NULL: no client
+ * published it. */
 struct producer_record *recorder_record(const struct recorder *recorder, const struct message *message);
 
 /* traffic.c */
@@ -186,10 +225,16 @@ void traffic_latency(struct queue_traffic *traffic, enum latency_kind kind, int6
                      const struct message *message);
 
 /* holdings.c */
+struct ledger_entry *holdings_entry(struct recorder *recorder, const struct message *message); /* NULL: not open */
+/* Whether a node holds it that may still deliver it. */
+bool holdings_keep(const struct recorder *recorder, uint32_t queue, const struct ledger_entry *entry);
 void holdings_add(struct recorder *recorder, const struct observation *seen);
 void holdings_remove(struct recorder *recorder, const struct observation *seen);
 void holdings_crashed(struct recorder *recorder, const struct observation *seen);
 void holdings_recovered(struct recorder *recorder, const struct observation *seen);
+
+/* open_messages.c; `lost_from` as in struct measures */
+void messages_close(struct recorder *recorder, uint64_t *lost_from);
 
 /* stuck.c */
 void stuck_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */

@@ -10,6 +10,7 @@ static const struct harm {
 } harms[] = {
     {"lost", "lost", "lost", MEASURE_COUNT,
      "confirmed messages that are gone and were never processed; without confirms, all such messages"},
+    {"expired", "expired", "expired", MEASURE_COUNT, "messages that a rule of the queue removed for good"},
     {"rejected", "rejected", "rejected", MEASURE_COUNT, "publishes with a negative answer, or with none"},
     {"duplicated", "duplicated", "processed twice", MEASURE_COUNT, "messages that were processed again"},
     {"stuck", "stuck", "stuck", MEASURE_COUNT, "messages that the hanging consumer held"},

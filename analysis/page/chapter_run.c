@@ -5,6 +5,7 @@
 #include "analysis/agreement.h"
 #include "analysis/page/parts.h"
 #include "analysis/page/retell.h"
+#include "analysis/page/rule_answers.h"
 
 static char *stored_words(struct json_object *run, const char *path)
 {
@@ -41,7 +42,11 @@ static void seeds_answer(const struct subject *subject)
 
 static void means_answer(const struct subject *subject)
 {
-    static const char *const paths[] = {"messages.missing", "messages.duplicated", "availability.publish.max_outage",
+    static const char *const paths[] = {"messages.missing",
+                                        "messages.expired",
+                                        "messages.dead_letters_lost",
+                                        "messages.duplicated",
+                                        "availability.publish.max_outage",
                                         "availability.delivery.max_outage"};
     g_autoptr(GString) text = g_string_new(NULL);
     for (size_t i = 0; i < G_N_ELEMENTS(paths); i++) {
@@ -58,6 +63,8 @@ static void messages_answer(const struct subject *subject, const char *scope)
 {
     static const char *const harms[][2] = {{"messages.rejected", "rejected"},
                                            {"messages.unanswered", "without an answer"},
+                                           {"messages.unroutable", "without a matching binding"},
+                                           {"messages.expired", "expired or dropped by a rule"},
                                            {"messages.kept", "still waiting at the end"},
                                            {"messages.unprocessed", "delivered but never processed"},
                                            {"messages.exhausted", "removed by the delivery limit"},
@@ -116,6 +123,7 @@ static void answers_add(const struct subject *subject)
     bool several = field_number(subject->result, "runs") > 1;
     g_autofree char *scope = several ? g_strdup_printf("Seed %s: ", field_text(subject->result, "seed")) : g_strdup("");
     g_autofree char *failures = run_failures(subject->result);
+    answers_copy(subject, "program.failures", "The program failed: ");
     if (*failures != '\0')
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s", failures);
     if (several)
@@ -124,7 +132,9 @@ static void answers_add(const struct subject *subject)
     messages_answer(subject, scope);
     side_answer(subject, scope, false);
     side_answer(subject, scope, true);
+    rule_answers_add(subject, scope);
     idle_answer_add(subject);
+    answers_copy(subject, "program.notes", "Note: ");
 }
 
 /* ---- tables of one run ---- */

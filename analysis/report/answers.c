@@ -30,6 +30,14 @@ static double seconds(int64_t ns)
 
 /* ---- is anything lost? ---- */
 
+static bool has_headers(const struct experiment *experiment)
+{
+    for (uint32_t i = 0; i < experiment->scenario->exchange_count; i++)
+        if (experiment->scenario->exchanges[i].type == EXCHANGE_HEADERS)
+            return true;
+    return false;
+}
+
 /* Why or where the messages were lost, such as ", all in orders"; empty if there is nothing to add. */
 static char *lost_place(const struct experiment *experiment, const struct run_result *run)
 {
@@ -41,10 +49,11 @@ static char *lost_place(const struct experiment *experiment, const struct run_re
         unrouted -= here;
         only = here == lost ? experiment->scenario->queues[queue].name : only;
     }
+    const char *reason = has_headers(experiment) ? "no binding matches them" : "no queue has their routing key";
     if (unrouted == lost)
-        return g_strdup(", because no queue has their routing key");
+        return g_strdup_printf(", because %s", reason);
     if (unrouted > 0)
-        return g_strdup_printf(", %.0f of them because no queue has their routing key", unrouted);
+        return g_strdup_printf(", %.0f of them because %s", unrouted, reason);
     return experiment->scenario->queue_count > 1 && only != NULL ? g_strdup_printf(", all in %s", only) : g_strdup("");
 }
 
@@ -52,6 +61,12 @@ static char *lost_place(const struct experiment *experiment, const struct run_re
 static bool is_journal(const struct experiment *experiment)
 {
     return models[experiment->scenario->model].facts.keeps_messages;
+}
+
+/* A rejected message can be lost as a dead letter. */
+static const char *lost_late(const struct experiment *experiment)
+{
+    return experiment->scenario->has_dead_letters ? "lost after a delivery" : "lost during processing";
 }
 
 /* Such as " 3 messages were lost during processing."; nothing for 0. */
@@ -67,7 +82,7 @@ static void answer_lost_once(const struct experiment *experiment)
     double attempted = result_value(run, "messages.attempted"), confirmed = result_value(run, "messages.acknowledged");
     double lost = result_value(run, "messages.lost"), kept = result_value(run, "messages.kept");
     double missing = result_value(run, "messages.missing"), unprocessed = result_value(run, "messages.unprocessed");
-    double exhausted = result_value(run, "messages.exhausted");
+    double exhausted = result_value(run, "messages.exhausted"), expired = result_value(run, "messages.expired");
     if (attempted == 0) {
         printf("No message was published.\n");
         return;
@@ -85,10 +100,11 @@ static void answer_lost_once(const struct experiment *experiment)
     } else {
         printf("No message was confirmed.");
     }
-    put_count(unprocessed - exhausted, "was", "were", "lost during processing");
+    put_count(unprocessed - result_value(run, "messages.discarded"), "was", "were", lost_late(experiment));
+    put_count(expired, "has", "have", "expired by a rule of the queue");
     put_count(exhausted, "was", "were", "removed by the delivery limit");
     put_count(kept, "is", "are", is_journal(experiment) ? "in the journal" : "still in a queue");
-    put_count(missing - lost - kept, "was", "were", "neither confirmed nor delivered");
+    put_count(missing - lost - kept - expired, "was", "were", "neither confirmed nor delivered");
     printf("\n");
 }
 
@@ -98,9 +114,18 @@ static guint runs_with_unanswered(const struct experiment *experiment)
     guint runs = 0;
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *run = result_at(experiment, i);
-        runs += result_value(run, "messages.missing") >
+        runs += result_value(run, "messages.missing") - result_value(run, "messages.expired") >
                 result_value(run, "messages.lost") + result_value(run, "messages.kept");
     }
+    return runs;
+}
+
+static guint runs_with_late_loss(const struct experiment *experiment)
+{
+    guint runs = 0;
+    for (guint i = 0; i < experiment->results->len; i++)
+        runs += result_value(result_at(experiment, i), "messages.unprocessed") >
+                result_value(result_at(experiment, i), "messages.discarded");
     return runs;
 }
 
@@ -133,10 +158,12 @@ static void answer_lost_over_runs(const struct experiment *experiment)
     } else {
         printf("No message was confirmed.");
     }
+    g_autofree char *late = g_strconcat("were ", lost_late(experiment), NULL);
     const struct {
         guint runs;
         const char *text;
-    } others[] = {{unprocessed.sum > exhausted.sum ? unprocessed.hits : 0, "were lost during processing"},
+    } others[] = {{runs_with_late_loss(experiment), late},
+                  {measure_over_runs(experiment, "messages.expired").hits, "have expired by a rule of the queue"},
                   {exhausted.hits, "were removed by the delivery limit"},
                   {measure_over_runs(experiment, "messages.kept").hits,
                    is_journal(experiment) ? "are in the journal" : "are still in a queue"},
@@ -210,20 +237,36 @@ static bool queue_has_consumers(const struct scenario *scenario, uint32_t queue)
     return false;
 }
 
+/* Rules can stop a queue without a fault. Their counts are those of the whole run. */
+static const char *faultless_text(const struct experiment *experiment, const struct found_outage *found)
+{
+    static const char *const hints[][2] = {{"messages.overflowed", "no fault, but the queue was full in this run"},
+                                           {"messages.removed.max_length", "no fault, but a length limit applied"},
+                                           {"messages.removed.ttl", "no fault, but messages reached their TTL"}};
+    if (!found->delivery && result_value(found->run, "alarms.blocked") > 0)
+        return "no fault, but the run had an alarm";
+    for (size_t i = 0; found->queue < experiment->scenario->queue_count && i < G_N_ELEMENTS(hints); i++) {
+        g_autofree char *path = queue_path(experiment, found->queue, hints[i][0]);
+        if ((found->delivery || i == 0) && result_value(found->run, path) > 0)
+            return hints[i][1];
+    }
+    return "no fault";
+}
+
 static char *cause_text(const struct experiment *experiment, const struct found_outage *found)
 {
     const GArray *spans = found->run->measures->fault_spans;
     int64_t since_ns = found->outage.cause_since_ns;
     uint32_t fault = 0;
     if (found->queue == experiment->scenario->queue_count && found->delivery)
-        return g_strdup("no queue has the routing key");
+        return g_strdup(has_headers(experiment) ? "no binding matches" : "no queue has the routing key");
     if (found->delivery && !queue_has_consumers(experiment->scenario, found->queue))
         return g_strdup("the queue has no consumers");
     while (fault < experiment->scenario->fault_count &&
            strcmp(experiment->scenario->faults[fault].name, found->outage.cause) != 0)
         fault++;
     if (fault == experiment->scenario->fault_count)
-        return g_strdup("no fault");
+        return g_strdup(faultless_text(experiment, found));
     for (guint i = 0; i < spans->len; i++) {
         const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
         if (span->fault == fault && span->begin_ns <= since_ns && since_ns <= span->end_ns)

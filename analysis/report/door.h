@@ -8,6 +8,7 @@
 #include "analysis/report/compare.h"
 #include "analysis/report/conclusion.h"
 #include "analysis/report/report.h"
+#include "analysis/report/rule_effects.h"
 #include "analysis/report/sweep.h"
 
 #endif

@@ -25,9 +25,15 @@ struct over_runs over_runs(const double *values, guint count)
 
 struct over_runs measure_over_runs(const struct experiment *experiment, const char *path)
 {
-    g_autofree double *values = g_new(double, experiment->results->len);
-    for (guint i = 0; i < experiment->results->len; i++)
-        values[i] = measures_get(((const struct run_result *)experiment->results->pdata[i])->measures, path).value;
+    g_autofree double *values = g_new0(double, experiment->results->len);
+    bool of_queues = strchr(path, '.') == NULL;
+    for (uint32_t queue = 0; queue < (of_queues ? experiment->scenario->queue_count : 1); queue++) {
+        g_autofree char *part = of_queues ? queue_path(experiment, queue, path) : g_strdup(path);
+        for (guint i = 0; i < experiment->results->len; i++) {
+            const struct run_result *run = experiment->results->pdata[i];
+            values[i] += fmax(0, measures_get(run->measures, part).value);
+        }
+    }
     return over_runs(values, experiment->results->len);
 }
 
@@ -78,7 +84,8 @@ char *queues_with(const struct experiment *experiment, const char *measure)
     if (shares->len == 0)
         return g_strdup("");
     g_array_sort(shares, higher_first);
-    GString *text = g_string_new(unrouted > 0 ? " (unroutable, and in " : " (in ");
+    bool left = g_str_has_prefix(measure, "messages.dead_") && !g_str_has_suffix(measure, "received");
+    GString *text = g_string_new(unrouted > 0 ? " (unroutable, and in " : left ? " (from " : " (in ");
     for (guint i = 0; i < MIN(shares->len, SHOWN_MAX); i++)
         g_string_append_printf(text, "%s%s", i > 0 ? ", " : "", g_array_index(shares, struct share, i).queue);
     if (shares->len > SHOWN_MAX)

@@ -13,6 +13,7 @@ struct over_runs {
 };
 
 struct over_runs over_runs(const double *values, guint count);
+/* A path without a dot is the sum of a measure that only queues have. */
 struct over_runs measure_over_runs(const struct experiment *experiment, const char *path);
 /* "140 +- 20 ms on average and 200 ms at most (seed 3)"; "200 ms (seed 3)" for one run; "200 ms each" if all are
  * equal. */

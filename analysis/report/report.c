@@ -32,12 +32,16 @@ static void table_messages(const struct experiment *experiment)
 {
     static const char *const names[] = {
         "attempted", "acknowledged", "rejected", "unanswered",  "delivered", "consumed",   "recovered", "returned",
-        "lost",      "kept",         "missing",  "unprocessed", "exhausted", "duplicated", "reordered", "unexpected"};
+        "lost",      "kept",         "missing",  "unprocessed", "exhausted", "duplicated", "reordered", "unexpected",
+        "expired",   "dead_lettered", "overflowed", "timed_out"};
+    size_t usual = G_N_ELEMENTS(names) - 4, shown = usual; /* the last line only if a rule had an effect */
+    for (size_t i = usual; i < G_N_ELEMENTS(names); i++)
+        shown = report_mean(experiment, "messages", names[i]) > 0 ? G_N_ELEMENTS(names) : shown;
     printf("\nmessages\n");
-    for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
+    for (size_t i = 0; i < shown; i++) {
         char text[24];
         text_count(report_mean(experiment, "messages", names[i]), text);
-        printf("  %-13s%10s%s", names[i], text, i % 4 == 3 || i + 1 == G_N_ELEMENTS(names) ? "\n" : "");
+        printf("  %-13s%10s%s", names[i], text, i % 4 == 3 ? "\n" : "");
     }
 }
 

@@ -14,6 +14,7 @@ static char *result_repro(const struct experiment *experiment, const struct run_
     digest_text(result->totals.fingerprint, fingerprint);
     struct repro repro = {
         .scheduler = REPRO_TIMED, .seed = result->seed, .fingerprint = fingerprint, .step = result->totals.events};
+    repro.served = experiment->scenario->guest != NULL;
     repro.scenario = scenario_explain(experiment->scenario, result->seed);
     repro.property = (char *)(guintptr)run_broken_property(experiment, result);
     repro.expectation = (char *)(guintptr)run_failed_expectation(experiment, result);

@@ -4,23 +4,19 @@
 #include <stdio.h>
 
 #include "analysis/report/over_runs.h"
+#include "analysis/report/rule_effects.h"
 #include "analysis/text_value.h"
 #include "models/base/units.h"
 
-struct effect {
-    const char *count;         /* a measure that each queue has */
-    const char *one, *several; /* follow the count */
-    const char *longest;       /* a measure in seconds, or NULL */
-};
-
 static const struct effect effects[] = {
-    {"messages.rejected", "publish was rejected", "publishes were rejected", NULL},
-    {"messages.duplicated", "duplicate was processed", "duplicates were processed", NULL},
+    {"messages.rejected", "publish was rejected", "publishes were rejected", NULL, NULL},
+    {"messages.duplicated", "duplicate was processed", "duplicates were processed", NULL, NULL},
     {"availability.publish.connections_lost", "connection of a producer was lost", "connections of producers were lost",
-     NULL},
+     NULL, NULL},
     {"availability.delivery.connections_lost", "connection of a consumer was lost",
-     "connections of consumers were lost", NULL},
-    {"messages.stuck", "message was stuck at a consumer", "messages were stuck at a consumer", "system.stuck_max"},
+     "connections of consumers were lost", NULL, NULL},
+    {"messages.stuck", "message was stuck at a consumer", "messages were stuck at a consumer", "system.stuck_max",
+     ", for up to"},
 };
 
 /* A publish, or a connection of its producer, counts for each queue that it feeds. */
@@ -46,10 +42,11 @@ static void effect_print(const struct experiment *experiment, const struct effec
         printf("%.0f %s%s", over.sum, over.sum == 1 ? effect->one : effect->several, queues);
     else
         printf("In %u of %u runs, %s%s: %s", over.hits, runs, effect->several, queues, counts);
-    if (effect->longest != NULL) {
+    if (effect->time != NULL) {
         char text[24];
-        text_seconds(measure_over_runs(experiment, effect->longest).most, text);
-        printf(", for up to %s", text);
+        text_seconds(measure_over_runs(experiment, effect->time).most, text);
+        bool of_several = runs > 1 && !g_str_has_suffix(effect->lead, "up to");
+        printf("%s%s %s", effect->lead, of_several ? " up to" : "", text);
     }
     printf("%s.\n", counts_repeat(experiment, effect) ? ", counted once for each queue" : "");
 }
@@ -102,9 +99,28 @@ static void backlog_print(const struct experiment *experiment)
     printf(".\n");
 }
 
+static void priorities_print(const struct experiment *experiment, uint32_t queue)
+{
+    char texts[2][24];
+    for (int low = 0; low < 2; low++) {
+        g_autofree char *path = queue_path(experiment, queue, low ? "wait_low_priority" : "wait_high_priority");
+        double mean = estimate_interval(experiment, path).centre;
+        if (isnan(mean))
+            return;
+        text_seconds(mean, texts[low]);
+    }
+    printf(PRIORITY_SENTENCE "\n", experiment->scenario->queues[queue].name, texts[0], texts[1]);
+}
+
 void side_effects_print(const struct experiment *experiment)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(effects); i++)
         effect_print(experiment, &effects[i]);
+    for (const struct effect *effect = rule_effects; effect->count != NULL; effect++)
+        effect_print(experiment, effect);
+    if (estimate_interval(experiment, "availability.fall_back.count").centre == 0)
+        puts(NO_FALL_BACK_SENTENCE);
+    for (uint32_t queue = 0; queue < experiment->scenario->queue_count; queue++)
+        priorities_print(experiment, queue);
     backlog_print(experiment);
 }

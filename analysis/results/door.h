@@ -9,6 +9,7 @@
 #include "analysis/results/result_directory.h"
 #include "analysis/results/results.h"
 #include "analysis/results/seed_journal.h"
+#include "analysis/results/served.h"
 #include "analysis/results/stored.h"
 #include "analysis/results/stored_csv.h"
 #include "analysis/results/stored_json.h"

@@ -142,7 +142,7 @@ static void lifeline_message(struct lifeline *line, const struct event *event, d
         span_begin(line, SPAN_HAS, y);
     if (added || event->kind == EVENT_WRITTEN)
         line->written = event->kind == EVENT_RECOVERED || event->kind == EVENT_WRITTEN;
-    if (event->kind == EVENT_REMOVED || event->kind == EVENT_DISCARDED)
+    if (event_removes(event) || event->kind == EVENT_DISCARDED)
         span_end(line, SPAN_HAS, y);
 }
 
@@ -221,6 +221,16 @@ static struct arrow arrow_of(const struct frame *frame)
         [FRAME_RESUMED] = {"resume", LEGEND_OTHER},
         [FRAME_COPY_OFFERED] = {"copy?", LEGEND_OTHER},
         [FRAME_COPY_WANTED] = {"yes", LEGEND_OTHER},
+        [FRAME_COPY_CONSUMER] = {"consumer", LEGEND_OTHER},
+        [FRAME_SUBSCRIBED] = {"subscribed", LEGEND_OTHER},
+        [FRAME_FULL] = {"full", LEGEND_OTHER},
+        [FRAME_ALARM] = {"alarms", LEGEND_OTHER},
+        [FRAME_GET] = {"get", LEGEND_OTHER},
+        [FRAME_COUNT] = {"count", LEGEND_OTHER},
+        [FRAME_PURGE] = {"purge", LEGEND_OTHER},
+        [FRAME_QOS] = {"prefetch", LEGEND_OTHER},
+        [FRAME_CLOSE] = {"close", LEGEND_OTHER},
+        [FRAME_DONE] = {"done", LEGEND_OTHER},
     };
     struct arrow arrow = arrows[frame->kind];
     bool negative = (frame->flags & FRAME_NEGATIVE) != 0;

@@ -23,6 +23,7 @@ struct story {
     GArray *held;          /* of struct event: a crash and its consequences, until the fault that caused it is known */
     struct role_seen *roles; /* by role_index() */
     uint32_t *stops;         /* by actor: 1 + the fault that is stopping it; 0: none */
+    GHashTable *places;      /* place and queue -> struct message, in queues with a consumer timeout */
 };
 
 static void waiting_free(gpointer array)
@@ -63,6 +64,7 @@ struct story *story_new(const struct world_shape *shape, story_listener listener
     story->held = g_array_new(FALSE, FALSE, sizeof(struct event));
     story->roles = g_new0(struct role_seen, shape->node_count * shape->scenario->queue_count);
     story->stops = g_new0(uint32_t, shape->actor_count);
+    story->places = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
     return story;
 }
 
@@ -125,10 +127,29 @@ static void hold_crash(struct story *story, struct event event)
     g_array_append_val(story->held, event);
 }
 
+/* A consumer timeout names only the place of its message. */
+static void place_note(struct story *story, const struct observation *seen, struct event *event)
+{
+    const struct scenario *scenario = story->shape->scenario;
+    if (event->queue >= scenario->queue_count || scenario->queues[event->queue].rules.consumer_timeout_ns == 0)
+        return;
+    bool active = scenario->queues[event->queue].replication == REPLICATION_ACTIVE;
+    uint64_t key = (seen->value * NODES_MAX + (active ? seen->actor : 0)) * UINT16_MAX + event->queue;
+    const struct message *known = g_hash_table_lookup(story->places, &key);
+    if (event->kind == EVENT_TIMED_OUT && known != NULL)
+        event->message = *known;
+    else if (seen->kind == OBSERVE_APPENDED || seen->kind == OBSERVE_RECOVERED)
+        g_hash_table_insert(story->places, g_memdup2(&key, sizeof key), g_memdup2(&seen->message, sizeof *known));
+    else if (event_removes(event))
+        g_hash_table_remove(story->places, &key);
+}
+
 static void tell_observation(struct story *story, const struct observation *seen, const struct world *world)
 {
     struct event events[EVENTS_OF_OBSERVATION];
     uint32_t count = events_of_observation(world, story->roles, seen, events);
+    if (count > 0)
+        place_note(story, seen, events);
     for (uint32_t i = 0; i < count; i++)
         if (seen->kind == OBSERVE_CRASHED)
             hold_crash(story, events[i]);
@@ -200,7 +221,7 @@ static void tell_pending(struct story *story, const struct pending *pending, con
     struct event event;
     if (pending->kind == PENDING_CLOSED)
         g_hash_table_remove(story->publishes, GUINT_TO_POINTER(pending->connection));
-    if (event_of_pending(world, pending, &event)) {
+    if (pending->kind != PENDING_GUEST && event_of_pending(world, pending, &event)) {
         if (event_rows[event.kind].about == ABOUT_MESSAGE)
             tell_confirm(story, &event, pending);
         else if (event.kind != EVENT_FSYNC_STARTED || story->tells_fsyncs)
@@ -284,5 +305,6 @@ void story_free(struct story *story)
     g_free(story->records);
     g_free(story->roles);
     g_free(story->stops);
+    g_hash_table_unref(story->places);
     g_free(story);
 }

@@ -34,7 +34,7 @@ char *message_name(const struct world_shape *shape, const struct message *messag
 gboolean message_parse(const struct world_shape *shape, const char *name, struct message *ret_message);
 static inline gboolean message_same(const struct message *a, const struct message *b)
 {
-    return a->producer == b->producer && a->epoch == b->epoch && a->sequence == b->sequence;
+    return a->producer == b->producer && message_epoch(a) == message_epoch(b) && a->sequence == b->sequence;
 }
 
 #endif

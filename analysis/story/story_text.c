@@ -1,6 +1,7 @@
 /* The words of a story: the texts of events and frames, and the names of messages. */
 #include <string.h>
 
+#include "analysis/story/rule_text.h"
 #include "analysis/story/story.h"
 #include "models/contract/quorum_entry.h"
 #include "models/base/check.h"
@@ -55,12 +56,24 @@ char *frame_text(const struct world_shape *shape, const struct frame *frame)
         [FRAME_RESUMED] = "tells which publishes have arrived",
         [FRAME_COPY_OFFERED] = "offers a copy",
         [FRAME_COPY_WANTED] = "asks for the copy",
+        [FRAME_COPY_CONSUMER] = "copies a consumer",
+        [FRAME_SUBSCRIBED] = "has committed the subscription",
+        [FRAME_FULL] = "tells whether the queue is full",
+        [FRAME_ALARM] = "reports its alarms",
+        [FRAME_GET] = "asks for one message",
+        [FRAME_COUNT] = "asks for the length of the queue",
+        [FRAME_PURGE] = "purges the queue",
+        [FRAME_QOS] = "sets the prefetch",
+        [FRAME_CLOSE] = "closes a channel",
+        [FRAME_DONE] = "answers a request",
     };
     bool refuses = frame->kind == FRAME_VOTE && (frame->flags & FRAME_NEGATIVE) != 0;
     if (frame_quorum_entry(frame) == QUORUM_STATUS)
         return g_strdup("replicates who holds a message");
     if (frame_quorum_entry(frame) == QUORUM_NOTHING)
         return g_strdup("replicates an empty entry");
+    if (frame_quorum_entry(frame) > QUORUM_NOTHING)
+        return g_strdup("replicates a change of the consumers");
     bool settles = (frame->kind == FRAME_SHIP && (frame->flags & FRAME_SETTLE) != 0) ||
                    frame_quorum_entry(frame) == QUORUM_LEAVE;
     bool fails = frame->kind == FRAME_SHIP && (frame->flags & FRAME_REQUEUE) != 0;
@@ -87,7 +100,7 @@ char *frame_text(const struct world_shape *shape, const struct frame *frame)
 char *message_name(const struct world_shape *shape, const struct message *message)
 {
     const char *producer = message->producer < shape->actor_count ? shape->actors[message->producer].name : "?";
-    if (message->epoch == 0)
+    if (message_epoch(message) == 0)
         return g_strdup_printf("%s/%" G_GUINT64_FORMAT, producer, message->sequence);
     return g_strdup_printf("%s+%u/%" G_GUINT64_FORMAT, producer, message->epoch, message->sequence);
 }
@@ -137,6 +150,8 @@ static void put_loss(GString *text, const struct world_shape *shape, const struc
         g_string_append_printf(text, " and %u more are lost", event->lost - 1);
     else
         g_string_append(text, " is lost");
+    if ((event->value & LOST_DEAD_LETTER) != 0)
+        g_string_append(text, ": no queue has the dead letter at the end");
     if ((event->value & LOST_NEVER_STORED) != 0)
         g_string_append(text, ": no node has stored it");
     if ((uint32_t)event->value == 0)
@@ -161,6 +176,11 @@ static void put_exchange(GString *text, const struct world_shape *shape, const s
     if (producer->exchange == SCENARIO_NO_EXCHANGE)
         return;
     g_string_append_printf(text, " for exchange %s", shape->scenario->exchanges[producer->exchange].name);
+    for (uint32_t i = 0; i < producer->headers.count; i++) {
+        const struct scenario_header *header = &producer->headers.list[i];
+        g_autofree char *pair = g_strjoin("=", header->name, header->value, NULL), *shown = text_escaped(pair, "");
+        g_string_append_printf(text, "%s %s", i == 0 ? ", headers" : "", shown);
+    }
     if (producer->routing_key == NULL)
         return;
     g_autofree char *key = text_escaped(producer->routing_key, "");
@@ -182,7 +202,9 @@ static void put_subject(GString *text, const struct world_shape *shape, const st
 
 static void put_item(GString *text, const struct world_shape *shape, const struct event *event, char item)
 {
-    if (item == 'm') {
+    if (item == 'm' && event->kind == EVENT_TIMED_OUT && event->message.sequence == 0) {
+        g_string_append(text, "a message");
+    } else if (item == 'm') {
         g_autofree char *name = message_name(shape, &event->message);
         g_string_append(text, name);
     } else if (item == 'q') {
@@ -193,7 +215,7 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
     } else if (item == 'i') {
         bool several = event->kind == EVENT_LOST ? shape->scenario->queue_count > 1
                                                  : event_producer(shape, event)->further_count > 0;
-        if (several && event->queue < shape->scenario->queue_count)
+        if ((several || message_deaths(&event->message) > 0) && event->queue < shape->scenario->queue_count)
             g_string_append_printf(text, " in %s", shape->scenario->queues[event->queue].name);
     } else if (item == 'p') {
         g_string_append(text, event->peer < shape->actor_count ? shape->actors[event->peer].name : "?");
@@ -212,8 +234,12 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
     } else if (item == 'k') {
         g_string_append(text, event->value ? ", in memory only" : "");
     } else if (item == 'u') {
-        bool routed = event_producer(shape, event)->queue < shape->scenario->queue_count;
-        g_string_append(text, routed ? "" : " and dropped it, because no queue has its routing key");
+        const struct scenario_producer *producer = event_producer(shape, event);
+        bool by_headers = producer->exchange < shape->scenario->exchange_count &&
+                          shape->scenario->exchanges[producer->exchange].type == EXCHANGE_HEADERS;
+        if (producer->queue >= shape->scenario->queue_count && producer->further_count == 0)
+            g_string_append_printf(text, " and dropped it, because %s",
+                                   by_headers ? "no binding matches its headers" : "no queue has its routing key");
     } else if (item == 'a') {
         g_string_append(text, event->value ? " again" : "");
     } else if (item == 'w') { /* said only where both can happen */
@@ -222,8 +248,8 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
             g_string_append(text, event->value ? ", but keeps the connection" : ", and closes the connection");
     } else if (item == 'r') {
         g_string_append(text, event->value ? "rejected" : "acknowledged");
-    } else if (item == 'x') {
-        g_string_append(text, event->value ? ", because its delivery failed too often" : "");
+    } else if (strchr(RULE_ITEMS, item) != NULL) {
+        rule_put_item(text, event, item);
     } else if (item == 'o') {
         put_subject(text, shape, event);
     } else if (item == 'l') {

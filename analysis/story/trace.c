@@ -18,6 +18,7 @@ struct copies {
     uint32_t memory;  /* had it only in memory when they stopped */
     uint32_t removed;
     bool stored; /* a node had the message at any time */
+    bool entered; /* ... or it was published to this queue */
 };
 
 /* The value of the event of its loss. */
@@ -40,7 +41,7 @@ struct selection {
     uint32_t broken;       /* CLUSTER: bits of the properties whose first breach was told */
     GArray *earlier;       /* before that: struct event with a lasting effect */
     GArray *waiting;       /* MESSAGE: struct event that belong to the story if the message has another event */
-    struct copies *copies; /* of the message, for each queue that it enters */
+    struct copies *copies; /* of the message, by queue */
     uint32_t leaders;      /* bit for each node that leads its queue */
 };
 
@@ -57,24 +58,21 @@ static bool actor_is_named(const struct world_shape *shape, uint32_t actor, char
     return false;
 }
 
-static const struct scenario_producer *message_producer(const struct world_shape *shape, const struct message *message)
+/* Its dead letters can enter further queues. */
+static bool message_enters(const struct selection *selection, uint32_t queue)
 {
-    return &shape->scenario->producers[shape->actors[message->producer].group];
-}
-
-static bool message_enters(const struct world_shape *shape, const struct message *message, uint32_t queue)
-{
-    return scenario_producer_enters(message_producer(shape, message), queue);
+    return queue < selection->shape->scenario->queue_count && selection->copies[queue].entered;
 }
 
 /* Nodes, the producer of the message, and the consumers of its queues. */
-static bool actor_matters(const struct world_shape *shape, uint32_t actor, const struct message *message)
+static bool actor_matters(const struct selection *selection, uint32_t actor)
 {
-    if (actor >= shape->actor_count || shape_is_node(shape, actor) || actor == message->producer)
+    const struct world_shape *shape = selection->shape;
+    if (actor >= shape->actor_count || shape_is_node(shape, actor) || actor == selection->filter->message.producer)
         return actor < shape->actor_count;
     const struct shape_actor *client = &shape->actors[actor];
     return client->kind == CLIENT_CONSUMER &&
-           message_enters(shape, message, shape->scenario->consumers[client->group].queue);
+           message_enters(selection, shape->scenario->consumers[client->group].queue);
 }
 
 static bool is_between_nodes(const struct world_shape *shape, const struct event *event)
@@ -86,18 +84,23 @@ static bool is_between_nodes(const struct world_shape *shape, const struct event
 static bool event_explains(struct selection *selection, const struct event *event)
 {
     const struct world_shape *shape = selection->shape;
-    const struct message *message = &selection->filter->message;
     uint32_t node = event->actor < 32 ? UINT32_C(1) << event->actor : 0;
-    bool of_queue = message_enters(shape, message, event->queue), led = (selection->leaders & node) != 0;
+    bool of_queue = message_enters(selection, event->queue), led = (selection->leaders & node) != 0;
     switch (event->kind) {
     case EVENT_KILLED:
     case EVENT_LOST_POWER:
     case EVENT_RESTARTED:
     case EVENT_FAULT_BEGAN:
     case EVENT_FAULT_ENDED:
-        return actor_matters(shape, event->actor, message) &&
-               (event->peer == UINT32_MAX || actor_matters(shape, event->peer, message));
+    case EVENT_ALARM:
+    case EVENT_ALARM_CLEARED:
+        return actor_matters(selection, event->actor) &&
+               (event->peer == UINT32_MAX || actor_matters(selection, event->peer));
     case EVENT_ELECTED:
+    case EVENT_ACTIVATED:
+    case EVENT_CANCELLED:
+    case EVENT_FALL_BACK:
+    case EVENT_CAUGHT_UP:
         return of_queue;
     case EVENT_FOLLOWS: /* a leader steps down */
     case EVENT_LEADERLESS:
@@ -126,7 +129,7 @@ static bool event_disturbs(const struct event *event)
 {
     return event->kind == EVENT_LOST || event->kind == EVENT_BROKEN || event->kind == EVENT_KILLED ||
            event->kind == EVENT_LOST_POWER || event->kind == EVENT_SUSPECTED || event->kind == EVENT_DISCONNECTED ||
-           event->kind == EVENT_FAULT_BEGAN;
+           event->kind == EVENT_FAULT_BEGAN || event->kind == EVENT_ALARM || event->kind == EVENT_FALL_BACK;
 }
 
 static void losses_emit(struct selection *selection)
@@ -150,7 +153,7 @@ static void event_emit(struct selection *selection, const struct event *event)
             return;
         selection->broken |= UINT32_C(1) << event->value;
     }
-    if (grouped && losses->lost > 0 && losses->queue == event->queue) {
+    if (grouped && losses->lost > 0 && losses->queue == event->queue && losses->value == event->value) {
         losses->lost += event->lost;
         return;
     }
@@ -177,36 +180,42 @@ static void copies_note(struct copies *copies, const struct event *event, bool o
     bool added = event->kind == EVENT_APPENDED || event->kind == EVENT_REPLICATED || event->kind == EVENT_RECOVERED;
     if (own && added) {
         copies->had |= node;
-        copies->stored = true;
+        copies->stored = copies->entered = true;
         copies->memory &= ~node;
         copies->written = event->kind == EVENT_RECOVERED ? copies->written | node : copies->written & ~node;
     }
     if (own && event->kind == EVENT_WRITTEN)
         copies->written |= node;
-    if (own && (event->kind == EVENT_REMOVED || event->kind == EVENT_DISCARDED))
+    if (own && (event_removes(event) || event->kind == EVENT_DISCARDED))
         copies->had &= ~node;
-    if (own && event->kind == EVENT_REMOVED)
+    if (own && event_removes(event))
         copies->removed |= node;
     if (event->kind == EVENT_LOST_POWER)
         copies->memory |= node & ~copies->written;
 }
 
-static void all_copies_note(struct selection *selection, const struct event *event)
+static struct copies *copies_new(const struct world_shape *shape, const struct message *message)
 {
-    const struct message *message = &selection->filter->message;
-    const struct scenario_producer *producer = message_producer(selection->shape, message);
-    uint32_t of_event = producer->further_count == 0 ? 0 : scenario_producer_position(producer, event->queue);
-    for (uint32_t position = 0; position <= producer->further_count; position++)
-        copies_note(&selection->copies[position], event,
-                    position == of_event && message_same(&event->message, message));
+    const struct scenario *scenario = shape->scenario;
+    const struct scenario_producer *producer = &scenario->producers[shape->actors[message->producer].group];
+    struct copies *copies = g_new0(struct copies, scenario->queue_count + 1);
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        copies[queue].entered = scenario_producer_enters(producer, queue);
+    return copies;
 }
 
 /* The copy that the event is about. */
-static const struct copies *copies_of(const struct selection *selection, const struct event *event)
+static struct copies *copies_of(const struct selection *selection, const struct event *event)
 {
-    const struct scenario_producer *producer = message_producer(selection->shape, &event->message);
-    uint32_t position = scenario_producer_position(producer, event->queue);
-    return &selection->copies[position == UINT32_MAX ? 0 : position];
+    return &selection->copies[MIN(event->queue, selection->shape->scenario->queue_count)];
+}
+
+static void all_copies_note(struct selection *selection, const struct event *event)
+{
+    if (message_same(&event->message, &selection->filter->message))
+        copies_note(copies_of(selection, event), event, true);
+    for (uint32_t i = 0; event->kind == EVENT_LOST_POWER && i < selection->shape->scenario->queue_count; i++)
+        copies_note(&selection->copies[i], event, false);
 }
 
 static void leaders_note(struct selection *selection, const struct event *event)
@@ -214,7 +223,7 @@ static void leaders_note(struct selection *selection, const struct event *event)
     uint32_t node = event->actor < 32 ? UINT32_C(1) << event->actor : 0;
     if (selection->filter->scope != TRACE_MESSAGE)
         return;
-    bool of_queue = message_enters(selection->shape, &selection->filter->message, event->queue);
+    bool of_queue = message_enters(selection, event->queue);
     if (event->kind == EVENT_ELECTED && of_queue)
         selection->leaders |= node;
     else if (event->kind == EVENT_KILLED || event->kind == EVENT_LOST_POWER ||
@@ -229,12 +238,20 @@ static void leaders_note(struct selection *selection, const struct event *event)
 static bool event_ends(const struct event *event, const struct event *earlier)
 {
     bool role = event->kind == EVENT_ELECTED || event->kind == EVENT_FOLLOWS || event->kind == EVENT_LEADERLESS;
+    bool crash = event->kind == EVENT_KILLED || event->kind == EVENT_LOST_POWER;
     switch (earlier->kind) {
     case EVENT_FAULT_BEGAN:
         return event->kind == EVENT_FAULT_ENDED && event->fault == earlier->fault && event->actor == earlier->actor;
     case EVENT_ELECTED:
         return role && event->queue == earlier->queue &&
                (event->actor == earlier->actor || event->kind == EVENT_ELECTED);
+    case EVENT_ACTIVATED:
+        return event->kind == EVENT_ACTIVATED && event->queue == earlier->queue;
+    case EVENT_ALARM:
+    case EVENT_FALL_BACK:
+        return event->actor == earlier->actor && (crash || event->queue == earlier->queue) &&
+               (crash || role || event->kind == EVENT_CAUGHT_UP ||
+                (event->kind == EVENT_ALARM_CLEARED && event->value == earlier->value));
     default:
         return event->kind == EVENT_RESTARTED && event->actor == earlier->actor;
     }
@@ -247,7 +264,8 @@ static void earlier_add(struct selection *selection, const struct event *event)
         if (event_ends(event, &g_array_index(selection->earlier, struct event, i - 1)))
             g_array_remove_index(selection->earlier, i - 1);
     bool lasts = event->kind == EVENT_FAULT_BEGAN || event->kind == EVENT_ELECTED || event->kind == EVENT_KILLED ||
-                 event->kind == EVENT_LOST_POWER;
+                 event->kind == EVENT_LOST_POWER || event->kind == EVENT_ALARM || event->kind == EVENT_FALL_BACK ||
+                 event->kind == EVENT_ACTIVATED;
     if (!lasts || (filter->scope == TRACE_MESSAGE && !event_explains(selection, event)))
         return;
     struct event earlier = *event;
@@ -281,7 +299,7 @@ static bool event_is_of_other_queue(const struct selection *selection, const str
     bool by_producer = event->actor == event->message.producer && event->message.sequence > 0 &&
                        event->kind != EVENT_LOST && event->kind != EVENT_BROKEN;
     return only != 0 && event->queue < selection->shape->scenario->queue_count && event->queue != only - 1 &&
-           !by_producer;
+           !by_producer && message_deaths(&event->message) == 0;
 }
 
 static void selection_event(void *context, const struct event *event)
@@ -296,7 +314,8 @@ static void selection_event(void *context, const struct event *event)
         events_emit(selection, selection->waiting);
         struct event told = *event;
         if (event->kind == EVENT_LOST && message_same(&event->message, &selection->filter->message)) {
-            told.value = selection->blind ? 0 : copies_reason(copies_of(selection, event));
+            if (event->value != LOST_DEAD_LETTER)
+                told.value = selection->blind ? 0 : copies_reason(copies_of(selection, event));
             told.lost = 1;
         }
         event_emit(selection, &told);
@@ -335,6 +354,7 @@ struct player {
     struct selection selection;
     struct story *story;
     struct transfers *transfers; /* NULL: not needed */
+    struct recorder *recorder;   /* finds lost dead letters; NULL: no queue makes any */
 };
 
 static void player_applied(void *context, int64_t time_ns, const struct action *action, const struct world *world,
@@ -350,6 +370,8 @@ static void player_recorded(void *context, const struct history_event *event)
 {
     struct player *player = context;
     story_recorded(player->story, event);
+    if (player->recorder != NULL)
+        recorder_sink(player->recorder, event);
 }
 
 static void player_begin(struct player *player, const struct world *world)
@@ -359,8 +381,26 @@ static void player_begin(struct player *player, const struct world *world)
             transfers_new(world, &player->selection.filter->message, selection_transfer, &player->selection);
 }
 
+static void letters_tell(struct player *player, int64_t end_ns)
+{
+    g_autoptr(GArray) lost = recorder_letters_lost(player->recorder);
+    for (guint i = 0; i < lost->len; i++) {
+        struct event event = event_new(EVENT_LOST, UINT32_MAX);
+        event.time_ns = end_ns;
+        event.message = g_array_index(lost, struct message, i);
+        event.queue = event.message.route;
+        event.value = LOST_DEAD_LETTER;
+        event.lost = 1;
+        selection_event(&player->selection, &event);
+    }
+}
+
 static char *play_run(struct player *player, const struct trace_source *source)
 {
+    const struct scenario *scenario = source->shape->scenario;
+    for (uint32_t queue = 0; queue < scenario->queue_count && player->recorder == NULL; queue++)
+        if (scenario->queues[queue].rules.dead_letters != DEAD_LETTERS_NONE)
+            player->recorder = recorder_new(scenario, source->shape->node_count, source->shape->client_count);
     struct simulator *sim = simulator_new(source->shape, &(struct simulator_options){
                                                              .seed = source->seed,
                                                              .sink = player_recorded,
@@ -371,6 +411,9 @@ static char *play_run(struct player *player, const struct trace_source *source)
     player_begin(player, simulator_world(sim));
     simulator_run(sim, NS_NEVER, 0);
     char *failure = run_stopped(sim);
+    if (player->recorder != NULL && failure == NULL)
+        letters_tell(player, simulator_now(sim));
+    recorder_free(player->recorder);
     if (player->transfers != NULL)
         transfers_end(player->transfers, simulator_now(sim));
     simulator_free(sim);
@@ -419,8 +462,7 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
     player.selection.waiting = g_array_new(FALSE, FALSE, sizeof(struct event));
     source->shape->oracle.continues = source->actions == NULL; /* a counterexample is judged as in its check */
     if (filter->message.sequence > 0) {
-        uint32_t queues = 1 + message_producer(source->shape, &filter->message)->further_count;
-        player.selection.copies = g_new0(struct copies, queues);
+        player.selection.copies = copies_new(source->shape, &filter->message);
         source->shape->oracle.followed_producer = filter->message.producer; /* so the oracle names it if it is lost */
         source->shape->oracle.followed_sequence = filter->message.sequence;
     }

@@ -5,6 +5,7 @@
 
 #include "analysis/json.h"
 #include "analysis/story/diagram.h"
+#include "analysis/story/rule_text.h"
 #include "models/base/units.h"
 
 const char *const trace_format_names[TRACE_FORMATS] = {
@@ -138,6 +139,8 @@ static void json_item(struct json *json, const struct world_shape *shape, const 
         json_bool(json, "again", event->value != 0);
     } else if (item == 'k') {
         json_bool(json, "persistent", event->value == 0);
+    } else if (strchr(RULE_ITEMS, item) != NULL) {
+        rule_json_item(json, event, item);
     } else if (item == 'l') {
         json_unsigned(json, "messages", event->lost);
         json_nodes(json, shape, (uint32_t)event->value);

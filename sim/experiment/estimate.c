@@ -20,6 +20,16 @@ static const char *const usual_paths[] = {"messages.lost",
                                           "latency.completion.p99",
                                           "cost.frames_per_message"};
 
+/* Only if a run has a value above 0. */
+static const char *const rule_paths[] = {"messages.expired",
+                                         "messages.dead_lettered",
+                                         "messages.dead_letters_lost",
+                                         "messages.overflowed",
+                                         "messages.timed_out",
+                                         "alarms.blocked",
+                                         "availability.fall_back.count",
+                                         "availability.fall_back.at_risk"};
+
 static void path_add(GPtrArray *paths, const char *path)
 {
     if (!g_ptr_array_find_with_equal_func(paths, path, g_str_equal, NULL))
@@ -41,6 +51,10 @@ char **estimate_paths(const GPtrArray *experiments, guint *ret_expected)
     *ret_expected = paths->len;
     for (size_t i = 0; i < G_N_ELEMENTS(usual_paths); i++)
         path_add(paths, usual_paths[i]);
+    for (size_t i = 0; i < G_N_ELEMENTS(rule_paths); i++)
+        for (guint variant = 0; variant < experiments->len; variant++)
+            if (estimate_interval(experiments->pdata[variant], rule_paths[i]).centre > 0)
+                path_add(paths, rule_paths[i]);
     g_ptr_array_add(paths, NULL);
     return (char **)g_ptr_array_free(paths, FALSE);
 }

@@ -14,6 +14,8 @@
 const struct measure_short measure_shorts[] = {
     {"lost", "messages.lost", NULL},
     {"missing", "messages.missing", NULL},
+    {"expired", "messages.expired", NULL},
+    {"dead-lettered", "messages.dead_lettered", NULL},
     {"duplicated", "messages.duplicated", NULL},
     {"reordered", "messages.reordered", NULL},
     {"availability", "availability.publish.requests", "of publishing"},

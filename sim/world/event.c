@@ -9,7 +9,7 @@
 const struct event_row event_rows[EVENT_KINDS] = {
     [EVENT_PUBLISHED] = {"published", ABOUT_MESSAGE, FAULT_PRODUCERS, "published %m to %p%a%e",
                          "a producer sent a message, or sent it again"},
-    [EVENT_APPENDED] = {"appended", ABOUT_MESSAGE, FAULT_NODES, "appended %m to %q%k",
+    [EVENT_APPENDED] = {"appended", ABOUT_MESSAGE, FAULT_NODES, "appended %m to %q%j%k",
                         "the leader added a message to its queue"},
     [EVENT_REPLICATED] = {"replicated", ABOUT_MESSAGE, FAULT_NODES, "replicated %m%k",
                           "a follower added a message to its copy of the queue"},
@@ -17,7 +17,7 @@ const struct event_row event_rows[EVENT_KINDS] = {
                        "the message is safe from a power loss; only told if a node can lose power"},
     [EVENT_CONFIRMED] = {"confirmed", ABOUT_MESSAGE, FAULT_NODES, "confirmed %m%u",
                          "a node sent the confirm of a message"},
-    [EVENT_REJECTED] = {"rejected", ABOUT_MESSAGE, 0 /* the broker never does yet */, "rejected %m",
+    [EVENT_REJECTED] = {"rejected", ABOUT_MESSAGE, FAULT_NODES, "rejected %m",
                         "a node sent a negative confirm"},
     [EVENT_RETURNED] = {"returned", ABOUT_MESSAGE, FAULT_PRODUCERS, "got %m back, because no queue took it",
                         "a mandatory message came back to its producer"},
@@ -75,6 +75,31 @@ const struct event_row event_rows[EVENT_KINDS] = {
     [EVENT_FAULT_BEGAN] = {"fault", ABOUT_ACTOR, 0, "%f begins%c", "a fault of the scenario begins"},
     [EVENT_FAULT_ENDED] = {"healed", ABOUT_ACTOR, 0, "%f ends%c", "a fault of the scenario ends"},
     [EVENT_BROKEN] = {"broken", ABOUT_ACTOR, 0, "%b is broken%o", "a property is broken"},
+
+    [EVENT_EXPIRED] = {"expired", ABOUT_MESSAGE, FAULT_NODES, "removed %m from %q%x",
+                       "the leader removed a message whose TTL is over"},
+    [EVENT_DROPPED] = {"dropped", ABOUT_MESSAGE, FAULT_NODES, "dropped %m from %q%x",
+                       "the leader removed a message because of a length limit or a purge"},
+    [EVENT_REFUSED] = {"refused", ABOUT_MESSAGE, FAULT_NODES, "refused %m, because %q is full",
+                       "a full queue did not take a publish or a dead letter"},
+    [EVENT_DEAD_LETTERED] = {"dead-lettered", ABOUT_MESSAGE, FAULT_NODES, "published %m as a dead letter of %q",
+                             "the leader passed a removed message to the dead-letter exchange"},
+    [EVENT_DEAD_END] = {"dead-end", ABOUT_MESSAGE, FAULT_NODES, "cannot pass on the dead letter %m: %y",
+                        "a dead letter missed a queue, because of its route, a cycle or an unavailable queue"},
+    [EVENT_TIMED_OUT] = {"timed-out", ABOUT_MESSAGE, FAULT_NODES, "consumer timeout: %p has held %m for too long",
+                         "a consumer did not answer a delivery within consumer-timeout"},
+    [EVENT_ACTIVATED] = {"activated", ABOUT_QUEUE, FAULT_NODES, "makes %p the active consumer of %q",
+                         "the leader chose the single active consumer"},
+    [EVENT_CANCELLED] = {"cancelled", ABOUT_QUEUE, FAULT_CONSUMERS, "is cancelled by %p, because %q is gone",
+                         "the broker ended the subscription of a consumer"},
+    [EVENT_FALL_BACK] = {"fall-back", ABOUT_QUEUE, FAULT_NODES, "confirms messages of %q without its followers",
+                         "a leader fell back to asynchronous confirms"},
+    [EVENT_CAUGHT_UP] = {"caught-up", ABOUT_QUEUE, FAULT_NODES, "is safe again: the followers of %q have caught up",
+                         "after a fall-back, followers have all confirmed messages again"},
+    [EVENT_ALARM] = {"alarm", ABOUT_ACTOR, FAULT_NODES, "raises a %z alarm, which blocks publishers",
+                     "a node is short of memory or disk space"},
+    [EVENT_ALARM_CLEARED] = {"alarm-cleared", ABOUT_ACTOR, FAULT_NODES, "clears its %z alarm",
+                             "a node has enough memory or disk space again"},
 };
 /* clang-format on */
 
@@ -131,6 +156,10 @@ bool event_of_pending(const struct world *world, const struct pending *pending, 
         *ret = event_new(EVENT_FSYNC_STARTED, pending->actor);
         return true;
     }
+    if (pending->kind == PENDING_GUEST && pending->frame != NULL && pending->frame->kind == FRAME_CONFIRM) {
+        *ret = event_new(EVENT_CONFIRMED, pending->actor);
+        return (pending->frame->flags & FRAME_NEGATIVE) == 0; /* see event_of_guest() */
+    }
     if (frame == NULL || (frame->kind != FRAME_CONFIRM && frame->kind != FRAME_JOIN))
         return false;
     *ret = event_at_end(shape, EVENT_CATCH_UP_STARTED, pending->connection, 1u - pending->end);
@@ -148,7 +177,7 @@ bool event_of_pending(const struct world *world, const struct pending *pending, 
 /* The events that an observation always is. */
 static enum event_kind kind_of_observation(const struct observation *seen)
 {
-    switch ((enum observation_kind)seen->kind) {
+    switch (seen->kind) {
     case OBSERVE_SENT:
         return EVENT_PUBLISHED;
     case OBSERVE_APPENDED:
@@ -166,9 +195,27 @@ static enum event_kind kind_of_observation(const struct observation *seen)
     case OBSERVE_ACKED:
         return EVENT_ACKNOWLEDGED;
     case OBSERVE_SETTLED:
-    case OBSERVE_DROPPED:
     case OBSERVE_EXHAUSTED:
         return EVENT_REMOVED;
+    case OBSERVE_DROPPED:
+    case OBSERVE_DIED:
+        return seen->reason == REMOVAL_EXPIRED                                      ? EVENT_EXPIRED
+               : seen->reason == REMOVAL_OVERFLOW || seen->reason == REMOVAL_PURGED ? EVENT_DROPPED
+                                                                                    : EVENT_REMOVED;
+    case OBSERVE_REFUSED:
+        return EVENT_REFUSED;
+    case OBSERVE_DEAD_LETTERED:
+        return EVENT_DEAD_LETTERED;
+    case OBSERVE_DEAD_END:
+        return EVENT_DEAD_END;
+    case OBSERVE_TIMED_OUT:
+        return EVENT_TIMED_OUT;
+    case OBSERVE_ACTIVATED:
+        return EVENT_ACTIVATED;
+    case OBSERVE_CANCELLED:
+        return EVENT_CANCELLED;
+    case OBSERVE_AT_RISK:
+        return seen->value == 1 ? EVENT_FALL_BACK : seen->value == 0 ? EVENT_CAUGHT_UP : EVENT_KINDS;
     case OBSERVE_REQUEUED:
         return EVENT_REQUEUED;
     case OBSERVE_RECOVERED:
@@ -189,7 +236,7 @@ static uint32_t slot_peer(const struct world_shape *shape, uint32_t actor, uint3
 {
     uint32_t connection = shape_connection_of(shape, actor, slot);
     if (connection == SHAPE_NO_CONNECTION)
-        return UINT32_MAX;
+        return shape->guest != 0 ? shape->guest : UINT32_MAX;
     return shape_actor_at(shape, connection, 1 - shape_end_of(shape, connection, actor));
 }
 
@@ -219,8 +266,51 @@ static uint32_t events_of_role(const struct scenario *scenario, struct role_seen
         event.value = seen->position;
         ret[count++] = event;
     }
-    *known = (struct role_seen){.role = (uint8_t)seen->value, .in_sync = (uint16_t)seen->position};
+    known->role = (uint8_t)seen->value;
+    known->in_sync = (uint16_t)seen->position;
     return count;
+}
+
+/* A node also reports when only the alarms of its peers change. */
+static uint32_t events_of_alarm(struct role_seen *known, const struct observation *seen,
+                                struct event ret[EVENTS_OF_OBSERVATION])
+{
+    uint32_t count = 0;
+    for (uint32_t alarm = ALARM_MEMORY; alarm <= ALARM_DISK; alarm++) {
+        ret[count] = event_new((seen->value & alarm) != 0 ? EVENT_ALARM : EVENT_ALARM_CLEARED, seen->actor);
+        ret[count].value = alarm;
+        count += ((seen->value ^ known->alarms) & alarm) != 0;
+    }
+    known->alarms = (uint8_t)seen->value;
+    return count;
+}
+
+static void rule_describe(const struct world_shape *shape, const struct observation *seen, struct event *event)
+{
+    if (seen->kind == OBSERVE_EXHAUSTED)
+        event->value = 1 + REMOVAL_EXHAUSTED;
+    else if (seen->kind == OBSERVE_DROPPED || seen->kind == OBSERVE_DIED || seen->kind == OBSERVE_DEAD_LETTERED)
+        event->value = (1u + seen->reason) | (seen->kind == OBSERVE_DIED ? REMOVED_STAYS : 0);
+    else if (seen->kind == OBSERVE_DEAD_END)
+        event->value = seen->tag;
+    else if (seen->kind == OBSERVE_TIMED_OUT || seen->kind == OBSERVE_CANCELLED)
+        event->peer = slot_peer(shape, seen->actor, seen->connection);
+    else if (seen->kind == OBSERVE_ACTIVATED)
+        event->peer = slot_peer(shape, (uint32_t)(seen->tag >> 48), (uint16_t)(seen->tag >> 32));
+}
+
+/* Real connections are no part of the world, so only the guest tells of them. */
+static bool event_of_guest(const struct observation *seen, struct event *ret)
+{
+    if (seen->kind == OBSERVE_ANSWERED && (seen->flags & FRAME_NEGATIVE) != 0) {
+        *ret = event_new(EVENT_REJECTED, seen->connection / 2u);
+        ret->message = seen->message;
+        ret->queue = seen->message.route;
+        return true;
+    }
+    *ret = event_new(seen->kind == OBSERVE_OPENED ? EVENT_CONNECTED : EVENT_DISCONNECTED, seen->actor);
+    ret->peer = seen->connection / 2u;
+    return (seen->kind == OBSERVE_OPENED || seen->kind == OBSERVE_LOST) && seen->value == 0;
 }
 
 uint32_t events_of_observation(const struct world *world, struct role_seen *roles, const struct observation *seen,
@@ -229,13 +319,22 @@ uint32_t events_of_observation(const struct world *world, struct role_seen *role
     const struct world_shape *shape = world_shape(world);
     if (seen->kind == OBSERVE_ROLE)
         return events_of_role(shape->scenario, roles, seen, ret);
+    if (shape->guest != 0 && seen->actor == shape->guest && event_of_guest(seen, ret))
+        return 1;
+    if (seen->kind == OBSERVE_ALARM && shape->scenario->queue_count > 0)
+        return events_of_alarm(&roles[role_index(shape->scenario, seen->actor, 0)], seen, ret);
+    if (seen->kind == OBSERVE_CRASHED && shape_is_node(shape, seen->actor) && shape->scenario->queue_count > 0)
+        roles[role_index(shape->scenario, seen->actor, 0)].alarms = 0;
     struct event event = event_new(kind_of_observation(seen), seen->actor);
     if (event.kind == EVENT_KINDS)
         return 0;
-    if (event_rows[event.kind].about == ABOUT_MESSAGE) {
+    if (event.kind == EVENT_CAUGHT_UP && world_queue(world, seen->actor, seen->queue).role != ROLE_PRIMARY)
+        return 0; /* it has only stepped down */
+    if (event_rows[event.kind].about == ABOUT_MESSAGE)
         event.message = seen->message;
+    if (event_rows[event.kind].about != ABOUT_ACTOR)
         event.queue = seen->queue;
-    }
+    rule_describe(shape, seen, &event);
     if (event.kind == EVENT_PUBLISHED || event.kind == EVENT_DELIVERED || event.kind == EVENT_ACKNOWLEDGED)
         event.peer = slot_peer(shape, seen->actor, seen->connection);
     if (event.kind == EVENT_PUBLISHED)
@@ -244,8 +343,6 @@ uint32_t events_of_observation(const struct world *world, struct role_seen *role
         event.value = (seen->flags & FRAME_REDELIVERED) != 0;
     else if (event.kind == EVENT_ACKNOWLEDGED)
         event.value = (seen->flags & FRAME_NEGATIVE) != 0;
-    else if (event.kind == EVENT_REMOVED)
-        event.value = seen->kind == OBSERVE_EXHAUSTED;
     else if (event.kind == EVENT_APPENDED)
         event.value = seen->position == 0;
     if (event.kind == EVENT_APPENDED && seen->queue < shape->scenario->queue_count &&

@@ -51,6 +51,19 @@ enum event_kind {
     EVENT_FAULT_BEGAN,
     EVENT_FAULT_ENDED,
     EVENT_BROKEN,
+    /* rules of queues, and alarms */
+    EVENT_EXPIRED,
+    EVENT_DROPPED,
+    EVENT_REFUSED,
+    EVENT_DEAD_LETTERED,
+    EVENT_DEAD_END,
+    EVENT_TIMED_OUT,
+    EVENT_ACTIVATED,
+    EVENT_CANCELLED,
+    EVENT_FALL_BACK,
+    EVENT_CAUGHT_UP,
+    EVENT_ALARM,
+    EVENT_ALARM_CLEARED,
     EVENT_KINDS,
 };
 
@@ -67,7 +80,8 @@ struct event {
     uint16_t queue;         /* EVENT_NO_QUEUE: none */
     uint32_t fault;         /* set by the story: index in scenario->faults; UINT32_MAX: none */
     /* Term, bits of nodes, or property; PUBLISHED, DELIVERED: 1: again; APPENDED: 1: in memory only; ACKNOWLEDGED: 1: a
-     * rejection; REMOVED: 1: because of its delivery limit; KILLED, LOST_POWER: 1: the disk is lost; LOST: the nodes
+     * rejection; REMOVED, EXPIRED, DROPPED, DEAD_LETTERED: 1 + enum removal, or 0, with REMOVED_STAYS; DEAD_END: enum
+     * dead_end; ALARM: enum alarm; KILLED, LOST_POWER: 1: the disk is lost; LOST: LOST_DEAD_LETTER, or the nodes
      * that had the message, with LOST_MEMORY or LOST_REMOVED, or LOST_NEVER_STORED, or 0 if they are not known;
      * SUSPECTED: 1: the connection stays open */
     uint64_t value;
@@ -77,6 +91,15 @@ struct event {
 #define LOST_MEMORY (UINT64_C(1) << 32)  /* each of them had it only in memory */
 #define LOST_REMOVED (UINT64_C(1) << 33) /* they had removed it before a consumer received it */
 #define LOST_NEVER_STORED (UINT64_C(1) << 34)
+#define LOST_DEAD_LETTER (UINT64_C(1) << 35) /* told at the end of the run */
+#define REMOVED_STAYS (UINT64_C(1) << 8)     /* until its dead letter is confirmed */
+
+/* Whether the node no longer has the message in that queue. */
+static inline bool event_removes(const struct event *event)
+{
+    return (event->kind == EVENT_REMOVED || event->kind == EVENT_EXPIRED || event->kind == EVENT_DROPPED) &&
+           (event->value & REMOVED_STAYS) == 0;
+}
 
 struct action;
 struct pending;
@@ -100,11 +123,12 @@ bool event_of_pending(const struct world *world, const struct pending *pending, 
 /* The last known role of a node in a queue. An observation of a role is an event only if something changed. */
 struct role_seen {
     uint8_t role; /* enum broker_role */
+    uint8_t alarms; /* of the node; only in the first queue */
     uint16_t in_sync;
 };
 static inline uint32_t role_index(const struct scenario *scenario, uint32_t node, uint32_t queue)
 {
-    return node * scenario->queue_count + queue;
+    return queue * scenario->node_count + node;
 }
 
 /* The events of an observation. `roles` is updated; see role_index(). Returns their number. */

@@ -1,0 +1,38 @@
+/* Follows dead letters. A message counts for the queue that it was published to, wherever it goes from there. Its
+ * journey begins with its first death, and has a stay for each queue that it enters later, however often it does. */
+#ifndef CRASHQ_LETTERS_H
+#define CRASHQ_LETTERS_H
+
+#include "analysis/recorder.h"
+
+/* The last news of a message. */
+enum letter_fate {
+    LETTER_UNDER_WAY, /* it has left a queue, and not entered the next one */
+    LETTER_ENTERED,
+    LETTER_DELIVERED,
+    LETTER_REMOVED, /* a rule ends its journey */
+    LETTER_LOST,
+    LETTER_KEPT, /* only at the end of the run */
+};
+
+/* The queue that a dead letter was published to. */
+uint32_t letter_origin(const struct recorder *recorder, const struct producer_record *producer,
+                       const struct message *letter);
+/* The copies of a dead letter in its present queue. NULL: no client has published it. */
+struct ledger_entry *letter_stay(struct recorder *recorder, const struct message *letter);
+/* A rule removes it from its present queue. False: this is known already. */
+bool letter_leaves(struct recorder *recorder, const struct message *letter);
+/* Returns whether this changes the fate. News from before the latest death of the message does not. */
+bool letter_note(struct recorder *recorder, const struct message *message, enum letter_fate fate, int64_t now_ns);
+/* A consumer has processed it. Returns whether only other queues had done so before: then it is no duplicate. */
+bool letter_completes_branch(struct recorder *recorder, const struct message *letter);
+
+/* Calls `visit` for the stays of all journeys, in any order. */
+void letters_foreach(const struct producer_record *producer,
+                     void (*visit)(void *context, uint64_t sequence, struct ledger_entry *entry), void *context);
+void letters_purge(struct recorder *recorder, uint32_t queue);
+/* KEPT, DELIVERED, REMOVED or LOST: the end of a message with LEDGER_DEAD_LETTERED that no consumer has processed. */
+enum letter_fate letter_end(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                            const struct ledger_entry *entry);
+
+#endif
