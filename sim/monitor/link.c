@@ -1,0 +1,105 @@
+#include "sim/monitor/link.h"
+
+#include "models/base/units.h"
+
+struct open {
+    uint64_t tag;
+    int64_t since_ns;
+    uint16_t channel;
+    bool quorum;
+};
+
+static gint open_compare(gconstpointer a, gconstpointer b, void *unused)
+{
+    const struct open *one = a, *other = b;
+    (void)unused;
+    return one->channel != other->channel ? one->channel - other->channel
+                                          : (one->tag > other->tag) - (one->tag < other->tag);
+}
+
+static void open_add(GTree *tree, struct open open)
+{
+    g_tree_replace(tree, g_memdup2(&open, sizeof open), NULL);
+}
+
+/* Removes one of the messages that an answer covers. False: none is left. */
+static bool open_take(GTree *tree, const struct frame *answer, struct open *ret_open)
+{
+    bool multiple = (answer->flags & FRAME_MULTIPLE) != 0, all = multiple && answer->tag == 0;
+    GTreeNode *node =
+        g_tree_lower_bound(tree, &(struct open){.channel = answer->channel, .tag = multiple ? 0 : answer->tag});
+    const struct open *open = node != NULL ? g_tree_node_key(node) : NULL;
+    if (open == NULL || open->channel != answer->channel || (open->tag > answer->tag && !all))
+        return false;
+    *ret_open = *open;
+    g_tree_remove(tree, ret_open);
+    return true;
+}
+
+struct link *link_new(void)
+{
+    struct link *link = g_new0(struct link, 1);
+    link->publishes = g_tree_new_full(open_compare, NULL, g_free, NULL);
+    link->deliveries = g_tree_new_full(open_compare, NULL, g_free, NULL);
+    link->automatic = g_hash_table_new(NULL, NULL);
+    return link;
+}
+
+void link_free(struct link *link)
+{
+    g_tree_unref(link->publishes);
+    g_tree_unref(link->deliveries);
+    g_hash_table_unref(link->automatic);
+    g_free(link);
+}
+
+/* The GETs of a channel count as one more consumer. */
+static void *consumer_key(const struct frame *frame)
+{
+    bool get = frame->kind == FRAME_GET || (frame->kind == FRAME_DELIVER && (frame->flags & FRAME_FIRST) != 0);
+    return GUINT_TO_POINTER(get ? UINT16_MAX + 1u + frame->channel : frame->consumer);
+}
+
+void link_received(struct link *link, struct counters *counters, int64_t now_ns, const struct frame *frame)
+{
+    struct open open;
+    if (frame->kind == FRAME_PUBLISH) {
+        counters->of[METRIC_RECEIVED][0][0]++;
+        counters->of[METRIC_RECEIVED_CONFIRM][0][0] += frame->tag != 0;
+        if (frame->tag != 0)
+            open_add(link->publishes, (struct open){.channel = frame->channel, .tag = frame->tag, .since_ns = now_ns});
+    } else if (frame->kind == FRAME_ACK) {
+        while (open_take(link->deliveries, frame, &open))
+            counters->of[METRIC_ACKNOWLEDGED][open.quorum][0] += (frame->flags & FRAME_NEGATIVE) == 0;
+    } else if (frame->kind == FRAME_CONSUME || frame->kind == FRAME_GET) {
+        g_hash_table_remove(link->automatic, consumer_key(frame));
+        if ((frame->flags & FRAME_AUTO_ACK) != 0)
+            g_hash_table_add(link->automatic, consumer_key(frame));
+    }
+}
+
+void link_sent(struct link *link, struct counters *counters, const struct scenario *scenario, int64_t now_ns,
+               const struct frame *frame)
+{
+    struct open open;
+    if (frame->kind == FRAME_CONFIRM) {
+        bool nack = (frame->flags & FRAME_NEGATIVE) != 0;
+        while (open_take(link->publishes, frame, &open)) {
+            counters->of[nack ? METRIC_NACKED : METRIC_CONFIRMED][0][0]++;
+            if (!nack)
+                metric_observe(counters->latency, (double)(now_ns - open.since_ns) / (double)NS_PER_S);
+        }
+    } else if (frame->kind == FRAME_RETURN) {
+        counters->of[METRIC_RETURNED][0][0]++;
+    } else if (frame->kind == FRAME_DELIVER) {
+        bool quorum = frame->queue < scenario->queue_count && scenario->queues[frame->queue].quorum;
+        counters->of[METRIC_DELIVERED][quorum][0]++;
+        counters->of[METRIC_REDELIVERED][quorum][0] += (frame->flags & FRAME_REDELIVERED) != 0;
+        if (!g_hash_table_contains(link->automatic, consumer_key(frame)))
+            open_add(link->deliveries, (struct open){.channel = frame->channel, .tag = frame->tag, .quorum = quorum});
+    } else if (frame->kind == FRAME_CLOSE || (frame->kind == FRAME_DONE && frame->hint == FRAME_CLOSE)) {
+        struct frame all = {.channel = frame->channel, .flags = FRAME_MULTIPLE};
+        while (open_take(link->publishes, &all, &open) || open_take(link->deliveries, &all, &open))
+            ;
+    }
+}

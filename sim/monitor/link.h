@@ -1,0 +1,27 @@
+/* The connection of a client, as its node counts it. One confirm or acknowledgement can cover many messages, so a link
+ * remembers the open ones. */
+#ifndef CRASHQ_MONITOR_LINK_H
+#define CRASHQ_MONITOR_LINK_H
+
+#include "sim/monitor/metric.h"
+#include "sim/scenario/scenario.h"
+
+struct counters {
+    /* Second index: 1 for quorum queues. Third one: enum dead_lettering. Both are 0 for metrics without that label */
+    double of[METRICS][2][DEAD_LETTERS_AT_LEAST_ONCE + 1];
+    double latency[METRIC_VALUES_MAX];
+};
+
+struct link {
+    GTree *publishes, *deliveries; /* by channel and tag */
+    GHashTable *automatic;         /* consumers that acknowledge nothing */
+    struct frame next;             /* of a simulated client: the frame that will arrive next */
+};
+
+struct link *link_new(void);
+void link_free(struct link *link);
+void link_received(struct link *link, struct counters *counters, int64_t now_ns, const struct frame *frame);
+void link_sent(struct link *link, struct counters *counters, const struct scenario *scenario, int64_t now_ns,
+               const struct frame *frame);
+
+#endif
