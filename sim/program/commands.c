@@ -127,6 +127,19 @@ static const struct command commands[] = {
      "\n"
      "HTML is one file that needs no network. For a run, it has a time slider that shows the cluster. Markdown is for\n"
      "pull requests, and JUnit XML for CI. The exit status is 0 if the report was written, whatever the verdicts are."},
+    {"export", command_export, "RESULT", "as output every epoch", "write the metrics of a run for Prometheus",
+     "Repeats a run, and writes the series that Prometheus would have scraped from its nodes, under RabbitMQ's names.\n"
+     "'promtool tsdb create-blocks-from openmetrics' reads them."},
+    {"alerts", command_alerts, "RESULT [RULES...]", "every json", "show when alert rules of Prometheus fire in a run",
+     "Repeats a run, lets promtool evaluate alert rules on the metrics of its nodes, and prints how long after a\n"
+     "fault each alert fires. RULES are rule files of Prometheus (default: the rules that ship with crashq)."},
+    {"probe", command_probe, "HOST:PORT...", "measure queue warning critical timeout for as",
+     "check a running cluster, for Nagios and Zabbix",
+     "Reads the metrics ports of 'crashq serve' (default: CRASHQ_METRICS_URLS), and prints one measure as a plugin of\n"
+     "Nagios. The exit status is 0 (OK), 1 (WARNING), 2 (CRITICAL) or 3 (UNKNOWN).\n"
+     "\n"
+     "Measures of nodes: down, alarms, connections, unconfirmed. Of queues: leaderless, ready, unacked, consumers.\n"
+     "Rates: published, confirmed, delivered (per second), errors (percent), latency (seconds)."},
     {"validate", command_validate, "FILE...", "set json quiet", "check scenario files without running them",
      "Reads each scenario, and prints all problems of a file at once, as FILE:LINE:COLUMN: MESSAGE."},
     {"import", command_import, "DEFINITIONS", "config set quiet",
