@@ -32,6 +32,8 @@ void rules_removed(struct recorder *recorder, int64_t now_ns, const struct messa
         return;
     struct ledger_entry *entry = holdings_entry(recorder, message);
     bool letter = message_deaths(message) > 0;
+    if (reason == REMOVAL_REJECTED && !letter && entry != NULL && (entry->flags & LEDGER_DELIVERED) == 0)
+        return; /* no consumer can have rejected it, so it is lost */
     bool repeated = letter ? !letter_leaves(recorder, message) : entry != NULL && (entry->flags & LEDGER_REMOVED) != 0;
     bool spare = (entry == NULL || (entry->flags & LEDGER_COMPLETED) != 0) && is_active(recorder, message->route);
     if (!repeated && (!spare || reason == REMOVAL_EXHAUSTED))
