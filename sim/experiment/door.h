@@ -2,6 +2,7 @@
 #ifndef CRASHQ_EXPERIMENT_DOOR_H
 #define CRASHQ_EXPERIMENT_DOOR_H
 
+#include "sim/experiment/conduct.h"
 #include "sim/experiment/estimate.h"
 #include "sim/experiment/experiment.h"
 #include "sim/experiment/resume.h"

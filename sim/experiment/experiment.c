@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "models/base/units.h"
+#include "sim/experiment/conduct.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
 
@@ -49,7 +50,7 @@ const char *run_failed_expectation(const struct experiment *experiment, const st
         if (one->verdict == EXPECTATION_FAILED)
             return one->expectation->text;
     }
-    return NULL;
+    return conduct_remark(result->conduct, REMARK_FAILED) != NULL ? CONDUCT_EXPECTATION : NULL;
 }
 
 const struct run_result *experiment_telling_run(const struct experiment *experiment)
@@ -223,9 +224,19 @@ static char *vacuous_expectation(const struct experiment *experiment)
     return NULL;
 }
 
+/* A run with a real program tests that program, so it need not publish, or exercise each promise of the broker. */
+static char *vacuous_guest(const struct experiment *experiment)
+{
+    const struct remark *undecided = conduct_remark(result_at(experiment, 0)->conduct, REMARK_UNDECIDED);
+    char *reason = undecided != NULL ? g_strdup(undecided->text) : vacuous_fault(experiment);
+    return reason != NULL ? reason : vacuous_expectation(experiment);
+}
+
 static char *experiment_vacuous(const struct experiment *experiment)
 {
     char *reason = vacuous_stop(experiment);
+    if (reason == NULL && experiment->scenario->guest != NULL)
+        return vacuous_guest(experiment);
     if (reason == NULL && messages_counted(experiment, "messages.attempted") == 0)
         reason = g_strdup("nothing was published");
     if (reason == NULL)
@@ -249,7 +260,7 @@ int experiment_status(const struct experiment *experiment, char **ret_vacuous)
     }
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
-        if (run_violated(experiment, result) != 0)
+        if (run_violated(experiment, result) != 0 || conduct_remark(result->conduct, REMARK_FAILED) != NULL)
             status = exit_worst(status, EXIT_VIOLATED);
         if (result->broken && result->totals.violated == 0) /* otherwise the failed CHECK is a consequence */
             status = exit_worst(status, EXIT_INTERNAL);

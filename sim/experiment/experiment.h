@@ -32,6 +32,7 @@ struct run_result { /* run_record.c stores each member for --resume */
     char *failure;                 /* why the run stopped early, see run_stopped(); NULL: it did not */
     gboolean broken;               /* ... because a CHECK failed */
     gint64 wall_us;                /* duration of this run */
+    struct conduct *conduct;       /* of a guest, whose runs are never resumed; otherwise NULL */
 };
 
 const struct breach *run_breach(const struct run_result *result, uint32_t property);

@@ -7,6 +7,7 @@
 #include "analysis/results/door.h"
 #include "models/base/units.h"
 #include "sim/cli/door.h"
+#include "sim/experiment/conduct.h"
 #include "sim/experiment/estimate.h"
 #include "sim/experiment/run_record.h"
 
@@ -36,6 +37,12 @@ static void observer_sink(void *context, const struct history_event *event)
         else if ((event->verdict->breached >> property & 1) != 0 && first->time_ns == NS_NEVER)
             *first = (struct breach){.time_ns = event->time_ns, .message = event->verdict->message};
     }
+}
+
+static void observer_sink_with_guest(void *context, const struct history_event *event)
+{
+    observer_sink(context, event);
+    conduct_recorded(((struct observer *)context)->result->conduct, event);
 }
 
 /* A run checks for an interrupt after this many events, which take some hundredths of a second. */
@@ -80,6 +87,7 @@ void run_result_free(struct run_result *result)
     if (result == NULL)
         return;
     measures_free(result->measures);
+    conduct_free(result->conduct);
     g_free(result->breaches);
     g_free(result->skipped);
     g_free(result->failure);
@@ -101,6 +109,10 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
     struct observer observer = {.recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
                                 .result = result};
     struct simulator_options options = {.seed = seed, .sink = observer_sink, .sink_context = &observer};
+    if (shape->guest != 0) {
+        result->conduct = conduct_new(shape, observer.recorder);
+        options.sink = observer_sink_with_guest;
+    }
     struct simulator *sim = simulator_new(shape, &options);
     enum simulator_status status = run_simulate(sim, may_cut, events_max);
     result->totals = *simulator_totals(sim);
@@ -113,6 +125,8 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
         *ret_cut_ns = simulator_now(sim);
         g_clear_pointer(&result, run_result_free);
     } else {
+        if (result->conduct != NULL)
+            conduct_end(result->conduct, result->failure == NULL);
         result->measures = recorder_measures(observer.recorder, &result->totals);
         result->wall_us = g_get_monotonic_time() - began_us;
     }

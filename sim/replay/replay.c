@@ -210,7 +210,9 @@ static int replay_timed(struct replay *replay, const struct scenario *scenario, 
     replay->violated = run_violated(experiment, result) != 0 || replay->expectation != NULL || result->broken;
     replay->steps = result->totals.events;
     replay->stopped = result->broken ? NULL : g_strdup(result->failure); /* a broken run stops again */
-    replay->first = report_breaches(experiment, result);
+    g_autofree char *breaches = report_breaches(experiment, result);
+    g_autofree char *conduct = result->conduct != NULL ? conduct_text(result->conduct, REMARK_NOTE) : NULL;
+    replay->first = g_strconcat(breaches, conduct, NULL);
     if (repro_is_foreign(replay->recorded))
         recorded_prefer(replay, experiment, result);
     experiment_free(experiment);
