@@ -63,6 +63,7 @@ struct options {      /* of all commands; the help of a command lists the option
     char *epoch, *queue, *warning, *critical; /* export: --epoch; probe: --queue, --warning, --critical */
     gint64 every_ns, timeout_ns;              /* export, alerts: --every; probe: --timeout; 0: not given */
     char *broker, *broker_dir, *against; /* live: --broker, --broker-dir, --against */
+    char *port, *metrics_port, *listen;  /* serve: --port, --metrics-port, --listen; fault: --port */
 };
 
 /* The command line that repeats this command, quoted for a shell. Free it with g_free(). */

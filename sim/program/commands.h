@@ -38,6 +38,8 @@ int command_trace(int argc, char **argv);
 int command_shrink(int argc, char **argv);
 int command_hunt(int argc, char **argv);
 int command_live(int argc, char **argv);
+int command_serve(int argc, char **argv);
+int command_fault(int argc, char **argv);
 int command_validate(int argc, char **argv);
 int command_audit(int argc, char **argv);
 int command_import(int argc, char **argv);

@@ -61,6 +61,12 @@ static const char *const option_help[][4] = {
     {"against", "RESULT", "start no broker, and compare with an earlier result or its measured.json", "live"},
     {"runs", "N", "measure N times, each with a new cluster and the next seed", "live"},
     {"jobs", "N", "use N cores for the prediction (default: all)", "live"},
+    {"port", "N", "the AMQP port of the first node (default: 5672); the others follow. 0: free ports", "serve"},
+    {"metrics-port", "N", "serve /metrics for Prometheus on this port and the following ones. 0: free ports", "serve"},
+    {"listen", "ADDRESS", "instead of loopback; needs your own password in the variable CRASHQ_PASSWORD", "serve"},
+    {"quiet", NULL, "print no faults, and the result only if something failed", "serve"},
+    {"port", "N", "the first port of the server (default: the variable CRASHQ_SERVER, or 5672)", "fault"},
+    {"quiet", NULL, "print only errors", "fault"},
     {"seed", "N", "seed of all random values: a number, or a commit hash of 7 to 40 hexadecimal digits"},
     {"runs", "N", "run N seeds, starting at --seed"},
     {"set", "PATH=VALUE", "override a key, as in --set queues.orders.fsync=never; can be repeated"},
@@ -256,6 +262,7 @@ static char **option_text_member(struct options *options, const char *name)
         const char *name;
         char **member;
     } texts[] = {{"along", &options->along},     {"panels", &options->panels},
+                 {"port", &options->port}, {"metrics-port", &options->metrics_port}, {"listen", &options->listen},
                  {"out", &options->out},         {"only", &options->only},     {"around", &options->around},
                  {"epoch", &options->epoch},     {"queue", &options->queue},
                  {"warning", &options->warning}, {"critical", &options->critical},
@@ -416,6 +423,9 @@ void options_clear(struct options *options)
     g_ptr_array_unref(options->files);
     g_ptr_array_unref(options->sets);
     g_free(options->out);
+    g_free(options->port);
+    g_free(options->metrics_port);
+    g_free(options->listen);
     g_free(options->config);
     g_free(options->minimize);
     g_free(options->maximize);
