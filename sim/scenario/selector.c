@@ -227,6 +227,9 @@ bool selector_read(struct loading *loading, const char *text, struct place at, s
         return client_read(loading, words, at, ret);
     if (count >= 3 && g_str_equal(words[count - 2], "of"))
         return replicas_read(loading, words, at, ret);
+    /* The real clients of `crashq serve` also consume, so they need no 'producer' before their name. */
+    if (words_are(words, "program") && scenario_producer_find(loading->scenario, words[0]) != UINT32_MAX)
+        return client_read(loading, (char *[]){(char[]){"producer"}, words[0], NULL}, at, ret);
     if (count == 1)
         return node_read(loading, words[0], at, ret);
     return refused(loading, at,
