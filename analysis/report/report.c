@@ -392,6 +392,8 @@ void report_table(const struct experiment *experiment, const struct options *opt
     table_findings(experiment);
     table_held(experiment);
     expectations_print(experiment, false, "\nexpectations\n");
+    if (experiment->scenario->guest != NULL)
+        return; /* the verdict on the program follows */
     g_autofree char *failed = g_ascii_strup(status_verdict(status), -1);
     printf("\nverdict  %s\n", status == EXIT_HELD ? "held" : failed);
     g_autofree char *evidence = evidence_text(experiment->scenario);
@@ -477,6 +479,7 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_string(&json, "stopped", result->failure);
     json_unsigned(&json, "runs", experiment->results->len);
     json_unsigned(&json, "asked", experiment->asked); /* larger than the number of runs if interrupted */
+    conduct_json(&json, result->conduct);
     json_expectations(&json, experiment);
     json_properties(&json, experiment, result);
     estimate_json_all(&json, experiment);

@@ -62,6 +62,36 @@ static void complaint_print(const char *output)
     fprintf(stderr, "%s\n", g_strchomp(text));
 }
 
+static bool metric_exists(const char *name)
+{
+    for (enum metric metric = 0; metric < METRICS; metric++)
+        if (metric_rows[metric].type == METRIC_HISTOGRAM ? g_str_has_prefix(name, metric_rows[metric].name)
+                                                         : strcmp(name, metric_rows[metric].name) == 0)
+            return true;
+    return false;
+}
+
+/* Otherwise a rule that cannot fire here would look like one that has missed the fault. */
+static void absent_series_note(const char *file, const char *text)
+{
+    g_autoptr(GRegex) selector = g_regex_new("^\\s*(?:#|-?\\s*(?:name|alert):).*$(*SKIP)(*FAIL)|"
+                                             "(?<![\\w:./])(?!rabbitmq_(?:node|cluster|endpoint))"
+                                             "(?:rabbitmq|crashq|erlang|node|kube|kubelet|container)_\\w++(?!:)|"
+                                             "\\bjob *= *\"(?!rabbitmq\")[^\"\\n]*\"",
+                                             G_REGEX_RAW | G_REGEX_MULTILINE, 0, NULL);
+    g_autoptr(GPtrArray) absent = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GMatchInfo) match = NULL;
+    for (g_regex_match(selector, text, 0, &match); g_match_info_matches(match); g_match_info_next(match, NULL)) {
+        g_autofree char *name = g_match_info_fetch(match, 0);
+        if (!metric_exists(name) && !g_ptr_array_find_with_equal_func(absent, name, g_str_equal, NULL))
+            g_ptr_array_add(absent, g_steal_pointer(&name));
+    }
+    g_autofree char *list = list_words(absent);
+    if (absent->len > 0)
+        cli_say(stderr, "crashq: note: %s uses %s. The nodes have no such series, and their job is \"rabbitmq\"\n",
+                file, list);
+}
+
 /* A copy, because promtool takes the name of a file for a pattern, and passes over one that does not exist. */
 static int rules_copy(const char *folder, guint index, const char *file)
 {
@@ -77,8 +107,10 @@ static int rules_copy(const char *folder, guint index, const char *file)
         file_write(folder, name, text, length) == EXIT_HELD ? promtool_run(folder, "check", name, &passed) : NULL;
     if (output == NULL)
         return EXIT_IO;
-    if (passed && strstr(output, " 0 rules found") == NULL)
+    if (passed && strstr(output, " 0 rules found") == NULL) {
+        absent_series_note(file, text);
         return EXIT_HELD;
+    }
     g_autoptr(GString) complaint = g_string_new(output);
     g_string_replace(complaint, name, file, 0);
     cli_say(stderr, "crashq: %s has no usable rules. promtool says:\n", file);

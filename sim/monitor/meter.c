@@ -1,13 +1,13 @@
 #include "sim/monitor/meter.h"
 
-#include "sim/monitor/link.h"
+#include "sim/monitor/tap.h"
 #include "sim/world/part.h"
 
 #define PROTOCOL "protocol=\"amqp091\""
 
 struct metered {
     struct counters counters;
-    struct link **links; /* by slot; NULL: closed. A link of a simulated client stays until the slot is used again */
+    struct tap **taps; /* by slot; NULL: closed. A tap of a simulated client stays until the slot is used again */
     uint64_t alarms;
     int silences; /* active faults */
     bool serves, off;
@@ -24,22 +24,22 @@ struct meter *meter_new(const struct world_shape *shape)
     struct meter *meter = g_new0(struct meter, 1);
     meter->shape = shape;
     for (uint32_t node = 0; node < shape->node_count; node++)
-        meter->node[node].links = g_new0(struct link *, shape_peer_slots(shape));
+        meter->node[node].taps = g_new0(struct tap *, shape_peer_slots(shape));
     return meter;
 }
 
 static void node_reset(const struct meter *meter, struct metered *node)
 {
     for (uint32_t slot = 0; slot < shape_peer_slots(meter->shape); slot++)
-        g_clear_pointer(&node->links[slot], link_free);
-    *node = (struct metered){.links = node->links, .silences = node->silences};
+        g_clear_pointer(&node->taps[slot], tap_free);
+    *node = (struct metered){.taps = node->taps, .silences = node->silences};
 }
 
 void meter_free(struct meter *meter)
 {
     for (uint32_t node = 0; meter != NULL && node < meter->shape->node_count; node++) {
         node_reset(meter, &meter->node[node]);
-        g_free(meter->node[node].links);
+        g_free(meter->node[node].taps);
     }
     g_free(meter);
 }
@@ -53,17 +53,17 @@ const struct world_shape *meter_shape(const struct meter *meter)
 
 static void node_accepts(struct metered *node, uint32_t slot)
 {
-    g_clear_pointer(&node->links[slot], link_free);
-    node->links[slot] = link_new();
+    g_clear_pointer(&node->taps[slot], tap_free);
+    node->taps[slot] = tap_new();
     node->counters.of[METRIC_OPENED][0][0]++;
 }
 
 /* An action no longer knows the frame that it has delivered. */
-static void link_look_ahead(struct link *link, const struct world *world, uint32_t connection)
+static void tap_look_ahead(struct tap *tap, const struct world *world, uint32_t connection)
 {
     const struct frame *next = world_next_frame(world, connection, 1);
     if (next != NULL)
-        link->next = *next;
+        tap->next = *next;
 }
 
 static void client_acts(struct meter *meter, int64_t now_ns, const struct action *action)
@@ -72,12 +72,12 @@ static void client_acts(struct meter *meter, int64_t now_ns, const struct action
     uint32_t slot = shape_slot_at(meter->shape, action->connection, 1);
     if (action->kind == ACTION_ACCEPT)
         node_accepts(node, slot);
-    struct link *link = node->links[slot];
-    if (link == NULL)
+    struct tap *tap = node->taps[slot];
+    if (tap == NULL)
         return;
     if (action->kind == ACTION_DELIVER)
-        link_received(link, &node->counters, now_ns, &link->next);
-    link_look_ahead(link, meter->world, action->connection);
+        tap_received(tap, &node->counters, now_ns, &tap->next);
+    tap_look_ahead(tap, meter->world, action->connection);
 }
 
 static void guest_acts(struct metered *node, int64_t now_ns, const struct part_input *input)
@@ -85,9 +85,9 @@ static void guest_acts(struct metered *node, int64_t now_ns, const struct part_i
     if (input->kind == PART_ACTOR_OPENED)
         node_accepts(node, input->connection);
     else if (input->kind == PART_ACTOR_LOST)
-        g_clear_pointer(&node->links[input->connection], link_free);
-    else if (input->kind == PART_ACTOR_FRAME && node->links[input->connection] != NULL)
-        link_received(node->links[input->connection], &node->counters, now_ns, &input->u.frame);
+        g_clear_pointer(&node->taps[input->connection], tap_free);
+    else if (input->kind == PART_ACTOR_FRAME && node->taps[input->connection] != NULL)
+        tap_received(node->taps[input->connection], &node->counters, now_ns, &input->u.frame);
 }
 
 static void pending_count(struct meter *meter, int64_t now_ns, const struct pending *pending)
@@ -97,13 +97,13 @@ static void pending_count(struct meter *meter, int64_t now_ns, const struct pend
     if (!guest && (pending->kind != PENDING_FRAME || shape_joins_nodes(shape, pending->connection)))
         return;
     struct metered *node = &meter->node[guest ? pending->actor : shape_actor_at(shape, pending->connection, 1)];
-    struct link **link = &node->links[guest ? pending->connection : shape_slot_at(shape, pending->connection, 1)];
-    if (*link == NULL || pending->frame == NULL)
-        g_clear_pointer(link, link_free);
+    struct tap **tap = &node->taps[guest ? pending->connection : shape_slot_at(shape, pending->connection, 1)];
+    if (*tap == NULL || pending->frame == NULL)
+        g_clear_pointer(tap, tap_free);
     else if (guest || pending->end == 0)
-        link_sent(*link, &node->counters, shape->scenario, now_ns, pending->frame);
+        tap_sent(*tap, &node->counters, shape->scenario, now_ns, pending->frame);
     else
-        link_look_ahead(*link, meter->world, pending->connection);
+        tap_look_ahead(*tap, meter->world, pending->connection);
 }
 
 void meter_applied(void *context, int64_t time_ns, const struct action *action, const struct world *world,
@@ -228,10 +228,10 @@ static void connections_read(const struct reading *reading)
     double open = 0, unconfirmed = 0, opened = node->counters.of[METRIC_OPENED][0][0];
     for (uint32_t slot = 0; slot < shape_peer_slots(reading->meter->shape); slot++) {
         uint32_t connection = shape_connection_of(reading->meter->shape, reading->node, slot);
-        if (node->links[slot] == NULL || (connection != SHAPE_NO_CONNECTION && !end_is_open(reading, connection)))
+        if (node->taps[slot] == NULL || (connection != SHAPE_NO_CONNECTION && !end_is_open(reading, connection)))
             continue;
         open++;
-        unconfirmed += g_tree_nnodes(node->links[slot]->publishes);
+        unconfirmed += g_tree_nnodes(node->taps[slot]->publishes);
     }
     put(reading, METRIC_CONNECTIONS, "", open);
     put(reading, METRIC_OPENED, "", opened);

@@ -1,4 +1,4 @@
-#include "sim/monitor/link.h"
+#include "sim/monitor/tap.h"
 
 #include "models/base/units.h"
 
@@ -36,21 +36,21 @@ static bool open_take(GTree *tree, const struct frame *answer, struct open *ret_
     return true;
 }
 
-struct link *link_new(void)
+struct tap *tap_new(void)
 {
-    struct link *link = g_new0(struct link, 1);
-    link->publishes = g_tree_new_full(open_compare, NULL, g_free, NULL);
-    link->deliveries = g_tree_new_full(open_compare, NULL, g_free, NULL);
-    link->automatic = g_hash_table_new(NULL, NULL);
-    return link;
+    struct tap *tap = g_new0(struct tap, 1);
+    tap->publishes = g_tree_new_full(open_compare, NULL, g_free, NULL);
+    tap->deliveries = g_tree_new_full(open_compare, NULL, g_free, NULL);
+    tap->automatic = g_hash_table_new(NULL, NULL);
+    return tap;
 }
 
-void link_free(struct link *link)
+void tap_free(struct tap *tap)
 {
-    g_tree_unref(link->publishes);
-    g_tree_unref(link->deliveries);
-    g_hash_table_unref(link->automatic);
-    g_free(link);
+    g_tree_unref(tap->publishes);
+    g_tree_unref(tap->deliveries);
+    g_hash_table_unref(tap->automatic);
+    g_free(tap);
 }
 
 /* The GETs of a channel count as one more consumer. */
@@ -60,31 +60,31 @@ static void *consumer_key(const struct frame *frame)
     return GUINT_TO_POINTER(get ? UINT16_MAX + 1u + frame->channel : frame->consumer);
 }
 
-void link_received(struct link *link, struct counters *counters, int64_t now_ns, const struct frame *frame)
+void tap_received(struct tap *tap, struct counters *counters, int64_t now_ns, const struct frame *frame)
 {
     struct open open;
     if (frame->kind == FRAME_PUBLISH) {
         counters->of[METRIC_RECEIVED][0][0]++;
         counters->of[METRIC_RECEIVED_CONFIRM][0][0] += frame->tag != 0;
         if (frame->tag != 0)
-            open_add(link->publishes, (struct open){.channel = frame->channel, .tag = frame->tag, .since_ns = now_ns});
+            open_add(tap->publishes, (struct open){.channel = frame->channel, .tag = frame->tag, .since_ns = now_ns});
     } else if (frame->kind == FRAME_ACK) {
-        while (open_take(link->deliveries, frame, &open))
+        while (open_take(tap->deliveries, frame, &open))
             counters->of[METRIC_ACKNOWLEDGED][open.quorum][0] += (frame->flags & FRAME_NEGATIVE) == 0;
     } else if (frame->kind == FRAME_CONSUME || frame->kind == FRAME_GET) {
-        g_hash_table_remove(link->automatic, consumer_key(frame));
+        g_hash_table_remove(tap->automatic, consumer_key(frame));
         if ((frame->flags & FRAME_AUTO_ACK) != 0)
-            g_hash_table_add(link->automatic, consumer_key(frame));
+            g_hash_table_add(tap->automatic, consumer_key(frame));
     }
 }
 
-void link_sent(struct link *link, struct counters *counters, const struct scenario *scenario, int64_t now_ns,
-               const struct frame *frame)
+void tap_sent(struct tap *tap, struct counters *counters, const struct scenario *scenario, int64_t now_ns,
+              const struct frame *frame)
 {
     struct open open;
     if (frame->kind == FRAME_CONFIRM) {
         bool nack = (frame->flags & FRAME_NEGATIVE) != 0;
-        while (open_take(link->publishes, frame, &open)) {
+        while (open_take(tap->publishes, frame, &open)) {
             counters->of[nack ? METRIC_NACKED : METRIC_CONFIRMED][0][0]++;
             if (!nack)
                 metric_observe(counters->latency, (double)(now_ns - open.since_ns) / (double)NS_PER_S);
@@ -95,11 +95,11 @@ void link_sent(struct link *link, struct counters *counters, const struct scenar
         bool quorum = frame->queue < scenario->queue_count && scenario->queues[frame->queue].quorum;
         counters->of[METRIC_DELIVERED][quorum][0]++;
         counters->of[METRIC_REDELIVERED][quorum][0] += (frame->flags & FRAME_REDELIVERED) != 0;
-        if (!g_hash_table_contains(link->automatic, consumer_key(frame)))
-            open_add(link->deliveries, (struct open){.channel = frame->channel, .tag = frame->tag, .quorum = quorum});
+        if (!g_hash_table_contains(tap->automatic, consumer_key(frame)))
+            open_add(tap->deliveries, (struct open){.channel = frame->channel, .tag = frame->tag, .quorum = quorum});
     } else if (frame->kind == FRAME_CLOSE || (frame->kind == FRAME_DONE && frame->hint == FRAME_CLOSE)) {
         struct frame all = {.channel = frame->channel, .flags = FRAME_MULTIPLE};
-        while (open_take(link->publishes, &all, &open) || open_take(link->deliveries, &all, &open))
+        while (open_take(tap->publishes, &all, &open) || open_take(tap->deliveries, &all, &open))
             ;
     }
 }

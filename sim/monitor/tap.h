@@ -1,7 +1,7 @@
-/* The connection of a client, as its node counts it. One confirm or acknowledgement can cover many messages, so a link
+/* The connection of a client, as its node counts it. One confirm or acknowledgement can cover many messages, so a tap
  * remembers the open ones. */
-#ifndef CRASHQ_MONITOR_LINK_H
-#define CRASHQ_MONITOR_LINK_H
+#ifndef CRASHQ_MONITOR_TAP_H
+#define CRASHQ_MONITOR_TAP_H
 
 #include "sim/monitor/metric.h"
 #include "sim/scenario/scenario.h"
@@ -12,16 +12,16 @@ struct counters {
     double latency[METRIC_VALUES_MAX];
 };
 
-struct link {
+struct tap {
     GTree *publishes, *deliveries; /* by channel and tag */
     GHashTable *automatic;         /* consumers that acknowledge nothing */
     struct frame next;             /* of a simulated client: the frame that will arrive next */
 };
 
-struct link *link_new(void);
-void link_free(struct link *link);
-void link_received(struct link *link, struct counters *counters, int64_t now_ns, const struct frame *frame);
-void link_sent(struct link *link, struct counters *counters, const struct scenario *scenario, int64_t now_ns,
-               const struct frame *frame);
+struct tap *tap_new(void);
+void tap_free(struct tap *tap);
+void tap_received(struct tap *tap, struct counters *counters, int64_t now_ns, const struct frame *frame);
+void tap_sent(struct tap *tap, struct counters *counters, const struct scenario *scenario, int64_t now_ns,
+              const struct frame *frame);
 
 #endif
