@@ -43,7 +43,6 @@ enum remark_weight { REMARK_FAILED, REMARK_UNDECIDED, REMARK_NOTE };
 
 struct remark {
     enum remark_weight weight;
-    const char *key; /* its member of `program` in result.json */
     char *text;
     const char *remedy; /* or NULL */
     struct message example;

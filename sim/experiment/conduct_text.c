@@ -63,12 +63,12 @@ static double seconds(int64_t ns)
 
 /* ---- remarks ---- */
 
-static struct remark *remark_add(struct conduct *conduct, enum remark_weight weight, const char *key, char *text)
+static struct remark *remark_add(struct conduct *conduct, enum remark_weight weight, char *text)
 {
     guint at = 0;
     while (at < conduct->remarks->len && g_array_index(conduct->remarks, struct remark, at).weight <= weight)
         at++;
-    struct remark remark = {.weight = weight, .key = key};
+    struct remark remark = {.weight = weight};
     remark.text = text;
     g_array_insert_val(conduct->remarks, at, remark);
     return &g_array_index(conduct->remarks, struct remark, at);
@@ -112,18 +112,18 @@ static void deed_tell(struct conduct *conduct, enum deed deed)
     if (count->first.route < scenario->queue_count)
         g_string_append_printf(text, ", queue %s", scenario->queues[count->first.route].name);
     g_string_append(text, weight == REMARK_UNDECIDED ? "), but the run ended soon after" : ")");
-    struct remark *remark = remark_add(conduct, weight, row->key, g_string_free(text, FALSE));
+    struct remark *remark = remark_add(conduct, weight, g_string_free(text, FALSE));
     remark->remedy = weight == REMARK_UNDECIDED ? "Give the program more time with drain.for." : row->remedy;
     remark->example = count->first;
 }
 
-static void absence_tell(struct conduct *conduct, const struct absence *absence, const char *key, const char *verb)
+static void absence_tell(struct conduct *conduct, const struct absence *absence, const char *verb)
 {
     g_autofree char *longest = text_value(MEASURE_SECONDS, seconds(absence->longest_ns));
     if (absence->returns == 1)
-        remark_add(conduct, REMARK_NOTE, key, g_strdup_printf("the program %s after %s", verb, longest));
+        remark_add(conduct, REMARK_NOTE, g_strdup_printf("the program %s after %s", verb, longest));
     else if (absence->returns > 1)
-        remark_add(conduct, REMARK_NOTE, key,
+        remark_add(conduct, REMARK_NOTE,
                    g_strdup_printf("the program %s %" G_GUINT64_FORMAT " times, after at most %s", verb,
                                    absence->returns, longest));
 }
@@ -133,36 +133,44 @@ static void end_tell(struct conduct *conduct)
     const struct scenario *scenario = conduct->shape->scenario;
     const struct guest_end *end = &scenario->guest->end;
     if (end->status != 0)
-        remark_add(conduct, REMARK_FAILED, "status", g_strdup_printf("the command ended with status %u", end->status));
+        remark_add(conduct, REMARK_FAILED, g_strdup_printf("the command ended with status %u", end->status));
     if (end->how == GUEST_OUTLASTED)
-        remark_add(conduct, REMARK_NOTE, "ended_by",
+        remark_add(conduct, REMARK_NOTE,
                    g_strdup_printf("the scenario ended the run at %.3f s", seconds(end->time_ns)));
     if (end->how == GUEST_TOO_LONG)
         remark_add(
-            conduct, REMARK_UNDECIDED, "ended_by",
+            conduct, REMARK_UNDECIDED,
             g_strdup_printf("the run ended early, because its recording reached %u MiB", SERVED_INPUT_BYTES_MAX >> 20));
     if (end->behind_ns >= BEHIND_NS)
-        remark_add(conduct, REMARK_NOTE, "fell_behind",
+        remark_add(conduct, REMARK_NOTE,
                    g_strdup_printf("the simulation fell behind the clock by up to %.3f s", seconds(end->behind_ns)))
             ->remedy = "The program saw longer delays than the measures show. Lower the load, or free a core.";
 }
 
-void conduct_judge(struct conduct *conduct)
+/* The things that this run has not shown. With simulated producers, it may be a test of the monitoring. */
+static void gaps_tell(struct conduct *conduct)
 {
     const struct scenario *scenario = conduct->shape->scenario;
+    if (conduct->struck && conduct->without_confirms > 0 && conduct->deeds[DEED_NO_CONFIRM].count == 0)
+        remark_add(conduct, REMARK_NOTE,
+                   g_strdup("the program publishes without confirms, so a fault at another moment can lose messages"));
+    if (conduct->struck && conduct->connections > 0 && conduct->connection.losses == 0)
+        remark_add(conduct, REMARK_NOTE, g_strdup("the program lost no connection, so reconnecting was not tested"));
+    if (conduct->connections == 0 && scenario->producer_count == 1)
+        remark_add(conduct, scenario->guest->own_faults > 0 ? REMARK_UNDECIDED : REMARK_NOTE,
+                   g_strdup("no program logged in"));
+}
+
+void conduct_judge(struct conduct *conduct)
+{
     conduct->remarks = g_array_new(FALSE, FALSE, sizeof(struct remark));
     g_array_set_clear_func(conduct->remarks, remark_clear);
     for (enum deed deed = 0; deed < DEEDS; deed++)
         if (conduct->deeds[deed].count > 0 && (deed != DEED_UNNAMED || conduct->connection.losses > 0))
             deed_tell(conduct, deed);
-    absence_tell(conduct, &conduct->connection, "reconnect", "reconnected");
-    absence_tell(conduct, &conduct->consumer, "resubscribe", "subscribed again");
-    if (conduct->struck && conduct->without_confirms > 0 && conduct->deeds[DEED_NO_CONFIRM].count == 0)
-        remark_add(conduct, REMARK_NOTE, "without_confirms",
-                   g_strdup("the program publishes without confirms, so a fault at another moment can lose messages"));
-    if (conduct->connections == 0 && scenario->guest->end.how != GUEST_DISMISSED)
-        remark_add(conduct, REMARK_NOTE, "connections", g_strdup("no program logged in"))->remedy =
-            "The addresses of the nodes are in AMQP_URL and AMQP_URLS.";
+    absence_tell(conduct, &conduct->connection, "reconnected");
+    absence_tell(conduct, &conduct->consumer, "subscribed again");
+    gaps_tell(conduct);
     end_tell(conduct);
 }
 

@@ -228,7 +228,9 @@ static char *vacuous_expectation(const struct experiment *experiment)
 static char *vacuous_guest(const struct experiment *experiment)
 {
     const struct remark *undecided = conduct_remark(result_at(experiment, 0)->conduct, REMARK_UNDECIDED);
-    char *reason = undecided != NULL ? g_strdup(undecided->text) : vacuous_fault(experiment);
+    char *reason = vacuous_fault(experiment);
+    if (reason == NULL && undecided != NULL)
+        reason = g_strdup(undecided->text);
     return reason != NULL ? reason : vacuous_expectation(experiment);
 }
 

@@ -164,13 +164,18 @@ static void wire_open(struct simulator *sim, struct wire *wire, uint16_t node)
     wire_send(sim, wire, TO_NODE, &(struct wire_parcel){.kind = PARCEL_OPEN});
 }
 
-/* A client that closes its socket during a silence has given the node up. */
+/* A client that closes its socket during a silence has given the node up. The end of the run is no deed of the
+ * client, so the frames on their way to it still count as received. */
 static void wire_end(struct simulator *sim, struct wire *wire, const struct guest_input *input)
 {
     bool dead = wire->lost || wire->node_end == NODE_END_GONE || input->value == WIRE_END_TIMED_OUT;
     bool given_up = input->value == WIRE_END_ABRUPT && paced_wire(sim, input->wire).silent;
-    guest_left(sim, wire, input->value != WIRE_END_ORDERLY && (dead || given_up));
-    wire->client = wire->held = false;
+    wire->client = input->value == WIRE_END_OF_RUN && !dead;
+    if (!wire->client)
+        guest_left(sim, wire, input->value != WIRE_END_ORDERLY && (dead || given_up));
+    wire->held = false;
+    if (wire->client)
+        wire_flow(sim, wire, TO_CLIENT);
     wire_send(sim, wire, TO_NODE, &(struct wire_parcel){.kind = PARCEL_END});
     wire_release(sim->wires, wire);
 }
