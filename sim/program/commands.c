@@ -74,6 +74,23 @@ static const struct command commands[] = {
      "\n"
      "The results are written to out/NAME-live-BROKER-NUMBER, with the logs of the nodes. 'crashq plot' and 'trace'\n"
      "read them. The exit status judges the measurement by 'expect:' and the properties, not by the prediction."},
+    {"serve", command_serve, "[FILE] [-- COMMAND...]", "port metrics-port listen seed set only out force json quiet",
+     "crash-test your own program: open the simulated cluster to AMQP clients",
+     "Runs a scenario at the pace of the real clock, with an AMQP 0-9-1 port for each node. Its faults reach the\n"
+     "sockets. Without FILE there is one node. The user and the password are 'guest'. No message outlives the process.\n"
+     "\n"
+     "  crashq serve leader-dies.yaml -- python3 worker.py\n"
+     "\n"
+     "COMMAND finds the nodes in AMQP_URL and AMQP_URLS. The run ends with it, with the scenario, or with Ctrl-C.\n"
+     "crashq then says which messages the program lost, and why. The exit status is 1 if the program, the command or\n"
+     "an expectation failed. 'crashq replay', 'trace' and 'report' read the result without the program."},
+    {"fault", command_fault, "FAULT", "port quiet", "inject a fault into a running 'crashq serve'",
+     "FAULT is an entry of 'faults:' without a time, or 'heal', which ends all faults:\n"
+     "\n"
+     "  crashq fault 'kill: leader of orders, restart: 2s'\n"
+     "\n"
+     "It has struck when the command returns. The exit status is 3 if it had no effect, and 4 if this user runs no\n"
+     "such server."},
     {"replay", command_replay, "RESULT...", "json quiet", "repeat a run or a counterexample, and compare the outcome",
      "Repeats the repro.yaml that 'crashq run' or 'crashq check' wrote, and reports whether the same violation "
      "occurs.\n"
