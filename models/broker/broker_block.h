@@ -38,10 +38,17 @@ struct broker {
     uint8_t phase;     /* enum node_phase */
     uint8_t continues; /* an OUTPUT_CONTINUE is pending */
     uint8_t keeps_clients;
-    uint8_t reserved;
+    uint8_t channel_errors;
     uint32_t topology_table; /* declare.c; 0: none */
+    uint32_t rulebook_table; /* duty.h; 0: none */
+    uint32_t node_alarms;    /* enum alarm, in two bits for each node */
+    struct list errands;     /* letters, see errand.c */
+    struct list parked;      /* letters: publishes of blocked connections */
+    uint8_t alarms;          /* of all nodes together */
+    uint8_t forced_alarms, measured_alarms; /* of this one */
+    uint8_t reserved[5];
 };
-static_assert(sizeof(struct broker) == sizeof(struct node) + 96, "no padding in stored structs");
+static_assert(sizeof(struct broker) == sizeof(struct node) + 128, "no padding in stored structs");
 
 static inline struct broker *broker_of(const struct node *node)
 {
@@ -57,9 +64,12 @@ static inline void *object_at(const struct node *node, uint32_t at)
 struct letter {
     uint32_t next;
     struct content_ref content; /* of a FORWARD in an inbox */
-    uint64_t node;              /* at a desk: the node of the session */
+    uint64_t node;              /* at a desk: the node of the session; parked: the slot; enum errand */
     struct safety safety;
-    struct frame frame;
+    union {
+        struct frame frame;
+        struct observation observation;
+    };
 };
 static_assert(sizeof(struct letter) == 96, "no padding in stored structs");
 
@@ -83,7 +93,12 @@ static inline struct letter letter_pop(struct node *node, struct list *list)
     return letter;
 }
 
-/* node.c. A queue is declared or deleted while the node serves; its number must not be used again. */
+/* errand.c */
+enum errand { ERRAND_DEAD_LETTER, ERRAND_OBSERVATION };
+void errand_observe(struct step *step, const struct observation *seen); /* needs no room in the step */
+void errands_run(struct step *step);
+
+/* node.c. A queue is declared or deleted while the node serves. */
 void broker_queue_begin(struct step *step, uint16_t queue, const struct broker_config *config);
 void broker_queue_end(struct step *step, uint16_t queue);
 

@@ -1,12 +1,14 @@
 /* One step: the input, then the work that is due, then the reports and requests at the end. */
-#include "models/broker/desk.h"
-#include "models/broker/session.h"
+#include "models/broker/duty.h"
 #include "models/broker/declare.h"
 
 /* The most outputs at the end of a step, besides one for each touched queue: trim, fsync, its timer twice, continue. In
  * a cluster also the timers of elections, shipping and connecting. */
 #define TAIL_OUTPUTS 5
 #define TAIL_CLUSTER_OUTPUTS 10
+/* With rules: three more timers, and what their reports and immediate deliveries add to the last command. */
+#define TAIL_RULE_OUTPUTS 8
+#define GENERATION_SHIFT 32 /* see frame.term */
 
 /* ---- the input ---- */
 
@@ -14,8 +16,20 @@
 static bool recv_of_peer(struct step *step, uint16_t peer, const struct frame *frame)
 {
     struct node *node = step->node;
+    if (frame->kind == FRAME_ALARM) {
+        alarms_of_peer(step, peer, frame->count);
+        return true;
+    }
     if (!queue_exists(node, frame->queue))
         return frame->queue < node->queues;
+    struct frame plain;
+    if (node->pool.generations) {
+        if (frame->term >> GENERATION_SHIFT != generation_of(&node->pool, frame->queue))
+            return true;
+        plain = *frame;
+        plain.term = (uint32_t)plain.term;
+        frame = &plain;
+    }
     switch (frame->kind) {
     case FRAME_FORWARD:
         desk_receive(step, peer, frame, content_new(&node->pool, &frame->message));
@@ -27,12 +41,19 @@ static bool recv_of_peer(struct step *step, uint16_t peer, const struct frame *f
     case FRAME_CANCEL:
     case FRAME_REPORTED:
     case FRAME_RESUME:
+    case FRAME_GET:
+    case FRAME_COUNT:
+    case FRAME_PURGE:
+    case FRAME_QOS:
         desk_receive(step, peer, frame, (struct content_ref){0});
         return true;
     case FRAME_COMMITTED:
     case FRAME_DELIVER:
     case FRAME_CANCELLED:
     case FRAME_RESUMED:
+    case FRAME_SUBSCRIBED:
+    case FRAME_FULL:
+    case FRAME_DONE:
         session_receive(step, peer, frame);
         return true;
     default:
@@ -42,6 +63,11 @@ static bool recv_of_peer(struct step *step, uint16_t peer, const struct frame *f
 
 static bool recv_of_client(struct step *step, uint16_t slot, const struct frame *frame)
 {
+    const struct broker *broker = broker_of(step->node);
+    if (channel_has_errors(step->node, frame->channel) && channel_ignores(step->node, slot, frame))
+        return true;
+    if ((broker->alarms | broker->parked.first) != 0 && frame->kind == FRAME_PUBLISH && alarms_hold(step, slot, frame))
+        return true;
     if (frame->kind == FRAME_PUBLISH && (step->in->flags & INPUT_ADDRESSED))
         recv_addressed(step, slot, frame, step->in->address);
     else if (frame->kind == FRAME_PUBLISH)
@@ -51,7 +77,7 @@ static bool recv_of_client(struct step *step, uint16_t slot, const struct frame 
     else if (frame->kind == FRAME_CONSUME)
         recv_consume(step, slot, frame);
     else
-        return false; /* 503 COMMAND_INVALID */
+        return recv_request(step, slot, frame);
     return true;
 }
 
@@ -80,6 +106,12 @@ static void recv_timer(struct step *step, uint16_t timer)
         fsync_timer(step);
     else if (timer == BROKER_TIMER_CONNECT || timer == BROKER_TIMER_ATTEMPT)
         peers_timer(peers_at(step->node), timer, &step->out);
+    else if (timer == BROKER_TIMER_RULES)
+        duties_timer(step);
+    else if (timer == BROKER_TIMER_CONSUMER)
+        timeouts_timer(step);
+    else if (timer == BROKER_TIMER_ALARM)
+        alarms_timer(step);
     else
         replication_timer(step, (enum broker_timer)timer);
 }
@@ -127,6 +159,12 @@ static void recv_input(struct step *step, const struct broker_input *in)
         CHECK(broker->phase == PHASE_SERVING);
         replication_hand_over(step->node);
         return;
+    case INPUT_ALARM:
+        alarms_force(step, (uint8_t)in->value);
+        return;
+    case INPUT_DEAD_LETTER:
+        recv_dead_letter(step, &in->frame);
+        return;
     case INPUT_NONE:
         break;
     }
@@ -149,6 +187,8 @@ static bool work_next_kind(struct step *step)
         replication_review(step);
     else if (broker_of(node)->flushing > 0)
         connections_flush(step);
+    else if (broker_of(node)->errands.first != 0)
+        errands_run(step);
     else if (work_exists(node, WORK_SERVE))
         desks_serve(step);
     else if (broker_of(node)->answered.first != 0)
@@ -159,9 +199,27 @@ static bool work_next_kind(struct step *step)
         replication_send(step);
     else if (work_exists(node, WORK_DELIVER))
         desks_deliver(step);
+    else if (broker_of(node)->parked.first != 0 && broker_of(node)->alarms == 0)
+        alarms_release(step);
     else
         return false;
     return true;
+}
+
+static void rules_finish(struct step *step)
+{
+    const struct node *node = step->node;
+    struct rulebook *book = rulebook_of(node);
+    if (!work_exists(node, WORK_TIMED))
+        book->duty_bell.wanted_ms = 0;
+    bell_arm(step, &book->duty_bell, BROKER_TIMER_RULES);
+    bell_arm(step, &book->consumer_bell, BROKER_TIMER_CONSUMER);
+    bell_arm(step, &book->alarm_bell, BROKER_TIMER_ALARM);
+    for (uint32_t i = 0; node->pool.generations && i < step->out.count; i++) {
+        struct broker_output *output = &step->out.list[i];
+        if (output->kind == OUTPUT_SEND && slot_is_of_peer(node, output->connection))
+            output->u.frame.term |= generation_of(&node->pool, output->u.frame.queue) << GENERATION_SHIFT;
+    }
 }
 
 static void step_end(struct step *step)
@@ -194,13 +252,17 @@ int broker_step(struct node *node, const struct broker_input *in, struct broker_
         .prepaid = true,
         .touched = touched,
     };
+    bool ruled = node->pool.ruling_table != 0;
+    step.room -= ruled ? TAIL_RULE_OUTPUTS : 0;
     recv_input(&step, in);
     if (broker_of(node)->phase == PHASE_SERVING) {
-        while (work_next_kind(&step))
+        while (work_next_kind(&step) || (ruled && alarms_measure(&step)))
             continue;
         replication_finish(&step);
         if (node->clustered)
             peers_arm(peers_at(node), &step.out);
+        if (ruled)
+            rules_finish(&step);
     }
     step_end(&step);
     if (in->tape != NULL)

@@ -2,8 +2,7 @@
  *
  * All objects are allocated anew in a fixed order (models/base/mover.h), and counters are lowered to their anchors.
  * Terms, indexes and places that other nodes know stay as they are. */
-#include "models/broker/desk.h"
-#include "models/broker/session.h"
+#include "models/broker/duty.h"
 #include "models/broker/declare.h"
 
 /* ---- anchors: the lowest live value of each counter ---- */
@@ -33,7 +32,7 @@ static const struct letter *letter_at(const struct node *node, uint32_t at)
 
 static bool channel_consumes(const struct channel *channel)
 {
-    return channel->subscriptions != 0 || channel->cancelled;
+    return channel->subscriptions != 0 || channel->cancelled || channel->next_tag > 1;
 }
 
 /* The channels of a connection have common anchors. */
@@ -53,6 +52,9 @@ static void tags_anchor(const struct node *node, uint16_t slot, struct anchors *
         publish = frame->kind == FRAME_CONFIRM ? lower_of(publish, frame->tag) : publish;
         delivery = frame->kind == FRAME_DELIVER ? lower_of(delivery, frame->tag) : delivery;
     }
+    for (uint32_t at = broker_of(node)->parked.first; at != 0; at = letter_at(node, at)->next)
+        if (letter_at(node, at)->node == slot && letter_at(node, at)->frame.tag != 0)
+            publish = lower_of(publish, letter_at(node, at)->frame.tag);
     anchor_add(anchors, ANCHOR_DELIVERY_TAG, slot, delivery);
     anchor_add(anchors, ANCHOR_PUBLISH_TAG, slot, publish);
 }
@@ -80,6 +82,8 @@ int broker_anchors(const struct node *node, struct anchor ret_anchors[ANCHORS_MA
     for (uint16_t queue = 0; queue < node->queues; queue++) {
         if (!queue_exists(node, queue) || queue_at(node, queue)->indexed || session_at(node, queue)->forwards)
             continue;
+        if (queue_at(node, queue)->ruled || rules_of(&node->pool, queue)->timeout_redelivers)
+            continue; /* dead letters and overdue deliveries name places, too */
         uint64_t lowest = queue_lowest_place(&node->pool, queue_at(node, queue));
         anchor_add(&anchors, ANCHOR_PLACE, queue, lower_of(lowest, standing_at(node, queue)->next_place));
     }
@@ -128,6 +132,19 @@ static void chain_move(struct canonical *canonical, uint32_t *first, uint32_t un
     *first = list.first;
 }
 
+static void withheld_moved(void *context, void *copy)
+{
+    struct frame *frame = &((struct letter *)copy)->frame;
+    frame->tag -= lowered_by(context, ANCHOR_PLACE, frame->queue);
+}
+
+static void parked_moved(void *context, void *copy)
+{
+    struct letter *letter = copy;
+    if (letter->frame.tag != 0)
+        letter->frame.tag -= lowered_by(context, ANCHOR_PUBLISH_TAG, (uint16_t)letter->node);
+}
+
 static void channel_moved(void *context, void *copy)
 {
     struct canonical *canonical = context;
@@ -145,6 +162,8 @@ static void channel_moved(void *context, void *copy)
         link = &ticket->after;
     }
     mover_follow(mover, &channel->last_ticket);
+    mover_list(mover, &channel->withheld, UNITS_OF(struct letter), withheld_moved, canonical);
+    channel->watched = 0;
 }
 
 static void unsent_moved(void *context, void *copy)
@@ -198,6 +217,8 @@ static void queue_copy(struct canonical *canonical, uint16_t queue)
     mover_map(mover, &session->subscriptions, 0, UNITS_OF(struct subscription), NULL, NULL);
     mover_list(mover, &desk_at(node, queue)->inbox, UNITS_OF(struct letter), desk_letter_moved, canonical);
     mover_list(mover, &desk_at(node, queue)->outbox, UNITS_OF(struct letter), desk_letter_moved, canonical);
+    if (queue_at(node, queue)->ruled)
+        mover_map(mover, &duties_at(node, queue)->absent, 0, 0, NULL, NULL);
 }
 
 void broker_canonical(const struct node *node, const struct anchor *anchors, int count, struct node *ret_node,
@@ -217,6 +238,8 @@ void broker_canonical(const struct node *node, const struct anchor *anchors, int
     for (uint16_t queue = 0; queue < node->queues; queue++)
         queue_copy(&canonical, queue);
     mover_list(mover, &broker_of(ret_node)->answered, UNITS_OF(struct ticket), NULL, NULL);
+    mover_list(mover, &broker_of(ret_node)->errands, UNITS_OF(struct letter), NULL, NULL);
+    mover_list(mover, &broker_of(ret_node)->parked, UNITS_OF(struct letter), parked_moved, &canonical);
     log_move(mover, ret_node, lowered_by(&canonical, ANCHOR_LOG, 0), lowered_by(&canonical, ANCHOR_RECORD, 0));
     if (broker_of(node)->topology_table != 0)
         topology_canonical(node, ret_node);

@@ -1,7 +1,7 @@
 /* Publisher confirms (RabbitMQ's extension confirm.select): a publish gets its answer when all its queues have given
  * theirs, and waits for no other queue. One frame with `multiple` answers the oldest publishes of a channel; those
  * behind an unanswered one get a frame each. */
-#include "models/broker/session.h"
+#include "models/broker/duty.h"
 
 uint32_t ticket_new(struct node *node, uint32_t channel, uint64_t tag, bool forwarded)
 {
@@ -58,8 +58,16 @@ void flow_review(struct step *step, const struct channel *channel)
         return;
     mark_if(&node->marks, MARK_PUBLISHER_STOPPED, stops);
     connection->stopped = stops;
-    connection_send(step, channel->slot,
-                    &(struct frame){.kind = FRAME_FLOW, .count = !stops, .channel = channel->number});
+    if (connection->alarms == 0)
+        flow_send(step, channel->slot, channel->number);
+}
+
+void flow_send(struct step *step, uint16_t slot, uint16_t channel)
+{
+    const struct connection *connection = connection_at(step->node, slot);
+    bool goes = !connection->stopped && connection->alarms == 0;
+    connection_send(step, slot,
+                    &(struct frame){.kind = FRAME_FLOW, .count = goes, .channel = channel, .hint = connection->alarms});
 }
 
 static bool ticket_is_confirmed(const struct ticket *ticket)
@@ -98,6 +106,8 @@ void confirms_send(struct step *step)
             return;
         if (ticket->channel != 0)
             confirm_send(step, ticket);
+        else if (ticket->source != 0)
+            dead_letter_answered(step, ticket);
         arena_give(&node->pool.arena, list_pop(&node->pool.arena, &broker->answered), UNITS_OF(struct ticket));
         broker->tickets--;
     }

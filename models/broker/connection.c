@@ -2,8 +2,7 @@
  *
  * While the window of a connection is full, its frames wait in their order, and the consumers behind it take no
  * messages. Those of a suspected node take none either, but keep the ones that they have. */
-#include "models/broker/desk.h"
-#include "models/broker/session.h"
+#include "models/broker/duty.h"
 
 static void connection_flushes(struct node *node, uint16_t slot, bool flushes)
 {
@@ -28,6 +27,8 @@ static void peer_opened(struct step *step, uint16_t slot)
     peers_opened(peers_at(node), slot);
     bit_set(&node->open, peer, true);
     replication_peer(node, peer, PEER_CONNECTED);
+    if (broker_of(node)->alarms != 0)
+        alarms_tell(step, peer);
 }
 
 static void peer_forget(struct step *step, uint16_t slot, enum peer_event event)
@@ -44,6 +45,7 @@ static void peer_forget(struct step *step, uint16_t slot, enum peer_event event)
         if (session_at(node, queue)->leader == 1 + peer)
             session_end(step, queue);
     }
+    alarms_of_peer(step, peer, 0);
 }
 
 void connection_suspected(struct step *step, uint16_t slot, bool suspected)
@@ -81,6 +83,7 @@ static void connection_forget(struct step *step, uint16_t slot, enum peer_event 
     mark_if(&node->marks, MARK_WAITING_FRAMES_LOST, connection->unsent.first != 0);
     while (connection->unsent.first != 0)
         letter_pop(node, &connection->unsent);
+    alarms_forget(node, slot);
     connection_flushes(node, slot, false);
     *connection = (struct connection){0};
     if (open && slot_is_of_peer(node, slot))
@@ -145,6 +148,20 @@ void connection_send(struct step *step, uint16_t slot, const struct frame *frame
     letter_push(node, &connection->unsent, frame);
     connection->unsent_count++;
     connection_flushes(node, slot, !connection->blocked);
+}
+
+void connections_forget_queue(struct node *node, uint16_t queue)
+{
+    for (uint16_t slot = broker_of(node)->peer_slots; slot < broker_of(node)->connections; slot++) {
+        struct connection *connection = connection_at(node, slot);
+        for (uint32_t left = connection->unsent_count; left > 0; left--) {
+            struct letter letter = letter_pop(node, &connection->unsent);
+            if (letter.frame.queue != queue || letter.frame.kind == FRAME_ALARM)
+                letter_push(node, &connection->unsent, &letter.frame);
+            else if (--connection->unsent_count == 0)
+                connection_flushes(node, slot, false);
+        }
+    }
 }
 
 void connections_flush(struct step *step)

@@ -20,8 +20,9 @@ struct connection {
     uint8_t state;        /* enum connection_state */
     uint8_t blocked;      /* its send window is full */
     uint8_t paused;       /* ... or was, and frames still wait: its consumers take no messages */
-    uint8_t stopped;      /* its client was told to wait with further publishes */
-    uint32_t reserved;
+    uint8_t stopped;      /* its client must wait with further publishes, because of `forwarded` */
+    uint16_t alarms;      /* ... because of these */
+    uint16_t parked;      /* its publishes in broker.parked */
 };
 static_assert(sizeof(struct connection) == 32, "no padding in stored structs");
 
@@ -34,9 +35,14 @@ struct channel {
     uint16_t slot, number;
     uint16_t published; /* 1 + the last queue that it published to while this node served it; 0: none */
     uint16_t cancelled; /* the node has cancelled a consumer, whose answers may still arrive */
-    uint64_t reserved;
+    struct list withheld; /* letters: deliveries beyond `prefetch` */
+    uint64_t watched;     /* no delivery before this tag can time out any more */
+    uint16_t prefetch;    /* of all its consumers together; 0: unlimited */
+    uint8_t limited;      /* ... is reached */
+    uint8_t failed;       /* it waits for the CLOSE of its client */
+    uint32_t reserved;
 };
-static_assert(sizeof(struct channel) == 48, "no padding in stored structs");
+static_assert(sizeof(struct channel) == 64, "no padding in stored structs");
 
 static inline struct connection *connection_at(const struct node *node, uint16_t slot)
 {
@@ -64,9 +70,19 @@ void connection_refuse(struct step *step, uint16_t slot, uint16_t queue, uint64_
 void connection_close(struct step *step, uint16_t slot);
 void connection_send(struct step *step, uint16_t slot, const struct frame *frame);
 void connections_flush(struct step *step);
+void connections_forget_queue(struct node *node, uint16_t queue); /* its frames that wait for other nodes */
 
 /* Finds a channel of an open connection, or begins it. 0: there are too many. */
 uint32_t channel_find(struct node *node, uint16_t slot, uint16_t number);
 void channels_close(struct step *step, uint16_t slot);
+void channel_close(struct step *step, uint32_t at);
+/* Closes the connection instead, unless channel_has_errors(). */
+void channel_fail(struct step *step, struct channel *channel, enum channel_error error, uint64_t tag);
+bool channel_ignores(struct node *node, uint16_t slot, const struct frame *frame);
+
+static inline bool channel_has_errors(const struct node *node, uint16_t number)
+{
+    return number != 0 && broker_of(node)->channel_errors;
+}
 
 #endif

@@ -4,8 +4,8 @@
  * A consumer of a queue that does not exist (404 NOT_FOUND), or with a number that is in use on its connection (530
  * NOT_ALLOWED), closes the connection. So does an unknown delivery tag, which was never delivered or is settled already
  * (406 PRECONDITION_FAILED, 1.8.3.13). As in RabbitMQ, the tag of a multiple acknowledgement must be outstanding; 0
- * covers all. */
-#include "models/broker/session.h"
+ * covers all. models/contract/requests.h describes the channels whose errors leave their connection open. */
+#include "models/broker/duty.h"
 
 static struct delivery *delivery_at(const struct node *node, uint32_t at)
 {
@@ -24,12 +24,25 @@ static void request(struct step *step, const struct subscription *subscription, 
     session_request(step, frame, (struct content_ref){0});
 }
 
+void subscription_request(struct step *step, const struct subscription *subscription, struct frame *frame)
+{
+    request(step, subscription, frame);
+}
+
+static bool is_paused(const struct node *node, const struct subscription *subscription)
+{
+    const struct channel *channel = channel_at(node, subscription->channel);
+    return connection_at(node, channel->slot)->paused || (channel->limited && !subscription->auto_ack);
+}
+
 static void subscribe(struct step *step, const struct subscription *subscription, bool paused)
 {
     request(step, subscription,
             &(struct frame){.kind = FRAME_CONSUME,
-                            .flags = paused ? FRAME_NEGATIVE : 0,
-                            .count = subscription->prefetch,
+                            .flags = (paused ? FRAME_NEGATIVE : 0) | (subscription->retired ? FRAME_LAST : 0) |
+                                     (subscription->known ? FRAME_FIRST : 0),
+                            .count = prefetch_of(channel_at(step->node, subscription->channel), subscription),
+                            .message.route = (uint16_t)subscription->priority,
                             .tag = subscription->hint});
 }
 
@@ -39,7 +52,7 @@ static bool number_is_used(const struct node *node, uint16_t slot, uint16_t numb
 {
     for (uint32_t at = connection_at(node, slot)->channels; at != 0; at = channel_at(node, at)->next)
         for (uint32_t of = channel_at(node, at)->subscriptions; of != 0; of = subscription_at(node, of)->next)
-            if (subscription_number(subscription_at(node, of)) == number)
+            if (subscription_number(subscription_at(node, of)) == number && !subscription_at(node, of)->retired)
                 return true;
     return false;
 }
@@ -75,22 +88,39 @@ static struct subscription *subscription_new(struct node *node, uint32_t channel
     return subscription_at(node, at);
 }
 
+struct subscription *subscription_begin(struct step *step, uint32_t channel, const struct frame *frame, bool asker)
+{
+    struct subscription *subscription = subscription_new(step->node, channel, frame);
+    if (subscription == NULL)
+        return NULL;
+    subscription->priority = (int16_t)frame->tag;
+    subscription->retired = subscription->asker = asker;
+    timeout_subscribe(step, subscription);
+    subscribe(step, subscription, is_paused(step->node, subscription));
+    return subscription;
+}
+
+static void cancel_send(struct step *step, uint16_t slot, uint16_t channel, uint16_t queue, uint16_t consumer)
+{
+    connection_send(step, slot,
+                    &(struct frame){.kind = FRAME_CANCEL, .queue = queue, .channel = channel, .consumer = consumer});
+}
+
 void recv_consume(struct step *step, uint16_t slot, const struct frame *frame)
 {
     struct node *node = step->node;
+    if (!queue_exists(node, frame->queue) && channel_has_errors(node, frame->channel)) {
+        cancel_send(step, slot, frame->channel, frame->queue, frame->consumer);
+        return;
+    }
     uint32_t channel = queue_exists(node, frame->queue) ? channel_find(node, slot, frame->channel) : 0;
     if (channel != 0 && standing_at(node, frame->queue)->office != OFFICE_SERVES &&
-        !session_at(node, frame->queue)->forwards) {
+        session_at(node, frame->queue)->redirects) {
         connection_refuse(step, slot, frame->queue, 0);
         return;
     }
-    const struct subscription *subscription = NULL;
-    if (channel != 0 && !number_is_used(node, slot, frame->consumer))
-        subscription = subscription_new(node, channel, frame);
-    if (subscription == NULL)
+    if (channel == 0 || number_is_used(node, slot, frame->consumer) || !subscription_begin(step, channel, frame, false))
         connection_close(step, slot);
-    else
-        subscribe(step, subscription, connection_at(node, slot)->paused);
 }
 
 void subscription_free(struct node *node, uint16_t queue, uint64_t name)
@@ -101,6 +131,17 @@ void subscription_free(struct node *node, uint16_t queue, uint64_t name)
     broker_of(node)->subscriptions--;
 }
 
+/* It has left channel.unacked. Returns whether it was overdue. */
+static bool delivery_leave(const struct node *node, struct delivery *delivery)
+{
+    subscription_at(node, delivery->subscription)->holds--;
+    delivery->due_ms = 0;
+    if (delivery->flags != DELIVERY_OVERDUE)
+        return false;
+    rulebook_of(node)->overdue--;
+    return true;
+}
+
 /* Takes a consumer and its deliveries from its channel. The queue returns these messages by itself. */
 static void subscription_cancel(struct step *step, uint32_t at)
 {
@@ -109,9 +150,13 @@ static void subscription_cancel(struct step *step, uint32_t at)
     struct subscription *subscription = subscription_at(node, at);
     struct channel *channel = channel_at(node, subscription->channel);
     uint32_t *link = &channel->subscriptions, held;
-    for (uint64_t tag = 0; omap_ceiling(block, &channel->unacked, tag, &tag, &held); tag++)
-        if (delivery_at(node, held)->subscription == at)
-            arena_give(block, omap_remove(block, &channel->unacked, tag), UNITS_OF(struct delivery));
+    withheld_return(step, subscription);
+    for (uint64_t tag = 0; subscription->holds > 0 && omap_ceiling(block, &channel->unacked, tag, &tag, &held); tag++) {
+        if (delivery_at(node, held)->subscription != at)
+            continue;
+        delivery_leave(node, delivery_at(node, held));
+        arena_give(block, omap_remove(block, &channel->unacked, tag), UNITS_OF(struct delivery));
+    }
     while (*link != at)
         link = &subscription_at(node, *link)->next;
     *link = subscription->next;
@@ -123,10 +168,25 @@ static void subscription_cancel(struct step *step, uint32_t at)
         request(step, subscription, &(struct frame){.kind = FRAME_CANCEL, .flags = evicted ? FRAME_MULTIPLE : 0});
 }
 
+void subscription_tidy(struct step *step, uint32_t at)
+{
+    const struct subscription *subscription = subscription_at(step->node, at);
+    if (subscription->retired && subscription->holds == 0 && subscription->asks == FRAME_NONE)
+        subscription_cancel(step, at);
+}
+
 void subscriptions_close(struct step *step, struct channel *channel)
 {
     while (channel->subscriptions != 0)
         subscription_cancel(step, channel->subscriptions);
+}
+
+void subscriptions_flow(struct step *step, const struct channel *channel)
+{
+    const struct node *node = step->node;
+    for (uint32_t of = channel->subscriptions; of != 0; of = subscription_at(node, of)->next)
+        request(step, subscription_at(node, of),
+                &(struct frame){.kind = FRAME_FLOW, .count = !is_paused(node, subscription_at(node, of))});
 }
 
 void subscriptions_pause(struct step *step, uint16_t slot, bool paused)
@@ -137,11 +197,18 @@ void subscriptions_pause(struct step *step, uint16_t slot, bool paused)
         return;
     connection->paused = paused;
     for (uint32_t at = connection->channels; at != 0; at = channel_at(node, at)->next)
-        for (uint32_t of = channel_at(node, at)->subscriptions; of != 0; of = subscription_at(node, of)->next)
-            request(step, subscription_at(node, of), &(struct frame){.kind = FRAME_FLOW, .count = !paused});
+        subscriptions_flow(step, channel_at(node, at));
 }
 
 /* ---- deliveries and answers ---- */
+
+/* A leader counts the requeues without MULTIPLE as failures. */
+static uint8_t requeue_flags(const struct queue_rules *rules, uint8_t flags)
+{
+    bool rejects = !(flags & (FRAME_MULTIPLE | FRAME_NACK));
+    bool counts = rules->counted_requeues == COUNTS_ALL || (rules->counted_requeues == COUNTS_REJECTS && rejects);
+    return (flags & (FRAME_NEGATIVE | FRAME_REQUEUE)) | (counts ? 0 : FRAME_MULTIPLE);
+}
 
 /* A settlement is kept until it is committed. A requeue need not be: the next leader returns all unreported
  * messages. */
@@ -149,9 +216,13 @@ static void delivery_answer(struct step *step, uint32_t at, uint8_t flags)
 {
     struct node *node = step->node;
     struct delivery *delivery = delivery_at(node, at);
+    uint32_t holder = delivery->subscription;
     const struct subscription *subscription = subscription_at(node, delivery->subscription);
     struct session *session = session_at(node, subscription->queue);
     struct frame frame = {.kind = FRAME_ACK, .flags = flags, .tag = delivery->place};
+    if (flags & FRAME_REQUEUE)
+        frame.flags = requeue_flags(rules_of(&node->pool, subscription->queue), flags);
+    frame.flags |= delivery_leave(node, delivery) ? FRAME_FIRST : 0;
     mark_if(&node->marks, MARK_ANSWER_DURING_REPORT, session->leader == 0);
     if (session->resumes && !((flags & FRAME_NEGATIVE) && (flags & FRAME_REQUEUE))) {
         delivery->subscription = 0;
@@ -161,6 +232,7 @@ static void delivery_answer(struct step *step, uint32_t at, uint8_t flags)
         arena_give(&node->pool.arena, at, UNITS_OF(struct delivery));
     }
     request(step, subscription, &frame);
+    subscription_tidy(step, holder);
 }
 
 void recv_ack(struct step *step, uint16_t slot, const struct frame *frame)
@@ -172,18 +244,20 @@ void recv_ack(struct step *step, uint16_t slot, const struct frame *frame)
         return;
     }
     struct channel *channel = channel_at(step->node, at);
-    uint8_t flags = frame->flags & (FRAME_NEGATIVE | FRAME_REQUEUE | FRAME_MULTIPLE);
+    uint8_t flags = frame->flags & (FRAME_NEGATIVE | FRAME_REQUEUE | FRAME_MULTIPLE | FRAME_NACK);
     bool multiple = (flags & FRAME_MULTIPLE) != 0, all = multiple && frame->tag == 0;
     uint32_t named = omap_remove(block, &channel->unacked, frame->tag);
     uint64_t tag;
     if (named == 0 && !all && !(channel->cancelled && frame->tag < channel->next_tag)) {
-        connection_close(step, slot);
+        channel_fail(step, channel, CHANNEL_UNKNOWN_TAG, frame->tag);
         return;
     }
     while (multiple && omap_ceiling(block, &channel->unacked, 0, &tag, &at) && (all || tag < frame->tag))
         delivery_answer(step, omap_remove(block, &channel->unacked, tag), flags);
     if (named != 0)
         delivery_answer(step, named, flags);
+    if (channel->prefetch != 0)
+        prefetch_review(step, channel);
 }
 
 static void settled_forget_first(struct node *node, struct session *session)
@@ -203,12 +277,28 @@ void subscription_delivered(struct step *step, const struct frame *frame)
     if (subscription->channel == 0)
         return;
     struct channel *channel = channel_at(node, subscription->channel);
+    if (channel->limited && !subscription->auto_ack && !subscription->asker)
+        letter_push(node, &channel->withheld, frame);
+    else
+        subscription_hand(step, taker, frame);
+    if (channel->prefetch != 0)
+        prefetch_review(step, channel);
+}
+
+void subscription_hand(struct step *step, uint32_t taker, const struct frame *frame)
+{
+    struct node *node = step->node;
+    struct subscription *subscription = subscription_at(node, taker);
+    struct channel *channel = channel_at(node, subscription->channel);
+    subscription->holds++;
+    if (subscription->asker)
+        subscription->got = 1;
     uint64_t tag = channel->next_tag++;
     uint32_t at = pool_take(&node->pool, UNITS_OF(struct delivery));
     *delivery_at(node, at) = (struct delivery){.subscription = taker, .place = frame->tag & PLACE_MASK};
     connection_send(step, channel->slot,
                     &(struct frame){.kind = FRAME_DELIVER,
-                                    .flags = frame->flags,
+                                    .flags = frame->flags | (subscription->asker ? FRAME_FIRST : 0),
                                     .queue = frame->queue,
                                     .tag = tag,
                                     .message = frame->message,
@@ -216,6 +306,8 @@ void subscription_delivered(struct step *step, const struct frame *frame)
                                     .consumer = subscription_number(subscription)});
     if (!subscription->auto_ack) {
         pool_put(&node->pool, &channel->unacked, tag, at);
+        if (subscription->timed)
+            timeout_begin(step, subscription, delivery_at(node, at));
         return;
     }
     struct observation *seen = step_report(step, OBSERVE_DISPATCHED, frame->queue);
@@ -235,11 +327,11 @@ static void subscription_report(struct step *step, uint32_t at)
     const struct node *node = step->node;
     const struct subscription *subscription = subscription_at(node, at);
     const struct channel *channel = channel_at(node, subscription->channel);
-    bool paused = connection_at(node, channel->slot)->paused, holds = channel->unacked.count > 0;
+    bool paused = is_paused(node, subscription), holds = channel->unacked.count > 0;
     uint32_t held;
     subscribe(step, subscription, paused || holds);
     for (uint64_t tag = 0; omap_ceiling(&node->pool.arena, &channel->unacked, tag, &tag, &held); tag++)
-        if (delivery_at(node, held)->subscription == at)
+        if (delivery_at(node, held)->subscription == at && delivery_at(node, held)->flags != DELIVERY_OVERDUE)
             request(step, subscription, &(struct frame){.kind = FRAME_HELD, .tag = delivery_at(node, held)->place});
     if (holds && !paused)
         request(step, subscription, &(struct frame){.kind = FRAME_FLOW, .count = 1});
@@ -262,8 +354,25 @@ void subscriptions_report(struct step *step, uint16_t queue)
     }
     for (uint64_t name = 0; omap_ceiling(&node->pool.arena, &session->subscriptions, name, &name, &at); name++)
         subscription_report(step, at);
-    if (session->resumes && session->term > 1)
+    if (session->resumes && (session->term > 1 || session->reports))
         session_request(step, &(struct frame){.kind = FRAME_REPORTED, .queue = queue}, (struct content_ref){0});
+}
+
+static void subscription_interrupt(struct step *step, uint32_t at)
+{
+    struct subscription *subscription = subscription_at(step->node, at);
+    struct channel *channel = channel_at(step->node, subscription->channel);
+    if (subscription->asks != FRAME_NONE)
+        question_interrupt(step, subscription);
+    if (session_at(step->node, subscription->queue)->resumes) {
+        subscription_tidy(step, at);
+        return;
+    }
+    channel->cancelled = 1;
+    if (!subscription->retired)
+        cancel_send(step, channel->slot, channel->number, subscription->queue, subscription_number(subscription));
+    subscription_cancel(step, at);
+    prefetch_review(step, channel);
 }
 
 void subscriptions_interrupt(struct step *step, uint16_t queue)
@@ -272,20 +381,13 @@ void subscriptions_interrupt(struct step *step, uint16_t queue)
     struct session *session = session_at(node, queue);
     uint32_t at;
     for (uint64_t name = 0; omap_ceiling(&node->pool.arena, &session->subscriptions, name, &name, &at); name++) {
-        const struct subscription *subscription = subscription_at(node, at);
-        if (subscription->channel == 0) {
+        if (subscription_at(node, at)->channel == 0)
             subscription_free(node, queue, name);
-        } else if (!session->resumes) {
-            struct channel *channel = channel_at(node, subscription->channel);
-            struct frame frame = {.kind = FRAME_CANCEL,
-                                  .queue = queue,
-                                  .channel = channel->number,
-                                  .consumer = subscription_number(subscription)};
-            channel->cancelled = 1;
-            connection_send(step, channel->slot, &frame);
-            subscription_cancel(step, at);
-        }
+        else
+            withheld_return(step, subscription_at(node, at));
     }
+    for (uint64_t name = 0; omap_ceiling(&node->pool.arena, &session->subscriptions, name, &name, &at); name++)
+        subscription_interrupt(step, at);
     while (!session->resumes && session->settled.first != 0)
         settled_forget_first(node, session);
 }

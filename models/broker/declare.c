@@ -91,17 +91,32 @@ void recv_declare(struct step *step, const struct declaration *declaration)
         answer->value = declaration_add(step, declaration);
 }
 
+uint32_t address_queues(const struct node *node, const struct address *address, uint16_t *ret_queues)
+{
+    struct topology *topology = topology_at(node);
+    uint32_t count = 0;
+    if (address->exchange != ADDRESS_QUEUES)
+        return exchanges_route(&topology->arena, &topology->exchanges, address->exchange, address->words,
+                               address->count, ret_queues);
+    for (uint32_t i = 0; i < address->count; i++) {
+        CHECK(i == 0 || address->words[i - 1] < address->words[i]);
+        if (queue_exists(node, address->words[i]))
+            ret_queues[count++] = (uint16_t)address->words[i];
+    }
+    return count;
+}
+
 /* Not inlined, so that other publishes do not pay for the list of queues on the stack. */
 __attribute__((noinline)) void recv_addressed(struct step *step, uint16_t slot, const struct frame *frame,
                                               const struct address *address)
 {
     struct topology *topology = topology_at(step->node);
-    if (!exchanges_has(&topology->arena, &topology->exchanges, address->exchange)) {
+    if (address->exchange != ADDRESS_QUEUES && !channel_has_errors(step->node, frame->channel) &&
+        !exchanges_has(&topology->arena, &topology->exchanges, address->exchange)) {
         connection_close(step, slot);
         return;
     }
     uint16_t queues[QUEUES_MAX];
-    uint32_t count = exchanges_route(&topology->arena, &topology->exchanges, address->exchange, address->words,
-                                     address->count, queues);
+    uint32_t count = address_queues(step->node, address, queues);
     publish_to(step, slot, frame, queues, count);
 }

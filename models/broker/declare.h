@@ -10,7 +10,9 @@ void topology_init(struct node *node, uint32_t bytes);
 void topology_canonical(const struct node *node, struct node *ret_node);
 
 void recv_declare(struct step *step, const struct declaration *declaration);
-/* A publish to an unknown exchange closes the connection (AMQP 404). */
+/* `ret_queues` has room for all queues. Returns their number. */
+uint32_t address_queues(const struct node *node, const struct address *address, uint16_t *ret_queues);
+/* A publish to an unknown exchange closes the connection (AMQP 404), unless channel_has_errors(). */
 void recv_addressed(struct step *step, uint16_t slot, const struct frame *frame, const struct address *address);
 
 #endif

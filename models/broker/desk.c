@@ -4,7 +4,7 @@
  * A reply to this node can cause the next request at once, so each function replies last. */
 #include "models/broker/desk.h"
 
-#include "models/broker/session.h"
+#include "models/broker/duty.h"
 
 #define COMMAND_OUTPUTS (RECORD_OUTPUTS + 1)
 #define DELIVERY_OUTPUTS (COMMAND_OUTPUTS + 3) /* with an automatic acknowledgement */
@@ -132,6 +132,10 @@ static void desk_wake(struct node *node, const struct queue *queue)
 static void node_apply(struct node *node, uint16_t queue, enum queue_command_kind kind, uint16_t of)
 {
     struct queue_command command = {.kind = (uint8_t)kind, .node = of, .pauses = node_pauses(node, of)};
+    if (kind == QUEUE_NODE_DOWN && queue_at(node, queue)->ruled) {
+        duties_at(node, queue)->gone |= 1U << of;
+        replication_node_down(node, queue, of);
+    }
     queue_apply(&node->pool, queue_at(node, queue), &command);
     desk_wake(node, queue_at(node, queue));
 }
@@ -148,6 +152,7 @@ static void delivery_reply(struct step *step, uint16_t queue, const struct queue
                           .tag = entry->place,
                           .message = entry_copy(&node->pool, entry),
                           .hint = effect->consumer};
+    message_unstamp(&frame.message);
     account->settled = 0;
     reply_in_order(step, consumer_node(effect->consumer), &frame, safety);
 }
@@ -158,10 +163,13 @@ static struct safety perform(struct step *step, uint16_t queue, const struct que
     struct node *node = step->node;
     struct queue_effect effect = queue_apply(&node->pool, queue_at(node, queue), command);
     desk_wake(node, queue_at(node, queue));
-    if (effect.change == CHANGE_NONE)
-        return (struct safety){0};
-    step_touch(step, queue);
-    struct safety safety = replication_record(step, queue, &effect, command->node);
+    struct safety safety = {0};
+    if (queue_at(node, queue)->ruled) {
+        safety = duties_record(step, queue, command, &effect);
+    } else if (effect.change != CHANGE_NONE) {
+        step_touch(step, queue);
+        safety = replication_record(step, queue, &effect, command->node);
+    }
     if (effect.delivers)
         delivery_reply(step, queue, &effect, safety);
     return safety;
@@ -169,12 +177,23 @@ static struct safety perform(struct step *step, uint16_t queue, const struct que
 
 /* ---- deliveries ---- */
 
+static bool head_is_visible(const struct node *node, struct queue *queue)
+{
+    uint64_t hidden = standing_at(node, queue->number)->hidden;
+    return hidden == 0 || entry_at(&node->pool, queue_head(&node->pool, queue))->place < hidden;
+}
+
+static bool has_duty(const struct step *step, uint16_t queue, const struct frame *next)
+{
+    return queue_at(step->node, queue)->ruled && duty_next(step, queue, next) != DUTY_NONE;
+}
+
 static bool can_deliver(const struct node *node, uint16_t number)
 {
     const struct standing *standing = standing_at(node, number);
     struct queue *queue = queue_at(node, number);
     return queue_can_deliver(queue) && standing->office == OFFICE_SERVES && standing->accepts &&
-           (standing->hidden == 0 || entry_at(&node->pool, queue_head(&node->pool, queue))->place < standing->hidden);
+           head_is_visible(node, queue);
 }
 
 /* Reserves the choice of the next consumer, if there is one to make. */
@@ -199,6 +218,10 @@ void desks_deliver(struct step *step)
     struct node *node = step->node;
     struct broker *broker = broker_of(node);
     for (uint16_t queue; (queue = work_next_in_turn(node, WORK_DELIVER, broker->turn)) != QUEUE_NONE;) {
+        if (has_duty(step, queue, NULL)) {
+            work_add(node, WORK_SERVE, queue);
+            return;
+        }
         if (can_deliver(node, queue)) {
             deliver(step, queue);
             if (step->exhausted)
@@ -212,7 +235,8 @@ void desks_deliver(struct step *step)
 
 /* ---- requests ---- */
 
-/* If the holder is replicated, a consumer that is free gets the message in the same entry. */
+/* If the holder is replicated, a consumer that is free gets the message in the same entry. It also does so before a
+ * rule can remove the message. */
 static void publish_perform(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content)
 {
     struct node *node = step->node;
@@ -223,7 +247,9 @@ static void publish_perform(struct step *step, uint16_t from, const struct frame
     struct safety safety = {0};
     bool rejects = standing->rejects || pool_is_full(&node->pool);
     node->full |= pool_is_full(&node->pool);
-    if (queue->lends && queue->ready == 0 && pick_afford(step, queue))
+    if (queue->ruled && !rejects)
+        rejects = !duties_admit(step, frame->queue, &command.content);
+    if ((queue->lends || queue->ruled) && queue->ready == 0 && standing->hidden == 0 && pick_afford(step, queue))
         command.tape = step->in->tape;
     if (rejects)
         content_release(&node->pool, content);
@@ -243,8 +269,6 @@ static void resume_perform(struct step *step, uint16_t from, const struct frame 
                 safety);
 }
 
-/* A single negative answer is a basic.reject, which counts as a failure. A multiple one is a basic.nack, which does not
- * (https://www.rabbitmq.com/docs/quorum-queues#poison-message-handling, RabbitMQ 4.3). */
 static uint8_t answer_of(uint8_t flags)
 {
     if (!(flags & FRAME_NEGATIVE))
@@ -265,6 +289,29 @@ static void deliveries_withdraw(struct step *step, uint16_t queue, uint64_t cons
     }
 }
 
+static void subscribe_perform(struct step *step, uint16_t from, const struct frame *frame)
+{
+    struct queue_command command = {.kind = QUEUE_SUBSCRIBE,
+                                    .pauses = node_pauses(step->node, from),
+                                    .priority = (int16_t)frame->message.route,
+                                    .prefetch = frame->count,
+                                    .consumer = frame->hint,
+                                    .hint = frame->tag};
+    struct safety safety = {0};
+    command.pauses |= frame->flags & FRAME_NEGATIVE ? PAUSED_BY_CLIENT : 0;
+    if (frame->flags & FRAME_LAST)
+        command.pauses |= PAUSED_FOR_GOOD;
+    else
+        safety = replication_subscribe(step, frame->queue, frame->hint, command.priority, frame->flags & FRAME_FIRST,
+                                       &command.since);
+    if (from != step->node->node)
+        work_add(step->node, WORK_REMOTE, frame->queue);
+    perform(step, frame->queue, &command);
+    if (safety.index != 0)
+        reply_later(step->node, from,
+                    &(struct frame){.kind = FRAME_SUBSCRIBED, .queue = frame->queue, .hint = frame->hint}, safety);
+}
+
 static void consumer_perform(struct step *step, uint16_t from, const struct frame *frame)
 {
     struct node *node = step->node;
@@ -276,13 +323,13 @@ static void consumer_perform(struct step *step, uint16_t from, const struct fram
         if (session_at(node, frame->queue)->resumes && command.answer < QUEUE_REQUEUED)
             account_at(node, frame->queue, from)->settled++;
         break;
-    case FRAME_CONSUME:
-        command.kind = QUEUE_SUBSCRIBE;
+    case FRAME_CONFIRM:
+        command.kind = QUEUE_PASSED;
+        command.answer = answer_of(frame->flags);
+        break;
+    case FRAME_QOS:
+        command.kind = QUEUE_PREFETCH;
         command.prefetch = frame->count;
-        command.hint = frame->tag;
-        command.pauses = (uint8_t)(node_pauses(node, from) | (frame->flags & FRAME_NEGATIVE ? PAUSED_BY_CLIENT : 0));
-        if (from != node->node)
-            work_add(node, WORK_REMOTE, frame->queue);
         break;
     case FRAME_FLOW:
         command.kind = QUEUE_PAUSE;
@@ -295,8 +342,9 @@ static void consumer_perform(struct step *step, uint16_t from, const struct fram
                 queue_find(&node->pool, queue_at(node, frame->queue), frame->tag).at == 0);
         break;
     case FRAME_CANCEL:
-        deliveries_withdraw(step, frame->queue, frame->hint);
-        command.kind = QUEUE_CANCEL;
+        if (!(frame->flags & FRAME_LAST))
+            deliveries_withdraw(step, frame->queue, frame->hint);
+        command.kind = frame->flags & FRAME_LAST ? QUEUE_RETIRE : QUEUE_CANCEL;
         command.answer = frame->flags & FRAME_MULTIPLE ? QUEUE_REQUEUED : QUEUE_FAILED;
         break;
     default:
@@ -304,9 +352,34 @@ static void consumer_perform(struct step *step, uint16_t from, const struct fram
         break;
     }
     struct safety safety = perform(step, frame->queue, &command);
-    if (frame->kind == FRAME_CANCEL)
-        reply_in_order(step, from, &(struct frame){.kind = FRAME_CANCELLED, .queue = frame->queue, .hint = frame->hint},
-                       safety);
+    if (frame->kind == FRAME_CANCEL) {
+        uint8_t kind = frame->flags & FRAME_LAST ? FRAME_DONE : FRAME_CANCELLED;
+        reply_in_order(step, from, &(struct frame){.kind = kind, .queue = frame->queue, .hint = frame->hint}, safety);
+    } else if (frame->kind == FRAME_REPORTED && queue_at(node, frame->queue)->ruled) {
+        duties_reported(step, frame->queue, from);
+    }
+}
+
+/* The first request in the inbox. A purge stays there, and counts its messages, until it has removed them all. */
+static void question_perform(struct step *step, uint16_t number)
+{
+    struct node *node = step->node;
+    struct queue *queue = queue_at(node, number);
+    struct letter *first = object_at(node, desk_at(node, number)->inbox.first);
+    if (first->frame.kind == FRAME_PURGE && queue->ready > 0) {
+        first->frame.count++;
+        first->safety = perform(step, number, &(struct queue_command){.kind = QUEUE_DISCARD, .reason = REMOVAL_PURGED});
+        return;
+    }
+    struct letter letter = letter_pop(node, &desk_at(node, number)->inbox);
+    if (letter.frame.kind == FRAME_GET && queue->ready > 0 && head_is_visible(node, queue))
+        perform(step, number, &(struct queue_command){.kind = QUEUE_GET, .consumer = letter.frame.hint});
+    struct frame done = {.kind = FRAME_DONE,
+                         .queue = number,
+                         .count = letter.frame.kind == FRAME_PURGE ? letter.frame.count : queue->ready,
+                         .tag = letter.frame.kind == FRAME_COUNT ? queue_consumers(&node->pool, queue) : 0,
+                         .hint = letter.frame.hint};
+    reply_in_order(step, (uint16_t)letter.node, &done, letter.safety);
 }
 
 static void request_perform(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content)
@@ -315,13 +388,22 @@ static void request_perform(struct step *step, uint16_t from, const struct frame
         publish_perform(step, from, frame, content);
     else if (frame->kind == FRAME_RESUME)
         resume_perform(step, from, frame);
+    else if (frame->kind == FRAME_CONSUME)
+        subscribe_perform(step, from, frame);
     else
         consumer_perform(step, from, frame);
 }
 
 static bool request_is_possible(const struct standing *standing, const struct frame *frame)
 {
-    return standing->accepts && (frame->kind != FRAME_FORWARD || standing->office == OFFICE_SERVES);
+    return standing->accepts &&
+           (standing->office == OFFICE_SERVES || (frame->kind != FRAME_FORWARD && !frame_is_question(frame)));
+}
+
+/* A queue with rules must offer a new message to its consumers, which can need a choice. */
+static bool lacks_pick(const struct step *step, uint16_t queue)
+{
+    return step->picks == 0 && queue_at(step->node, queue)->ruled && queue_picks(queue_at(step->node, queue));
 }
 
 static bool request_afford(struct step *step)
@@ -340,7 +422,8 @@ void desk_receive(struct step *step, uint16_t from, const struct frame *frame, s
         mark_if(&node->marks, MARK_FORWARD_REFUSED, frame->kind == FRAME_FORWARD);
         content_release(&node->pool, content);
     } else if (desk->inbox.first == 0 && !queue_must_return(queue_at(node, frame->queue)) &&
-               request_is_possible(standing, frame) && request_afford(step)) {
+               request_is_possible(standing, frame) && !frame_is_question(frame) &&
+               !has_duty(step, frame->queue, frame) && !lacks_pick(step, frame->queue) && request_afford(step)) {
         request_perform(step, from, frame, content);
     } else {
         mark_if(&node->marks, MARK_ROUTING_WAITS, frame->kind == FRAME_FORWARD);
@@ -360,7 +443,13 @@ static bool serve_next(struct step *step, uint16_t queue)
     struct node *node = step->node;
     struct desk *desk = desk_at(node, queue);
     const struct letter *first = desk->inbox.first == 0 ? NULL : object_at(node, desk->inbox.first);
-    if (standing_at(node, queue)->accepts && queue_must_return(queue_at(node, queue))) {
+    enum duty duty = queue_at(node, queue)->ruled ? duty_next(step, queue, first ? &first->frame : NULL) : DUTY_NONE;
+    if (duty == DUTY_DELIVER) {
+        deliver(step, queue);
+    } else if (duty != DUTY_NONE) {
+        if (step_afford(step, COMMAND_OUTPUTS))
+            duty_perform(step, queue, duty);
+    } else if (standing_at(node, queue)->accepts && queue_must_return(queue_at(node, queue))) {
         if (step_afford(step, COMMAND_OUTPUTS))
             perform(step, queue, &(struct queue_command){.kind = QUEUE_RETURN});
     } else if (first == NULL || !request_is_possible(standing_at(node, queue), &first->frame)) {
@@ -368,6 +457,11 @@ static bool serve_next(struct step *step, uint16_t queue)
     } else if (first->frame.kind == FRAME_FORWARD && queue_at(node, queue)->lends &&
                standing_at(node, queue)->next_place % 2 == 0 && can_deliver(node, queue)) {
         deliver(step, queue);
+    } else if (lacks_pick(step, queue)) {
+        step->exhausted = true;
+    } else if (frame_is_question(&first->frame)) {
+        if (step_afford(step, DELIVERY_OUTPUTS))
+            question_perform(step, queue);
     } else if (step_afford(step, COMMAND_OUTPUTS)) {
         struct letter letter = letter_pop(node, &desk->inbox);
         broker_of(node)->entering -= letter.content.at != 0;
@@ -383,14 +477,33 @@ void desks_serve(struct step *step)
         while (serve_next(step, queue))
             if (step->exhausted)
                 return;
+        if (queue_at(node, queue)->ruled)
+            duties_schedule(step, queue);
         desk_wake(node, queue_at(node, queue));
         work_done(node, WORK_SERVE, queue);
     }
 }
 
+/* ---- for duty.c ---- */
+
+struct safety desk_perform(struct step *step, uint16_t queue, const struct queue_command *command)
+{
+    return perform(step, queue, command);
+}
+
+void desk_reply(struct step *step, uint16_t to, struct frame *frame, struct safety safety)
+{
+    reply_in_order(step, to, frame, safety);
+}
+
+bool desk_can_deliver(const struct node *node, uint16_t queue)
+{
+    return can_deliver(node, queue);
+}
+
 /* ---- sessions end ---- */
 
-static void letters_drop(struct node *node, struct list *list, uint16_t of)
+void letters_drop(struct node *node, struct list *list, uint16_t of)
 {
     struct list kept = {0};
     while (list->first != 0) {
@@ -431,13 +544,15 @@ void desk_review(struct node *node, uint16_t queue)
             desk_lose(node, queue, of);
         work_done(node, WORK_REMOTE, queue);
         desk->term = term;
+        if (queue_at(node, queue)->ruled)
+            duties_end(node, queue);
     }
     if (standing->office < OFFICE_LEADS)
         return;
     uint32_t reporting = session_at(node, queue)->resumes ? node->open | 1U << node->node : 0;
     for (uint16_t of = 0; of < node->nodes && !desk->leads; of++)
         if (!(reporting >> of & 1))
-            node_apply(node, queue, QUEUE_RECLAIM, of);
+            node_apply(node, queue, QUEUE_NODE_DOWN, of);
     desk->leads = 1;
     work_add(node, WORK_SERVE, queue);
 }

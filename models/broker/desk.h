@@ -30,6 +30,13 @@ void desk_lose(struct node *node, uint16_t queue, uint16_t peer); /* the connect
 void desks_pause(struct node *node, uint16_t peer);               /* node.blocked or node.suspected has changed */
 void desks_synced(struct node *node);
 
+/* For the duties of a leader. */
+struct safety desk_perform(struct step *step, uint16_t queue, const struct queue_command *command);
+void desk_reply(struct step *step, uint16_t to, struct frame *frame, struct safety safety); /* in order */
+bool desk_can_deliver(const struct node *node, uint16_t queue);
+
+void letters_drop(struct node *node, struct list *list, uint16_t of); /* those with this `node` */
+
 void desks_serve(struct step *step);   /* WORK_SERVE */
 void desks_release(struct step *step); /* WORK_RELEASE */
 void desks_deliver(struct step *step); /* WORK_DELIVER */

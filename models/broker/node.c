@@ -2,17 +2,17 @@
 #include <string.h>
 
 #include "models/broker/declare.h"
-#include "models/broker/desk.h"
-#include "models/broker/session.h"
+#include "models/broker/duty.h"
 
 #define MAP_UNITS 2 /* for each key */
 /* A channel with a consumer at both ends of a session, and four letters: two that the node permits before it refuses
  * frames (broker_step.c), and two that one input can add. */
 #define CLIENT_UNITS                                                                                                   \
-    (UNITS_OF(struct channel) + 3 * UNITS_OF(struct subscription) + 3 * MAP_UNITS + 4 * UNITS_OF(struct letter))
-/* A message in a queue, in its index, in a copy and with its consumer; a publish on its way; two more in an inbox. */
+    (UNITS_OF(struct channel) + 2 * UNITS_OF(struct subscription) + 3 * MAP_UNITS + 4 * UNITS_OF(struct letter))
+/* A message in a queue, in its index, in a copy and with its consumer; a publish on its way; two more in an inbox;
+ * an overdue delivery. */
 #define MESSAGE_UNITS                                                                                                  \
-    (UNITS_OF(struct entry) + 4 * MAP_UNITS + 2 * UNITS_OF(struct delivery) + UNITS_OF(struct ticket) +                \
+    (UNITS_OF(struct entry) + 5 * MAP_UNITS + 3 * UNITS_OF(struct delivery) + UNITS_OF(struct ticket) +                \
      UNITS_OF(struct parcel) + 4 * UNITS_OF(struct message) + CLIENT_UNITS)
 /* The host considers a block with less free space than this full. */
 #define SPARE_UNITS (3 * ARENA_SIZES)
@@ -48,6 +48,46 @@ static uint32_t table_add(uint32_t *units, uint64_t bytes)
     return at;
 }
 
+/* Whether all queues are `ruled`: for the sizes of their messages, or because any client can come. */
+static bool rules_all(const struct broker_config *config)
+{
+    return config->exchange_bytes > 0 || config->alarms.memory_bytes != 0 || config->alarms.disk_bytes != 0;
+}
+
+static bool has_rules(const struct broker_config *config)
+{
+    bool any = rules_all(config);
+    for (uint32_t i = 0; i < config->queues && !any; i++) {
+        const struct queue_rules *rules = &config->queue[i].rules;
+        any = rules_are_observed(rules) || rules->consumer_timeout_ns != 0 || rules->disconnected_timeout_ns != 0 ||
+              rules->counted_requeues != COUNTS_REJECTS;
+    }
+    return any;
+}
+
+/* The memory for the replication of the queues that are declared with one number, one after the other. */
+struct plot {
+    uint32_t at;   /* 0: it has none yet */
+    uint32_t used; /* units */
+};
+
+static uint64_t plot_units(const struct broker_config *config)
+{
+    return replication_units(config, &(struct queue_config){.undeclared = 1});
+}
+
+/* The rulebook begins at `*units`, and its tables follow. */
+static struct rulebook rulebook_lay_out(const struct broker_config *config, uint32_t *units)
+{
+    const struct dead_routes *routes = &config->dead_routes;
+    struct rulebook book = {.limits = config->alarms, .turns = routes->turns, .producers = routes->producers};
+    table_add(units, sizeof book + config->queues * sizeof(struct duties));
+    book.turn_table = table_add(units, routes->turns * sizeof *routes->turn);
+    book.trail_table = table_add(units, routes->producers * sizeof *routes->producer_trail);
+    book.plot_table = table_add(units, config->exchange_bytes > 0 ? config->queues * sizeof(struct plot) : 0);
+    return book;
+}
+
 /* Sets the references of the tables, and returns the unit behind them. */
 static uint32_t tables_lay_out(struct broker *broker, const struct broker_config *config)
 {
@@ -73,6 +113,11 @@ static uint32_t tables_lay_out(struct broker *broker, const struct broker_config
     broker->route_table = table_add(&units, routes);
     if (config->exchange_bytes > 0)
         broker->topology_table = table_add(&units, config->exchange_bytes);
+    if (has_rules(config)) {
+        node->pool.ruling_table = table_add(&units, queues * sizeof(struct ruling));
+        broker->rulebook_table = units;
+        rulebook_lay_out(config, &units);
+    }
     return units;
 }
 
@@ -89,6 +134,8 @@ static uint64_t fixed_units(const struct broker_config *config)
     uint64_t units = tables_lay_out(&counted, config) + with_scratch(clients * CLIENT_UNITS) + SPARE_UNITS;
     for (uint32_t i = 0; i < config->queues; i++)
         units += replication_units(config, &config->queue[i]);
+    if (config->exchange_bytes > 0 && counted.node.clustered)
+        units += config->queues * plot_units(config);
     return units;
 }
 
@@ -146,16 +193,49 @@ static void routes_init(struct node *node, const struct broker_config *config)
     }
 }
 
+static void rulebook_init(struct node *node, const struct broker_config *config)
+{
+    const struct dead_routes *routes = &config->dead_routes;
+    struct rulebook *book = rulebook_of(node);
+    uint32_t units = broker_of(node)->rulebook_table;
+    *book = rulebook_lay_out(config, &units);
+    if (routes->turns == 0)
+        return;
+    memcpy(node_table(node, book->turn_table), routes->turn, routes->turns * sizeof *routes->turn);
+    memcpy(node_table(node, book->trail_table), routes->producer_trail, routes->producers * sizeof(uint16_t));
+}
+
+static void session_forward(struct node *node, uint16_t queue)
+{
+    struct session *session = session_at(node, queue);
+    const struct queue_rules *rules = rules_of(&node->pool, queue);
+    session->forwards = 1;
+    session->resumes = queue_at(node, queue)->lends != 0;
+    session->reports = rules->overflow != OVERFLOW_DROP_HEAD || rules->disconnected_timeout_ns != 0;
+    session->count = session->resumes ? COUNT_UNKNOWN : COUNT_KNOWN;
+}
+
+/* Dead letters travel between nodes even if clients are redirected. */
+static void dead_targets_init(struct node *node, const struct dead_routes *routes)
+{
+    for (uint32_t turn = 0; turn < routes->turns; turn++) {
+        const uint16_t *queues;
+        for (uint32_t i = route_queues(node, &routes->turn[turn].route, &queues); i-- > 0;)
+            session_forward(node, queues[i]);
+    }
+}
+
 static void queue_init(struct node *node, uint16_t queue, const struct broker_config *config)
 {
     const struct queue_config *settings = &config->queue[queue];
     CHECK(node->clustered || !replication_needs_peers(settings));
     replication_init(node, queue, config, settings);
-    bool resumes = settings->forwards && queue_at(node, queue)->lends;
-    *session_at(node, queue) = (struct session){.forwards = settings->forwards != 0,
-                                                .resumes = resumes,
-                                                .unavailable = settings->unavailable & 3u,
-                                                .count = resumes ? COUNT_UNKNOWN : COUNT_KNOWN};
+    if (node->pool.ruling_table != 0)
+        queue_rule(&node->pool, queue_at(node, queue), settings, rules_all(config));
+    *session_at(node, queue) = (struct session){
+        .redirects = !settings->forwards, .unavailable = settings->unavailable & 3u, .count = COUNT_KNOWN};
+    if (settings->forwards)
+        session_forward(node, queue);
 }
 
 static void sizes_configure(struct broker *broker, const struct broker_config *config, uint64_t block_bytes)
@@ -187,6 +267,7 @@ void broker_init(struct node *node, const struct broker_config *config, uint64_t
     CHECK(config->routes <= UINT16_MAX);
     broker->routes = (uint16_t)config->routes;
     broker->keeps_clients = config->keeps_clients;
+    broker->channel_errors = config->channel_errors;
     broker->connections = config->connections;
     broker->peer_slots = config->nodes > 1 ? config->peer_slots : config->connections;
     CHECK(broker->peer_slots == config->connections || broker->peer_slots + 2 * config->nodes <= config->connections);
@@ -204,14 +285,36 @@ void broker_init(struct node *node, const struct broker_config *config, uint64_t
     for (uint16_t queue = 0; queue < config->queues; queue++)
         if (!config->queue[queue].undeclared)
             queue_init(node, queue, config);
+    if (broker->rulebook_table != 0)
+        rulebook_init(node, config);
+    dead_targets_init(node, &config->dead_routes);
     broker->fixed = node->pool.arena.top;
 }
 
 /* ---- queues come and go ---- */
 
+/* Replication reserves its state at the top of the arena, so the top lies in the plot meanwhile. */
+static void queue_init_in_plot(struct node *node, uint16_t queue, const struct broker_config *config)
+{
+    struct plot *plot = (struct plot *)node_table(node, rulebook_of(node)->plot_table) + queue;
+    struct arena *arena = &node->pool.arena;
+    if (plot->at == 0)
+        plot->at = node_reserve(node, plot_units(config) * UNIT_BYTES);
+    memset(node_table(node, plot->at), 0, (size_t)plot->used * UNIT_BYTES);
+    uint32_t top = arena->top;
+    arena->top = plot->at;
+    queue_init(node, queue, config);
+    plot->used = arena->top - plot->at;
+    arena->top = top;
+    CHECK(plot->used <= plot_units(config));
+}
+
 void broker_queue_begin(struct step *step, uint16_t queue, const struct broker_config *config)
 {
-    queue_init(step->node, queue, config);
+    if (replication_needs_peers(&config->queue[queue]))
+        queue_init_in_plot(step->node, queue, config);
+    else
+        queue_init(step->node, queue, config);
     session_at(step->node, queue)->count = COUNT_KNOWN;
     replication_recovered(step->node, queue, true);
     broker_of(step->node)->fixed = 0;
@@ -221,6 +324,8 @@ void broker_queue_begin(struct step *step, uint16_t queue, const struct broker_c
 void broker_queue_end(struct step *step, uint16_t queue)
 {
     struct session *session = session_at(step->node, queue);
+    step_report(step, (enum observation_kind)OBSERVE_DELETED, queue);
+    connections_forget_queue(step->node, queue);
     replication_end(step->node, queue);
     desk_review(step->node, queue);
     session->served = session->resumes = 0;
@@ -233,7 +338,10 @@ void broker_queue_end(struct step *step, uint16_t queue)
 struct queue_view broker_queue_view(const struct node *node, uint16_t queue)
 {
     CHECK(queue < node->queues);
-    return replication_view(node, queue);
+    const struct queue *messages = queue_at(node, queue);
+    struct queue_view view = replication_view(node, queue);
+    view.consumers = messages->ruled ? queue_consumers(&node->pool, messages) : messages->consumers.count;
+    return view;
 }
 
 bool broker_was_full(const struct node *node)

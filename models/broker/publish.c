@@ -41,7 +41,7 @@ static void unsent_forget(struct node *node, uint16_t queue)
     while (unsent->first != 0) {
         uint32_t at = list_pop(&node->pool.arena, unsent);
         const struct ticket *ticket = ticket_at(node, parcel_at(node, at)->ticket);
-        bool forgets = ticket->channel == 0 && ticket->tag != 0;
+        bool forgets = ticket->channel == 0 && ticket->tag != 0 && ticket->source == 0;
         mark_if(&node->marks, MARK_FORWARD_FORGOTTEN, forgets);
         if (forgets)
             parcel_end(node, at, false);
@@ -84,9 +84,12 @@ void parcels_send(struct step *step, uint16_t queue)
         session_request(step, &(struct frame){.kind = FRAME_RESUME, .flags = unknown ? FRAME_FIRST : 0, .queue = queue},
                         (struct content_ref){0});
     }
-    while (session->unsent.first != 0 && session_takes(node, queue))
+    uint32_t sent = 0;
+    for (; session->unsent.first != 0 && session_takes(node, queue); sent++)
         parcel_send(step, queue, list_pop(&node->pool.arena, &session->unsent));
     work_change(node, WORK_UNSENT, queue, session->unsent.first != 0);
+    if (session->defers)
+        questions_advance(step, queue, sent);
 }
 
 void parcels_answered(struct step *step, const struct frame *frame)
@@ -104,7 +107,7 @@ void parcels_answered(struct step *step, const struct frame *frame)
     }
     if (session->resumes && !rejected)
         session->entered = (uint16_t)(session->entered + frame->count);
-    if (session->unsent.first != 0)
+    if (session->unsent.first != 0 || session->defers)
         parcels_send(step, frame->queue);
 }
 
@@ -141,7 +144,9 @@ void parcels_abandon(struct step *step, uint16_t queue)
     while (session->sent.first != 0 || session->unsent.first != 0) {
         uint32_t at = session->sent.first != 0 ? sent_remove(node, session, session->sent.first)
                                                : list_pop(&node->pool.arena, &session->unsent);
-        uint32_t channel = ticket_at(node, parcel_at(node, at)->ticket)->channel;
+        struct ticket *ticket = ticket_at(node, parcel_at(node, at)->ticket);
+        uint32_t channel = ticket->channel;
+        ticket->rejected |= ticket->source != 0;
         mark_if(&node->marks, MARK_FORWARD_ABANDONED, channel != 0);
         if (channel != 0 && session->unavailable == UNAVAILABLE_BUFFER)
             connection_close(step, channel_at(node, channel)->slot);
@@ -171,7 +176,7 @@ static enum way way_to(const struct node *node, uint16_t queue)
     bool away = standing->had_leader && (standing->leader == 0 || standing->office != OFFICE_NONE);
     if (away && session->unavailable != UNAVAILABLE_BUFFER)
         return session->unavailable == UNAVAILABLE_REJECT ? WAY_REJECT : WAY_DROP;
-    return session->forwards ? WAY_FORWARD : WAY_REDIRECT;
+    return session->redirects ? WAY_REDIRECT : WAY_FORWARD;
 }
 
 /* `ticket` 0: nothing waits for the answer. */
@@ -195,16 +200,59 @@ static void parcel_post(struct step *step, uint16_t queue, struct content_ref co
     parcels_send(step, queue);
 }
 
+void refusal_observe(struct step *step, uint16_t queue, struct message message)
+{
+    message_unstamp(&message);
+    message.route = queue;
+    message.failures = 0;
+    errand_observe(step, &(struct observation){.kind = OBSERVE_REFUSED, .queue = queue, .message = message});
+}
+
+static void parcel_refuse(struct step *step, uint16_t queue, const struct message *message, uint32_t ticket)
+{
+    refusal_observe(step, queue, *message);
+    ticket_at(step->node, ticket)->rejected = 1;
+}
+
+static bool has_room(struct node *node, uint32_t count)
+{
+    const struct broker *broker = broker_of(node);
+    uint64_t most = node->pool.messages_max;
+    bool room = (uint64_t)node->pool.messages + broker->entering + count <= most &&
+                (uint64_t)broker->parcels + count <= most && broker->tickets < most;
+    node->full |= !room;
+    return room;
+}
+
+/* A full quorum queue stops only the publishers that wait for its answers. */
+bool publish_for(struct step *step, uint32_t ticket, const struct message *message, const uint16_t *queues,
+                 uint32_t count)
+{
+    struct node *node = step->node;
+    bool reaches = true;
+    if (!has_room(node, count))
+        return false;
+    struct content_ref content = content_new(&node->pool, message);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct session *session = session_at(node, queues[i]);
+        enum way way = way_to(node, queues[i]);
+        if (way > WAY_REDIRECT || (way == WAY_REDIRECT && !session->forwards))
+            reaches = false;
+        else if (session->full && ticket_at(node, ticket)->source != 0)
+            parcel_refuse(step, queues[i], message, ticket);
+        else
+            parcel_post(step, queues[i], content_share(&node->pool, content), ticket);
+    }
+    content_release(&node->pool, content);
+    return reaches;
+}
+
 /* The channel of a publish; 0: the node cannot take it. */
 static uint32_t publish_admit(struct node *node, uint16_t slot, const struct frame *frame, uint32_t count)
 {
     const struct broker *broker = broker_of(node);
     const struct connection *connection = connection_at(node, slot);
-    uint64_t most = node->pool.messages_max;
-    bool room = (uint64_t)node->pool.messages + broker->entering + count <= most &&
-                (uint64_t)broker->parcels + count <= most && broker->tickets < most;
-    node->full |= !room;
-    if (!room || connection->unconfirmed + connection->unsent_count >= broker->unconfirmed_max)
+    if (!has_room(node, count) || connection->unconfirmed + connection->unsent_count >= broker->unconfirmed_max)
         return 0;
     return channel_find(node, slot, frame->channel);
 }
@@ -231,11 +279,15 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
                         &(struct frame){.kind = FRAME_RETURN, .message = frame->message, .channel = frame->channel});
     uint32_t ticket = tracked ? ticket_new(node, channel, frame->tag, ways >> WAY_FORWARD & 1) : 0;
     struct content_ref content = content_new(&node->pool, &frame->message);
+    if (frame->hint != 0 && frame->hint <= TTL_MS_MAX + 1)
+        message_stamp(content_at(&node->pool, content), (int64_t)frame->hint - 1);
     for (uint32_t i = 0; i < count; i++) {
         enum way way = way_to(node, queues[i]);
         if (way == WAY_HERE)
             channel_at(node, channel)->published = (uint16_t)(1 + queues[i]);
-        if (way <= WAY_FORWARD)
+        if (way <= WAY_FORWARD && session_at(node, queues[i])->full)
+            parcel_refuse(step, queues[i], &frame->message, ticket);
+        else if (way <= WAY_FORWARD)
             parcel_post(step, queues[i], content_share(&node->pool, content), ticket);
     }
     content_release(&node->pool, content);
@@ -246,16 +298,23 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
 }
 
 /* The table of routes contains the end of each route's queues, then the queues. */
-void recv_publish(struct step *step, uint16_t slot, const struct frame *frame)
+uint32_t route_queues(const struct node *node, const uint16_t *route, const uint16_t **ret_queues)
 {
-    const struct node *node = step->node;
     const struct broker *broker = broker_of(node);
-    uint32_t route = frame->message.route - node->queues;
-    if (frame->message.route < node->queues || route >= broker->routes) {
-        publish_to(step, slot, frame, &frame->message.route, queue_exists(node, frame->message.route));
-        return;
+    uint32_t row = *route - node->queues;
+    if (*route < node->queues || row >= broker->routes) {
+        *ret_queues = route;
+        return queue_exists(node, *route);
     }
     const uint32_t *ends = node_table(node, broker->route_table);
-    uint32_t first = route == 0 ? 0 : ends[route - 1];
-    publish_to(step, slot, frame, (const uint16_t *)(ends + broker->routes) + first, ends[route] - first);
+    uint32_t first = row == 0 ? 0 : ends[row - 1];
+    *ret_queues = (const uint16_t *)(ends + broker->routes) + first;
+    return ends[row] - first;
+}
+
+void recv_publish(struct step *step, uint16_t slot, const struct frame *frame)
+{
+    const uint16_t *queues;
+    uint32_t count = route_queues(step->node, &frame->message.route, &queues);
+    publish_to(step, slot, frame, queues, count);
 }

@@ -25,10 +25,13 @@ static void recover_end(struct step *step, enum node_phase phase, enum refuse_re
 
 /* ---- scan ---- */
 
-static enum refuse_reason recover_record(struct node *node, const struct record *record)
+static enum refuse_reason recover_record(struct node *node, struct record *record)
 {
     node->log.end += record->length;
     node->log.next_sequence = record->sequence + 1;
+    if (record->queue < node->queues && record->place >> COUNTER_BITS != generation_of(&node->pool, record->queue))
+        return REFUSE_NOTHING;
+    record->place &= COUNTER_MASK;
     return replication_recover(node, record);
 }
 

@@ -24,7 +24,8 @@ void session_request(struct step *step, struct frame *frame, struct content_ref 
 
 void session_receive(struct step *step, uint16_t leader, const struct frame *frame)
 {
-    const struct session *session = session_at(step->node, frame->queue);
+    struct node *node = step->node;
+    struct session *session = session_at(node, frame->queue);
     if (session->leader != 1 + leader || session->term != frame->term)
         return;
     if (frame->kind == FRAME_DELIVER)
@@ -33,6 +34,14 @@ void session_receive(struct step *step, uint16_t leader, const struct frame *fra
         parcels_answered(step, frame);
     else if (frame->kind == FRAME_RESUMED)
         parcels_resumed(step, frame);
+    else if (frame->kind == FRAME_DONE)
+        question_answered(step, frame);
+    else if (frame->kind == FRAME_FULL)
+        session->full = frame->count != 0;
+    else if (frame->kind == FRAME_SUBSCRIBED)
+        subscription_at(node, omap_get(&node->pool.arena, &session->subscriptions, frame->hint))->known = 1;
+    else if (frame->kind == FRAME_RETURN)
+        letter_push(node, &broker_of(node)->errands, frame)->node = ERRAND_DEAD_LETTER;
     else
         subscription_free(step->node, frame->queue, frame->hint);
 }
@@ -40,6 +49,7 @@ void session_receive(struct step *step, uint16_t leader, const struct frame *fra
 void session_end(struct step *step, uint16_t queue)
 {
     struct session *session = session_at(step->node, queue);
+    session->full = 0;
     session->leader = session->asked = 0;
     session->term = 0;
     if (!session->resumes)
@@ -75,7 +85,7 @@ static bool queue_evicts(const struct node *node, uint16_t queue)
     const struct session *session = session_at(node, queue);
     const struct standing *standing = standing_at(node, queue);
     return session->served && (standing->office != OFFICE_SERVES || standing->term != session->term) &&
-           !(session->forwards && broker_of(node)->keeps_clients);
+           (session->redirects || !broker_of(node)->keeps_clients);
 }
 
 static bool client_is_evicted(const struct node *node, uint16_t slot)

@@ -14,7 +14,7 @@
 enum overflow {
     OVERFLOW_DROP_HEAD, /* the messages that would be delivered next are removed */
     /* Publishes are rejected. A quorum queue tells the nodes to do so once it exceeds a limit, until it is at 80 % of
-     * both. So it takes one message more, and those that were on their way */
+     * both. So it takes one message more, those that were on their way, and dead letters at most once */
     OVERFLOW_REJECT,
     OVERFLOW_REJECT_DEAD_LETTER, /* ... and become dead letters, at most once. In a quorum queue: as REJECT */
 };
@@ -47,7 +47,7 @@ struct queue_rules {
     int64_t disconnected_timeout_ns;
     uint32_t memory_bytes; /* that each message counts towards the memory alarm; 0: its size */
     uint8_t has_ttl, has_max_length, has_max_bytes;
-    uint8_t message_ttls; /* messages can have a TTL of their own; otherwise it is ignored, unless `has_ttl` */
+    uint8_t message_ttls; /* messages can have a TTL of their own; otherwise the queue may ignore it */
     uint8_t overflow;     /* enum overflow */
     uint8_t dead_letters; /* enum dead_lettering. Not with REPLICATION_ACTIVE, at either end */
     /* The consumer timeout only returns that message, as a failed delivery. A late acknowledgement still removes it,

@@ -31,10 +31,10 @@ static struct queue_effect hold(struct pool *pool, struct queue *queue, struct c
     return effect;
 }
 
-static struct queue_effect deliver(struct pool *pool, struct queue *queue, struct entry_ref head, struct tape *tape)
+static inline struct queue_effect hand(struct pool *pool, struct queue *queue, struct entry_ref head,
+                                       struct consumer_ref taker)
 {
     const struct entry *entry = entry_at(pool, head);
-    struct consumer_ref taker = dispatch_pick(pool, queue, entry, tape);
     struct consumer *consumer = consumer_at(pool, taker);
     struct queue_effect effect = hold(pool, queue, consumer, head);
     if (queue->indexed && queue->cursor <= entry->place)
@@ -43,6 +43,11 @@ static struct queue_effect deliver(struct pool *pool, struct queue *queue, struc
     dispatch_refresh(pool, queue, taker);
     effect.delivers = true;
     return effect;
+}
+
+static struct queue_effect deliver(struct pool *pool, struct queue *queue, struct entry_ref head, struct tape *tape)
+{
+    return hand(pool, queue, head, dispatch_pick(pool, queue, entry_at(pool, head), tape));
 }
 
 static struct queue_effect enqueue(struct pool *pool, struct queue *queue, const struct queue_command *command)
@@ -76,7 +81,9 @@ static struct queue_effect claim(struct pool *pool, struct queue *queue, const s
         return no_effect;
     bool lent = entry_at(pool, ref)->state == ENTRY_LENT;
     struct queue_effect effect = hold(pool, queue, consumer_at(pool, claimant), ref);
-    return lent ? no_effect : effect;
+    dispatch_refresh(pool, queue, claimant);
+    effect.change = lent ? CHANGE_NONE : effect.change;
+    return effect;
 }
 
 /* ---- answers ---- */
@@ -97,16 +104,42 @@ static struct queue_effect release(struct pool *pool, struct queue *queue, struc
     struct entry *entry = entry_at(pool, ref);
     struct queue_effect effect = {
         .change = (uint8_t)answer_change(queue, entry, answer), .entry = ref, .before = queue_status(queue, entry)};
+    if (effect.change > CHANGE_SETTLED)
+        return entry_discard(pool, queue, ref, effect.change == CHANGE_DROPPED ? REMOVAL_REJECTED : REMOVAL_EXHAUSTED);
     if (effect.change == CHANGE_FAILED)
         entry_set_failures(queue, entry, (uint8_t)(entry->failures + 1));
     entry_become(pool, queue, ref, change_removes(effect.change) ? ENTRY_GONE : ENTRY_READY);
     return effect;
 }
 
+/* Takes a message that has timed out from wherever it is now. Its present holder still owes an answer. */
+static struct entry_ref overdue_take(struct pool *pool, struct queue *queue, uint64_t place)
+{
+    struct consumer_ref holder;
+    struct entry_ref ref;
+    for (uint64_t name = 0; omap_ceiling(&pool->arena, &queue->consumers, name, &name, &holder.at); name++) {
+        ref.at = omap_remove(&pool->arena, &consumer_at(pool, holder)->held, place);
+        if (ref.at == 0)
+            continue;
+        dispatch_refresh(pool, queue, holder);
+        return ref;
+    }
+    if (queue->indexed)
+        ref = queue_find(pool, queue, place);
+    else if (queue->ranked)
+        ref = ranked_find(pool, queue, place);
+    else
+        ref.at = omap_get(&pool->arena, &queue->returned, place);
+    bool open = ref.at != 0 && entry_at(pool, ref)->state <= ENTRY_LENT && entry_at(pool, ref)->delivered;
+    return open ? ref : (struct entry_ref){0};
+}
+
 static struct queue_effect settle(struct pool *pool, struct queue *queue, uint16_t node,
                                   const struct queue_command *command)
 {
     struct entry_ref ref = claimable(pool, queue, node, command->place);
+    if (ref.at == 0 && command->answer < QUEUE_REQUEUED && rules_of(pool, queue->number)->timeout_redelivers)
+        ref = overdue_take(pool, queue, command->place);
     return ref.at != 0 && command->answer < QUEUE_REQUEUED ? release(pool, queue, ref, command->answer) : no_effect;
 }
 
@@ -131,6 +164,8 @@ static void subscribe(struct pool *pool, struct queue *queue, const struct queue
     struct consumer_ref ref = {pool_take(pool, UNITS_OF(struct consumer))};
     *consumer_at(pool, ref) =
         (struct consumer){.name = command->consumer, .prefetch = command->prefetch, .pauses = command->pauses};
+    if (queue->ruled)
+        select_join(pool, queue, consumer_at(pool, ref), command);
     pool_put(pool, &queue->consumers, command->consumer, ref.at);
     dispatch_join(pool, queue, ref, command->hint);
 }
@@ -139,6 +174,19 @@ static void pause_set(struct pool *pool, struct queue *queue, struct consumer_re
 {
     struct consumer *consumer = consumer_at(pool, ref);
     consumer->pauses = (uint8_t)((consumer->pauses & ~reason) | pauses);
+    dispatch_refresh(pool, queue, ref);
+}
+
+static struct queue_effect retire(struct pool *pool, struct queue *queue, struct consumer_ref ref)
+{
+    struct queue_effect effect = {.retires = !(consumer_at(pool, ref)->pauses & PAUSED_FOR_GOOD)};
+    pause_set(pool, queue, ref, PAUSED_FOR_GOOD, PAUSED_FOR_GOOD);
+    return effect;
+}
+
+static void prefetch_set(struct pool *pool, struct queue *queue, struct consumer_ref ref, uint32_t prefetch)
+{
+    consumer_at(pool, ref)->prefetch = prefetch;
     dispatch_refresh(pool, queue, ref);
 }
 
@@ -171,14 +219,15 @@ static void withdraw(struct pool *pool, struct queue *queue, const struct queue_
         return_later(pool, queue, ref, false);
 }
 
-static void cancel(struct pool *pool, struct queue *queue, struct consumer_ref ref, bool fails)
+static struct queue_effect cancel(struct pool *pool, struct queue *queue, struct consumer_ref ref, bool fails)
 {
     struct consumer *consumer = consumer_at(pool, ref);
     while (consumer->held.count > 0)
         return_later(pool, queue, map_pop(pool, &consumer->held), fails);
-    dispatch_leave(pool, queue, ref);
+    struct queue_effect effect = retire(pool, queue, ref);
     omap_remove(&pool->arena, &queue->consumers, consumer->name);
     arena_give(&pool->arena, ref.at, UNITS_OF(struct consumer));
+    return effect;
 }
 
 /* Lent messages were delivered, so they are among the first ones. */
@@ -198,16 +247,19 @@ static void reclaim(struct pool *pool, struct queue *queue, uint16_t node)
 static void node_apply(struct pool *pool, struct queue *queue, const struct queue_command *command)
 {
     struct consumer_ref ref;
+    bool waits = command->kind == QUEUE_NODE_DOWN && rules_of(pool, queue->number)->disconnected_timeout_ns != 0;
     uint64_t name = consumer_name(command->node, 0, 0, 0);
     for (; omap_ceiling(&pool->arena, &queue->consumers, name, &name, &ref.at); name++) {
         if (consumer_node(name) != command->node)
             break;
+        while (waits && consumer_at(pool, ref)->held.count > 0)
+            entry_become(pool, queue, map_pop(pool, &consumer_at(pool, ref)->held), ENTRY_LENT);
         if (command->kind == QUEUE_NODE_DOWN)
             cancel(pool, queue, ref, false);
         else
             pause_set(pool, queue, ref, PAUSED_BY_NODE, command->pauses);
     }
-    if (command->kind == QUEUE_NODE_DOWN)
+    if (command->kind == QUEUE_NODE_DOWN && !waits)
         reclaim(pool, queue, command->node);
 }
 
@@ -219,6 +271,8 @@ static void resign(struct pool *pool, struct queue *queue)
         cancel(pool, queue, ref, false);
     while (queue_must_return(queue))
         entry_become(pool, queue, map_pop(pool, &queue->returning), queue->lends ? ENTRY_LENT : ENTRY_READY);
+    if (queue->ruled)
+        ruling_resign(pool, queue);
     if (queue->indexed)
         omap_clear(&pool->arena, &queue->returned);
     queue->cursor = queue->doubted = queue->turn = 0;
@@ -249,8 +303,7 @@ struct queue_effect queue_apply(struct pool *pool, struct queue *queue, const st
         withdraw(pool, queue, command);
         break;
     case QUEUE_CANCEL:
-        cancel(pool, queue, consumer_find(pool, queue, command->consumer), command->answer == QUEUE_FAILED);
-        break;
+        return cancel(pool, queue, consumer_find(pool, queue, command->consumer), command->answer == QUEUE_FAILED);
     case QUEUE_RECLAIM:
         reclaim(pool, queue, command->node);
         break;
@@ -261,6 +314,17 @@ struct queue_effect queue_apply(struct pool *pool, struct queue *queue, const st
     case QUEUE_RESIGN:
         resign(pool, queue);
         break;
+    case QUEUE_RETIRE:
+        return retire(pool, queue, consumer_find(pool, queue, command->consumer));
+    case QUEUE_PREFETCH:
+        prefetch_set(pool, queue, consumer_find(pool, queue, command->consumer), command->prefetch);
+        break;
+    case QUEUE_GET:
+        return hand(pool, queue, queue_head(pool, queue), consumer_find(pool, queue, command->consumer));
+    case QUEUE_DISCARD:
+        return entry_discard(pool, queue, queue_head(pool, queue), (enum removal)command->reason);
+    case QUEUE_PASSED:
+        return entry_passed(pool, queue, command->place, command->answer == QUEUE_ACKNOWLEDGED);
     }
     return no_effect;
 }

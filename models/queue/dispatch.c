@@ -74,10 +74,23 @@ static void taker_change(struct pool *pool, struct queue *queue, struct consumer
     consumer->takes = takes;
 }
 
-void dispatch_refresh(struct pool *pool, struct queue *queue, struct consumer_ref ref)
+bool dispatch_is_able(const struct consumer *consumer)
+{
+    return consumer_can_take(consumer);
+}
+
+void dispatch_admit(struct pool *pool, struct queue *queue, struct consumer_ref ref, bool selected)
 {
     const struct consumer *consumer = consumer_at(pool, ref);
-    taker_change(pool, queue, ref, consumer_rank(queue, consumer), consumer_can_take(consumer));
+    taker_change(pool, queue, ref, consumer_rank(queue, consumer), selected && consumer_can_take(consumer));
+}
+
+void dispatch_refresh(struct pool *pool, struct queue *queue, struct consumer_ref ref)
+{
+    if (queue->ruled)
+        select_refresh(pool, queue, ref);
+    else
+        dispatch_admit(pool, queue, ref, true);
 }
 
 void dispatch_leave(struct pool *pool, struct queue *queue, struct consumer_ref ref)

@@ -2,6 +2,8 @@
 #ifndef CRASHQ_QUEUE_INSIDE_H
 #define CRASHQ_QUEUE_INSIDE_H
 
+#include <stddef.h>
+
 #include "models/queue/queue.h"
 
 struct consumer {
@@ -13,7 +15,9 @@ struct consumer {
     uint16_t weight;   /* DISPATCH_WEIGHTED */
     uint8_t pauses;    /* enum queue_pause */
     uint8_t takes;     /* it is among the takers */
-    uint32_t reserved[3];
+    int16_t priority;
+    uint16_t reserved;
+    uint64_t since; /* see struct queue_command */
 };
 static_assert(sizeof(struct consumer) == 48, "no padding in stored structs");
 
@@ -35,5 +39,21 @@ void dispatch_join(struct pool *pool, struct queue *queue, struct consumer_ref r
 void dispatch_refresh(struct pool *pool, struct queue *queue, struct consumer_ref ref); /* whether it is a taker */
 void dispatch_leave(struct pool *pool, struct queue *queue, struct consumer_ref ref);
 struct consumer_ref dispatch_pick(struct pool *pool, struct queue *queue, const struct entry *head, struct tape *tape);
+bool dispatch_is_able(const struct consumer *consumer);
+void dispatch_admit(struct pool *pool, struct queue *queue, struct consumer_ref ref, bool selected); /* if it is able */
+
+/* select.c */
+void select_join(struct pool *pool, const struct queue *queue, struct consumer *joining,
+                 const struct queue_command *command); /* before it is among the consumers */
+void select_refresh(struct pool *pool, struct queue *queue, struct consumer_ref ref);
+
+/* ruling.c */
+void ruling_enter(struct pool *pool, const struct queue *queue, struct entry_ref ref); /* its present state */
+void ruling_leave(struct pool *pool, const struct queue *queue, const struct entry *entry);
+void ruling_resign(struct pool *pool, struct queue *queue);
+struct entry_ref ranked_head(const struct pool *pool, const struct queue *queue);
+struct entry_ref ranked_find(const struct pool *pool, const struct queue *queue, uint64_t place); /* .at = 0: none */
+struct queue_effect entry_discard(struct pool *pool, struct queue *queue, struct entry_ref ref, enum removal reason);
+struct queue_effect entry_passed(struct pool *pool, struct queue *queue, uint64_t place, bool confirmed);
 
 #endif

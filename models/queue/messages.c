@@ -1,17 +1,21 @@
 /* The messages of a queue, their states and their order.
  *
  * Without an index, new messages form a list. With one, a cursor moves through it, so a follower that becomes the
- * leader has nothing to prepare. In both cases, returned messages are in a map and precede the others. */
+ * leader has nothing to prepare. In both cases, returned messages are in a map and precede the others. With
+ * priorities, ruling.c keeps the order instead. */
 #include "models/queue/inside.h"
 
 #define STATUS_DELIVERED 0x100U
 #define STATUS_LENT 0x200U
 #define STATUS_HOLDER_SHIFT 10
+#define STATUS_DEAD 0x4000U
 
 static void entry_leave_state(struct pool *pool, struct queue *queue, struct entry_ref ref, const struct entry *entry)
 {
+    if (queue->ruled)
+        ruling_leave(pool, queue, entry);
     if (entry->state != ENTRY_READY) {
-        queue->unacked -= entry->state != ENTRY_GONE;
+        queue->unacked -= entry->state < ENTRY_GONE;
         queue->lent -= entry->state == ENTRY_LENT;
         return;
     }
@@ -28,14 +32,16 @@ void entry_become(struct pool *pool, struct queue *queue, struct entry_ref ref, 
     entry_leave_state(pool, queue, ref, entry);
     entry->state = state & 7U;
     entry->next = 0;
+    if (queue->ruled)
+        ruling_enter(pool, queue, ref);
     if (state != ENTRY_READY) {
-        queue->unacked += state != ENTRY_GONE;
+        queue->unacked += state < ENTRY_GONE;
         queue->lent += state == ENTRY_LENT;
         return;
     }
     queue->ready++;
     entry->holder = 0;
-    if (!queue->indexed || entry->place < queue->cursor)
+    if ((!queue->indexed || entry->place < queue->cursor) && !queue->ranked)
         pool_put(pool, &queue->returned, entry->place, ref.at);
 }
 
@@ -51,6 +57,8 @@ struct entry_ref queue_head(const struct pool *pool, struct queue *queue)
     struct entry_ref ref = {queue->fresh.first};
     uint64_t place;
     CHECK(queue->ready > 0);
+    if (queue->ranked)
+        return ranked_head(pool, queue);
     if ((queue->returned.count > 0 && omap_ceiling(&pool->arena, &queue->returned, 0, &place, &ref.at)) ||
         !queue->indexed)
         return ref;
@@ -68,6 +76,8 @@ uint16_t queue_status(const struct queue *queue, const struct entry *entry)
         status |= STATUS_DELIVERED;
     if (queue->lends && entry->state != ENTRY_READY)
         status |= STATUS_LENT | (uint32_t)entry->holder << STATUS_HOLDER_SHIFT;
+    if (queue->lends && entry->state == ENTRY_DEAD)
+        status |= STATUS_DEAD;
     return (uint16_t)status;
 }
 
@@ -78,7 +88,8 @@ void queue_set_status(struct pool *pool, struct queue *queue, struct entry_ref r
     entry_set_failures(queue, entry, status_failures(status));
     entry->delivered = (status & STATUS_DELIVERED) != 0;
     entry->holder = status >> STATUS_HOLDER_SHIFT & 15U;
-    entry_become(pool, queue, ref, queue->lends && (status & STATUS_LENT) ? ENTRY_LENT : ENTRY_READY);
+    enum entry_state away = status & STATUS_DEAD ? ENTRY_DEAD : ENTRY_LENT;
+    entry_become(pool, queue, ref, queue->lends && (status & STATUS_LENT) ? away : ENTRY_READY);
 }
 
 struct entry_ref queue_insert(struct pool *pool, struct queue *queue, struct content_ref content, uint64_t place,
@@ -93,8 +104,10 @@ struct entry_ref queue_insert(struct pool *pool, struct queue *queue, struct con
     queue->ready++;
     if (queue->indexed)
         pool_put(pool, &queue->index, place, ref.at);
-    else
+    else if (!queue->ranked)
         list_push(&pool->arena, &queue->fresh, ref.at);
+    if (queue->ruled)
+        ruling_enter(pool, queue, ref);
     if (status != 0)
         queue_set_status(pool, queue, ref, status);
     return ref;
@@ -122,6 +135,8 @@ void queue_drop_index(struct pool *pool, struct queue *queue)
     uint64_t place;
     uint32_t at;
     CHECK(queue->ready == queue->index.count && queue->cursor == 0);
+    if (queue->ranked)
+        omap_clear(&pool->arena, &queue->index);
     while (omap_ceiling(&pool->arena, &queue->index, 0, &place, &at))
         list_push(&pool->arena, &queue->fresh, omap_remove(&pool->arena, &queue->index, place));
     queue->indexed = 0;

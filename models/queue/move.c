@@ -48,7 +48,6 @@ static void consumer_moved(void *context, void *copy)
     struct moving *moving = context;
     struct consumer *consumer = copy;
     entries_move(moving, &consumer->held);
-    consumer->takes = 0;
     if (moving->queue->dispatch == DISPATCH_WEIGHTED)
         consumer->rank = consumer->rank > moving->queue->turn ? consumer->rank - moving->queue->turn : 0;
 }
@@ -63,11 +62,20 @@ void queue_move(struct mover *mover, struct queue *queue, uint64_t by)
     mover_list(mover, &queue->fresh, UNITS_OF(struct entry), entry_moved, &moving);
     entries_move(&moving, &queue->returned);
     entries_move(&moving, &queue->returning);
+    if (queue->ruled) {
+        struct ruling *ruling = ruling_at((struct pool *)mover->to, queue->number);
+        entries_move(&moving, &ruling->ranked);
+        entries_move(&moving, &ruling->dead);
+    }
     mover_map(mover, &queue->consumers, 0, UNITS_OF(struct consumer), consumer_moved, &moving);
     queue->cursor = 0;
     queue->doubted = queue->indexed ? queue->doubted : 0;
     queue->turn = queue->dispatch == DISPATCH_WEIGHTED ? 0 : queue->turn;
     queue->takers = (struct omap){0};
-    for (uint64_t name = 0; omap_ceiling(mover->to, &queue->consumers, name, &name, &ref.at); name++)
-        dispatch_refresh((struct pool *)mover->to, queue, ref);
+    for (uint64_t name = 0; omap_ceiling(mover->to, &queue->consumers, name, &name, &ref.at); name++) {
+        struct consumer *consumer = consumer_at((struct pool *)mover->to, ref);
+        bool takes = consumer->takes;
+        consumer->takes = 0;
+        dispatch_admit((struct pool *)mover->to, queue, ref, takes);
+    }
 }

@@ -5,6 +5,7 @@
 
 #include "models/base/mover.h"
 #include "models/contract/contract.h"
+#include "models/queue/stamp.h"
 
 #define UNITS_OF(type) ((uint32_t)((sizeof(type) + UNIT_BYTES - 1) / UNIT_BYTES))
 #define PLACE_MASK ((UINT64_C(1) << 48) - 1)
@@ -13,6 +14,9 @@ struct pool {
     struct arena arena;
     uint32_t messages; /* entries */
     uint32_t messages_max;
+    uint32_t ruling_table;             /* ruling.h; 0: no queue has rules */
+    uint32_t generations;              /* the number of a queue was used before */
+    uint64_t memory_bytes, disk_bytes; /* of the queues that are `ruled`, see struct alarm_limits */
 };
 
 struct content_ref {
@@ -29,6 +33,7 @@ enum entry_state {
     ENTRY_LENT,      /* by a consumer of the node `holder`, which has not said which one */
     ENTRY_RETURNING, /* its consumer is gone */
     ENTRY_GONE,      /* it has left the queue, and waits for queue_forget() */
+    ENTRY_DEAD,      /* it stays until its dead letter is confirmed. `holder`: enum removal */
 };
 
 struct entry {
@@ -36,6 +41,7 @@ struct entry {
         uint32_t next;    /* READY: in queue.fresh */
         uint32_t fails;   /* RETURNING: 1: its delivery counts as failed */
         uint32_t removal; /* GONE: free for the caller */
+        uint32_t passing; /* DEAD: enum passing */
     };
     struct content_ref content;
     uint64_t place : 48; /* its position in the order of the queue */

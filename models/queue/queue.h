@@ -11,7 +11,7 @@
 #ifndef CRASHQ_QUEUE_H
 #define CRASHQ_QUEUE_H
 
-#include "models/queue/pool.h"
+#include "models/queue/ruling.h"
 
 /* All zero except for the settings: an empty queue. */
 struct queue {
@@ -35,7 +35,7 @@ struct queue {
     uint8_t indexed;        /* messages can be found by their place, for 32 bytes each */
     uint8_t lends;          /* holders are part of the replicated state. Needs `indexed` */
     uint8_t ranked;         /* its messages have priorities */
-    uint8_t reserved;
+    uint8_t ruled;          /* its messages and consumers pass through its ruling */
 };
 static_assert(sizeof(struct queue) == 96, "no padding in stored structs");
 
@@ -60,34 +60,42 @@ enum queue_answer {
 };
 
 /* Why a consumer takes no message. */
-enum queue_pause { PAUSED_BY_CLIENT = 1, PAUSED_BY_NODE = 2 };
+enum queue_pause { PAUSED_BY_CLIENT = 1, PAUSED_BY_NODE = 2, PAUSED_FOR_GOOD = 4 };
 
 enum queue_command_kind {
     QUEUE_ENQUEUE,    /* content, whose reference it takes over; place; tape: deliver it at once if it is the next */
     QUEUE_DELIVER,    /* the next message, if queue_can_deliver(). tape */
     QUEUE_ANSWER,     /* consumer, place, answer */
-    QUEUE_SETTLE,     /* node, place, answer: one that an earlier leader may have missed */
-    QUEUE_SUBSCRIBE,  /* consumer, prefetch, hint, pauses */
+    QUEUE_SETTLE,     /* node, place, answer: one that an earlier leader may have missed, or that is overdue */
+    QUEUE_SUBSCRIBE,  /* consumer, prefetch, hint, pauses, priority, since */
     QUEUE_CLAIM,      /* consumer, place: it got this message before it subscribed here */
     QUEUE_PAUSE,      /* consumer, pauses: PAUSED_BY_CLIENT or 0 */
     QUEUE_PAUSE_NODE, /* all consumers of `node`. pauses: PAUSED_BY_NODE or 0 */
     QUEUE_WITHDRAW,   /* consumer, place: before its CANCEL. The delivery was never sent, so it has not failed */
     QUEUE_CANCEL,     /* consumer; answer: for the messages that it holds, REQUEUED or FAILED */
     QUEUE_RECLAIM,    /* the messages that are lent to `node` will return */
-    QUEUE_NODE_DOWN,  /* the same, and the consumers of `node` are cancelled */
+    QUEUE_NODE_DOWN,  /* its consumers are cancelled; then RECLAIM, unless there is a disconnected timeout */
     QUEUE_RETURN,     /* the next message of a consumer that is gone, if queue_must_return() */
     QUEUE_RESIGN,     /* it becomes a replica, without consumers. Their messages are lent, or else ready */
+    QUEUE_RETIRE,     /* consumer: it takes no more messages, and keeps those that it holds */
+    QUEUE_PREFETCH,   /* consumer, prefetch */
+    QUEUE_GET,        /* consumer: it gets the next message, although it is paused. There must be one */
+    QUEUE_DISCARD,    /* the next message leaves or dies. reason */
+    QUEUE_PASSED,     /* place; answer: its dead letter was ACKNOWLEDGED or REJECTED */
 };
 
 struct queue_command {
     uint8_t kind;   /* enum queue_command_kind */
     uint8_t answer; /* enum queue_answer */
     uint8_t pauses; /* enum queue_pause */
+    uint8_t reason; /* enum removal */
     uint16_t node;
+    int16_t priority;
     struct content_ref content;
     uint32_t prefetch; /* 0: unlimited */
     uint64_t consumer, place;
     uint64_t hint;     /* see FRAME_CONSUME */
+    uint64_t since;    /* its place in the line of a single active consumer; 0: the last one */
     struct tape *tape; /* one pick, if queue_picks() */
 };
 
@@ -110,6 +118,8 @@ struct queue_effect {
     uint8_t change;  /* enum queue_change */
     bool delivers : 1, redelivered : 1;
     bool awaited : 1;  /* a removal whose commit something waits for */
+    bool retires : 1;  /* the consumer of the command took messages until now */
+    unsigned reason : 3; /* DIED, DROPPED, EXHAUSTED: enum removal */
     uint64_t consumer; /* `delivers`: it must get the message */
 };
 
@@ -141,10 +151,28 @@ struct entry_ref queue_head(const struct pool *pool, struct queue *queue);
 /* Frees an entry that is GONE. */
 void queue_forget(struct pool *pool, struct queue *queue, struct entry_ref ref);
 
+uint32_t queue_consumers(const struct pool *pool, const struct queue *queue); /* that are not paused for good */
+
+/* ---- rules ---- */
+
+/* Gives an empty queue its rules. `always`: it is `ruled` even if they do not need it. */
+void queue_rule(struct pool *pool, struct queue *queue, const struct queue_config *settings, bool always);
+/* Whether it is beyond this share of a length limit, with the message `more` unless that is NULL. */
+bool queue_exceeds(const struct pool *pool, const struct queue *queue, uint32_t percent, const struct message *more);
+
+static inline bool ruling_can_pass(const struct ruling *ruling)
+{
+    return ruling->passing < ruling->dead.count && ruling->passing < PASSING_MAX;
+}
+
+/* The next dead message, if ruling_can_pass(). QUEUE_PASSED must follow, or RESIGN. */
+struct entry_ref queue_pass_next(struct pool *pool, const struct queue *queue);
+void queue_pass_again(struct pool *pool, const struct queue *queue, enum passing which);
+
 /* ---- replicas: indexed queues without consumers ---- */
 
 /* All that replicas know about a message besides its content: its failures (8 bits), and if the queue lends, whether it
- * was delivered and which node holds it. 0: a new message. */
+ * was delivered, and which node holds it or why it has died. 0: a new message. */
 uint16_t queue_status(const struct queue *queue, const struct entry *entry);
 
 static inline uint8_t status_failures(uint32_t status)
@@ -168,7 +196,7 @@ void queue_drop_index(struct pool *pool, struct queue *queue);                  
 
 /* ---- equal states ---- */
 
-/* UINT64_MAX: there is no message. The queue must not be indexed. */
+/* UINT64_MAX: there is no message. The queue must be neither indexed nor ruled. */
 uint64_t queue_lowest_place(const struct pool *pool, const struct queue *queue);
 /* Completes the copy of a queue, and lowers its places by `by`. */
 void queue_move(struct mover *mover, struct queue *queue, uint64_t by);

@@ -27,11 +27,14 @@ void effect_observe(struct step *step, const struct queue_effect *effect, uint64
         [CHANGE_ENTERED] = OBSERVE_APPENDED, [CHANGE_RETURNED] = OBSERVE_REQUEUED,
         [CHANGE_FAILED] = OBSERVE_REQUEUED,  [CHANGE_SETTLED] = OBSERVE_SETTLED,
         [CHANGE_DROPPED] = OBSERVE_DROPPED,  [CHANGE_EXHAUSTED] = OBSERVE_EXHAUSTED,
+        [CHANGE_DIED] = OBSERVE_DIED,
     };
     if (kinds[effect->change] == OBSERVE_NONE)
         return;
     struct observation *seen = step_observe(step, kinds[effect->change], entry_at(&step->node->pool, effect->entry));
     seen->flags = effect->change == CHANGE_FAILED ? FRAME_NEGATIVE : 0;
-    seen->tag = effect->change == CHANGE_RETURNED ? 0 : operation;
+    if (effect->change == CHANGE_DROPPED || effect->change == CHANGE_DIED)
+        seen->reason = effect->reason;
+    seen->tag = effect->change == CHANGE_RETURNED || effect->change == CHANGE_DIED ? 0 : operation;
     mark_if(&step->node->marks, MARK_DELIVERY_LIMIT_REACHED, effect->change == CHANGE_EXHAUSTED);
 }

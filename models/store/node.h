@@ -33,6 +33,7 @@ enum work {
     WORK_DELAY,   /* for BROKER_TIMER_SHIP */
     WORK_UNSENT,  /* publishes, for a leader */
     WORK_REMOTE,  /* consumers of other nodes have subscribed in this term */
+    WORK_TIMED,   /* for BROKER_TIMER_RULES */
     WORK_SEND,    /* + peer: replication may have a frame for that node */
 };
 static_assert(WORK_SEND + NODES_MAX <= 32, "node.busy has a bit for each set");
@@ -61,7 +62,7 @@ struct node {
     uint8_t election_anew; /* ... and must start again */
     uint8_t suspicion;     /* BROKER_TIMER_SUSPICION is armed */
 };
-static_assert(sizeof(struct node) == 232, "no padding in stored structs");
+static_assert(sizeof(struct node) == 256, "no padding in stored structs");
 static_assert(offsetof(struct node, pool.arena) == 0, "a block begins with its arena");
 
 static inline void *node_table(const struct node *node, uint32_t table)
@@ -229,6 +230,7 @@ static inline struct observation *step_observe(struct step *step, enum observati
     seen->position = entry->state == ENTRY_GONE && entry->record != 0 ? step->node->log.end : entry->record;
     seen->value = entry->place;
     seen->message = entry_copy(&step->node->pool, entry);
+    message_unstamp(&seen->message);
     return seen;
 }
 

@@ -1,0 +1,140 @@
+/* Alarms: a node that is short of memory or disk stops the publishers of all nodes that are connected to it. Consumers
+ * go on, so the backlog can shrink.
+ *
+ * As in RabbitMQ, a connection is blocked by its first publish during the alarm, which still enters. RabbitMQ then stops
+ * reading from the socket. Here, the publishes that were on their way are parked, and end with their connection. */
+#include "models/broker/duty.h"
+
+#define ALARM_BITS 2
+#define ALARM_MASK 3U
+#define PUBLISH_OUTPUTS 2 /* of a refusal; all others can wait */
+
+static uint32_t alarms_of(const struct broker *broker, uint16_t node)
+{
+    return broker->node_alarms >> (node * ALARM_BITS) & ALARM_MASK;
+}
+
+static void connection_alarm(struct step *step, uint16_t slot)
+{
+    struct connection *connection = connection_at(step->node, slot);
+    const struct broker *broker = broker_of(step->node);
+    if (connection->alarms == broker->alarms)
+        return;
+    connection->alarms = broker->alarms;
+    flow_send(step, slot, 0);
+}
+
+void alarms_of_peer(struct step *step, uint16_t peer, uint32_t alarms)
+{
+    const struct node *node = step->node;
+    struct broker *broker = broker_of(node);
+    uint32_t changed = alarms_of(broker, peer) ^ (alarms & ALARM_MASK), all = 0;
+    broker->node_alarms ^= changed << (peer * ALARM_BITS);
+    for (uint16_t of = 0; of < node->nodes; of++)
+        all |= alarms_of(broker, of);
+    if (changed == 0 || (all == broker->alarms && peer != node->node))
+        return;
+    broker->alarms = (uint8_t)all;
+    errand_observe(step,
+                   &(struct observation){.kind = OBSERVE_ALARM, .value = alarms_of(broker, node->node), .tag = all});
+    for (uint16_t slot = 0; slot < broker->peer_slots; slot++)
+        if (connection_at(node, slot)->alarms != 0 || connection_at(node, slot)->parked != 0)
+            connection_alarm(step, slot);
+}
+
+/* ---- the alarms of this node ---- */
+
+void alarms_tell(struct step *step, uint16_t peer)
+{
+    const struct node *node = step->node;
+    connection_send(step, peer_slot(node, peer),
+                    &(struct frame){.kind = FRAME_ALARM, .count = alarms_of(broker_of(node), node->node)});
+}
+
+static void alarms_review(struct step *step)
+{
+    const struct node *node = step->node;
+    const struct broker *broker = broker_of(node);
+    uint32_t own = broker->forced_alarms | broker->measured_alarms;
+    if (own == alarms_of(broker, node->node))
+        return;
+    alarms_of_peer(step, node->node, own);
+    for (uint16_t peer = 0; peer < node->nodes; peer++)
+        if (peer_is_open(node, peer))
+            alarms_tell(step, peer);
+}
+
+void alarms_force(struct step *step, uint8_t alarms)
+{
+    CHECK(broker_of(step->node)->phase == PHASE_SERVING && alarms <= ALARM_MASK);
+    broker_of(step->node)->forced_alarms = alarms;
+    alarms_review(step);
+}
+
+static uint8_t backlog_alarms(const struct node *node)
+{
+    const struct alarm_limits *limits = &rulebook_of(node)->limits;
+    bool memory = limits->memory_bytes != 0 && node->pool.memory_bytes > limits->memory_bytes;
+    bool disk = limits->disk_bytes != 0 && node->pool.disk_bytes > limits->disk_bytes;
+    return (memory ? ALARM_MEMORY : 0) | (disk ? ALARM_DISK : 0);
+}
+
+/* The timer runs only while a check would find a change. */
+bool alarms_measure(struct step *step)
+{
+    struct rulebook *book = rulebook_of(step->node);
+    if (backlog_alarms(step->node) == broker_of(step->node)->measured_alarms)
+        return false;
+    int64_t every_ms = ms_rounded_up(book->limits.check_ns);
+    if (every_ms == 0) {
+        broker_of(step->node)->measured_alarms = backlog_alarms(step->node);
+        alarms_review(step);
+    } else if (every_ms <= TIMEOUT_MS_MAX) {
+        bell_want(&book->alarm_bell, (step_ms(step) / every_ms + 1) * every_ms);
+    }
+    return every_ms == 0;
+}
+
+void alarms_timer(struct step *step)
+{
+    bell_rung(step, &rulebook_of(step->node)->alarm_bell);
+    broker_of(step->node)->measured_alarms = backlog_alarms(step->node);
+    alarms_review(step);
+}
+
+/* ---- publishes ---- */
+
+/* A host with real sockets stops reading by itself. */
+bool alarms_hold(struct step *step, uint16_t slot, const struct frame *publish)
+{
+    struct node *node = step->node;
+    struct broker *broker = broker_of(node);
+    struct connection *connection = connection_at(node, slot);
+    bool parks = (connection->alarms != 0 || connection->parked != 0) && !(step->in->flags & INPUT_ADDRESSED) &&
+                 !channel_has_errors(node, publish->channel);
+    connection_alarm(step, slot);
+    if (parks && connection->parked == UINT16_MAX) {
+        connection_close(step, slot);
+    } else if (parks) {
+        letter_push(node, &broker->parked, publish)->node = slot;
+        connection->parked++;
+    }
+    return parks;
+}
+
+void alarms_release(struct step *step)
+{
+    struct node *node = step->node;
+    if (!step_afford(step, PUBLISH_OUTPUTS))
+        return;
+    struct letter letter = letter_pop(node, &broker_of(node)->parked);
+    connection_at(node, (uint16_t)letter.node)->parked--;
+    step->prepaid = true;
+    recv_publish(step, (uint16_t)letter.node, &letter.frame);
+}
+
+void alarms_forget(struct node *node, uint16_t slot)
+{
+    if (connection_at(node, slot)->parked != 0)
+        letters_drop(node, &broker_of(node)->parked, slot);
+}

@@ -1,0 +1,132 @@
+/* Dead letters: the leader of a queue publishes them like a client of its own node, with a ticket and parcels, but
+ * without a channel. Alarms do not stop them.
+ *
+ * At most once, nothing waits for the ticket, so a crash or a rejection loses the message. At least once, the ticket
+ * names the place of the dead message, and its answer becomes a request to the same leader. After a change of the leader
+ * that request is void, and the next one publishes the message again. */
+#include "models/broker/declare.h"
+#include "models/broker/duty.h"
+
+#define GENERATION_SHIFT 32
+
+struct frame dead_letter_of(const struct node *node, uint16_t queue, struct message message, uint8_t reason)
+{
+    message_unstamp(&message);
+    message.route = queue;
+    return (struct frame){.kind = FRAME_RETURN,
+                          .queue = queue,
+                          .count = reason,
+                          .message = message,
+                          .hint = generation_of(&node->pool, queue)};
+}
+
+/* ---- its way ---- */
+
+static uint64_t turn_key(const struct dead_turn *turn)
+{
+    return (uint64_t)turn->trail << 32 | (uint64_t)turn->queue << 16 | turn->rejected;
+}
+
+/* NULL: the host must route it. */
+static const struct dead_turn *turn_find(const struct node *node, const struct frame *letter)
+{
+    const struct rulebook *book = rulebook_of(node);
+    const struct dead_turn *turns = node_table(node, book->turn_table);
+    struct dead_turn wanted = {.queue = letter->queue, .rejected = letter->count == REMOVAL_REJECTED};
+    if (letter->message.flags & MESSAGE_DEAD_LETTER)
+        wanted.trail = letter->message.trail;
+    else if (letter->message.producer < book->producers)
+        wanted.trail = ((const uint16_t *)node_table(node, book->trail_table))[letter->message.producer];
+    for (uint32_t low = 0, high = letter->hint == 0 ? book->turns : 0; low < high;) {
+        uint32_t middle = low + (high - low) / 2;
+        if (turn_key(&turns[middle]) == turn_key(&wanted))
+            return &turns[middle];
+        if (turn_key(&turns[middle]) < turn_key(&wanted))
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return NULL;
+}
+
+static void letter_observe(struct step *step, const struct frame *letter, enum rule_observation kind, uint64_t tag)
+{
+    struct observation seen = {.kind = (uint8_t)kind,
+                               .reason = (uint8_t)letter->count,
+                               .queue = letter->queue,
+                               .tag = tag,
+                               .value = letter->tag,
+                               .message = letter->message};
+    seen.message.route = letter->queue;
+    errand_observe(step, &seen);
+}
+
+static uint32_t letter_ticket(struct node *node, const struct frame *letter)
+{
+    uint32_t at = pool_take(&node->pool, UNITS_OF(struct ticket));
+    struct ticket *ticket = ticket_at(node, at);
+    broker_of(node)->tickets++;
+    ticket->waits = 1;
+    if (letter->tag != 0) {
+        ticket->source = (uint16_t)(1 + letter->queue);
+        ticket->tag = letter->tag;
+        ticket->term = (uint32_t)letter->term;
+        ticket->generation = (uint32_t)letter->hint;
+    }
+    return at;
+}
+
+static void letter_send(struct step *step, const struct frame *letter, const struct message *message,
+                        const uint16_t *queues, uint32_t count)
+{
+    uint32_t ticket = letter_ticket(step->node, letter);
+    bool reaches = publish_for(step, ticket, message, queues, count);
+    if (!reaches)
+        letter_observe(step, letter, OBSERVE_DEAD_END, DEAD_END_UNAVAILABLE);
+    ticket_answer(step->node, ticket, !reaches || count == 0);
+}
+
+void dead_letter_publish(struct step *step, const struct frame *letter)
+{
+    const struct dead_turn *turn = turn_find(step->node, letter);
+    letter_observe(step, letter, OBSERVE_DEAD_LETTERED,
+                   turn == NULL ? letter->hint << GENERATION_SHIFT | letter->term : 0);
+    if (turn == NULL)
+        return;
+    struct message next = letter->message;
+    next.deaths = (uint16_t)(message_deaths(&next) % UINT16_MAX + 1);
+    next.trail = turn->next_trail;
+    next.route = turn->route;
+    next.flags = (next.flags & MESSAGE_PERSISTENT) | MESSAGE_DEAD_LETTER;
+    const uint16_t *queues;
+    uint32_t count = route_queues(step->node, &next.route, &queues);
+    if (turn->cycles || count == 0)
+        letter_observe(step, letter, OBSERVE_DEAD_END, turn->cycles ? DEAD_END_CYCLE : DEAD_END_NO_ROUTE);
+    letter_send(step, letter, &next, queues, count);
+}
+
+/* Not inlined, so that other inputs do not pay for the list of queues on the stack. */
+__attribute__((noinline)) void recv_dead_letter(struct step *step, const struct frame *letter)
+{
+    uint16_t routed[QUEUES_MAX];
+    const uint16_t *queues = routed;
+    struct frame routing = *letter;
+    CHECK(broker_of(step->node)->phase == PHASE_SERVING && letter->queue < step->node->queues);
+    routing.hint = letter->term >> GENERATION_SHIFT;
+    uint32_t count = step->in->flags & INPUT_ADDRESSED ? address_queues(step->node, step->in->address, routed)
+                                                       : route_queues(step->node, &letter->message.route, &queues);
+    if (count == 0)
+        letter_observe(step, &routing, OBSERVE_DEAD_END, DEAD_END_NO_ROUTE);
+    letter_send(step, &routing, &letter->message, queues, count);
+}
+
+void dead_letter_answered(struct step *step, const struct ticket *ticket)
+{
+    struct frame frame = {.kind = FRAME_CONFIRM,
+                          .flags = ticket->rejected ? FRAME_NEGATIVE : 0,
+                          .queue = (uint16_t)(ticket->source - 1),
+                          .tag = ticket->tag,
+                          .term = ticket->term};
+    if (generation_of(&step->node->pool, frame.queue) == ticket->generation)
+        desk_receive(step, step->node->node, &frame, (struct content_ref){0});
+}

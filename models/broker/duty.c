@@ -1,0 +1,357 @@
+/* The duties of a leader: the commands that the rules of its queue demand, without a request.
+ *
+ * A duty follows from the state of the queue and the time alone, so a new leader or a restarted node continues where
+ * the last one stopped. Duties come before each request and each delivery, which therefore never meet an expired message
+ * or a queue beyond its limit.
+ *
+ * The order is that of RabbitMQ 4.2: a classic queue drops returned messages before it delivers them again
+ * (requeue_and_run/3 in rabbit_amqqueue_process.erl), and a quorum queue afterwards (checkout/5 in rabbit_fifo.erl). */
+#include "models/broker/duty.h"
+
+#define ROOM_AGAIN_PERCENT 80 /* LOW_LIMIT in rabbit_fifo.hrl */
+#define ABSENT_SHIFT 4
+
+/* ---- times ---- */
+
+static const struct message *head_of(const struct node *node, uint16_t queue)
+{
+    const struct pool *pool = &node->pool;
+    return content_at(pool, entry_at(pool, queue_head(pool, queue_at(node, queue)))->content);
+}
+
+static bool head_expires(const struct step *step, uint16_t queue, int64_t *ret_ms)
+{
+    const struct message *head = queue_at(step->node, queue)->ready == 0 ? NULL : head_of(step->node, queue);
+    if (head == NULL || !message_is_stamped(head))
+        return false;
+    *ret_ms = message_stamp_ms(head, step_ms(step));
+    return true;
+}
+
+/* 0: no node is absent. */
+static uint64_t absent_first(const struct node *node, const struct duties *duties)
+{
+    uint64_t key = 0;
+    uint32_t present;
+    omap_ceiling(&node->pool.arena, &duties->absent, 0, &key, &present);
+    return key;
+}
+
+static bool has_come(const struct step *step, const struct duties *duties, int64_t at_ms)
+{
+    return at_ms <= step_ms(step) || at_ms <= duties->rung_ms;
+}
+
+/* A leader that cannot act needs no timer: WORK_SERVE tells when it can again. */
+void duties_schedule(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct duties *duties = duties_at(node, queue);
+    duties->due_ms = duties->rung_ms = 0;
+    if (standing_at(node, queue)->office == OFFICE_SERVES && standing_at(node, queue)->accepts) {
+        head_expires(step, queue, &duties->due_ms);
+        duties->due_ms = ms_earlier(duties->due_ms, duties->retry_ms);
+        duties->due_ms = ms_earlier(duties->due_ms, (int64_t)(absent_first(node, duties) >> ABSENT_SHIFT));
+    }
+    work_change(node, WORK_TIMED, queue, duties->due_ms != 0);
+    bell_want(&rulebook_of(node)->duty_bell, duties->due_ms);
+}
+
+void duties_timer(struct step *step)
+{
+    struct node *node = step->node;
+    struct bell *bell = &rulebook_of(node)->duty_bell;
+    int64_t at_ms = bell_rung(step, bell);
+    for (uint16_t queue = 0; (queue = work_next(node, WORK_TIMED, queue)) != QUEUE_NONE; queue++) {
+        struct duties *duties = duties_at(node, queue);
+        if (duties->due_ms > at_ms) {
+            bell_want(bell, duties->due_ms);
+            continue;
+        }
+        duties->rung_ms = at_ms;
+        work_add(node, WORK_SERVE, queue);
+    }
+}
+
+void duties_end(struct node *node, uint16_t queue)
+{
+    omap_clear(&node->pool.arena, &duties_at(node, queue)->absent);
+    *duties_at(node, queue) = (struct duties){0};
+    work_done(node, WORK_TIMED, queue);
+}
+
+/* ---- a full quorum queue ----
+ *
+ * Its leader cannot reject a publish, because the next session could not tell which ones have entered. */
+
+static bool must_signal(const struct node *node, uint16_t queue)
+{
+    bool full = duties_at(node, queue)->full;
+    return queue_at(node, queue)->lends && rules_of(&node->pool, queue)->overflow != OVERFLOW_DROP_HEAD &&
+           queue_exceeds(&node->pool, queue_at(node, queue), full ? ROOM_AGAIN_PERCENT : 100, NULL) != full;
+}
+
+static void signal_to(struct step *step, uint16_t queue, uint16_t to, struct safety safety)
+{
+    struct frame frame = {.kind = FRAME_FULL, .queue = queue, .count = duties_at(step->node, queue)->full};
+    desk_reply(step, to, &frame, safety);
+}
+
+static void signal_all(struct step *step, uint16_t queue, struct safety safety)
+{
+    const struct node *node = step->node;
+    duties_at(node, queue)->full ^= 1;
+    for (uint16_t to = 0; to < node->nodes; to++)
+        if (to == node->node || (peer_is_open(node, to) && session_at(node, queue)->forwards))
+            signal_to(step, queue, to, safety);
+}
+
+/* ---- nodes go and return ---- */
+
+static void absent_remove(struct node *node, struct duties *duties, uint16_t of)
+{
+    uint32_t present;
+    for (uint64_t key = 0; omap_ceiling(&node->pool.arena, &duties->absent, key, &key, &present); key++)
+        if (key % NODES_MAX == of)
+            omap_remove(&node->pool.arena, &duties->absent, key);
+}
+
+void duties_reported(struct step *step, uint16_t queue, uint16_t of)
+{
+    absent_remove(step->node, duties_at(step->node, queue), of);
+    replication_reported(step->node, queue, of);
+    if (duties_at(step->node, queue)->full)
+        signal_to(step, queue, of, (struct safety){0});
+}
+
+static struct observation *consumer_observe(struct step *step, enum rule_observation kind, uint16_t queue,
+                                            uint64_t name)
+{
+    struct observation *seen = step_report(step, (enum observation_kind)kind, queue);
+    seen->tag = name;
+    return seen;
+}
+
+static void node_part(struct step *step, uint16_t queue, struct duties *duties)
+{
+    struct node *node = step->node;
+    const struct ruling *ruling = ruling_at(&node->pool, queue);
+    int64_t wait_ns = ruling->rules.disconnected_timeout_ns;
+    uint16_t of = (uint16_t)__builtin_ctz(duties->gone);
+    duties->gone &= duties->gone - 1;
+    replication_reported(node, queue, of);
+    if (ruling->observed)
+        consumer_observe(step, OBSERVE_UNSUBSCRIBED, queue, consumer_name(of, 0, 0, 0))->flags = FRAME_MULTIPLE;
+    absent_remove(node, duties, of);
+    if (wait_ns != 0 && ms_rounded_up(wait_ns) <= TIMEOUT_MS_MAX && queue_at(node, queue)->lent > 0)
+        pool_put(&node->pool, &duties->absent, (uint64_t)step_ms_after(step, wait_ns) << ABSENT_SHIFT | of, 1);
+}
+
+static void node_reclaim(struct step *step, uint16_t queue, struct duties *duties)
+{
+    uint16_t of = (uint16_t)(absent_first(step->node, duties) % NODES_MAX);
+    absent_remove(step->node, duties, of);
+    desk_perform(step, queue, &(struct queue_command){.kind = QUEUE_RECLAIM, .node = of});
+    replication_reported(step->node, queue, of);
+}
+
+/* ---- the next duty ---- */
+
+static bool must_announce(const struct node *node, uint16_t queue)
+{
+    const struct ruling *ruling = ruling_at(&node->pool, queue);
+    return ruling->heir != duties_at(node, queue)->announced &&
+           (ruling->heir == 0 || (ruling->active && standing_at(node, queue)->hidden != 1));
+}
+
+static bool meets_ready_messages(const struct frame *request)
+{
+    return request != NULL && (request->kind == FRAME_FORWARD || frame_is_question(request));
+}
+
+static enum duty duty_of_length(const struct node *node, uint16_t queue, const struct frame *next)
+{
+    const struct queue *messages = queue_at(node, queue);
+    bool exceeds = queue_exceeds(&node->pool, messages, 100, NULL);
+    bool drops = exceeds && rules_of(&node->pool, queue)->overflow == OVERFLOW_DROP_HEAD;
+    if (drops && !messages->lends)
+        return DUTY_SHORTEN;
+    if ((drops || must_signal(node, queue) || meets_ready_messages(next)) && desk_can_deliver(node, queue))
+        return DUTY_DELIVER;
+    if (drops)
+        return DUTY_SHORTEN;
+    return must_signal(node, queue) ? DUTY_SIGNAL : DUTY_NONE;
+}
+
+enum duty duty_next(const struct step *step, uint16_t queue, const struct frame *next)
+{
+    const struct node *node = step->node;
+    const struct duties *duties = duties_at(node, queue);
+    int64_t expiry_ms;
+    if (duties->gone != 0)
+        return DUTY_PART;
+    if (standing_at(node, queue)->office != OFFICE_SERVES || !standing_at(node, queue)->accepts ||
+        queue_must_return(queue_at(node, queue)))
+        return DUTY_NONE;
+    if (duties->absent.count > 0 && has_come(step, duties, (int64_t)(absent_first(node, duties) >> ABSENT_SHIFT)))
+        return DUTY_RECLAIM;
+    if (must_announce(node, queue))
+        return DUTY_ANNOUNCE;
+    if (head_expires(step, queue, &expiry_ms) && has_come(step, duties, expiry_ms))
+        return DUTY_EXPIRE;
+    if (duties->retry_ms != 0 && has_come(step, duties, duties->retry_ms))
+        return DUTY_RETRY;
+    return ruling_can_pass(ruling_at(&node->pool, queue)) ? DUTY_PASS : duty_of_length(node, queue, next);
+}
+
+/* A quorum queue publishes a dead letter only when the death is committed. */
+static void dead_letter_post(struct step *step, struct frame *letter, struct safety safety)
+{
+    desk_reply(step, step->node->node, letter, queue_at(step->node, letter->queue)->lends ? safety : (struct safety){0});
+}
+
+static void dead_pass(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    const struct entry *entry = entry_at(&node->pool, queue_pass_next(&node->pool, queue_at(node, queue)));
+    struct frame letter = dead_letter_of(node, queue, entry_copy(&node->pool, entry), entry->holder);
+    struct safety safety = {0};
+    uint16_t count;
+    if (queue_at(node, queue)->lends)
+        safety = replication_count(step, queue, node->node, false, &count);
+    letter.tag = entry->place;
+    dead_letter_post(step, &letter, safety);
+}
+
+void duty_perform(struct step *step, uint16_t queue, enum duty duty)
+{
+    struct node *node = step->node;
+    struct duties *duties = duties_at(node, queue);
+    switch (duty) {
+    case DUTY_PART:
+        node_part(step, queue, duties);
+        return;
+    case DUTY_RECLAIM:
+        node_reclaim(step, queue, duties);
+        return;
+    case DUTY_ANNOUNCE:
+        duties->announced = ruling_at(&node->pool, queue)->heir;
+        if (duties->announced != 0)
+            consumer_observe(step, OBSERVE_ACTIVATED, queue, duties->announced - 1);
+        return;
+    case DUTY_EXPIRE:
+        desk_perform(step, queue, &(struct queue_command){.kind = QUEUE_DISCARD, .reason = REMOVAL_EXPIRED});
+        return;
+    case DUTY_SHORTEN:
+        desk_perform(step, queue, &(struct queue_command){.kind = QUEUE_DISCARD, .reason = REMOVAL_OVERFLOW});
+        return;
+    case DUTY_SIGNAL:
+        signal_all(step, queue, (struct safety){0});
+        return;
+    case DUTY_RETRY:
+        duties->retry_ms = duties->rung_ms = 0;
+        queue_pass_again(&node->pool, queue_at(node, queue), PASSING_FAILED);
+        return;
+    case DUTY_PASS:
+        dead_pass(step, queue);
+        return;
+    case DUTY_DELIVER:
+    case DUTY_NONE:
+        break;
+    }
+    check_failed(__FILE__, __LINE__, "a duty of this file");
+}
+
+/* ---- messages enter ---- */
+
+/* Other queues may share the content, so the expiry goes into a new one. */
+static void expiry_stamp(struct step *step, const struct queue_rules *rules, struct content_ref *content)
+{
+    struct pool *pool = &step->node->pool;
+    struct message message = content_message(pool, *content);
+    int64_t ttl_ns = rules->has_ttl ? rules->ttl_ns : NS_NEVER;
+    if (message_is_stamped(&message) && message_stamp_ms(&message, 0) * NS_PER_MS < ttl_ns)
+        ttl_ns = message_stamp_ms(&message, 0) * NS_PER_MS;
+    if (ms_rounded_up(ttl_ns) > TTL_MS_MAX)
+        return;
+    message_stamp(&message, ttl_ns == 0 ? step_ms(step) : step_ms_after(step, ttl_ns));
+    content_release(pool, *content);
+    *content = content_new(pool, &message);
+}
+
+bool duties_admit(struct step *step, uint16_t queue, struct content_ref *content)
+{
+    const struct node *node = step->node;
+    const struct queue_rules *rules = rules_of(&node->pool, queue);
+    struct message message = content_message(&node->pool, *content);
+    if (rules->overflow == OVERFLOW_DROP_HEAD || queue_at(node, queue)->lends ||
+        !queue_exceeds(&node->pool, queue_at(node, queue), 100, &message)) {
+        expiry_stamp(step, rules, content);
+        return true;
+    }
+    refusal_observe(step, queue, message);
+    if (rules->overflow == OVERFLOW_REJECT_DEAD_LETTER && rules->dead_letters != DEAD_LETTERS_NONE) {
+        struct frame letter = dead_letter_of(node, queue, message, REMOVAL_OVERFLOW);
+        dead_letter_post(step, &letter, (struct safety){0});
+    }
+    return false;
+}
+
+/* ---- effects ---- */
+
+static void decision_observe(struct step *step, uint16_t queue, const struct queue_command *command,
+                             const struct queue_effect *effect)
+{
+    bool claims = command->kind == QUEUE_CLAIM && effect->entry.at != 0;
+    if (effect->delivers || claims) {
+        struct observation *seen =
+            step_observe(step, (enum observation_kind)OBSERVE_ASSIGNED, entry_at(&step->node->pool, effect->entry));
+        seen->tag = effect->consumer;
+        seen->flags = (claims ? FRAME_FIRST : 0) | (command->kind == QUEUE_GET ? FRAME_LAST : 0);
+    } else if (effect->retires) {
+        consumer_observe(step, OBSERVE_UNSUBSCRIBED, queue, command->consumer);
+    } else if (command->kind == QUEUE_SUBSCRIBE && !(command->pauses & PAUSED_FOR_GOOD)) {
+        consumer_observe(step, OBSERVE_SUBSCRIBED, queue, command->consumer)->value = (uint64_t)command->priority;
+    }
+}
+
+static struct safety change_record(struct step *step, uint16_t queue, uint16_t sender,
+                                   const struct queue_effect *effect)
+{
+    const struct node *node = step->node;
+    struct message message = entry_copy(&node->pool, entry_at(&node->pool, effect->entry));
+    step_touch(step, queue);
+    struct safety safety = replication_record(step, queue, effect, sender);
+    if (effect->change > CHANGE_SETTLED && effect->reason < REMOVAL_PURGED &&
+        rules_of(&node->pool, queue)->dead_letters != DEAD_LETTERS_NONE) {
+        struct frame letter = dead_letter_of(node, queue, message, effect->reason);
+        dead_letter_post(step, &letter, safety);
+    }
+    if (effect->change == CHANGE_ENTERED && must_signal(node, queue))
+        signal_all(step, queue, safety); /* before the confirm, which the next publish may follow at once */
+    return safety;
+}
+
+static void retry_plan(const struct step *step, uint16_t queue)
+{
+    int64_t retry_ns = rules_of(&step->node->pool, queue)->dead_letter_retry_ns;
+    struct duties *duties = duties_at(step->node, queue);
+    if (duties->retry_ms == 0 && ms_rounded_up(retry_ns) <= TIMEOUT_MS_MAX)
+        duties->retry_ms = step_ms_after(step, retry_ns != 0 ? retry_ns : 180 * NS_PER_S);
+}
+
+struct safety duties_record(struct step *step, uint16_t queue, const struct queue_command *command,
+                            const struct queue_effect *effect)
+{
+    struct safety safety = {0};
+    work_add(step->node, WORK_SERVE, queue);
+    if (effect->change != CHANGE_NONE)
+        safety = change_record(step, queue, command->node, effect);
+    if (effect->retires)
+        replication_cancel(step->node, queue, command->consumer);
+    if (command->kind == QUEUE_PASSED && command->answer == QUEUE_REJECTED)
+        retry_plan(step, queue);
+    if (ruling_at(&step->node->pool, queue)->observed)
+        decision_observe(step, queue, command, effect);
+    return safety;
+}

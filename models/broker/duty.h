@@ -1,0 +1,88 @@
+/* The rules of queues in a node: the duties of a leader (duty.c), dead letters (dead_letter.c) and alarms (alarm.c).
+ * Private to this folder. */
+#ifndef CRASHQ_BROKER_DUTY_H
+#define CRASHQ_BROKER_DUTY_H
+
+#include "models/broker/clock.h"
+#include "models/broker/desk.h"
+#include "models/broker/session.h"
+#include "models/contract/declaration.h"
+
+/* Of the leader of a queue that is `ruled`, for its term. Times are 0 for none. */
+struct duties {
+    struct omap absent; /* time << 4 | node: when the messages that are lent to a disconnected node return */
+    int64_t retry_ms;   /* of the dead letters that have failed */
+    int64_t due_ms;     /* WORK_TIMED: the earliest of these times and the next expiry */
+    int64_t rung_ms;    /* the timer has fired for this time */
+    uint64_t announced; /* ruling.heir at the last OBSERVE_ACTIVATED */
+    uint32_t gone;      /* bit per node whose loss is still to be dealt with */
+    uint32_t full;      /* the sessions were told to reject publishes */
+};
+
+/* Only in a node that has pool.ruling_table. */
+struct rulebook {
+    struct bell duty_bell, consumer_bell, alarm_bell;
+    struct alarm_limits limits;
+    uint32_t turn_table, trail_table; /* see struct dead_routes */
+    uint32_t turns, producers;
+    uint32_t plot_table; /* node.c */
+    uint32_t overdue;    /* deliveries that have timed out and still await their answer */
+    struct duties duties[];
+};
+static_assert(sizeof(struct duties) == 48 && sizeof(struct rulebook) == 96, "no padding in stored structs");
+
+static inline struct rulebook *rulebook_of(const struct node *node)
+{
+    CHECK(broker_of(node)->rulebook_table != 0);
+    return node_table(node, broker_of(node)->rulebook_table);
+}
+
+static inline struct duties *duties_at(const struct node *node, uint16_t queue)
+{
+    return &rulebook_of(node)->duties[queue];
+}
+
+/* duty.c: only for queues that are `ruled` */
+enum duty {
+    DUTY_NONE,
+    DUTY_PART,     /* a node is gone */
+    DUTY_RECLAIM,  /* ... and has stayed away */
+    DUTY_ANNOUNCE, /* another consumer is the active one */
+    DUTY_EXPIRE,
+    DUTY_DELIVER, /* before a limit or the next request looks at the ready messages */
+    DUTY_SHORTEN,
+    DUTY_SIGNAL, /* it has become full, or has room again */
+    DUTY_RETRY,
+    DUTY_PASS, /* a dead letter is to be published */
+};
+/* What precedes the request `next`. NULL: ... a delivery. */
+enum duty duty_next(const struct step *step, uint16_t queue, const struct frame *next);
+void duty_perform(struct step *step, uint16_t queue, enum duty duty); /* except DELIVER */
+void duties_schedule(struct step *step, uint16_t queue);              /* none is left for now */
+void duties_timer(struct step *step);
+void duties_reported(struct step *step, uint16_t queue, uint16_t of); /* a session has begun */
+void duties_end(struct node *node, uint16_t queue);
+/* False: the queue is full. Otherwise it may exchange the content for one with its expiry. */
+bool duties_admit(struct step *step, uint16_t queue, struct content_ref *content);
+/* Instead of replication_record(), and also for effects without a change. */
+struct safety duties_record(struct step *step, uint16_t queue, const struct queue_command *command,
+                            const struct queue_effect *effect);
+
+/* dead_letter.c. A dead letter waits as a RETURN. count: enum removal; tag: its place if it stays there;
+ * term and hint: the term and the generation of its queue. */
+struct frame dead_letter_of(const struct node *node, uint16_t queue, struct message message, uint8_t reason);
+void dead_letter_publish(struct step *step, const struct frame *letter);
+void recv_dead_letter(struct step *step, const struct frame *letter);
+void dead_letter_answered(struct step *step, const struct ticket *ticket);
+
+/* alarm.c */
+void alarms_force(struct step *step, uint8_t alarms);
+void alarms_of_peer(struct step *step, uint16_t peer, uint32_t alarms);
+void alarms_tell(struct step *step, uint16_t peer);
+bool alarms_measure(struct step *step); /* returns whether they have changed */
+void alarms_timer(struct step *step);
+bool alarms_hold(struct step *step, uint16_t slot, const struct frame *publish); /* true: it is taken care of */
+void alarms_release(struct step *step);                                          /* broker.parked */
+void alarms_forget(struct node *node, uint16_t slot);
+
+#endif

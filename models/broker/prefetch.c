@@ -1,0 +1,64 @@
+/* The prefetch of a whole channel (AMQP basic.qos with `global`, as RabbitMQ reads it).
+ *
+ * The queues of its consumers can have different leaders, so only the node of the client can count. It pauses the
+ * consumers at the limit, and withholds the messages that were already on their way. Messages of basic.get and
+ * consumers with automatic acknowledgements do not count. */
+#include "models/broker/session.h"
+
+static bool channel_has_room(const struct node *node, const struct channel *channel)
+{
+    uint32_t held = 0;
+    for (uint32_t at = channel->subscriptions; at != 0; at = subscription_at(node, at)->next)
+        held += subscription_at(node, at)->asker ? 0 : subscription_at(node, at)->holds;
+    return channel->prefetch == 0 || held < channel->prefetch;
+}
+
+uint32_t prefetch_of(const struct channel *channel, const struct subscription *subscription)
+{
+    bool own = subscription->prefetch != 0 && subscription->prefetch < channel->prefetch;
+    return own || channel->prefetch == 0 || subscription->auto_ack ? subscription->prefetch : channel->prefetch;
+}
+
+void prefetch_review(struct step *step, struct channel *channel)
+{
+    struct node *node = step->node;
+    while (channel->withheld.first != 0 && channel_has_room(node, channel)) {
+        struct letter letter = letter_pop(node, &channel->withheld);
+        const struct omap *all = &session_at(node, letter.frame.queue)->subscriptions;
+        subscription_hand(step, omap_get(&node->pool.arena, all, letter.frame.hint), &letter.frame);
+    }
+    if (channel->limited != channel_has_room(node, channel))
+        return;
+    channel->limited = !channel->limited;
+    subscriptions_flow(step, channel);
+}
+
+void prefetch_set(struct step *step, struct channel *channel, uint32_t count)
+{
+    const struct node *node = step->node;
+    channel->prefetch = count < UINT16_MAX ? (uint16_t)count : UINT16_MAX;
+    for (uint32_t at = channel->subscriptions; at != 0; at = subscription_at(node, at)->next) {
+        const struct subscription *subscription = subscription_at(node, at);
+        subscription_request(step, subscription,
+                             &(struct frame){.kind = FRAME_QOS, .count = prefetch_of(channel, subscription)});
+    }
+    prefetch_review(step, channel);
+}
+
+void withheld_return(struct step *step, const struct subscription *subscription)
+{
+    struct node *node = step->node;
+    struct list *withheld = &channel_at(node, subscription->channel)->withheld, kept = {0};
+    while (withheld->first != 0) {
+        const struct frame *frame = &((const struct letter *)object_at(node, withheld->first))->frame;
+        if (frame->queue != subscription->queue || frame->hint != subscription->name) {
+            list_push(&node->pool.arena, &kept, list_pop(&node->pool.arena, withheld));
+            continue;
+        }
+        struct frame answer = {.kind = FRAME_ACK,
+                               .flags = FRAME_NEGATIVE | FRAME_REQUEUE | FRAME_MULTIPLE,
+                               .tag = letter_pop(node, withheld).frame.tag};
+        subscription_request(step, subscription, &answer);
+    }
+    *withheld = kept;
+}

@@ -1,0 +1,190 @@
+/* The requests of clients that get an answer (models/contract/requests.h).
+ *
+ * A question to a queue belongs to a subscription that takes no messages by itself: a consumer that its client has
+ * cancelled, or an asker, which stands for the channel. So the messages of basic.get are held, reported and returned
+ * like all others. The subscription ends when it has neither a question nor a message. */
+#include "models/broker/session.h"
+
+#define ASKER_NUMBER UINT16_MAX
+
+static void done_send(struct step *step, uint16_t slot, const struct frame *request, uint8_t flags)
+{
+    connection_send(step, slot,
+                    &(struct frame){.kind = FRAME_DONE,
+                                    .flags = flags,
+                                    .queue = request->queue,
+                                    .channel = request->channel,
+                                    .consumer = request->consumer,
+                                    .hint = request->kind});
+}
+
+/* ---- questions go to the leader ---- */
+
+/* A GET whose message has arrived in an earlier session lacks only the count. */
+static void question_send(struct step *step, struct subscription *subscription)
+{
+    struct frame frame = {.kind = subscription->got ? FRAME_COUNT : subscription->asks};
+    if (subscription->asks == FRAME_CANCEL)
+        frame.flags = FRAME_LAST;
+    subscription->behind = 0;
+    subscription_request(step, subscription, &frame);
+}
+
+static bool session_is_clear(const struct session *session)
+{
+    return session->leader != 0 && session->unsent.first == 0 && session->count != COUNT_DOUBTED;
+}
+
+/* Publishes that were sent may have to be sent again. */
+static void question_defer(const struct node *node, struct subscription *subscription)
+{
+    struct session *session = session_at(node, subscription->queue);
+    session->defers = 1;
+    subscription->behind = 1 + session->sent_count;
+    for (uint32_t at = session->unsent.first; at != 0; at = *list_link(&node->pool.arena, at))
+        subscription->behind++;
+}
+
+void questions_advance(struct step *step, uint16_t queue, uint32_t sent)
+{
+    const struct node *node = step->node;
+    struct session *session = session_at(node, queue);
+    uint32_t at;
+    session->defers = 0;
+    for (uint64_t name = 0; omap_ceiling(&node->pool.arena, &session->subscriptions, name, &name, &at); name++) {
+        struct subscription *subscription = subscription_at(node, at);
+        if (subscription->behind == 0 || subscription->channel == 0)
+            continue;
+        if (subscription->behind <= sent || session_is_clear(session)) {
+            question_send(step, subscription);
+        } else {
+            subscription->behind -= sent;
+            session->defers = 1;
+        }
+    }
+}
+
+/* ---- answers ---- */
+
+static void question_end(struct step *step, struct subscription *subscription, const struct frame *answer)
+{
+    const struct channel *channel = channel_at(step->node, subscription->channel);
+    connection_send(step, channel->slot,
+                    &(struct frame){.kind = FRAME_DONE,
+                                    .flags = subscription->asker && !subscription->got ? answer->flags : 0,
+                                    .queue = subscription->queue,
+                                    .count = answer->count,
+                                    .tag = answer->tag,
+                                    .channel = channel->number,
+                                    .consumer = subscription->asker ? 0 : (uint16_t)(subscription->name >> 16),
+                                    .hint = subscription->asks});
+    subscription->asks = FRAME_NONE;
+    subscription->behind = 0;
+    subscription->got = 0;
+}
+
+void question_answered(struct step *step, const struct frame *frame)
+{
+    const struct node *node = step->node;
+    uint32_t at = omap_get(&node->pool.arena, &session_at(node, frame->queue)->subscriptions, frame->hint);
+    struct subscription *subscription = subscription_at(node, at);
+    if (subscription->channel == 0)
+        return;
+    withheld_return(step, subscription);
+    question_end(step, subscription, frame);
+    subscription_tidy(step, at);
+}
+
+void question_interrupt(struct step *step, struct subscription *subscription)
+{
+    if (subscription->asker && session_at(step->node, subscription->queue)->resumes)
+        question_defer(step->node, subscription);
+    else
+        question_end(step, subscription, &(struct frame){.flags = FRAME_NEGATIVE});
+}
+
+/* ---- requests ---- */
+
+static bool queue_is_away(const struct node *node, uint16_t queue)
+{
+    if (!queue_exists(node, queue))
+        return true;
+    const struct session *session = session_at(node, queue);
+    bool gives_up = standing_at(node, queue)->had_leader && session->unavailable != UNAVAILABLE_BUFFER;
+    return session->leader == 0 && !session->redirects && (gives_up || !queue_at(node, queue)->indexed);
+}
+
+/* NULL: there are too many. */
+static struct subscription *asker_find(struct step *step, uint32_t channel, uint16_t queue)
+{
+    const struct node *node = step->node;
+    for (uint32_t at = channel_at(node, channel)->subscriptions; at != 0; at = subscription_at(node, at)->next) {
+        struct subscription *subscription = subscription_at(node, at);
+        if (subscription->asker && subscription->queue == queue && subscription->asks == FRAME_NONE)
+            return subscription;
+    }
+    return subscription_begin(step, channel, &(struct frame){.queue = queue, .consumer = ASKER_NUMBER}, true);
+}
+
+static void recv_question(struct step *step, uint16_t slot, uint32_t channel, const struct frame *frame)
+{
+    const struct node *node = step->node;
+    if (queue_is_away(node, frame->queue)) {
+        done_send(step, slot, frame, FRAME_NEGATIVE);
+        return;
+    }
+    if (standing_at(node, frame->queue)->office != OFFICE_SERVES && session_at(node, frame->queue)->redirects) {
+        connection_refuse(step, slot, frame->queue, 0);
+        return;
+    }
+    struct subscription *asker = asker_find(step, channel, frame->queue);
+    if (asker == NULL) {
+        connection_close(step, slot);
+        return;
+    }
+    asker->asks = frame->kind;
+    asker->auto_ack = (frame->flags & FRAME_AUTO_ACK) != 0;
+    if (session_is_clear(session_at(node, frame->queue)))
+        question_send(step, asker);
+    else
+        question_defer(node, asker);
+}
+
+static void recv_cancel(struct step *step, const struct channel *channel, const struct frame *frame)
+{
+    const struct node *node = step->node;
+    for (uint32_t at = channel->subscriptions; at != 0; at = subscription_at(node, at)->next) {
+        struct subscription *subscription = subscription_at(node, at);
+        if (subscription->retired || (uint16_t)(subscription->name >> 16) != frame->consumer)
+            continue;
+        subscription->retired = 1;
+        subscription->asks = FRAME_CANCEL;
+        if (session_at(node, subscription->queue)->leader != 0)
+            question_send(step, subscription);
+        else
+            question_answered(step, &(struct frame){.queue = subscription->queue, .hint = subscription->name});
+        return;
+    }
+    done_send(step, channel->slot, frame, 0);
+}
+
+bool recv_request(struct step *step, uint16_t slot, const struct frame *frame)
+{
+    uint32_t channel = channel_find(step->node, slot, frame->channel);
+    if (channel == 0)
+        return false;
+    if (frame_is_question(frame)) {
+        recv_question(step, slot, channel, frame);
+    } else if (frame->kind == FRAME_CANCEL) {
+        recv_cancel(step, channel_at(step->node, channel), frame);
+    } else if (frame->kind == FRAME_QOS) {
+        done_send(step, slot, frame, 0);
+        prefetch_set(step, channel_at(step->node, channel), frame->count);
+    } else if (frame->kind == FRAME_CLOSE) {
+        channel_close(step, channel);
+        done_send(step, slot, frame, 0);
+    } else {
+        return false; /* 503 COMMAND_INVALID */
+    }
+    return true;
+}

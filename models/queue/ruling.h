@@ -1,0 +1,46 @@
+/* The rules of a queue and their state. They lie in a table of their own, which a node without rules does not have. */
+#ifndef CRASHQ_QUEUE_RULING_H
+#define CRASHQ_QUEUE_RULING_H
+
+#include "models/queue/pool.h"
+
+/* Dead letters that are on their way or wait for another attempt (dead_letter_worker_consumer_prefetch in RabbitMQ). */
+#define PASSING_MAX 32
+
+/* Of an entry that is DEAD. */
+enum passing { PASSING_DUE, PASSING_SENT, PASSING_FAILED };
+
+struct ruling {
+    struct queue_rules rules;
+    struct omap ranked; /* queue.ranked: rank and place -> entry, for all ready messages */
+    struct omap dead;   /* place -> entry */
+    uint64_t bytes;     /* of the ready and dead messages */
+    uint64_t heir;      /* 1 + the name of the consumer that should be the active one; 0: there is none */
+    uint16_t passing;   /* dead messages that are not PASSING_DUE */
+    uint16_t generation;
+    uint8_t active;    /* no other consumer than the heir holds a message */
+    uint8_t fair_turn; /* see rules.fair_priorities */
+    uint8_t durable;
+    uint8_t observed; /* rules_are_observed() */
+};
+static_assert(sizeof(struct ruling) == 112, "no padding in stored structs");
+
+static inline struct ruling *ruling_at(const struct pool *pool, uint32_t queue)
+{
+    CHECK(pool->ruling_table != 0);
+    return (struct ruling *)arena_table(&pool->arena, pool->ruling_table) + queue;
+}
+
+/* Also in a node without the table. */
+static inline const struct queue_rules *rules_of(const struct pool *pool, uint32_t queue)
+{
+    static const struct queue_rules none;
+    return pool->ruling_table == 0 ? &none : &ruling_at(pool, queue)->rules;
+}
+
+static inline uint64_t generation_of(const struct pool *pool, uint32_t queue)
+{
+    return pool->generations ? ruling_at(pool, queue)->generation : 0;
+}
+
+#endif
