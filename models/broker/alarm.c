@@ -1,8 +1,9 @@
 /* Alarms: a node that is short of memory or disk stops the publishers of all nodes that are connected to it. Consumers
  * go on, so the backlog can shrink.
  *
- * As in RabbitMQ, a connection is blocked by its first publish during the alarm, which still enters. RabbitMQ then stops
- * reading from the socket. Here, the publishes that were on their way are parked, and end with their connection. */
+ * A connection is blocked by its first publish during the alarm. RabbitMQ 4.2 stops reading from the socket before the
+ * body of that message (publish_received/1 in rabbit_reader.erl). Here, this publish and those behind it are parked, and
+ * end with their connection. */
 #include "models/broker/duty.h"
 
 #define ALARM_BITS 2
@@ -110,7 +111,7 @@ bool alarms_hold(struct step *step, uint16_t slot, const struct frame *publish)
     struct node *node = step->node;
     struct broker *broker = broker_of(node);
     struct connection *connection = connection_at(node, slot);
-    bool parks = (connection->alarms != 0 || connection->parked != 0) && !(step->in->flags & INPUT_ADDRESSED) &&
+    bool parks = (broker->alarms != 0 || connection->parked != 0) && !(step->in->flags & INPUT_ADDRESSED) &&
                  !channel_has_errors(node, publish->channel);
     connection_alarm(step, slot);
     if (parks && connection->parked == UINT16_MAX) {

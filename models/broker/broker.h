@@ -16,7 +16,7 @@
  * delivered before.
  *
  * Deviation from AMQP 0-9-1: a channel error, such as the ack of an unknown delivery tag, closes the whole
- * connection. */
+ * connection, unless the host asks for channel errors (models/contract/requests.h). */
 #ifndef CRASHQ_BROKER_H
 #define CRASHQ_BROKER_H
 

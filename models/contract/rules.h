@@ -90,7 +90,7 @@ struct dead_routes {
     const uint16_t *producer_trail; /* by message.producer: the trail before the first death; 0: none */
 };
 
-/* While a node or one that is connected to it has an alarm, it blocks each connection after its next publish. */
+/* While a node or one that is connected to it has an alarm, it blocks each connection at its next publish. */
 struct alarm_limits {
     uint64_t memory_bytes; /* of the messages of a node, see queue_rules.memory_bytes; 0: unlimited */
     uint64_t disk_bytes;   /* of its persistent messages in durable queues, with their records; 0: unlimited */

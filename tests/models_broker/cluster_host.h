@@ -42,7 +42,8 @@ struct cluster_node {
     bool serves;    /* it has read its log */
     bool torn;      /* not all outputs of its last step were performed: it crashes next */
     unsigned armed; /* bit per timer */
-    int64_t armed_ns[BROKER_TIMERS];
+    int64_t armed_ns[TIMERS_MAX];
+    int64_t due_ns[TIMERS_MAX];
     uint8_t *disk;
     uint64_t start, end, synced;
     uint64_t fsync; /* end of the range that the running fsync covers; 0: none is running */
@@ -201,7 +202,8 @@ static inline void cluster_observe(struct cluster *cluster, uint16_t self, const
 
 static inline bool timer_is_timeout(uint16_t timer)
 {
-    return timer == BROKER_TIMER_ELECTION || timer == BROKER_TIMER_ATTEMPT || timer == BROKER_TIMER_SUSPICION;
+    return timer == BROKER_TIMER_ELECTION || timer == BROKER_TIMER_ATTEMPT || timer == BROKER_TIMER_SUSPICION ||
+           (timer >= BROKER_TIMER_FALL_BACK && timer <= BROKER_TIMER_CONSUMER);
 }
 
 static inline void cluster_perform(struct cluster *cluster, uint16_t self, const struct broker_output *output)
@@ -220,10 +222,11 @@ static inline void cluster_perform(struct cluster *cluster, uint16_t self, const
     case OUTPUT_ARM:
         assert_true(output->u.arm.max_ns >= output->u.arm.min_ns);
         assert_true(output->u.arm.min_ns >= 0 || output->timer == BROKER_TIMER_SHIP); /* it may be in the past */
-        assert_true(output->timer < BROKER_TIMERS);
+        assert_true(output->timer <= BROKER_TIMER_ALARM);
         assert_int_equal(output->flags, timer_is_timeout(output->timer) ? OUTPUT_TIMEOUT : 0);
         node->armed |= 1u << output->timer;
         node->armed_ns[output->timer] = output->u.arm.min_ns;
+        node->due_ns[output->timer] = cluster->now_ns + output->u.arm.min_ns;
         return;
     case OUTPUT_CANCEL:
         node->armed &= ~(1u << output->timer);
@@ -468,12 +471,12 @@ static inline void cluster_synced(struct cluster *cluster, uint16_t self)
     cluster_step(cluster, self, (struct broker_input){.kind = INPUT_SYNCED, .value = position});
 }
 
-static inline bool cluster_armed(const struct cluster *cluster, uint16_t self, enum broker_timer timer)
+static inline bool cluster_armed(const struct cluster *cluster, uint16_t self, unsigned timer)
 {
     return (cluster->node[self].armed >> timer & 1) != 0;
 }
 
-static inline void cluster_fire(struct cluster *cluster, uint16_t self, enum broker_timer timer)
+static inline void cluster_fire(struct cluster *cluster, uint16_t self, unsigned timer)
 {
     assert_true(cluster_armed(cluster, self, timer));
     cluster->node[self].armed &= ~(1u << timer);
