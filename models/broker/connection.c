@@ -1,7 +1,7 @@
 /* Connections: the life of a slot from OPENED to LOST or to a close by this node, and the effect of a full send window.
  *
  * While the window of a connection is full, its frames wait in their order, and the consumers behind it take no
- * messages. Those of a suspected node take none either, but keep the ones that they have. */
+ * messages. */
 #include "models/broker/duty.h"
 
 static void connection_flushes(struct node *node, uint16_t slot, bool flushes)
@@ -56,7 +56,6 @@ void connection_suspected(struct step *step, uint16_t slot, bool suspected)
     uint16_t peer = peers_node_of(peers_at(node), slot);
     bit_set(&node->suspected, peer, suspected);
     replication_peer(node, peer, suspected ? PEER_SUSPECTED : PEER_TRUSTED);
-    desks_pause(node, peer);
 }
 
 /* ---- the life of a slot ---- */

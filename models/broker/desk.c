@@ -16,7 +16,7 @@ static struct account *account_at(const struct node *node, uint16_t queue, uint1
 
 static uint8_t node_pauses(const struct node *node, uint16_t of)
 {
-    return ((node->blocked | node->suspected) >> of & 1) ? PAUSED_BY_NODE : 0;
+    return (node->blocked >> of & 1) ? PAUSED_BY_NODE : 0;
 }
 
 /* ---- replies ---- */

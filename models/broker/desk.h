@@ -27,7 +27,7 @@ static inline struct desk *desk_at(const struct node *node, uint16_t queue)
 void desk_receive(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content);
 void desk_review(struct node *node, uint16_t queue);              /* the standing has changed */
 void desk_lose(struct node *node, uint16_t queue, uint16_t peer); /* the connection has ended */
-void desks_pause(struct node *node, uint16_t peer);               /* node.blocked or node.suspected has changed */
+void desks_pause(struct node *node, uint16_t peer);               /* node.blocked has changed */
 void desks_synced(struct node *node);
 
 /* For the duties of a leader. */
