@@ -33,8 +33,8 @@ struct channel {
     struct omap unacked;                /* delivery tag -> struct delivery */
     uint64_t next_tag;                  /* of the next delivery */
     uint16_t slot, number;
-    uint16_t published; /* 1 + the last queue that it published to while this node served it; 0: none */
-    uint16_t cancelled; /* the node has cancelled a consumer, whose answers may still arrive */
+    uint16_t published;   /* 1 + the last queue that it published to while this node served it; 0: none */
+    uint16_t cancelled;   /* the node has cancelled a consumer, whose answers may still arrive */
     struct list withheld; /* letters: deliveries beyond `prefetch` */
     uint64_t watched;     /* no delivery before this tag can time out any more */
     uint16_t prefetch;    /* of all its consumers together; 0: unlimited */

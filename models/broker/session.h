@@ -39,8 +39,8 @@
 
 /* A publish, until all its queues have answered. */
 struct ticket {
-    uint32_t next;          /* in broker.answered */
-    uint32_t channel;       /* 0: it is gone, or has its answer */
+    uint32_t next;    /* in broker.answered */
+    uint32_t channel; /* 0: it is gone, or has its answer */
     union {
         struct {
             uint32_t before, after; /* of the same channel */
@@ -49,8 +49,8 @@ struct ticket {
             uint32_t term, generation; /* of `source` */
         };
     };
-    uint64_t tag;           /* 0: no confirm is wanted */
-    uint32_t waits;         /* number of its parcels */
+    uint64_t tag;   /* 0: no confirm is wanted */
+    uint32_t waits; /* number of its parcels */
     uint8_t rejected;
     uint8_t forwarded; /* it counts in connection.forwarded */
     uint16_t source;   /* 1 + the queue that keeps this dead letter at place `tag`; 0: none does */
@@ -110,11 +110,11 @@ struct session {
     struct omap subscriptions; /* by name */
     uint32_t sent_count;
     uint32_t term;
-    uint16_t leader;  /* 1 + node; 0: there is no session now */
-    uint16_t entered; /* `resumes`: the publishes of this node before those in `sent`, modulo 2^16 */
-    uint8_t count;    /* enum session_count. Publishes wait until it is known */
-    uint8_t asked;    /* RESUME was sent */
-    uint8_t served;   /* this node served the queue at the last review */
+    uint16_t leader;    /* 1 + node; 0: there is no session now */
+    uint16_t entered;   /* `resumes`: the publishes of this node before those in `sent`, modulo 2^16 */
+    uint8_t count;      /* enum session_count. Publishes wait until it is known */
+    uint8_t asked;      /* RESUME was sent */
+    uint8_t served;     /* this node served the queue at the last review */
     uint8_t full : 1;   /* the leader has said so */
     uint8_t defers : 1; /* a question may wait */
     /* settings */
@@ -177,7 +177,7 @@ void subscription_delivered(struct step *step, const struct frame *frame);
 struct subscription *subscription_begin(struct step *step, uint32_t channel, const struct frame *frame, bool asker);
 void subscription_request(struct step *step, const struct subscription *subscription, struct frame *frame);
 void subscription_hand(struct step *step, uint32_t taker, const struct frame *frame); /* a DELIVER, to its client */
-void subscription_tidy(struct step *step, uint32_t at); /* ends it if it is retired and idle */
+void subscription_tidy(struct step *step, uint32_t at);                    /* ends it if it is retired and idle */
 void subscriptions_flow(struct step *step, const struct channel *channel); /* tells their leaders whether they pause */
 void subscription_free(struct node *node, uint16_t queue, uint64_t name);
 void subscriptions_close(struct step *step, struct channel *channel);

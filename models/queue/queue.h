@@ -117,10 +117,10 @@ struct queue_effect {
     uint16_t before; /* its status until now */
     uint8_t change;  /* enum queue_change */
     bool delivers : 1, redelivered : 1;
-    bool awaited : 1;  /* a removal whose commit something waits for */
-    bool retires : 1;  /* the consumer of the command took messages until now */
+    bool awaited : 1;    /* a removal whose commit something waits for */
+    bool retires : 1;    /* the consumer of the command took messages until now */
     unsigned reason : 3; /* DIED, DROPPED, EXHAUSTED: enum removal */
-    uint64_t consumer; /* `delivers`: it must get the message */
+    uint64_t consumer;   /* `delivers`: it must get the message */
 };
 
 struct queue_effect queue_apply(struct pool *pool, struct queue *queue, const struct queue_command *command);

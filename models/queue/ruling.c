@@ -103,7 +103,8 @@ void ruling_leave(struct pool *pool, const struct queue *queue, const struct ent
     entry_weigh(pool, ruling, entry, UINT64_MAX);
     if (entry->state == ENTRY_DEAD) {
         omap_remove(&pool->arena, &ruling->dead, entry->place);
-        ruling->passing -= entry->passing != PASSING_DUE;
+        if (entry->passing != PASSING_DUE)
+            ruling->passing--;
     } else if (entry->state == ENTRY_READY && queue->ranked) {
         ranked_remove(pool, ruling, entry);
     }

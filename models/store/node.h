@@ -41,9 +41,9 @@ static_assert(WORK_SEND + NODES_MAX <= 32, "node.busy has a bit for each set");
 struct node {
     struct pool pool;
     struct log log;
-    int64_t ship_armed_ns; /* the time for which BROKER_TIMER_SHIP is armed; 0: not armed */
+    int64_t ship_armed_ns;      /* the time for which BROKER_TIMER_SHIP is armed; 0: not armed */
     int64_t fall_back_armed_ns; /* the same for BROKER_TIMER_FALL_BACK */
-    uint64_t marks;        /* of the running step; 0 between steps */
+    uint64_t marks;             /* of the running step; 0 between steps */
     uint32_t queues;
     uint32_t queue_table, standing_table, work_table;
     uint32_t pin_table, peer_table; /* 0 unless `clustered` */

@@ -7,8 +7,8 @@
 #include "models/base/units.h"
 #include "models/broker/broker_block.h"
 
-enum { WORK, DEAD };             /* queues */
-enum { OTHER = CONSUMER + 1 };   /* a slot */
+enum { WORK, DEAD };              /* queues */
+enum { OTHER = CONSUMER + 1 };    /* a slot */
 enum { SINGLE, PASSIVE, QUORUM }; /* modes */
 enum { RULE_NODES = 4, REQUEUE = FRAME_NEGATIVE | FRAME_REQUEUE };
 

@@ -153,7 +153,7 @@ static void move(struct game *game)
     if (kind == 0 && cluster->node[node].up) {
         cluster_crash_power(cluster, node, below(game, 4));
     } else if (kind == 1) {
-        cluster_break(cluster, node, (node + 1) % RULE_NODES);
+        cluster_break(cluster, node, (uint16_t)((node + 1) % RULE_NODES));
     } else if (kind < 6) {
         all_recover(&game->lab);
     } else if (kind < 10) {
