@@ -1,6 +1,9 @@
 /* A passive queue whose confirms wait at most 100 ms for followers. */
+#include "cluster_schedule.h"
 #include "cluster_words.h"
 #include "models/base/units.h"
+
+#define TIMER ((enum broker_timer)BROKER_TIMER_FALL_BACK)
 
 static char risks[16]; /* the values of OBSERVE_AT_RISK, as digits */
 
@@ -34,7 +37,7 @@ static struct cluster *at(struct cluster *cluster, int64_t ms)
 
 static void times_out(struct cluster *cluster)
 {
-    cluster_fire(cluster, 0, BROKER_TIMER_FALL_BACK);
+    cluster_fire(cluster, 0, TIMER);
     cluster_run(cluster);
 }
 
@@ -51,7 +54,7 @@ static struct cluster *fallen_back(enum confirm_after confirm_after)
     cluster->apart[1][0] = true;
     publishes(cluster, 0, 1);
     cluster_expect_nothing(cluster, 0, PUBLISHER);
-    assert_int_equal(cluster->node[0].armed_ns[BROKER_TIMER_FALL_BACK], 100 * NS_PER_MS);
+    assert_int_equal(cluster->node[0].armed_ns[TIMER], 100 * NS_PER_MS);
     times_out(at(cluster, 100));
     is_answered(cluster, 0, 1, 0);
     assert_string_equal(risks, "1");
@@ -84,9 +87,9 @@ static void each_confirm_has_its_own_deadline(void **state)
         is_answered(cluster, 0, 1, 0);
         times_out(at(cluster, start + 100));
         cluster_expect_nothing(cluster, 0, PUBLISHER);
-        assert_int_equal(cluster->node[0].armed_ns[BROKER_TIMER_FALL_BACK], 30 * NS_PER_MS);
+        assert_int_equal(cluster->node[0].armed_ns[TIMER], 30 * NS_PER_MS);
         follower_gets_one_message(cluster);
-        assert_false(cluster_armed(cluster, 0, BROKER_TIMER_FALL_BACK));
+        assert_false(cluster_armed(cluster, 0, TIMER));
         assert_string_equal(risks, "");
         cluster_free(cluster);
     }
@@ -150,9 +153,73 @@ static void a_leader_with_too_few_replicas_in_sync_does_not_fall_back(void **sta
     cluster_publish(cluster, 0, PUBLISHER, 1);
     cluster_crash(cluster, 1);
     cluster_run(cluster);
-    assert_false(cluster_armed(cluster, 0, BROKER_TIMER_FALL_BACK));
+    assert_false(cluster_armed(cluster, 0, TIMER));
     cluster_expect_nothing(cluster, 0, PUBLISHER);
     cluster_free(cluster);
+}
+
+/* ---- random schedules ---- */
+
+enum { OWED = UINT8_MAX };
+
+struct ledger {
+    struct schedule schedule;
+    uint8_t confirmed[CLUSTER_SEQUENCES]; /* OWED, or 1 + the leader at whose risk it is */
+    bool at_risk[CLUSTER_NODES];
+    uint64_t epoch, redeemed;
+};
+
+static void ledger_observes(struct cluster *cluster, uint16_t node, const struct observation *seen)
+{
+    struct ledger *ledger = cluster->judge;
+    bool elected = seen->kind == OBSERVE_ROLE && seen->value == ROLE_PRIMARY && seen->tag > ledger->epoch;
+    bool ends = seen->kind == OBSERVE_RECOVERY_DONE || (seen->kind == OBSERVE_AT_RISK && seen->value == 0);
+    bool redeems = ends && seen->kind == OBSERVE_AT_RISK && cluster_view(cluster, node).role == ROLE_PRIMARY;
+    if (ends || seen->kind == OBSERVE_AT_RISK)
+        ledger->at_risk[node] = !ends;
+    if (elected)
+        ledger->epoch = seen->tag;
+    for (uint64_t i = 1; (ends || elected) && i <= ledger->schedule.sequence; i++) {
+        if (ends && ledger->confirmed[i] == 1 + node) {
+            ledger->confirmed[i] = redeems ? OWED : 0;
+            ledger->redeemed += redeems;
+        }
+        if (elected && ledger->confirmed[i] == OWED && !ledger->schedule.acked[i])
+            assert_int_not_equal(cluster->node[node].held[i], 0);
+    }
+}
+
+static void ledger_hears(struct cluster *cluster, uint16_t node, uint16_t slot, const struct frame *frame)
+{
+    struct ledger *ledger = cluster->judge;
+    if (frame->kind == FRAME_DELIVER)
+        schedule_delivered(cluster, node, slot, frame);
+    if (frame->kind == FRAME_CONFIRM && !(frame->flags & FRAME_NEGATIVE))
+        ledger->confirmed[ledger->schedule.sent_as[node][frame->tag]] = ledger->at_risk[node] ? (uint8_t)(1 + node) : OWED;
+}
+
+static void no_failover_loses_a_message_that_is_not_reported_at_risk(void **state)
+{
+    (void)state;
+    uint64_t redeemed = 0;
+    struct cluster_watch watch = {.observed = ledger_observes, .sent = ledger_hears, .closed = schedule_closed};
+    for (uint64_t seed = 0; seed < 150; seed++) {
+        struct ledger *ledger = calloc(1, sizeof *ledger);
+        struct broker_config config = cluster_config(3, seed % 7 < 2 ? 2 : 3, seed % 5 < 3 ? CONFIRM_AFTER_ONE : CONFIRM_AFTER_ALL);
+        config.queue[0].fall_back_ns = 5000;
+        config.operations_max = seed % 11 < 3 ? 3 : 64;
+        struct cluster *cluster = schedule_new(config, seed, ledger, watch);
+        for (unsigned round = 0; round < 200; round++) {
+            uint16_t node = (uint16_t)schedule_below(cluster, 3);
+            schedule_run(cluster, seed, 20);
+            if (cluster->node[node].up && cluster_armed(cluster, node, TIMER))
+                cluster_fire(cluster, node, TIMER);
+        }
+        redeemed += ledger->redeemed;
+        cluster_free(cluster);
+        free(ledger);
+    }
+    assert_true(redeemed > 500);
 }
 
 int main(void)
@@ -164,6 +231,7 @@ int main(void)
         cmocka_unit_test(the_risk_lasts_until_a_dead_follower_has_returned),
         cmocka_unit_test(a_failover_loses_the_messages_at_risk),
         cmocka_unit_test(a_leader_with_too_few_replicas_in_sync_does_not_fall_back),
+        cmocka_unit_test(no_failover_loses_a_message_that_is_not_reported_at_risk),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
