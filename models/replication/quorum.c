@@ -63,6 +63,14 @@ static uint16_t trusted_leader(const struct node *node, const struct raft_view *
     return view->leader != 0 && (node->suspected >> (view->leader - 1) & 1) ? 0 : view->leader;
 }
 
+/* A node that is still suspected when it becomes known as the leader has just been heard, so clients can use it. */
+static uint16_t usable_leader(const struct node *node, struct quorum *quorum, const struct raft_view *view)
+{
+    if (quorum->silent != view->leader || trusted_leader(node, view) != 0)
+        quorum->silent = 0;
+    return quorum->silent != 0 ? 0 : view->leader;
+}
+
 /* Term 1 has no first entry, because it has no predecessor. */
 static bool has_begun(const struct node *node, const struct raft *raft, const struct raft_view *view)
 {
@@ -220,8 +228,8 @@ static void quorum_review(struct step *step, uint16_t queue)
         lead_review(step, queue, &view);
     } else {
         role_observe(step, queue, role, view.term);
-        standing_set(node, queue, role == ROLE_ELECT ? OFFICE_ELECTED : OFFICE_NONE, trusted_leader(node, &view),
-                     view.term);
+        standing_set(node, queue, role == ROLE_ELECT ? OFFICE_ELECTED : OFFICE_NONE,
+                     usable_leader(node, quorum, &view), view.term);
     }
     timer_review(node, queue, &view);
     node->marks |= raft_take_marks(raft);
@@ -238,6 +246,7 @@ static void quorum_peer(struct node *node, uint16_t queue, uint16_t peer, enum p
         /* Equal waits need no distinction, which would only multiply the states of a check. */
         quorum->suspects =
             event != PEER_CLOSED && memcmp(&quorum->election, &quorum->suspicion, sizeof(struct wait)) != 0;
+        quorum->silent = (uint8_t)(1 + peer);
         standing_set(node, queue, OFFICE_NONE, 0, 0);
     }
     if (event == PEER_CONNECTED) {

@@ -79,7 +79,8 @@ struct quorum {
     uint8_t unsure;   /* leader: it has lost a connection since it last reached a majority */
     uint8_t leaves;   /* leader: it will hand over as soon as it can */
     uint8_t has_roster; /* a struct roster follows `outgoing` */
-    uint8_t reserved[10];
+    uint8_t silent;     /* 1 + its leader, if a suspicion began while it followed this one */
+    uint8_t reserved[9];
     struct outgoing_copy outgoing[]; /* by node */
 };
 static_assert(sizeof(struct quorum) == 192, "no padding in stored structs");

@@ -91,6 +91,20 @@ static void the_consumer_of_a_silent_leader_keeps_its_message_while_others_are_s
     cluster_free(cluster);
 }
 
+static void a_node_that_is_heard_again_serves_its_clients_before_the_detectors_notice(void **state)
+{
+    (void)state;
+    struct cluster *cluster = three_nodes(CONFIRM_AFTER_MAJORITY, true);
+    consumes(cluster, 0, 1);
+    is_silent(cluster, 0, true);
+    takes_over(cluster, 1);
+    memset(cluster->apart, 0, sizeof cluster->apart);
+    publishes(cluster, 0, 1);
+    is_answered(cluster, 0, 1, 0);
+    receives(cluster, 0, 1);
+    cluster_free(cluster);
+}
+
 static void a_silent_follower_with_a_full_connection_stops_no_other_client(void **state)
 {
     (void)state;
@@ -144,6 +158,7 @@ int main(void)
         cmocka_unit_test(clients_on_both_sides_get_their_confirms_and_no_message_enters_twice),
         cmocka_unit_test(a_leader_without_a_majority_keeps_its_clients_only_if_it_shall),
         cmocka_unit_test(the_consumer_of_a_silent_leader_keeps_its_message_while_others_are_served),
+        cmocka_unit_test(a_node_that_is_heard_again_serves_its_clients_before_the_detectors_notice),
         cmocka_unit_test(a_silent_follower_with_a_full_connection_stops_no_other_client),
         cmocka_unit_test(a_suspected_follower_leaves_the_in_sync_set_until_it_is_trusted),
         cmocka_unit_test(a_suspected_leader_of_a_passive_queue_is_replaced_and_follows_later),
