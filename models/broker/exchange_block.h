@@ -8,21 +8,25 @@
 #define TARGET_EXCHANGE EXCHANGES_MAX /* a target is a queue, or this bit and an exchange */
 
 struct trie_node {
-    uint64_t mark;        /* the round that reached it */
-    uint64_t words;       /* at least bit word % 64 for each child, which saves most searches */
-    uint32_t one, any;    /* topic: the children behind `*` and `#`; 0: none */
-    uint32_t next[2];     /* in the nodes of an even and of an odd round */
-    uint32_t word;        /* that leads here */
-    uint32_t bindings;    /* the first struct binding that ends here; 0: none */
+    uint64_t mark;     /* the round that reached it */
+    uint64_t words;    /* at least bit word % 64 for each child, which saves most searches */
+    uint32_t one, any; /* topic: the children behind `*` and `#`; 0: none */
+    uint32_t next[2];  /* in the nodes of an even and of an odd round */
+    uint32_t word;     /* that leads here */
+    uint32_t bindings; /* the first struct binding that ends here; 0: none */
+    /* With several children: a struct trie_cache for each half of `words`, the same one below TRIE_WIDE children.
+     * Otherwise both are its child, or 0 */
+    uint32_t cache[2];
     struct omap children; /* word -> struct trie_node */
     struct omap targets;  /* target -> struct binding */
     uint32_t parent;      /* 0: the root */
-    uint32_t cache;       /* a struct trie_cache, if it has several children; otherwise its child, or 0 */
+    uint32_t reserved[3];
 };
-static_assert(sizeof(struct trie_node) == 64, "no padding in stored structs");
+static_assert(sizeof(struct trie_node) == 80, "no padding in stored structs");
 
 /* The last child that routing found, for each word % TRIE_CACHE. It saves the search in `children`. */
 #define TRIE_CACHE 32
+#define TRIE_WIDE 8
 struct trie_cache {
     uint32_t child[TRIE_CACHE];
 };
@@ -55,11 +59,12 @@ static inline uint64_t word_bit(uint32_t word)
 /* The node behind a word; 0: there is none. */
 static inline uint32_t trie_child(const struct arena *block, const struct trie_node *node, uint32_t word)
 {
-    if ((node->words & word_bit(word)) == 0 || node->cache == 0)
+    uint32_t cache = node->cache[word / TRIE_CACHE % 2];
+    if ((node->words & word_bit(word)) == 0 || cache == 0)
         return 0;
     if (node->children.count == 1)
-        return trie_at(block, node->cache)->word == word ? node->cache : 0;
-    uint32_t *child = &((struct trie_cache *)arena_table(block, node->cache))->child[word % TRIE_CACHE];
+        return trie_at(block, cache)->word == word ? cache : 0;
+    uint32_t *child = &((struct trie_cache *)arena_table(block, cache))->child[word % TRIE_CACHE];
     if (*child == 0 || trie_at(block, *child)->word != word)
         *child = omap_get(block, &node->children, word);
     return *child;

@@ -54,13 +54,15 @@ static uint32_t trie_extend(struct arena *block, uint32_t parent, uint32_t word)
         arena_give(block, child, TRIE_UNITS);
         return 0;
     }
-    if (node->children.count <= 2) {
+    if (node->children.count <= 2 || node->children.count == TRIE_WIDE) {
         uint32_t cache = node->children.count == 1 ? child : arena_take(block, CACHE_UNITS);
         if (cache == 0) {
             arena_give(block, omap_remove(block, &node->children, word), TRIE_UNITS);
             return 0;
         }
-        node->cache = cache;
+        node->cache[1] = cache;
+        if (node->children.count <= 2)
+            node->cache[0] = cache;
     }
     *trie_at(block, child) = (struct trie_node){.word = word, .parent = parent};
     node->words |= word_bit(word);
@@ -73,14 +75,19 @@ static void child_remove(struct arena *block, struct trie_node *node, uint32_t w
     arena_give(block, omap_remove(block, &node->children, word), TRIE_UNITS);
     wildcard_set(node, word, 0);
     if (node->children.count == 0) {
-        node->cache = 0;
+        node->cache[0] = 0;
     } else if (node->children.count == 1) {
         uint64_t other;
-        arena_give(block, node->cache, CACHE_UNITS);
-        omap_nth(block, &node->children, 0, &other, &node->cache);
+        arena_give(block, node->cache[0], CACHE_UNITS);
+        omap_nth(block, &node->children, 0, &other, &node->cache[0]);
     } else {
-        ((struct trie_cache *)arena_at(block, node->cache))->child[word % TRIE_CACHE] = 0;
+        for (uint32_t half = 0; half < 2; half++)
+            ((struct trie_cache *)arena_at(block, node->cache[half]))->child[word % TRIE_CACHE] = 0;
     }
+    if (node->children.count == TRIE_WIDE - 1)
+        arena_give(block, node->cache[1], CACHE_UNITS);
+    if (node->children.count < TRIE_WIDE)
+        node->cache[1] = node->cache[0];
 }
 
 /* Frees the end of a path that leads to no binding. */

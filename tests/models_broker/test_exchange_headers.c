@@ -132,6 +132,24 @@ static void further_keys_add_queues_and_exceptions_remove_them(void **state)
     }
 }
 
+static void many_values_of_one_header_come_and_go(void **state)
+{
+    enum { VALUES = 20, STRIDE = 16 }; /* so they collide in the caches of the trie */
+    struct table *table = *state;
+    uint32_t used = table->arena.top;
+    for (uint32_t step = 0; step < 2 * VALUES; step++) {
+        const uint32_t words[] = {WORD_MATCH + MATCH_ALL, FORMAT, PDF + step % VALUES * STRIDE};
+        if (step < VALUES)
+            bind(table, HEADERS, A, words, 3);
+        else
+            exchanges_unbind(&table->arena, &table->exchanges, &(struct binding_config){.words = words, .count = 3});
+        for (uint32_t i = 0; i < VALUES; i++)
+            assert_string_equal(route(table, HEADERS, WORDS(WORD_HEADERS, FORMAT, PDF + i * STRIDE)),
+                                i <= step && i + VALUES > step ? "A" : "");
+    }
+    assert_int_equal(table->arena.top - table->arena.freed_units, used);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
@@ -144,6 +162,7 @@ int main(void)
         TEST(bindings_that_differ_only_in_their_headers_are_removed_one_by_one),
         TEST(a_message_passes_a_topic_exchange_by_its_key_and_keeps_its_headers),
         TEST(further_keys_add_queues_and_exceptions_remove_them),
+        TEST(many_values_of_one_header_come_and_go),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
