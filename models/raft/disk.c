@@ -28,8 +28,8 @@ bool raft_next_record(struct raft *raft, struct arena *block, struct raft_record
         ret_record->entry.command[3] = raft->voided;
     } else if (log->recorded < raft_log_last(log)) {
         log->recorded++;
-        *ret_record = (struct raft_record){
-            .kind = RAFT_RECORD_ENTRY, .index = log->recorded, .entry = *raft_log_entry(log, block, log->recorded)};
+        *ret_record = (struct raft_record){.kind = RAFT_RECORD_ENTRY, .index = log->recorded};
+        ret_record->entry = *raft_log_entry(log, block, log->recorded);
     } else {
         return false;
     }

@@ -1,4 +1,5 @@
 /* Events and questions. See raft.h for the contract, and raft_block.h for the memory and the other files. */
+#include <stddef.h>
 #include <string.h>
 
 #include "models/raft/raft_block.h"
@@ -198,18 +199,18 @@ bool raft_next_message(struct raft *raft, struct arena *block, uint16_t peer, st
 {
     if (!raft->peers[peer].connected || raft->vote != RAFT_SAFE)
         return false;
-    struct raft_message message = {.term = raft->term};
-    bool due = true;
-    if (raft->peers[peer].roll != 0)
-        raft_fill_roll(raft, block, peer, &message);
-    else if (raft->role == RAFT_LEADER)
-        due = raft_next_leader_message(raft, block, peer, &message);
-    else
-        due = raft_next_election_message(raft, block, peer, &message) ||
-              (raft->leader == 1 + peer && raft_next_answer(raft, block, &message));
-    if (due)
-        *ret_message = message;
-    return due;
+    /* In two parts, because compilers clear a struct of this size with an instruction that starts slowly. */
+    memset(ret_message, 0, offsetof(struct raft_message, entry));
+    ret_message->entry = (struct raft_entry){0};
+    ret_message->term = raft->term;
+    if (raft->peers[peer].roll != 0) {
+        raft_fill_roll(raft, block, peer, ret_message);
+        return true;
+    }
+    if (raft->role == RAFT_LEADER)
+        return raft_next_leader_message(raft, block, peer, ret_message);
+    return raft_next_election_message(raft, block, peer, ret_message) ||
+           (raft->leader == 1 + peer && raft_next_answer(raft, block, ret_message));
 }
 
 bool raft_next_applied(struct raft *raft, struct arena *block, uint64_t *ret_index, struct raft_entry *ret_entry)
