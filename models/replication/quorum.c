@@ -228,8 +228,8 @@ static void quorum_review(struct step *step, uint16_t queue)
         lead_review(step, queue, &view);
     } else {
         role_observe(step, queue, role, view.term);
-        standing_set(node, queue, role == ROLE_ELECT ? OFFICE_ELECTED : OFFICE_NONE,
-                     usable_leader(node, quorum, &view), view.term);
+        standing_set(node, queue, role == ROLE_ELECT ? OFFICE_ELECTED : OFFICE_NONE, usable_leader(node, quorum, &view),
+                     view.term);
     }
     timer_review(node, queue, &view);
     node->marks |= raft_take_marks(raft);

@@ -70,14 +70,14 @@ struct quorum {
     uint32_t raft;
     uint32_t term; /* of `role` */
     uint16_t replicas, founder;
-    uint16_t copies;  /* leader: bit per follower with an outgoing copy */
-    uint8_t role;     /* enum broker_role, as last observed */
-    uint8_t stride;   /* removals get no fsync of their own, unless their index is a multiple of this power of two */
-    uint8_t found;    /* a recovery has read a vote */
-    uint8_t booted;   /* the first review is over */
-    uint8_t suspects; /* a failure detector took its leader, and the wait for this is not over */
-    uint8_t unsure;   /* leader: it has lost a connection since it last reached a majority */
-    uint8_t leaves;   /* leader: it will hand over as soon as it can */
+    uint16_t copies;    /* leader: bit per follower with an outgoing copy */
+    uint8_t role;       /* enum broker_role, as last observed */
+    uint8_t stride;     /* removals get no fsync of their own, unless their index is a multiple of this power of two */
+    uint8_t found;      /* a recovery has read a vote */
+    uint8_t booted;     /* the first review is over */
+    uint8_t suspects;   /* a failure detector took its leader, and the wait for this is not over */
+    uint8_t unsure;     /* leader: it has lost a connection since it last reached a majority */
+    uint8_t leaves;     /* leader: it will hand over as soon as it can */
     uint8_t has_roster; /* a struct roster follows `outgoing` */
     uint8_t silent;     /* 1 + its leader, if a suspicion began while it followed this one */
     uint8_t reserved[9];
@@ -118,8 +118,8 @@ void quorum_observe_place(struct step *step, uint16_t queue, enum placed_by why,
 
 /* quorum_disk.c */
 void quorum_append(struct step *step, uint16_t queue, const struct raft_record *record, uint8_t flags);
-void quorum_want_sync(struct node *node, uint16_t queue); /* for all entries so far */
-uint32_t quorum_pinned(const struct node *node, uint16_t queue);          /* the records of a checkpoint */
+void quorum_want_sync(struct node *node, uint16_t queue);        /* for all entries so far */
+uint32_t quorum_pinned(const struct node *node, uint16_t queue); /* the records of a checkpoint */
 void quorum_checkpoint(struct step *step, uint16_t queue);
 enum refuse_reason quorum_recover(struct node *node, const struct record *record);
 void quorum_recovered(struct node *node, uint16_t queue, bool first);

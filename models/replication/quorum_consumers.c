@@ -20,22 +20,21 @@ static void deliveries_review(struct node *node, uint16_t queue)
     uint64_t rank;
     uint32_t first = 0;
     omap_ceiling(&node->pool.arena, &roster->line, 0, &rank, &first);
-    bool awaits = first == LINE_AWAITED || (roster->awaited > 0 && queue_at(node, queue)->lent > 0);
+    bool awaits = first == LINE_AWAITED || (roster->awaited != 0 && queue_at(node, queue)->lent > 0);
     standing_at(node, queue)->hidden = awaits || roster->gone.count > 0;
-    work_add(node, roster->gone.count > 0 ? WORK_REVIEW : WORK_DELIVER, queue);
+    work_add(node, roster->gone.count > 0 ? WORK_REVIEW : WORK_SERVE, queue);
 }
 
 /* Returns whether it was awaited. */
 static bool line_leave(struct node *node, struct roster *roster, uint64_t rank)
 {
-    bool awaited = omap_remove(&node->pool.arena, &roster->line, rank) == LINE_AWAITED;
-    roster->awaited -= awaited;
-    return awaited;
+    return omap_remove(&node->pool.arena, &roster->line, rank) == LINE_AWAITED;
 }
 
 static uint64_t consumer_propose(struct step *step, uint16_t queue, uint8_t kind, uint64_t name, int16_t priority)
 {
-    union quorum_entry entry = {.change = {.kind = kind, .place = QUORUM_CONSUMER + name, .status = (uint16_t)priority}};
+    union quorum_entry entry = {
+        .change = {.kind = kind, .place = QUORUM_CONSUMER + name, .status = (uint16_t)priority}};
     omap_remove(&step->node->pool.arena, &roster_at(step->node, queue)->gone, name);
     return quorum_propose(step, queue, &entry);
 }
@@ -79,6 +78,7 @@ void replication_reported(struct node *node, uint16_t queue, uint16_t of)
     for (uint64_t rank; (rank = roster_next(node, queue, &name)) != 0 && consumer_node(name) == of; name++)
         if (omap_get(&node->pool.arena, &roster_at(node, queue)->line, rank) == LINE_AWAITED)
             replication_cancel(node, queue, name);
+    roster_at(node, queue)->awaited &= ~(UINT64_C(1) << of);
     deliveries_review(node, queue);
 }
 
@@ -99,12 +99,13 @@ void replication_node_down(struct node *node, uint16_t queue, uint16_t of)
 void roster_lead_begin(struct node *node, uint16_t queue)
 {
     struct roster *roster = roster_at(node, queue);
-    for (uint64_t name = 0, rank; (rank = roster_next(node, queue, &name)) != 0; name++)
+    for (uint64_t name = 0, rank; (rank = roster_next(node, queue, &name)) != 0; name++) {
+        roster->awaited |= UINT64_C(1) << consumer_node(name);
         if ((rank & COUNTER_MASK) < standing_at(node, queue)->next_place)
             pool_put(&node->pool, &roster->line, rank, LINE_AWAITED);
         else
             pool_put(&node->pool, &roster->gone, name, 1);
-    roster->awaited = roster->line.count;
+    }
     deliveries_review(node, queue);
 }
 

@@ -23,7 +23,7 @@ struct roster {
     /* leader (quorum_consumers.c) */
     struct omap line;           /* by rank: the members that it has inherited, until they go */
     struct omap gone;           /* by name: their CANCEL is not proposed yet */
-    uint64_t awaited;           /* members of the line that have not reported */
+    uint64_t awaited;           /* bit per node with such members whose report is not complete */
     uint64_t copied[NODES_MAX]; /* by follower: its copy goes on from this name */
 };
 

@@ -158,6 +158,28 @@ static void a_leader_with_too_few_replicas_in_sync_does_not_fall_back(void **sta
     cluster_free(cluster);
 }
 
+/* Only node 1 has message 1, which was confirmed before the fall-back. Message 2 is at risk. */
+static void a_new_in_sync_set_must_have_the_messages_from_before_the_risk(void **state)
+{
+    (void)state;
+    struct broker_config config = cluster_config(3, 3, CONFIRM_AFTER_ONE);
+    config.queue[0].fall_back_ns = 100 * NS_PER_MS;
+    struct cluster *cluster = cluster_with_clients(config);
+    unsigned proposals = cluster->sends[0][FRAME_RECORD];
+    cluster->apart[2][0] = true;
+    publishes(cluster, 0, 1);
+    cluster->apart[1][0] = true;
+    publishes(cluster, 0, 2);
+    times_out(at(cluster, 100));
+    cluster_crash(cluster, 1);
+    cluster_run(cluster);
+    assert_int_equal(cluster->sends[0][FRAME_RECORD], proposals);
+    cluster_deliver(cluster, 2, 0, cluster_end(cluster, 2, 0, 1)->count > 0);
+    cluster_run(cluster);
+    assert_int_equal(cluster->sends[0][FRAME_RECORD], proposals + 1);
+    cluster_free(cluster);
+}
+
 /* ---- random schedules ---- */
 
 enum { OWED = UINT8_MAX };
@@ -195,7 +217,8 @@ static void ledger_hears(struct cluster *cluster, uint16_t node, uint16_t slot, 
     if (frame->kind == FRAME_DELIVER)
         schedule_delivered(cluster, node, slot, frame);
     if (frame->kind == FRAME_CONFIRM && !(frame->flags & FRAME_NEGATIVE))
-        ledger->confirmed[ledger->schedule.sent_as[node][frame->tag]] = ledger->at_risk[node] ? (uint8_t)(1 + node) : OWED;
+        ledger->confirmed[ledger->schedule.sent_as[node][frame->tag]] =
+            ledger->at_risk[node] ? (uint8_t)(1 + node) : OWED;
 }
 
 static void no_failover_loses_a_message_that_is_not_reported_at_risk(void **state)
@@ -205,7 +228,8 @@ static void no_failover_loses_a_message_that_is_not_reported_at_risk(void **stat
     struct cluster_watch watch = {.observed = ledger_observes, .sent = ledger_hears, .closed = schedule_closed};
     for (uint64_t seed = 0; seed < 150; seed++) {
         struct ledger *ledger = calloc(1, sizeof *ledger);
-        struct broker_config config = cluster_config(3, seed % 7 < 2 ? 2 : 3, seed % 5 < 3 ? CONFIRM_AFTER_ONE : CONFIRM_AFTER_ALL);
+        struct broker_config config =
+            cluster_config(3, seed % 7 < 2 ? 2 : 3, seed % 5 < 3 ? CONFIRM_AFTER_ONE : CONFIRM_AFTER_ALL);
         config.queue[0].fall_back_ns = 5000;
         config.operations_max = seed % 11 < 3 ? 3 : 64;
         struct cluster *cluster = schedule_new(config, seed, ledger, watch);
@@ -231,6 +255,7 @@ int main(void)
         cmocka_unit_test(the_risk_lasts_until_a_dead_follower_has_returned),
         cmocka_unit_test(a_failover_loses_the_messages_at_risk),
         cmocka_unit_test(a_leader_with_too_few_replicas_in_sync_does_not_fall_back),
+        cmocka_unit_test(a_new_in_sync_set_must_have_the_messages_from_before_the_risk),
         cmocka_unit_test(no_failover_loses_a_message_that_is_not_reported_at_risk),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -101,6 +101,28 @@ static void a_consumer_that_was_replaced_does_not_come_back_with_the_next_leader
     message_visits(cluster, "43");
 }
 
+static void a_higher_priority_still_waits_for_the_answers_of_the_active_consumer(void **state)
+{
+    (void)state;
+    struct broker_config config = single_active(5);
+    config.queue[0].rules.consumer_priorities = 1;
+    struct cluster *cluster = cluster_with_clients(config);
+    consumes(cluster, 4, 0);
+    publishes(cluster, 1, 1);
+    cluster_say(cluster, 3, CONSUMER, (struct frame){.kind = FRAME_CONSUME, .tag = 5});
+    cluster_run(cluster);
+    cluster_crash(cluster, 0);
+    cluster->apart[1][4] = true;
+    takes_over(cluster, 1);
+    publishes(cluster, 1, 2);
+    cluster->apart[1][4] = false;
+    cluster_run(cluster);
+    cluster_expect_nothing(cluster, 3, CONSUMER);
+    acknowledges(cluster, 4, receives(cluster, 4, 1).tag);
+    receives(cluster, 3, 2);
+    cluster_free(cluster);
+}
+
 /* ---- replicas under random schedules ---- */
 
 enum { SEEDS = 60, ROUNDS = 150, CROWD = 2, NUMBERS = 70 }; /* CROWD: a slot with more consumers than a step can save */
@@ -209,6 +231,7 @@ int main(void)
         cmocka_unit_test(a_new_consumer_does_not_inherit_the_rank_of_its_name),
         cmocka_unit_test(consumers_that_went_without_a_leader_are_skipped),
         cmocka_unit_test(a_consumer_that_was_replaced_does_not_come_back_with_the_next_leader),
+        cmocka_unit_test(a_higher_priority_still_waits_for_the_answers_of_the_active_consumer),
         cmocka_unit_test(a_replica_that_has_applied_all_entries_has_exactly_their_consumers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
