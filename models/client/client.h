@@ -127,7 +127,10 @@ struct client_config {
     uint8_t closes_on_cancel; /* consumer: it subscribes again on a new connection */
     int16_t priority;         /* producer: of its messages; consumer: its own */
     uint32_t socket_bytes; /* producer: its socket takes this much while the node reads nothing (buffers.c) */
-    uint32_t batch_bytes;  /* producer: a batch of this size does not linger */
+    union {
+        uint32_t batch_bytes; /* producer: a batch of this size does not linger */
+        uint32_t crashes;     /* consumer: instead of rejecting a message, it drops its connection and its messages */
+    };
     int64_t linger_ns;     /* producer: a batch collects messages for this long; 0: there are no batches */
 };
 

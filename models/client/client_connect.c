@@ -182,6 +182,7 @@ void connect_cancelled(struct step *step, uint32_t index)
     CHECK(step->client->config.kind == CLIENT_CONSUMER);
     if ((link->blocked & BLOCKED_BY_CANCEL) != 0)
         return;
+    client_observe(step, link, (enum observation_kind)OBSERVE_CANCELLED);
     if (step->client->config.closes_on_cancel) {
         connect_abandon(step, index);
         return;

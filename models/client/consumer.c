@@ -132,6 +132,11 @@ static void consumer_ack(struct step *step, struct link *link, uint32_t again_pp
 static void consumer_reject(struct step *step, struct link *link)
 {
     struct client *client = step->client;
+    if (client->config.crashes) {
+        held_discard(client, &link->held);
+        connect_abandon(step, (uint32_t)(link - link_at(client, 0)));
+        return;
+    }
     if (ack_collects(client, link))
         ack_complete(step, link, FRAME_MULTIPLE, 1);
     ack_collect(client, link);

@@ -2,7 +2,7 @@
  *
  *   its whole key      if it has no wildcard
  *   one of its words   if it has wildcards; the word with the fewest bindings so far
- *   its exchange       if it has only wildcards, or belongs to a fanout exchange */
+ *   its exchange       if it has only wildcards, or belongs to a fanout or headers exchange */
 #include "sim/scenario/binding_index.h"
 
 #include "models/contract/contract.h"
@@ -25,7 +25,7 @@ static char *label_choose(GHashTable *index, const struct scenario_binding *bind
     g_auto(GStrv) words = g_strsplit(type == EXCHANGE_TOPIC ? binding->routing_key : "", ".", -1);
     const char *rarest = NULL;
     guint fewest = G_MAXUINT;
-    bool exact = type != EXCHANGE_FANOUT;
+    bool exact = exchange_reads_keys((uint8_t)type);
     for (char **word = words; *word; word++) {
         if (g_str_equal(*word, "*") || g_str_equal(*word, "#")) {
             exact = false;

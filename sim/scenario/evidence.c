@@ -3,6 +3,7 @@
 #include "sim/scenario/load_profile.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/recorded.h"
+#include "sim/scenario/rules_used.h"
 #include "sim/scenario/situations.h"
 
 #define OWN_BROKER "describes only crashq's own broker"
@@ -39,10 +40,13 @@ static void changes_add(GPtrArray *changes, const struct tree_node *map, enum ke
 {
     static const char *const of_setup[] = {"nodes", "boot-time", "cpu",      "connect",
                                            "disk",  "replicas",  "recovery", NULL};
+    static const char *const of_rules[] = {
+        "ttl",    "max-length", "max-bytes", "overflow", "dead-letter", "priorities", "single-active-consumer",
+        "memory", NULL};
     for (guint i = 0; i < map->items->len; i += 2) {
         const struct tree_node *name = map->items->pdata[i], *value = map->items->pdata[i + 1];
         bool setup = g_strv_contains(of_setup, name->text) || (g_str_equal(name->text, "replication") && !value->row);
-        if (!setup && value_is_own(value, key_find(place, name->text)))
+        if (!setup && !g_strv_contains(of_rules, name->text) && value_is_own(value, key_find(place, name->text)))
             word_add(changes, name->text);
     }
 }
@@ -88,6 +92,29 @@ static void gaps_append(GString *line, const struct scenario *scenario, unsigned
     words_append(line, "; not modelled: ", rules);
 }
 
+/* NULL: the broker has all rules of the scenario, which are then in *ret_rules. */
+static char *rules_refusal(const struct scenario *scenario, unsigned *ret_rules)
+{
+    const struct profile *profile = scenario->profile;
+    unsigned of_cluster = rules_of_cluster(scenario), all = 0;
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        unsigned used = of_cluster | rules_of_queue(&scenario->queues[i]);
+        unsigned foreign = used & ~(scenario->queues[i].quorum ? profile->quorum_rules : profile->rules);
+        if (foreign != 0)
+            return g_strdup_printf(OWN_BROKER ", because such a queue of %s %s does not have crashq's %s",
+                                   profile->title, profile->version, rule_name(foreign));
+        all |= used;
+    }
+    *ret_rules = all;
+    return NULL;
+}
+
+static void rules_append(GString *line, const char *label, unsigned rules)
+{
+    for (unsigned rest = rules; rest != 0; rest &= rest - 1)
+        g_string_append_printf(line, "%s%s", rest == rules ? label : ", ", rule_name(rest));
+}
+
 char *evidence_find(const struct scenario *scenario, const struct tree_node *root)
 {
     const struct profile *profile = scenario->profile;
@@ -106,13 +133,18 @@ char *evidence_find(const struct scenario *scenario, const struct tree_node *roo
     }
     if (!g_str_equal(tree_get(root, "profile-revision")->text, G_STRINGIFY(PROFILE_REVISION)))
         word_add(changes, "profile-revision");
-    const struct recorded_kind *kind = changes->len == 0 ? recorded_kind_of(scenario) : NULL;
+    unsigned rules = 0;
+    char *refusal = rules_refusal(scenario, &rules);
+    if (refusal)
+        return refusal;
+    const struct recorded_kind *kind = changes->len == 0 && rules == 0 ? recorded_kind_of(scenario) : NULL;
     GString *line = g_string_new(NULL);
     if (kind)
         measured_append(line, scenario, root, kind, queues);
     else
         g_string_printf(line, "read in the source of %s %s (settings only), not measured", profile->title,
                         profile->version);
+    rules_append(line, "; as in RabbitMQ 4.2: ", rules);
     words_append(line, "; the scenario changes ", changes);
     gaps_append(line, scenario, queues);
     return g_string_free(line, FALSE);

@@ -14,6 +14,7 @@
 
 #include "models/contract/contract.h"
 #include "sim/scenario/keys_clients.h"
+#include "sim/scenario/keys_rules.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/tables.h"
 
@@ -136,6 +137,7 @@ const struct key keys[] = {
     {IN_CLUSTER, "client-detector", KEY_MAP, .offset = offsetof(struct scenario, client_detector),
      .inner = IN_CLIENT_DETECTOR, .line = "how clients and nodes detect that the other side failed"},
     BALANCER_KEYS,
+    ALARM_KEYS,
     {IN_CLUSTER, "partition-handling", KEY_WORD, FIELD(scenario, partition_handling),
      .words = "pause-minority|ignore", .fallback = "pause-minority",
      .line = "a node that reaches no majority stops serving (pause-minority) or continues (ignore)",
@@ -216,6 +218,9 @@ const struct key keys[] = {
      .line = "replicas that store a message before its confirm. passive: primary (the leader), one (follower), "
              "all (in sync); active: one, majority, all (that the producer reaches)",
      .range = "4*-|3*one|primary|majority"},
+    {IN_QUEUE, "fall-back-after", KEY_DURATION, FIELD(scenario_queue, fall_back_ns), .min = 1000,
+     .max = UINT64_C(1800000) * MS, .zero = "never", .fallback = "never", .with = "passive", .range = "8*-|<1..2000>ms",
+     .line = "passive: when a confirm has waited this long for followers, none waits until they catch up"},
     {IN_QUEUE, "ship", KEY_MAP, .inner = IN_SHIP, .with = "passive",
      .line = "passive: when followers get messages (default: at once)", .range = "4*-|{}"},
     {IN_QUEUE, "election", KEY_MAP, .inner = IN_ELECTION, .with = "passive|quorum",
@@ -251,6 +256,7 @@ const struct key keys[] = {
      .zero = "unlimited", .fallback = "unlimited",
      .line = "a message that consumers reject, or lose with their connection, more often than this is removed "
              "(quorum: 20)", .range = "4*-|3*<1..5>|unlimited"},
+    QUEUE_RULE_KEYS,
 
     {IN_FSYNC, "group", KEY_DURATION, FIELD(scenario_queue, fsync_interval_ns), .min = 1,
      .line = "one fsync covers all messages of this interval", .range = "<1..100>ms"},
@@ -281,10 +287,10 @@ const struct key keys[] = {
      .line = "quorum: a follower stands only if a majority has no leader; false: it raises the term at once, and can "
              "depose a working leader", .range = "2*-|false"},
 
-    {IN_EXCHANGE, "type", KEY_WORD, FIELD(scenario_exchange, type), .words = "direct|fanout|topic",
+    {IN_EXCHANGE, "type", KEY_WORD, FIELD(scenario_exchange, type), .words = "direct|fanout|topic|headers",
      .fallback = "direct",
-     .line = "bindings match the same key (direct), every key (fanout), or patterns: order.*, order.# (topic)",
-     .range = "-|fanout|2*topic"},
+     .line = "bindings match the same key (direct), every key (fanout), patterns such as order.* (topic), or headers",
+     .range = "-|fanout|2*topic|headers"},
     {IN_EXCHANGE, "alternate", KEY_OWN, .line = "exchange that receives the messages that no binding matches",
      .range = "-|<exchange>"},
 
@@ -295,6 +301,9 @@ const struct key keys[] = {
     {IN_BINDING, "routing-key", KEY_TEXT, FIELD(scenario_binding, routing_key),
      .line = "key that a message needs; topic: '*' stands for one word, '#' for any number of words, even none",
      .range = "<pattern>"},
+    {IN_BINDING, "arguments", KEY_OWN,
+     .line = "headers exchange: headers that a message needs, {kind: mail}; with 'x-match: any', one of them",
+     .range = "-|2*{kind: <word>}|{x-match: any, kind: <word>, x-zone: a}|{x-match: all-with-x, x-zone: <word>}"},
 
     {IN_PRODUCER, "client", KEY_OWN, .line = "defaults of a real client library, from 'crashq list profiles'; or none",
      .not_drawn = ONLY_DEFAULTS},
@@ -319,6 +328,7 @@ const struct key keys[] = {
      .range = "5*<400..800>|<messages>"},
     {IN_PRODUCER, "size", KEY_SIZE, FIELD(scenario_producer, size_bytes), .min = 1, .max = 1 << 27, .fallback = "256B",
      .line = "size of a message", .range = "3*-|<1..8000>B"},
+    MESSAGE_KEYS,
     {IN_PRODUCER, "confirms", KEY_BOOL, FIELD(scenario_producer, confirms), .fallback = "true",
      .line = "the broker confirms each message", .range = "20*-|false"},
     {IN_PRODUCER, "mandatory", KEY_BOOL, FIELD(scenario_producer, mandatory), .fallback = "false",
@@ -373,6 +383,8 @@ const struct key keys[] = {
     {IN_CONSUMER, "weight", KEY_COUNT, FIELD(scenario_consumer, weight), .min = 1, .max = CONSUMER_WEIGHT_MAX,
      .fallback = "1", .line = "dispatch: weighted: share of the queue's messages, relative to the other consumers",
      .range = "-|<1..10>"},
+    {IN_CONSUMER, "priority", KEY_OWN, .fallback = "0", .range = "15*-|<1..3>",
+     .line = "consumers with a lower priority get messages only while these can take none"},
 
     {IN_DEDUPE, "window", KEY_COUNT, FIELD(scenario_consumer, dedupe_window), .max = 10000000, .fallback = "100000",
      .line = "number of messages that a client remembers; 0: it does not recognise duplicates",
@@ -381,7 +393,11 @@ const struct key keys[] = {
     {IN_REJECT, "probability", KEY_SHARE, FIELD(scenario_consumer, reject_ppm), .fallback = "0%",
      .line = "share of rejected messages", .range = "-|4*<2..60>%"},
     {IN_REJECT, "requeue", KEY_BOOL, FIELD(scenario_consumer, requeue), .fallback = "true",
-     .line = "rejected messages return to the queue (true) or are dropped (false)", .range = "3*-|false"},
+     .line = "rejected messages return to the queue (true) or are dropped or dead-lettered (false)",
+     .range = "3*-|false"},
+    {IN_REJECT, "method", KEY_WORD, FIELD(scenario_consumer, reject_method), .words = "reject|nack|crash",
+     .fallback = "reject", .range = "4*-|nack",
+     .line = "basic.reject, basic.nack, or crash: the client drops its connection and messages, and connects again"},
     {IN_REJECT, "poison-every", KEY_COUNT, FIELD(scenario_consumer, poison_every), .min = 1, .max = UINT32_MAX,
      .zero = "never", .fallback = "never",
      .line = "every so many messages of a producer, one cannot be processed: it is rejected whenever it is delivered",

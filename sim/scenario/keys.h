@@ -24,6 +24,7 @@ enum key_place {
     IN_FSYNC,
     IN_SHIP,
     IN_ELECTION,
+    IN_DEAD_LETTER,
     IN_EXCHANGE,
     IN_BINDING,
     IN_PRODUCER,
@@ -53,7 +54,7 @@ enum key_shape {
     KEY_WORD,         /* uint8_t or bool: index into `words`; without a field only checked */
     KEY_COUNT,        /* uint32_t or uint64_t */
     KEY_SHARE,        /* uint32_t, ppm */
-    KEY_SIZE,         /* uint32_t, bytes */
+    KEY_SIZE,         /* uint32_t or uint64_t, bytes */
     KEY_BANDWIDTH,    /* uint64_t, bytes per second */
     KEY_DURATION,     /* int64_t, ns */
     KEY_RANGE,        /* int64_t[2], ns: minimum and maximum of a..b */

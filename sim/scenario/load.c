@@ -9,6 +9,7 @@
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/formats.h"
 #include "sim/scenario/load_profile.h"
+#include "sim/scenario/load_rules.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/pasted.h"
 #include "sim/scenario/source.h"
@@ -103,6 +104,7 @@ static void sections_read(struct loading *loading, const struct tree_node *root)
     load_clients(loading, root);
     load_model(loading, root);
     load_faults(loading, root);
+    load_rules(loading, root);
     load_expect(loading, root);
     load_check(loading, root);
     load_unused(loading, root);

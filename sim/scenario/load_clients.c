@@ -4,6 +4,7 @@
 
 #include "models/contract/contract.h"
 #include "sim/scenario/column.h"
+#include "sim/scenario/headers.h"
 #include "sim/scenario/load_access.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/value.h"
@@ -81,7 +82,7 @@ static void exchange_read(struct loading *loading, const struct tree_node *map, 
     if (exchange == SCENARIO_NO_EXCHANGE)
         return;
     producer->exchange = exchange;
-    if (!producer->routing_key && loading->scenario->exchanges[exchange].type != EXCHANGE_FANOUT)
+    if (!producer->routing_key && exchange_reads_keys(loading->scenario->exchanges[exchange].type))
         problem_add(&loading->problems, node->at, "'exchange' needs a 'routing-key', unless it is a fanout exchange");
     routes_find(loading, producer);
     route_check(loading, node, producer);
@@ -184,6 +185,7 @@ static void producer_read(struct loading *loading, const struct tree_node *name,
     const struct tree_node *key = tree_get(node, "routing-key");
     if (key && producer->routing_key && strlen(producer->routing_key) > BROKER_NAME_MAX_BYTES)
         problem_add(&loading->problems, key->at, "a routing key can have at most %d bytes", BROKER_NAME_MAX_BYTES);
+    headers_read(loading, tree_get(node, "headers"), false, &producer->headers);
     if (tree_get(node, "exchange"))
         exchange_read(loading, node, producer);
     else if (key)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "models/contract/contract.h"
+#include "sim/scenario/headers.h"
 #include "sim/scenario/loading.h"
 
 static_assert(SCENARIO_NO_EXCHANGE == UINT32_MAX, "a missing name gives 0 - 1");
@@ -111,7 +112,7 @@ static void binding_read(struct loading *loading, const struct tree_node *map)
         problem_add(&loading->problems, tree_get(map, "routing-key")->at, "a routing key can have at most %d bytes",
                     BROKER_NAME_MAX_BYTES);
     bool known = binding.exchange != UINT32_MAX && binding.to != UINT32_MAX;
-    if (known && !binding.routing_key && scenario->exchanges[binding.exchange].type != EXCHANGE_FANOUT)
+    if (known && !binding.routing_key && exchange_reads_keys(scenario->exchanges[binding.exchange].type))
         problem_add(&loading->problems, map->at,
                     "the binding needs a 'routing-key', because '%s' is not a fanout exchange",
                     scenario->exchanges[binding.exchange].name);
@@ -121,6 +122,7 @@ static void binding_read(struct loading *loading, const struct tree_node *map)
     }
     if (!binding.routing_key)
         binding.routing_key = g_strdup("");
+    headers_read(loading, tree_get(map, "arguments"), true, &binding.arguments);
     scenario->bindings[scenario->binding_count++] = binding;
 }
 

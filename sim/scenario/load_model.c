@@ -13,6 +13,7 @@ static const struct {
     {IN_CLUSTER, "partition-handling", "a journal always needs a majority of the nodes"},
     {IN_QUEUE, NULL, "a journal is on all nodes, and each line on the disks of a majority before its confirm"},
     {IN_PRODUCER, "persistent", "a journal writes all lines to disk"},
+    {IN_PRODUCER, "ttl", "a journal keeps all lines"},
 };
 
 /* Defaults are not noted. With another model, a key has an effect, so a variant can need it. */
@@ -54,6 +55,7 @@ static void journal_clients(struct loading *loading, const struct tree_node *roo
 
 static void journal_queue(const struct scenario *scenario, struct scenario_queue *queue)
 {
+    g_free(queue->dead_letter_key);
     *queue = (struct scenario_queue){
         .name = queue->name,
         .durable = true,

@@ -54,7 +54,8 @@ static bool reaches_a_queue(const struct usage *usage, uint32_t producer)
 static bool publishes_to_all(const struct usage *usage, uint32_t producer)
 {
     uint32_t exchange = usage->scenario->producers[producer].exchange;
-    return exchange != SCENARIO_NO_EXCHANGE && !usage->needs_key[exchange];
+    return exchange != SCENARIO_NO_EXCHANGE && !usage->needs_key[exchange] && !usage->scenario->has_dead_letters &&
+           usage->scenario->exchanges[exchange].type == EXCHANGE_FANOUT;
 }
 
 static bool matches_all(const struct usage *usage, uint32_t binding)
@@ -152,6 +153,95 @@ static bool balances_nothing(const struct usage *usage, uint32_t cluster)
     return !balanced;
 }
 
+/* ---- rules of queues ---- */
+
+static bool has_no_limit(const struct usage *usage, uint32_t queue)
+{
+    const struct queue_rules *limits = &usage->scenario->queues[queue].rules;
+    return !limits->has_max_length && !limits->has_max_bytes;
+}
+
+static bool has_no_timeout(const struct usage *usage, uint32_t queue)
+{
+    return usage->scenario->queues[queue].rules.consumer_timeout_ns == 0;
+}
+
+static bool has_no_delivery_limit(const struct usage *usage, uint32_t queue)
+{
+    return usage->scenario->queues[queue].delivery_limit == 0;
+}
+
+static bool removes_nothing(const struct usage *usage, uint32_t queue)
+{
+    return !scenario_queue_expires(&usage->scenario->queues[queue]) && !usage->refused[queue] &&
+           has_no_delivery_limit(usage, queue);
+}
+
+static bool sends_letters_once(const struct usage *usage, uint32_t queue)
+{
+    return usage->scenario->queues[queue].rules.dead_letters != DEAD_LETTERS_AT_LEAST_ONCE;
+}
+
+static bool has_one_consumer(const struct usage *usage, uint32_t queue)
+{
+    return !usage->shared[queue];
+}
+
+static bool consumes_alone(const struct usage *usage, uint32_t consumer)
+{
+    return !usage->shared[usage->scenario->consumers[consumer].queue];
+}
+
+static bool ranks_no_message(const struct usage *usage, uint32_t queue)
+{
+    (void)queue;
+    return !usage->ranked;
+}
+
+static bool meets_no_priorities(const struct usage *usage, uint32_t producer)
+{
+    const struct scenario_producer *it = &usage->scenario->producers[producer];
+    bool meets = reaches_a_queue(usage, producer) && usage->scenario->queues[it->queue].priorities > 1;
+    for (uint32_t i = 0; i < it->further_count; i++)
+        meets |= usage->scenario->queues[it->further[i]].priorities > 1;
+    return !meets && !usage->letters_ranked;
+}
+
+static bool meets_no_headers_exchange(const struct usage *usage, uint32_t producer)
+{
+    return !usage->reads_headers || (usage->scenario->producers[producer].exchange == SCENARIO_NO_EXCHANGE &&
+                                     !usage->scenario->has_dead_letters);
+}
+
+static bool matches_headers(const struct usage *usage, uint32_t binding)
+{
+    return usage->scenario->exchanges[usage->scenario->bindings[binding].exchange].type == EXCHANGE_HEADERS;
+}
+
+static bool ignores_headers(const struct usage *usage, uint32_t binding)
+{
+    return !matches_headers(usage, binding);
+}
+
+static bool has_endless_memory(const struct usage *usage, uint32_t any)
+{
+    (void)any;
+    return usage->scenario->alarms.memory_bytes == 0;
+}
+
+static bool has_endless_disks(const struct usage *usage, uint32_t cluster)
+{
+    (void)cluster;
+    return usage->scenario->alarms.disk_bytes == 0;
+}
+
+static bool never_fills(const struct usage *usage, uint32_t cluster)
+{
+    return has_endless_memory(usage, cluster) && has_endless_disks(usage, cluster);
+}
+
+/* ---- the notes ---- */
+
 static const char no_balancer[] = "no client has 'connect: balancer'";
 static const char no_peers[] = "nodes exchange messages only if a queue has 'replication: passive' or 'quorum'";
 
@@ -190,6 +280,24 @@ static const struct {
      "only other nodes answer so, and only for queues that are not active"},
     {IN_QUEUE, NULL, "delivery-limit", "unlimited", returns_nothing,
      "only consumers with 'ack: manual' return messages, and the queue has none"},
+    {IN_QUEUE, NULL, "counted-requeues", NULL, has_no_delivery_limit, "the queue has no 'delivery-limit'"},
+    {IN_QUEUE, NULL, "overflow", NULL, has_no_limit, "the queue has neither 'max-length' nor 'max-bytes'"},
+    {IN_QUEUE, NULL, "dead-letter", NULL, removes_nothing,
+     "the queue has no TTL or limit, and no consumer has 'reject' with 'requeue: false'"},
+    {IN_QUEUE, "dead-letter", "resend-after", NULL, sends_letters_once, "it needs 'strategy: at-least-once'"},
+    {IN_QUEUE, NULL, "consumer-timeout", NULL, returns_nothing, "the queue has no consumer with 'ack: manual'"},
+    {IN_QUEUE, NULL, "on-timeout", NULL, has_no_timeout, "the queue has no 'consumer-timeout'"},
+    {IN_QUEUE, NULL, "timeout-check", NULL, has_no_timeout, "the queue has no 'consumer-timeout'"},
+    {IN_QUEUE, NULL, "priorities", NULL, ranks_no_message, "no producer has a 'priority'"},
+    {IN_QUEUE, NULL, "single-active-consumer", NULL, has_one_consumer, "the queue has no second consumer"},
+    {IN_QUEUE, NULL, "memory-per-message", NULL, has_endless_memory, "it needs 'cluster.memory'"},
+    {IN_CONSUMER, NULL, "priority", NULL, consumes_alone, "the queue has no second consumer"},
+    {IN_PRODUCER, NULL, "priority", NULL, meets_no_priorities, "its queue has no 'priorities'"},
+    {IN_PRODUCER, NULL, "headers", NULL, meets_no_headers_exchange, "only a headers exchange reads them"},
+    {IN_BINDING, NULL, "arguments", NULL, ignores_headers, "only a headers exchange reads them"},
+    {IN_BINDING, NULL, "routing-key", "", matches_headers, "a headers exchange ignores keys"},
+    {IN_CLUSTER, NULL, "disk-free-limit", NULL, has_endless_disks, "it needs 'cluster.disk.capacity'"},
+    {IN_CLUSTER, NULL, "alarm-check", NULL, never_fills, "it needs 'cluster.memory' or 'cluster.disk.capacity'"},
     {IN_QUEUE, "election", "on-suspect", "0s", closes_connections_only,
      "with 'cluster.detector: {kind: heartbeat}', 'on-disconnect' applies"},
     {IN_QUEUE, "election", "on-suspect", NULL, waits_for_silence, "'election.timeout' applies"},

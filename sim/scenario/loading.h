@@ -118,6 +118,10 @@ void trigger_read(struct loading *loading, const struct tree_node *map, const ch
 
 /* Whether the words of a routing key match the pattern of a topic exchange. */
 bool topic_matches(const char *pattern, const char *key);
+/* The queues that a message enters, ascending by routes_compare(). The caller frees the array of uint32_t. */
+GArray *routes_queues(struct loading *loading, uint32_t exchange, const char *key,
+                      const struct scenario_headers *headers);
+int routes_compare(const void *left, const void *right);
 /* Sets the queues that the messages of a producer enter, from its exchange and routing key. */
 void routes_find(struct loading *loading, struct scenario_producer *producer);
 

@@ -189,6 +189,11 @@ static void walk_into(struct walk *walk, const struct key *key, struct tree_node
     }
     if (key->inner == IN_SCENARIO && key->shape != KEY_NAMED) {
         walk->next++;
+        if (key->place == IN_PRODUCER && g_str_equal(key->name, "headers")) {
+            problem_add(walk->problems, place_at(walk, part(walk)->offset),
+                        "replace all headers at once: write headers={kind: mail}");
+            return;
+        }
         problem_add(walk->problems, place_at(walk, part(walk)->offset), "'%s' is a single value without keys",
                     key->name);
         return;
@@ -365,6 +370,8 @@ static const struct {
 } exclusive[] = {
     {IN_PRODUCER, {"queue", "routing-key", NULL}},
     {IN_PRODUCER, {"rate", "every", "arrivals", "closed-loop", NULL}},
+    {IN_DEAD_LETTER, {"queue", "exchange", NULL}},
+    {IN_DEAD_LETTER, {"queue", "routing-key", NULL}},
     {IN_SHIP, {"every", "delay", NULL}},
     {IN_FSYNC, {"group", "background", NULL}},
 };

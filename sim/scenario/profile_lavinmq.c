@@ -11,6 +11,7 @@ static const struct profile_row rows[] = {
     {FOR_CLUSTER, "client-detector.timeout", "300s", .source = "config/options.cr: heartbeat"},
     {FOR_REPLICATION, "replication", "passive", .source = "clustering/server.cr: followers receive all files"},
     {FOR_QUEUES, "fsync", "each", .source = "persister.cr: syncfs before each confirm"},
+    {FOR_QUEUES, "timeout-check", "1m", .source = "config/options.cr: consumer_timeout_loop_interval"},
     {FOR_PASSIVE, "confirm-after", "all", .source = "persister.cr: wait_for_followers"},
     {FOR_PASSIVE, "catch-up", "true", .source = "clustering/follower.cr: full_sync"},
     {FOR_PASSIVE, "election.on-disconnect", "uniform(6667ms..10s)", .source = LEASE},
@@ -26,5 +27,11 @@ static const struct profile_gap gaps[] = {
     {0},
 };
 
-const struct profile profile_lavinmq = {
-    "lavinmq", "LavinMQ", "2.9.1", rows, .queues = FOR_SINGLE | FOR_PASSIVE, .exchanges = true, .gaps = gaps};
+const struct profile profile_lavinmq = {"lavinmq",
+                                        "LavinMQ",
+                                        "2.9.1",
+                                        rows,
+                                        .queues = FOR_SINGLE | FOR_PASSIVE,
+                                        .exchanges = true,
+                                        .rules = RULES_OF_AMQP | RULE_PRIORITIES,
+                                        .gaps = gaps};

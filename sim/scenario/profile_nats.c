@@ -16,6 +16,8 @@ static const struct profile_row rows[] = {
     {FOR_QUEUES, "fsync", "{background: 2m}", .source = "filestore.go: defaultSyncInterval"},
     {FOR_QUEUES, "unavailable", "reject", .source = "client.go: status 503, no responders"},
     {FOR_QUEUES, "delivery-limit", "unlimited", .source = "consumer.go: setConsumerConfigDefaults, MaxDeliver"},
+    {FOR_QUEUES, "consumer-timeout", "30s", .source = "consumer.go: JsAckWaitDefault"},
+    {FOR_QUEUES, "on-timeout", "redeliver", .source = "consumer.go: checkPending"},
     {FOR_QUORUM, "election.timeout", "uniform(4s..9s)", .source = ELECTION},
     {FOR_QUORUM, "election.on-disconnect", "uniform(4s..9s)", .source = ELECTION},
     {FOR_QUORUM, "election.pre-vote", "false", .source = "raft.go: switchToCandidate raises the term"},
@@ -25,12 +27,12 @@ static const struct profile_row rows[] = {
 };
 
 static const struct profile_gap gaps[] = {
-    {FOR_QUEUES, WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_FAILS | WHEN_NODE_FAILS, .rule = "redelivery by ack_wait (30 s)"},
+    {FOR_QUEUES, WHEN_CONSUMER_FAILS | WHEN_NODE_FAILS, .rule = "ack_wait for the messages of a lost connection"},
     {FOR_QUORUM, WHEN_NODE_FAILS, .rule = "the consumer's own election"},
     {FOR_QUORUM, WHEN_NODE_SILENT | WHEN_NODES_SPLIT, .rule = "publishes that a silent leader never answers"},
     {FOR_QUEUES, WHEN_CONSUMERS_SHARE, .rule = "one max_ack_pending for all consumers"},
     {0},
 };
 
-const struct profile profile_nats = {"nats-jetstream", "NATS",      "2.14.5", rows, .queues = FOR_SINGLE | FOR_QUORUM,
-                                     .patience_s = 30, .gaps = gaps};
+const struct profile profile_nats = {"nats-jetstream", "NATS", "2.14.5", rows, .queues = FOR_SINGLE | FOR_QUORUM,
+                                     .gaps = gaps};

@@ -44,30 +44,44 @@ static const struct profile_row rows[] = {
     {FOR_QUORUM, "delivery-limit", "unlimited", "rabbit_quorum_queue.erl: ra_machine_config has no default",
      .only = V3},
     {FOR_QUORUM, "delivery-limit", "20", "rabbit_quorum_queue.erl: DEFAULT_DELIVERY_LIMIT", .only = V4},
+    {FOR_QUORUM, "counted-requeues", "reject", "rabbit_channel.erl: basic.nack is no failed delivery", .only = V4_3},
+    {FOR_QUEUES, "consumer-timeout", "30m", "deps/rabbit/Makefile: consumer_timeout", .only = V3 | V4_2},
+    {FOR_QUEUES, "timeout-check", "1m", "deps/rabbit/Makefile: channel_tick_interval", .only = V3 | V4_2},
+    {FOR_QUORUM, "consumer-timeout", "30m", "rabbit_fifo.erl: evaluate_consumer_timeout", .only = V4_3},
+    {FOR_QUORUM, "disconnected-timeout", "60s", "deps/rabbit/Makefile: consumer_disconnected_timeout", .only = V4_3},
+    {FOR_QUORUM, "priorities", "fair", "rabbit_fifo.erl: priority_tag; rabbit_fifo_q.erl: WEIGHT", .only = V4_2},
+    {FOR_QUORUM, "priorities", "32", "rabbit_fifo.erl: MAX_PRIORITY", .only = V4_3},
+    {FOR_CLUSTER, "disk-free-limit", "50MB", .source = "deps/rabbit/Makefile: disk_free_limit"},
+    {FOR_CLUSTER, "sizes.forwarded", "332",
+     .source = "deps/rabbit/Makefile: quorum_commands_soft_limit, and the mean of credit_flow_default_credit"},
     {FOR_PRODUCERS, "retry.timeout", "never", .source = "rabbit_confirms.erl: a confirm has no time limit"},
     {0},
 };
 
 static const struct profile_gap gaps[] = {
-    {FOR_QUEUES, WHEN_CONSUMER_HOLDS, "consumer_timeout (30 min)", .only = V3 | V4_2},
-    {FOR_QUORUM, WHEN_CONSUMER_HOLDS, "consumer_timeout (30 min)", .only = V4_3},
+    {FOR_QUORUM, WHEN_CONSUMER_HOLDS, "a consumer timeout that keeps the channel open", .only = V4_3},
     {FOR_SINGLE, WHEN_SHARED_LOG_FAILS, .rule = "the loss of unsynced classic queues beside synced queues"},
-    {FOR_QUEUES, WHEN_BACKLOG_GROWS, .rule = "memory and disk alarms"},
-    {FOR_QUORUM, WHEN_NODE_FAILS, "consumer_disconnected_timeout (60 s)", .only = V4_3},
-    {FOR_QUORUM, WHEN_CONSUMER_REJECTS, "basic.nack, which the delivery limit ignores", .only = V4_3},
+    {FOR_QUEUES, WHEN_BACKLOG_GROWS, .rule = "alarms, without cluster.memory or cluster.disk.capacity"},
+    {FOR_QUEUES, WHEN_MEMORY_FILLS, .rule = "the real use of memory and disk, and so the time of an alarm"},
+    {FOR_QUORUM, WHEN_RANKED, "priority 4 for a message without one", .only = V4_3},
     {FOR_QUORUM, WHEN_CONSUMER_REJECTS, "requeue at the back without a delivery limit", .only = V3},
     {FOR_PASSIVE, WHEN_QUORUM_SUSPECTS, .rule = "the wait of mirrors for net_ticktime beside quorum queues"},
     {FOR_PASSIVE, WHEN_NODE_FAILS, .rule = "promotion of unsynchronised mirrors"},
     {0},
 };
 
-#define RABBITMQ .title = "RabbitMQ", .rows = rows, .gaps = gaps, .exchanges = true, .patience_s = 1800
+#define RABBITMQ(quorum_priorities)                                                                                    \
+    .title = "RabbitMQ", .rows = rows, .gaps = gaps, .exchanges = true,                                                \
+    .rules = RULES_OF_AMQP | RULE_ALARMS | RULE_PRIORITIES,                                                            \
+    .quorum_rules = RULES_OF_AMQP | RULE_ALARMS | RULE_AT_LEAST_ONCE | (quorum_priorities)
 
-const struct profile profile_rabbitmq_3_10 = {"rabbitmq-3.10", RABBITMQ, .version = "3.10.8", .member = V3_10,
+const struct profile profile_rabbitmq_3_10 = {"rabbitmq-3.10", RABBITMQ(0), .version = "3.10.8", .member = V3_10,
                                               .queues = FOR_QUEUES};
-const struct profile profile_rabbitmq_3_13 = {"rabbitmq-3.13", RABBITMQ,        .version = "3.13.7",
+const struct profile profile_rabbitmq_3_13 = {"rabbitmq-3.13", RABBITMQ(0),     .version = "3.13.7",
                                               .member = V3_13, .from = {3, 11}, .queues = FOR_QUEUES};
-const struct profile profile_rabbitmq_4_2 = {"rabbitmq-4.2", RABBITMQ,       .version = "4.2.5",
-                                             .member = V4_2, .from = {4, 0}, .queues = FOR_SINGLE | FOR_QUORUM};
-const struct profile profile_rabbitmq_4_3 = {"rabbitmq-4.3", RABBITMQ,       .version = "4.3.5",
-                                             .member = V4_3, .from = {4, 3}, .queues = FOR_SINGLE | FOR_QUORUM};
+const struct profile profile_rabbitmq_4_2 = {"rabbitmq-4.2",     RABBITMQ(RULE_FAIR_PRIORITIES),
+                                             .version = "4.2.5", .member = V4_2,
+                                             .from = {4, 0},     .queues = FOR_SINGLE | FOR_QUORUM};
+const struct profile profile_rabbitmq_4_3 = {"rabbitmq-4.3",     RABBITMQ(RULE_PRIORITIES),
+                                             .version = "4.3.5", .member = V4_3,
+                                             .from = {4, 3},     .queues = FOR_SINGLE | FOR_QUORUM};

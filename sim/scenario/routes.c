@@ -6,6 +6,7 @@
 
 #include "models/contract/contract.h"
 #include "sim/scenario/binding_index.h"
+#include "sim/scenario/headers.h"
 #include "sim/scenario/loading.h"
 
 bool topic_matches(const char *pattern, const char *key)
@@ -25,28 +26,31 @@ bool topic_matches(const char *pattern, const char *key)
     return matches[count];
 }
 
-static bool binding_matches(const struct scenario *scenario, const struct scenario_binding *binding, const char *key)
+static bool binding_matches(const struct scenario *scenario, const struct scenario_binding *binding, const char *key,
+                            const struct scenario_headers *headers)
 {
     switch ((enum exchange_type)scenario->exchanges[binding->exchange].type) {
     case EXCHANGE_FANOUT:
         return true;
     case EXCHANGE_TOPIC:
         return topic_matches(binding->routing_key, key);
+    case EXCHANGE_HEADERS:
+        return headers_satisfy(headers, &binding->arguments);
     default:
         return g_str_equal(binding->routing_key, key);
     }
 }
 
 /* Adds the queues and the exchanges that one exchange passes a message to. */
-static void exchange_visit(const struct loading *loading, uint32_t exchange, const char *key, GArray *exchanges,
-                           GArray *queues)
+static void exchange_visit(const struct loading *loading, uint32_t exchange, const char *key,
+                           const struct scenario_headers *headers, GArray *exchanges, GArray *queues)
 {
     g_autoptr(GPtrArray) candidates = binding_index_find(loading->bindings, exchange, key);
     uint32_t alternate = loading->scenario->exchanges[exchange].alternate;
     bool matched = false;
     for (guint i = 0; i < candidates->len; i++) {
         const struct scenario_binding *binding = candidates->pdata[i];
-        if (!binding_matches(loading->scenario, binding, key))
+        if (!binding_matches(loading->scenario, binding, key, headers))
             continue;
         matched = true;
         g_array_append_val(binding->to_exchange ? exchanges : queues, binding->to);
@@ -55,30 +59,45 @@ static void exchange_visit(const struct loading *loading, uint32_t exchange, con
         g_array_append_val(exchanges, alternate);
 }
 
-static int queue_compare(const void *left, const void *right)
+int routes_compare(const void *left, const void *right)
 {
     uint32_t a = *(const uint32_t *)left, b = *(const uint32_t *)right;
     return (a > b) - (a < b);
 }
 
 /* An exchange that routes a message in a cycle receives it only once. */
-void routes_find(struct loading *loading, struct scenario_producer *producer)
+GArray *routes_queues(struct loading *loading, uint32_t exchange, const char *key,
+                      const struct scenario_headers *headers)
 {
+    GArray *queues = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    if (exchange == SCENARIO_NO_EXCHANGE) {
+        uint32_t queue = scenario_queue_find(loading, key);
+        return queue == UINT32_MAX ? queues : g_array_append_val(queues, queue);
+    }
     if (!loading->bindings)
         loading->bindings = binding_index_new(loading->scenario);
     g_autoptr(GHashTable) visited = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GArray) exchanges = g_array_new(FALSE, FALSE, sizeof(uint32_t));
-    g_autoptr(GArray) queues = g_array_new(FALSE, FALSE, sizeof(uint32_t));
-    g_array_append_val(exchanges, producer->exchange);
+    g_array_append_val(exchanges, exchange);
     for (guint i = 0; i < exchanges->len; i++) {
-        uint32_t exchange = g_array_index(exchanges, uint32_t, i);
-        if (g_hash_table_add(visited, loading->scenario->exchanges[exchange].name))
-            exchange_visit(loading, exchange, producer->routing_key ? producer->routing_key : "", exchanges, queues);
+        uint32_t next = g_array_index(exchanges, uint32_t, i);
+        if (g_hash_table_add(visited, loading->scenario->exchanges[next].name))
+            exchange_visit(loading, next, key, headers, exchanges, queues);
     }
-    g_array_sort(queues, queue_compare);
+    g_array_sort(queues, routes_compare);
+    guint count = 0;
+    for (guint i = 0; i < queues->len; i++)
+        if (count == 0 || g_array_index(queues, uint32_t, i) != g_array_index(queues, uint32_t, count - 1))
+            g_array_index(queues, uint32_t, count++) = g_array_index(queues, uint32_t, i);
+    return g_array_set_size(queues, count);
+}
+
+void routes_find(struct loading *loading, struct scenario_producer *producer)
+{
+    const char *key = producer->routing_key ? producer->routing_key : "";
+    g_autoptr(GArray) queues = routes_queues(loading, producer->exchange, key, &producer->headers);
     producer->queue = queues->len > 0 ? g_array_index(queues, uint32_t, 0) : SCENARIO_UNROUTABLE;
     producer->further = queues->len > 1 ? g_new(uint32_t, queues->len - 1) : NULL;
     for (guint i = 1; i < queues->len; i++)
-        if (g_array_index(queues, uint32_t, i) != g_array_index(queues, uint32_t, i - 1))
-            producer->further[producer->further_count++] = g_array_index(queues, uint32_t, i);
+        producer->further[producer->further_count++] = g_array_index(queues, uint32_t, i);
 }

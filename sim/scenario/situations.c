@@ -7,9 +7,12 @@
 
 #define BACKLOG_BYTES 1e9 /* less raises no alarm on a common machine */
 
-static bool outlasts_patience(const struct scenario *scenario, double ns)
+static bool outlasts_patience(const struct scenario *scenario, const struct scenario_consumer *consumer, double ns)
 {
-    return scenario->profile->patience_s > 0 && ns >= (double)scenario->profile->patience_s * NS_PER_S;
+    int64_t patience_ns = scenario->profile->patience_s > 0
+                              ? scenario->profile->patience_s * NS_PER_S
+                              : scenario->queues[consumer->queue].rules.consumer_timeout_ns;
+    return patience_ns > 0 && ns >= (double)patience_ns;
 }
 
 static unsigned target_situations(const struct scenario *scenario, const struct scenario_fault *fault,
@@ -22,7 +25,11 @@ static unsigned target_situations(const struct scenario *scenario, const struct 
         return breaks ? WHEN_PRODUCER_FAILS : 0;
     if (target->kind == SELECT_CONSUMER)
         return (breaks ? WHEN_CONSUMER_FAILS : 0) |
-               (outlasts_patience(scenario, (double)length_ns) ? WHEN_CONSUMER_HOLDS : 0);
+               (outlasts_patience(scenario, &scenario->consumers[target->client], (double)length_ns)
+                    ? WHEN_CONSUMER_HOLDS
+                    : 0);
+    if ((effects & FAULT_BLOCKS) != 0)
+        return 0;
     if ((effects & FAULT_LOSES_POWER) != 0)
         return WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_POWER_FAILS;
     if ((effects & FAULT_CRASHES) != 0)
@@ -59,7 +66,7 @@ static unsigned consumers_situations(const struct scenario *scenario, double mes
         const struct scenario_consumer *consumer = &scenario->consumers[i];
         double held = consumer->prefetch > 0 ? MIN(consumer->prefetch, messages) : messages;
         double held_ns = held * (double)variate_long_ns(&consumer->service);
-        if (outlasts_patience(scenario, MIN(held_ns, (double)(scenario->duration_ns + scenario->drain_ns))))
+        if (outlasts_patience(scenario, consumer, MIN(held_ns, (double)(scenario->duration_ns + scenario->drain_ns))))
             found |= WHEN_CONSUMER_HOLDS;
         if (consumer->reject_ppm > 0 || consumer->poison_every > 0)
             found |= WHEN_CONSUMER_REJECTS;
@@ -72,12 +79,20 @@ static unsigned consumers_situations(const struct scenario *scenario, double mes
 unsigned situations_of(const struct scenario *scenario)
 {
     double messages = 0, bytes = 0;
+    uint32_t ranked = 0;
     for (uint32_t i = 0; i < scenario->producer_count; i++) {
         double count = producer_messages(scenario, &scenario->producers[i]);
+        ranked += scenario->producers[i].priority > 0;
         messages += count;
         bytes += count * scenario->producers[i].size_bytes;
     }
-    unsigned found = consumers_situations(scenario, messages) | (bytes > BACKLOG_BYTES ? WHEN_BACKLOG_GROWS : 0);
+    unsigned found = consumers_situations(scenario, messages);
+    if (scenario->alarms.memory_bytes > 0 || scenario->alarms.disk_bytes > 0)
+        found |= WHEN_MEMORY_FILLS;
+    else if (bytes > BACKLOG_BYTES)
+        found |= WHEN_BACKLOG_GROWS;
+    if (ranked > 0 && ranked < scenario->producer_count)
+        found |= WHEN_RANKED;
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         found |= fault_situations(scenario, &scenario->faults[i]);
     for (uint32_t i = 0; i < scenario->queue_count; i++) {

@@ -23,7 +23,7 @@ static void exchanges_trace(struct usage *usage)
     for (uint32_t i = 0; i < scenario->exchange_count; i++) {
         if (scenario->exchanges[i].alternate != SCENARIO_NO_EXCHANGE)
             source_add(usage, sources, i, scenario->exchanges[i].alternate);
-        if (scenario->exchanges[i].type != EXCHANGE_FANOUT)
+        if (exchange_reads_keys(scenario->exchanges[i].type))
             pending = g_slist_prepend(pending, GUINT_TO_POINTER(i));
     }
     while (pending) {
@@ -33,6 +33,30 @@ static void exchanges_trace(struct usage *usage)
     }
     for (uint32_t i = 0; i < scenario->exchange_count; i++)
         g_slist_free(sources[i]);
+}
+
+static void rules_trace(struct usage *usage)
+{
+    const struct scenario *scenario = usage->scenario;
+    g_autofree uint32_t *clients = g_new0(uint32_t, scenario->queue_count + 1);
+    usage->shared = g_new0(bool, scenario->queue_count + 1);
+    usage->refused = g_new0(bool, scenario->queue_count + 1);
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *consumer = &scenario->consumers[i];
+        usage->shared[consumer->queue] = (clients[consumer->queue] += consumer->count) > 1;
+        usage->refused[consumer->queue] |=
+            !consumer->requeue && (consumer->reject_ppm > 0 || consumer->poison_every > 0);
+    }
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        const struct scenario_queue *queue = &scenario->queues[i];
+        usage->letters_ranked |= queue->receives_letters && queue->priorities > 1;
+        if (queue->rules.dead_letters != DEAD_LETTERS_NONE && queue->dead_letter_exchange != SCENARIO_NO_EXCHANGE)
+            usage->fed[queue->dead_letter_exchange] = true;
+    }
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        usage->ranked |= scenario->producers[i].priority > 0;
+    for (uint32_t i = 0; i < scenario->exchange_count; i++)
+        usage->reads_headers |= scenario->exchanges[i].type == EXCHANGE_HEADERS;
 }
 
 struct usage *usage_new(const struct scenario *scenario)
@@ -53,6 +77,7 @@ struct usage *usage_new(const struct scenario *scenario)
             if (scenario->queues[i].replicas >> node & 1)
                 usage->strictest_fsync[node] = MIN(usage->strictest_fsync[node], scenario->queues[i].fsync);
     exchanges_trace(usage);
+    rules_trace(usage);
     return usage;
 }
 
@@ -60,6 +85,8 @@ void usage_free(struct usage *usage)
 {
     g_free(usage->acknowledged);
     g_free(usage->fed);
+    g_free(usage->shared);
+    g_free(usage->refused);
     g_free(usage->needs_key);
     g_free(usage);
 }

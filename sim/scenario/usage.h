@@ -10,6 +10,10 @@ struct usage {
     bool *acknowledged;                 /* [queue]: it has a consumer with `ack: manual` */
     bool *fed;                          /* [exchange]: a producer, a binding or another exchange leads to it */
     bool *needs_key;                    /* [exchange]: it reads routing keys, or leads to an exchange that does */
+    bool *shared;                       /* [queue]: it has several consumers */
+    bool *refused;                      /* [queue]: a consumer rejects messages without requeue */
+    bool ranked, letters_ranked;        /* some message has a priority; some queue of dead letters has priorities */
+    bool reads_headers;                 /* some exchange does */
     uint8_t strictest_fsync[NODES_MAX]; /* of the durable queues of a node; UINT8_MAX: it has none */
 };
 

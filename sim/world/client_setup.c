@@ -11,7 +11,7 @@ static const struct scenario_access *group_access(const struct scenario *scenari
 static void producer_setup(const struct scenario_producer *producer, bool timed, struct client_config *config)
 {
     config->priority = (int16_t)producer->priority;
-    config->ttl_hint = producer->has_ttl ? 1 + (uint64_t)(producer->ttl_ns / NS_PER_MS) : 0;
+    config->ttl_hint = producer->has_ttl ? 1 + (uint64_t)((producer->ttl_ns + NS_PER_MS - 1) / NS_PER_MS) : 0;
     if (!timed)
         return;
     config->socket_bytes = producer->socket_bytes;
@@ -29,6 +29,7 @@ static void consumer_setup(const struct scenario_consumer *consumer, bool timed,
     config->after_disconnect = covered ? AFTER_DISCONNECT_INTERRUPT : consumer->after_disconnect;
     config->priority = consumer->priority;
     config->nacks = consumer->nacks;
+    config->crashes = consumer->reject_method == REJECT_BY_CRASH;
     config->closes_on_cancel = consumer->closes_on_cancel;
     config->shares_thread = timed && consumer->shares_thread;
 }
@@ -90,7 +91,9 @@ const struct detector_config *clients_slowest_detector(const struct world_shape 
 bool clients_may_disconnect(const struct world_shape *shape)
 {
     for (uint32_t client = 0; client < shape->client_count; client++)
-        if (shape->client[client].shares_thread || (shape->client[client].balanced && shape->scenario->balancer.closes))
+        if (shape->client[client].shares_thread ||
+            (shape->client[client].kind == CLIENT_CONSUMER && shape->client[client].crashes) ||
+            (shape->client[client].balanced && shape->scenario->balancer.closes))
             return true;
     return false;
 }

@@ -25,6 +25,16 @@ static inline void assert_selectors_equal(const struct scenario_selector *a, con
     assert_int_equal(a->member, b->member);
 }
 
+static inline void assert_headers_equal(const struct scenario_headers *a, const struct scenario_headers *b)
+{
+    assert_int_equal(a->count, b->count);
+    assert_int_equal(a->any << 1 | a->with_x, b->any << 1 | b->with_x);
+    for (uint32_t i = 0; i < a->count; i++) {
+        assert_string_equal(a->list[i].name, b->list[i].name);
+        assert_int_equal(g_strcmp0(a->list[i].value, b->list[i].value), 0);
+    }
+}
+
 static inline void assert_queues_equal(const struct scenario_queue *a, const struct scenario_queue *b)
 {
     assert_string_equal(a->name, b->name);
@@ -49,6 +59,10 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_int_equal(a->acks_needed, b->acks_needed);
     assert_int_equal(a->delivery_limit, b->delivery_limit);
     assert_int_equal(a->pre_vote, b->pre_vote);
+    assert_int_equal(a->fall_back_ns, b->fall_back_ns);
+    assert_memory_equal(&a->rules, &b->rules, sizeof a->rules);
+    assert_int_equal(a->dead_letter_exchange, b->dead_letter_exchange);
+    assert_int_equal(g_strcmp0(a->dead_letter_key, b->dead_letter_key), 0);
 }
 
 static inline void assert_producers_equal(const struct scenario_producer *a, const struct scenario_producer *b)
@@ -73,6 +87,9 @@ static inline void assert_producers_equal(const struct scenario_producer *a, con
         assert_memory_equal(a->trace_size, b->trace_size, a->trace_count * sizeof a->trace_size[0]);
     assert_int_equal(a->messages, b->messages);
     assert_int_equal(a->size_bytes, b->size_bytes);
+    assert_int_equal(a->priority, b->priority);
+    assert_int_equal(a->has_ttl + a->ttl_ns, b->has_ttl + b->ttl_ns);
+    assert_headers_equal(&a->headers, &b->headers);
     assert_int_equal(a->in_flight_max, b->in_flight_max);
     assert_int_equal(a->attempts_max, b->attempts_max);
     assert_int_equal(a->deadline_ns, b->deadline_ns);
@@ -91,6 +108,8 @@ static inline void assert_consumers_equal(const struct scenario_consumer *a, con
     assert_int_equal(a->prefetch, b->prefetch);
     assert_int_equal(a->ack_every, b->ack_every);
     assert_int_equal(a->weight, b->weight);
+    assert_int_equal(a->priority, b->priority);
+    assert_int_equal(a->reject_method, b->reject_method);
     assert_int_equal(a->auto_ack << 1 | a->requeue, b->auto_ack << 1 | b->requeue);
     assert_variates_equal(&a->service, &b->service);
     assert_int_equal(a->dedupe_window, b->dedupe_window);
@@ -204,6 +223,7 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_variates_equal(&a->disk_append, &b->disk_append);
     assert_variates_equal(&a->disk_fsync, &b->disk_fsync);
     assert_int_equal(a->disk_bandwidth, b->disk_bandwidth);
+    assert_memory_equal(&a->alarms, &b->alarms, sizeof a->alarms);
     assert_variates_equal(&a->latency, &b->latency);
     assert_int_equal(a->bandwidth, b->bandwidth);
     assert_int_equal(a->loss_ppm, b->loss_ppm);
@@ -225,6 +245,9 @@ static inline void assert_scenarios_equal(const struct scenario *a, const struct
     for (uint32_t i = 0; i < a->node_count; i++)
         assert_string_equal(a->nodes[i].name, b->nodes[i].name);
     assert_int_equal(a->queue_count, b->queue_count);
+    assert_int_equal(a->binding_count, b->binding_count);
+    for (uint32_t i = 0; i < a->binding_count; i++)
+        assert_headers_equal(&a->bindings[i].arguments, &b->bindings[i].arguments);
     for (uint32_t i = 0; i < a->queue_count; i++)
         assert_queues_equal(&a->queues[i], &b->queues[i]);
     assert_int_equal(a->producer_count, b->producer_count);

@@ -102,7 +102,7 @@ static void a_check_widens_in_rounds_for_a_minute_with_any_fault(void **state)
         .ticks = 0,
         .faults = CHECK_IN_ROUNDS,
         .reorderings = CHECK_IN_ROUNDS,
-        .properties = (1u << PROPERTY_COUNT) - 1,
+        .properties = PROPERTIES_ALL,
         .states_max = UINT64_MAX,
         .reduced = true,
         .for_ns = 60 * NS_PER_S,
@@ -147,7 +147,7 @@ static void every_field_has_the_type_of_its_shape(void **state)
     (void)state;
     for (const struct key *key = keys; key->name; key++) {
         size_t size = size_of_shape(key->shape);
-        bool counted = key->shape == KEY_COUNT && (key->bytes == 4 || key->bytes == 8);
+        bool counted = (key->shape == KEY_COUNT || key->shape == KEY_SIZE) && (key->bytes == 4 || key->bytes == 8);
         bool only_checked = key->shape == KEY_WORD && key->bytes == 0;
         bool elsewhere = key->shape == KEY_MAP && key->bytes == sizeof(struct scenario_check);
         if (key->bytes != size && !counted && !only_checked && !elsewhere)

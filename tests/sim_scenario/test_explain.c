@@ -95,6 +95,8 @@ static const char *drawn_value(GRand *rand, const struct key *key)
     case KEY_SHARE:
         return one_of(rand, "0.0001%|1%|33.3333%|98.7%");
     case KEY_SIZE:
+        if (key->place == IN_DISK) /* above disk-free-limit */
+            return one_of(rand, "unlimited|500GB");
         return one_of(rand, key->min > 1 ? "1000B|1.5KiB|3MB" : "1B|1000B|1024B|1.5KiB|3MB");
     case KEY_BANDWIDTH:
         return one_of(rand, "unlimited|1B/s|125MB/s|3GiB/s");
@@ -126,6 +128,8 @@ static void draw_fields(GRand *rand, GString *out, enum key_place place, unsigne
                             g_str_equal(key->name, "election") || g_str_equal(key->name, "cluster") ||
                             g_str_equal(key->name, "ticks") || g_str_equal(key->name, "ship") ||
                             g_str_equal(key->name, "min-in-sync") || g_str_equal(key->name, "deliver-after") ||
+                            g_str_equal(key->name, "fall-back-after") || g_str_equal(key->name, "dead-letter") ||
+                            g_str_equal(key->name, "disconnected-timeout") || g_str_equal(key->name, "overflow") ||
                             g_str_equal(key->name, "model"); /* a journal has no consumers */
         if (key->place != place || !bound || later_word || decided_here ||
             (key->kinds != 0 && (key->kinds >> kind & 1) == 0) || g_rand_boolean(rand))
@@ -186,6 +190,8 @@ static void draw_fault(GRand *rand, GString *out)
 #define REPLICATIONS                                                                                                   \
     "active|active\n    confirm-after: majority|active\n    replicas: 3\n    confirm-after: one|passive|"              \
     "passive\n    ship: {delay: 5ms}|passive\n    confirm-after: one\n    catch-up: false\n    ship: {every: 1s}|"     \
+    "passive\n    fall-back-after: 1s\n    overflow: reject-dead-letter\n    dead-letter: {exchange: \"\"}|"           \
+    "passive\n    overflow: reject\n    dead-letter: {queue: q, strategy: at-least-once}|"                             \
     "passive\n    min-in-sync: 2\n    deliver-after: all|"                                                             \
     "passive\n    election: {on-disconnect: uniform(1s..2s)}|passive\n    election: {on-suspect: uniform(7ms..8ms)}"
 

@@ -22,6 +22,8 @@
     KIND(stall)                                                                                                        \
     KIND(slow_cpu)                                                                                                     \
     KIND(slow_disk)                                                                                                    \
+    KIND(alarm)                                                                                                        \
+    KIND(full_disk)                                                                                                    \
     KIND(overload)                                                                                                     \
     KIND(failures)                                                                                                     \
     KIND(chaos)

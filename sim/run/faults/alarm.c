@@ -1,0 +1,20 @@
+/* alarm: a node is short of memory, whatever its backlog is. A restart frees the memory. */
+#include "sim/run/alarms.h"
+#include "sim/run/faults/kinds.h"
+#include "sim/scenario/keys.h"
+
+static const struct key alarm_keys[] = {
+    {IN_FAULT, "alarm", KEY_OWN, .line = "a memory alarm blocks the publishers of all nodes; consumers continue"},
+    {.name = NULL},
+};
+
+const struct fault_kind fault_alarm = {
+    .keys = alarm_keys,
+    .targets = FAULT_NODES,
+    .effects = FAULT_DELAYS | FAULT_BLOCKS,
+    .ends_with = "for",
+    .of_process = true,
+    .alarm = ALARM_MEMORY,
+    .begin = alarm_begin,
+    .end = alarm_end,
+};

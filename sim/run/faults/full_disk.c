@@ -1,0 +1,19 @@
+/* full-disk: other files leave less free space than the limit. The node can still write its log. */
+#include "sim/run/alarms.h"
+#include "sim/run/faults/kinds.h"
+#include "sim/scenario/keys.h"
+
+static const struct key full_disk_keys[] = {
+    {IN_FAULT, "full-disk", KEY_OWN, .line = "a disk alarm blocks the publishers of all nodes, also after a restart"},
+    {.name = NULL},
+};
+
+const struct fault_kind fault_full_disk = {
+    .keys = full_disk_keys,
+    .targets = FAULT_NODES,
+    .effects = FAULT_DELAYS | FAULT_BLOCKS,
+    .ends_with = "for",
+    .alarm = ALARM_DISK,
+    .begin = alarm_begin,
+    .end = alarm_end,
+};

@@ -1,0 +1,187 @@
+#include "sim/scenario/load_rules.h"
+
+#include <string.h>
+
+#include "sim/scenario/dead_letters.h"
+#include "sim/scenario/profile.h"
+#include "sim/scenario/tables.h"
+#include "sim/scenario/value.h"
+
+#define PRIORITIES_FAIR UINT32_MAX
+
+/* For keys whose value can be 0. */
+static bool is_limited(const struct tree_node *map, enum key_place place, const char *key)
+{
+    const struct tree_node *node = tree_get(map, key);
+    return node && g_strcmp0(node->text, key_find(place, key)->zero) != 0;
+}
+
+/* ---- dead letters ---- */
+
+static void target_read(struct loading *loading, const struct tree_node *map, struct scenario_queue *queue)
+{
+    const struct tree_node *to_queue = tree_get(map, "queue"), *exchange = tree_get(map, "exchange");
+    const struct tree_node *key = tree_get(map, "routing-key");
+    const char *name = NULL;
+    if (to_queue && (exchange || key)) {
+        problem_add(&loading->problems, (exchange ? exchange : key)->at,
+                    "'queue' and '%s' both say where the dead letters go: remove one of them",
+                    exchange ? "exchange" : "routing-key");
+    } else if (to_queue) {
+        name = bind_text(loading, to_queue, "queue");
+        if (name && scenario_queue_named(loading, name, to_queue->at) != UINT32_MAX)
+            queue->dead_letter_key = g_strdup(name);
+    } else if (exchange) {
+        name = bind_text(loading, exchange, "exchange");
+        if (name && *name != '\0')
+            queue->dead_letter_exchange = scenario_exchange_named(loading, name, exchange->at);
+    } else if (!key && !bind_has_unknown(IN_DEAD_LETTER, map)) {
+        problem_add(&loading->problems, map->at, "the dead letters go nowhere: add 'queue: NAME' or 'exchange: NAME'");
+    }
+    if (key && queue->dead_letter_key && strlen(queue->dead_letter_key) > BROKER_NAME_MAX_BYTES)
+        problem_add(&loading->problems, key->at, "a routing key can have at most %d bytes", BROKER_NAME_MAX_BYTES);
+}
+
+static void strategy_read(struct loading *loading, const struct tree_node *node, struct queue_rules *rules)
+{
+    const char *text = bind_text(loading, node, "strategy");
+    uint8_t at_least_once = 0;
+    char *problem = text ? value_word(text, key_find(IN_DEAD_LETTER, "strategy")->words, &at_least_once) : NULL;
+    if (problem)
+        problem_take(&loading->problems, node->at, problem);
+    if (!at_least_once)
+        return;
+    rules->dead_letters = DEAD_LETTERS_AT_LEAST_ONCE;
+    if ((rules->has_max_length || rules->has_max_bytes) && rules->overflow != OVERFLOW_REJECT)
+        problem_add(&loading->problems, node->at,
+                    "with 'at-least-once', a full queue must keep its dead letters: write 'overflow: reject'");
+}
+
+static void dead_letter_read(struct loading *loading, const struct tree_node *map, struct scenario_queue *queue)
+{
+    queue->dead_letter_exchange = SCENARIO_NO_EXCHANGE;
+    if (!map || map->kind != TREE_MAP) {
+        queue->rules.dead_letter_retry_ns = 0;
+        return;
+    }
+    queue->rules.dead_letters = DEAD_LETTERS_AT_MOST_ONCE;
+    if (queue->replication == REPLICATION_ACTIVE)
+        problem_add(
+            &loading->problems, map->at,
+            "each replica of an active queue would send its own dead letters: use replication: passive or quorum");
+    target_read(loading, map, queue);
+    if (tree_get(map, "strategy"))
+        strategy_read(loading, tree_get(map, "strategy"), &queue->rules);
+}
+
+/* ---- queues ---- */
+
+/* The priorities of a profile cost time, so they apply only if a message has one. */
+static void priorities_read(const struct tree_node *node, bool used, struct scenario_queue *queue)
+{
+    if (!used && node && node->row && g_strcmp0(node->text, node->row->value) == 0)
+        return;
+    if (queue->priorities == PRIORITIES_FAIR)
+        queue->rules.fair_priorities = true;
+    else
+        queue->rules.max_priority = (uint8_t)(queue->priorities - 1);
+}
+
+static void queue_read(struct loading *loading, const struct tree_node *map, struct scenario_queue *queue)
+{
+    struct queue_rules *rules = &queue->rules;
+    rules->has_ttl = is_limited(map, IN_QUEUE, "ttl");
+    rules->has_max_length = is_limited(map, IN_QUEUE, "max-length");
+    rules->has_max_bytes = is_limited(map, IN_QUEUE, "max-bytes");
+    dead_letter_read(loading, tree_get(map, "dead-letter"), queue);
+    if (rules->overflow == OVERFLOW_REJECT_DEAD_LETTER && (queue->quorum || !tree_get(map, "dead-letter")))
+        problem_add(&loading->problems, tree_get(map, "overflow")->at, "%s: write 'overflow: reject'",
+                    queue->quorum ? "a quorum queue makes no dead letters of rejected publishes"
+                                  : "the queue has no 'dead-letter'");
+    if (queue->fall_back_ns > 0 && queue->replication == REPLICATION_PASSIVE &&
+        queue->confirm_after == CONFIRM_AFTER_PRIMARY)
+        problem_add(
+            &loading->problems, tree_get(map, "fall-back-after")->at,
+            "no confirm waits for a follower: write 'confirm-after: one' or 'all', or remove 'fall-back-after'");
+}
+
+/* ---- clients ---- */
+
+static void producer_read(struct loading *loading, const struct tree_node *map, struct scenario_producer *producer)
+{
+    struct scenario *scenario = loading->scenario;
+    producer->has_ttl = is_limited(map, IN_PRODUCER, "ttl");
+    if (!producer->has_ttl || producer->queue >= scenario->queue_count)
+        return;
+    scenario->queues[producer->queue].rules.message_ttls = true;
+    for (uint32_t i = 0; i < producer->further_count; i++)
+        scenario->queues[producer->further[i]].rules.message_ttls = true;
+}
+
+static void consumer_read(struct loading *loading, const struct tree_node *map, struct scenario_consumer *consumer)
+{
+    const struct tree_node *node = tree_get(map, "priority");
+    const char *text = node ? bind_text(loading, node, "priority") : NULL;
+    gint64 priority = 0;
+    if (text && !g_ascii_string_to_signed(text, 10, INT16_MIN, INT16_MAX, &priority, NULL))
+        problem_add(&loading->problems, node->at, "'priority' must be a whole number from %d to %d", INT16_MIN,
+                    INT16_MAX);
+    consumer->nacks = consumer->reject_method == REJECT_BY_NACK;
+    if (consumer->reject_method == REJECT_BY_CRASH && !consumer->requeue)
+        problem_add(&loading->problems, tree_get(tree_get(map, "reject"), "requeue")->at,
+                    "the messages of a crashed client always return: remove 'requeue: false'");
+    consumer->priority = (int16_t)priority;
+    if (priority != 0 && consumer->queue < loading->scenario->queue_count)
+        loading->scenario->queues[consumer->queue].rules.consumer_priorities = true;
+}
+
+/* ---- alarms ---- */
+
+static void alarms_read(struct loading *loading, const struct tree_node *cluster)
+{
+    struct scenario *scenario = loading->scenario;
+    if (scenario->disk_capacity_bytes > scenario->disk_free_bytes) {
+        scenario->alarms.disk_bytes = scenario->disk_capacity_bytes - scenario->disk_free_bytes;
+    } else if (scenario->disk_capacity_bytes > 0) {
+        g_autofree char *limit = size_text(scenario->disk_free_bytes);
+        problem_add(&loading->problems, tree_get(tree_get(cluster, "disk"), "capacity")->at,
+                    "even an empty disk raises the alarm: raise 'capacity' above cluster.disk-free-limit (%s)", limit);
+    }
+    scenario->has_alarms = scenario->alarms.memory_bytes > 0 || scenario->alarms.disk_bytes > 0;
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        scenario->has_alarms |= scenario->faults[i].kind && (scenario->faults[i].kind->effects & FAULT_BLOCKS) != 0;
+}
+
+/* load_model.c notes the keys of queues and producers. */
+static void alarms_refuse(struct loading *loading, const struct tree_node *root)
+{
+    if (loading->scenario->has_alarms)
+        problem_add(&loading->problems, tree_get(root, "model")->at,
+                    "only the broker has alarms: remove cluster.memory, cluster.disk.capacity and the faults 'alarm' "
+                    "and 'full-disk'");
+}
+
+void load_rules(struct loading *loading, const struct tree_node *root)
+{
+    struct scenario *scenario = loading->scenario;
+    alarms_read(loading, tree_get(root, "cluster"));
+    if (scenario->model != MODEL_BROKER)
+        alarms_refuse(loading, root);
+    if (scenario_tables.models[scenario->model].facts.fixed_queues)
+        return;
+    bool ranked = false;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        producer_read(loading, tree_entry(root, "producers", i), &scenario->producers[i]);
+        ranked |= scenario->producers[i].priority > 0;
+    }
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        consumer_read(loading, tree_entry(root, "consumers", i), &scenario->consumers[i]);
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        const struct tree_node *map = tree_entry(root, "queues", i);
+        queue_read(loading, map, &scenario->queues[i]);
+        priorities_read(tree_get(map, "priorities"), ranked, &scenario->queues[i]);
+        scenario->has_dead_letters |= scenario->queues[i].rules.dead_letters != DEAD_LETTERS_NONE;
+    }
+    if (scenario->has_dead_letters && !problems_any(&loading->problems))
+        dead_letters_trace(loading, root);
+}
