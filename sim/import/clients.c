@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/scenario/load_limits.h"
+#include "sim/scenario/yaml_tree.h"
 
 struct clients {
     struct import *import;
@@ -55,7 +56,19 @@ static GHashTable *fed_exchanges(const struct import *import)
     return fed;
 }
 
-/* One producer for each exchange and key. */
+/* Headers that match the arguments of a binding. */
+static struct tree_node *headers_for(const struct tree_node *arguments)
+{
+    struct tree_node *headers = tree_collection(TREE_MAP, NOWHERE);
+    for (guint i = 0; i < arguments->items->len; i += 2) {
+        const char *name = ((const struct tree_node *)arguments->items->pdata[i])->text;
+        if (!g_str_equal(name, "x-match"))
+            put_text(headers, name, text_of(arguments, name, "any"));
+    }
+    return headers;
+}
+
+/* One producer for each exchange and key, or set of headers. */
 static struct tree_node *candidates_new(const struct import *import)
 {
     struct tree_node *producers = tree_collection(TREE_MAP, NOWHERE);
@@ -65,12 +78,17 @@ static struct tree_node *candidates_new(const struct import *import)
         const struct tree_node *binding = import->bindings->items->pdata[i];
         const char *exchange = text_of(binding, "exchange", ""), *pattern = text_of(binding, "routing-key", "");
         const char *type = text_of(tree_get(import->exchanges, exchange), "type", "");
-        g_autofree char *key = g_str_equal(type, "topic") ? key_for(pattern) : g_strdup(pattern);
+        const struct tree_node *arguments = tree_get(binding, "arguments");
+        g_autofree char *key = arguments != NULL            ? tree_inline(arguments)
+                               : g_str_equal(type, "topic") ? key_for(pattern)
+                                                            : g_strdup(pattern);
         if (g_hash_table_contains(fed, exchange) || !g_hash_table_add(done, g_strconcat(exchange, "\n", key, NULL)))
             continue;
         struct tree_node *producer = group_add(producers, "producer", &number);
         put_text(producer, "exchange", exchange);
-        if (!g_str_equal(type, "fanout"))
+        if (arguments != NULL)
+            tree_put(producer, "headers", headers_for(arguments));
+        if (tree_get(binding, "routing-key") != NULL)
             put_text(producer, "routing-key", key);
         put_text(producer, "rate", "10/s");
     }

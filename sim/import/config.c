@@ -24,7 +24,7 @@ struct line {
 struct config_row {
     const char *pattern;
     void (*read)(const struct line *line);
-    const char *path; /* duration_read(): the key below `cluster` */
+    const char *path; /* the key below `cluster`, or a setting of queues */
     guint64 unit_ms;
     guint64 least, most; /* of a number */
 };
@@ -41,14 +41,41 @@ static void line_note(const struct line *line, const char *reason)
     notes_add(line->notes, line->value->at, reason, "setting", line->key, NULL);
 }
 
-static uint32_t number_of(const struct line *line)
+static guint64 number_of(const struct line *line)
 {
     guint64 number = line->row->least;
     g_autofree char *expected =
         g_strdup_printf("a whole number from %" G_GUINT64_FORMAT " to %" G_GUINT64_FORMAT, number, line->row->most);
     if (!g_ascii_string_to_unsigned(line->value->text, 10, number, line->row->most, &number, NULL))
         line_refuse(line, expected);
-    return (uint32_t)number;
+    return number;
+}
+
+/* `decimal`: units without an i are powers of 1,000. All others are powers of 1,024. */
+static guint64 bytes_of(const struct line *line, bool decimal)
+{
+    static const char prefixes[] = "KMGT";
+    if (!g_regex_match_simple("^[0-9]{1,15}$|^[0-9]{1,9}[KM]i?B?$|^[0-9]{1,6}[GT]i?B?$", line->value->text,
+                              G_REGEX_CASELESS | G_REGEX_RAW, 0)) {
+        line_refuse(line, "a whole number of bytes, or a size such as 512MB");
+        return 1;
+    }
+    char *unit;
+    guint64 bytes = g_ascii_strtoull(line->value->text, &unit, 10);
+    for (const char *at = prefixes; *unit != '\0' && at <= strchr(prefixes, g_ascii_toupper(*unit)); at++)
+        bytes *= decimal && g_ascii_toupper(unit[1]) != 'I' ? 1000 : 1024;
+    return bytes;
+}
+
+static guint64 milliseconds_of(const struct line *line)
+{
+    int64_t ns = 0;
+    if (line->value->text[strspn(line->value->text, G_CSET_DIGITS)] == '\0')
+        return number_of(line);
+    g_autofree char *problem = value_duration(line->value->text, &ns);
+    if (problem != NULL)
+        line_refuse(line, "a duration in ms, s, m, h or d, such as 30m");
+    return (guint64)(ns / NS_PER_MS);
 }
 
 static struct tree_node *map_under(struct tree_node *map, const char *key)
@@ -95,7 +122,7 @@ static void queue_type_read(const struct line *line)
 
 static void quorum_size_read(const struct line *line)
 {
-    line->import->defaults.quorum_size = number_of(line);
+    line->import->defaults.quorum_size = (uint32_t)number_of(line);
 }
 
 static void node_read(const struct line *line)
@@ -106,7 +133,7 @@ static void node_read(const struct line *line)
 
 static void size_hint_read(const struct line *line)
 {
-    line->import->defaults.nodes_hinted = number_of(line);
+    line->import->defaults.nodes_hinted = (uint32_t)number_of(line);
 }
 
 /* Builds an entry like those of `policies`. The key is ID.SETTING, or ID.classic_queues.SETTING. */
@@ -124,14 +151,41 @@ static void operator_policy_read(const struct line *line)
         put_text(policy, g_str_equal(setting, "queue-pattern") ? "pattern" : setting, text);
         return;
     }
-    if (g_str_equal(setting, "delivery-limit"))
+    g_autofree char *number = NULL;
+    if (g_str_equal(setting, "delivery-limit") || g_str_equal(setting, "max-length"))
         number_of(line);
+    else if (g_str_equal(setting, "message-ttl"))
+        text = number = decimal_text(milliseconds_of(line), 0);
+    else if (g_str_equal(setting, "max-length-bytes"))
+        text = number = decimal_text(bytes_of(line, false), 0);
     put_text(g_str_equal(setting, "apply-to") ? policy : map_under(policy, "definition"), setting, text);
 }
 
-static void alarm_note(const struct line *line)
+static void queue_default_read(const struct line *line)
 {
-    line_note(line, "memory and disk alarms are not simulated");
+    g_autofree char *text = decimal_text(number_of(line), 0);
+    put_text(line->import->defaults.settings, line->row->path, text);
+}
+
+/* rabbit_resource_monitor_misc.erl, parse_information_unit: G and GB are decimal, Gi and GiB binary. */
+static void alarm_limit_read(const struct line *line)
+{
+    guint64 bytes = bytes_of(line, true);
+    g_autofree char *text = size_text(MAX(bytes, 1));
+    put_text(line->import->cluster, line->row->path, text);
+}
+
+static void disk_limit_read(const struct line *line)
+{
+    alarm_limit_read(line);
+    line_note(line, "no effect until you name the size of the disk with --set cluster.disk.capacity=SIZE");
+}
+
+static void relative_limit_note(const struct line *line)
+{
+    g_autofree char *reason = g_strdup_printf(
+        "depends on the memory of the machine, so write the limit with --set cluster.%s=SIZE", line->row->path);
+    line_note(line, reason);
 }
 
 static const struct config_row rows[] = {
@@ -145,8 +199,13 @@ static const struct config_row rows[] = {
     {"cluster_formation.classic_config.nodes.*", .read = node_read},
     {"cluster_formation.target_cluster_size_hint", size_hint_read, .least = 1, .most = NODES_MAX},
     {OPERATOR_POLICIES "*.*", operator_policy_read, .most = G_MAXUINT32},
-    {"vm_memory_high_watermark*", .read = alarm_note},
-    {"disk_free_limit*", .read = alarm_note},
+    {"consumer_timeout", queue_default_read, "consumer-timeout", .least = 1, .most = G_MAXINT64 / 2},
+    {"consumer_disconnected_timeout", queue_default_read, "consumer-disconnected-timeout", .least = 1,
+     .most = G_MAXINT64 / 2},
+    {"vm_memory_high_watermark.absolute", alarm_limit_read, .path = "memory"},
+    {"vm_memory_high_watermark.relative", relative_limit_note, .path = "memory"},
+    {"disk_free_limit.absolute", disk_limit_read, .path = "disk-free-limit"},
+    {"disk_free_limit.relative", relative_limit_note, .path = "disk-free-limit"},
 };
 
 /* Access, logs, monitoring and peer discovery. */

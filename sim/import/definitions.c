@@ -11,6 +11,7 @@
 #include "sim/import/json_tree.h"
 #include "sim/import/policies.h"
 #include "sim/import/queues.h"
+#include "sim/import/rules.h"
 #include "sim/scenario/load_limits.h"
 #include "sim/scenario/pasted.h"
 #include "sim/scenario/profile.h"
@@ -171,6 +172,12 @@ static void queue_reserve(struct import *import, const struct tree_node *entry)
     names_reserve(import->queue_names, host_of(import, entry), text_of(entry, "name", ""));
 }
 
+/* A queue can send its dead letters to one that follows it. */
+static void queue_name_give(struct import *import, const struct tree_node *entry)
+{
+    names_declare(import->queue_names, host_of(import, entry), text_of(entry, "name", ""), entry->at);
+}
+
 static void exchange_reserve(struct import *import, const struct tree_node *entry)
 {
     names_reserve(import->exchange_names, host_of(import, entry), text_of(entry, "name", ""));
@@ -216,9 +223,11 @@ static void definitions_read(struct import *import)
     entries_visit(import, "parameters", parameter_read);
     entries_visit(import, "operator_policies", operator_policy_add);
     entries_visit(import, "vhosts", import_host);
-    entries_visit(import, "queues", import_queue);
+    entries_visit(import, "queues", queue_name_give);
     entries_visit(import, "exchanges", import_exchange);
+    entries_visit(import, "queues", import_queue);
     entries_visit(import, "bindings", import_binding);
+    rules_keep_keys(import);
     entries_visit(import, "exchanges", import_alternate);
     if (import->queues->items->len == 0) {
         import_example_queue(import);
@@ -300,8 +309,9 @@ char *definitions_import(const struct import_request *request, GPtrArray **ret_n
 {
     struct import import = {.defaults = {.queue_type = "classic", .quorum_size = REPLICAS_USUAL}};
     struct tree_node **const parts[] = {
-        &import.cluster,   &import.queues,    &import.exchanges,           &import.bindings,
-        &import.producers, &import.consumers, &import.defaults.host_types, &import.defaults.policies};
+        &import.cluster,          &import.queues,    &import.exchanges,           &import.bindings,
+        &import.producers,        &import.consumers, &import.defaults.host_types, &import.defaults.policies,
+        &import.defaults.settings};
     for (size_t i = 0; i < G_N_ELEMENTS(parts); i++)
         *parts[i] = tree_collection(parts[i] == &import.bindings ? TREE_LIST : TREE_MAP, NOWHERE);
     struct problems of_config;

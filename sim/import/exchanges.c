@@ -5,12 +5,15 @@
 #include "sim/import/json_tree.h"
 #include "sim/import/policies.h"
 #include "sim/import/settings.h"
+#include "sim/scenario/yaml_tree.h"
 
+#define BINDING_KEYS "source|vhost|destination|destination_type|routing_key|properties_key"
 #define TYPE_NOTE "this type of exchange is not simulated, so it is left out with its bindings"
 
 static bool type_is_known(const char *type)
 {
-    return g_str_equal(type, "direct") || g_str_equal(type, "fanout") || g_str_equal(type, "topic");
+    return g_str_equal(type, "direct") || g_str_equal(type, "fanout") || g_str_equal(type, "topic") ||
+           g_str_equal(type, "headers");
 }
 
 void import_exchange(struct import *import, const struct tree_node *entry)
@@ -47,19 +50,18 @@ void import_exchange(struct import *import, const struct tree_node *entry)
     import_declare(import, import->exchanges, name, exchange, entry->at);
 }
 
-/* The name in the scenario of an exchange that `entry` refers to, or NULL. Every broker has amq.direct and its like,
- * so an export does not declare them. */
-static const char *exchange_resolve(struct import *import, const struct tree_node *entry, const char *own)
+/* Every broker has amq.direct and its like, so an export does not declare them. */
+const char *import_exchange_find(struct import *import, const struct tree_node *entry, const char *own)
 {
     const char *name = names_find(import->exchange_names, host_of(import, entry), own);
-    if (name == NULL && g_str_has_prefix(own, "amq.") && type_is_known(own + strlen("amq."))) {
+    const char *type = g_str_has_prefix(own, "amq.") ? own + strlen("amq.") : "";
+    if (g_str_equal(type, "match"))
+        type = "headers";
+    if (name == NULL && type_is_known(type)) {
         struct tree_node *exchange = tree_collection(TREE_MAP, NOWHERE);
         name = names_declare(import->exchange_names, host_of(import, entry), own, entry->at);
-        put_text(exchange, "type", own + strlen("amq."));
+        put_text(exchange, "type", type);
         tree_put(import->exchanges, name, exchange);
-    } else if (name == NULL && (g_str_equal(own, "amq.headers") || g_str_equal(own, "amq.match"))) {
-        name = names_declare(import->exchange_names, host_of(import, entry), own, entry->at);
-        notes_add(import->notes, entry->at, TYPE_NOTE, "exchange", name, "headers");
     }
     return name != NULL && tree_get(import->exchanges, name) != NULL ? name : NULL;
 }
@@ -76,14 +78,41 @@ static char *absence_text(const struct import *import, const struct tree_node *e
     return g_strdup_printf("there is no %s '%s'", kind, shown);
 }
 
-static void binding_put(struct import *import, const char *from, bool to_queue, const char *to, const char *key)
+static bool exchange_is(const struct import *import, const char *name, const char *type)
+{
+    return g_str_equal(text_of(tree_get(import->exchanges, name), "type", ""), type);
+}
+
+static struct tree_node *binding_put(struct import *import, const char *from, bool to_queue, const char *to,
+                                     const char *key)
 {
     struct tree_node *binding = tree_collection(TREE_MAP, NOWHERE);
     put_text(binding, "exchange", from);
     put_text(binding, to_queue ? "queue" : "to-exchange", to);
-    if (!g_str_equal(text_of(tree_get(import->exchanges, from), "type", ""), "fanout"))
+    if (!exchange_is(import, from, "fanout") && !exchange_is(import, from, "headers"))
         put_text(binding, "routing-key", key);
     g_ptr_array_add(import->bindings->items, binding);
+    return binding;
+}
+
+static void arguments_put(struct import *import, struct tree_node *binding, const struct tree_node *given)
+{
+    static const char *const matches[] = {"all", "any", "all-with-x", "any-with-x", NULL};
+    if (given == NULL || given->kind != TREE_MAP || given->items->len == 0)
+        return;
+    if (!g_strv_contains(matches, text_of(given, "x-match", "all")))
+        problem_add(&import->problems, tree_get(given, "x-match")->at,
+                    "'x-match' must be all, any, all-with-x or any-with-x");
+    struct tree_node *arguments = tree_collection(TREE_MAP, NOWHERE);
+    for (guint i = 0; i < given->items->len; i += 2) {
+        const struct tree_node *name = given->items->pdata[i], *value = given->items->pdata[i + 1];
+        g_autofree char *text = value->kind == TREE_TEXT ? g_strdup(value->text) : tree_inline(value);
+        if (tree_null(value))
+            tree_put(arguments, name->text, tree_text("null", NOWHERE));
+        else
+            put_text(arguments, name->text, text);
+    }
+    tree_put(binding, "arguments", arguments);
 }
 
 void import_binding(struct import *import, const struct tree_node *entry)
@@ -97,9 +126,9 @@ void import_binding(struct import *import, const struct tree_node *entry)
                     "'destination_type' must be 'queue' or 'exchange'");
     if (*source == '\0') /* the default exchange binds each queue by itself */
         return;
-    const char *from = exchange_resolve(import, entry, source);
+    const char *from = import_exchange_find(import, entry, source);
     const char *to = to_queue ? names_find(import->queue_names, host_of(import, entry), destination)
-                              : exchange_resolve(import, entry, destination);
+                              : import_exchange_find(import, entry, destination);
     g_autofree char *reason = from == NULL                  ? absence_text(import, entry, source, false)
                               : to == NULL                  ? absence_text(import, entry, destination, to_queue)
                               : strstr(key, JSON_TREE_ZERO) ? g_strdup("its routing key contains a zero byte")
@@ -112,9 +141,12 @@ void import_binding(struct import *import, const struct tree_node *entry)
                      reason);
         return;
     }
-    binding_put(import, from, to_queue, to, key);
+    struct tree_node *binding = binding_put(import, from, to_queue, to, key);
+    bool by_headers = exchange_is(import, from, "headers");
+    if (by_headers)
+        arguments_put(import, binding, tree_get(entry, "arguments"));
     import_note_others(import, "binding of exchange", source, entry,
-                       "source|vhost|destination|destination_type|routing_key|properties_key");
+                       by_headers ? BINDING_KEYS "|arguments" : BINDING_KEYS);
 }
 
 /* An alternate exchange can be declared after the exchange that uses it. */
@@ -123,10 +155,10 @@ void import_alternate(struct import *import, const struct tree_node *entry)
     const char *of_policy =
         text_of(policy_find(import, entry, POLICY_FOR_EXCHANGES, POLICY_OF_USER), "alternate-exchange", NULL);
     const char *own = text_of(tree_get(entry, "arguments"), "alternate-exchange", of_policy);
-    const char *name = exchange_resolve(import, entry, text_of(entry, "name", ""));
+    const char *name = import_exchange_find(import, entry, text_of(entry, "name", ""));
     if (name == NULL || own == NULL)
         return;
-    const char *alternate = exchange_resolve(import, entry, own);
+    const char *alternate = import_exchange_find(import, entry, own);
     if (alternate == NULL) {
         g_autofree char *reason = absence_text(import, entry, own, false);
         problem_note(&import->problems, entry->at, true, "exchange '%s': its alternate exchange is left out: %s", name,

@@ -23,6 +23,7 @@ struct import_defaults {
     const char *queue_type;
     struct tree_node *host_types; /* virtual host -> its default queue type */
     struct tree_node *policies;   /* name -> operator policy with a `vhost-pattern` */
+    struct tree_node *settings;   /* of queues without an argument or policy of this name */
     uint32_t quorum_size, nodes_listed, nodes_hinted;
 };
 

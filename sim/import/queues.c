@@ -62,12 +62,6 @@ static bool queue_replicate(const struct settings *settings, gint64 wanted, cons
     return true;
 }
 
-static const char *word_of(const struct settings *settings, const char *name, const char *otherwise)
-{
-    const struct tree_node *value = settings_value(settings, name);
-    return value != NULL && value->kind == TREE_TEXT ? value->text : otherwise;
-}
-
 /* The copies that one policy asks for; G_MAXINT64: one on each node. */
 static gint64 mirrors_of(const struct settings *settings, const struct tree_node *policy)
 {
@@ -114,14 +108,14 @@ static void queue_mirror(const struct settings *settings)
     gint64 copies = mirrors_merged(settings);
     if (!queue_replicate(settings, copies == G_MAXINT64 ? ALL_NODES : copies, "passive"))
         return;
-    bool automatic = g_str_equal(word_of(settings, "ha-sync-mode", "manual"), "automatic");
+    bool automatic = g_str_equal(settings_word(settings, "ha-sync-mode", "manual"), "automatic");
     put_text(settings->queue, "catch-up", automatic ? "true" : "false");
     if (!automatic)
         queue_note(settings, mode->at,
                    "'ha-sync-mode' is manual, so a mirror that was away stays out of sync; in RabbitMQ it is in sync "
                    "again when the older messages are consumed");
-    if (g_str_equal(word_of(settings, "ha-promote-on-failure", "always"), "always") ||
-        g_str_equal(word_of(settings, "ha-promote-on-shutdown", "when-synced"), "always"))
+    if (g_str_equal(settings_word(settings, "ha-promote-on-failure", "always"), "always") ||
+        g_str_equal(settings_word(settings, "ha-promote-on-shutdown", "when-synced"), "always"))
         queue_note(settings, mode->at,
                    "RabbitMQ can promote a mirror that is out of sync, and lose messages; this is not simulated");
 }
@@ -144,6 +138,7 @@ static void queue_add(struct import *import, const struct tree_node *entry, cons
     struct settings settings = {.import = import,
                                 .name = name,
                                 .type = queue_type_named(type),
+                                .entry = entry,
                                 .arguments = tree_get(entry, "arguments"),
                                 .queue = tree_collection(TREE_MAP, NOWHERE)};
     if (settings.type == 0) {

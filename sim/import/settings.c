@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/import/rules.h"
 
 enum precedence {
     LOWER_WINS, /* a negative number means no limit */
@@ -22,35 +22,27 @@ struct setting_row {
     const char *name;
     unsigned types; /* bits of enum queue_type: the queues on which it has an effect */
     enum precedence precedence;
-    void (*write)(const struct settings *settings, const struct tree_node *value); /* NULL: it is not simulated */
-    bool silent; /* queues.c reads it, or it changes only the use of memory and disk */
+    rule_write *write; /* NULL: it is not simulated. It sees the keys of the rows above */
+    const char *key;   /* of the scenario */
+    bool silent;       /* queues.c or another row reads it, or it changes only the use of memory and disk */
 };
-
-static void delivery_limit_write(const struct settings *settings, const struct tree_node *value)
-{
-    gint64 limit = settings_number(settings, "delivery-limit", -1), possible = CLAMP(limit, 1, DELIVERY_LIMIT_MAX);
-    g_autofree char *text = g_strdup_printf("%" G_GINT64_FORMAT, possible);
-    g_autofree char *reason = g_strdup_printf("the nearest 'delivery-limit' that crashq simulates is %s", text);
-    put_text(settings->queue, "delivery-limit", limit < 0 ? "unlimited" : text);
-    if (limit >= 0 && limit != possible)
-        notes_add(settings->import->notes, value->at, reason, "queue", settings->name, value->text);
-}
 
 enum { NO_STREAM = TYPE_CLASSIC | TYPE_QUORUM };
 
 static const struct setting_row rows[] = {
-    {"delivery-limit", TYPE_QUORUM, LOWER_WINS, .write = delivery_limit_write},
-    {"message-ttl", NO_STREAM, LOWER_WINS, .write = NULL},
+    {"delivery-limit", TYPE_QUORUM, LOWER_WINS, rule_number_write, .key = "delivery-limit"},
+    {"message-ttl", NO_STREAM, LOWER_WINS, rule_number_write, .key = "ttl"},
     {"expires", NO_STREAM, LOWER_WINS, .write = NULL},
-    {"max-length", NO_STREAM, LOWER_WINS, .write = NULL},
-    {"max-length-bytes", TYPE_ANY, LOWER_WINS, .write = NULL},
-    {"overflow", NO_STREAM, POLICY_WINS_UNLESS_CLASSIC, .write = NULL},
-    {"dead-letter-exchange", NO_STREAM, ARGUMENT_WINS, .write = NULL},
-    {"dead-letter-routing-key", NO_STREAM, ARGUMENT_WINS, .write = NULL},
-    {"dead-letter-strategy", TYPE_QUORUM, ARGUMENT_WINS, .write = NULL},
-    {"consumer-timeout", TYPE_ANY, LOWER_WINS, .write = NULL},
-    {"max-priority", TYPE_CLASSIC, ONLY_ARGUMENT, .write = NULL},
-    {"single-active-consumer", NO_STREAM, ONLY_ARGUMENT, .write = NULL},
+    {"max-length", NO_STREAM, LOWER_WINS, rule_number_write, .key = "max-length"},
+    {"max-length-bytes", TYPE_ANY, LOWER_WINS, rule_number_write, .key = "max-bytes"},
+    {"dead-letter-exchange", NO_STREAM, ARGUMENT_WINS, rule_dead_letter_write, .key = "dead-letter"},
+    {"dead-letter-routing-key", NO_STREAM, ARGUMENT_WINS, .silent = true},
+    {"dead-letter-strategy", TYPE_QUORUM, ARGUMENT_WINS, .silent = true},
+    {"overflow", NO_STREAM, POLICY_WINS_UNLESS_CLASSIC, rule_overflow_write, .key = "overflow"},
+    {"consumer-timeout", TYPE_ANY, LOWER_WINS, rule_timeout_write, .key = "consumer-timeout"},
+    {"consumer-disconnected-timeout", TYPE_ANY, LOWER_WINS, rule_timeout_write, .key = "disconnected-timeout"},
+    {"max-priority", TYPE_CLASSIC, ONLY_ARGUMENT, rule_priorities_write, .key = "priorities"},
+    {"single-active-consumer", NO_STREAM, ONLY_ARGUMENT, rule_flag_write, .key = "single-active-consumer"},
     {"target-group-size", TYPE_QUORUM, HIGHER_WINS, .write = NULL},
     {"queue-type", TYPE_ANY, ONLY_ARGUMENT, .silent = true},
     {"quorum-initial-group-size", TYPE_QUORUM, ONLY_ARGUMENT, .silent = true},
@@ -111,6 +103,8 @@ const struct tree_node *settings_value(const struct settings *settings, const ch
     const struct tree_node *argument = value_in(settings->arguments, key);
     const struct tree_node *policy =
         merged(precedence, value_in(settings->policy, name), value_in(settings->operator_policy, name));
+    if (argument == NULL && policy == NULL)
+        return tree_get(settings->import->defaults.settings, name);
     if (precedence == ONLY_ARGUMENT || precedence == ONLY_POLICY)
         return precedence == ONLY_ARGUMENT ? argument : policy;
     if (precedence == POLICY_WINS_UNLESS_CLASSIC && settings->type != TYPE_CLASSIC)
@@ -118,12 +112,23 @@ const struct tree_node *settings_value(const struct settings *settings, const ch
     return merged(precedence, policy, argument);
 }
 
+const char *settings_word(const struct settings *settings, const char *name, const char *otherwise)
+{
+    const struct tree_node *value = settings_value(settings, name);
+    return value != NULL && value->kind == TREE_TEXT ? value->text : otherwise;
+}
+
+void settings_refuse(const struct settings *settings, const char *name, const char *expected)
+{
+    problem_add(&settings->import->problems, settings_value(settings, name)->at, "queue '%s': '%s' must be %s",
+                settings->name, name, expected);
+}
+
 gint64 settings_number(const struct settings *settings, const char *name, gint64 otherwise)
 {
     const struct tree_node *value = settings_value(settings, name);
     if (value != NULL && !number_read(value, &otherwise))
-        problem_add(&settings->import->problems, value->at, "queue '%s': '%s' must be a whole number", settings->name,
-                    name);
+        settings_refuse(settings, name, "a whole number");
     return otherwise;
 }
 
@@ -158,7 +163,7 @@ void settings_apply(const struct settings *settings)
         if ((row->types & settings->type) == 0)
             setting_note(settings, row->name, "has no effect on this type of queue", value);
         else if (row->write != NULL)
-            row->write(settings, value);
+            row->write(settings, row->name, row->key);
         else if (!row->silent)
             setting_note(settings, row->name, "is not simulated", value);
     }

@@ -4,19 +4,22 @@
 #   definitions name no nodes, so the scenario has 1: change it with --set cluster.nodes=N
 #   not imported: sections 'users', 'permissions'
 #   not simulated: parameter 'backup' (shovel)
-#   'max-length' is not simulated: queue 'audit' (100000)
-#   'overflow' is not simulated: queue 'audit' (reject-publish)
-#   'dead-letter-exchange' is not simulated: queue 'orders' (failed)
-#   'message-ttl' is not simulated: queue 'orders' (60000)
+#   if a queue with a TTL and dead letters only delays messages, remove its example consumer: queue 'orders'
 #   'auto_delete' is not simulated: queue 'mail'
-#   this type of exchange is not simulated, so it is left out with its bindings: exchange 'by-header' (headers)
 name: imported from shop.json
 profile: rabbitmq-3.13
-queues: {orders: {}, invoices.eu: {}, audit: {durable: false}, failed: {}, mail: {}, unrouted: {}}
+queues:
+  orders: {ttl: 60s, dead-letter: {exchange: failed}}
+  invoices.eu: {}
+  audit: {durable: false, max-length: 100000, overflow: reject}
+  failed: {}
+  mail: {}
+  unrouted: {}
 exchanges:
   events: {type: topic, alternate: unrouted}
   unrouted: {type: fanout}
   failed: {type: fanout}
+  by-header: {type: headers}
   amq.fanout: {type: fanout}
 bindings:
   - {exchange: events, queue: orders, routing-key: "order.*"}
@@ -25,12 +28,13 @@ bindings:
   - {exchange: amq.fanout, queue: audit}
   - {exchange: unrouted, queue: unrouted}
   - {exchange: failed, queue: failed}
+  - {exchange: by-header, queue: mail, arguments: {x-match: all, kind: mail}}
 producers:
   producer1: {exchange: events, routing-key: order.any, rate: 10/s}
   producer2: {exchange: events, routing-key: invoice.eu.any, rate: 10/s}
   producer3: {exchange: events, routing-key: any, rate: 10/s}
   producer4: {exchange: failed, rate: 10/s}
-  producer5: {queue: mail, rate: 10/s}
+  producer5: {exchange: by-header, headers: {kind: mail}, rate: 10/s}
   producer6: {queue: unrouted, rate: 10/s}
 consumers:
   consumer1: {queue: orders}
