@@ -10,6 +10,7 @@
 #include "sim/audit/edit.h"
 #include "sim/audit/load.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/profile.h"
 
 #define TOLERATED_S 20.0 /* three heartbeats of 5 s, and a reconnect */
 #define REDUCED_MAX 0.5  /* of the harm: a remedy that leaves more is none */
@@ -29,11 +30,9 @@ static double tolerated_s(const struct scenario *scenario)
 static void limits_note(struct audit *audit, const GPtrArray *notes)
 {
     for (const struct standard_failure *failure = standard_failures; failure->name != NULL; failure++)
-        if (failure->action == NULL)
-            g_ptr_array_add(audit->notes, g_strdup_printf("the failure '%s' is not simulated: %s", failure->name,
-                                                          failure->description));
-    g_ptr_array_add(audit->notes, g_strdup("TTLs, length limits, dead letters and consumer timeouts are not simulated: "
-                                           "the table lacks the messages that they remove or take back"));
+        if (!standard_failure_applies(failure, audit->scenario))
+            g_ptr_array_add(audit->notes, g_strdup_printf("the failure '%s' is not simulated for %s", failure->name,
+                                                          audit->scenario->profile->title));
     for (guint i = 0; notes != NULL && i < notes->len; i++)
         g_ptr_array_add(audit->notes, g_strdup(((const struct scenario_problem *)notes->pdata[i])->message));
     if (notes != NULL)
@@ -232,7 +231,7 @@ static bool remedies_search(struct audit *audit)
 bool audit_run(struct audit *audit)
 {
     for (const struct standard_failure *failure = standard_failures; failure->name != NULL; failure++)
-        if (failure->action != NULL)
+        if (standard_failure_applies(failure, audit->scenario))
             trial_with(audit, failure, 0);
     audit->failures = audit->trials->len;
     if (!trials_run(audit->trials, audit->options, "failures"))

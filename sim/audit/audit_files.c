@@ -7,7 +7,7 @@
 #include "sim/scenario/profile.h"
 #include "sim/scenario/yaml_tree.h"
 
-static const char *const harm_names[HARMS] = {"lost",       "rejected", "publish_outage", "delivery_outage",
+static const char *const harm_names[HARMS] = {"lost",       "expired", "rejected", "publish_outage", "delivery_outage",
                                               "duplicated", "stuck"};
 
 static void json_texts(struct json *json, const char *key, const GPtrArray *texts)
@@ -36,7 +36,8 @@ static void json_failures(struct json *json, const struct audit *audit)
     guint simulated = 0;
     json_open(json, "failures", '[');
     for (const struct standard_failure *failure = standard_failures; failure->name != NULL; failure++) {
-        const struct trial *trial = failure->action != NULL ? audit->trials->pdata[simulated++] : NULL;
+        const struct trial *trial =
+            standard_failure_applies(failure, audit->scenario) ? audit->trials->pdata[simulated++] : NULL;
         json_open(json, NULL, '{');
         json_string(json, "name", failure->name);
         json_string(json, "description", failure->description);

@@ -8,7 +8,7 @@
 
 enum { DETAILED_QUEUES_MAX = 4, NAMES_SHOWN_MAX = 4, FAILURE_WIDTH = 15, FIGURE_WIDTH_MIN = 6 };
 
-static const char *const harm_titles[HARMS] = {"lost",       "rejected", "publish outage", "delivery outage",
+static const char *const harm_titles[HARMS] = {"lost",       "expired", "rejected", "publish outage", "delivery outage",
                                                "duplicated", "stuck"};
 
 static char *figure_text(const struct audit_figure *figure, enum harm harm)
@@ -98,6 +98,8 @@ static const struct audit_figure *after(const struct audit_risk *risk)
 
 static char *advice_text(const struct audit *audit, const struct audit_risk *risk)
 {
+    if (risk->remedied == NULL && risk->trial->failure->nature == NATURE_ALARM && harm_is_outage(risk->harm))
+        return g_strdup("no setting shortens an alarm; 'max-length' or 'max-bytes' keeps a backlog from raising one");
     if (risk->remedied == NULL)
         return g_strdup(risk->searched ? "no remedy found" : "no remedy yet: interrupted");
     g_autofree char *advice = setup_advice(risk->remedied->setup, risk->queue);
@@ -262,7 +264,7 @@ static void head_print(const struct audit *audit)
         printf("%u of %u queue%s lost messages.", losing, scenario->queue_count, scenario->queue_count == 1 ? "" : "s");
     else
         printf("No queue lost a message in these runs.");
-    printf(" The notes list the failures and settings that are not simulated.\n\n");
+    printf(" The notes list the limits of this audit.\n\n");
 }
 
 static const char *evidence_of(const struct audit *audit, guint failure)

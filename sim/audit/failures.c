@@ -5,6 +5,7 @@
 #include "models/base/units.h"
 #include "sim/audit/edit.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/profile.h"
 
 enum {
     SETTLED_MS = 5000,
@@ -30,9 +31,15 @@ const struct standard_failure standard_failures[] = {
      NATURE_CRASH | NATURE_SILENCE, 5, 70},
     {"stuck-consumer", "a consumer of each group hangs for 60 s, and is then restarted", "stall", "for: 61s",
      REACH_CONSUMERS, NATURE_CONSUMER, 60, 15},
-    {"alarm", "a memory or disk alarm blocks the publishers", NULL, "for: 30s", REACH_NODE, 0, 30, 15},
+    {"alarm", "one node has a memory alarm for 30 s", "alarm", "for: 30s", REACH_LAST_NODE, NATURE_ALARM, 30, 15},
     {.name = NULL},
 };
+
+bool standard_failure_applies(const struct standard_failure *failure, const struct scenario *scenario)
+{
+    return failure->nature != NATURE_ALARM || scenario->profile == NULL ||
+           (scenario->profile->rules & RULE_ALARMS) != 0;
+}
 
 /* Takes ownership of `target`. */
 static void fault_add(struct tree_node *faults, unsigned at_ms, const char *action, char *target, const char *keys)
@@ -75,6 +82,24 @@ static void backlog_add(struct tree_node *faults, const struct scenario *scenari
     }
 }
 
+/* The stopped consumers of a backlog are no part of the failure, so no rule may react to them. Only the length limits
+ * stay, because they bound the loss. */
+static void rules_suspend(struct tree_node *tree, const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        struct tree_node *queue = edit_map(edit_map(tree, "queues"), scenario->queues[i].name);
+        edit_remove(queue, "ttl overflow dead-letter");
+        if (scenario->queues[i].rules.consumer_timeout_ns > 0)
+            tree_put(queue, "consumer-timeout", edit_value("never"));
+    }
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        edit_remove(edit_map(edit_map(tree, "producers"), scenario->producers[i].name), "ttl");
+    if (scenario->has_alarms) {
+        edit_remove(edit_map(tree, "cluster"), "memory");
+        edit_remove(edit_map(edit_map(tree, "cluster"), "disk"), "capacity");
+    }
+}
+
 static char *sides_text(const struct scenario *scenario, uint32_t node)
 {
     GString *text = g_string_new(NULL);
@@ -102,6 +127,10 @@ static void failure_add(struct tree_node *faults, const struct standard_failure 
         break;
     case REACH_NODE:
         fault_add(faults, STRIKE_MS, failure->action, scenario_quoted(scenario->nodes[node].name), failure->keys);
+        break;
+    case REACH_LAST_NODE:
+        fault_add(faults, STRIKE_MS, failure->action, scenario_quoted(scenario->nodes[scenario->node_count - 1].name),
+                  failure->keys);
         break;
     case REACH_SPLIT:
         if (nodes_are_connected(scenario))
@@ -159,8 +188,10 @@ void standard_failure_put(const struct standard_failure *failure, struct tree_no
     failure_add(faults, failure, scenario, node);
     if (nodes_are_connected(scenario))
         clients_place(tree, scenario, node, backlog);
-    if (backlog)
+    if (backlog) {
         backlog_add(faults, scenario);
+        rules_suspend(tree, scenario);
+    }
     unsigned duration_s = STRIKE_MS / 1000 + turns * (failure->length_s + boot_s) + failure->recovery_s;
     tree_put(tree, "duration", edit_value("%us", duration_s));
     tree_put(tree, "warm-up", edit_value("%dms", SETTLED_MS));

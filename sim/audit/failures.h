@@ -9,17 +9,18 @@ enum failure_reach {
     REACH_NOTHING,
     REACH_NODE,      /* a case for each node */
     REACH_SPLIT,     /* the same; the node is one side, and all others are the other side */
+    REACH_LAST_NODE, /* any node has the same effect */
     REACH_CLUSTER,   /* all nodes at once */
     REACH_IN_TURN,   /* all nodes, each for `length_s` */
     REACH_CONSUMERS, /* the first consumer of each group */
 };
 
 /* Bits: they select the remedies that are worth a trial. */
-enum failure_nature { NATURE_CRASH = 1, NATURE_SILENCE = 2, NATURE_SPLIT = 4, NATURE_CONSUMER = 8 };
+enum failure_nature { NATURE_CRASH = 1, NATURE_SILENCE = 2, NATURE_SPLIT = 4, NATURE_CONSUMER = 8, NATURE_ALARM = 16 };
 
 struct standard_failure {
     const char *name, *description;
-    const char *action; /* of its fault; NULL: crashq cannot simulate it */
+    const char *action; /* of its fault */
     const char *keys;   /* the other ones of its fault */
     enum failure_reach reach;
     unsigned nature;
@@ -29,6 +30,8 @@ struct standard_failure {
 
 extern const struct standard_failure standard_failures[]; /* ends with a NULL name */
 
+/* False: the broker of the profile has no such failure. */
+bool standard_failure_applies(const struct standard_failure *failure, const struct scenario *scenario);
 /* Adds the duration and the faults of one case to the tree of `scenario`. */
 void standard_failure_put(const struct standard_failure *failure, struct tree_node *tree,
                           const struct scenario *scenario, uint32_t node, bool backlog);

@@ -5,7 +5,16 @@
 #include <stdbool.h>
 
 /* The worst comes first. */
-enum harm { HARM_LOST, HARM_REJECTED, HARM_PUBLISH_OUTAGE, HARM_DELIVERY_OUTAGE, HARM_DUPLICATED, HARM_STUCK, HARMS };
+enum harm {
+    HARM_LOST,
+    HARM_EXPIRED,
+    HARM_REJECTED,
+    HARM_PUBLISH_OUTAGE,
+    HARM_DELIVERY_OUTAGE,
+    HARM_DUPLICATED,
+    HARM_STUCK,
+    HARMS
+};
 
 static inline bool harm_is_outage(enum harm harm)
 {

@@ -58,6 +58,11 @@ static void replication_sets(const struct remedy_target *target, GPtrArray *sets
     const struct tree_node *own = tree_get(tree_get(target->tree, "queues"), queue_of(target)->name);
     struct tree_node *queue = own->kind == TREE_MAP ? tree_copy(own) : edit_value("{}");
     edit_remove(queue, "replicas confirm-after ship election recovery catch-up min-in-sync unavailable durable fsync");
+    edit_remove(queue, "fall-back-after deliver-after");
+    if (is_rabbitmq(target)) /* its quorum queues have their own */
+        edit_remove(queue, "priorities");
+    if (queue_of(target)->rules.overflow == OVERFLOW_REJECT_DEAD_LETTER)
+        tree_put(queue, "overflow", edit_value("reject"));
     tree_put(queue, "replication", edit_value("%s", broker_has_quorum(target) ? "quorum" : "passive"));
     g_autofree char *path = measures_subject("queues", queue_of(target)->name), *value = tree_inline(queue);
     if (target->scenario->node_count < 3)
@@ -102,9 +107,66 @@ static bool lacks_deliveries(const struct remedy_target *target)
     return queue_of(target)->delivery_limit > 0 && queue_of(target)->delivery_limit < 20;
 }
 
+static bool has_ttl(const struct remedy_target *target)
+{
+    return queue_of(target)->rules.has_ttl;
+}
+
+static bool has_limit(const struct remedy_target *target)
+{
+    return queue_of(target)->rules.has_max_length || queue_of(target)->rules.has_max_bytes;
+}
+
+static bool falls_back(const struct remedy_target *target)
+{
+    return queue_of(target)->fall_back_ns > 0;
+}
+
+static bool sends_letters_once(const struct remedy_target *target)
+{
+    return queue_of(target)->rules.dead_letters == DEAD_LETTERS_AT_MOST_ONCE &&
+           (target->scenario->profile == NULL || queue_of(target)->quorum);
+}
+
+static void set_add(GPtrArray *sets, const char *section, const char *name, const char *setting)
+{
+    g_autofree char *path = measures_subject(section, name);
+    g_ptr_array_add(sets, g_strconcat(path, ".", setting, NULL));
+}
+
+static void limit_sets(const struct remedy_target *target, GPtrArray *sets)
+{
+    if (queue_of(target)->rules.has_max_length)
+        set_add(sets, "queues", queue_of(target)->name, "max-length=unlimited");
+    if (queue_of(target)->rules.has_max_bytes)
+        set_add(sets, "queues", queue_of(target)->name, "max-bytes=unlimited");
+}
+
+/* RabbitMQ demands this overflow even without a limit. */
+static void letter_sets(const struct remedy_target *target, GPtrArray *sets)
+{
+    set_add(sets, "queues", queue_of(target)->name, "dead-letter.strategy=at-least-once");
+    if (has_limit(target) || is_rabbitmq(target))
+        set_add(sets, "queues", queue_of(target)->name, "overflow=reject");
+}
+
+static bool sets_ttl(const struct scenario_producer *producer)
+{
+    return producer->has_ttl;
+}
+
 static bool is_long(int64_t timeout_ns)
 {
     return timeout_ns == 0 || timeout_ns > SHORT_TIMEOUT_NS;
+}
+
+/* A broker that checks once a minute cannot act so early. */
+static bool lacks_consumer_timeout(const struct remedy_target *target)
+{
+    const struct queue_rules *rules = &queue_of(target)->rules;
+    if (rules->consumer_timeout_ns == 0)
+        return target->scenario->profile == NULL;
+    return rules->consumer_timeout_ns > 10 * NS_PER_S && rules->consumer_tick_ns == 0;
 }
 
 static bool lacks_heartbeats(const struct remedy_target *target)
@@ -181,6 +243,7 @@ static bool lacks_dedupe(const struct scenario_consumer *consumer)
 
 enum {
     LOST = 1 << HARM_LOST,
+    EXPIRED = 1 << HARM_EXPIRED,
     REJECTED = 1 << HARM_REJECTED,
     DUPLICATED = 1 << HARM_DUPLICATED,
     STUCK = 1 << HARM_STUCK,
@@ -206,14 +269,23 @@ const struct remedy remedies[] = {
     {"durable", "make the queue durable", LOST, NATURE_CRASH, "durable=true", .queue_lacks = lacks_durability},
     {"buffer", "let publishes wait for the queue", LOST | REJECTED, OF_NODES, "unavailable=buffer",
      .queue_lacks = lacks_buffer},
-    {"deliveries", "raise the delivery limit to 20", LOST, OF_ALL, "delivery-limit=20",
+    {"deliveries", "raise the delivery limit to 20", EXPIRED, OF_ALL, "delivery-limit=20",
      .queue_lacks = lacks_deliveries},
+    {"no-fall-back", "always wait for the followers", LOST, OF_NODES, "fall-back-after=never",
+     .queue_lacks = falls_back},
+    {"letters", "send dead letters at least once", LOST, OF_NODES, .queue_lacks = sends_letters_once,
+     .sets_add = letter_sets},
+    {"no-limit", "lift the length limit", EXPIRED | REJECTED, OF_ALL | NATURE_ALARM, .queue_lacks = has_limit,
+     .sets_add = limit_sets},
+    {"no-ttl", "lift the TTL", EXPIRED, OF_ALL | NATURE_ALARM, "ttl=never", .queue_lacks = has_ttl,
+     .producer_lacks = sets_ttl},
     {"persistent", "publish persistent messages", LOST, NATURE_CRASH, "persistent=true",
      .producer_lacks = lacks_persistence},
     {"confirms", "publish with confirms", LOST, OF_NODES, "confirms=true", .producer_lacks = lacks_confirms},
     {"attempts", "resend without a limit", REJECTED, OF_NODES, "retry.attempts=unlimited",
      .producer_lacks = lacks_attempts},
-    {"no-deadline", "never give a message up", REJECTED, OF_NODES, "deadline=never", .producer_lacks = lacks_patience},
+    {"no-deadline", "never give a message up", REJECTED, OF_NODES | NATURE_ALARM, "deadline=never",
+     .producer_lacks = lacks_patience},
     {"timeout", "reconnect after 5 s without a confirm", OUTAGES, NATURE_SILENCE, "retry.timeout=5s",
      .producer_lacks = lacks_timeout},
     {"heartbeat", "set the heartbeat to 5 s", OUTAGES, NATURE_SILENCE, "client-detector.timeout=5s",
@@ -225,6 +297,8 @@ const struct remedy remedies[] = {
     {"subscribe", "subscribe again after a failure", OUTAGES, OF_ALL, "after-disconnect=abandon",
      .consumer_lacks = lacks_return},
     {"acks", "acknowledge after processing", LOST | STUCK, OF_ALL, "ack=manual", .consumer_lacks = lacks_acks},
+    {"consumer-timeout", "take messages back after 10 s", OUTAGES, NATURE_CONSUMER, "consumer-timeout=10s",
+     .queue_lacks = lacks_consumer_timeout},
     {"two-consumers", "run a second consumer", OUTAGES, NATURE_CONSUMER, "count=2", .consumer_lacks = lacks_peer},
     {"prefetch", "lower the prefetch to 1", DUPLICATED | STUCK, OF_ALL, "prefetch=1",
      .consumer_lacks = lacks_small_prefetch},
@@ -234,12 +308,6 @@ const struct remedy remedies[] = {
 };
 
 G_STATIC_ASSERT(G_N_ELEMENTS(remedies) <= 32); /* a set of them is an unsigned */
-
-static void set_add(GPtrArray *sets, const char *section, const char *name, const char *setting)
-{
-    g_autofree char *path = measures_subject(section, name);
-    g_ptr_array_add(sets, g_strconcat(path, ".", setting, NULL));
-}
 
 static bool client_lacks(const struct remedy *remedy, const struct scenario_access *access)
 {

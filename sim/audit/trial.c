@@ -44,7 +44,7 @@ struct trial *trial_new(const struct standard_failure *failure, const struct set
 {
     guint nodes = hits_one_node(failure) ? setup->scenario->node_count : 1;
     CHECK(nodes > 0);
-    bool backlog = failure->reach != REACH_NOTHING && failure->reach != REACH_CONSUMERS;
+    bool backlog = (failure->nature & (NATURE_CRASH | NATURE_SILENCE)) != 0;
     guint kinds = fsync_hides_losses(failure, setup->scenario) ? 3 : backlog ? 2 : 1;
     struct trial *trial = g_new(struct trial, 1);
     *trial = (struct trial){.failure = failure, .setup = setup, .case_count = kinds * nodes, .sound = true};
@@ -136,15 +136,25 @@ static bool all_use_confirms(const struct scenario *scenario, uint32_t queue)
     return true;
 }
 
+static double removed_for_good(const struct reading *reading)
+{
+    return measure_of(reading, "messages.removed.ttl") + measure_of(reading, "messages.removed.max_length") -
+           measure_of(reading, "messages.dead_lettered");
+}
+
 /* Without confirms, a producer takes each message as accepted. The stopped consumers of a backlog are no outage. */
 static void figures_read(const struct reading *reading)
 {
     double lost = measure_of(reading, "messages.lost"), rejected = measure_of(reading, "messages.rejected");
-    if (all_use_confirms(reading->scenario, reading->queue))
+    double expired = measure_of(reading, "messages.expired"), discarded = measure_of(reading, "messages.discarded");
+    if (all_use_confirms(reading->scenario, reading->queue)) {
         rejected += measure_of(reading, "messages.unanswered");
-    else
-        lost = fmax(lost, measure_of(reading, "messages.missing") - measure_of(reading, "messages.kept") - rejected);
-    figure_offer(reading, HARM_LOST, lost + measure_of(reading, "messages.unprocessed"));
+    } else {
+        expired = fmax(expired, removed_for_good(reading) - discarded);
+        lost = fmax(lost, measure_of(reading, "messages.missing") - measure_of(reading, "messages.kept") - rejected -
+                              expired);
+    }
+    figure_offer(reading, HARM_LOST, lost + measure_of(reading, "messages.unprocessed") - discarded);
     if (reading->source->unsynced)
         return;
     figure_offer(reading, HARM_REJECTED, rejected);
@@ -152,6 +162,7 @@ static void figures_read(const struct reading *reading)
     figure_offer(reading, HARM_PUBLISH_OUTAGE, measure_of(reading, "availability.publish.max_outage"));
     if (reading->source->backlog)
         return;
+    figure_offer(reading, HARM_EXPIRED, expired + discarded);
     figure_offer(reading, HARM_DELIVERY_OUTAGE, measure_of(reading, "availability.delivery.max_outage"));
     figure_offer(reading, HARM_STUCK, measure_of(reading, "messages.stuck"));
 }
