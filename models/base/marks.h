@@ -73,9 +73,38 @@ enum mark {
     MARK_RAFT_REPLACEMENT_RECOVERED,
     MARK_JOURNAL_TORN_RECORD_CUT,
     MARK_JOURNAL_CONFIRM_WAITS,
+    MARKS_OF_STEPS,
+    /* The oracle derives these from observations. */
+    MARK_EXPIRED = MARKS_OF_STEPS,
+    MARK_EXPIRED_AFTER_RETURN,
+    MARK_EXPIRED_AT_SUCCESSOR,
+    MARK_HEAD_DROPPED,
+    MARK_PUBLISH_REFUSED,
+    MARK_DEAD_LETTER_REFUSED,
+    MARK_DEAD_LETTER_REPEATED,
+    MARK_DEAD_LETTER_CONFIRMED,
+    MARK_DEAD_LETTER_DIES,
+    MARK_DEAD_LETTER_CYCLE,
+    MARK_DEAD_LETTER_STRANDED,
+    MARK_DELIVERY_TIMED_OUT,
+    MARK_PRIORITY_OVERTAKES,
+    MARK_STANDBY_ACTIVATED,
+    MARK_ALARM_SPREADS,
+    MARK_ALARM_ENDS,
+    MARK_LEADER_FALLS_BACK,
     MARK_COUNT
 };
-static_assert(MARK_COUNT <= 64, "a set of marks is one word");
+static_assert(MARKS_OF_STEPS <= 64 && MARK_COUNT - MARKS_OF_STEPS <= 64, "each source of marks has one word");
+
+struct mark_set {
+    uint64_t of_steps;
+    uint64_t of_rules; /* bit 0 is MARKS_OF_STEPS */
+};
+
+static inline bool mark_set_has(struct mark_set set, unsigned mark)
+{
+    return (mark < MARKS_OF_STEPS ? set.of_steps >> mark : set.of_rules >> (mark - MARKS_OF_STEPS)) & 1;
+}
 
 /* The model that can reach a mark. Quorum queues reach most marks of Raft, too. */
 enum mark_area { MARK_AREA_BROKER, MARK_AREA_JOURNAL };
@@ -90,7 +119,7 @@ extern const struct mark_row mark_rows[MARK_COUNT];
 static inline void mark_if(uint64_t *marks, enum mark mark, bool reached)
 {
     if (reached)
-        *marks |= UINT64_C(1) << mark;
+        *marks |= UINT64_C(1) << (mark < MARKS_OF_STEPS ? mark : mark - MARKS_OF_STEPS);
 }
 
 static inline void mark_hit(uint64_t *marks, enum mark mark)

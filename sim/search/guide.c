@@ -32,10 +32,12 @@ struct recipe guide_recipe(const struct guide *guide, uint64_t seed)
     return recipe;
 }
 
-void guide_learn(struct guide *guide, const struct recipe *recipe, uint64_t marks, uint64_t events)
+void guide_learn(struct guide *guide, const struct recipe *recipe, struct mark_set marks, uint64_t events)
 {
-    for (; marks != 0; marks &= marks - 1) {
-        struct guide_mark *mark = &guide->now[__builtin_ctzll(marks)];
+    for (unsigned number = 0; number < MARK_COUNT; number++) {
+        struct guide_mark *mark = &guide->now[number];
+        if (!mark_set_has(marks, number))
+            continue;
         mark->seeds++;
         if (recipe->count < RECIPE_SEEDS_MAX && (events <= PARENT_EVENTS_MAX || mark->recipe.count == 0))
             mark->recipe = *recipe;

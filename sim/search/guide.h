@@ -25,6 +25,6 @@ struct guide {
 /* The recipe for a seed of the current round. */
 struct recipe guide_recipe(const struct guide *guide, uint64_t seed);
 /* Adds the result of the next seed: its set of marks, and the number of its events. */
-void guide_learn(struct guide *guide, const struct recipe *recipe, uint64_t marks, uint64_t events);
+void guide_learn(struct guide *guide, const struct recipe *recipe, struct mark_set marks, uint64_t events);
 
 #endif

@@ -14,7 +14,8 @@
 struct outcome {
     char *cause; /* "": the seed did not fail; NULL: it did not run */
     char *risk;  /* see risk_word(); NULL: a drawn scenario */
-    guint64 marks, events;
+    struct mark_set marks;
+    guint64 events;
     gboolean named; /* a property or an expectation failed */
 };
 
@@ -34,7 +35,8 @@ static struct outcome outcome_of_run(const struct world_shape *shape, guint64 se
 {
     struct failure failure = {0};
     struct run_result *result = run_one_bounded(shape, seed, drawn ? swarm_events_max(shape->scenario) : G_MAXUINT64);
-    struct outcome outcome = {.marks = result->totals.marks, .events = result->totals.events};
+    struct outcome outcome = {.marks = {result->totals.marks, result->totals.rule_marks},
+                              .events = result->totals.events};
     outcome.risk = drawn ? NULL : risk_word(shape->scenario, result);
     gboolean limit = result->failure != NULL && !result->broken;
     gboolean failed = failure_find(shape, result, FALSE, &failure);
@@ -71,11 +73,20 @@ static void outcome_clear(struct outcome *outcome)
     g_clear_pointer(&outcome->risk, g_free);
 }
 
-/* A record of the journal is "MARKS EVENTS NAMED RISK CAUSE". */
+/* A record of the journal is "MARKS EVENTS NAMED RISK CAUSE". A comma separates the two words of MARKS. */
 static char *outcome_record(const struct outcome *outcome)
 {
-    return g_strdup_printf("%" G_GINT64_MODIFIER "x %" G_GUINT64_FORMAT " %d %s %s", outcome->marks, outcome->events,
-                           outcome->named, outcome->risk != NULL ? outcome->risk : "", outcome->cause);
+    return g_strdup_printf("%" G_GINT64_MODIFIER "x,%" G_GINT64_MODIFIER "x %" G_GUINT64_FORMAT " %d %s %s",
+                           outcome->marks.of_steps, outcome->marks.of_rules, outcome->events, outcome->named,
+                           outcome->risk != NULL ? outcome->risk : "", outcome->cause);
+}
+
+static struct mark_set marks_read(const char *text)
+{
+    char *rest = NULL;
+    struct mark_set marks = {.of_steps = g_ascii_strtoull(text, &rest, 16)};
+    marks.of_rules = *rest == ',' ? g_ascii_strtoull(rest + 1, NULL, 16) : 0;
+    return marks;
 }
 
 static struct outcome outcome_journaled(const struct search *search, guint64 seed)
@@ -83,7 +94,7 @@ static struct outcome outcome_journaled(const struct search *search, guint64 see
     g_autofree char *earlier = seed_journal_find(search->journal, seed, 0);
     g_auto(GStrv) words = g_strsplit(earlier != NULL ? earlier : "", " ", 5);
     if (g_strv_length(words) == 5)
-        return (struct outcome){.marks = g_ascii_strtoull(words[0], NULL, 16) & (G_MAXUINT64 >> (64 - MARK_COUNT)),
+        return (struct outcome){.marks = marks_read(words[0]),
                                 .events = g_ascii_strtoull(words[1], NULL, 10),
                                 .named = g_str_equal(words[2], "1"),
                                 .risk = g_strdup(words[3]),

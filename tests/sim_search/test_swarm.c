@@ -55,6 +55,8 @@ static void keys_note(GHashTable *seen, enum key_place place, const struct tree_
         const struct key *key = key_find(place, name->text);
         if (value->kind != TREE_TEXT || g_strcmp0(value->text, key->fallback) != 0)
             g_hash_table_add(seen, g_strdup_printf("%u %s", key->place, key->name));
+        if (key->inner == IN_SCENARIO) /* headers are no keys */
+            continue;
         if (key->shape != KEY_NAMED && value->kind != TREE_LIST)
             keys_note(seen, key->inner, value);
         else
@@ -217,7 +219,7 @@ static void the_next_round_prefers_relatives_of_a_seed_with_a_rare_mark(void **s
     for (uint64_t seed = 1; seed <= GUIDE_ROUND_SEEDS; seed++) {
         struct recipe recipe = guide_recipe(&guide, seed);
         assert_int_equal(recipe.count, 1);
-        guide_learn(&guide, &recipe, seed == 7 ? 3 : 1, 1000);
+        guide_learn(&guide, &recipe, (struct mark_set){.of_steps = 1, .of_rules = seed == 7}, 1000);
     }
     for (uint64_t seed = 1000; seed < 2000; seed++) {
         struct recipe recipe = guide_recipe(&guide, seed);
