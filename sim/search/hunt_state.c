@@ -158,6 +158,17 @@ static void scenario_add(const struct hunt *hunt, GPtrArray *texts, GPtrArray *r
     tree_free(scenario.source);
 }
 
+static void fixed_add(const struct hunt *hunt, GPtrArray *texts, GPtrArray *recordings)
+{
+    g_autofree char *file = g_strdup(hunt->swarm->file);
+    struct tree_node *fixed = tree_copy(hunt->swarm->fixed);
+    recordings_take(recordings, &(struct scenario){.file = file}, fixed);
+    tree_put(fixed, "name", tree_text(hunt->name, fixed->at));
+    g_ptr_array_add(texts, g_strdup("fixed.yaml"));
+    g_ptr_array_add(texts, tree_yaml_short(fixed));
+    tree_free(fixed);
+}
+
 gboolean hunt_write(const struct hunt *hunt)
 {
     g_autoptr(GPtrArray) recordings = recordings_new();
@@ -166,6 +177,8 @@ gboolean hunt_write(const struct hunt *hunt)
     g_ptr_array_add(texts, hunt_json(hunt));
     if (hunt->swarm == NULL)
         scenario_add(hunt, texts, recordings);
+    else
+        fixed_add(hunt, texts, recordings);
     for (guint i = 0; hunt->swarm != NULL && i < hunt->groups->len; i++)
         drawn_add(hunt, &g_array_index(hunt->groups, struct group, i), texts, recordings);
     g_autofree struct result_file *files = g_new0(struct result_file, texts->len / 2);
