@@ -95,7 +95,7 @@ void routing_appended(struct judgement *judgement)
     const struct oracle *oracle = judgement->oracle;
     const struct message *message = &judgement->seen->message;
     uint32_t client = message->producer - oracle->config.nodes;
-    if (message->producer < oracle->config.nodes || client >= oracle->clients ||
+    if (message->producer < oracle->config.nodes || client >= oracle->clients || message->sequence >= ONE_DEATH ||
         !client_view(oracle, client)->config.bound)
         return;
     const struct client_view *producer = message_producer(oracle, message);

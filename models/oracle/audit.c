@@ -6,7 +6,7 @@ uint64_t audit_bytes(const struct oracle_config *config)
     uint64_t clients = (uint64_t)config->actors - config->nodes;
     uint64_t queue = sizeof(struct audit_queue) + config->nodes * sizeof(struct audit_replica);
     queue += config->histories ? SUMS_KEPT * sizeof(struct audit_sum) : 0;
-    return sizeof(struct audit) + config->queues * queue + (clients + config->further) * sizeof(struct audit_client) +
+    return sizeof(struct audit) + config->queues * queue + views_max(config) * sizeof(struct audit_client) +
            2 * clients * config->nodes * sizeof(struct audit_end);
 }
 
@@ -58,7 +58,9 @@ static void end_changed(const struct oracle *oracle, const struct observation *s
     const struct oracle_client *client = &client_view(oracle, seen->connection / 2U)->config;
     struct audit_end *end = audit_end(oracle, seen->actor, seen->connection);
     if (state == END_IS_OPEN)
-        *end = (struct audit_end){.opened = audit_next_moment(oracle)};
+        *end = (struct audit_end){.opened = audit_next_moment(oracle),
+                                  .shaken = client->kind == ORACLE_CONSUMER &&
+                                            session_may_end(oracle, client->queue, seen->actor)};
     else if (client->kind == ORACLE_CONSUMER && queue_state(oracle, client->queue)->primary != seen->actor)
         audit_queue(oracle, client->queue)->cancelled = 1;
     end->state = state;
@@ -107,13 +109,17 @@ static void role_changed(struct judgement *judgement)
     vote_judge(judgement, seen->tag >= replica->vote_term);
     if (seen->tag == 0 && audit_of(oracle)->crashed[seen->actor] != 0 && replica->term <= 1 && oracle->config.nodes > 1)
         node_view(oracle, seen->actor)->blank = 1; /* a crash took its first record of this queue, like a lost disk */
+    bool continues = replica->term == seen->tag && replica->role == ROLE_PRIMARY && seen->value == ROLE_PRIMARY;
     replica->term = (uint32_t)seen->tag;
+    replica->role = (uint8_t)seen->value;
     const struct queue_state *state = queue_state(oracle, seen->queue);
     if (seen->actor != state->primary) {
         if (seen->value != ROLE_BACKUP && (state->leading >> state->primary & 1) != 0)
             replica->apart = audit_next_moment(oracle); /* without pre-votes, a candidate makes it leave its leader */
         return;
     }
+    if (continues && queue->led) /* only its in-sync set has changed */
+        return;
     queue->led = seen->value == ROLE_PRIMARY || (queue->led && seen->value == ROLE_SEEKING); /* it may only pause */
     queue->changed = audit_next_moment(oracle);
     queue_note_apart(oracle, seen->queue, queue->changed);
@@ -188,6 +194,11 @@ static void wire_seen(struct judgement *judgement)
     case WIRE_CLOSED:
         end_changed(oracle, seen, END_IS_CLOSED);
         break;
+    case WIRE_CANCEL: /* for its deliveries, a new connection begins */
+        redeliveries_cancelled(judgement);
+        end_changed(oracle, seen, END_IS_CLOSED);
+        end_changed(oracle, seen, END_IS_OPEN);
+        break;
     case WIRE_BLOCKED:
         if (audit_end(oracle, seen->actor, seen->connection)->blocked == 0)
             audit_end(oracle, seen->actor, seen->connection)->blocked = audit_of(oracle)->moment;
@@ -205,7 +216,7 @@ static void wire_seen(struct judgement *judgement)
         contents_compare(judgement);
         break;
     case WIRE_BACKLOG: /* liveness.c */
-    case WIRE_ALARM:
+    case WIRE_ALARM:   /* alarms.c */
         break;
     case WIRE_VOTE:
         vote_sent(judgement);
@@ -243,7 +254,6 @@ void audit_step(struct judgement *judgement)
     case OBSERVE_DISCARDED:
     case OBSERVE_EXHAUSTED:
         contents_changed(judgement, false);
-        redeliveries_removed(judgement);
         replica_performed(judgement);
         break;
     case OBSERVE_REQUEUED:

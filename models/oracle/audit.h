@@ -22,8 +22,8 @@ struct claim {
     uint32_t tag;    /* the low half */
     uint16_t node, slot;
     uint8_t failures; /* as the delivery says */
-    uint8_t requeued; /* by its consumer */
-    uint8_t fragile;  /* only the leader will know its acknowledgement: the node leads, or lacks the message */
+    uint8_t requeued; /* by its consumer: the cause that this gives (redeliveries.c) */
+    uint8_t fragile;  /* the next leader may not learn its acknowledgement */
     uint8_t shared;   /* several consumers may hold the message, so it is not judged any more */
 };
 static_assert(sizeof(struct claim) == UNIT_BYTES, "no padding in stored structs");
@@ -37,7 +37,7 @@ struct audit_end {
     uint32_t delivered; /* the low half of the last delivery tag */
     uint32_t answered;  /* ... whose answer has arrived. Consumers answer in order */
     uint32_t state;     /* enum end_state */
-    uint32_t reserved;
+    uint32_t shaken;    /* consumer: session_may_end() when it opened */
 };
 
 struct audit_replica {
@@ -51,13 +51,21 @@ struct audit_replica {
     uint8_t vote;       /* node */
     uint8_t moved;      /* since the last review */
     uint8_t overdue;    /* reviews in a row that found it stuck */
-    uint8_t reserved;
+    uint8_t role;       /* enum broker_role */
 };
 
 #define SUMS_KEPT 128 /* for each queue, if any is replicated passively */
 
 struct audit_sum {
     uint64_t operation, contents; /* as in struct audit_replica */
+};
+
+enum found {
+    FOUND_SERVED = 1,  /* one leader can serve the queue, and nothing excuses it */
+    FOUND_IDLE = 2,    /* a consumer has room and got nothing */
+    FOUND_HOLDER = 4,  /* a consumer has not answered all deliveries */
+    FOUND_KEPT = 8,    /* messages may be kept for a slow consumer, or for the single active one */
+    FOUND_WAITING = 16 /* a message has waited for a consumer since the last review */
 };
 
 struct audit_queue {
@@ -67,7 +75,7 @@ struct audit_queue {
     uint16_t apart;     /* bit per node without a connection to the leader */
     uint8_t led;        /* the leader of the newest term has neither crashed nor taken another role */
     uint8_t cancelled;  /* a follower has lost the connection of a consumer */
-    uint32_t found;     /* only during a review, see starvation.c */
+    uint32_t found;     /* enum found, of the last review (starvation.c) */
     uint16_t uneven;    /* different contents were reported */
     uint16_t active;    /* a replica has moved since the last review, or was behind in it */
 };
@@ -128,7 +136,8 @@ static inline struct audit_client *audit_client(const struct oracle *oracle, uin
 
 static inline struct audit_end *audit_end(const struct oracle *oracle, uint32_t node, uint32_t slot)
 {
-    return (struct audit_end *)audit_client(oracle, oracle->views) + (size_t)slot * oracle->config.nodes + node;
+    return (struct audit_end *)audit_client(oracle, views_max(&oracle->config)) + (size_t)slot * oracle->config.nodes +
+           node;
 }
 
 static inline struct audit_sum *audit_sum(const struct oracle *oracle, uint32_t queue, uint64_t index)
@@ -148,14 +157,33 @@ static inline bool audit_judges(const struct oracle *oracle, uint16_t queue, enu
            (queue_state(oracle, queue)->config.promised >> property & 1) != 0;
 }
 
+/* Whether a node has no connection to the leader, or is in an older term. */
+static inline bool node_is_apart(const struct oracle *oracle, uint16_t queue, uint32_t node)
+{
+    return (audit_queue(oracle, queue)->apart >> node & 1) != 0 ||
+           audit_replica(oracle, queue, node)->term < queue_state(oracle, queue)->epoch;
+}
+
+/* ... or the queue has no leader. */
+static inline bool session_may_end(const struct oracle *oracle, uint16_t queue, uint32_t node)
+{
+    const struct queue_state *state = queue_state(oracle, queue);
+    return node_is_apart(oracle, queue, node) ||
+           (state->config.replication == REPLICATION_PASSIVE && state->leading != 1U << state->primary);
+}
+
 uint64_t audit_bytes(const struct oracle_config *config);
 uint32_t audit_next_moment(const struct oracle *oracle);
 /* Follows the other judgements of an observation. */
 void audit_step(struct judgement *judgement);
 
-void redeliveries_delivered(struct judgement *judgement); /* WIRE_DELIVERY */
-void redeliveries_requeued(struct judgement *judgement);  /* by a consumer */
-void redeliveries_removed(struct judgement *judgement);   /* from a replica */
+void redeliveries_delivered(struct judgement *judgement);                            /* WIRE_DELIVERY */
+void redeliveries_requeued(struct judgement *judgement);                             /* by a consumer */
+void redeliveries_cancelled(struct judgement *judgement);                            /* WIRE_CANCEL */
+struct claim claim_new(const struct oracle *oracle, const struct observation *seen); /* of a WIRE_DELIVERY */
+/* Whether the consumer of the last delivery is still there, and no leader can have thought otherwise. */
+bool claim_holder_stays(const struct oracle *oracle, uint16_t queue, const struct claim *last,
+                        const struct claim *next);
 /* Whether the node of the consumer still waits for the answer to this delivery. */
 bool claim_is_open(const struct oracle *oracle, const struct claim *claim);
 

@@ -15,8 +15,8 @@ void no_phantom_delivered(struct judgement *judgement)
     judge_exercise(judgement, PROPERTY_NO_PHANTOM);
     bool attempted = producer != NULL && message->sequence >= 1 &&
                      message->sequence <= message_sender(judgement->oracle, message)->attempted;
-    bool same =
-        message->body == message_body(message->producer, message->epoch, message->sequence, message->size_bytes);
+    bool same = message->body == message_body(message->producer, message_epoch(message), message->sequence % ONE_DEATH,
+                                              message->size_bytes);
     struct message received = *message; /* the promise of the consumer's queue counts */
     received.route = observer_view(judgement)->config.queue;
     if (!attempted || !same || message->route != producer->config.queue || message->route != received.route)
@@ -163,6 +163,16 @@ void fifo_exhausted(struct judgement *judgement)
     }
 }
 
+/* Whether a rule has removed or refused an earlier copy, so that this one was sent again behind later messages. */
+static bool fifo_excuses(const struct oracle *oracle, const struct client_view *producer, uint64_t sequence)
+{
+    const struct live *live = producer_live(oracle, producer, sequence);
+    return oracle->config.rules && (seqset_has(&oracle->arena, &producer->settled, sequence) ||
+                                    seqset_has(&oracle->arena, &producer->sent, SENT_IN_VAIN + sequence) ||
+                                    (live != NULL && live_is_dying(live)));
+}
+
+/* Dead letters and the messages of the guest have no order. */
 void fifo_delivered(struct judgement *judgement)
 {
     const struct message *message = &judgement->seen->message;
@@ -176,11 +186,11 @@ void fifo_delivered(struct judgement *judgement)
     bool overtakes = fifo_count(judgement, view);
     if (!seqset_add(&oracle->arena, &producer->delivered, message->sequence, &first))
         oracle->full = 1;
-    if (!first)
+    if (!first || view >= oracle->clients + oracle->config.further)
         return;
     judge_exercise(judgement, PROPERTY_FIFO);
     bool late = message->sequence < producer->delivered_max;
-    if (late || overtakes)
+    if ((late && !fifo_excuses(oracle, producer, message->sequence)) || overtakes)
         judge_breach(judgement, PROPERTY_FIFO, message);
     if (!late)
         producer->delivered_max = message->sequence;
@@ -190,7 +200,8 @@ void fifo_delivered(struct judgement *judgement)
  *
  * The leader reports each failed delivery that counts, with the number that it has counted. The judge counts them as
  * well. A new leader of a quorum queue may lack the last failure, because the message was not delivered again yet. In
- * queues without durability, it may lack more, and so may a node after a power loss. */
+ * queues without durability, it may lack more, and so may a node after a power loss. A killed process keeps
+ * its records, and so the number. */
 
 /* The least number that the leader may have counted, including this failure. */
 static uint32_t failures_least(const struct queue_state *queue, const struct live *live)
@@ -209,7 +220,7 @@ static bool failure_is_judged(const struct judgement *judgement, const struct qu
 {
     const struct message *message = &judgement->seen->message;
     bool leads = queue->config.replication != REPLICATION_PASSIVE || queue->primary == judgement->seen->actor;
-    return queue->config.delivery_limit > 0 && leads && live != NULL &&
+    return queue->config.delivery_limit > 0 && leads && live != NULL && !live_is_dying(live) &&
            (live->flags & (LIVE_DONE | LIVE_RESENT)) == 0 &&
            message->sequence > message_producer(judgement->oracle, message)->forgotten;
 }
@@ -219,7 +230,7 @@ void delivery_limit_failed(struct judgement *judgement)
     const struct observation *seen = judgement->seen;
     const struct queue_state *queue = queue_state(judgement->oracle, seen->queue);
     struct live *live = message_live(judgement->oracle, &seen->message);
-    bool removed = seen->kind == OBSERVE_EXHAUSTED;
+    bool removed = seen->kind != OBSERVE_REQUEUED;
     uint32_t counted = seen->message.failures + removed;
     bool deposed = queue->config.replication == REPLICATION_PASSIVE && queue->primary != seen->actor;
     if (deposed && live != NULL && seen->message.failures > live->failures)
@@ -319,7 +330,7 @@ void prefetch_delivered(struct judgement *judgement)
     if (consumer->config.prefetch == 0)
         return;
     judge_exercise(judgement, PROPERTY_PREFETCH);
-    if (link->unacked.count > consumer->config.prefetch)
+    if (link->unacked.count > consumer->config.prefetch && !queue_state(oracle, consumer->config.queue)->config.retakes)
         judge_breach(judgement, PROPERTY_PREFETCH, &seen->message);
 }
 
@@ -394,7 +405,7 @@ void no_duplicate_completed(struct judgement *judgement)
     if (completed == NULL)
         return;
     judge_exercise(judgement, PROPERTY_NO_DUPLICATE);
-    if (!seqset_add(&judgement->oracle->arena, completed, judgement->seen->message.sequence, &first))
+    if (!seqset_add(&judgement->oracle->arena, completed, judgement->seen->message.sequence % ONE_DEATH, &first))
         judgement->oracle->full = 1;
     else if (!first)
         judge_breach(judgement, PROPERTY_NO_DUPLICATE, &judgement->seen->message);
@@ -409,7 +420,7 @@ void no_duplicate_acked(struct judgement *judgement)
     if (completed == NULL)
         return;
     judge_exercise(judgement, PROPERTY_NO_DUPLICATE);
-    if (!seqset_has(&judgement->oracle->arena, completed, seen->message.sequence))
+    if (!seqset_has(&judgement->oracle->arena, completed, seen->message.sequence % ONE_DEATH))
         judge_breach(judgement, PROPERTY_NO_DUPLICATE, &seen->message);
 }
 

@@ -14,7 +14,7 @@
 
 static bool routable(const struct oracle *oracle, const struct message *message)
 {
-    return message->route < oracle->config.queues;
+    return queue_is_there(oracle, message->route);
 }
 
 static bool settled(const struct oracle *oracle, const struct message *message)
@@ -78,7 +78,7 @@ static void live_forget(struct oracle *oracle, struct client_view *producer, con
                   queue_state(oracle, queue)->config.confirm_after == CONFIRM_AFTER_MAJORITY;
     bool confirmed =
         (live->flags & LIVE_CONFIRMED) != 0 && !(quorum && seqset_has(&oracle->arena, &producer->delivered, sequence));
-    if (!confirmed && (live->flags & LIVE_DONE) == 0 && sequence > producer->forgotten)
+    if ((!confirmed || sequence >= ONE_DEATH) && (live->flags & LIVE_DONE) == 0 && sequence > producer->forgotten)
         producer->forgotten = sequence;
     live_end(oracle, producer, sequence);
 }
@@ -222,11 +222,10 @@ void durability_removed(struct judgement *judgement)
 static bool live_has_replicas(const struct oracle *oracle, const struct live *live, uint16_t queue)
 {
     const struct queue_state *state = queue_state(oracle, queue);
-    bool everywhere = state->epoch != 0 && state->config.confirm_after == CONFIRM_AFTER_ALL && !state->config.auto_ack;
     uint32_t holders = 0;
     for (uint32_t node = 0; node < oracle->config.nodes; node++)
         holders += live_held_by(live, node);
-    return !everywhere || holders >= state->config.min_in_sync;
+    return !queue_confirms_everywhere(state) || holders >= state->config.min_in_sync;
 }
 
 /* From now on, the message must survive until a consumer settles it. */
@@ -283,11 +282,15 @@ static void durability_ends(struct judgement *judgement)
         live_end(oracle, producer, seen->message.sequence);
 }
 
-/* An acknowledgement settles the message, and so does a rejection without requeue. */
+/* An acknowledgement settles the message. So does a rejection without requeue, unless its dead letter must arrive. */
 void durability_acked(struct judgement *judgement)
 {
-    const uint8_t back = FRAME_NEGATIVE | FRAME_REQUEUE;
-    if ((judgement->seen->flags & back) != back)
+    const struct oracle *oracle = judgement->oracle;
+    const struct observation *seen = judgement->seen;
+    bool negative = (seen->flags & FRAME_NEGATIVE) != 0;
+    if (negative && (seen->flags & FRAME_REQUEUE) != 0)
+        return;
+    if (!negative || !routable(oracle, &seen->message) || !queue_state(oracle, seen->message.route)->config.passes_on)
         durability_ends(judgement);
 }
 
@@ -350,17 +353,22 @@ void durability_arrived(struct judgement *judgement, const struct unacked_delive
 /* Copies on nodes outside the new in-sync set do not count any more. */
 static void live_viewed(struct judgement *judgement, struct live *live, const struct message *message)
 {
-    if (live->failures > 0 && message->route == judgement->seen->queue)
-        live->flags |= LIVE_UNSURE;
     if (message->route != judgement->seen->queue || (live->flags & LIVE_CONFIRMED) == 0)
         return;
     replicas_agree_answered(judgement, live, message);
     live_judge(judgement, live, message);
 }
 
-void durability_view(struct judgement *judgement)
+static void live_inherited(struct judgement *judgement, struct live *live, const struct message *message)
 {
-    live_foreach(judgement, live_viewed);
+    if (live->failures > 0 && message->route == judgement->seen->queue)
+        live->flags |= LIVE_UNSURE;
+    live_viewed(judgement, live, message);
+}
+
+void durability_view(struct judgement *judgement, bool inherits)
+{
+    live_foreach(judgement, inherits ? live_inherited : live_viewed);
 }
 
 /* ---- crashes and boots ---- */
@@ -369,7 +377,8 @@ static void live_crash(struct judgement *judgement, struct live *live, const str
 {
     struct node_view *node = node_view(judgement->oracle, judgement->seen->actor);
     struct live_copies *copies = &live->at[judgement->seen->actor];
-    if (live->failures > 0)
+    bool keeps_records = judgement->seen->value == 0 && node->log_end != 0 && copies->memory == 0;
+    if (live->failures > 0 && !keeps_records)
         live->flags |= LIVE_UNSURE;
     if (node->log_end == 0) { /* the disk is lost, or was empty */
         copies->written = 0;

@@ -24,7 +24,7 @@ static uint32_t nodes_all(const struct oracle *oracle)
 
 /* Removes the nodes that lost their whole log, and with it their votes. They take part again only when every node is
  * present. */
-static uint32_t nodes_with_a_log(const struct oracle *oracle, uint32_t nodes)
+uint32_t nodes_with_a_log(const struct oracle *oracle, uint32_t nodes)
 {
     uint32_t blank = 0;
     for (uint32_t node = 0; node < oracle->config.nodes; node++)
@@ -84,7 +84,8 @@ static bool queue_works(const struct oracle *oracle, const struct queue_state *s
  * replicas. */
 static bool queue_confirms(const struct queue_state *state, uint32_t nodes)
 {
-    uint32_t needed = state->config.min_in_sync, least = state->config.confirm_after == CONFIRM_AFTER_ONE ? 2 : 1;
+    uint32_t needed = state->config.min_in_sync;
+    uint32_t least = state->config.confirm_after == CONFIRM_AFTER_ONE && !state->config.falls_back ? 2 : 1;
     return state->config.replication != REPLICATION_PASSIVE ||
            bits_count(state->config.replicas & nodes) >= (needed > least ? needed : least);
 }
@@ -142,11 +143,10 @@ static bool producer_is_held_up(const struct oracle *oracle, const struct client
 static void live_at_rest(struct judgement *judgement, struct live *live, const struct message *message)
 {
     const struct oracle *oracle = judgement->oracle;
-    bool owed = (live->flags & (LIVE_CONFIRMED | LIVE_DONE | LIVE_LOST)) == LIVE_CONFIRMED;
     if (message->route >= oracle->config.queues || !queue_is_whole(oracle, message->route, nodes_up(oracle)))
         return;
     replicas_agree_at_rest(judgement, live, message, nodes_all(oracle));
-    if (!owed || queue_state(oracle, message->route)->config.consumers == 0)
+    if (!live_is_owed(live) || queue_state(oracle, message->route)->config.consumers == 0)
         return;
     judge_exercise(judgement, PROPERTY_DELIVERED);
     if (live->in_flight > 0) /* no delivery is on its way any more, so this one was lost */
@@ -177,7 +177,8 @@ static void link_at_rest(struct judgement *judgement, uint32_t client, const str
     judge_exercise(judgement, PROPERTY_SERVES);
     if (whole)
         judge_exercise(judgement, PROPERTY_ANSWERED);
-    if (link_waits(link, nodes) && !producer_is_held_up(oracle, client_view(oracle, client), nodes, time_outs))
+    if (link_waits(link, nodes) && !alarms_block(oracle) &&
+        !producer_is_held_up(oracle, client_view(oracle, client), nodes, time_outs))
         judge_breach(judgement, whole ? PROPERTY_ANSWERED : PROPERTY_SERVES, &message);
 }
 
@@ -270,6 +271,7 @@ enum wait {
     WAIT_CONSUMER_AWAY = 4, /* a consumer is connected to a node that the leader does not reach */
     WAIT_DELIVERIES = 8,
     WAIT_PRODUCER_PARKED = 16, /* see liveness_parked() and producer_is_held_up() */
+    WAIT_CONSUMER_ACTIVE = 32, /* a single active consumer is at work, so the others get nothing */
 };
 
 static bool answers_wait(const struct oracle *oracle, uint32_t view, uint32_t nodes)
@@ -314,8 +316,7 @@ static bool producer_waits(const struct oracle *oracle, const struct client_view
     uint32_t at;
     for (; omap_ceiling(&oracle->arena, &producer->live, sequence, &sequence, &at); sequence++) {
         struct live *live = live_at(oracle, (struct live_ref){at});
-        bool owed = (live->flags & (LIVE_CONFIRMED | LIVE_DONE | LIVE_LOST)) == LIVE_CONFIRMED;
-        if (!owed || live->held > 0 || live->in_flight > 0)
+        if (!live_is_owed(live) || live->held > 0 || live->in_flight > 0)
             continue;
         /* If it was lost and sent again, the holder of its first copy may have taken `held` along. */
         if (sequence <= producer->forgotten && oracle->config.audits && live_claim(oracle, live)->moment != 0 &&
@@ -345,13 +346,15 @@ static void client_review(const struct oracle *oracle, uint32_t view, uint32_t n
         state->waits |= WAIT_PRODUCER_PARKED;
     if (!second && !produces)
         state->idle |= consumer_idle_at(oracle, client, nodes);
+    if (!second && !produces && state->config.single && link->unacked.count > 0)
+        state->waits |= WAIT_CONSUMER_ACTIVE;
     if (state->idle != 0)
         state->waits |= WAIT_CONSUMER_IDLE;
     if (!second && !produces && consumer_is_away(state, oracle, client, nodes))
         state->waits |= WAIT_CONSUMER_AWAY;
     /* A replica of an active queue delivers only over its own connections. */
     uint32_t delivering = state->config.replication == REPLICATION_ACTIVE ? state->idle : nodes;
-    if (second && produces && idle && (state->waits & WAIT_DELIVERIES) == 0 &&
+    if (second && produces && idle && (state->waits & (WAIT_DELIVERIES | WAIT_CONSUMER_ACTIVE)) == 0 &&
         producer_waits(oracle, client, queue_leaders(state, delivering)))
         state->waits |= WAIT_DELIVERIES;
 }

@@ -41,8 +41,17 @@ enum property {
     /* safety, judged by the audit of a run (audit.h). Results list the properties in this order, so new ones follow */
     PROPERTY_REDELIVERY_CAUSE,
     PROPERTY_ENQUEUED_ONCE,
+    /* the rules of queues and nodes (rules.h) */
+    PROPERTY_TTL,
+    PROPERTY_MAX_LENGTH,
+    PROPERTY_DEAD_LETTER,
+    PROPERTY_CONSUMER_TIMEOUT,
+    PROPERTY_PRIORITY,
+    PROPERTY_SINGLE_ACTIVE_CONSUMER,
+    PROPERTY_ALARM,
     PROPERTY_COUNT,
 };
+#define PROPERTIES_OF_RULES (UINT32_MAX << PROPERTY_TTL)
 #define PROPERTIES_ALL (UINT32_MAX >> (32 - PROPERTY_COUNT))
 #define PROPERTIES_OF_LIVENESS ((2u << PROPERTY_REDUNDANCY_RETURNS) - (1u << PROPERTY_DELIVERED))
 
@@ -78,13 +87,21 @@ struct oracle_queue {
     uint8_t consumers;      /* number of consumers, capped at 255 */
     uint8_t auto_ack;       /* at least one consumer uses automatic acknowledgements */
     uint8_t catch_up;       /* PASSIVE: a returning replica is brought up to date */
-    uint8_t elected;        /* PASSIVE: a majority of the nodes elects the primary; otherwise any replica may take
+    uint8_t elected : 1;    /* PASSIVE: a majority of the nodes elects the primary; otherwise any replica may take
                               over */
+    uint8_t falls_back : 1; /* PASSIVE: a confirm waits for followers only for some time */
+    uint8_t single : 1;     /* only one consumer at a time gets messages */
+    uint8_t prefers : 1;    /* consumers have priorities */
+    uint8_t retakes : 1;    /* a message can time out and return while its consumer still has it */
+    uint8_t passes_on : 1;  /* a message stays until its dead letter is confirmed */
+    uint8_t limited : 1;    /* it refuses publishes when it is full */
+    uint8_t reserved : 1;
     uint8_t min_in_sync;    /* PASSIVE: no publish is confirmed with fewer replicas in sync */
     uint8_t drops;          /* messages are confirmed and discarded while no node serves the queue */
     uint8_t delivery_limit; /* a message is removed when its delivery fails more often; 0: never */
     /* for the audit */
-    uint8_t dispatch : 5; /* enum dispatch_policy */
+    uint8_t dispatch : 3; /* enum dispatch_policy */
+    uint8_t counts : 2;   /* enum counted_requeues */
     uint8_t keeps : 1;    /* with `forwards`: a leader that is cut off keeps its clients */
     uint8_t forwards : 1; /* a follower keeps its clients, even while it reaches no leader */
     uint8_t rejects : 1;  /* publishes are rejected while no node serves the queue */
@@ -129,6 +146,7 @@ enum wire_event {
     WIRE_POSITION, /* it told a node that `tag` is its last operation of `queue`, named as in OBSERVE_APPENDED */
     WIRE_BACKLOG,  /* before a review: the node has work left for further steps */
     WIRE_VOTE,     /* it sent its vote for node `position` in term `tag` of `queue`; a candidate votes for itself */
+    WIRE_CANCEL,   /* it told a consumer of `queue` that it is cancelled */
     WIRE_ALARM,    /* faults force the alarms `tag` on it */
 };
 
@@ -171,7 +189,6 @@ bool oracle_step(struct oracle *oracle, const struct observation *seen, struct v
 struct circumstances {
     const struct broker_config *broker; /* of any node */
     int64_t now_ns;                     /* 0: unknown */
-    int64_t end_ns;                     /* of the run */
     int64_t ttl_ns;                     /* that the producer gave the observed message; NS_NEVER: none; -1: unknown */
 };
 bool oracle_step_ruled(struct oracle *oracle, const struct circumstances *circumstances, const struct observation *seen,
@@ -207,6 +224,9 @@ struct promise_question {
     uint8_t audits;       /* see struct oracle_config */
     uint8_t forwards;     /* clients use the queue through any node */
     uint8_t unclean;      /* a replica that is not in sync can be elected */
+    uint8_t falls_back;   /* see struct oracle_queue */
+    uint8_t times_out;    /* the consumer timeout can end before the run does */
+    uint8_t retakes;      /* ... and only returns the message */
     /* faults */
     uint8_t power_loss; /* of a node's machine */
     uint8_t crash;      /* of a node's process */
@@ -220,6 +240,9 @@ struct promise_question {
 };
 /* The properties that the queue promises under these faults, and that the run or check can test. */
 uint32_t oracle_promises(const struct promise_question *question);
+
+/* The same for the rules that the ledgers of a run judge. `dead-letter` and `alarm` are promised by the nodes. */
+uint32_t oracle_rule_promises(const struct queue_rules *rules);
 
 const char *property_name(enum property property);        /* "durability" */
 const char *property_description(enum property property); /* one line, for `crashq list properties` */

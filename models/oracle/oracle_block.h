@@ -53,7 +53,9 @@ struct live {
     uint8_t flags;           /* enum live_flag */
     uint8_t failures;        /* in a queue with a delivery limit: how often its delivery has failed */
     uint16_t in_flight;      /* deliveries on their way to consumers with automatic acknowledgements */
-    uint16_t held;           /* consumers that hold it unacknowledged */
+    uint16_t held : 14;      /* consumers that hold it unacknowledged */
+    uint16_t rejected : 1;   /* it waits for the confirm of its dead letter, because a consumer has rejected it */
+    uint16_t died : 1;       /* ... for another reason */
     uint16_t wiped;          /* bit per node: it has lost its disk, and received no copy since */
     struct live_copies at[]; /* by node */
 };
@@ -147,6 +149,10 @@ struct node_view {
     uint8_t reserved[4];
 };
 
+#define ONE_DEATH (UINT64_C(1) << 32) /* in the sequence number of a dead letter, see rules.h */
+/* Ranges of client_view.sent */
+#define SENT_IN_VAIN (UINT64_C(1) << 60)  /* a full queue has refused it */
+#define SENT_AND_OWED (UINT64_C(1) << 61) /* a dead letter that has not arrived yet */
 #define SENT_AGAIN (UINT64_C(1) << 62)
 
 struct client_view {
@@ -174,7 +180,7 @@ struct oracle {
     uint8_t frozen;         /* 1 + the first promised property that was broken; 0: none */
     uint8_t full;           /* there was no memory left */
     uint16_t reviewed;      /* the working nodes of the last review; 0: the next one must look at calm queues, too */
-    uint32_t views;         /* of clients, and one for each further queue of a producer */
+    uint32_t views;         /* of clients, one for each further queue of a producer, and the spare ones in use */
     uint32_t log_table;     /* 0: no queue has a Raft group */
     uint32_t history_table; /* 0: no queue is replicated passively */
     uint32_t calm;          /* bit per property that was tested on calm queues */
@@ -198,13 +204,20 @@ struct judgement {
     struct oracle *oracle;
     const struct observation *seen;
     struct verdict *verdict;
+    const struct circumstances *circumstances; /* only for rules.h */
 };
+
+static inline uint32_t views_max(const struct oracle_config *config)
+{
+    return (uint32_t)config->actors - config->nodes + config->further + config->spare;
+}
 
 void oracle_lay_out(struct oracle *oracle, const struct oracle_config *config, uint32_t clients, uint64_t block_bytes);
 void client_lay_out_links(struct oracle *oracle, struct client_view *client); /* its configuration must be set */
 uint32_t live_units(const struct oracle *oracle);
 
 /* oracle_step.c */
+void judge_observation(struct judgement *judgement);
 void judge_exercise(struct judgement *judgement, enum property property);
 /* `message` selects the queue whose promise counts. A queue number beyond all queues selects the promises of the
  * nodes. */
@@ -226,6 +239,24 @@ static inline struct queue_state *queue_state(const struct oracle *oracle, uint1
 {
     CHECK(queue < oracle->config.queues);
     return (struct queue_state *)arena_table(&oracle->arena, oracle->queue_table) + queue;
+}
+
+/* False: there is no such queue, or the guest has deleted it. */
+static inline bool queue_is_there(const struct oracle *oracle, uint16_t queue)
+{
+    return queue < oracle->config.queues && queue_state(oracle, queue)->config.replicas != 0;
+}
+
+static inline bool queue_is_quorum(const struct queue_state *state)
+{
+    return state->config.replication == REPLICATION_PASSIVE && state->config.confirm_after == CONFIRM_AFTER_MAJORITY;
+}
+
+/* Whether each member of the in-sync set must have each confirmed message. */
+static inline bool queue_confirms_everywhere(const struct queue_state *state)
+{
+    return state->epoch != 0 && state->config.confirm_after == CONFIRM_AFTER_ALL && !state->config.auto_ack &&
+           !state->config.falls_back;
 }
 
 static inline uint64_t log_view_bytes(const struct oracle_config *config)
@@ -292,6 +323,17 @@ static inline struct live *producer_live(const struct oracle *oracle, const stru
     return ref.at == 0 ? NULL : live_at(oracle, ref);
 }
 
+static inline bool live_is_dying(const struct live *live)
+{
+    return live->rejected || live->died;
+}
+
+/* Whether a consumer must get the message. */
+static inline bool live_is_owed(const struct live *live)
+{
+    return (live->flags & (LIVE_CONFIRMED | LIVE_DONE | LIVE_LOST)) == LIVE_CONFIRMED && !live_is_dying(live);
+}
+
 /* Whether a node holds a message, in memory or on its disk. */
 static inline bool live_held_by(const struct live *live, uint32_t node)
 {
@@ -307,9 +349,14 @@ bool live_held_by_nodes(const struct oracle *oracle, const struct live *live, ui
  * must not enter this queue. */
 struct client_view *message_producer(const struct oracle *oracle, const struct message *message);
 
-/* The client that has published a message, which message_producer() has found. */
+/* The view of the guest's messages in a queue, or of a producer's dead letters; NULL: none has entered it. */
+struct client_view *spare_view(const struct oracle *oracle, const struct message *message);
+
+/* The client that has published a message, which message_producer() has found. For a dead letter: its view. */
 static inline struct client_view *message_sender(const struct oracle *oracle, const struct message *message)
 {
+    if (message->sequence >= ONE_DEATH)
+        return message_producer(oracle, message);
     return client_view(oracle, message->producer - oracle->config.nodes);
 }
 
@@ -355,14 +402,15 @@ void durability_appended(struct judgement *judgement);
 void durability_answered(struct judgement *judgement);
 void durability_delivered(struct judgement *judgement);
 void durability_acked(struct judgement *judgement);
-void durability_exhausted(struct judgement *judgement); /* the delivery limit removes the message */
+void durability_exhausted(struct judgement *judgement); /* a rule removes the message */
 void durability_removed(struct judgement *judgement);   /* a copy was settled, dropped or discarded */
 void durability_dispatched(struct judgement *judgement);
 void durability_arrived(struct judgement *judgement, const struct unacked_delivery *unacked, bool delivered);
 void histories_performed(struct judgement *judgement); /* an operation of a passive queue */
 void histories_crashed(struct judgement *judgement);
 void durability_synced(struct judgement *judgement);
-void durability_view(struct judgement *judgement); /* the newest view of a queue has changed */
+/* The newest view of a queue has changed. `inherits`: its leader may lack operations of the last one. */
+void durability_view(struct judgement *judgement, bool inherits);
 void durability_crashed(struct judgement *judgement);
 void durability_recovered(struct judgement *judgement);
 void durability_recovery_done(struct judgement *judgement);
@@ -404,6 +452,8 @@ void recovery_done(struct judgement *judgement);
 void bounded_disk_log(struct judgement *judgement);
 void detection_heartbeat(struct judgement *judgement);
 void detection_check(struct judgement *judgement);
+bool alarms_block(const struct oracle *oracle);
+uint32_t nodes_with_a_log(const struct oracle *oracle, uint32_t nodes);
 void liveness_progress(struct judgement *judgement, uint16_t queue, enum progress progress);
 void liveness_copied(struct judgement *judgement); /* a copy was added or removed */
 void liveness_led(struct judgement *judgement);    /* the leader or in-sync set of a queue may have changed */

@@ -3,7 +3,7 @@
  * in use. Sequence numbers identify messages and stay as they are. */
 #include <string.h>
 
-#include "models/oracle/audit.h"
+#include "models/oracle/rules.h"
 
 static void anchor_lowest(struct anchor *anchor, uint64_t value)
 {
@@ -216,12 +216,17 @@ void oracle_canonical(const struct oracle *oracle, const struct anchor *anchors,
                       uint64_t block_bytes)
 {
     oracle_lay_out(ret_oracle, &oracle->config, oracle->clients, block_bytes);
+    ret_oracle->views = oracle->views;
     ret_oracle->frozen = oracle->frozen;
     ret_oracle->full = oracle->full;
     ret_oracle->worked = oracle->worked;
     ret_oracle->excuses = oracle->excuses;
     if (oracle->config.audits) /* only in runs, whose states need not be compared */
         memcpy(audit_of(ret_oracle), audit_of(oracle), audit_bytes(&oracle->config));
+    if (oracle->config.rules) { /* without the ledgers, for the same reason */
+        rules_state(ret_oracle)->alarmed = rules_state(oracle)->alarmed;
+        copy_map(oracle, &rules_state(oracle)->views, 0, ret_oracle, &rules_state(ret_oracle)->views);
+    }
     for (uint32_t node = 0; node < oracle->config.nodes; node++)
         copy_node(oracle, node, anchors, count, ret_oracle);
     for (uint16_t queue = 0; queue < oracle->config.queues; queue++)

@@ -1,28 +1,38 @@
 /* One step of the judge: it passes the observation to the properties that it concerns. */
 #include <string.h>
 
-#include "models/oracle/audit.h"
+#include "models/oracle/ledger.h"
+
+/* Each round of a retry cycle leaves gaps in the sequence numbers, however few the messages are. */
+#define CIRCLING_MESSAGES (UINT64_C(1) << 20)
 
 static uint64_t live_bytes(const struct oracle_config *config)
 {
-    return sizeof(struct live) + config->nodes * sizeof(struct live_copies) + config->audits * sizeof(struct claim);
+    return sizeof(struct live) + config->nodes * sizeof(struct live_copies) + config->audits * sizeof(struct claim) +
+           config->ledgers * sizeof(struct age);
 }
 
 uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t messages_max)
 {
-    uint64_t clients = (uint64_t)config->actors - config->nodes, views = clients + config->further;
+    uint64_t clients = (uint64_t)config->actors - config->nodes, views = views_max(config);
     uint64_t live = (live_bytes(config) + UNIT_BYTES - 1) / UNIT_BYTES * UNIT_BYTES;
     /* memory for the map entries of a message; a copy from each node may be unacknowledged */
     uint64_t message = live + config->nodes * (sizeof(struct unacked_delivery) + 2 * UNIT_BYTES) + 8 * UNIT_BYTES;
     if (config->tracks_log) /* each copy may be added, removed, and added again by a full copy of the queue */
         message += config->nodes * 4 * sizeof(struct log_event);
+    if (config->rules) /* an item and a timed delivery in their maps, and gaps in `sent` */
+        message += config->ledgers * config->nodes * (sizeof(struct item) + 8 * UNIT_BYTES) + 8 * UNIT_BYTES;
+    if (config->ledgers && config->spare != 0)
+        messages_max += CIRCLING_MESSAGES;
+    uint64_t subscribers = config->ledgers * clients * config->nodes * 16 * UNIT_BYTES;
+    uint64_t rules = config->rules ? rules_bytes(config) + subscribers + (2 * config->spare + 1) * UNIT_BYTES : 0;
     uint64_t links = clients * config->nodes * sizeof(struct link_view);
     uint64_t entry = sizeof(struct log_entry) + 2 * UNIT_BYTES; /* and its place in the map */
     uint64_t logs = config->groups == 0 ? 0 : config->queues * (log_view_bytes(config) + LOG_ENTRIES_MAX * entry);
     uint64_t histories = config->histories == 0 ? 0 : config->queues * config->nodes * sizeof(struct history_view);
     uint64_t pairs = clients * clients * 3 * UNIT_BYTES; /* pairs of a deduplicating consumer and a producer */
     uint64_t audit = config->audits == 0 ? 0 : audit_bytes(config) + UNIT_BYTES;
-    return sizeof(struct oracle) + UNIT_BYTES + audit + config->nodes * sizeof(struct node_view) +
+    return sizeof(struct oracle) + UNIT_BYTES + audit + rules + config->nodes * sizeof(struct node_view) +
            config->queues * sizeof(struct queue_state) + logs + histories + links + pairs +
            views * (sizeof(struct client_view) + 4 * UNIT_BYTES) + messages_max * message;
 }
@@ -47,7 +57,7 @@ void oracle_lay_out(struct oracle *oracle, const struct oracle_config *config, u
     oracle->queue_table =
         config->queues == 0 ? 0 : arena_reserve(&oracle->arena, units_of(config->queues * sizeof(struct queue_state)));
     oracle->client_table =
-        clients == 0 ? 0 : arena_reserve(&oracle->arena, units_of(oracle->views * sizeof(struct client_view)));
+        clients == 0 ? 0 : arena_reserve(&oracle->arena, units_of(views_max(config) * sizeof(struct client_view)));
     if (config->groups != 0)
         oracle->log_table = arena_reserve(&oracle->arena, units_of(config->queues * log_view_bytes(config)));
     if (config->histories != 0)
@@ -55,6 +65,8 @@ void oracle_lay_out(struct oracle *oracle, const struct oracle_config *config, u
             &oracle->arena, units_of((uint64_t)config->queues * config->nodes * sizeof(struct history_view)));
     if (config->audits != 0)
         oracle->audit_table = arena_reserve(&oracle->arena, units_of(audit_bytes(config)));
+    if (config->rules != 0)
+        oracle->rules_table = arena_reserve(&oracle->arena, units_of(rules_bytes(config)));
     CHECK(config->audits == 0 || oracle->audit_table != 0);
     CHECK(oracle->node_table != 0 && (config->queues == 0 || oracle->queue_table != 0));
     CHECK(config->groups == 0 || oracle->log_table != 0);
@@ -109,7 +121,7 @@ static bool is_promised(const struct oracle *oracle, enum property property, uin
 
 static bool is_followed(const struct oracle *oracle, const struct message *message)
 {
-    return message->sequence == oracle->config.followed_sequence &&
+    return message->sequence % ONE_DEATH == oracle->config.followed_sequence &&
            message->producer == oracle->config.followed_producer && message->sequence != 0;
 }
 
@@ -171,8 +183,8 @@ struct client_view *message_producer(const struct oracle *oracle, const struct m
     if (message->producer < oracle->config.nodes || client >= oracle->clients)
         return NULL;
     struct client_view *view = client_view(oracle, client);
-    if (view->config.kind != ORACLE_PRODUCER)
-        return NULL;
+    if (view->config.kind != ORACLE_PRODUCER || message->sequence >= ONE_DEATH)
+        return oracle->config.rules ? spare_view(oracle, message) : NULL;
     return view->config.bound ? producer_at(oracle, view, message->route) : view;
 }
 
@@ -471,12 +483,17 @@ static void seen_at_client(struct judgement *judgement)
     }
 }
 
+void judge_observation(struct judgement *judgement)
+{
+    seen_at_client(judgement);
+    if (judgement->oracle->config.audits)
+        audit_step(judgement);
+}
+
 bool oracle_step(struct oracle *oracle, const struct observation *seen, struct verdict *ret_verdict)
 {
     struct judgement judgement = {.oracle = oracle, .seen = seen, .verdict = ret_verdict};
     verdict_clear(ret_verdict);
-    seen_at_client(&judgement);
-    if (oracle->config.audits)
-        audit_step(&judgement);
+    judge_observation(&judgement);
     return !oracle->full;
 }

@@ -40,6 +40,16 @@ static const struct {
                                    "a message is delivered again only for a permitted cause, such as a requeue"},
     [PROPERTY_ENQUEUED_ONCE] = {"enqueued-once",
                                 "a publish enters a queue at most once, and in the order of its connection"},
+    [PROPERTY_TTL] = {"ttl", "the next message of a queue expires when it is as old as its TTL, and not before"},
+    [PROPERTY_MAX_LENGTH] = {"max-length", "a queue drops or refuses a message exactly when it is full"},
+    [PROPERTY_DEAD_LETTER] = {"dead-letter",
+                              "a message that dies enters the queues of its dead-letter route, and no others"},
+    [PROPERTY_CONSUMER_TIMEOUT] = {"consumer-timeout",
+                                   "an unanswered delivery is taken back after its timeout, and not before"},
+    [PROPERTY_PRIORITY] = {"priority", "messages and consumers with a higher priority come first"},
+    [PROPERTY_SINGLE_ACTIVE_CONSUMER] = {"single-active-consumer",
+                                         "only the oldest consumer gets messages, until it is gone"},
+    [PROPERTY_ALARM] = {"alarm", "publishers are blocked exactly while a node lacks memory or disk space"},
 };
 
 const char *property_name(enum property property)
@@ -82,7 +92,7 @@ static bool keeps_messages(const struct promise_question *question)
         (question->power_loss && !fsync_before_confirm(question->fsync)) ||
         (question->auto_ack && breaks_connections(question)) || loses_disks(question) || drops_messages(question))
         return false;
-    bool shipped = question->confirm_after != CONFIRM_AFTER_PRIMARY;
+    bool shipped = question->confirm_after != CONFIRM_AFTER_PRIMARY && !question->falls_back;
     bool elected = question->partition_handling == PARTITION_PAUSE_MINORITY;
     return question->replication != REPLICATION_PASSIVE || !(crashes || question->suspicion) ||
            (shipped && elected && !question->unclean);
@@ -98,7 +108,7 @@ static bool keeps_order(const struct promise_question *question)
     bool fails_over = (question->replication == REPLICATION_PASSIVE || question->forwards) &&
                       (question->crash || question->power_loss || question->suspicion);
     return question->consumers == 1 && !question->disconnect && !question->consumer_crash && !fails_over &&
-           question->replication != REPLICATION_ACTIVE;
+           !question->times_out && question->replication != REPLICATION_ACTIVE;
 }
 
 /* Whether publishes are always answered in the end. If confirms need a backup (`confirm-after: one`, `min-in-sync`),
@@ -108,7 +118,8 @@ static bool keeps_order(const struct promise_question *question)
 static bool keeps_answering(const struct promise_question *question)
 {
     bool apart = question->suspicion || question->crash || question->power_loss;
-    bool needs_backup = question->confirm_after == CONFIRM_AFTER_ONE || question->min_in_sync > 1;
+    bool needs_backup =
+        (question->confirm_after == CONFIRM_AFTER_ONE && !question->falls_back) || question->min_in_sync > 1;
     bool waits = (needs_backup && !question->catch_up && apart) || (question->impatient && question->suspicion);
     return question->replication != REPLICATION_PASSIVE || (!waits && !question->wipe);
 }
@@ -134,7 +145,7 @@ static uint32_t promises_to_consumers(const struct promise_question *question)
     promised |= 1u << PROPERTY_NO_PHANTOM | 1u << PROPERTY_REDELIVERED;
     if (question->delivery_limit > 0 && !question->auto_ack)
         promised |= 1u << PROPERTY_DELIVERY_LIMIT;
-    if (question->prefetch)
+    if (question->prefetch && !question->retakes)
         promised |= 1u << PROPERTY_PREFETCH;
     if (keeps_order(question))
         promised |= 1u << PROPERTY_FIFO;
@@ -176,6 +187,8 @@ static uint32_t promises_of_audit(const struct promise_question *question)
     uint32_t promised = 0, consumed = question->consumers > 0;
     if (!question->audits || !question->producers || question->replication == REPLICATION_ACTIVE)
         return 0;
+    if (question->times_out)
+        promised |= consumed << PROPERTY_CONSUMER_TIMEOUT;
     if (agree)
         promised |= 1u << PROPERTY_ENQUEUED_ONCE | consumed << PROPERTY_REDELIVERY_CAUSE;
     if (keeps_answering(question) && (agree || question->confirm_after != CONFIRM_AFTER_MAJORITY))
@@ -183,6 +196,14 @@ static uint32_t promises_of_audit(const struct promise_question *question)
     if (agree && question->replication == REPLICATION_PASSIVE && question->confirm_after == CONFIRM_AFTER_MAJORITY)
         promised |= 1u << PROPERTY_REDUNDANCY_RETURNS;
     return promised;
+}
+
+uint32_t oracle_rule_promises(const struct queue_rules *rules)
+{
+    uint32_t expires = rules->has_ttl || rules->message_ttls, limited = rules->has_max_length || rules->has_max_bytes;
+    uint32_t ranks = rules->max_priority != 0 || rules->fair_priorities || rules->consumer_priorities;
+    return expires << PROPERTY_TTL | limited << PROPERTY_MAX_LENGTH | ranks << PROPERTY_PRIORITY |
+           (uint32_t)rules->single_active << PROPERTY_SINGLE_ACTIVE_CONSUMER;
 }
 
 uint32_t oracle_promises(const struct promise_question *question)

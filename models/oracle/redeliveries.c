@@ -2,12 +2,12 @@
  *
  *   - the consumer has requeued it
  *   - the consumer's connection has ended before its answer reached the node
- *   - that node has crashed
+ *   - that node has crashed, has cancelled the consumer, or has taken the delivery back after its timeout
  *   - the node of either consumer had no connection to the leader, had left it, or was in an older term
  *   - the leader has changed, and only the old one knew the acknowledgement
  *
- * or if its producer has sent it more than once. A change of the leader alone is no cause: a follower that has the
- * message must tell the next leader that its consumer holds it, or has acknowledged it.
+ * or if its producer has sent it more than once. A change of the leader alone is no cause: a follower
+ * must tell the next leader that its consumer holds it, or has acknowledged it.
  *
  * Deliveries count when they leave the node, because those on two connections can arrive in any order. */
 #include "models/oracle/audit.h"
@@ -15,6 +15,7 @@
 enum cause {
     CAUSE_NONE,
     CAUSE_FAILED,   /* the consumer has requeued it, or is lost */
+    CAUSE_SPARED,   /* it has requeued it in a way that does not count as a failure */
     CAUSE_RETURNED, /* for another reason, the consumer does not have it any more */
     CAUSE_APART,    /* the consumer may still have it */
 };
@@ -30,27 +31,43 @@ bool claim_is_open(const struct oracle *oracle, const struct claim *claim)
     return end->state == END_IS_OPEN && end->opened <= claim->moment && !claim_is_answered(claim, end);
 }
 
-static bool node_is_apart(const struct oracle *oracle, uint16_t queue, uint32_t node)
+static uint32_t claims_since(const struct claim *last, const struct claim *next)
 {
-    return (audit_queue(oracle, queue)->apart >> node & 1) != 0 ||
-           audit_replica(oracle, queue, node)->term < queue_state(oracle, queue)->epoch;
+    return last->moment < next->moment ? last->moment : next->moment;
+}
+
+static bool claims_are_apart(const struct oracle *oracle, uint16_t queue, const struct claim *last,
+                             const struct claim *next)
+{
+    uint32_t since = claims_since(last, next);
+    return audit_replica(oracle, queue, last->node)->apart > since || node_is_apart(oracle, queue, next->node) ||
+           audit_replica(oracle, queue, next->node)->apart > since;
+}
+
+bool claim_holder_stays(const struct oracle *oracle, uint16_t queue, const struct claim *last, const struct claim *next)
+{
+    const struct audit_end *end = audit_end(oracle, last->node, last->slot);
+    bool changed = audit_queue(oracle, queue)->changed > claims_since(last, next);
+    return end->state == END_IS_OPEN && end->opened <= last->moment && !last->shared && !(last->fragile && changed) &&
+           !claims_are_apart(oracle, queue, last, next);
 }
 
 static enum cause cause_find(const struct oracle *oracle, uint16_t queue, const struct claim *last,
                              const struct claim *next)
 {
     const struct audit_end *end = audit_end(oracle, last->node, last->slot);
-    uint32_t since = last->moment < next->moment ? last->moment : next->moment;
+    uint32_t since = claims_since(last, next);
     bool changed = audit_queue(oracle, queue)->changed > since;
-    if (audit_replica(oracle, queue, last->node)->apart > since || node_is_apart(oracle, queue, next->node) ||
-        audit_replica(oracle, queue, next->node)->apart > since)
+    bool unseen_timeout = queue_state(oracle, queue)->config.retakes &&
+                          (end->blocked != 0 || audit_end(oracle, next->node, next->slot)->blocked != 0);
+    if (claims_are_apart(oracle, queue, last, next) || unseen_timeout)
         return CAUSE_APART;
     if (audit_of(oracle)->crashed[last->node] > since || end->opened > last->moment)
         return CAUSE_RETURNED;
     if (end->state != END_IS_OPEN && !claim_is_answered(last, end))
         return end->state == END_IS_CLOSED || changed ? CAUSE_RETURNED : CAUSE_FAILED;
     if (last->requeued)
-        return changed ? CAUSE_RETURNED : CAUSE_FAILED;
+        return changed ? CAUSE_RETURNED : (enum cause)last->requeued;
     return last->fragile && changed ? CAUSE_APART : CAUSE_NONE;
 }
 
@@ -61,11 +78,12 @@ static bool failures_fit(const struct oracle *oracle, uint16_t queue, const stru
 {
     if (cause == CAUSE_FAILED)
         return next->failures > last->failures;
-    return next->failures <= last->failures || !claim_is_open(oracle, last) || audit_queue(oracle, queue)->cancelled;
+    bool spared = cause == CAUSE_SPARED || claim_is_open(oracle, last);
+    return next->failures <= last->failures || !spared || audit_queue(oracle, queue)->cancelled;
 }
 
 /* A follower keeps the leader's deliveries while the window to the consumer is full, so they can be that old. */
-static struct claim claim_new(const struct oracle *oracle, const struct observation *seen, const struct live *live)
+struct claim claim_new(const struct oracle *oracle, const struct observation *seen)
 {
     const struct queue_state *state = queue_state(oracle, seen->queue);
     const struct audit_end *end = audit_end(oracle, seen->actor, seen->connection);
@@ -77,8 +95,7 @@ static struct claim claim_new(const struct oracle *oracle, const struct observat
         .node = seen->actor,
         .slot = seen->connection,
         .failures = (uint8_t)seen->message.failures,
-        .fragile = kept || (state->config.forwards && !quorum) || state->primary == seen->actor ||
-                   !live_held_by(live, seen->actor),
+        .fragile = kept || (state->config.forwards && !quorum) || state->primary == seen->actor,
         .shared = node_is_apart(oracle, seen->queue, seen->actor),
     };
 }
@@ -122,9 +139,16 @@ void redeliveries_delivered(struct judgement *judgement)
         return;
     struct claim *claim = live_claim(oracle, live);
     if (claim->moment == 0)
-        *claim = claim_new(oracle, seen, live);
+        *claim = claim_new(oracle, seen);
     else
-        claim_replace(judgement, claim, claim_new(oracle, seen, live));
+        claim_replace(judgement, claim, claim_new(oracle, seen));
+}
+
+static bool requeue_counts(const struct judgement *judgement)
+{
+    uint8_t counts = queue_state(judgement->oracle, observer_view(judgement)->config.queue)->config.counts;
+    return counts == COUNTS_ALL ||
+           (counts == COUNTS_REJECTS && !(judgement->seen->flags & (FRAME_NACK | FRAME_MULTIPLE)));
 }
 
 void redeliveries_requeued(struct judgement *judgement)
@@ -134,17 +158,21 @@ void redeliveries_requeued(struct judgement *judgement)
     struct live *live = message_live(oracle, &seen->message);
     if (live != NULL && live_claim(oracle, live)->slot / 2 == seen->actor - oracle->config.nodes &&
         live_claim(oracle, live)->tag == (uint32_t)seen->tag)
-        live_claim(oracle, live)->requeued = 1;
+        live_claim(oracle, live)->requeued = requeue_counts(judgement) ? CAUSE_FAILED : CAUSE_SPARED;
 }
 
-/* With the message, a follower forgets the acknowledgement. The next leader may lack the removal. */
-void redeliveries_removed(struct judgement *judgement)
+/* A cancellation permits redeliveries, so it needs a cause itself: the node has lost the leader. The consumers of a
+ * quorum queue outlast that. */
+void redeliveries_cancelled(struct judgement *judgement)
 {
     const struct oracle *oracle = judgement->oracle;
     const struct observation *seen = judgement->seen;
-    if (queue_state(oracle, seen->queue)->config.confirm_after != CONFIRM_AFTER_MAJORITY)
-        return;
-    struct live *live = message_live(oracle, &seen->message);
-    if (live != NULL && live_claim(oracle, live)->node == seen->actor)
-        live_claim(oracle, live)->fragile = 1;
+    const struct audit_end *end = audit_end(oracle, seen->actor, seen->connection);
+    struct message consumer = view_message(oracle, seen->connection / 2U, 0);
+    bool lost = end->shaken || session_may_end(oracle, seen->queue, seen->actor) ||
+                audit_replica(oracle, seen->queue, seen->actor)->apart > end->opened ||
+                audit_queue(oracle, seen->queue)->changed > end->opened;
+    if (audit_judges(oracle, seen->queue, PROPERTY_REDELIVERY_CAUSE) &&
+        (!lost || queue_is_quorum(queue_state(oracle, seen->queue))))
+        judge_breach(judgement, PROPERTY_REDELIVERY_CAUSE, &consumer);
 }

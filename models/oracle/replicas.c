@@ -57,10 +57,11 @@ static void judge_primary(struct judgement *judgement, struct queue_state *state
         return;
     if (seen->tag > state->epoch || seen->position != state->in_sync) /* a pause does not withdraw a proposal */
         set_is_proposed(state, seen->tag, seen->position);
+    bool inherits = seen->actor != state->primary || (seen->tag != state->epoch && queue_is_quorum(state));
     state->epoch = seen->tag;
     state->primary = seen->actor;
     state->in_sync = (uint16_t)seen->position;
-    durability_view(judgement);
+    durability_view(judgement, inherits);
     if (group)
         consensus_led(judgement);
 }
@@ -98,8 +99,7 @@ void single_leader_crashed(struct judgement *judgement)
 void replicas_agree_answered(struct judgement *judgement, struct live *live, const struct message *message)
 {
     const struct queue_state *state = queue_state(judgement->oracle, message->route);
-    bool everywhere = state->epoch != 0 && state->config.confirm_after == CONFIRM_AFTER_ALL && !state->config.auto_ack;
-    if (!everywhere || (live->flags & (LIVE_DONE | LIVE_UNEVEN)) != 0 ||
+    if (!queue_confirms_everywhere(state) || (live->flags & (LIVE_DONE | LIVE_UNEVEN)) != 0 ||
         !live_held_by_nodes(judgement->oracle, live, message->route)) /* lost: a breach of `durability` */
         return;
     judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);

@@ -14,14 +14,6 @@
 #define TURNS_BY_CHANCE 40    /* a random choice misses a consumer in so many turns with a probability of e^-40 */
 #define NO_TURN UINT64_MAX    /* the dispatch may pass a consumer over for ever */
 
-enum found {
-    FOUND_SERVED = 1,  /* one leader can serve the queue, and nothing excuses it */
-    FOUND_IDLE = 2,    /* a consumer has room and got nothing */
-    FOUND_HOLDER = 4,  /* a consumer has not answered all deliveries */
-    FOUND_KEPT = 8,    /* a follower may keep deliveries for a slow consumer */
-    FOUND_WAITING = 16 /* a message has waited for a consumer since the last review */
-};
-
 struct review {
     struct judgement *judgement;
     const struct oracle *oracle;
@@ -147,6 +139,8 @@ static void consumer_survey(const struct review *review, uint32_t view)
     queue->found |= served || (link->open && end->delivered != end->answered) ? FOUND_HOLDER : 0;
     if (served && end->blocked != 0 && queue_state(oracle, number)->config.confirm_after == CONFIRM_AFTER_MAJORITY)
         queue->found |= FOUND_KEPT;
+    if ((queue->found & FOUND_HOLDER) && queue_state(oracle, number)->config.single)
+        queue->found |= FOUND_KEPT;
 }
 
 /* Whether the leader has the message, and no consumer does. Its confirm does not matter, nor does an acknowledgement:
@@ -154,7 +148,7 @@ static void consumer_survey(const struct review *review, uint32_t view)
 static bool message_waits(const struct review *review, uint16_t queue, struct live *live)
 {
     const struct oracle *oracle = review->oracle;
-    if (live == NULL || !live_held_by(live, liveness_leader(oracle, queue, review->nodes)))
+    if (live == NULL || live_is_dying(live) || !live_held_by(live, liveness_leader(oracle, queue, review->nodes)))
         return false;
     const struct claim *claim = live_claim(oracle, live);
     if (claim->shared)
@@ -188,6 +182,8 @@ static uint64_t consumer_turn(const struct oracle *oracle, uint32_t view)
 {
     const struct oracle_queue *queue = &queue_state(oracle, client_view(oracle, view)->config.queue)->config;
     uint64_t consumers = queue->consumers < UINT8_MAX ? queue->consumers : oracle->clients;
+    if (queue->single || queue->prefers)
+        return NO_TURN;
     switch ((enum dispatch_policy)queue->dispatch) {
     case DISPATCH_ROUND_ROBIN:
     case DISPATCH_RANDOM:
@@ -270,7 +266,7 @@ static void sender_review(const struct review *review, const struct client_view 
     for (uint32_t i = 0; i <= sender->config.further_count; i++) {
         uint16_t number = client_view(oracle, view_of_queue(oracle, sender, i))->config.queue;
         const struct oracle_queue *queue = &queue_state(oracle, number)->config;
-        refuses |= queue->rejects || queue->drops || queue->min_in_sync > 1;
+        refuses |= queue->rejects || queue->limited || queue->drops || queue->min_in_sync > 1;
     }
     for (uint32_t i = 0; i <= sender->config.further_count; i++) {
         messages_survey(review, view_of_queue(oracle, sender, i));
@@ -288,6 +284,8 @@ void starvation_review(struct judgement *judgement, uint32_t nodes)
     for (uint32_t view = 0; view < oracle->clients; view++)
         if (client_view(oracle, view)->config.kind == ORACLE_CONSUMER)
             consumer_survey(&review, view);
+    for (uint32_t view = oracle->clients + oracle->config.further; view < oracle->views; view++)
+        messages_survey(&review, view);
     for (uint32_t view = 0; view < oracle->clients; view++) {
         const struct client_view *client = client_view(oracle, view);
         if (client->config.kind == ORACLE_PRODUCER && client->config.queue < oracle->config.queues)

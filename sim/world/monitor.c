@@ -19,7 +19,6 @@ bool monitor_judge_ruled(const struct world_shape *shape, struct oracle *oracle,
     const struct circumstances circumstances = {
         .broker = &shape->broker[0],
         .now_ns = seen->kind == OBSERVE_REVIEW ? (int64_t)seen->value : now_ns,
-        .end_ns = ns_later(shape->scenario->duration_ns, shape->scenario->drain_ns),
         .ttl_ns = message_ttl_ns(shape, &seen->message),
     };
     return oracle_step_ruled(oracle, &circumstances, seen, ret_verdict);

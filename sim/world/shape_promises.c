@@ -180,6 +180,7 @@ static int64_t slowest_queue_ns(const struct scenario *scenario)
         if (it->replication == REPLICATION_PASSIVE && scenario_uses_on_suspect(scenario))
             ns = ns_later(ns, variate_at(&it->on_suspect, UINT64_MAX));
         ns = ns_later(ns, variate_at(&it->timeout, UINT64_MAX));
+        ns = ns_later(ns, ns_later(it->fall_back_ns, it->rules.disconnected_timeout_ns));
         slowest_ns = ns > slowest_ns ? ns : slowest_ns;
     }
     return slowest_ns;
@@ -211,6 +212,7 @@ struct asked {
     struct promise_question question;
     uint32_t consumers;
     bool hasty;        /* one of its producers, see is_hasty() */
+    bool second_hand;  /* it receives only dead letters */
     uint64_t messages; /* that the queue will ever receive; UINT64_MAX: unlimited */
 };
 
@@ -226,6 +228,7 @@ static struct promise_question queue_question(const struct scenario_queue *queue
     question.durable = queue->durable;
     question.forwards = queue->forwards;
     question.unclean = queue->unclean;
+    question.falls_back = queue->fall_back_ns > 0;
     question.fsync = queue->fsync;
     question.persistent = question.confirms = 1;
     if (queue->quorum)
@@ -279,7 +282,67 @@ static void asked_add_consumer(struct asked *asked, const struct scenario_consum
     question->dedupe_short |= consumer->dedupe_window == 0 || asked->messages > consumer->dedupe_window;
 }
 
-/* Fills in the question of each queue. */
+/* Its publishes without a confirm take nothing from those with one. */
+static void asked_add_guest(struct asked *asked, uint32_t use)
+{
+    struct promise_question *question = &asked->question;
+    question->producers |= (use & GUEST_PUBLISHES) != 0;
+    question->persistent &= (use & GUEST_TRANSIENT) == 0;
+    question->auto_ack |= (use & GUEST_AUTO_ACK) != 0;
+    asked->messages = UINT64_MAX;
+    if (use & GUEST_CONSUMES)
+        asked->consumers = question->consumers = UINT8_MAX;
+}
+
+/* Dead letters are as persistent as the messages of their source. Returns whether the target has changed. */
+static bool asked_add_letters(struct asked *target, const struct promise_question *source)
+{
+    struct promise_question *question = &target->question;
+    bool changes = source->producers && (!question->producers || question->persistent > source->persistent);
+    target->messages = UINT64_MAX;
+    if (!changes)
+        return false;
+    target->second_hand |= !question->producers;
+    question->producers = 1;
+    question->persistent &= source->persistent;
+    question->confirms &= !target->second_hand || source->confirms;
+    return true;
+}
+
+static void letters_ask(const struct scenario *scenario, struct asked *asked)
+{
+    for (bool changed = true; changed;) {
+        changed = false;
+        for (uint32_t i = 0; i < scenario->turn_count; i++) {
+            const struct scenario_turn *turn = &scenario->turns[i];
+            for (uint32_t target = 0; target < turn->target_count; target++)
+                changed |= asked_add_letters(&asked[turn->targets[target]], &asked[turn->queue].question);
+        }
+    }
+}
+
+/* A guest can change the bindings at any time, so the dead letters of each source may reach each target. */
+static void letters_ask_unrouted(const struct world_shape *shape, struct asked *asked)
+{
+    struct promise_question sources = {.producers = 1, .persistent = 1, .confirms = 1};
+    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
+        if (shape->queue[queue].rules.dead_letters != DEAD_LETTERS_NONE)
+            sources.persistent &= asked[queue].question.persistent;
+    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
+        if (shape->scenario->queues[queue].receives_letters)
+            asked_add_letters(&asked[queue], &sources);
+}
+
+static void timeouts_ask(const struct world_shape *shape, const struct queue_rules *rules,
+                         struct promise_question *question)
+{
+    int64_t end_ns = shape_checks(shape) ? NS_NEVER : ns_later(shape->scenario->duration_ns, shape->scenario->drain_ns);
+    question->times_out = rules->consumer_timeout_ns != 0 && rules->consumer_timeout_ns <= end_ns;
+    question->retakes = question->times_out && rules->timeout_redelivers;
+}
+
+/* Fills in the question of each queue. The guest is the last group of producers, and its host has put its use of each
+ * queue in the place of the promises. */
 static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
 {
     const struct scenario *scenario = shape->scenario;
@@ -299,8 +362,11 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
         if (scenario->queues[queue].replication != REPLICATION_ACTIVE)
             ret_asked[queue].question.delivery_limit = (uint8_t)shape->queue[queue].delivery_limit;
         ret_asked[queue].question.few_wipes = 2 * disks_lost(shape) < bits_count(scenario->queues[queue].replicas);
+        timeouts_ask(shape, &shape->queue[queue].rules, &ret_asked[queue].question);
+        if (shape->oracle.guests)
+            asked_add_guest(&ret_asked[queue], shape->oracle_queue[queue].promised);
     }
-    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+    for (uint32_t i = 0; i + shape->oracle.guests < scenario->producer_count; i++) {
         const struct scenario_producer *producer = &scenario->producers[i];
         if (producer->queue < scenario->queue_count) {
             asked_add_producer(&ret_asked[producer->queue], producer);
@@ -314,6 +380,10 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
             ret_asked[producer->further[further]].hasty |= is_hasty(shape, producer, producer->further[further]);
         }
     }
+    if (shape->oracle.guests)
+        letters_ask_unrouted(shape, ret_asked);
+    else
+        letters_ask(scenario, ret_asked);
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
         asked_add_consumer(&ret_asked[scenario->consumers[i].queue], &scenario->consumers[i]);
 }
@@ -366,9 +436,47 @@ static struct oracle_queue queue_promise(const struct scenario_queue *scenario, 
         .min_in_sync = question->min_in_sync,
         .drops = question->drops,
         .delivery_limit = question->delivery_limit,
-        .dispatch = (uint8_t)(question->audits * scenario->dispatch) & 0x0fu,
+        .dispatch = (uint8_t)(question->audits * scenario->dispatch) & 7u,
+        .falls_back = question->falls_back != 0,
+        .retakes = question->retakes != 0,
         .rejects = question->audits && scenario->unavailable == UNAVAILABLE_REJECT,
     };
+}
+
+static void queue_promise_rules(struct world_shape *shape, uint32_t number, const struct asked *asked)
+{
+    const uint32_t of_publishes = 1u << PROPERTY_FIFO | 1u << PROPERTY_ONE_ANSWER | 1u << PROPERTY_ANSWERED;
+    const struct queue_rules *rules = &shape->queue[number].rules;
+    struct oracle_queue *queue = &shape->oracle_queue[number];
+    bool bounded = rules->has_max_length || rules->has_max_bytes;
+    queue->single = rules->single_active != 0;
+    queue->prefers = rules->consumer_priorities != 0;
+    queue->limited = bounded && rules->overflow != OVERFLOW_DROP_HEAD;
+    queue->passes_on = rules->dead_letters == DEAD_LETTERS_AT_LEAST_ONCE && (!bounded || queue->limited);
+    queue->counts = (shape->oracle.audits ? rules->counted_requeues : 0) & 3u;
+    if (asked->second_hand)
+        queue->promised &= ~of_publishes;
+    if (shape->purpose == SHAPE_RUN)
+        queue->promised |= oracle_rule_promises(rules);
+    if (shape->oracle.guests)
+        queue->promised &= ~PROPERTIES_OF_LIVENESS;
+    if (rules->dead_letters != DEAD_LETTERS_NONE)
+        shape->oracle.promised |= 1u << PROPERTY_DEAD_LETTER;
+    shape->oracle.rules |= rules_are_observed(rules) || asked->question.times_out || queue->falls_back;
+}
+
+static void nodes_promise_rules(struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    uint32_t producers = 0;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        producers += scenario->producers[i].trail != 0 || shape->oracle.guests ? scenario->producers[i].count : 0;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        shape->oracle.spare += shape->oracle.guests + (scenario->queues[queue].receives_letters ? producers : 0);
+    if (scenario->has_alarms && shape->oracle.audits)
+        shape->oracle.promised |= 1u << PROPERTY_ALARM;
+    shape->oracle.rules |= scenario->has_alarms || shape->oracle.guests;
+    shape->oracle.ledgers = shape->oracle.rules && shape->purpose == SHAPE_RUN;
 }
 
 /* The judge can predict only the kind that counts bytes between checks. A run must last until its first check. */
@@ -397,7 +505,8 @@ void shape_promise(struct world_shape *shape)
     bool slow_elections = elections_are_too_slow(shape);
     uint64_t bytes = (scenario->queue_count + 1) * sizeof(struct asked);
     struct asked *asked = host_reserve(bytes);
-    shape->oracle.audits = shape->purpose == SHAPE_RUN && models[scenario->model].facts.audited;
+    bool simulated = shape->purpose == SHAPE_RUN && !shape->oracle.guests;
+    shape->oracle.audits = simulated && models[scenario->model].facts.audited;
     queues_ask(shape, asked);
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
         const struct promise_question *question = &asked[queue].question;
@@ -407,12 +516,14 @@ void shape_promise(struct world_shape *shape)
         shape->oracle_queue[queue].keeps = scenario->keeps_clients;
         if (asked[queue].hasty)
             shape->oracle_queue[queue].promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
+        queue_promise_rules(shape, queue, &asked[queue]);
         promised |= shape->oracle_queue[queue].promised;
         bool passive = scenario->queues[queue].replication == REPLICATION_PASSIVE;
         shape->oracle.groups |= passive && models[scenario->model].facts.raft_logs;
         shape->oracle.histories |= passive && models[scenario->model].facts.histories;
     }
     host_release(asked, bytes);
+    nodes_promise_rules(shape);
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         confirms |= scenario->producers[i].confirms;
     if (confirms)
@@ -425,5 +536,5 @@ void shape_promise(struct world_shape *shape)
         shape->oracle.promised |= 1u << PROPERTY_DETECTION;
     shape->oracle.tracks_log = may_crash(shape, true);
     shape->promised = promised | shape->oracle.promised;
-    shape->recovery_ns = shape->purpose == SHAPE_RUN ? recovery_ns(shape) : NS_NEVER;
+    shape->recovery_ns = simulated ? recovery_ns(shape) : NS_NEVER;
 }

@@ -40,6 +40,8 @@ void wire_input(const struct world_shape *shape, const struct part_input *in, st
         wire_report(shape, in->part, in->connection, WIRE_OPENED, effects);
     else if (in->kind == PART_ACTOR_LOST)
         wire_report(shape, in->part, in->connection, WIRE_LOST, effects);
+    else if (in->kind == PART_ACTOR_ALARM)
+        wire_report(shape, in->part, 0, WIRE_ALARM, effects)->tag = in->value;
     else if (in->kind == PART_ACTOR_BLOCKED && slot_is_of_client(shape, in->connection))
         wire_report(shape, in->part, in->connection, WIRE_BLOCKED, effects);
 }
@@ -59,8 +61,7 @@ static void frame_sent(const struct world_shape *shape, uint32_t node, const str
         seen->tag = frame->tag;
         seen->message = frame->message;
     } else if (frame->kind == FRAME_CANCEL && slot_is_of_client(shape, output->connection)) {
-        wire_report(shape, node, output->connection, WIRE_CLOSED, effects); /* for its deliveries */
-        wire_report(shape, node, output->connection, WIRE_OPENED, effects);
+        wire_report(shape, node, output->connection, WIRE_CANCEL, effects)->queue = frame->queue;
     } else if (frame->kind == FRAME_JOIN && !(frame->flags & FRAME_FIRST) && frame->view.data_index != 0) {
         struct observation *seen = wire_report(shape, node, output->connection, WIRE_POSITION, effects);
         seen->queue = frame->queue;

@@ -31,6 +31,10 @@ struct oracle_host {
     struct verdict verdict;              /* of the last observation */
     uint32_t breached_before, exercised; /* bits of enum property: broken before the last observation; tested so far */
     bool full;
+    /* with config.rules */
+    struct queue_config settings[QUEUES];
+    struct broker_config broker;
+    struct circumstances circumstances;
 };
 
 static inline void host_open_session(struct oracle_host *host, uint64_t messages_max)
@@ -91,7 +95,8 @@ static inline void host_free(struct oracle_host *host)
 static inline void host_observe(struct oracle_host *host, struct observation seen)
 {
     host->breached_before |= host->verdict.breached;
-    host->full = !oracle_step(host->oracle, &seen, &host->verdict);
+    host->full = host->config.rules ? !oracle_step_ruled(host->oracle, &host->circumstances, &seen, &host->verdict)
+                                    : !oracle_step(host->oracle, &seen, &host->verdict);
     host->exercised |= host->verdict.exercised;
 }
 

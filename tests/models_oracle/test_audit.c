@@ -250,6 +250,22 @@ static void a_verdict_tells_a_violation_from_a_permitted_loss(void **state)
     host_free(host);
 }
 
+static void a_node_cancels_a_consumer_only_when_it_has_lost_the_leader(void **state)
+{
+    (void)state;
+    for (int lost = 0; lost < 2; lost++) {
+        struct oracle_host *host = audit_prepare();
+        host->queues[ORDERS].confirm_after = CONFIRM_AFTER_ALL;
+        host->queues[ORDERS].forwards = 1;
+        audit_open(host);
+        see_wire(host, lost ? N2 : N3, N1, WIRE_LOST, 0);
+        see_primary(host, N1, 1, lost ? SET(N1, N3) : SET(N1, N2));
+        see_wire(host, N2, WORKER, WIRE_CANCEL, 0);
+        assert_int_equal(host->verdict.breached, lost ? 0 : BIT(PROPERTY_REDELIVERY_CAUSE));
+        host_free(host);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -266,6 +282,7 @@ int main(void)
         cmocka_unit_test(a_restarted_node_remembers_the_term_of_its_vote),
         cmocka_unit_test(a_torn_end_that_stays_in_the_log_breaks_recovery),
         cmocka_unit_test(a_verdict_tells_a_violation_from_a_permitted_loss),
+        cmocka_unit_test(a_node_cancels_a_consumer_only_when_it_has_lost_the_leader),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -137,6 +137,22 @@ static void later_messages_do_not_wait_for_a_removed_one(void **state)
     host_free(host);
 }
 
+static void only_a_power_loss_lets_a_single_node_forget_failures(void **state)
+{
+    (void)state;
+    for (uint64_t power = 0; power < 2; power++) {
+        struct oracle_host *host = host_prepare(0);
+        host->queues[ORDERS].delivery_limit = 2;
+        host_open_session(host, 100);
+        see_confirmed(host, 1, 64);
+        see_failed(host, N1, 1);
+        host_observe(host, (struct observation){.kind = OBSERVE_CRASHED, .position = 128, .value = power});
+        see_failed(host, N1, 1);
+        assert_int_equal(host->verdict.breached, power ? 0 : BIT(PROPERTY_DELIVERY_LIMIT));
+        host_free(host);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -148,6 +164,7 @@ int main(void)
         cmocka_unit_test(a_new_leader_that_has_forgotten_all_failures_is_a_breach),
         cmocka_unit_test(a_queue_that_may_lose_messages_may_forget_failures),
         cmocka_unit_test(later_messages_do_not_wait_for_a_removed_one),
+        cmocka_unit_test(only_a_power_loss_lets_a_single_node_forget_failures),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,119 @@
+/* A ledger is the judge's own picture of one replica of a queue with rules: its messages by place, their states, and
+ * its consumers. Each decision of a leader is compared with the rules before the ledger follows it. Only runs have
+ * ledgers. Private to this folder.
+ *
+ *   ledger.c       the messages, and that each death has its dead letter
+ *   expiry.c       ttl
+ *   lengths.c      max-length
+ *   ranks.c        priority, of messages
+ *   subscribers.c  single-active-consumer; priority, of consumers */
+#ifndef CRASHQ_ORACLE_LEDGER_H
+#define CRASHQ_ORACLE_LEDGER_H
+
+#include "models/oracle/rules.h"
+
+enum item_state {
+    ITEM_READY,
+    ITEM_HELD,
+    ITEM_DEAD,   /* it waits for the confirm of its dead letter */
+    ITEM_UNSURE, /* an earlier leader of a quorum queue has changed it, and this replica may or may not know */
+    ITEM_STATES,
+};
+
+struct item {
+    uint64_t sequence, place;
+    uint64_t holder; /* ITEM_HELD: the name of the consumer */
+    int64_t ttl_ns;  /* NS_NEVER: none */
+    uint32_t view, size_bytes;
+    uint32_t since; /* of the holder */
+    uint8_t state;  /* enum item_state */
+    uint8_t priority;
+    uint8_t returned;  /* it may have been delivered */
+    uint8_t inherited; /* it entered at another leader, or before a restart */
+};
+
+/* What all copies of a message have in common. It follows the message's struct live. */
+struct age {
+    int64_t first_ns;  /* when it entered */
+    uint32_t later_ms; /* ... and how much later its last copy did, if it was published again */
+    uint8_t known;     /* the judge has followed it from its first entry on */
+    uint8_t touched;   /* a leader has delivered it, or it has died */
+    uint8_t lettered;  /* its dead letter was published */
+    uint8_t reserved;
+};
+
+enum chore { CHORE_EXPIRE, CHORE_DROP, CHORE_PASS, CHORES };
+
+struct ledger {
+    struct omap items;       /* by place */
+    struct omap ready;       /* by rank_key() */
+    struct omap subscribers; /* by name */
+    uint64_t count[ITEM_STATES], bytes[ITEM_STATES];
+    uint64_t term;
+    int64_t lettered_ns; /* of its last dead letter, or the last review that excused it */
+    uint32_t unlettered; /* removals whose dead letter is not published yet */
+    uint32_t subscribed; /* consumers so far */
+    uint8_t overdue[CHORES];
+    uint8_t closed;     /* quorum: reviews until its nodes must accept publishes again */
+    uint8_t favoured;   /* fair priorities: high ones that have overtaken in a row */
+    uint8_t owed;       /* ... that must come before the next normal one */
+    uint8_t overfilled; /* quorum: it was full and took a publish, since the last review */
+    uint8_t reserved;
+};
+static_assert(sizeof(struct item) == 48 && sizeof(struct age) == UNIT_BYTES && sizeof(struct ledger) == 120,
+              "no padding in stored structs");
+
+static inline struct ledger *ledger_at(const struct oracle *oracle, uint32_t queue, uint32_t node)
+{
+    return (struct ledger *)rules_claim(oracle, oracle->config.queues) + (size_t)queue * oracle->config.nodes + node;
+}
+
+static inline struct age *live_age(const struct oracle *oracle, struct live *live)
+{
+    return (struct age *)live + live_units(oracle) - 1 - oracle->config.audits;
+}
+
+/* A judgement about one ledger. */
+struct hearing {
+    struct judgement *judgement;
+    struct oracle *oracle;
+    const struct observation *seen;
+    const struct queue_rules *rules;
+    struct ledger *ledger;
+    uint16_t queue;
+    bool quorum;
+};
+
+void ledgers_step(struct judgement *judgement); /* before the ordinary step */
+/* After the ordinary step for an APPENDED or RECOVERED. `is_new`: the message was not live before. */
+void ledgers_add(struct judgement *judgement, bool is_new);
+struct age *item_age(const struct oracle *oracle, const struct item *item);
+/* The first ready message with this key or a higher one; NULL: none. */
+const struct item *ledger_next(const struct hearing *hearing, uint64_t key);
+/* Counts a review that finds the chore undone or not. `item` can be NULL. */
+void chore_review(const struct hearing *hearing, enum chore chore, enum property property, bool open,
+                  const struct item *item);
+
+int64_t expiry_ttl_ns(const struct hearing *hearing); /* of the observed message */
+void expiry_expired(const struct hearing *hearing, const struct item *item);
+void expiry_assigned(const struct hearing *hearing, const struct item *item);
+void expiry_review(const struct hearing *hearing, bool serves);
+
+void lengths_published(const struct hearing *hearing); /* before the message is in the ledger */
+void lengths_changed(const struct hearing *hearing);
+void lengths_dropped(const struct hearing *hearing, const struct item *item);
+void lengths_refused(const struct hearing *hearing);
+void lengths_review(const struct hearing *hearing, bool serves);
+
+uint64_t rank_key(const struct queue_rules *rules, const struct item *item);
+/* Whether the queue may take this message now, for a consumer or for a rule. */
+bool rank_is_next(const struct hearing *hearing, const struct item *item);
+void ranks_assigned(const struct hearing *hearing, const struct item *item);
+
+void subscribers_add(const struct hearing *hearing);
+void subscribers_remove(const struct hearing *hearing, uint64_t first, uint64_t last); /* names */
+void subscribers_assigned(const struct hearing *hearing, struct item *item);
+void subscribers_released(const struct hearing *hearing, const struct item *item);
+void subscribers_delivered(const struct hearing *hearing); /* WIRE_DELIVERY */
+
+#endif

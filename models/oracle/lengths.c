@@ -1,0 +1,97 @@
+/* max-length: a queue drops its next message or refuses a publish exactly when it is full. Messages that consumers hold
+ * do not count. The nodes of a quorum queue refuse by themselves, and learn late when it closes and opens. */
+#include "models/oracle/ledger.h"
+
+#define OPENS_AT_PERCENT 80
+
+struct load {
+    uint64_t count, bytes;
+};
+
+static struct load load_least(const struct ledger *ledger)
+{
+    return (struct load){ledger->count[ITEM_READY] + ledger->count[ITEM_DEAD],
+                         ledger->bytes[ITEM_READY] + ledger->bytes[ITEM_DEAD]};
+}
+
+static struct load load_most(const struct ledger *ledger)
+{
+    struct load least = load_least(ledger);
+    return (struct load){least.count + ledger->count[ITEM_UNSURE], least.bytes + ledger->bytes[ITEM_UNSURE]};
+}
+
+static struct load load_with(struct load load, const struct message *message)
+{
+    return (struct load){load.count + 1, load.bytes + message->size_bytes};
+}
+
+static bool exceeds(const struct queue_rules *rules, struct load load)
+{
+    return (rules->has_max_length && load.count > rules->max_length) ||
+           (rules->has_max_bytes && load.bytes > rules->max_bytes);
+}
+
+static bool stays_closed(const struct queue_rules *rules, struct load load)
+{
+    return exceeds(rules, (struct load){(load.count * 100 + OPENS_AT_PERCENT - 1) / OPENS_AT_PERCENT,
+                                        (load.bytes * 100 + OPENS_AT_PERCENT - 1) / OPENS_AT_PERCENT});
+}
+
+void lengths_changed(const struct hearing *hearing)
+{
+    struct ledger *ledger = hearing->ledger;
+    if (hearing->quorum && exceeds(hearing->rules, load_most(ledger)))
+        ledger->closed = REVIEWS + 1;
+}
+
+void lengths_published(const struct hearing *hearing)
+{
+    const struct queue_rules *rules = hearing->rules;
+    struct ledger *ledger = hearing->ledger;
+    struct load load = load_least(ledger);
+    if (!rules->has_max_length && !rules->has_max_bytes)
+        return;
+    if (rules->overflow == OVERFLOW_DROP_HEAD)
+        rules_judge(hearing->judgement, PROPERTY_MAX_LENGTH, !exceeds(rules, load));
+    else if (!hearing->quorum)
+        rules_judge(hearing->judgement, PROPERTY_MAX_LENGTH, !exceeds(rules, load_with(load, &hearing->seen->message)));
+    else if (exceeds(rules, load))
+        ledger->overfilled |= hearing->seen->message.sequence < ONE_DEATH; /* a dead letter need not ask */
+    else
+        ledger->overdue[CHORE_DROP] = 0;
+}
+
+void lengths_dropped(const struct hearing *hearing, const struct item *item)
+{
+    rules_judge(hearing->judgement, PROPERTY_MAX_LENGTH,
+                hearing->rules->overflow == OVERFLOW_DROP_HEAD && exceeds(hearing->rules, load_most(hearing->ledger)) &&
+                    rank_is_next(hearing, item));
+    hearing->ledger->overdue[CHORE_DROP] = 0;
+    rules_mark(hearing->judgement, MARK_HEAD_DROPPED, true);
+}
+
+void lengths_refused(const struct hearing *hearing)
+{
+    const struct queue_rules *rules = hearing->rules;
+    bool full = !hearing->quorum && exceeds(rules, load_with(load_most(hearing->ledger), &hearing->seen->message));
+    for (uint32_t node = 0; node < hearing->oracle->config.nodes; node++)
+        full |= ledger_at(hearing->oracle, hearing->queue, node)->closed > 0;
+    rules_judge(hearing->judgement, PROPERTY_MAX_LENGTH, full && rules->overflow != OVERFLOW_DROP_HEAD);
+    hearing->ledger->unlettered +=
+        !hearing->quorum && rules->overflow == OVERFLOW_REJECT_DEAD_LETTER && rules->dead_letters != DEAD_LETTERS_NONE;
+    rules_mark(hearing->judgement, MARK_PUBLISH_REFUSED, true);
+}
+
+void lengths_review(const struct hearing *hearing, bool serves)
+{
+    struct ledger *ledger = hearing->ledger;
+    bool grows = hearing->rules->overflow == OVERFLOW_DROP_HEAD || ledger->overfilled;
+    bool together = bits_count((uint32_t)hearing->seen->position) == hearing->oracle->config.nodes &&
+                    review_leader(hearing->judgement, hearing->queue) != NODES_MAX;
+    chore_review(hearing, CHORE_DROP, PROPERTY_MAX_LENGTH,
+                 serves && grows && exceeds(hearing->rules, load_least(ledger)), ledger_next(hearing, 0));
+    ledger->overfilled = 0;
+    if (ledger->closed > 0)
+        ledger->closed =
+            together && !stays_closed(hearing->rules, load_most(ledger)) ? (uint8_t)(ledger->closed - 1) : REVIEWS + 1;
+}

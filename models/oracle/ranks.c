@@ -1,0 +1,67 @@
+/* priority: a queue delivers the oldest of its ready messages with the highest priority. With fair priorities, returned
+ * messages come first, and an older normal message gets exactly each third turn beside the high ones. */
+#include "models/oracle/ledger.h"
+
+#define RANK_SHIFT 48
+#define NORMAL_PRIORITY_MAX 4
+#define HIGH_TURNS 2
+
+enum { FAIR_RETURNED, FAIR_HIGH, FAIR_NORMAL };
+
+static uint64_t item_rank(const struct queue_rules *rules, const struct item *item)
+{
+    if (!rules->fair_priorities)
+        return item->priority >= rules->max_priority ? 0 : (uint64_t)rules->max_priority - item->priority;
+    if (item->returned || item->state == ITEM_UNSURE)
+        return FAIR_RETURNED;
+    return item->priority > NORMAL_PRIORITY_MAX ? FAIR_HIGH : FAIR_NORMAL;
+}
+
+uint64_t rank_key(const struct queue_rules *rules, const struct item *item)
+{
+    return item_rank(rules, item) << RANK_SHIFT | item->place;
+}
+
+static const struct item *rank_first(const struct hearing *hearing, uint64_t rank)
+{
+    return ledger_next(hearing, rank << RANK_SHIFT);
+}
+
+bool rank_is_next(const struct hearing *hearing, const struct item *item)
+{
+    const struct queue_rules *rules = hearing->rules;
+    const struct item *head = ledger_next(hearing, 0);
+    if (item->state != ITEM_READY && item->state != ITEM_UNSURE)
+        return false;
+    if (head == NULL || rank_key(rules, item) <= rank_key(rules, head))
+        return true;
+    return rules->fair_priorities && item_rank(rules, head) == FAIR_HIGH && item == rank_first(hearing, FAIR_NORMAL) &&
+           item->place < head->place;
+}
+
+/* Counts the turn. Returns whether it is fair. */
+static bool turn_take(const struct hearing *hearing, const struct item *item, bool overtakes)
+{
+    struct ledger *ledger = hearing->ledger;
+    if (item->state == ITEM_UNSURE)
+        ledger->favoured = ledger->owed = 0;
+    if (item_rank(hearing->rules, item) == FAIR_RETURNED)
+        return true;
+    bool yields = item != ledger_next(hearing, 0);
+    bool fair = yields ? ledger->owed == 0 : !overtakes || ledger->favoured < HIGH_TURNS;
+    ledger->favoured = overtakes ? (uint8_t)(ledger->favoured + 1) : 0;
+    ledger->owed = yields ? HIGH_TURNS : (uint8_t)(ledger->owed - (ledger->owed > 0));
+    return fair;
+}
+
+void ranks_assigned(const struct hearing *hearing, const struct item *item)
+{
+    const struct queue_rules *rules = hearing->rules;
+    if (rules->max_priority == 0 && !rules->fair_priorities)
+        return;
+    const struct item *lower = rank_first(hearing, item_rank(rules, item) + 1);
+    bool overtakes = lower != NULL && lower->place < item->place;
+    rules_judge(hearing->judgement, PROPERTY_PRIORITY,
+                rank_is_next(hearing, item) && (!rules->fair_priorities || turn_take(hearing, item, overtakes)));
+    rules_mark(hearing->judgement, MARK_PRIORITY_OVERTAKES, overtakes);
+}

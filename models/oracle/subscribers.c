@@ -1,0 +1,128 @@
+/* The consumers of a queue, as its leader knows them:
+ *
+ *   single-active-consumer  only the oldest consumer gets messages. In a quorum queue, a higher priority replaces it
+ *                           when it holds none, and a change of the leader does not
+ *   priority                a consumer gets no message while one with a higher priority has room */
+#include "models/oracle/ledger.h"
+
+struct subscriber {
+    uint32_t since; /* its number in the ledger */
+    uint32_t held;
+    int64_t priority;
+};
+
+/* NULL: there is none. */
+static struct subscriber *subscriber_find(const struct hearing *hearing, uint64_t name)
+{
+    uint32_t at = omap_get(&hearing->oracle->arena, &hearing->ledger->subscribers, name);
+    return at == 0 ? NULL : arena_at(&hearing->oracle->arena, at);
+}
+
+/* The first one from *name on. */
+static const struct subscriber *subscriber_from(const struct hearing *hearing, uint64_t *name)
+{
+    uint32_t at = 0;
+    bool found = omap_ceiling(&hearing->oracle->arena, &hearing->ledger->subscribers, *name, name, &at);
+    return found ? arena_at(&hearing->oracle->arena, at) : NULL;
+}
+
+void subscribers_remove(const struct hearing *hearing, uint64_t first, uint64_t last)
+{
+    struct arena *arena = &hearing->oracle->arena;
+    while (subscriber_from(hearing, &first) != NULL && first <= last)
+        arena_give(arena, omap_remove(arena, &hearing->ledger->subscribers, first), 1);
+}
+
+void subscribers_add(const struct hearing *hearing)
+{
+    struct arena *arena = &hearing->oracle->arena;
+    uint32_t at = arena_take(arena, 1);
+    if (at == 0 || !omap_put(arena, &hearing->ledger->subscribers, hearing->seen->tag, at)) {
+        hearing->oracle->full = 1;
+        return;
+    }
+    *(struct subscriber *)arena_at(arena, at) =
+        (struct subscriber){.since = ++hearing->ledger->subscribed, .priority = (int16_t)hearing->seen->value};
+}
+
+void subscribers_released(const struct hearing *hearing, const struct item *item)
+{
+    struct subscriber *holder = subscriber_find(hearing, item->holder);
+    if (holder != NULL && holder->since == item->since)
+        holder->held--;
+}
+
+/* ---- the single active consumer ---- */
+
+/* Consumers report to a later leader of a quorum queue in any order. subscribers_delivered() judges there. */
+static bool must_yield(const struct hearing *hearing, const struct subscriber *taker, const struct subscriber *other)
+{
+    if (other->held > 0)
+        return true;
+    if (hearing->quorum && other->priority != taker->priority)
+        return other->priority > taker->priority;
+    return other->since < taker->since && (!hearing->quorum || hearing->ledger->term <= 1);
+}
+
+static void single_judge(const struct hearing *hearing, const struct subscriber *taker)
+{
+    const struct subscriber *other = NULL;
+    bool alone = taker != NULL;
+    for (uint64_t name = 0; alone && (other = subscriber_from(hearing, &name)) != NULL; name++)
+        alone = other == taker || !must_yield(hearing, taker, other);
+    rules_judge(hearing->judgement, PROPERTY_SINGLE_ACTIVE_CONSUMER, alone);
+}
+
+void subscribers_delivered(const struct hearing *hearing)
+{
+    const struct oracle *oracle = hearing->oracle;
+    if (!hearing->rules->single_active || !audit_judges(oracle, hearing->queue, PROPERTY_REDELIVERY_CAUSE))
+        return;
+    struct claim *last = rules_claim(oracle, hearing->queue);
+    struct claim next = claim_new(oracle, hearing->seen);
+    bool changes = last->moment != 0 && (last->node != next.node || last->slot != next.slot);
+    if (changes && !hearing->rules->consumer_priorities)
+        rules_judge(hearing->judgement, PROPERTY_SINGLE_ACTIVE_CONSUMER,
+                    !claim_holder_stays(oracle, hearing->queue, last, &next));
+    rules_mark(hearing->judgement, MARK_STANDBY_ACTIVATED, changes && last->slot / 2 != next.slot / 2);
+    *last = next;
+}
+
+/* ---- priorities ---- */
+
+/* Certain only for a consumer at the leader whose window was never full, and that holds no message of another one. */
+static bool has_room(const struct hearing *hearing, uint64_t name, const struct subscriber *subscriber)
+{
+    const struct oracle *oracle = hearing->oracle;
+    uint16_t slot = (uint16_t)(name >> 32);
+    if (!oracle->config.audits || name >> 48 != hearing->seen->actor || hearing->rules->timeout_redelivers ||
+        (hearing->quorum && hearing->ledger->term > 1))
+        return false;
+    const struct oracle_client *client = &client_view(oracle, slot / 2U)->config;
+    const struct audit_end *end = audit_end(oracle, hearing->seen->actor, slot);
+    return end->state == END_IS_OPEN && end->blocked == 0 &&
+           (client->auto_ack || client->prefetch == 0 || subscriber->held < client->prefetch);
+}
+
+static void priorities_judge(const struct hearing *hearing, const struct subscriber *taker)
+{
+    const struct subscriber *other = NULL;
+    bool highest = taker != NULL;
+    for (uint64_t name = 0; highest && (other = subscriber_from(hearing, &name)) != NULL; name++)
+        highest = other->priority <= taker->priority || !has_room(hearing, name, other);
+    rules_judge(hearing->judgement, PROPERTY_PRIORITY, highest);
+}
+
+void subscribers_assigned(const struct hearing *hearing, struct item *item)
+{
+    struct subscriber *taker = subscriber_find(hearing, hearing->seen->tag);
+    bool chosen = !(hearing->seen->flags & (FRAME_FIRST | FRAME_LAST));
+    if (chosen && hearing->rules->single_active)
+        single_judge(hearing, taker);
+    else if (chosen && hearing->rules->consumer_priorities)
+        priorities_judge(hearing, taker);
+    item->holder = hearing->seen->tag;
+    item->since = taker == NULL ? 0 : taker->since;
+    if (taker != NULL)
+        taker->held++;
+}
