@@ -43,6 +43,8 @@ static const struct fault_kind *kind_draw(const struct plan *plan, uint64_t path
     const struct fault_kind *chosen = &fault_kill;
     for (uint32_t i = 0, sum = 0; fault_kinds[i] != NULL; i++) {
         uint32_t weight = fault_kinds[i]->part == NULL || random_too ? kind_weight(fault_kinds[i]) : 0;
+        if (fault_kinds[i]->effects & FAULT_BLOCKS)
+            weight = !setting_is(plan->drawing->root, "model", "journal");
         sum += weight;
         if (dice_below(&dice, sum) < weight)
             chosen = fault_kinds[i];
@@ -215,6 +217,26 @@ static void pile_up_draw(const struct plan *plan, uint64_t path)
     }
 }
 
+static bool event_can_happen(const struct drawing *drawing, uint32_t kind)
+{
+    static const char *const needed[EVENT_KINDS] = {
+        [EVENT_REJECTED] = "reject",
+        [EVENT_EXPIRED] = "ttl",
+        [EVENT_DROPPED] = "max-length",
+        [EVENT_REFUSED] = "overflow",
+        [EVENT_DEAD_LETTERED] = "dead-letter",
+        [EVENT_DEAD_END] = "dead-letter",
+        [EVENT_TIMED_OUT] = "consumer-timeout",
+        [EVENT_ACTIVATED] = "single-active-consumer",
+        [EVENT_CANCELLED] = "routing",
+        [EVENT_FALL_BACK] = "fall-back-after",
+        [EVENT_CAUGHT_UP] = "fall-back-after",
+        [EVENT_ALARM] = "memory",
+        [EVENT_ALARM_CLEARED] = "memory",
+    };
+    return event_rows[kind].triggers != 0 && (needed[kind] == NULL || setting_occurs(drawing->root, needed[kind]));
+}
+
 /* Faults at random times meet the events of messages often enough, and elections and copies seldom. */
 static const struct event_row *event_draw(const struct drawing *drawing, struct stream *dice)
 {
@@ -222,10 +244,10 @@ static const struct event_row *event_draw(const struct drawing *drawing, struct 
     for (uint32_t kind = 0, sum = 0; kind < EVENT_KINDS; kind++) {
         const struct event_row *event = &event_rows[kind];
         uint32_t of_roles = drawing_nodes(drawing) > 1 ? 6 : 0;
-        uint32_t weight = event->triggers == 0            ? 0
-                          : event->about == ABOUT_MESSAGE ? 1
-                          : event->about == ABOUT_ACTOR   ? 3
-                                                          : of_roles;
+        uint32_t weight = !event_can_happen(drawing, kind) ? 0
+                          : event->about == ABOUT_MESSAGE  ? 1
+                          : event->about == ABOUT_ACTOR    ? 3
+                                                           : of_roles;
         sum += weight;
         if (dice_below(dice, sum) < weight)
             chosen = event;

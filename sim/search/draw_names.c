@@ -26,6 +26,14 @@ bool setting_is(const struct tree_node *map, const char *key, const char *text)
     return g_str_equal(setting_text(map, key), text);
 }
 
+bool setting_occurs(const struct tree_node *node, const char *key)
+{
+    for (guint i = 0; node != NULL && node->kind != TREE_TEXT && i < node->items->len; i++)
+        if (setting_occurs(node->items->pdata[i], key))
+            return true;
+    return setting(node, key) != NULL;
+}
+
 static uint32_t setting_count(const struct tree_node *map, const char *key, uint32_t most)
 {
     uint64_t count = g_ascii_strtoull(setting_text(map, key), NULL, 10);
@@ -128,6 +136,8 @@ static bool name_append(const void *context, const char *name, struct stream *di
     uint32_t any = dice_below(dice, UINT32_MAX);
     if (g_str_equal(name, "queue"))
         return entry_append(drawing, "queues", dice_below(dice, 6) == 0 ? any : drawing->entry, to);
+    if (g_str_equal(name, "next-queue"))
+        return entry_append(drawing, "queues", dice_below(dice, 6) == 0 ? any : drawing->entry + 1, to);
     if (g_str_equal(name, "exchange") || g_str_equal(name, "producer") || g_str_equal(name, "consumer")) {
         g_autofree char *section = g_strconcat(name, "s", NULL);
         return entry_append(drawing, section, any, to);

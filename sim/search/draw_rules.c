@@ -16,6 +16,7 @@ static const struct rivals {
     {IN_PRODUCER, {"queue", "exchange", "routing-key"}, {40, 200, 1}},
     {IN_PRODUCER, {"rate", "every", "closed-loop", "arrivals"}, {4, 4, 1, 0}},
     {IN_BINDING, {"queue", "to-exchange"}, {4, 1}},
+    {IN_DEAD_LETTER, {"queue", "exchange", "routing-key"}, {1, 2, 0}},
     {IN_SHIP, {"every", "delay"}, {1, 1}},
     {IN_FSYNC, {"group", "background"}, {4, 1}},
 };
@@ -149,6 +150,38 @@ static bool has_no_delivery_limit(const struct context *context)
     return setting_is(queue, "delivery-limit", "unlimited");
 }
 
+static bool always(const struct context *context)
+{
+    (void)context;
+    return true;
+}
+
+static bool has_no_length_limit(const struct context *context)
+{
+    return setting(context->map, "max-length") == NULL && setting(context->map, "max-bytes") == NULL;
+}
+
+static bool has_no_consumer_timeout(const struct context *context)
+{
+    return setting(context->map, "consumer-timeout") == NULL;
+}
+
+/* An exchange multiplies dead letters, and each rejection lets them go round again. Their number must shrink. */
+static bool letters_multiply(const struct context *context)
+{
+    return setting_occurs(setting(context->drawing->root, "queues"), "exchange");
+}
+
+static bool must_not_spread_letters(const struct context *context)
+{
+    return !has_no_exchange(context) && (has_many_queues(context) || letters_multiply(context));
+}
+
+static bool rejects_into_letters(const struct context *context)
+{
+    return setting_is(context->map, "requeue", "false") && setting(consumed_queue(context), "dead-letter") != NULL;
+}
+
 /* The first rule that applies gives the range. A theme can replace it, unless the key is left out. */
 static const struct {
     enum key_place place;
@@ -162,6 +195,8 @@ static const struct {
     {IN_SCENARIO, "exchanges", is_journal, NULL},
     {IN_SCENARIO, "consumers", is_journal, NULL},
     {IN_QUEUE, NULL, is_journal, NULL},
+    {IN_CLUSTER, "memory", is_journal, NULL},
+    {IN_DISK, "capacity", is_journal, NULL},
     {IN_SCENARIO, "queues", has_one_node, "3*1|4*<2..4>|<5..24>"},
     {IN_SCENARIO, "exchanges", has_one_node, "0|1|<2..4>"},
     {IN_QUEUE, "replication", has_one_node, NULL},
@@ -175,6 +210,13 @@ static const struct {
     {IN_RETRY, "attempts", has_timeout, "<1..3>|4*<8..16>"},
     {IN_CONSUMER, "reject", acknowledges_nothing, NULL},
     {IN_CONSUMER, "dedupe", consumes_active_queue, "-|5*{}"},
+    {IN_QUEUE, "overflow", has_no_length_limit, NULL},
+    {IN_QUEUE, "on-timeout", has_no_consumer_timeout, NULL},
+    {IN_QUEUE, "timeout-check", has_no_consumer_timeout, NULL},
+    {IN_QUEUE, "dead-letter", must_not_spread_letters, NULL},
+    {IN_DEAD_LETTER, "queue", always, "<next-queue>"},
+    {IN_REJECT, "probability", letters_multiply, "<2..20>%"},
+    {IN_REJECT, "poison-every", rejects_into_letters, NULL},
     {IN_REJECT, "poison-every", has_no_delivery_limit, "100*-|<20..200>"},
 };
 

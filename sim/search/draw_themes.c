@@ -185,6 +185,55 @@ static const struct theme_range trickles[] = {
     {0},
 };
 
+/* Messages that die for all reasons, and travel between queues with different leaders. */
+static const struct theme_range deaths[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<3..15>s"},
+    {IN_SCENARIO, "queues", "3*2|3"},
+    {IN_SCENARIO, "consumers", "0|2*1|2*2"},
+    {IN_CLUSTER, "nodes", "1|2|4*3"},
+    {IN_DETECTOR, "timeout", "<200..600>ms"},
+    {IN_QUEUE, "replication", "-|passive|2*quorum"},
+    {IN_QUEUE, "ttl", "-|2*<20..2000>ms"},
+    {IN_QUEUE, "max-length", "2*-|<1..30>"},
+    {IN_QUEUE, "dead-letter", "{}"},
+    {IN_QUEUE, "dead-letter", "-|{}"},
+    {IN_PRODUCER, "messages", "<10..150>"},
+    {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
+    {IN_CONSUMER, "prefetch", "<1..8>"},
+    {IN_CONSUMER, "service", "exponential(<5..500>ms)"},
+    {IN_CONSUMER, "reject", "-|2*{}"},
+    {IN_REJECT, "requeue", "-|false"},
+    {IN_FAULT, "every", "exponential(<300..2500>ms)"},
+    {IN_FAULT, "for", "<300..1500>ms"},
+    {IN_FAULT, "restart", "<1..20>ms|exponential(<20..1000>ms)"},
+    {0},
+};
+
+/* A backlog, for which priorities, a single active consumer, timeouts and alarms decide who comes next. */
+static const struct theme_range precedence[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<3..15>s"},
+    {IN_SCENARIO, "queues", "1"},
+    {IN_SCENARIO, "producers", "2|3"},
+    {IN_SCENARIO, "consumers", "2|3"},
+    {IN_CLUSTER, "nodes", "1|4*3"},
+    {IN_CLUSTER, "memory", "3*-|<2..20>KiB"},
+    {IN_DETECTOR, "timeout", "<200..600>ms"},
+    {IN_QUEUE, "replication", "-|passive|3*quorum"},
+    {IN_QUEUE, "priorities", "-|<2..10>|fair"},
+    {IN_QUEUE, "single-active-consumer", "-|true"},
+    {IN_QUEUE, "consumer-timeout", "2*-|<300..3000>ms"},
+    {IN_PRODUCER, "messages", "<20..100>"},
+    {IN_CONSUMER, "prefetch", "<1..5>"},
+    {IN_CONSUMER, "service", "exponential(<20..400>ms)"},
+    {IN_CONSUMER, "priority", "3*-|<1..3>"},
+    {IN_FAULT, "every", "exponential(<500..4000>ms)"},
+    {IN_FAULT, "for", "<300..1500>ms"},
+    {IN_FAULT, "restart", "<1..20>ms|exponential(<20..1000>ms)"},
+    {0},
+};
+
 /* A minority leaves for good, and the load goes on for long enough to show a client that hangs. */
 static const struct theme_range farewells[] = {
     {IN_SCENARIO, "duration", "<40..80>s"},
@@ -233,6 +282,8 @@ static const struct theme themes[] = {
     {2, routes, {{"3*power-off|kill|disconnect", "all"}}},
     {6, spreads, {{"2*kill|power-off|stop|disconnect", "random"}, {"cut|partition|pause|3*-", NULL}}},
     {2, trickles, {{"kill", "followers of <queue>|random"}, {"power-off", "followers of <queue>|random|all"}}},
+    {4, deaths, {{"2*kill|2*power-off|disconnect|-", "random"}, {"cut|partition|pause|4*-", NULL}}},
+    {3, precedence, {{"2*kill|stop|disconnect|-", "leader of <queue>|random"}, {"cut|kill|stall|alarm|3*-", NULL}}},
     {.weight = 2, .ranges = farewells},
     {.weight = 1, .ranges = fair_weather},
 };

@@ -55,6 +55,8 @@ uint32_t drawing_nodes(const struct drawing *drawing);
 char *drawing_node_name(const struct drawing *drawing, uint32_t node);
 /* The number of entries under "queues", "consumers", ... */
 uint32_t drawing_entries(const struct drawing *drawing, const char *section);
+/* Whether the key stands somewhere below this node, which can be NULL. */
+bool setting_occurs(const struct tree_node *node, const char *key);
 /* Of the load phase, without its calm part. */
 int64_t drawing_duration_ns(const struct drawing *drawing);
 

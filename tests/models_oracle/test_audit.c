@@ -87,7 +87,6 @@ static void each_permitted_cause_allows_a_redelivery(void **state)
     assert_int_equal(broken_by_a_redelivery_after(acknowledged, node_crashed), 0);
     assert_int_equal(broken_by_a_redelivery_after(node_cut_off, nothing), 0);
     assert_int_equal(broken_by_a_redelivery_after(published_again, nothing), 0);
-    assert_int_equal(broken_by_a_redelivery_after(settled_without_n3, n3_elected), 0);
 }
 
 static void a_held_or_settled_message_is_not_delivered_again(void **state)
@@ -104,6 +103,7 @@ static void an_election_alone_is_no_cause(void **state)
     (void)state;
     assert_int_equal(broken_by_a_redelivery_after(nothing, n3_elected), BIT(PROPERTY_REDELIVERY_CAUSE));
     assert_int_equal(broken_by_a_redelivery_after(acknowledged, n3_elected), BIT(PROPERTY_REDELIVERY_CAUSE));
+    assert_int_equal(broken_by_a_redelivery_after(settled_without_n3, n3_elected), BIT(PROPERTY_REDELIVERY_CAUSE));
 }
 
 static void a_cause_allows_one_redelivery(void **state)
