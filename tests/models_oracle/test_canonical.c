@@ -23,7 +23,7 @@ static struct canonical_bench *bench_new(uint64_t seed)
     bench->host = seed % 3 == 1   ? cluster_prepare(CONFIRM_AFTER_ALL)
                   : seed % 6 == 2 ? cluster_prepare(CONFIRM_AFTER_MAJORITY)
                                   : host_prepare(0);
-    bench->host->config.promised = seed % 4 == 0 ? BIT(PROPERTY_COUNT) - 1 : 0;
+    bench->host->config.promised = seed % 4 == 0 ? PROPERTIES_ALL : 0;
     bench->host->config.tracks_log = seed % 7 != 0;
     host_client(bench->host, HELPER)->auto_ack = seed % 2 == 0;
     host_client(bench->host, WORKER)->once = 1;

@@ -123,7 +123,7 @@ static void every_property_can_be_judged_after_a_violation(void **state)
 static void after_a_finding_every_property_is_judged(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(BIT(PROPERTY_COUNT) - 1 - BIT(PROPERTY_FIFO));
+    struct oracle_host *host = host_prepare(PROPERTIES_ALL - BIT(PROPERTY_FIFO));
     host_open_session(host, 100);
     break_fifo(host);
     assert_int_equal(host->verdict.violated, 0);
@@ -137,7 +137,7 @@ static void after_a_finding_every_property_is_judged(void **state)
 static void one_observation_violates_only_the_first_property_that_it_breaks(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(BIT(PROPERTY_COUNT) - 1);
+    struct oracle_host *host = host_prepare(PROPERTIES_ALL);
     host_open_session(host, 100);
     see_attempted(host, WEB, 9);
     see_delivered(host, WORKER, 1, 5);

@@ -88,7 +88,7 @@ void small_scenario_bound(struct small_scenario *small, struct scenario_check bo
     for (unsigned i = 0; i < sizeof unlimited / sizeof *unlimited; i++)
         *unlimited[i] = *unlimited[i] == 0 ? CHECK_UNLIMITED : *unlimited[i];
     if (bounds.properties == 0)
-        bounds.properties = (1u << PROPERTY_COUNT) - 1;
+        bounds.properties = PROPERTIES_ALL;
     if (bounds.states_max == 0)
         bounds.states_max = UINT64_MAX;
     if (bounds.from == CHECK_FROM_SETTLED)
