@@ -218,15 +218,29 @@ static void doomed_delete(struct directory *directory, GQueue *doomed)
     }
 }
 
+static struct named_binding *binding_find(struct directory *directory, struct named_exchange *from, struct target *to,
+                                          amqp_bytes_t key, const amqp_table_t *arguments, const char **ret_variant)
+{
+    struct named_binding wanted = binding_spell(directory, from, to, key, arguments, false, ret_variant);
+    struct named_binding *binding = g_hash_table_lookup(directory->bindings, &wanted);
+    g_array_unref(wanted.words);
+    return binding != NULL && g_hash_table_contains(binding->variants, *ret_variant) ? binding : NULL;
+}
+
+bool directory_binds(struct directory *directory, struct named_exchange *from, struct target *to, amqp_bytes_t key,
+                     const amqp_table_t *arguments)
+{
+    const char *variant;
+    return binding_find(directory, from, to, key, arguments, &variant) != NULL;
+}
+
 void directory_unbind(struct directory *directory, struct named_exchange *from, struct target *to, amqp_bytes_t key,
                       const amqp_table_t *arguments)
 {
     const char *variant;
-    struct named_binding wanted = binding_spell(directory, from, to, key, arguments, false, &variant);
-    struct named_binding *binding = g_hash_table_lookup(directory->bindings, &wanted);
-    g_array_unref(wanted.words);
-    if (binding == NULL || !g_hash_table_remove(binding->variants, variant))
-        return;
+    struct named_binding *binding = binding_find(directory, from, to, key, arguments, &variant);
+    CHECK(binding != NULL);
+    g_hash_table_remove(binding->variants, variant);
     directory->bytes -= ENTRY_BYTES;
     if (g_hash_table_size(binding->variants) > 0)
         return;

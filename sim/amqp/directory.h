@@ -64,6 +64,8 @@ struct named_exchange *directory_add_exchange(struct directory *directory, const
 
 /* The `x-match` of the arguments as enum headers_match; -1: it is invalid. */
 int directory_match(const amqp_table_t *arguments);
+bool directory_binds(struct directory *directory, struct named_exchange *from, struct target *to, amqp_bytes_t key,
+                     const amqp_table_t *arguments);
 /* False: there is no room. */
 bool directory_bind(struct directory *directory, struct named_exchange *from, struct target *to, amqp_bytes_t key,
                     const amqp_table_t *arguments);

@@ -122,11 +122,13 @@ static bool binding_change(struct channel *channel, struct binding_wish wish)
     struct named_queue *queue = wish.to_exchange ? NULL : directory_queue(directory, name);
     struct target *to =
         wish.to_exchange ? (struct target *)directory_exchange(directory, name) : (struct target *)queue;
+    if (wish.removes &&
+        (from == NULL || to == NULL || !directory_binds(directory, from, to, wish.key, &wish.arguments)))
+        return true;
     if (from == NULL)
-        return wish.removes || refuse(channel, AMQP_NOT_FOUND, "no " THE_EXCHANGE, source);
+        return refuse(channel, AMQP_NOT_FOUND, "no " THE_EXCHANGE, source);
     if (to == NULL)
-        return wish.removes ||
-               refuse(channel, AMQP_NOT_FOUND, wish.to_exchange ? "no " THE_EXCHANGE : "no " THE_QUEUE, name);
+        return refuse(channel, AMQP_NOT_FOUND, wish.to_exchange ? "no " THE_EXCHANGE : "no " THE_QUEUE, name);
     if ((!wish.removes && !binding_is_valid(channel, from, &wish.arguments)) ||
         (queue != NULL && !queues_may_use(channel, queue)))
         return false;

@@ -51,8 +51,13 @@ static void dead_letters_withdraw(struct gateway *gateway, uint16_t node)
 
 void gateway_observe(struct gateway *gateway, const struct observation *observation)
 {
+    CHECK(observation->actor < NODES_MAX);
     if (observation->kind == OBSERVE_CRASHED)
         dead_letters_withdraw(gateway, observation->actor);
+    if (observation->kind == OBSERVE_ALARM || observation->kind == OBSERVE_CRASHED) {
+        gateway->alarms[observation->actor] = observation->kind == OBSERVE_ALARM ? (uint32_t)observation->tag : 0;
+        gateway->alarms_changed = true;
+    }
     switch (observation->kind) {
     case OBSERVE_APPENDED:
     case OBSERVE_RECOVERED:
@@ -64,7 +69,6 @@ void gateway_observe(struct gateway *gateway, const struct observation *observat
     case OBSERVE_DEAD_LETTERED:
     case OBSERVE_CRASHED:
     case OBSERVE_RECOVERY_DONE:
-        CHECK(observation->actor < NODES_MAX);
         g_array_append_vals(gateway->observations, observation, 1);
         break;
     default:
@@ -90,10 +94,11 @@ static void observations_perform(struct gateway *gateway)
 
 static void links_review(struct gateway *gateway)
 {
-    bool relieved = gateway->full && !payloads_are_full(&gateway->payloads);
+    bool relieved = gateway->alarms_changed || (gateway->full && !payloads_are_full(&gateway->payloads));
     if (gateway->links_due_ns > gateway->now_ns && !relieved)
         return;
-    gateway->full &= !relieved;
+    gateway->full &= payloads_are_full(&gateway->payloads);
+    gateway->alarms_changed = false;
     gateway->links_due_ns = INT64_MAX;
     for (GList *at = gateway->links.head; at != NULL; at = at->next) {
         struct link *link = at->data;

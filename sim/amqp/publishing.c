@@ -12,7 +12,8 @@
 
 static uint32_t link_alarms(const struct link *link)
 {
-    return link->alarms | (payloads_are_full(&link->gateway->payloads) ? ALARM_MEMORY : 0);
+    return link->alarms | link->gateway->alarms[link->node] |
+           (payloads_are_full(&link->gateway->payloads) ? ALARM_MEMORY : 0);
 }
 
 bool publishing_may(struct link *link)

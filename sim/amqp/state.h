@@ -44,7 +44,9 @@ struct gateway {
     uint64_t names; /* that it has invented */
     int64_t now_ns, wall_s;
     int64_t links_due_ns, queues_due_ns; /* no timer ends earlier */
-    bool full;                           /* a publisher waits for room for payloads */
+    uint32_t alarms[NODES_MAX];          /* known before a node has seen a publish */
+    bool alarms_changed;
+    bool full; /* a publisher waits for room for payloads */
 };
 
 enum link_phase {

@@ -203,7 +203,7 @@ static void an_alarm_blocks_only_publishers(void **state G_GNUC_UNUSED)
     assert_hears("");
     me = 1;
     COUNT("q");
-    assert_hears("queue_declare_ok 1 0");
+    assert_hears("queue_declare_ok 0 0");
     rig_alarm(rig, 0);
     me = 0;
     assert_hears("connection_unblocked; queue_declare_ok 2 0");
