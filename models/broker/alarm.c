@@ -2,8 +2,8 @@
  * go on, so the backlog can shrink.
  *
  * A connection is blocked by its first publish during the alarm. RabbitMQ 4.2 stops reading from the socket before the
- * body of that message (publish_received/1 in rabbit_reader.erl). Here, this publish and those behind it are parked, and
- * end with their connection. */
+ * body of that message (publish_received/1 in rabbit_reader.erl). Here, this publish and those behind it are parked,
+ * and end with their connection. */
 #include "models/broker/duty.h"
 
 #define ALARM_BITS 2

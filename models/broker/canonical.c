@@ -32,7 +32,7 @@ static const struct letter *letter_at(const struct node *node, uint32_t at)
 
 static bool channel_consumes(const struct channel *channel)
 {
-    return channel->subscriptions != 0 || channel->cancelled || channel->next_tag > 1;
+    return channel->consumes;
 }
 
 /* The channels of a connection have common anchors. */

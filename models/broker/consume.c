@@ -93,6 +93,7 @@ struct subscription *subscription_begin(struct step *step, uint32_t channel, con
     struct subscription *subscription = subscription_new(step->node, channel, frame);
     if (subscription == NULL)
         return NULL;
+    channel_at(step->node, channel)->consumes = 1;
     subscription->priority = (int16_t)frame->tag;
     subscription->retired = subscription->asker = asker;
     timeout_subscribe(step, subscription);

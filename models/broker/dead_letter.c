@@ -2,8 +2,8 @@
  * without a channel. Alarms do not stop them.
  *
  * At most once, nothing waits for the ticket, so a crash or a rejection loses the message. At least once, the ticket
- * names the place of the dead message, and its answer becomes a request to the same leader. After a change of the leader
- * that request is void, and the next one publishes the message again. */
+ * names the place of the dead message, and its answer becomes a request to the same leader. After a change of the
+ * leader that request is void, and the next one publishes the message again. */
 #include "models/broker/declare.h"
 #include "models/broker/duty.h"
 

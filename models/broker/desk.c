@@ -436,6 +436,17 @@ void desk_receive(struct step *step, uint16_t from, const struct frame *frame, s
     }
 }
 
+/* False: none precedes the next request. */
+static bool duty_serve(struct step *step, uint16_t queue, const struct frame *next)
+{
+    enum duty duty = duty_next(step, queue, next);
+    if (duty == DUTY_DELIVER)
+        deliver(step, queue);
+    else if (duty != DUTY_NONE && step_afford(step, COMMAND_OUTPUTS))
+        duty_perform(step, queue, duty);
+    return duty != DUTY_NONE;
+}
+
 /* Returning messages come first, because they precede the next deliveries. Where deliveries need room in the log, they
  * alternate with publishes, which could otherwise take all of it. False: there is nothing to do now. */
 static bool serve_next(struct step *step, uint16_t queue)
@@ -443,13 +454,9 @@ static bool serve_next(struct step *step, uint16_t queue)
     struct node *node = step->node;
     struct desk *desk = desk_at(node, queue);
     const struct letter *first = desk->inbox.first == 0 ? NULL : object_at(node, desk->inbox.first);
-    enum duty duty = queue_at(node, queue)->ruled ? duty_next(step, queue, first ? &first->frame : NULL) : DUTY_NONE;
-    if (duty == DUTY_DELIVER) {
-        deliver(step, queue);
-    } else if (duty != DUTY_NONE) {
-        if (step_afford(step, COMMAND_OUTPUTS))
-            duty_perform(step, queue, duty);
-    } else if (standing_at(node, queue)->accepts && queue_must_return(queue_at(node, queue))) {
+    if (queue_at(node, queue)->ruled && duty_serve(step, queue, first == NULL ? NULL : &first->frame))
+        return true;
+    if (standing_at(node, queue)->accepts && queue_must_return(queue_at(node, queue))) {
         if (step_afford(step, COMMAND_OUTPUTS))
             perform(step, queue, &(struct queue_command){.kind = QUEUE_RETURN});
     } else if (first == NULL || !request_is_possible(standing_at(node, queue), &first->frame)) {

@@ -1,8 +1,8 @@
 /* The duties of a leader: the commands that the rules of its queue demand, without a request.
  *
  * A duty follows from the state of the queue and the time alone, so a new leader or a restarted node continues where
- * the last one stopped. Duties come before each request and each delivery, which therefore never meet an expired message
- * or a queue beyond its limit.
+ * the last one stopped. Duties come before each request and each delivery, which therefore never meet an expired
+ * message or a queue beyond its limit.
  *
  * The order is that of RabbitMQ 4.2: a classic queue drops returned messages before it delivers them again
  * (requeue_and_run/3 in rabbit_amqqueue_process.erl), and a quorum queue afterwards (checkout/5 in rabbit_fifo.erl). */

@@ -10,7 +10,8 @@
 enum { WORK, DEAD };              /* queues */
 enum { OTHER = CONSUMER + 1 };    /* a slot */
 enum { SINGLE, PASSIVE, QUORUM }; /* modes */
-enum { RULE_NODES = 4, REQUEUE = FRAME_NEGATIVE | FRAME_REQUEUE };
+#define RULE_NODES 4
+enum { REQUEUE = FRAME_NEGATIVE | FRAME_REQUEUE };
 
 struct lab {
     unsigned mode;

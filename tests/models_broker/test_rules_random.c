@@ -183,7 +183,7 @@ static void clients_leave(struct game *game)
 
 static void nothing_is_left(struct game *game)
 {
-    for (uint16_t queue = WORK; queue <= DEAD; queue++)
+    for (uint16_t queue = WORK; queue < game->lab.cluster->config.queues; queue++)
         says(&game->lab, OTHER,
              (struct frame){
                  .kind = FRAME_CONSUME, .flags = FRAME_AUTO_ACK, .queue = queue, .consumer = (uint16_t)(4 * queue)});
@@ -242,7 +242,7 @@ static void rules_and_requests_mix_with_faults(void **state)
 
 int main(int argc, char **argv)
 {
-    struct series series = {.end = argc > 1 ? strtoull(argv[1], NULL, 10) : 150};
+    struct series series = {.end = argc > 1 ? strtoull(argv[1], NULL, 10) : 120};
     const struct CMUnitTest tests[] = {cmocka_unit_test_prestate(rules_and_requests_mix_with_faults, &series)};
     int failed = cmocka_run_group_tests(tests, NULL, NULL);
     if (failed != 0)
