@@ -164,6 +164,7 @@ static inline void patience_ends(struct cluster *cluster)
 static inline void something_breaks(struct cluster *cluster, uint16_t self)
 {
     uint16_t nodes = cluster->config.nodes;
+    CHECK(nodes > 1);
     if (!cluster->node[self].up)
         return;
     uint16_t other = (uint16_t)((self + 1 + schedule_below(cluster, nodes - 1u)) % nodes);
