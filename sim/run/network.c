@@ -89,7 +89,7 @@ static int64_t lane_latency_ns(const struct simulator *sim, const struct lane *l
 {
     const struct scenario_fault *fault = lane_degraded(sim, lane);
     uint64_t bits = draw_keyed(sim->options.seed, DRAW_LATENCY, identity, index);
-    int64_t latency_ns = variate_at(&sim->scenario->latency, bits);
+    int64_t latency_ns = quantiles_at(sim->latencies, &sim->scenario->latency, bits);
     if (fault == NULL || !fault->latency.given)
         return latency_ns;
     bits = draw_keyed(sim->options.seed, DRAW_LATENCY, digest_u64(identity, lane->degraded), index);

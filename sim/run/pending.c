@@ -62,12 +62,10 @@ static int64_t process_due(struct simulator *sim, uint32_t actor, uint32_t timer
 /* ---- the disk of a node ---- */
 
 /* The disk performs one operation at a time, in order. Returns when a new one completes. */
-static int64_t disk_busy(struct simulator *sim, uint32_t node, const struct variate *time, enum draw_purpose purpose,
-                         uint64_t bytes)
+static int64_t disk_busy(struct simulator *sim, uint32_t node, int64_t takes, uint64_t bytes)
 {
     struct host_slot *host = &sim->host_slots[node];
     int64_t begins = host->disk_until_ns > sim->now_ns ? host->disk_until_ns : sim->now_ns;
-    int64_t takes = variate_at(time, host_slot_draw(sim, node, purpose));
     if (sim->scenario->disk_bandwidth > 0)
         takes = ns_later(takes, (int64_t)(bytes * (uint64_t)NS_PER_S / sim->scenario->disk_bandwidth));
     host->disk_until_ns = ns_later(begins, faults_slow(sim, node, FAULT_SLOWS_DISK, takes));
@@ -98,7 +96,8 @@ static void pending_append(struct simulator *sim, const struct pending *pending)
 {
     ++*written_now(sim, pending->actor);
     sim->totals.stored_bytes += pending->value;
-    disk_busy(sim, pending->actor, &sim->scenario->disk_append, DRAW_APPEND, pending->value);
+    int64_t takes = variate_at(&sim->scenario->disk_append, host_slot_draw(sim, pending->actor, DRAW_APPEND));
+    disk_busy(sim, pending->actor, takes, pending->value);
 }
 
 static void fsync_schedule(struct simulator *sim, uint32_t node, int64_t due_ns)
@@ -113,7 +112,8 @@ static void fsync_schedule(struct simulator *sim, uint32_t node, int64_t due_ns)
 
 static void pending_synced(struct simulator *sim, const struct pending *pending)
 {
-    int64_t due_ns = disk_busy(sim, pending->actor, &sim->scenario->disk_fsync, DRAW_FSYNC, 0);
+    uint64_t bits = host_slot_draw(sim, pending->actor, DRAW_FSYNC);
+    int64_t due_ns = disk_busy(sim, pending->actor, quantiles_at(sim->fsyncs, &sim->scenario->disk_fsync, bits), 0);
     sim->totals.fsyncs++;
     fsync_schedule(sim, pending->actor, due_ns);
 }

@@ -133,6 +133,8 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     sim->options = *options;
     range_lay_out(sim);
     sim->world = world_new(shape);
+    sim->latencies = host_reserve(sizeof *sim->latencies);
+    sim->fsyncs = host_reserve(sizeof *sim->fsyncs);
     event_queue_init(&sim->queue);
     vector_init(&sim->targets, sizeof(struct fault_target));
     if (sim->scenario->guest != NULL)
@@ -159,6 +161,8 @@ void simulator_free(struct simulator *sim)
     if (sim->wires != NULL)
         wires_free(sim);
     world_free(sim->world);
+    host_release(sim->latencies, sizeof *sim->latencies);
+    host_release(sim->fsyncs, sizeof *sim->fsyncs);
     host_release(sim, sim->range_bytes);
 }
 
@@ -480,6 +484,8 @@ void simulator_restore(struct simulator *sim, const struct simulator_snapshot *s
     sim->options.seed = snapshot->seed;
     sim->options.untimed_inputs = snapshot->untimed_inputs;
     sim->world = own.world;
+    sim->latencies = own.latencies;
+    sim->fsyncs = own.fsyncs;
     sim->queue = own.queue;
     sim->targets = own.targets;
     range_lay_out(sim);

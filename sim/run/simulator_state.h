@@ -16,6 +16,7 @@
 
 #include "models/base/digest.h"
 #include "models/base/draw.h"
+#include "models/base/quantiles.h"
 #include "models/base/units.h"
 #include "sim/run/balancer.h"
 #include "sim/run/event_queue.h"
@@ -154,6 +155,7 @@ struct simulator {
     struct role_seen *roles;      /* by role_index(), if a fault waits for an event */
     unsigned char *arrivals;      /* the state of the failure detectors (watchers.h) */
     uint64_t range_bytes;         /* of this struct and the arrays */
+    struct quantiles *latencies, *fsyncs; /* of the scenario; no state of the run */
 };
 
 /* simulator.c: applies an action now, and assigns due times to everything that it made pending */
