@@ -171,8 +171,8 @@ static void actor_input(const struct part_context *context, const struct part_in
 
 /* ---- outputs ---- */
 
-static struct part_input *output_to_connection(const struct part_context *context, uint32_t self, uint16_t slot,
-                                               enum part_input_kind kind, struct part_effects *effects)
+struct part_input *output_to_connection(const struct part_context *context, uint32_t self, uint16_t slot,
+                                        enum part_input_kind kind, struct part_effects *effects)
 {
     const struct world_shape *shape = context->shape;
     CHECK(slot < shape_slots(shape, self));
@@ -235,8 +235,8 @@ static void output_observe(const struct part_context *context, struct actor *act
         actor->recovering = 0;
 }
 
-static void output_perform(const struct part_context *context, struct actor *actor, uint32_t self,
-                           const struct broker_output *output, struct part_effects *effects)
+void output_perform(const struct part_context *context, struct actor *actor, uint32_t self,
+                    const struct broker_output *output, struct part_effects *effects)
 {
     switch ((enum output_kind)output->kind) {
     case OUTPUT_SEND:
@@ -306,10 +306,28 @@ static uint32_t outputs_performed(const struct part_context *context, const stru
 }
 
 /* A block without free space may already have forced the core to refuse a message, so the run counts as truncated. */
-static bool core_is_full(const struct world_shape *shape, const struct actor *actor, bool is_node)
+bool core_is_full(const struct world_shape *shape, const struct actor *actor, bool is_node)
 {
     const struct arena *core = actor_core(actor);
     return core->limit - core->top < ARENA_SIZES || (is_node && shape->model->was_full(actor_core(actor)));
+}
+
+uint32_t actor_think(const struct part_context *context, struct actor *actor, const struct part_input *in,
+                     struct broker_output ret_outputs[OUTPUTS_MAX])
+{
+    const struct world_shape *shape = context->shape;
+    CHECK(actor->up);
+    bool is_node = shape_is_node(shape, in->part);
+    actor_note_input(actor, in);
+    struct broker_input input;
+    actor_input(context, in, &input);
+    if (is_node && actor_reads_disk(actor, in))
+        input.disk = context->disk;
+
+    int count = is_node ? shape->model->step(actor_core(actor), &input, ret_outputs)
+                        : client_step(actor_core(actor), &input, ret_outputs);
+    CHECK(count >= 0 && count <= OUTPUTS_MAX);
+    return (uint32_t)count;
 }
 
 void actor_step(const struct part_context *context, struct actor *actor, const struct part_input *in,
@@ -330,26 +348,17 @@ void actor_step(const struct part_context *context, struct actor *actor, const s
     }
     if (in->kind == PART_ACTOR_START)
         actor_start(context, actor, in, effects);
-    CHECK(actor->up);
     bool is_node = shape_is_node(shape, in->part);
-    actor_note_input(actor, in);
-    struct broker_input input;
-    actor_input(context, in, &input);
-    if (is_node && actor_reads_disk(actor, in))
-        input.disk = context->disk;
-
     struct broker_output outputs[OUTPUTS_MAX];
-    int count = is_node ? shape->model->step(actor_core(actor), &input, outputs)
-                        : client_step(actor_core(actor), &input, outputs);
-    CHECK(count >= 0 && count <= OUTPUTS_MAX);
-    effects->outputs = (uint32_t)count;
-    uint32_t performed = outputs_performed(context, outputs, (uint32_t)count);
+    uint32_t count = actor_think(context, actor, in, outputs);
+    effects->outputs = count;
+    uint32_t performed = outputs_performed(context, outputs, count);
     if (is_node)
         wire_input(shape, in, effects);
     for (uint32_t i = 0; i < performed; i++) {
         output_perform(context, actor, in->part, &outputs[i], effects);
         if (is_node)
-            wire_output(context, in->part, outputs, i, (uint32_t)count, effects);
+            wire_output(context, in->part, outputs, i, count, effects);
     }
     if (context->cut == 0)
         outputs_end(effects);

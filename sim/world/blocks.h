@@ -130,6 +130,25 @@ uint64_t connection_used_bytes(const struct world_shape *shape, const struct con
 void suspicion_step(const struct part_context *context, struct connection *connection, const struct part_input *in,
                     struct part_effects *effects);
 
+/* Pieces of these steps, which shortcut.c calls too. Those that add to a part return false when it is full. */
+uint32_t actor_think(const struct part_context *context, struct actor *actor, const struct part_input *in,
+                     struct broker_output ret_outputs[OUTPUTS_MAX]); /* steps the core; returns its number of outputs */
+bool core_is_full(const struct world_shape *shape, const struct actor *actor, bool is_node);
+void output_perform(const struct part_context *context, struct actor *actor, uint32_t self,
+                    const struct broker_output *output, struct part_effects *effects);
+struct part_input *output_to_connection(const struct part_context *context, uint32_t self, uint16_t slot,
+                                        enum part_input_kind kind, struct part_effects *effects);
+bool disk_append(const struct world_shape *shape, struct disk *disk, uint32_t node, const struct record *record,
+                 struct part_effects *effects);
+void disk_fsync(struct disk *disk, uint32_t node, struct part_effects *effects);
+uint64_t disk_complete(struct disk *disk); /* returns the position that the fsync has covered */
+void disk_report_synced(const struct world_shape *shape, uint32_t node, uint64_t position,
+                        struct part_effects *effects);
+bool connection_push(const struct world_shape *shape, struct connection *connection, uint32_t number, unsigned end,
+                     const struct frame *frame, struct part_effects *effects);
+void connection_pop(const struct world_shape *shape, struct connection *connection, uint32_t number, unsigned end,
+                    struct frame *ret_frame, struct part_effects *effects);
+
 void budget_step(struct budget *budget, const struct part_input *in);
 /* The limited budgets that an action uses, without its cut, as bits of enum budget_item. A SHAPE_RUN has none. */
 uint32_t budget_items_of(const struct world_shape *shape, const struct action *action);

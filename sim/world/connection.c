@@ -62,13 +62,18 @@ static uint32_t connection_number(const struct part_context *context, const stru
     return in->part - shape_part_connection(context->shape, 0);
 }
 
-static struct pending *connection_pending(const struct part_context *context, const struct part_input *in,
-                                          struct part_effects *effects, enum pending_kind kind, unsigned end)
+static struct pending *end_pending(struct part_effects *effects, enum pending_kind kind, uint32_t number, unsigned end)
 {
     struct pending *pending = effect_pending(effects, kind);
-    pending->connection = connection_number(context, in);
+    pending->connection = number;
     pending->end = (uint8_t)end;
     return pending;
+}
+
+static void connection_pending(const struct part_context *context, const struct part_input *in,
+                               struct part_effects *effects, enum pending_kind kind, unsigned end)
+{
+    end_pending(effects, kind, connection_number(context, in), end);
 }
 
 /* An input to the actor at an end, with this connection's number at that actor. */
@@ -95,22 +100,21 @@ static void inbound_keep(const struct part_context *context, struct connection *
         connection->inbound[end].head = 0;
 }
 
-static void connection_push(const struct part_context *context, struct connection *connection,
-                            const struct part_input *in, struct part_effects *effects)
+bool connection_push(const struct world_shape *shape, struct connection *connection, uint32_t number, unsigned end,
+                     const struct frame *frame, struct part_effects *effects)
 {
-    unsigned to = 1u - in->end;
-    if (connection->end[in->end] != END_OPEN || connection->disconnected[in->end])
-        return; /* dropped, as on a socket whose peer is gone */
+    unsigned to = 1u - end;
+    if (connection->end[end] != END_OPEN || connection->disconnected[end])
+        return true; /* dropped, as on a socket whose peer is gone */
     CHECK(connection->end[to] != END_NONE);
-    if (connection->inbound[to].count == context->shape->connection_frames) {
-        effects->truncated = BOUND_CONNECTION;
-        return;
-    }
-    if (shape_watches(context->shape, connection_number(context, in)))
-        watch_sent(&connection->watch[in->end]);
+    if (connection->inbound[to].count == shape->connection_frames)
+        return false;
+    if (shape_watches(shape, number))
+        watch_sent(&connection->watch[end]);
     uint32_t index = connection->inbound[to].count++;
-    *connection_frame(context->shape, connection, to, index) = in->u.frame;
-    connection_pending(context, in, effects, PENDING_FRAME, to)->frame = &in->u.frame;
+    *connection_frame(shape, connection, to, index) = *frame;
+    end_pending(effects, PENDING_FRAME, number, to)->frame = frame;
+    return true;
 }
 
 static void connection_pushed(const struct part_context *context, struct connection *connection,
@@ -123,20 +127,20 @@ static void connection_pushed(const struct part_context *context, struct connect
     connection_input(context, in, effects, PART_ACTOR_BLOCKED, in->end);
 }
 
-static void connection_pop(const struct part_context *context, struct connection *connection,
-                           const struct part_input *in, struct part_effects *effects)
+void connection_pop(const struct world_shape *shape, struct connection *connection, uint32_t number, unsigned end,
+                    struct frame *ret_frame, struct part_effects *effects)
 {
-    unsigned end = in->end, from = 1u - end;
+    unsigned from = 1u - end;
     CHECK(connection->end[end] == END_OPEN && connection->inbound[end].count > 0);
-    if (shape_watches(context->shape, connection_number(context, in)))
+    if (shape_watches(shape, number))
         watch_heard(&connection->watch[end]);
-    struct frame *first = connection_frame(context->shape, connection, end, 0);
-    connection_input(context, in, effects, PART_ACTOR_FRAME, end)->u.frame = *first;
+    struct frame *first = connection_frame(shape, connection, end, 0);
+    *ret_frame = *first;
     *first = (struct frame){0};
-    if (--connection->inbound[end].count == 0 || ++connection->inbound[end].head == context->shape->connection_frames)
+    if (--connection->inbound[end].count == 0 || ++connection->inbound[end].head == shape->connection_frames)
         connection->inbound[end].head = 0;
-    if (connection->blocked[from] && connection->inbound[end].count == context->shape->window_frames / 2)
-        connection_pending(context, in, effects, PENDING_WRITABLE, from);
+    if (connection->blocked[from] && connection->inbound[end].count == shape->window_frames / 2)
+        end_pending(effects, PENDING_WRITABLE, number, from);
 }
 
 /* ---- the ends ---- */
@@ -338,6 +342,7 @@ static void connection_end_dies(const struct part_context *context, struct conne
 void connection_step(const struct part_context *context, struct connection *connection, const struct part_input *in,
                      struct part_effects *effects)
 {
+    uint32_t number = connection_number(context, in);
     switch ((enum part_input_kind)in->kind) {
     case PART_CONNECTION_OPEN:
         connection_open(context, connection, in, effects);
@@ -352,13 +357,15 @@ void connection_step(const struct part_context *context, struct connection *conn
         connection_establish(context, connection, in, effects);
         return;
     case PART_CONNECTION_PUSH:
-        connection_push(context, connection, in, effects);
+        if (!connection_push(context->shape, connection, number, in->end, &in->u.frame, effects))
+            effects->truncated = BOUND_CONNECTION;
         return;
     case PART_CONNECTION_PUSHED:
         connection_pushed(context, connection, in, effects);
         return;
     case PART_CONNECTION_POP:
-        connection_pop(context, connection, in, effects);
+        connection_pop(context->shape, connection, number, in->end,
+                       &connection_input(context, in, effects, PART_ACTOR_FRAME, in->end)->u.frame, effects);
         return;
     case PART_CONNECTION_CLOSE:
         connection_close(context, connection, in, effects);

@@ -74,57 +74,54 @@ uint32_t disk_unsynced_records(const struct disk *disk)
     return count;
 }
 
-static void disk_append(const struct part_context *context, struct disk *disk, const struct part_input *in,
-                        struct part_effects *effects)
+bool disk_append(const struct world_shape *shape, struct disk *disk, uint32_t node, const struct record *record,
+                 struct part_effects *effects)
 {
-    const struct record *record = &in->u.record;
     CHECK(record->length == RECORD_SETTLE_BYTES || record->length == RECORD_MESSAGE_BYTES);
     uint64_t used = sizeof *disk + disk->offset + (disk->end - disk->start);
-    if (used + record->length > context->shape->disk_bytes) {
-        effects->truncated = BOUND_DISK;
-        return;
-    }
-    memcpy(disk->bytes + disk->offset + (disk->end - disk->start), record, record->length);
+    if (used + record->length > shape->disk_bytes)
+        return false;
+    uint8_t *end = disk->bytes + disk->offset + (disk->end - disk->start);
+    if (record->length == RECORD_SETTLE_BYTES) /* constant lengths need neither a call nor a loop */
+        memcpy(end, record, RECORD_SETTLE_BYTES);
+    else
+        memcpy(end, record, RECORD_MESSAGE_BYTES);
     if (disk->whole == disk->end)
         disk->whole += record->length;
     disk->end += record->length;
 
     struct pending *pending = effect_pending(effects, PENDING_APPEND);
-    pending->actor = (uint16_t)(in->part - shape_part_disk(context->shape, 0));
+    pending->actor = (uint16_t)node;
     pending->value = record->length + (record_has_message(record) ? record->message.size_bytes : 0u);
+    return true;
 }
 
-static void disk_fsync(const struct part_context *context, struct disk *disk, const struct part_input *in,
-                       struct part_effects *effects)
+void disk_fsync(struct disk *disk, uint32_t node, struct part_effects *effects)
 {
     CHECK(disk->fsync == 0 && disk->end > 0);
     disk->fsync = disk->end;
-    effect_pending(effects, PENDING_SYNCED)->actor = (uint16_t)(in->part - shape_part_disk(context->shape, 0));
+    effect_pending(effects, PENDING_SYNCED)->actor = (uint16_t)node;
 }
 
 /* Reports the synced position to the monitor, if the scenario has power losses. */
-static void disk_report_synced(const struct part_context *context, const struct disk *disk, const struct part_input *in,
-                               struct part_effects *effects)
+void disk_report_synced(const struct world_shape *shape, uint32_t node, uint64_t position, struct part_effects *effects)
 {
-    if (!context->shape->oracle.tracks_log)
+    if (!shape->oracle.tracks_log)
         return;
-    struct observation *seen =
-        &effect_input(effects, shape_part_monitor(context->shape), PART_MONITOR_OBSERVE)->u.observation;
+    struct observation *seen = &effect_input(effects, shape_part_monitor(shape), PART_MONITOR_OBSERVE)->u.observation;
     seen->kind = OBSERVE_SYNCED;
-    seen->actor = (uint16_t)(in->part - shape_part_disk(context->shape, 0));
-    seen->position = disk->synced;
+    seen->actor = (uint16_t)node;
+    seen->position = position;
 }
 
-static void disk_complete(const struct part_context *context, struct disk *disk, const struct part_input *in,
-                          struct part_effects *effects)
+uint64_t disk_complete(struct disk *disk)
 {
     uint64_t position = disk->fsync;
     CHECK(position > 0 && position <= disk->end);
     disk->fsync = 0;
     if (position > disk->synced)
         disk->synced = position;
-    effect_input(effects, in->part - shape_part_disk(context->shape, 0), PART_ACTOR_SYNCED)->value = position;
-    disk_report_synced(context, disk, in, effects);
+    return position;
 }
 
 /* Cuts the log off at `position`, for good and without an fsync. */
@@ -202,22 +199,25 @@ static void disk_crash(const struct part_context *context, struct disk *disk, co
 void disk_step(const struct part_context *context, struct disk *disk, const struct part_input *in,
                struct part_effects *effects)
 {
+    uint32_t node = in->part - shape_part_disk(context->shape, 0);
     switch ((enum part_input_kind)in->kind) {
     case PART_DISK_APPEND:
-        disk_append(context, disk, in, effects);
+        if (!disk_append(context->shape, disk, node, &in->u.record, effects))
+            effects->truncated = BOUND_DISK;
         return;
     case PART_DISK_FSYNC:
-        disk_fsync(context, disk, in, effects);
+        disk_fsync(disk, node, effects);
         return;
     case PART_DISK_TRUNCATE:
         disk_end_at(disk, in->value);
         return;
     case PART_DISK_TRIM:
         disk_trim(disk, in->value);
-        disk_report_synced(context, disk, in, effects);
+        disk_report_synced(context->shape, node, disk->synced, effects);
         return;
     case PART_DISK_COMPLETE:
-        disk_complete(context, disk, in, effects);
+        effect_input(effects, node, PART_ACTOR_SYNCED)->value = disk_complete(disk);
+        disk_report_synced(context->shape, node, disk->synced, effects);
         return;
     case PART_DISK_CRASH:
         disk_crash(context, disk, in, effects);

@@ -12,6 +12,8 @@ struct world {
     uint64_t *offset; /* of each part's block in `blocks` */
     uint8_t *blocks;
     uint8_t *scratch; /* zero; as long as the largest block */
+    struct oracle *monitor;
+    bool shortcuts; /* frequent actions skip the general cascade (shortcut.c) */
 
     /* The effects of the last action. The inputs stay valid until the next action, because pendings point into them. */
     struct part_input *inputs;
@@ -21,6 +23,7 @@ struct world {
     uint32_t input_room, pending_room;
     uint32_t full_part, full_bound; /* the part that reached a limit, and which one (enum part_bound) */
     struct world_effects effects;
+    _Alignas(16) struct broker_output outputs[OUTPUTS_MAX]; /* of a shortcut; pendings point into them too */
 
     /* for world_fingerprint() */
     struct part_fingerprint *part_fingerprints;

@@ -6,6 +6,7 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "sim/world/cascade.h"
 #include "sim/world/models.h"
 #include "sim/world/text.h"
 #include "sim/world/wire.h"
@@ -74,6 +75,8 @@ struct world *world_new(const struct world_shape *shape)
     CHECK(range.bytes == measure.bytes);
     world->shape = shape;
     world->range_bytes = measure.bytes;
+    world->monitor = world_block(world, shape_part_monitor(shape));
+    world->shortcuts = shape->purpose == SHAPE_RUN && !shape->scenario->guest;
     world->effects.pending = world->pendings;
     world->effects.observations = world->observations;
     world->effects.verdicts = world->verdicts;
@@ -117,30 +120,6 @@ size_t world_enabled(const struct world *world, struct action *ret_actions, size
 
 /* ---- performing an action ---- */
 
-struct cascade {
-    struct world *world;
-    struct part_context context; /* `cut` and `disk` are set for each step */
-    uint32_t input_count;
-    uint32_t actor; /* the actor whose next step is the acting one; UINT32_MAX: that step is over, or the action has
-                       none */
-    uint32_t cut;
-};
-
-/* Half of all inputs are observations, and they cause no further ones. */
-static bool cascade_observe(struct world *world, const struct part_input *in, int64_t now_ns)
-{
-    uint32_t i = world->effects.observation_count;
-    CHECK(i < world->input_room);
-    if (!monitor_observe(world->shape, world_block(world, in->part), &in->u.observation, now_ns, &world->verdicts[i])) {
-        world->full_part = in->part;
-        world->full_bound = BOUND_MONITOR;
-        return false;
-    }
-    world->observations[i] = in->u.observation;
-    world->effects.observation_count++;
-    return true;
-}
-
 /* Sets the cut and the disk view for a step of an actor. */
 static void cascade_prepare(struct cascade *cascade, const struct part_input *in, struct disk_view *view)
 {
@@ -167,10 +146,11 @@ static void cascade_note_outputs(struct cascade *cascade, const struct part_inpu
 
 static bool cascade_part(struct cascade *cascade, const struct part_input *in);
 
-static inline bool cascade_step(struct cascade *cascade, const struct part_input *in)
+bool cascade_step(struct cascade *cascade, const struct part_input *in)
 {
-    return in->kind == PART_MONITOR_OBSERVE ? cascade_observe(cascade->world, in, cascade->context.now_ns)
-                                            : cascade_part(cascade, in);
+    if (in->kind == PART_MONITOR_OBSERVE)
+        return cascade_observe(cascade, &in->u.observation, in->u.observation.actor);
+    return cascade_part(cascade, in);
 }
 
 /* Steps one part, then processes the inputs among its effects, depth first. Returns false when a limit was reached. */
@@ -188,11 +168,8 @@ static bool cascade_part(struct cascade *cascade, const struct part_input *in)
     if (acts)
         cascade_prepare(cascade, in, &view);
     part_step(&cascade->context, world_block(world, in->part), in, &effects);
-    if (effects.truncated != BOUND_NONE) {
-        world->full_part = in->part;
-        world->full_bound = effects.truncated;
-        return false;
-    }
+    if (effects.truncated != BOUND_NONE)
+        return world_note_full(world, in->part, effects.truncated);
     cascade->input_count += effects.input_count;
     world->effects.pending_count += effects.pending_count;
     if (acts)
@@ -250,24 +227,19 @@ static void tape_read_picks(struct tape *tape, const struct action *action)
 
 static void action_with_picks(const struct action *action, const struct tape *tape, struct action *ret_action)
 {
-    *ret_action = *action;
+    if (ret_action != action)
+        *ret_action = *action;
     ret_action->pick_count = tape->used;
     memset(ret_action->picks, 0, sizeof ret_action->picks);
     for (uint32_t i = 0; i < tape->used; i++)
         ret_action->picks[i] = (uint16_t)tape->picks[i];
 }
 
-bool world_apply(struct world *world, const struct action *action, int64_t now_ns, struct tape *tape,
-                 struct action *ret_action, const struct world_effects **ret_effects)
+__attribute__((noinline)) static bool cascade_apply(struct world *world, const struct action *action, int64_t now_ns,
+                                                    struct tape *tape)
 {
     const struct world_shape *shape = world->shape;
     CHECK(world_is_enabled(world, action) || (action->kind == ACTION_GUEST && world->guest_step != NULL));
-    struct tape listed;
-    if (tape == NULL) {
-        tape_read_picks(&listed, action);
-        tape = &listed;
-    }
-    world_clear_effects(world);
     struct cascade cascade = {
         .world = world,
         .context = {.shape = shape, .tape = tape, .now_ns = now_ns},
@@ -279,6 +251,20 @@ bool world_apply(struct world *world, const struct action *action, int64_t now_n
         struct action crash = action_crash_of_cut(shape, action);
         fits = cascade_run(&cascade, &crash);
     }
+    return fits;
+}
+
+bool world_apply(struct world *world, const struct action *action, int64_t now_ns, struct tape *tape,
+                 struct action *ret_action, const struct world_effects **ret_effects)
+{
+    struct tape listed;
+    if (tape == NULL) {
+        tape_read_picks(&listed, action);
+        tape = &listed;
+    }
+    world_clear_effects(world);
+    enum shortcut_end end = shortcut_apply(world, action, now_ns, tape);
+    bool fits = end == SHORTCUT_NOT_TAKEN ? cascade_apply(world, action, now_ns, tape) : end == SHORTCUT_DONE;
     CHECK(!tape->ran_off && tape->used <= PICKS_MAX);
     if (ret_action != NULL)
         action_with_picks(action, tape, ret_action);
