@@ -6,6 +6,7 @@
 #include <assert.h>
 #include <stdbool.h>
 
+#include "models/base/inlining.h"
 #include "models/base/intmath_table.h"
 
 static_assert(QUANTILES_STEPS == NORMAL_STEPS, "a row does not cross a row of the normal table");
@@ -13,10 +14,10 @@ static_assert(QUANTILES_STEPS == NORMAL_STEPS, "a row does not cross a row of th
 __extension__ typedef __int128 int128;
 
 #define ONE_Q16 (INT64_C(1) << 16)
-#define POINT (INT64_C(1) << 57)       /* the distance between two points, as a position in a row */
-#define VALUE_MAX (INT64_C(1) << 32)   /* nanoseconds; above it, the error is rarely small enough */
-#define TERM_BITS 7                    /* a term has this many more bits than the one before it */
-#define MISSES_MAX 6                   /* about the cost of computing a row */
+#define POINT (INT64_C(1) << 57)     /* the distance between two points, as a position in a row */
+#define VALUE_MAX (INT64_C(1) << 32) /* nanoseconds; above it, the error is rarely small enough */
+#define TERM_BITS 7                  /* a term has this many more bits than the one before it */
+#define MISSES_MAX 6                 /* about the cost of computing a row */
 #define ERROR_TOO_LARGE ((uint32_t)ONE_Q16)
 
 /* Whether the values are `a` times a smooth function, rounded to the nearest nanosecond. */
@@ -48,8 +49,8 @@ static int64_t exact_q16(const struct variate *variate, uint64_t bits, int64_t p
 }
 
 /* Returns a limit of the error. */
-__attribute__((noinline)) static uint32_t row_compute(struct quantiles_row *row, const struct variate *variate,
-                                                      uint64_t bits)
+NOT_INLINED
+static uint32_t row_compute(struct quantiles_row *row, const struct variate *variate, uint64_t bits)
 {
     int64_t differences[QUANTILES_TERMS], factorial = 1, error = 0;
     for (int i = 0; i < QUANTILES_TERMS; i++) {

@@ -4,6 +4,7 @@
 
 #include "models/base/check.h"
 #include "models/base/draw.h"
+#include "models/base/inlining.h"
 #include "models/base/intmath.h"
 
 __extension__ typedef __int128 int128;
@@ -47,7 +48,8 @@ static int64_t weibull_at(const struct variate *variate, uint64_t bits)
     return intmath_exp_q56(intmath_mul_div(log_value, PPM, variate->c_ppm), variate->a);
 }
 
-int64_t variate_at(const struct variate *variate, uint64_t bits)
+NOT_INLINED
+static int64_t quantile_at(const struct variate *variate, uint64_t bits)
 {
     switch ((enum variate_kind)variate->kind) {
     case VARIATE_CONSTANT:
@@ -70,6 +72,11 @@ int64_t variate_at(const struct variate *variate, uint64_t bits)
         return variate->table[draw_below(bits, variate->count)];
     }
     check_failed(__FILE__, __LINE__, "a kind of variate");
+}
+
+int64_t variate_at(const struct variate *variate, uint64_t bits)
+{
+    return variate->kind == VARIATE_CONSTANT ? variate->a : quantile_at(variate, bits);
 }
 
 /* The mean of the quantiles by the midpoint rule, for kinds without a closed form in integers. Each octave of both

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
+#include "models/base/inlining.h"
 
 #define SLOT_BITS 24
 #define SLOT_MASK ((UINT64_C(1) << SLOT_BITS) - 1)
@@ -59,6 +60,7 @@ static bool entry_live(const struct event_queue *queue, struct due_entry entry)
 }
 
 /* Moves the later half of the near array to the front of the heap, because it is earlier than everything there. */
+NOT_INLINED
 static void near_spill(struct event_queue *queue)
 {
     uint32_t half = queue->near_count / 2;
@@ -100,6 +102,7 @@ static bool near_fill(struct event_queue *queue, int64_t until_ns)
     return count > 0;
 }
 
+NOT_INLINED
 event_handle event_queue_push(struct event_queue *queue, int64_t time_ns, const struct due *due)
 {
     CHECK(time_ns >= queue->now_ns);

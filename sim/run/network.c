@@ -17,6 +17,7 @@
 
 #include "models/base/check.h"
 #include "models/base/digest.h"
+#include "models/base/inlining.h"
 #include "models/base/units.h"
 #include "sim/run/simulator_state.h"
 
@@ -115,6 +116,7 @@ static int64_t lane_median_ns(const struct simulator *sim, const struct lane *la
 }
 
 /* Draws the losses of a frame, and moves the tokens of earlier frames whose arrival it changes. */
+NOT_INLINED
 static void network_transmit_lossy(struct simulator *sim, const struct due *token, struct tcp_packet packet,
                                    uint64_t key, uint64_t bytes)
 {
@@ -176,6 +178,7 @@ static void network_token(struct simulator *sim, uint32_t connection, unsigned e
     event_queue_push(&sim->queue, due_ns, &token);
 }
 
+FLATTENED
 void network_send(struct simulator *sim, uint32_t connection, unsigned end, enum action_kind kind,
                   const struct frame *frame)
 {
@@ -212,6 +215,7 @@ static void lane_forget_stalls(struct lane *lane)
     lane->retransmitting = lane->retries = 0;
 }
 
+NOT_INLINED
 static void network_try_again(struct simulator *sim, const struct due *due)
 {
     struct lane *lane = lane_of(sim, due->connection, due->end);
@@ -274,6 +278,7 @@ static bool notice_is_real(const struct simulator *sim, const struct due *due)
     return world_end_is_disconnected(sim->world, due->connection, due->end);
 }
 
+FLATTENED
 void network_arrive(struct simulator *sim, const struct due *due)
 {
     struct lane *lane = lane_of(sim, due->connection, due->end);

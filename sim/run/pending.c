@@ -1,5 +1,6 @@
 /* Assigns a due time to everything that an action made pending. */
 #include "models/base/check.h"
+#include "models/base/inlining.h"
 #include "models/base/intmath.h"
 #include "models/base/units.h"
 #include "sim/run/simulator_state.h"
@@ -194,6 +195,7 @@ static void pending_continue(struct simulator *sim, const struct pending *pendin
 /* An end learns that its connection is gone. After a process crash or a reset, the packet leaves at once. A machine
  * without power sends nothing, so the end notices only when the machine is back and answers a retransmission with a
  * reset, or when TCP gives up. */
+NOT_INLINED
 static void pending_notice(struct simulator *sim, const struct pending *pending)
 {
     uint32_t peer = shape_actor_at(sim->shape, pending->connection, 1u - pending->end);
@@ -208,6 +210,7 @@ static void pending_notice(struct simulator *sim, const struct pending *pending)
         network_send(sim, pending->connection, pending->end, ACTION_NOTICE, NULL);
 }
 
+NOT_INLINED
 static void pending_down(struct simulator *sim, const struct pending *pending)
 {
     struct host_slot *host = &sim->host_slots[pending->actor];
@@ -225,6 +228,7 @@ static void pending_down(struct simulator *sim, const struct pending *pending)
 }
 
 /* A restarted node serves when it has booted. */
+NOT_INLINED
 static void pending_serve(struct simulator *sim, const struct pending *pending)
 {
     struct host_slot *host = &sim->host_slots[pending->actor];
@@ -253,6 +257,7 @@ static void pending_frame(struct simulator *sim, const struct pending *pending)
     network_send(sim, pending->connection, pending->end, ACTION_DELIVER, pending->frame);
 }
 
+FLATTENED
 void pending_schedule(struct simulator *sim, const struct world_effects *effects)
 {
     for (uint32_t i = 0; i < effects->pending_count; i++) {

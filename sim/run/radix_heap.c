@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
+#include "models/base/inlining.h"
 
 #define CHUNK_ENTRIES 15u
 #define RUN_ENOUGH (RADIX_RUN / 2) /* a run with fewer entries includes the next bucket */
@@ -110,6 +111,7 @@ static void bucket_append(struct radix_heap *heap, struct due_entry entry)
     chunk_at(heap, bucket->last)->entries[bucket->end++] = entry;
 }
 
+NOT_INLINED
 void radix_heap_push(struct radix_heap *heap, struct due_entry entry)
 {
     bucket_append(heap, entry);

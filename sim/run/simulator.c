@@ -5,6 +5,7 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "models/base/inlining.h"
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
 #include "sim/run/simulator_state.h"
@@ -234,6 +235,7 @@ static uint32_t action_stepper(const struct simulator *sim, const struct action 
     return action->actor;
 }
 
+NOT_INLINED
 void simulator_apply(struct simulator *sim, struct action *action)
 {
     const struct world_effects *effects;

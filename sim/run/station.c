@@ -1,5 +1,6 @@
 /* The last stations of a token: it waits for the node's CPU and for the end of a pause, then its action is applied. */
 #include "models/base/check.h"
+#include "models/base/inlining.h"
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
 #include "sim/run/simulator_state.h"
@@ -145,6 +146,8 @@ void station_serve(struct simulator *sim, const struct due *due)
     int64_t time_ns = cpu_time_ns(sim, due);
     if (time_ns > 0)
         work_begin(sim, &next, time_ns);
+    else if (due->argument == ACTION_DELIVER) /* station_apply() would repeat the tests above */
+        simulator_apply(sim, &(struct action){.kind = ACTION_DELIVER, .connection = due->connection, .end = due->end});
     else
         station_apply(sim, &next);
 }
@@ -264,6 +267,7 @@ static void station_too_early(struct simulator *sim, const struct due *due)
         event_queue_push(&sim->queue, again_ns > sim->now_ns ? again_ns : sim->now_ns + 1, due);
 }
 
+NOT_INLINED
 void station_apply(struct simulator *sim, const struct due *due)
 {
     struct host_slot *host = &sim->host_slots[due->actor];

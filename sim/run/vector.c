@@ -5,6 +5,7 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "models/base/inlining.h"
 
 #define FIRST_BYTES 4096u
 
@@ -32,6 +33,7 @@ static void vector_grow(struct vector *vector, uint64_t capacity)
     vector->capacity = capacity;
 }
 
+NOT_INLINED
 void vector_double(struct vector *vector)
 {
     vector_grow(vector, vector->capacity == 0 ? FIRST_BYTES / vector->item_bytes : vector->capacity * 2);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
+#include "models/base/inlining.h"
 #include "sim/world/blocks.h"
 #include "sim/world/guest.h"
 #include "sim/world/wire.h"
@@ -312,6 +313,12 @@ bool core_is_full(const struct world_shape *shape, const struct actor *actor, bo
     return core->limit - core->top < ARENA_SIZES || (is_node && shape->model->was_full(actor_core(actor)));
 }
 
+NOT_INLINED
+static int client_think(void *core, const struct broker_input *input, struct broker_output *ret_outputs)
+{
+    return client_step(core, input, ret_outputs);
+}
+
 uint32_t actor_think(const struct part_context *context, struct actor *actor, const struct part_input *in,
                      struct broker_output ret_outputs[OUTPUTS_MAX])
 {
@@ -325,7 +332,7 @@ uint32_t actor_think(const struct part_context *context, struct actor *actor, co
         input.disk = context->disk;
 
     int count = is_node ? shape->model->step(actor_core(actor), &input, ret_outputs)
-                        : client_step(actor_core(actor), &input, ret_outputs);
+                        : client_think(actor_core(actor), &input, ret_outputs);
     CHECK(count >= 0 && count <= OUTPUTS_MAX);
     return (uint32_t)count;
 }

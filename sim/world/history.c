@@ -4,11 +4,12 @@
 
 static_assert(sizeof(struct broker_output) % 16 == 0 && sizeof(struct action) % 16 == 0, "whole units");
 
+/* Folds all bytes of each output. Unused fields are 0, and folding them is faster than selecting the used ones. */
 struct digest history_outputs(const struct broker_output *outputs, uint32_t count)
 {
     struct digest digest = {0};
     for (uint32_t i = 0; i < count; i++)
-        digest = history_output(digest, &outputs[i]);
+        digest = digest_fold_units(digest, &outputs[i], sizeof outputs[i] / 16);
     return digest;
 }
 

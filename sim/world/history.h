@@ -55,12 +55,6 @@ struct history_totals { /* kept by the scheduler */
     int64_t simulated_ns;
 };
 
-/* Folds all bytes of an output. Unused fields are 0, and folding them is faster than selecting the used ones. */
-static inline struct digest history_output(struct digest running, const struct broker_output *output)
-{
-    return digest_fold_units(running, output, sizeof *output / 16);
-}
-
 /* The digest of a step's outputs in their order, and the run's fingerprint after that step. */
 struct digest history_outputs(const struct broker_output *outputs, uint32_t count);
 struct digest history_fold(struct digest running, int64_t time_ns, const struct action *action, struct digest outputs);

@@ -5,6 +5,7 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "models/base/inlining.h"
 #include "sim/world/blocks.h"
 #include "sim/world/monitor.h"
 
@@ -103,6 +104,7 @@ struct pending *effect_pending(struct part_effects *effects, enum pending_kind k
 
 /* The monitor: one oracle that judges the observations of all actors and of the host, in the order in which they
  * happen. The first observation initialises it. */
+NOT_INLINED
 bool monitor_observe(const struct world_shape *shape, struct oracle *oracle, const struct observation *seen,
                      int64_t now_ns, struct verdict *ret_verdict)
 {

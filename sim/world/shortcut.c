@@ -1,6 +1,7 @@
 /* Nearly every action of a run is one step of an actor, whose outputs end in a connection, a disk or the monitor. The
  * shortcut hands such outputs to their parts directly, without lists of inputs. All other outputs take the general way.
  * The world and the effects are the same as after the general cascade, byte for byte (test_shortcut.c). */
+#include "models/base/inlining.h"
 #include "sim/world/cascade.h"
 #include "sim/world/wire.h"
 
@@ -14,7 +15,8 @@ struct shortcut {
 };
 
 /* Sends the waiting inputs on the general way. */
-__attribute__((noinline)) static bool shortcut_detour(struct shortcut *way)
+NOT_INLINED
+static bool shortcut_detour(struct shortcut *way)
 {
     struct world *world = way->cascade.world;
     struct part_effects *effects = &way->effects;
@@ -77,7 +79,8 @@ static bool shortcut_pass_on(struct shortcut *way, uint32_t index)
 }
 
 /* A second PUSHED to a connection changes nothing. */
-__attribute__((noinline)) static bool shortcut_check_windows(struct shortcut *way)
+NOT_INLINED
+static bool shortcut_check_windows(struct shortcut *way)
 {
     const struct world *world = way->cascade.world;
     for (uint32_t i = 0; i < world->effects.outputs; i++)
@@ -95,12 +98,9 @@ static bool shortcut_step(struct shortcut *way, struct actor *actor, const struc
     bool is_node = shape_is_node(world->shape, way->self);
     uint32_t count = world->effects.outputs = actor_think(&way->cascade.context, actor, in, world->outputs);
     uint64_t stay = 0, leave = count > 0 ? UINT64_MAX >> (64 - count) : 0;
-    struct digest digest = {0};
-    for (uint32_t i = 0; i < count; i++) {
-        digest = history_output(digest, &world->outputs[i]);
+    for (uint32_t i = 0; i < count; i++)
         stay |= (uint64_t)(own >> world->outputs[i].kind % 32 & 1) << i;
-    }
-    world->effects.digest = digest;
+    world->effects.digest = history_outputs(world->outputs, count);
     for (leave &= ~stay; stay != 0; stay &= stay - 1)
         output_perform(&way->cascade.context, actor, way->self, &world->outputs[__builtin_ctzll(stay)], &way->effects);
     if (core_is_full(world->shape, actor, is_node))
@@ -135,8 +135,8 @@ static bool shortcut_run(struct shortcut *way, const struct action *action)
     part_input_begin(&in, way->self, PART_ACTOR_FRAME);
     if (action->kind == ACTION_DELIVER) {
         in.connection = shape_slot_at(shape, action->connection, action->end);
-        connection_pop(shape, world_block(world, shape_part_connection(shape, action->connection)),
-                       action->connection, action->end, &in.u.frame, &way->effects);
+        connection_pop(shape, world_block(world, shape_part_connection(shape, action->connection)), action->connection,
+                       action->end, &in.u.frame, &way->effects);
     } else if (action->kind == ACTION_TIMER) {
         CHECK(action->argument < TIMERS_MAX);
         in.kind = PART_ACTOR_TIMER;

@@ -1,5 +1,6 @@
 /* A world in memory: every part has its block, and world_apply() runs the cascade of steps that an action starts
  * (part.h). */
+#include "models/base/inlining.h"
 #include "sim/world/inside.h"
 
 #include <string.h>
@@ -235,8 +236,8 @@ static void action_with_picks(const struct action *action, const struct tape *ta
         ret_action->picks[i] = (uint16_t)tape->picks[i];
 }
 
-__attribute__((noinline)) static bool cascade_apply(struct world *world, const struct action *action, int64_t now_ns,
-                                                    struct tape *tape)
+NOT_INLINED
+static bool cascade_apply(struct world *world, const struct action *action, int64_t now_ns, struct tape *tape)
 {
     const struct world_shape *shape = world->shape;
     CHECK(world_is_enabled(world, action) || (action->kind == ACTION_GUEST && world->guest_step != NULL));
@@ -254,6 +255,7 @@ __attribute__((noinline)) static bool cascade_apply(struct world *world, const s
     return fits;
 }
 
+FLATTENED
 bool world_apply(struct world *world, const struct action *action, int64_t now_ns, struct tape *tape,
                  struct action *ret_action, const struct world_effects **ret_effects)
 {

@@ -1,0 +1,11 @@
+/* Hints for the paths that each event takes. The program is too large for the compiler to find them: it spends its
+ * budget for inlining elsewhere. */
+#ifndef CRASHQ_BASE_INLINING_H
+#define CRASHQ_BASE_INLINING_H
+
+/* The function contains a copy of all that it calls, down to those marked with either hint. */
+#define FLATTENED __attribute__((flatten, noinline))
+/* A large or rare function below a flattened one. */
+#define NOT_INLINED __attribute__((noinline))
+
+#endif
