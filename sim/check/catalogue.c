@@ -4,6 +4,7 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "sim/check/packing.h"
 
 enum variant { VARIANT_PICK, VARIANT_CUT, VARIANT_CRASH };
 #define VARIANT_NONE UINT32_MAX /* looked up before: no such action exists */
@@ -140,6 +141,15 @@ uint32_t catalogue_with_crash(struct catalogue *catalogue, uint32_t action, uint
 
 /* ---- contents of parts ---- */
 
+static void contents_make_room(struct contents *contents, uint32_t count)
+{
+    size_t item = sizeof *contents->offered;
+    contents->offered = memory_grow(contents->memory, contents->offered, contents->offered_room * item, count * item);
+    item = sizeof *contents->sorted;
+    contents->sorted = memory_grow(contents->memory, contents->sorted, contents->offered_room * item, count * item);
+    contents->offered_room = count;
+}
+
 void contents_init(struct contents *contents, struct catalogue *catalogue)
 {
     const struct world_shape *shape = catalogue->shape;
@@ -148,13 +158,17 @@ void contents_init(struct contents *contents, struct catalogue *catalogue)
      * zero. */
     intern_init(&contents->intern, contents->memory, part_block_bytes(shape, shape_part_budget(shape)));
     intern_init(&contents->anchors, contents->memory, 0);
-    memory_pool_init(&contents->pool, contents->memory);
+    intern_init(&contents->offers, contents->memory, 0);
+    contents->patterns = memory_allocate(contents->memory, shape->part_count * sizeof *contents->patterns);
     for (uint32_t part = 0; part < shape->part_count; part++) {
         uint64_t bytes = part_block_bytes(shape, part);
         if (bytes > contents->scratch_bytes)
             contents->scratch_bytes = bytes;
     }
     contents->scratch = host_reserve(contents->scratch_bytes);
+    contents->packed = host_reserve(packing_room(contents->scratch_bytes));
+    contents_make_room(contents, 16);
+    steady_init(&contents->bodies, contents->memory, sizeof(struct content_body), INTERN_IDS_MAX);
     steady_init(&contents->known, contents->memory, sizeof(struct content), INTERN_IDS_MAX);
     steady_init(&contents->orders, contents->memory, sizeof(uint8_t), INTERN_IDS_MAX);
 }
@@ -164,7 +178,14 @@ void contents_clear(struct contents *contents)
     struct memory *memory = contents->memory;
     intern_clear(&contents->intern);
     intern_clear(&contents->anchors);
-    memory_pool_clear(&contents->pool);
+    intern_clear(&contents->offers);
+    for (uint32_t part = 0; part < contents->shape->part_count; part++)
+        if (contents->patterns[part] != NULL)
+            host_release(contents->patterns[part], part_block_bytes(contents->shape, part));
+    memory_free(memory, contents->patterns, contents->shape->part_count * sizeof *contents->patterns);
+    host_release(contents->packed, packing_room(contents->scratch_bytes));
+    memory_free(memory, contents->sorted, contents->offered_room * sizeof *contents->sorted);
+    steady_clear(&contents->bodies);
     steady_clear(&contents->known);
     steady_clear(&contents->orders);
     host_release(contents->scratch, contents->scratch_bytes);
@@ -177,18 +198,17 @@ static uint32_t contents_list_offers(struct contents *contents, uint32_t part, c
     uint32_t count = part_offers(contents->shape, part, block, contents->offered, contents->offered_room);
     if (count <= contents->offered_room)
         return count;
-    size_t item = sizeof *contents->offered;
-    contents->offered = memory_grow(contents->memory, contents->offered, contents->offered_room * item, count * item);
-    contents->offered_room = count;
+    contents_make_room(contents, count);
     return part_offers(contents->shape, part, block, contents->offered, contents->offered_room);
 }
 
-static void content_compute_offers(struct contents *contents, struct content *content, const uint8_t *block)
+static void content_compute_offers(struct contents *contents, struct content *content, uint32_t part,
+                                   const uint8_t *block)
 {
     const struct world_shape *shape = contents->shape;
-    uint32_t count = contents_list_offers(contents, content->part, block);
-    struct offer *offers = memory_pool_allocate(&contents->pool, count * sizeof *offers);
-    const uint8_t *actor_block = content->part < shape->actor_count ? block : NULL;
+    uint32_t count = contents_list_offers(contents, part, block);
+    struct offer *offers = memset(contents->sorted, 0, count * sizeof *offers);
+    const uint8_t *actor_block = part < shape->actor_count ? block : NULL;
     uint32_t placed = 0;
     for (uint32_t order = 0; order <= ORDER_FAULT; order++) /* sorts them, and keeps the order within a class */
         for (uint32_t i = 0; i < count; i++) {
@@ -215,14 +235,16 @@ static void content_compute_offers(struct contents *contents, struct content *co
     content->faults = content->unordered;
     while (content->faults < count && offers[content->faults].order < ORDER_FAULT)
         content->faults++;
-    content->offers = offers;
+    bool is_new;
+    uint32_t list = intern_put(&contents->offers, 0, offers, count * sizeof *offers, &is_new);
+    content->offers = intern_bytes(&contents->offers, list, NULL);
     content->offer_count = count;
     content->order = count > 0 ? offers[0].order : UINT8_MAX;
 }
 
-static void content_compute_fingerprint(struct contents *contents, struct content *content, const uint8_t *block)
+static void content_compute_fingerprint(struct contents *contents, struct content *content, uint32_t part,
+                                        const uint8_t *block)
 {
-    uint32_t part = content->part;
     struct part_anchor found[ANCHORS_MAX];
     int count = part_anchors(contents->shape, part, block, found);
     CHECK(count >= 0 && count <= ANCHORS_MAX);
@@ -237,13 +259,47 @@ static void content_compute_fingerprint(struct contents *contents, struct conten
 }
 
 /* Sets the view of the disk. `block` is temporary, so the view must point into the stored copy. */
-static void content_compute_view(struct content *content, const uint8_t *block)
+static void content_compute_view(struct content_body *content, const uint8_t *block)
 {
     struct disk_view *view = &content->view;
     part_disk_view(block, view);
     uint64_t offset = view->end > view->start ? (uint64_t)(view->bytes - block) : 0;
     CHECK(offset + (view->end - view->start) <= content->length);
-    view->bytes = content->bytes + offset;
+    view->bytes = (const uint8_t *)content->stored + offset;
+}
+
+#define PACKED_LEAST_BYTES 256
+#define SALT_PACKED (UINT32_C(1) << 31)
+
+static bool part_is_disk(const struct world_shape *shape, uint32_t part)
+{
+    return part >= shape_part_disk(shape, 0) && part < shape_part_connection(shape, 0);
+}
+
+/* Nodes read their disks in place. */
+static bool content_is_packed(const struct world_shape *shape, uint32_t part, uint64_t used)
+{
+    return used >= PACKED_LEAST_BYTES && used % sizeof(uint32_t) == 0 && !part_is_disk(shape, part);
+}
+
+static uint32_t contents_store(struct contents *contents, uint32_t part, const uint8_t *block, uint64_t used,
+                               bool *ret_new)
+{
+    if (!content_is_packed(contents->shape, part, used))
+        return intern_put(&contents->intern, part, block, used, ret_new);
+    if (contents->patterns[part] == NULL)
+        contents->patterns[part] = memcpy(host_reserve(part_block_bytes(contents->shape, part)), block, used);
+    size_t bytes = packing_write(block, used, contents->patterns[part], contents->packed);
+    return intern_put(&contents->intern, part | SALT_PACKED, contents->packed, bytes, ret_new);
+}
+
+void contents_read(const struct contents *contents, uint32_t content, uint8_t *ret_block)
+{
+    const struct content_body *body = contents_body(contents, content);
+    if (content_is_packed(contents->shape, body->part, body->length))
+        packing_read(body->stored, contents->patterns[body->part], ret_block);
+    else
+        memcpy(ret_block, body->stored, body->length);
 }
 
 uint32_t contents_put(struct contents *contents, uint32_t part, const uint8_t *block)
@@ -252,21 +308,24 @@ uint32_t contents_put(struct contents *contents, uint32_t part, const uint8_t *b
     uint64_t used = part_used_bytes(shape, part, block);
     CHECK(used <= contents->scratch_bytes);
     bool is_new;
-    uint32_t number = intern_put(&contents->intern, part, block, used, &is_new);
+    uint32_t number = contents_store(contents, part, block, used, &is_new);
     if (!is_new)
         return number;
 
-    struct content content = {.part = part, .length = (uint32_t)used};
-    content.bytes = intern_bytes(&contents->intern, number, NULL);
+    struct content_body body = {
+        .part = part, .length = (uint32_t)used, .stored = intern_bytes(&contents->intern, number, NULL)};
+    struct content content = {0};
     content.up = part < shape->actor_count && part_actor_up(block);
     if (part == shape_part_budget(shape)) {
         content.exhausted = (uint16_t)budgets_exhausted(shape, block);
         content.faultless = !budgets_allow_fault(shape, block);
     }
-    if (part >= shape_part_disk(shape, 0) && part < shape_part_connection(shape, 0))
-        content_compute_view(&content, block);
-    content_compute_offers(contents, &content, block);
-    content_compute_fingerprint(contents, &content, block);
+    if (part_is_disk(shape, part))
+        content_compute_view(&body, block);
+    content_compute_offers(contents, &content, part, block);
+    content_compute_fingerprint(contents, &content, part, block);
+    steady_reserve(&contents->bodies, number);
+    memcpy(steady_at(&contents->bodies, number - 1), &body, sizeof body);
     steady_reserve(&contents->known, number);
     memcpy(steady_at(&contents->known, number - 1), &content, sizeof content);
     steady_reserve(&contents->orders, number);

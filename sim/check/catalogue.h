@@ -69,7 +69,9 @@ struct offer {
 };
 enum offer_needs { OFFER_NEEDS_NOTHING, OFFER_NEEDS_UP, OFFER_NEEDS_DOWN };
 
-struct content {                /* the first 64 bytes, a cache line, are enough to expand a state */
+#define CONTENT_STEPS 8
+
+struct content { /* the first cache line is enough to list the actions of a state */
     const struct offer *offers; /* in the usual order */
     uint32_t offer_count;
     uint32_t unordered; /* the first offer without a place in the usual order: restarts and ticks, then faults */
@@ -78,12 +80,17 @@ struct content {                /* the first 64 bytes, a cache line, are enough 
     bool up;            /* of actors */
     uint16_t exhausted; /* of the budgets: budgets_exhausted() */
     bool faultless;     /* of the budgets: they allow no further fault */
+    struct part_fingerprint fingerprint;
+    uint64_t steps[CONTENT_STEPS]; /* of the memo: input << 32 | step, at the input's remainder; 0: none */
+} __attribute__((aligned(64)));
+_Static_assert(sizeof(struct content) == 128, "two cache lines");
+
+struct content_body {
     uint32_t part;
     uint32_t length;
-    const uint8_t *bytes;
+    const void *stored;    /* its bytes, which may be packed */
     struct disk_view view; /* of disks */
-    struct part_fingerprint fingerprint;
-} __attribute__((aligned(64)));
+};
 
 struct contents {
     const struct world_shape *shape;
@@ -91,12 +98,16 @@ struct contents {
     struct memory *memory;
     struct intern intern;
     struct intern anchors; /* lists of them: many contents share one, so equal lists have equal addresses */
-    struct memory_pool pool;
+    struct intern offers;  /* lists of them, which are shared too */
+    uint8_t **patterns;    /* for each part, a block with its first packed content (packing.h); NULL: none yet */
+    uint32_t *packed;      /* buffer */
+    struct steady bodies;  /* struct content_body [content - 1] */
     struct steady known;  /* struct content [content - 1] */
     struct steady orders; /* uint8_t [content - 1]: content.order, close together because each search reads them */
     uint8_t *scratch;     /* all zero between uses; for canonical forms */
     uint64_t scratch_bytes;
     struct action *offered; /* buffer for the actions that one part offers */
+    struct offer *sorted;   /* ... and for its offers */
     uint32_t offered_room;
 };
 
@@ -105,14 +116,28 @@ void contents_clear(struct contents *contents);
 /* The number, from 1 on, of the content in this block of `part`. The block has part_block_bytes() bytes. */
 uint32_t contents_put(struct contents *contents, uint32_t part, const uint8_t *block);
 
+/* Writes the used bytes of a content. */
+void contents_read(const struct contents *contents, uint32_t content, uint8_t *ret_block);
+
+static inline const struct content_body *contents_body(const struct contents *contents, uint32_t content)
+{
+    return (const struct content_body *)(const void *)contents->bodies.items + (content - 1);
+}
+
 static inline uint8_t contents_order(const struct contents *contents, uint32_t content)
 {
-    return *(const uint8_t *)steady_at(&contents->orders, content - 1);
+    return contents->orders.items[content - 1];
 }
 
 static inline const struct content *contents_at(const struct contents *contents, uint32_t content)
 {
-    return steady_at(&contents->known, content - 1);
+    return (const struct content *)(const void *)contents->known.items + (content - 1);
+}
+
+static inline __attribute__((always_inline)) void contents_prefetch(const struct contents *contents, uint32_t content)
+{
+    __builtin_prefetch(contents_at(contents, content));
+    __builtin_prefetch(contents_at(contents, content)->steps);
 }
 
 #endif

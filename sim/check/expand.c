@@ -26,6 +26,11 @@ static const struct content *part_content(const struct expansion *expansion, uin
     return contents_at(&expansion->explorer->contents, expansion->tuple[part]);
 }
 
+static const struct content_body *part_body(const struct expansion *expansion, uint32_t part)
+{
+    return contents_body(&expansion->explorer->contents, expansion->tuple[part]);
+}
+
 /* ---- the successors ---- */
 
 static void *chunk_room(struct memory *memory, void *items, uint32_t count, uint32_t *room, size_t item_bytes)
@@ -277,7 +282,7 @@ static bool reconnects_to_down_node(const struct expansion *expansion, const str
         return false;
     for (uint32_t peer = 0; peer < action->actor; peer++) {
         uint32_t part = shape_part_connection(shape, shape_connection_between(shape, peer, action->actor, 0));
-        bool joined = part_content(expansion, part)->length > 0 || part_content(expansion, part + 1)->length > 0;
+        bool joined = part_body(expansion, part)->length > 0 || part_body(expansion, part + 1)->length > 0;
         if (part_content(expansion, peer)->up && !joined)
             return false;
     }
@@ -313,12 +318,13 @@ static void expand_quiet(struct expansion *expansion, uint32_t state)
     memcpy(tuple, expansion->tuple, sizeof tuple);
     struct successor quiet = {.tuple = tuple, .kind = SUCCESSOR_DONE};
     for (uint32_t node = 0; node < explorer->shape->node_count; node++) {
-        const struct disk_view log = part_content(expansion, shape_part_disk(explorer->shape, node))->view;
+        const struct disk_view log = part_body(expansion, shape_part_disk(explorer->shape, node))->view;
         if (!part_content(expansion, node)->up)
             continue;
         timeouts |= awaits_timeout(part_content(expansion, node));
+        contents_read(&explorer->contents, expansion->tuple[node], expansion->worker->block);
         quiet_observe(expansion, &quiet,
-                      wire_log(explorer->shape, node, part_content(expansion, node)->bytes, log.end - log.start));
+                      wire_log(explorer->shape, node, expansion->worker->block, log.end - log.start));
     }
     quiet_observe(expansion, &quiet, (struct observation){.kind = OBSERVE_QUIET, .value = timeouts});
     if (quiet.kind != SUCCESSOR_DONE) {
@@ -490,6 +496,7 @@ void worker_expand(struct worker *worker, uint32_t state, uint32_t cost)
     /* Nodes restart at any time, and connections end suspicions. */
     bool all = reorderings || faults || scenario_keeps_suspects(explorer->shape->scenario);
     uint32_t parts = all ? explorer->shape->part_count : explorer->shape->node_count;
+    faults = faults && (!rules->reduced || (pass.turn & TURN_FAULT_FOLLOWS) != 0); /* see expand_with_modes() */
     for (uint32_t part = 0; part < parts; part++) {
         const struct content *content = part_content(&expansion, part);
         uint32_t end = faults ? content->offer_count : content->faults;

@@ -111,6 +111,7 @@ static void explorer_open(struct explorer *explorer, const struct world_shape *s
     for (uint32_t i = 0; i < explorer->worker_count; i++) {
         struct worker *worker = &explorer->workers[i];
         worker->explorer = explorer;
+        worker->block = host_reserve(explorer->contents.scratch_bytes);
         worker->part_fingerprints = memory_allocate(memory, shape->part_count * sizeof *worker->part_fingerprints);
         worker->lowest = memory_allocate(memory, shape_space_count(shape) * sizeof *worker->lowest);
     }
@@ -121,6 +122,7 @@ static void worker_close(struct worker *worker)
     struct memory *memory = &worker->explorer->memory;
     memory_free(memory, worker->part_fingerprints,
                 worker->explorer->shape->part_count * sizeof *worker->part_fingerprints);
+    host_release(worker->block, worker->explorer->contents.scratch_bytes);
     memory_free(memory, worker->lowest, shape_space_count(worker->explorer->shape) * sizeof *worker->lowest);
 }
 

@@ -79,6 +79,7 @@ struct chunk {
 struct worker { /* a thread */
     struct explorer *explorer;
     struct chunk *chunk; /* that it computes */
+    uint8_t *block;      /* buffer for the bytes of a part */
     /* buffers for the fingerprint of a state */
     const struct part_fingerprint **part_fingerprints; /* one for each part */
     uint64_t *lowest;                                  /* one for each counter space */

@@ -23,15 +23,18 @@ static struct intern_entry *intern_entry(const struct intern *intern, uint32_t i
 static void intern_grow_slots(struct intern *intern)
 {
     uint64_t old_count = intern->slot_count;
-    memory_free(intern->memory, intern->slots, old_count * sizeof *intern->slots);
+    struct intern_slot *old = intern->slots;
     intern->slot_count = old_count ? old_count * 2 : 256;
     intern->slots = memory_allocate(intern->memory, intern->slot_count * sizeof *intern->slots);
-    for (uint32_t id = 1; id <= intern->count; id++) {
-        uint64_t slot = intern_home(intern, intern_entry(intern, id)->hash);
-        while (intern->slots[slot] != 0)
+    for (uint64_t i = 0; i < old_count; i++) {
+        if (old[i].id == 0)
+            continue;
+        uint64_t slot = intern_home(intern, old[i].hash);
+        while (intern->slots[slot].id != 0)
             slot = intern_next(intern, slot);
-        intern->slots[slot] = id;
+        intern->slots[slot] = old[i];
     }
+    memory_free(intern->memory, old, old_count * sizeof *old);
 }
 
 void intern_init(struct intern *intern, struct memory *memory, size_t slack)
@@ -50,11 +53,9 @@ void intern_clear(struct intern *intern)
     *intern = (struct intern){0};
 }
 
-static bool entry_holds(const struct intern_entry *entry, uint32_t hash, uint32_t salt, const void *bytes,
-                        size_t length)
+static bool entry_holds(const struct intern_entry *entry, uint32_t salt, const void *bytes, size_t length)
 {
-    return entry->hash == hash && entry->salt == salt && entry->length == length &&
-           memcmp(entry->bytes, bytes, length) == 0;
+    return entry->salt == salt && entry->length == length && memcmp(entry->bytes, bytes, length) == 0;
 }
 
 uint32_t intern_put(struct intern *intern, uint32_t salt, const void *bytes, size_t length, bool *ret_new)
@@ -62,9 +63,9 @@ uint32_t intern_put(struct intern *intern, uint32_t salt, const void *bytes, siz
     CHECK(length <= UINT32_MAX && intern->count < INTERN_IDS_MAX);
     uint32_t hash = (uint32_t)digest_bytes(bytes, length, salt).low;
     uint64_t slot = intern_home(intern, hash);
-    for (; intern->slots[slot] != 0; slot = intern_next(intern, slot)) {
-        uint32_t id = intern->slots[slot];
-        if (entry_holds(intern_entry(intern, id), hash, salt, bytes, length)) {
+    for (; intern->slots[slot].id != 0; slot = intern_next(intern, slot)) {
+        uint32_t id = intern->slots[slot].id;
+        if (intern->slots[slot].hash == hash && entry_holds(intern_entry(intern, id), salt, bytes, length)) {
             *ret_new = false;
             return id;
         }
@@ -74,8 +75,8 @@ uint32_t intern_put(struct intern *intern, uint32_t salt, const void *bytes, siz
     memcpy(copy, bytes, length);
     steady_reserve(&intern->entries, ++intern->count);
     *intern_entry(intern, intern->count) =
-        (struct intern_entry){.bytes = copy, .length = (uint32_t)length, .salt = salt, .hash = hash};
-    intern->slots[slot] = intern->count;
+        (struct intern_entry){.bytes = copy, .length = (uint32_t)length, .salt = salt};
+    intern->slots[slot] = (struct intern_slot){.id = intern->count, .hash = hash};
     if ((uint64_t)intern->count * 2 > intern->slot_count)
         intern_grow_slots(intern);
     *ret_new = true;

@@ -15,8 +15,11 @@ struct intern_entry {
     const uint8_t *bytes;
     uint32_t length;
     uint32_t salt;
+};
+
+struct intern_slot {
+    uint32_t id; /* 0: empty */
     uint32_t hash;
-    uint32_t reserved;
 };
 
 struct intern {
@@ -25,7 +28,7 @@ struct intern {
     size_t slack;
     struct steady entries; /* struct intern_entry [id - 1] */
     uint32_t count;
-    uint32_t *slots; /* ids by hash, with linear probing */
+    struct intern_slot *slots; /* by hash, with linear probing */
     uint64_t slot_count;
 };
 
@@ -48,7 +51,7 @@ struct pairs_slot {
 
 struct pairs_table {
     uint64_t mask; /* number of slots - 1; the number is a power of two */
-    struct pairs_slot slots[];
+    _Alignas(16) struct pairs_slot slots[];
 };
 
 struct pairs {

@@ -7,8 +7,6 @@
 
 #define STEP_UNITS_MAX (UINT32_C(1) << 31)
 
-enum edge { EDGE_INPUT, EDGE_CUT, EDGE_DISK, EDGE_PICK };
-
 static size_t step_bytes(uint32_t effects)
 {
     return sizeof(struct memo_step) + effects * sizeof(struct known_input);
@@ -145,12 +143,11 @@ static const struct host_failure *try_step(struct trial *trial)
 static void memo_execute(struct memo *memo, const struct partial_query *partial)
 {
     const struct world_shape *shape = memo->contents->shape;
-    const struct content *content = contents_at(memo->contents, partial->content);
     const struct part_input *input = catalogue_input_at(memo->catalogue, partial->input);
-    uint32_t part = content->part;
+    uint32_t part = contents_body(memo->contents, partial->content)->part;
     CHECK(input->part == part);
     uint8_t *block = memo->scratch[part];
-    memcpy(block, content->bytes, content->length);
+    contents_read(memo->contents, partial->content, block);
 
     if (partial->disk == 0 && part_reads_disk(shape, block, input)) {
         block_wipe(memo, part, block, false);
@@ -160,7 +157,7 @@ static void memo_execute(struct memo *memo, const struct partial_query *partial)
     struct tape tape = partial->tape;
     struct part_context context = {
         .shape = shape,
-        .disk = partial->disk != 0 ? &contents_at(memo->contents, partial->disk)->view : NULL,
+        .disk = partial->disk != 0 ? &contents_body(memo->contents, partial->disk)->view : NULL,
         .tape = &tape,
         .cut = partial->cut,
     };
@@ -199,18 +196,22 @@ static uint32_t memo_store(struct memo *memo, enum edge kind, uint32_t left, uin
     memo->unit_count += (uint32_t)((bytes + STEP_UNIT_BYTES - 1) / STEP_UNIT_BYTES);
     steady_reserve(&memo->steps, memo->unit_count);
     memcpy(steady_at(&memo->steps, step - 1), memo->last, bytes);
-    pairs_put(&memo->edges, kind, left, right, step);
+    struct content *content = kind == EDGE_INPUT ? steady_at(&memo->contents->known, left - 1) : NULL;
+    if (content != NULL && content->steps[right % CONTENT_STEPS] == 0)
+        __atomic_store_n(&content->steps[right % CONTENT_STEPS], (uint64_t)right << 32 | step, __ATOMIC_RELEASE);
+    else
+        pairs_put(&memo->edges, kind, left, right, step);
     return step;
 }
 
 static inline uint32_t memo_follow(struct memo *memo, enum edge kind, uint32_t left, uint32_t right,
                                    const struct partial_query *partial)
 {
-    uint32_t step = pairs_get(&memo->edges, kind, left, right);
+    uint32_t step = memo_edge(memo, kind, left, right);
     if (__builtin_expect(step != 0 && !memo->always_execute, 1))
         return step;
     pthread_mutex_lock(&memo->catalogue->lock);
-    step = pairs_get(&memo->edges, kind, left, right); /* another thread may have stored it meanwhile */
+    step = memo_edge(memo, kind, left, right); /* another thread may have stored it meanwhile */
     if (step == 0) {
         step = memo_store(memo, kind, left, right, partial);
     } else if (memo->always_execute) {
@@ -248,12 +249,6 @@ static uint32_t memo_complete(struct memo *memo, const struct memo_query *query,
 uint32_t memo_find(struct memo *memo, const struct memo_query *query, uint32_t *ret_picks_used)
 {
     *ret_picks_used = 0;
-    /* The most frequent case: a stored step that needs neither disk nor picks. */
-    if (query->cut == 0 && !memo->always_execute) {
-        uint32_t step = pairs_get(&memo->edges, EDGE_INPUT, query->content, query->input);
-        if (__builtin_expect(step != 0 && memo_at(memo, step)->kind == STEP_DONE, 1))
-            return step;
-    }
     struct partial_query partial = {.content = query->content, .input = query->input};
     tape_read(&partial.tape, NULL, 0);
     uint32_t step = memo_follow(memo, EDGE_INPUT, query->content, query->input, &partial);
@@ -281,7 +276,7 @@ uint64_t memo_cuts(struct memo *memo, const struct memo_query *query, uint32_t s
     if (__atomic_load_n(&whole->cuts_known, __ATOMIC_ACQUIRE))
         return whole->u.cuts;
     pthread_mutex_lock(&memo->catalogue->lock);
-    uint32_t self = contents_at(memo->contents, query->content)->part;
+    uint32_t self = contents_body(memo->contents, query->content)->part;
     struct memo_query part_way = *query;
     uint32_t before = 0, picks_used;
     uint64_t cuts = 0;

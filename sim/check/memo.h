@@ -6,12 +6,14 @@
  *
  *     (content, input) -> [crash after k outputs ->] [disk ->] [pick ->]* done
  *
- * Nearly all steps need neither and cost one probe. */
+ * Nearly all steps need neither and cost one probe. A content holds its first few edges itself. */
 #ifndef CRASHQ_CHECK_MEMO_H
 #define CRASHQ_CHECK_MEMO_H
 
 #include "models/base/host.h"
 #include "sim/check/catalogue.h"
+
+enum edge { EDGE_INPUT, EDGE_CUT, EDGE_DISK, EDGE_PICK };
 
 enum step_kind {
     STEP_DONE,
@@ -71,7 +73,19 @@ uint32_t memo_find(struct memo *memo, const struct memo_query *query, uint32_t *
 #define STEP_UNIT_BYTES 16
 static inline const struct memo_step *memo_at(const struct memo *memo, uint32_t step)
 {
-    return steady_at(&memo->steps, step - 1);
+    return (const void *)(memo->steps.items + (uint64_t)(step - 1) * STEP_UNIT_BYTES);
+}
+
+/* The step at the end of an edge; 0: it is not stored yet. */
+static inline uint32_t memo_edge(const struct memo *memo, enum edge kind, uint32_t left, uint32_t right)
+{
+    if (kind == EDGE_INPUT) {
+        const uint64_t *steps = contents_at(memo->contents, left)->steps;
+        uint64_t own = __atomic_load_n(&steps[right % CONTENT_STEPS], __ATOMIC_ACQUIRE);
+        if (own >> 32 == right || own == 0)
+            return (uint32_t)own;
+    }
+    return pairs_get(&memo->edges, kind, left, right);
 }
 
 /* The crashes in the middle of this step that must be explored: bit k stands for a crash after output k.

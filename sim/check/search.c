@@ -94,6 +94,8 @@ static void level_run(struct wave_work *work, uint32_t level)
         ends_report(explorer);
         if (level >= reach && !explorer->options->exact)
             states_forget(states, level - reach, depth - 1);
+        if (level == explorer->rules.cost_max && !explorer->options->exact) /* no later level needs them */
+            states_forget(states, level, depth - 1);
         if (explorer->result->depth < depth && states_wave(states, level, depth).count > 0)
             explorer->result->depth = depth;
         depth++;

@@ -19,9 +19,8 @@ static uint32_t acting_cut(struct successor *successor, const struct memo_query 
     return successor->cut;
 }
 
-static bool successor_step(struct successor *successor, struct memo *memo, struct known_input first, unsigned depth)
+static uint32_t step_find(struct successor *successor, struct memo *memo, struct known_input first)
 {
-    CHECK(depth < DEPTH_MAX);
     struct memo_query query = {
         .content = successor->tuple[first.part],
         .input = first.input,
@@ -32,13 +31,22 @@ static bool successor_step(struct successor *successor, struct memo *memo, struc
     bool acts = first.part == successor->actor && successor->acting_step == 0;
     if (acts)
         query.cut = acting_cut(successor, &query);
-    uint32_t picks_used;
-    uint32_t number = memo_find(memo, &query, &picks_used);
-    successor->picks_used += picks_used;
+    /* The most frequent case: a stored step that needs neither disk nor picks. */
+    uint32_t number = memo_edge(memo, EDGE_INPUT, query.content, query.input);
+    if (number == 0 || query.cut != 0 || memo->always_execute || memo_at(memo, number)->kind != STEP_DONE) {
+        uint32_t picks_used;
+        number = memo_find(memo, &query, &picks_used);
+        successor->picks_used += picks_used;
+    }
     if (acts)
         successor->acting_step = number;
+    return number;
+}
 
-    const struct memo_step *step = memo_at(memo, number);
+static bool successor_step(struct successor *successor, struct memo *memo, struct known_input first, unsigned depth)
+{
+    CHECK(depth < DEPTH_MAX);
+    const struct memo_step *step = memo_at(memo, step_find(successor, memo, first));
     if (step->kind == STEP_NEEDS_PICK) {
         successor->kind = SUCCESSOR_NEEDS_PICK;
         successor->ways = step->ways;
@@ -55,6 +63,7 @@ static bool successor_step(struct successor *successor, struct memo *memo, struc
         return false;
     }
     successor->tuple[first.part] = step->content;
+    contents_prefetch(memo->contents, step->content);
     successor->breached |= step->breached;
     successor->violated |= step->violated;
     successor->exercised |= step->exercised;

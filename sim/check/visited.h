@@ -17,7 +17,7 @@
 
 struct visited_table {
     uint64_t room;
-    struct digest slots[]; /* low: 0: empty */
+    _Alignas(16) struct digest slots[]; /* low: 0: empty */
 };
 
 struct visited {

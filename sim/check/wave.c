@@ -257,6 +257,16 @@ static void chunk_clear(struct chunk *chunk)
     chunk->stop = false;
 }
 
+/* Begins to load the contents of a state, and the tuple of the next one. gcc would drop a call as useless. */
+static inline __attribute__((always_inline)) void state_prefetch(const struct explorer *explorer, uint32_t state)
+{
+    const uint32_t *tuple = states_tuple(&explorer->states, state);
+    for (uint32_t part = 0; part < explorer->shape->part_count; part++)
+        contents_prefetch(&explorer->contents, tuple[part]);
+    for (uint32_t i = 0; i < explorer->states.width; i += 16)
+        __builtin_prefetch(tuple + explorer->states.width + i);
+}
+
 /* Expands the states `from` to before `to` of the wave, counted over all its sources. */
 static void worker_expand_range(struct worker *worker, const struct wave_work *work, uint64_t from, uint64_t to)
 {
@@ -266,8 +276,12 @@ static void worker_expand_range(struct worker *worker, const struct wave_work *w
     for (uint32_t i = 0; i < work->source_count; i++) {
         const struct source *source = &work->sources[i];
         for (uint64_t at = from > before ? from : before;
-             at < to && at < before + source->wave.count && !worker->chunk->stop; at++)
-            worker_expand(worker, source->wave.first + (uint32_t)(at - before), source->cost);
+             at < to && at < before + source->wave.count && !worker->chunk->stop; at++) {
+            uint32_t index = (uint32_t)(at - before);
+            if (index + 2 < source->wave.count)
+                state_prefetch(worker->explorer, source->wave.first + index + 1);
+            worker_expand(worker, source->wave.first + index, source->cost);
+        }
         before += source->wave.count;
     }
     worker_look_up(worker);
