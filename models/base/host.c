@@ -1,5 +1,6 @@
 /* The services that the code without I/O needs from the program: memory, and the end of the program after a failed
  * CHECK. */
+#include <pthread.h>
 #include <setjmp.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -10,6 +11,7 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "models/base/host_kept.h"
 #include "models/base/host_pages.h"
 
 struct trap {
@@ -107,4 +109,47 @@ void host_release(void *range, uint64_t bytes)
         free(range);
     else
         host_pages_release(range, bytes);
+}
+
+/* ---- the range that a thread keeps ---- */
+
+static _Thread_local struct {
+    void *range; /* NULL: none */
+    uint64_t bytes, dirty_bytes;
+} kept;
+static pthread_key_t kept_key; /* releases it at the end of the thread */
+
+static void kept_release(void *unused)
+{
+    (void)unused;
+    if (kept.range != NULL)
+        host_release(kept.range, kept.bytes);
+    kept.range = NULL;
+}
+
+static void kept_key_create(void)
+{
+    if (pthread_key_create(&kept_key, kept_release) != 0)
+        host_out_of_memory();
+}
+
+void host_keep(void *range, uint64_t bytes, uint64_t dirty_bytes)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, kept_key_create);
+    kept_release(NULL);
+    kept.range = range;
+    kept.bytes = bytes;
+    kept.dirty_bytes = dirty_bytes;
+    if (pthread_setspecific(kept_key, range) != 0)
+        kept_release(NULL);
+}
+
+void *host_reserve_kept(uint64_t bytes, uint64_t dirty_bytes)
+{
+    if (kept.bytes != bytes || kept.dirty_bytes != dirty_bytes)
+        kept_release(NULL);
+    void *range = kept.range != NULL ? kept.range : host_reserve(bytes);
+    kept.range = NULL;
+    return range;
 }

@@ -11,6 +11,7 @@
 #include "sim/run/simulator_state.h"
 #include "sim/run/watchers.h"
 #include "sim/run/wires.h"
+#include "sim/world/recycle.h"
 
 /* ---- life ---- */
 
@@ -152,6 +153,8 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     return sim;
 }
 
+#define RECYCLED_EVENTS_MAX 100000 /* a longer run gains nothing, and may have used many pages */
+
 void simulator_free(struct simulator *sim)
 {
     if (sim == NULL)
@@ -161,7 +164,10 @@ void simulator_free(struct simulator *sim)
     event_queue_free(&sim->queue);
     if (sim->wires != NULL)
         wires_free(sim);
-    world_free(sim->world);
+    if (sim->status == SIMULATOR_DONE && sim->totals.events < RECYCLED_EVENTS_MAX && sim->scenario->guest == NULL)
+        world_recycle(sim->world);
+    else
+        world_free(sim->world);
     host_release(sim->latencies, sizeof *sim->latencies);
     host_release(sim->fsyncs, sizeof *sim->fsyncs);
     host_release(sim, sim->range_bytes);

@@ -9,6 +9,7 @@ struct world {
     const struct world_shape *shape;
     const struct guest_step *guest_step;
     uint64_t range_bytes;
+    uint64_t lists_bytes; /* of the range before `blocks` */
     uint64_t *offset; /* of each part's block in `blocks` */
     uint8_t *blocks;
     uint8_t *scratch; /* zero; as long as the largest block */

@@ -7,6 +7,7 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "models/base/host_kept.h"
 #include "sim/world/cascade.h"
 #include "sim/world/models.h"
 #include "sim/world/text.h"
@@ -54,7 +55,7 @@ static void world_lay_out(struct memory_range *range, const struct world_shape *
     ret_world->anchors = range_take(range, (uint64_t)parts * ANCHORS_MAX * sizeof *ret_world->anchors);
     ret_world->lowest = range_take(range, shape_space_count(shape) * sizeof *ret_world->lowest);
     ret_world->blocks = range_take(range, 0);
-    uint64_t largest = 0, first = range->bytes;
+    uint64_t largest = 0, first = ret_world->lists_bytes = range->bytes;
     for (uint32_t part = 0; part < parts; part++) {
         uint64_t bytes = part_block_bytes(shape, part);
         if (ret_world->offset != NULL)
@@ -70,8 +71,8 @@ struct world *world_new(const struct world_shape *shape)
     struct memory_range measure = {0};
     struct world measured = {0};
     world_lay_out(&measure, shape, &measured);
-    struct memory_range range = {.start = host_reserve(measure.bytes)};
-    struct world *world = (struct world *)range.start;
+    struct memory_range range = {.start = host_reserve_kept(measure.bytes, measured.lists_bytes)};
+    struct world *world = memset(range.start, 0, sizeof *world);
     world_lay_out(&range, shape, world);
     CHECK(range.bytes == measure.bytes);
     world->shape = shape;
