@@ -3,13 +3,18 @@
 #include <math.h>
 #include <string.h>
 
+#include "analysis/digits.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
 
 static void json_quote(struct json *json, const char *text)
 {
     g_string_append_c(json->text, '"');
-    for (const char *at = text; *at != '\0'; at++) {
+    const char *at = text;
+    while ((guchar)*at >= 0x20 && *at != '"' && *at != '\\')
+        at++;
+    g_string_append_len(json->text, text, at - text);
+    for (; *at != '\0'; at++) {
         guchar byte = (guchar)*at;
         if (byte == '"' || byte == '\\')
             g_string_append_printf(json->text, "\\%c", byte);
@@ -24,8 +29,9 @@ static void json_quote(struct json *json, const char *text)
 static void json_new_line(struct json *json)
 {
     g_string_append_c(json->text, '\n');
-    for (guint i = 0; i < 2 * json->depth; i++)
-        g_string_append_c(json->text, ' ');
+    gsize start = json->text->len;
+    g_string_set_size(json->text, start + 2 * json->depth);
+    memset(json->text->str + start, ' ', 2 * json->depth);
 }
 
 static void json_member(struct json *json, const char *key)
@@ -73,14 +79,19 @@ void json_string(struct json *json, const char *key, const char *value)
 void json_unsigned(struct json *json, const char *key, guint64 value)
 {
     json_member(json, key);
-    g_string_append_printf(json->text, "%" G_GUINT64_FORMAT, value);
+    if (value < 999999999)
+        digits_append(json->text, (double)value);
+    else
+        g_string_append_printf(json->text, "%" G_GUINT64_FORMAT, value);
 }
 
 void json_number(struct json *json, const char *key, double value)
 {
-    char digits[G_ASCII_DTOSTR_BUF_SIZE];
     json_member(json, key);
-    g_string_append(json->text, isfinite(value) ? g_ascii_formatd(digits, sizeof digits, "%.9g", value) : "null");
+    if (isfinite(value))
+        digits_append(json->text, value);
+    else
+        g_string_append(json->text, "null");
 }
 
 void json_decimal(struct json *json, const char *key, gint64 value, guint digits)
@@ -193,12 +204,34 @@ static guint path_cut(char *path, char *ret_parts[PATH_PARTS_MAX])
     return count;
 }
 
+static void json_measure(struct json *json, const char *name, const struct measure *measure)
+{
+    if (measure->unit == MEASURE_COUNT)
+        json_unsigned(json, name, (guint64)measure->value);
+    else
+        json_number(json, name, measure->unit == MEASURE_NULL ? NAN : measure->value);
+}
+
+/* The last part of a path, if its object is that of the path before, which has this length with its dot. Else NULL. */
+static const char *sibling_name(const char *before, size_t object_length, const char *path)
+{
+    if (object_length == 0 || strncmp(before, path, object_length) != 0)
+        return NULL;
+    return strpbrk(path + object_length, ".\"") == NULL ? path + object_length : NULL;
+}
+
 void json_measures(struct json *json, const struct measures *measures, double wall_s)
 {
     g_autoptr(GPtrArray) open = g_ptr_array_new_with_free_func(g_free); /* names of the open objects */
     uint32_t queues = 0;                                                /* opened so far */
+    size_t object_length = 0;
     for (guint i = 0; i < measures->list->len; i++) {
         const struct measure *measure = &g_array_index(measures->list, struct measure, i);
+        const char *name = sibling_name(i > 0 ? measure[-1].path : NULL, object_length, measure->path);
+        if (name != NULL) {
+            json_measure(json, name, measure);
+            continue;
+        }
         g_autofree char *path = g_strdup(measure->path);
         char *parts[PATH_PARTS_MAX];
         guint depth = path_cut(path, parts) - 1, shared = 0;
@@ -211,10 +244,8 @@ void json_measures(struct json *json, const struct measures *measures, double wa
             g_ptr_array_add(open, g_strdup(parts[open->len]));
             queues += open->len == 2 && strcmp(parts[0], "queues") == 0;
         }
-        if (measure->unit == MEASURE_COUNT)
-            json_unsigned(json, parts[depth], (guint64)measure->value);
-        else
-            json_number(json, parts[depth], measure->unit == MEASURE_NULL ? NAN : measure->value);
+        json_measure(json, parts[depth], measure);
+        object_length = g_str_has_suffix(measure->path, "\"") ? 0 : strlen(measure->path) - strlen(parts[depth]);
     }
     while (open->len > 0)
         json_close_object(json, measures, queues - 1, wall_s, open);
