@@ -8,7 +8,7 @@
 #include "tests/sim_check/toy_world.h"
 
 /* Everything in any order. toy.crashes limits the faults. */
-static const struct scenario_check complete = {.properties = (1u << PROPERTY_COUNT) - 1,
+static const struct scenario_check complete = {.properties = PROPERTIES_ALL,
                                                .kills = CHECK_UNLIMITED,
                                                .faults = CHECK_UNLIMITED,
                                                .reorderings = CHECK_UNLIMITED,
