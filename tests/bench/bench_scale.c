@@ -125,10 +125,12 @@ int main(int argc, char **argv)
 {
     uint64_t messages = argc > 1 ? strtoull(argv[1], NULL, 10) : 1000000;
     printf("scale\n");
+    print_waiting(messages);
+    if (argc > 2 && strcmp(argv[2], "waiting") == 0)
+        return 0;
     print_idle_queues(1, "{}");
     print_idle_queues(3, "{replication: passive}");
     print_reports();
-    print_waiting(messages);
     print_idle_cluster();
     return 0;
 }
