@@ -10,7 +10,7 @@
 ##   make lint          clang-format, clang-tidy, shellcheck, tsc and eslint
 ##   make fuzz          fuzz each parser for SECONDS_EACH (60) seconds
 ##   make mutants       test the tests: known bugs
-##   make bench         measure the speed; `make benches` only builds the benchmarks
+##   make bench         measure the speed, also beside the release 005aa41 and SPIN; `make benches` only builds the benchmarks
 ##   make bench-live    measure the clients of `crashq live` on real brokers
 ##   make answers       test the figures in the answers of scenarios/questions
 ##   make studies       repeat scenarios/studies, with their figures and numbers
@@ -192,9 +192,11 @@ lint:
 	@tests/lint
 	@tests/browser/lint
 
-bench: setup
+bench:
+	@tests/setup test bench
 	@$(MAKE) $(PARALLEL) crashq benches
 	@for b in $(BENCHES); do $$b || exit 1; done
+	@tests/bench/compare $(BUILD)
 
 mutants: setup
 	@tests/mutants/run
