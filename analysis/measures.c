@@ -175,7 +175,7 @@ static double outage_time(const struct measured_run *run)
     return seconds(run->name == 0 ? outage->start_ns : outage->end_ns);
 }
 
-static double latency_value(const struct histogram *histogram, uint32_t name)
+static double latency_value(struct histogram *histogram, uint32_t name)
 {
     static const uint32_t per_100k[] = {0, 10000, 25000, 50000, 75000, 90000, 99000, 99900, 99990}; /* after the mean */
     if (histogram_count(histogram) == 0)

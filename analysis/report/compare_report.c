@@ -25,15 +25,23 @@ static const char *variant_name(const struct comparing *comparing, guint variant
 
 /* ---- the table ---- */
 
+static int paths_width(const struct comparison *comparison)
+{
+    size_t width = NAME_WIDTH;
+    for (size_t i = 0; i < comparison->measures; i++)
+        width = MAX(width, strlen(comparison->paths[i]));
+    return (int)width;
+}
+
 /* Prints one row for each measure, with the columns from `first` to before `end`. */
 static void columns_print(const struct comparing *comparing, char **texts, const int *width, guint first, guint end)
 {
     const struct comparison *comparison = comparing->comparison;
-    printf("%-*s", NAME_WIDTH, "");
+    printf("%-*s", paths_width(comparison), "");
     for (guint variant = first; variant < end; variant++)
         printf("  %*s", width[variant], variant_name(comparing, variant));
     for (size_t measure = 0; measure < comparison->measures; measure++) {
-        printf("\n%-*s", NAME_WIDTH, comparison->paths[measure]);
+        printf("\n%-*s", paths_width(comparison), comparison->paths[measure]);
         for (guint variant = first; variant < end; variant++)
             printf("  %*s", width[variant], texts[measure * comparison->variants + variant]);
     }
@@ -57,7 +65,7 @@ static void table_print(const struct comparing *comparing, guint first,
         width[variant] = MAX(width[variant], (int)strlen(texts[i]));
     }
     for (guint end = first; first < comparison->variants; first = end) {
-        int line = NAME_WIDTH;
+        int line = paths_width(comparison);
         while (end < comparison->variants && (end == first || line + 2 + width[end] <= TABLE_WIDTH_MAX))
             line += 2 + width[end++];
         columns_print(comparing, texts, width, first, end);
