@@ -12,8 +12,8 @@
 
 static enum expectation_verdict judged(struct scenario_expectation expectation, const double *numbers, size_t count)
 {
-    struct measures *runs[16];
-    uint64_t seeds[16];
+    struct measures *runs[16] = {0};
+    uint64_t seeds[16] = {0};
     for (size_t i = 0; i < count; i++) {
         runs[i] = run_with(numbers[i]);
         seeds[i] = i + 1;

@@ -78,6 +78,19 @@ static void a_lost_message_is_found_after_a_million_others(void **state)
     ledger_free(ledger);
 }
 
+static void a_sparse_ledger_forgets_only_closed_messages(void **state)
+{
+    (void)state;
+    struct ledger *ledger = ledger_new_sparse(1);
+    for (uint64_t sequence = 7; sequence <= 7000; sequence += 7)
+        ledger_attempt(ledger, sequence)->flags = LEDGER_ACKNOWLEDGED | (sequence == 14 ? 0 : LEDGER_COMPLETED);
+    assert_null(ledger_find(ledger, 7));
+    assert_null(ledger_find(ledger, 6999));
+    assert_int_equal(ledger_find(ledger, 14)->flags, LEDGER_ACKNOWLEDGED);
+    assert_int_equal(ledger_attempted(ledger), 7000);
+    ledger_free(ledger);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -85,6 +98,7 @@ int main(void)
         cmocka_unit_test(a_message_without_an_answer_stays_open),
         cmocka_unit_test(a_message_of_a_producer_that_asks_for_no_confirm_closes_when_it_is_processed),
         cmocka_unit_test(a_lost_message_is_found_after_a_million_others),
+        cmocka_unit_test(a_sparse_ledger_forgets_only_closed_messages),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* The metrics ports of three simulated nodes, on loopback. A thread asks, while this one gives the ports their turns. */
+/* The metrics ports of three simulated nodes, on loopback. A thread asks, while this one drives the ports. */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>

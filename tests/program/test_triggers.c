@@ -25,6 +25,19 @@ static const char suspected[] = "duration: 3s\n"
                                 "producers: {web: {queue: orders, rate: 10/s}}\n"
                                 "faults:\n"
                                 "  - {at: 1s, pause: n2, for: 1s}\n" WAITS;
+static const char ruled[] =
+    "duration: 6s\n"
+    "cluster: {nodes: 3, routing: forward}\n"
+    "queues:\n"
+    "  orders: {max-length: 2, consumer-timeout: 200ms, single-active-consumer: true, dead-letter: {queue: late}}\n"
+    "  late: {ttl: 100ms, dead-letter: {queue: orders}, replication: passive, fall-back-after: 100ms}\n"
+    "  full: {max-length: 1, overflow: reject}\n"
+    "producers: {web: {queue: orders, rate: 50/s}, other: {queue: full, rate: 5/s}}\n"
+    "consumers: {worker: {queue: orders, prefetch: 1, service: 1s, connect: n2}}\n"
+    "faults:\n"
+    "  - {at: 1s, pause: n3, for: 500ms}\n"
+    "  - {at: 2s, alarm: n2, for: 100ms}\n"
+    "  - {at: 4s, kill: n1, restart: 1s}\n" WAITS;
 
 struct seen {
     enum event_kind awaited;
@@ -81,7 +94,7 @@ static void a_fault_is_triggered_when_the_trace_tells_its_event(void **state)
     for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
         if (event_rows[kind].triggers == 0)
             continue;
-        struct seen seen = run_awaiting(replicated, kind);
+        struct seen seen = run_awaiting(kind > EVENT_BROKEN || kind == EVENT_REJECTED ? ruled : replicated, kind);
         if (seen.told_ns == NS_NEVER)
             seen = run_awaiting(unrouted, kind);
         if (seen.told_ns == NS_NEVER)
