@@ -1,15 +1,16 @@
 name: After a rolling restart, all leaders are on one node. What does its failure cost?
 description: >
   It interrupts all producers instead of one in three. Each restart moves the leaders of a node to another one, and nothing
-  moves them back, so the node that restarted first leads all queues in the end.
-profile: none
+  moves them back. Here the node that restarted first leads all queues in the end; RabbitMQ can choose other successors.
+profile: rabbitmq-4.2
 duration: 60s
+drain: {for: 4m}
 measures: {deadline: 50ms}
 cluster: {nodes: 3}
 queues:
-  a: {replication: passive, confirm-after: one}
-  b: {replication: passive, confirm-after: one}
-  c: {replication: passive, confirm-after: one}
+  a: {replication: quorum}
+  b: {replication: quorum}
+  c: {replication: quorum}
 producers: {to-a: {queue: a, rate: 50/s}, to-b: {queue: b, rate: 50/s}, to-c: {queue: c, rate: 50/s}}
 consumers: {of-a: {queue: a}, of-b: {queue: b}, of-c: {queue: c}}
 faults:
