@@ -136,6 +136,22 @@ static void the_host_routes_a_dead_letter_that_has_no_turn(void **state)
     assert_int_equal(lab->count[OBSERVE_DROPPED], 1);
 }
 
+static void a_death_and_its_reason_survive_the_restart_of_all_nodes(void **state)
+{
+    struct broker_config config = lab_config(*state, (struct queue_rules){.dead_letters = DEAD_LETTERS_AT_LEAST_ONCE});
+    config.dead_routes = (struct dead_routes){0}; /* and the host does not answer */
+    config.queue[WORK].delivery_limit = 1;
+    struct lab *lab = lab_begin(*state, config);
+    fills(lab, 1);
+    subscribes(lab, CONSUMER, WORK, 0);
+    answers(lab, CONSUMER, 1, REQUEUE);
+    answers(lab, CONSUMER, 2, REQUEUE);
+    all_restart(lab);
+    assert_int_equal(length_of(lab, WORK), 0);
+    assert_int_equal(lab->count[OBSERVE_DEAD_LETTERED], 2);
+    assert_int_equal(lab->last[OBSERVE_DEAD_LETTERED].reason, REMOVAL_EXHAUSTED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -148,6 +164,7 @@ int main(void)
         LAB(at_least_once_the_next_leader_publishes_it_again, QUORUM, 3),
         IN_EACH_MODE(dead_letters_wait_for_room_in_their_target_and_fill_their_source, 3),
         IN_EACH_MODE(the_host_routes_a_dead_letter_that_has_no_turn, 3),
+        LAB(a_death_and_its_reason_survive_the_restart_of_all_nodes, QUORUM, 3),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
