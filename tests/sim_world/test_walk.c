@@ -74,7 +74,7 @@ static void no_promise_is_broken_on_any_walk(void **state)
     struct judged judged = {0};
     each_walk(walk_and_judge, &judged);
     uint32_t of_runs = 1u << PROPERTY_REDELIVERY_CAUSE | 1u << PROPERTY_ENQUEUED_ONCE;
-    assert_int_equal(judged.exercised, (1u << PROPERTY_COUNT) - 1 - of_runs);
+    assert_int_equal(judged.exercised, PROPERTIES_ALL - PROPERTIES_OF_RULES - of_runs);
     assert_true(judged.steps > SEEDS * 50);
     (void)state;
 }
