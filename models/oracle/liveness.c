@@ -151,7 +151,7 @@ static void live_at_rest(struct judgement *judgement, struct live *live, const s
     judge_exercise(judgement, PROPERTY_DELIVERED);
     if (live->in_flight > 0) /* no delivery is on its way any more, so this one was lost */
         judge_breach(judgement, PROPERTY_DURABILITY, message);
-    else if (live->held == 0)
+    else if (live->held == 0 && !successor_may_wait(oracle, message->route))
         judge_breach(judgement, PROPERTY_DELIVERED, message);
 }
 

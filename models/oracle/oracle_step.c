@@ -5,6 +5,7 @@
 
 /* Each round of a retry cycle leaves gaps in the sequence numbers, however few the messages are. */
 #define CIRCLING_MESSAGES (UINT64_C(1) << 20)
+#define BLOCK_BYTES_MAX (UINT64_C(63) << 30) /* a reference reaches 64 GiB */
 
 static uint64_t live_bytes(const struct oracle_config *config)
 {
@@ -32,9 +33,10 @@ uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t message
     uint64_t histories = config->histories == 0 ? 0 : config->queues * config->nodes * sizeof(struct history_view);
     uint64_t pairs = clients * clients * 3 * UNIT_BYTES; /* pairs of a deduplicating consumer and a producer */
     uint64_t audit = config->audits == 0 ? 0 : audit_bytes(config) + UNIT_BYTES;
-    return sizeof(struct oracle) + UNIT_BYTES + audit + rules + config->nodes * sizeof(struct node_view) +
+    uint64_t bytes = sizeof(struct oracle) + UNIT_BYTES + audit + rules + config->nodes * sizeof(struct node_view) +
            config->queues * sizeof(struct queue_state) + logs + histories + links + pairs +
            views * (sizeof(struct client_view) + 4 * UNIT_BYTES) + messages_max * message;
+    return bytes < BLOCK_BYTES_MAX ? bytes : BLOCK_BYTES_MAX;
 }
 
 static uint32_t units_of(uint64_t bytes)
@@ -165,6 +167,9 @@ static __attribute__((noinline)) struct client_view *producer_at(const struct or
     if (producer->config.queue == queue)
         return producer;
     uint32_t low = producer->config.further, high = low + producer->config.further_count;
+    uint32_t guess = low + (uint16_t)(queue - producer->config.queue - 1); /* its queues often follow each other */
+    if (guess < high && client_view(oracle, guess)->config.queue == queue)
+        return client_view(oracle, guess);
     while (low < high) {
         uint32_t middle = (low + high) / 2;
         if (client_view(oracle, middle)->config.queue < queue)

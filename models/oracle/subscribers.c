@@ -73,6 +73,17 @@ static void single_judge(const struct hearing *hearing, const struct subscriber 
     rules_judge(hearing->judgement, PROPERTY_SINGLE_ACTIVE_CONSUMER, alone);
 }
 
+bool successor_may_wait(const struct oracle *oracle, uint16_t queue)
+{
+    const struct queue_state *state = queue_state(oracle, queue);
+    for (uint32_t client = 0; client < oracle->clients && state->config.single && queue_is_quorum(state); client++) {
+        const struct client_view *view = client_view(oracle, client);
+        if (state->config.prefers && view->config.queue == queue && link_view(oracle, view, 0)->unacked.count > 0)
+            return true;
+    }
+    return false;
+}
+
 void subscribers_delivered(const struct hearing *hearing)
 {
     const struct oracle *oracle = hearing->oracle;
