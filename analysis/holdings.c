@@ -13,7 +13,8 @@ bool holdings_keep(const struct recorder *recorder, uint32_t queue, const struct
     if (!passive || recorder->watches[queue].epoch == 0)
         return entry->held_by != 0;
     const struct queue_watch *watch = &recorder->watches[queue];
-    return (entry->held_by & ((entry->flags & LEDGER_REMOVED) != 0 ? 1u << watch->primary : watch->in_sync)) != 0;
+    bool left = (entry->flags & (LEDGER_REMOVED | LEDGER_COMPLETED)) != 0;
+    return (entry->held_by & (left ? 1u << watch->primary : watch->in_sync)) != 0;
 }
 
 struct ledger_entry *holdings_entry(struct recorder *recorder, const struct message *message)

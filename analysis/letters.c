@@ -12,7 +12,8 @@ struct journey {
     uint64_t sequence; /* its key */
     struct stay *stays;
     int64_t noted_ns;
-    uint16_t deaths; /* the highest number so far. `fate` is about the copies with this one */
+    uint16_t deaths;     /* the highest number so far. `fate` is about the copies with this one */
+    bool awaits_confirm; /* in its first queue */
     enum letter_fate fate;
 };
 
@@ -60,12 +61,9 @@ static struct journey *journey_of(struct recorder *recorder, const struct messag
     journey = g_new0(struct journey, 1);
     journey->sequence = message->sequence;
     g_hash_table_add(producer->journeys, journey);
-    producer->traffic->counts.dead_lettered++;
     struct ledger_entry *entry = ledger_find(producer->ledger, message->sequence);
-    if (entry != NULL) {
+    if (entry != NULL)
         entry->flags |= LEDGER_DEAD_LETTERED;
-        traffic_witness(producer->traffic, WITNESS_DEAD_LETTERED, entry->intended_ns, message);
-    }
     return journey;
 }
 
@@ -123,12 +121,24 @@ bool letter_note(struct recorder *recorder, const struct message *message, enum 
     return changes;
 }
 
+bool letter_is_known(const struct producer_record *producer, const struct message *message)
+{
+    return producer != NULL && producer->journeys != NULL &&
+           g_hash_table_contains(producer->journeys, &message->sequence);
+}
+
+void letter_awaits_confirm(struct recorder *recorder, const struct message *message, bool awaits)
+{
+    if (message_deaths(message) == 0 && letter_is_known(recorder_record(recorder, message), message))
+        journey_of(recorder, message)->awaits_confirm = awaits;
+}
+
 bool letter_completes_branch(struct recorder *recorder, const struct message *letter)
 {
     struct ledger_entry *entry = letter_stay(recorder, letter);
     if (entry == NULL || (entry->flags & LEDGER_COMPLETED) != 0)
         return false;
-    bool elsewhere = false;
+    bool elsewhere = letter->route != recorder_record(recorder, letter)->queue;
     for (const struct stay *stay = journey_of(recorder, letter)->stays; stay != NULL; stay = stay->next)
         elsewhere |= (stay->entry->flags & LEDGER_COMPLETED) != 0;
     entry->flags |= LEDGER_COMPLETED;
@@ -172,11 +182,11 @@ void letters_purge(struct recorder *recorder, uint32_t queue)
 }
 
 /* Retries can go on until the run ends, so a letter that has just left is no loss. */
-enum letter_fate letter_end(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
-                            const struct ledger_entry *entry)
+enum letter_fate letter_end(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence)
 {
     const struct journey *journey = g_hash_table_lookup(producer->journeys, &sequence);
-    bool held = holdings_keep(recorder, producer->queue, entry);
+    const struct ledger_entry *entry = ledger_find(producer->ledger, sequence);
+    bool held = entry != NULL ? holdings_keep(recorder, producer->queue, entry) : journey->awaits_confirm;
     for (const struct stay *stay = journey->stays; stay != NULL; stay = stay->next)
         held = held || holdings_keep(recorder, stay->queue, stay->entry);
     bool recent = recorder->view == VIEW_ALL &&
@@ -186,29 +196,39 @@ enum letter_fate letter_end(const struct recorder *recorder, const struct produc
     return journey->fate == LETTER_DELIVERED || journey->fate == LETTER_REMOVED ? journey->fate : LETTER_LOST;
 }
 
-struct loss_search {
-    const struct recorder *recorder;
-    const struct producer_record *producer;
-    GArray *lost;
-};
-
-static void loss_offer(void *context, uint64_t sequence, struct ledger_entry *entry)
+static gint journey_compare(gconstpointer a, gconstpointer b)
 {
-    const struct loss_search *search = context;
-    struct message message = {.producer = search->recorder->nodes + search->producer->client,
-                              .sequence = sequence,
-                              .route = (uint16_t)search->producer->queue};
-    if (ledger_travels(entry) && letter_end(search->recorder, search->producer, sequence, entry) == LETTER_LOST)
-        g_array_append_val(search->lost, message);
+    const struct journey *one = a, *other = b;
+    return (one->sequence > other->sequence) - (one->sequence < other->sequence);
 }
 
-GArray *recorder_letters_lost(const struct recorder *recorder)
+void letters_close(struct recorder *recorder, GArray *lost)
 {
-    struct loss_search search = {.recorder = recorder, .lost = g_array_new(FALSE, FALSE, sizeof(struct message))};
     for (uint32_t i = 0; i < recorder->records; i++) {
-        search.producer = &recorder->producers[i];
-        if (search.producer->journeys != NULL)
-            ledger_foreach_open(search.producer->ledger, loss_offer, &search);
+        const struct producer_record *producer = &recorder->producers[i];
+        g_autoptr(GList) journeys = g_list_sort(journeys_of(producer), journey_compare);
+        for (const GList *at = journeys; at != NULL; at = at->next) {
+            const struct journey *journey = at->data;
+            struct message message = {.producer = recorder->nodes + producer->client,
+                                      .sequence = journey->sequence,
+                                      .route = (uint16_t)producer->queue};
+            enum letter_fate end = letter_end(recorder, producer, journey->sequence);
+            producer->traffic->counts.dead_lettered++;
+            producer->traffic->counts.dead_letters_kept += end == LETTER_KEPT;
+            producer->traffic->counts.dead_letters_lost += end == LETTER_LOST;
+            traffic_witness(producer->traffic, WITNESS_DEAD_LETTERED, journey->noted_ns, &message);
+            if (end == LETTER_KEPT || end == LETTER_LOST)
+                traffic_witness(producer->traffic, end == LETTER_KEPT ? WITNESS_LETTER_KEPT : WITNESS_LETTER_LOST,
+                                journey->noted_ns, &message);
+            if (end == LETTER_LOST && lost != NULL)
+                g_array_append_val(lost, message);
+        }
     }
-    return search.lost;
+}
+
+GArray *recorder_letters_lost(struct recorder *recorder)
+{
+    GArray *lost = g_array_new(FALSE, FALSE, sizeof(struct message));
+    letters_close(recorder, lost);
+    return lost;
 }

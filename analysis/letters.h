@@ -24,15 +24,19 @@ struct ledger_entry *letter_stay(struct recorder *recorder, const struct message
 bool letter_leaves(struct recorder *recorder, const struct message *letter);
 /* Returns whether this changes the fate. News from before the latest death of the message does not. */
 bool letter_note(struct recorder *recorder, const struct message *message, enum letter_fate fate, int64_t now_ns);
-/* A consumer has processed it. Returns whether only other queues had done so before: then it is no duplicate. */
+bool letter_is_known(const struct producer_record *producer, const struct message *message); /* it has a journey */
+/* Its queue keeps a copy, or no longer does. The ledger may have closed the message. */
+void letter_awaits_confirm(struct recorder *recorder, const struct message *message, bool awaits);
+/* A consumer has processed it. True: for the first time in this queue, so it is no duplicate. */
 bool letter_completes_branch(struct recorder *recorder, const struct message *letter);
 
 /* Calls `visit` for the stays of all journeys, in any order. */
 void letters_foreach(const struct producer_record *producer,
                      void (*visit)(void *context, uint64_t sequence, struct ledger_entry *entry), void *context);
 void letters_purge(struct recorder *recorder, uint32_t queue);
-/* KEPT, DELIVERED, REMOVED or LOST: the end of a message with LEDGER_DEAD_LETTERED that no consumer has processed. */
-enum letter_fate letter_end(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
-                            const struct ledger_entry *entry);
+/* KEPT, DELIVERED, REMOVED or LOST: the end of a journey. */
+enum letter_fate letter_end(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence);
+/* Counts all journeys, once after the run. `lost` can be NULL, and receives each struct message that was lost. */
+void letters_close(struct recorder *recorder, GArray *lost);
 
 #endif

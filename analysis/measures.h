@@ -58,8 +58,8 @@ enum recorder_view {
 void recorder_restrict(struct recorder *recorder, enum recorder_view view);
 /* The trail of a dead letter that the scenario does not route is this plus the queue of its first death, or 0. */
 #define TRAIL_FROM_QUEUE 0x8000u
-/* After the run: each struct message that counts for messages.dead_letters_lost. The caller frees the array. */
-GArray *recorder_letters_lost(const struct recorder *recorder);
+/* Instead of recorder_measures(): each struct message of messages.dead_letters_lost. The caller frees the array. */
+GArray *recorder_letters_lost(struct recorder *recorder);
 /* After the run: each message of this producer that was never delivered, is in no queue, and was not removed by a rule,
  * whatever its answer was. `route` is its queue; UINT16_MAX: none. */
 void recorder_foreach_gone(struct recorder *recorder, uint32_t actor,

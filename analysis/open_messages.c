@@ -26,7 +26,7 @@ static void open_request(const struct open_messages *open, const struct ledger_e
 static enum letter_fate open_end(const struct open_messages *open, uint64_t sequence, const struct ledger_entry *entry)
 {
     if (ledger_travels(entry))
-        return letter_end(open->recorder, open->record, sequence, entry);
+        return letter_end(open->recorder, open->record, sequence);
     if (holdings_keep(open->recorder, open->queue, entry))
         return LETTER_KEPT;
     return (entry->flags & LEDGER_REMOVED) != 0 ? LETTER_REMOVED : LETTER_LOST;
@@ -38,7 +38,6 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool acknowledged = (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
     bool delivered = (entry->flags & LEDGER_DELIVERED) != 0;
     struct message_counts *counts = &open->traffic->counts;
-    bool travels = ledger_travels(entry);
     enum letter_fate end = open_end(open, sequence, entry);
     bool held = end == LETTER_KEPT, removed = end == LETTER_REMOVED;
     bool kept = acknowledged && !delivered && held;
@@ -51,10 +50,8 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     counts->expired += expired;
     counts->unprocessed += unprocessed;
     counts->discarded += unprocessed && removed;
-    counts->dead_letters_kept += travels && held;
-    counts->dead_letters_lost += travels && end == LETTER_LOST;
     counts->unroutable += !routed;
-    if (routed && open->blames && !travels)
+    if (routed && open->blames && !ledger_travels(entry))
         open->lost_from[open->queue] += lost || (acknowledged && unprocessed && !removed && !open->auto_ack);
     open_request(open, entry);
     const struct {
@@ -67,8 +64,6 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
                 {WITNESS_RECOVERED, delivered && !acknowledged},
                 {WITNESS_EXPIRED, expired},
                 {WITNESS_DISCARDED, unprocessed && removed},
-                {WITNESS_LETTER_KEPT, travels && held},
-                {WITNESS_LETTER_LOST, travels && end == LETTER_LOST},
                 {WITNESS_UNROUTABLE, !routed},
                 {WITNESS_UNPROCESSED, unprocessed}};
     struct message message = {.producer = (uint16_t)open->producer, .sequence = sequence};
@@ -91,6 +86,7 @@ static bool *queues_with_auto_ack(const struct scenario *scenario)
 void messages_close(struct recorder *recorder, uint64_t *lost_from)
 {
     struct open_messages open = {.recorder = recorder, .lost_from = lost_from};
+    letters_close(recorder, NULL);
     g_autofree bool *auto_ack = queues_with_auto_ack(recorder->scenario);
     for (uint32_t record = 0; record < recorder->records; record++) {
         const struct producer_record *producer = &recorder->producers[record];

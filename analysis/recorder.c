@@ -250,7 +250,7 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
         return;
     }
     bool letter = message_deaths(&seen->message) > 0;
-    if (letter && letter_stay(recorder, &seen->message) != NULL)
+    if (letter ? letter_stay(recorder, &seen->message) != NULL : letter_is_known(producer, &seen->message))
         letter_note(recorder, &seen->message, LETTER_DELIVERED, now_ns);
     struct ledger_entry *entry = ledger_find(producer->ledger, seen->message.sequence);
     if (entry == NULL)
@@ -287,9 +287,10 @@ static void recorder_completed(struct recorder *recorder, int64_t now_ns, const 
     if (seen->actor >= recorder->nodes && seen->actor < recorder->nodes + recorder->clients)
         recorder->completed_by[seen->actor - recorder->nodes]++;
     bool letter = message_deaths(&seen->message) > 0;
-    if (letter && letter_completes_branch(recorder, &seen->message))
-        return;
+    bool branch = letter && letter_completes_branch(recorder, &seen->message);
     if (entry == NULL || (entry->flags & LEDGER_COMPLETED) != 0) {
+        if (branch)
+            return;
         traffic->counts.duplicated++;
         traffic_witness(traffic, WITNESS_DUPLICATED, now_ns, &seen->message);
         return;
@@ -338,6 +339,7 @@ static void recorder_removed(struct recorder *recorder, int64_t now_ns, const st
     else if (reason != REMOVAL_PASSED_ON)
         recorder_taken_back(recorder, now_ns, seen);
     rules_removed(recorder, now_ns, &seen->message, reason);
+    letter_awaits_confirm(recorder, &seen->message, seen->kind == OBSERVE_DIED);
     if (seen->kind != OBSERVE_DIED)
         holdings_remove(recorder, seen);
 }

@@ -38,14 +38,13 @@ void rules_removed(struct recorder *recorder, int64_t now_ns, const struct messa
     bool spare = (entry == NULL || (entry->flags & LEDGER_COMPLETED) != 0) && is_active(recorder, message->route);
     if (!repeated && (!spare || reason == REMOVAL_EXHAUSTED))
         removal_count(traffic_of(recorder, message->route), causes[reason], now_ns, message);
-    if (entry == NULL)
-        return;
     bool passes = reason != REMOVAL_PURGED && recorder_dead_letters(recorder, message->route);
-    if (!repeated && !passes && (entry->flags & (LEDGER_ATTEMPTED | LEDGER_DELIVERED)) == LEDGER_ATTEMPTED)
+    if (entry != NULL && !repeated && !passes &&
+        (entry->flags & (LEDGER_ATTEMPTED | LEDGER_DELIVERED)) == LEDGER_ATTEMPTED)
         traffic_of(recorder, message->route)->counts.withdrawn++;
-    if (!letter)
+    if (entry != NULL && !letter)
         entry->flags |= LEDGER_REMOVED;
-    if (passes || letter || (entry->flags & LEDGER_DEAD_LETTERED) != 0)
+    if (passes || letter || letter_is_known(recorder_record(recorder, message), message))
         letter_note(recorder, message, passes ? LETTER_UNDER_WAY : LETTER_REMOVED, now_ns);
 }
 

@@ -10,6 +10,7 @@ struct metered {
     struct tap **taps; /* by slot; NULL: closed. A tap of a simulated client stays until the slot is used again */
     uint64_t alarms;
     int silences; /* active faults */
+    bool blocks;  /* it knows of an alarm in the cluster */
     bool serves, off;
 };
 
@@ -75,7 +76,9 @@ static void client_acts(struct meter *meter, int64_t now_ns, const struct action
     struct tap *tap = node->taps[slot];
     if (tap == NULL)
         return;
-    if (action->kind == ACTION_DELIVER)
+    if (action->kind == ACTION_DELIVER && node->blocks && tap->next.kind == FRAME_PUBLISH)
+        g_array_append_val(tap->unread, tap->next);
+    else if (action->kind == ACTION_DELIVER)
         tap_received(tap, &node->counters, now_ns, &tap->next);
     tap_look_ahead(tap, meter->world, action->connection);
 }
@@ -98,6 +101,8 @@ static void pending_count(struct meter *meter, int64_t now_ns, const struct pend
         return;
     struct metered *node = &meter->node[guest ? pending->actor : shape_actor_at(shape, pending->connection, 1)];
     struct tap **tap = &node->taps[guest ? pending->connection : shape_slot_at(shape, pending->connection, 1)];
+    if (*tap != NULL && !node->blocks && pending->end == 0) /* it tells each blocked client first */
+        tap_unblock(*tap, &node->counters, now_ns);
     if (*tap == NULL || pending->frame == NULL)
         g_clear_pointer(tap, tap_free);
     else if (guest || pending->end == 0)
@@ -150,6 +155,7 @@ static void node_observed(struct meter *meter, const struct observation *seen)
         break;
     case OBSERVE_ALARM:
         node->alarms = seen->value;
+        node->blocks = seen->tag != 0;
         break;
     case OBSERVE_DROPPED:
     case OBSERVE_EXHAUSTED:

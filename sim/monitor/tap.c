@@ -42,6 +42,7 @@ struct tap *tap_new(void)
     tap->publishes = g_tree_new_full(open_compare, NULL, g_free, NULL);
     tap->deliveries = g_tree_new_full(open_compare, NULL, g_free, NULL);
     tap->automatic = g_hash_table_new(NULL, NULL);
+    tap->unread = g_array_new(FALSE, FALSE, sizeof(struct frame));
     return tap;
 }
 
@@ -50,6 +51,7 @@ void tap_free(struct tap *tap)
     g_tree_unref(tap->publishes);
     g_tree_unref(tap->deliveries);
     g_hash_table_unref(tap->automatic);
+    g_array_unref(tap->unread);
     g_free(tap);
 }
 
@@ -76,6 +78,13 @@ void tap_received(struct tap *tap, struct counters *counters, int64_t now_ns, co
         if ((frame->flags & FRAME_AUTO_ACK) != 0)
             g_hash_table_add(tap->automatic, consumer_key(frame));
     }
+}
+
+void tap_unblock(struct tap *tap, struct counters *counters, int64_t now_ns)
+{
+    for (guint i = 0; i < tap->unread->len; i++)
+        tap_received(tap, counters, now_ns, &g_array_index(tap->unread, struct frame, i));
+    g_array_set_size(tap->unread, 0);
 }
 
 void tap_sent(struct tap *tap, struct counters *counters, const struct scenario *scenario, int64_t now_ns,

@@ -15,12 +15,15 @@ struct counters {
 struct tap {
     GTree *publishes, *deliveries; /* by channel and tag */
     GHashTable *automatic;         /* consumers that acknowledge nothing */
+    GArray *unread;                /* struct frame: publishes that an alarm keeps in the socket */
     struct frame next;             /* of a simulated client: the frame that will arrive next */
 };
 
 struct tap *tap_new(void);
 void tap_free(struct tap *tap);
 void tap_received(struct tap *tap, struct counters *counters, int64_t now_ns, const struct frame *frame);
+/* Counts the unread publishes, when the alarms are over. */
+void tap_unblock(struct tap *tap, struct counters *counters, int64_t now_ns);
 void tap_sent(struct tap *tap, struct counters *counters, const struct scenario *scenario, int64_t now_ns,
               const struct frame *frame);
 
