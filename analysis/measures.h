@@ -64,6 +64,8 @@ GArray *recorder_letters_lost(struct recorder *recorder);
  * whatever its answer was. `route` is its queue; UINT16_MAX: none. */
 void recorder_foreach_gone(struct recorder *recorder, uint32_t actor,
                            void (*visit)(void *context, const struct message *message), void *context);
+/* One of them has no confirm, and the guest has also sent it under another sequence. It counts as no message. */
+void recorder_supersede(struct recorder *recorder, const struct message *message);
 /* A consumer has processed this message before, under another sequence number. */
 void recorder_duplicate(struct recorder *recorder, int64_t now_ns, const struct message *message);
 /* A history_sink. `recorder` is its context. */

@@ -35,6 +35,9 @@ static enum letter_fate open_end(const struct open_messages *open, uint64_t sequ
 static void open_message(void *context, uint64_t sequence, struct ledger_entry *entry)
 {
     struct open_messages *open = context;
+    open_request(open, entry);
+    if ((entry->flags & LEDGER_SUPERSEDED) != 0)
+        return;
     bool acknowledged = (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
     bool delivered = (entry->flags & LEDGER_DELIVERED) != 0;
     struct message_counts *counts = &open->traffic->counts;
@@ -53,7 +56,6 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     counts->unroutable += !routed;
     if (routed && open->blames && !ledger_travels(entry))
         open->lost_from[open->queue] += lost || (acknowledged && unprocessed && !removed && !open->auto_ack);
-    open_request(open, entry);
     const struct {
         enum witness_kind kind;
         bool shown;
@@ -129,4 +131,14 @@ void recorder_foreach_gone(struct recorder *recorder, uint32_t actor,
         if (record->ledger != NULL && recorder->nodes + record->client == actor)
             ledger_foreach_open(record->ledger, gone_offer, &search);
     }
+}
+
+void recorder_supersede(struct recorder *recorder, const struct message *message)
+{
+    const struct producer_record *record = recorder_record(recorder, message);
+    struct ledger_entry *entry = ledger_find(record->ledger, message->sequence);
+    entry->flags |= LEDGER_SUPERSEDED;
+    record->traffic->counts.attempted--;
+    record->traffic->counts.asked -= (entry->flags & LEDGER_NO_CONFIRM) == 0;
+    record->traffic->counts.rejected -= (entry->flags & LEDGER_REJECTED) != 0;
 }

@@ -36,6 +36,7 @@ struct selection {
     const struct trace_filter *filter;
     const struct trace_listener *listener;
     bool blind;            /* the copies on nodes are unknown */
+    bool settled;          /* MESSAGE: it was delivered, removed or lost */
     bool began;            /* the first event was selected */
     struct event losses;   /* CLUSTER: lost messages without another event between them; lost 0: none */
     uint32_t broken;       /* CLUSTER: bits of the properties whose first breach was told */
@@ -320,6 +321,7 @@ static void selection_event(void *context, const struct event *event)
         }
         event_emit(selection, &told);
         selection->began = true;
+        selection->settled |= told.kind == EVENT_DELIVERED || told.kind == EVENT_REMOVED || told.kind == EVENT_LOST;
     } else if (!selection->began) {
         earlier_add(selection, event);
     } else if (selection->filter->scope == TRACE_MESSAGE && event_explains(selection, event)) {
@@ -454,6 +456,16 @@ static char *play_recorded(struct player *player, const struct trace_source *sou
     return NULL;
 }
 
+/* A real program does not report that it gives a message up, so the next events must explain why the story ends. */
+static void aftermath_emit(struct selection *selection)
+{
+    enum { AFTERMATH_EVENTS = 3 };
+    if (selection->settled || selection->shape->guest == 0)
+        return;
+    g_array_set_size(selection->waiting, MIN(selection->waiting->len, AFTERMATH_EVENTS));
+    events_emit(selection, selection->waiting);
+}
+
 char *trace_play(const struct trace_source *source, const struct trace_filter *filter,
                  const struct trace_listener *listener)
 {
@@ -471,6 +483,7 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
                     : source->actions != NULL ? play_actions(&player, source)
                                               : play_run(&player, source);
     story_free(player.story);
+    aftermath_emit(&player.selection);
     losses_emit(&player.selection);
     g_array_unref(player.selection.earlier);
     g_array_unref(player.selection.waiting);
