@@ -268,7 +268,8 @@ void idle_answer_add(const struct subject *subject)
         g_autofree double *waiting = result_values(variant, "messages.at_risk", &count);
         for (size_t run = 0; run < count; run++)
             empty += waiting[run] == 0;
-        if (2 * empty > count && result_interval(variant, "messages.lost").centre == 0)
+        if (2 * empty > count && result_interval(variant, "messages.lost").centre == 0 &&
+            !(result_interval(variant, "messages.dead_letters_lost").centre > 0))
             g_ptr_array_add(names, variant->name);
     }
     g_autofree char *list = list_words(names);

@@ -240,14 +240,20 @@ static bool queue_has_consumers(const struct scenario *scenario, uint32_t queue)
 /* Rules can stop a queue without a fault. Their counts are those of the whole run. */
 static const char *faultless_text(const struct experiment *experiment, const struct found_outage *found)
 {
-    static const char *const hints[][2] = {{"messages.overflowed", "no fault, but the queue was full in this run"},
-                                           {"messages.removed.max_length", "no fault, but a length limit applied"},
-                                           {"messages.removed.ttl", "no fault, but messages reached their TTL"}};
     if (!found->delivery && result_value(found->run, "alarms.blocked") > 0)
         return "no fault, but the run had an alarm";
-    for (size_t i = 0; found->queue < experiment->scenario->queue_count && i < G_N_ELEMENTS(hints); i++) {
+    if (found->queue == experiment->scenario->queue_count)
+        return "no fault";
+    const struct queue_rules *rules = &experiment->scenario->queues[found->queue].rules;
+    bool rejects = rules->overflow != OVERFLOW_DROP_HEAD && (rules->has_max_length || rules->has_max_bytes);
+    bool unseen = isnan(result_value(found->run, "messages.overflowed")); /* on a real broker */
+    const char *const hints[][2] = {
+        {rejects && unseen ? "messages.rejected" : "messages.overflowed", "no fault, but the queue got full"},
+        {"messages.removed.max_length", "no fault, but the queue got full"},
+        {"messages.removed.ttl", "no fault, but messages reached their TTL"}};
+    for (size_t i = 0; i < (found->delivery ? G_N_ELEMENTS(hints) : 1); i++) {
         g_autofree char *path = queue_path(experiment, found->queue, hints[i][0]);
-        if ((found->delivery || i == 0) && result_value(found->run, path) > 0)
+        if (result_value(found->run, path) > 0)
             return hints[i][1];
     }
     return "no fault";
@@ -406,7 +412,8 @@ void answers_print(const struct experiment *experiment)
     answer_outages(experiment);
     side_effects_print(experiment);
     note_warm_up(experiment);
-    at_risk_print(experiment);
+    if (measure_over_runs(experiment, "messages.dead_letters_lost").hits == 0)
+        at_risk_print(experiment);
 }
 
 /* ---- lists ---- */
