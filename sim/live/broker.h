@@ -23,8 +23,7 @@ struct session { /* a connection of a client; the first member of the broker's o
     const struct scenario_producer *producer; /* NULL: a consumer */
     const struct scenario_consumer *consumer;
     int socket;
-    bool unsent;    /* call poll() when the socket is writable */
-    int64_t due_ns; /* call poll() at this time; 0: no need */
+    bool unsent; /* call poll() when the socket is writable */
 };
 
 struct live_broker {
@@ -60,6 +59,8 @@ struct live_broker {
     bool (*send)(struct session *session, const struct frame *frame);
     /* Appends each struct frame that has arrived, without waiting. */
     bool (*poll)(struct session *session, GArray *frames);
+    /* While it holds, the frames of send() collect for one packet. */
+    void (*hold)(struct session *session, bool holds);
     void (*close)(struct session *session);
 };
 

@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <signal.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
@@ -14,6 +15,10 @@
 #define ROOM_BYTES 8192    /* a writable socket takes this much */
 #define FRAMING_BYTES 100  /* of a frame, roughly */
 #define TIMERS_IN_A_ROW 64 /* then the socket has its turn */
+#define BATCH_NS NS_PER_MS /* as _flusher() in conn.c of libnats 3.4.1 */
+#define BATCH_WINDOW_MIN 64
+#define BUSY_MESSAGES 100 /* within BUSY_NS */
+#define BUSY_NS (50 * NS_PER_MS)
 
 struct driver {
     const struct live_broker *broker;
@@ -24,10 +29,13 @@ struct driver {
     struct session wanted, *session; /* session NULL: not connected */
     uint16_t slot;
     bool opens, broken, blocked, continues;
+    bool behind;            /* the last batch has left work */
     uint64_t written_bytes; /* since the socket was known to be writable */
     int64_t timers_ns[CLIENT_TIMERS], polled_ns;
     int64_t arrival_ns;
     uint64_t arrivals;
+    uint64_t messages;               /* published or delivered */
+    int64_t counted_ns, batching_ns; /* when `messages` was last a multiple of BUSY_MESSAGES; the end of batching */
     struct stream times, picks;
     GArray *frames;
 };
@@ -113,6 +121,15 @@ static void output_perform(struct driver *driver, const struct broker_output *ou
     }
 }
 
+static void message_count(struct driver *driver, int64_t now_ns)
+{
+    if (++driver->messages % BUSY_MESSAGES != 0)
+        return;
+    if (now_ns < driver->counted_ns + BUSY_NS)
+        driver->batching_ns = now_ns + BUSY_NS;
+    driver->counted_ns = now_ns;
+}
+
 static void driver_step_once(struct driver *driver, struct broker_input input)
 {
     struct broker_output outputs[OUTPUTS_MAX];
@@ -127,6 +144,8 @@ static void driver_step_once(struct driver *driver, struct broker_input input)
         if (outputs[i].kind != OUTPUT_OBSERVE)
             continue;
         int64_t late_ns = seen->kind == OBSERVE_ATTEMPTED ? input.now_ns - driver->arrival_ns : 0;
+        if (seen->kind == OBSERVE_SENT || seen->kind == OBSERVE_DELIVERED)
+            message_count(driver, input.now_ns);
         seen->actor = driver->config->actor;
         live_log_add(driver->log,
                      &(struct history_event){.time_ns = input.now_ns, .late_ns = late_ns, .observation = seen});
@@ -208,15 +227,44 @@ static void driver_wait(struct driver *driver, int64_t until_ns)
     int64_t now_ns = live_now_ns(driver->log);
     if (session != NULL && (driver->blocked || session->unsent))
         socket.events |= POLLOUT;
-    bool due = session != NULL && session->due_ns != 0 && session->due_ns <= until_ns;
-    int64_t wait_ns = (due ? session->due_ns : until_ns) - now_ns;
+    int64_t wait_ns = until_ns - now_ns;
     ppoll(&socket, 1, &(struct timespec){.tv_nsec = CLAMP(wait_ns, 0, SLEEP_MAX_NS)}, NULL);
-    if (session != NULL && (socket.revents != 0 || due || now_ns >= driver->polled_ns + SLEEP_MAX_NS))
+    if (session != NULL && (socket.revents != 0 || now_ns >= driver->polled_ns + SLEEP_MAX_NS))
         driver_receive(driver);
     if (driver->blocked && (socket.revents & POLLOUT) != 0) {
         driver->blocked = false;
         driver_step(driver, (struct broker_input){.kind = INPUT_WRITABLE});
     }
+}
+
+/* At a high rate, waking for each message costs more than the message. But batches would limit the rate of a small
+ * window, and stretch service times. */
+static bool driver_batches(const struct driver *driver)
+{
+    const struct session *session = driver->session;
+    if (session == NULL || driver->broken || driver->blocked || driver->timers_ns[TIMER_SERVICE] != NS_NEVER ||
+        (session->producer != NULL && session->producer->arrivals == ARRIVALS_CLOSED_LOOP))
+        return false;
+    uint32_t window = session->producer != NULL ? session->producer->in_flight_max : driver->config->prefetch;
+    return (window == 0 || window >= BATCH_WINDOW_MIN) && live_now_ns(driver->log) < driver->batching_ns;
+}
+
+/* Returns the time of the next timer. */
+static int64_t driver_batch(struct driver *driver)
+{
+    int64_t rest_ns = driver->polled_ns + BATCH_NS - live_now_ns(driver->log);
+    if (rest_ns > 0 && !driver->behind)
+        g_usleep((gulong)(rest_ns / NS_PER_US));
+    driver->broker->hold(driver->session, true);
+    driver_receive(driver);
+    int64_t until_ns = timers_fire(driver);
+    int unread_bytes = 0;
+    if (driver->session != NULL) {
+        ioctl(driver->session->socket, FIONREAD, &unread_bytes);
+        driver->broker->hold(driver->session, false);
+    }
+    driver->behind = until_ns < driver->polled_ns || unread_bytes > ROOM_BYTES;
+    return until_ns;
 }
 
 /* The drain also waits for a consumer that works or reconnects, because it may process a message again. */
@@ -231,13 +279,13 @@ static bool driver_has_plans(const struct driver *driver)
 /* The libraries connect synchronously. Messages that come due meanwhile keep their intended times. */
 static void driver_turn(struct driver *driver)
 {
-    int64_t until_ns = timers_fire(driver);
+    int64_t until_ns = driver_batches(driver) ? driver_batch(driver) : timers_fire(driver);
     driver->log->attempts[driver->config->actor] = driver_has_plans(driver);
     if (driver->opens) {
         driver->opens = false;
         driver->session = driver->broker->open(&driver->wanted, driver->slot / 2u, driver->config->connect_timeout_ns);
         driver_step(driver, (struct broker_input){.kind = driver->session != NULL ? INPUT_OPENED : INPUT_LOST});
-    } else if (!driver->broken) {
+    } else if (!driver->broken && !driver_batches(driver)) {
         driver_wait(driver, until_ns);
     }
     if (driver->broken) {

@@ -17,8 +17,6 @@
 #define ADMIN_PATIENCE_MS 2000
 #define LEADER_PATIENCE_MS 500 /* only a leader answers */
 #define SPENT_MAX 256
-#define COLLECT_NS NS_PER_MS /* as _flusher() in conn.c of libnats 3.4.1 */
-#define COLLECT_WINDOW_MIN 16
 
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(natsOptions, natsOptions_Destroy)
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(natsStatistics, natsStatistics_Destroy)
@@ -250,7 +248,7 @@ struct link {
     GQueue held;           /* char*: the subjects for the acks of the last deliveries, the oldest first */
     uint64_t delivered;    /* the tag of the last one */
     GPtrArray *spent;      /* natsMsg* */
-    int64_t collects_ns;   /* until then, writes stay in the buffer */
+    bool holds;
 };
 
 static void message_destroy(void *message)
@@ -297,28 +295,18 @@ static void nats_close(struct session *session)
     g_free(link);
 }
 
-/* With a small window, collecting would limit the rate. A single thread cannot write during its next task. */
-static int64_t session_collect_ns(const struct session *session)
-{
-    if (session->consumer != NULL && session->consumer->shares_thread)
-        return 0;
-    uint32_t window = session->consumer != NULL ? session->consumer->prefetch : session->producer->in_flight_max;
-    return window == 0 || window >= COLLECT_WINDOW_MIN ? COLLECT_NS : 0;
-}
-
 static bool link_flush(struct link *link)
 {
-    int64_t now_ns = live_now_ns(link->session.cluster->log);
-    bool buffered = natsConnection_Buffered(link->connection) > 0;
-    bool collects = link->collects_ns != 0 && now_ns < link->collects_ns;
-    link->session.due_ns = buffered && collects ? link->collects_ns : 0;
-    link->session.unsent = false;
-    if (buffered && !collects) {
+    if (!link->holds && natsConnection_Buffered(link->connection) > 0)
         natsConnection_ProcessWriteEvent(link->connection);
-        link->session.unsent = natsConnection_Buffered(link->connection) > 0;
-        link->collects_ns = link->session.unsent ? 0 : now_ns + session_collect_ns(&link->session);
-    }
+    link->session.unsent = natsConnection_Buffered(link->connection) > 0;
     return natsConnection_Status(link->connection) == NATS_CONN_STATUS_CONNECTED;
+}
+
+static void nats_hold(struct session *session, bool holds)
+{
+    ((struct link *)session)->holds = holds;
+    link_flush((struct link *)session);
 }
 
 static void confirm_arrived(G_GNUC_UNUSED natsConnection *connection, G_GNUC_UNUSED natsSubscription *subscription,
@@ -484,6 +472,7 @@ const struct live_broker live_nats = {
     .redelivers = nats_redelivers,
     .open = nats_open,
     .send = nats_send,
+    .hold = nats_hold,
     .poll = nats_poll,
     .close = nats_close,
 };

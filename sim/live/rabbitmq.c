@@ -1,5 +1,6 @@
 /* RabbitMQ 3.10 and 4.2, through librabbitmq. A queue without replication is a classic queue. Questions that AMQP
  * cannot ask go to erl_call, which answers in milliseconds; rabbitmqctl takes seconds. */
+#include <netinet/tcp.h>
 #include <signal.h>
 #include <sys/time.h>
 
@@ -203,6 +204,11 @@ static bool rabbitmq_send(struct session *session, const struct frame *frame)
     if ((frame->flags & FRAME_NEGATIVE) != 0)
         return amqp_basic_reject(channel->amqp, CHANNEL, frame->tag, (frame->flags & FRAME_REQUEUE) != 0) == 0;
     return amqp_basic_ack(channel->amqp, CHANNEL, frame->tag, (frame->flags & FRAME_MULTIPLE) != 0) == 0;
+}
+
+static void rabbitmq_hold(struct session *session, bool holds)
+{
+    setsockopt(session->socket, SOL_TCP, TCP_CORK, &(int){holds}, sizeof(int));
 }
 
 /* One frame for each publish, because the clients know no multiple nack. */
@@ -468,6 +474,7 @@ const struct live_broker live_rabbitmq = {
     .leader = rabbitmq_leader,
     .open = rabbitmq_open,
     .send = rabbitmq_send,
+    .hold = rabbitmq_hold,
     .poll = rabbitmq_poll,
     .close = rabbitmq_close,
 };
