@@ -14,6 +14,12 @@ const struct compared_measure compared_measures[COMPARED_MEASURES] = {
     {"duplicated", "processed again", "messages.duplicated", MEASURE_COUNT},
     {"producer_connections", "connections lost by producers", "availability.publish.connections_lost", MEASURE_COUNT},
     {"consumer_connections", "connections lost by consumers", "availability.delivery.connections_lost", MEASURE_COUNT},
+    {"consumed", "processed", "messages.consumed", MEASURE_COUNT},
+    {"expired", "expired or dropped", "messages.expired", MEASURE_COUNT},
+    {"dead_lettered", "dead-lettered", "messages.dead_lettered", MEASURE_COUNT},
+    {"removed_ttl", "removals by a TTL", "messages.removed.ttl", MEASURE_COUNT},
+    {"wait_high", "wait of the high priority", "wait_high_priority", MEASURE_SECONDS},
+    {"wait_low", "wait of the low priority", "wait_low_priority", MEASURE_SECONDS},
 };
 
 static bool file_is_in(const char *directory, const char *name)

@@ -73,6 +73,13 @@ static uint32_t column_read(struct reading *reading, const struct csv_row *row, 
     return UINT32_MAX;
 }
 
+static uint32_t value_limit(const struct event *event)
+{
+    if (event_removes(event) || event->kind == EVENT_DEAD_LETTERED)
+        return 2 + REMOVAL_EXHAUSTED;
+    return event->kind == EVENT_DEAD_END ? 1 + DEAD_END_CYCLE : PROPERTY_COUNT;
+}
+
 static const char *history_row(void *context, const struct csv_row *row)
 {
     struct reading *reading = context;
@@ -87,11 +94,13 @@ static const char *history_row(void *context, const struct csv_row *row)
         (!message_parse(shape, row->texts[MESSAGE], &event.message) ||
          shape->actors[event.message.producer].kind != CLIENT_PRODUCER))
         return "names no message of the scenario";
-    if ((event.actor == UINT32_MAX && event.kind != EVENT_LOST) ||
+    bool inferred = event.kind == EVENT_LOST || event_removes(&event) || event.kind == EVENT_DEAD_LETTERED ||
+                    event.kind == EVENT_DEAD_END;
+    if ((event.actor == UINT32_MAX && !inferred) ||
         (event.fault == UINT32_MAX && (event.kind == EVENT_FAULT_BEGAN || event.kind == EVENT_FAULT_ENDED)))
         return "lacks its actor or its fault";
     if (row->numbers[TIME] < 0 || row->numbers[TIME] > TIME_MAX_S || row->numbers[VALUE] < 0 ||
-        row->numbers[VALUE] >= PROPERTY_COUNT)
+        row->numbers[VALUE] >= value_limit(&event))
         return "has a number that no event has";
     event.time_ns = llround(row->numbers[TIME] * 1e9);
     event.value = (uint64_t)row->numbers[VALUE];

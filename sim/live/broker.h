@@ -6,6 +6,7 @@
 #define CRASHQ_LIVE_BROKER_H
 
 #include "sim/live/log.h"
+#include "sim/live/witness.h"
 #include "sim/world/shape.h"
 
 #define LIVE_NO_NODE UINT32_MAX
@@ -33,6 +34,7 @@ struct live_broker {
     uint16_t port;
     int stop_signal;
     bool exchanges;
+    bool rules; /* it applies all of struct queue_rules; otherwise only the consumer timeout */
     uint32_t size_max_bytes;
     uint32_t unpromised; /* bits of enum property that its protocol lacks */
 
@@ -46,10 +48,14 @@ struct live_broker {
     /* These two are repeated until they return NULL. Otherwise the caller frees the reason. */
     /* Declares the exchanges, queues and bindings, with each leader on its first node. */
     char *(*declare)(const struct cluster *cluster);
-    /* Passes each message that the queue can still deliver to cluster_kept(). All clients are gone. */
+    /* Passes each message that the queue can still deliver to cluster_kept(), or that of the witness to
+     * cluster_died(). All clients are gone. */
     char *(*list)(const struct cluster *cluster, uint32_t queue);
     /* The leader of a replicated queue as this node sees it, or LIVE_NO_NODE. */
     uint32_t (*leader)(const struct cluster *cluster, uint32_t node, uint32_t queue);
+    /* Sets the scenario's limits of memory and disk, and raises these alarms. Returns NULL, or a problem that the caller
+     * frees. NULL: it has no alarms. */
+    char *(*alarm)(const struct cluster *cluster, uint32_t node, uint8_t alarms);
     /* Whether a timer of the broker will deliver messages again. NULL: it has no such timer. */
     bool (*redelivers)(const struct cluster *cluster, uint32_t queue);
 

@@ -35,6 +35,19 @@ void cluster_kept(const struct cluster *cluster, const struct message *message)
                      &(struct observation){.kind = OBSERVE_RECOVERED, .queue = message->route, .message = *message});
 }
 
+/* Logs the message as it was before this death. */
+void cluster_died(const struct cluster *cluster, const struct message *letter, const struct live_death *death)
+{
+    struct message message = {.producer = letter->producer, .sequence = letter->sequence, .route = death->queue};
+    if (death->count > 0 && death->queue < cluster->scenario->queue_count)
+        live_log_observe(
+            cluster->log,
+            &(struct observation){.kind = OBSERVE_DIED,
+                                  .reason = death->reason,
+                                  .queue = death->queue,
+                                  .message = live_letter(message, (uint16_t)(death->count - 1), death->origin)});
+}
+
 static bool client_start(struct cluster *cluster, uint32_t actor)
 {
     pid_t pid = fork();
@@ -97,6 +110,18 @@ static void node_probe(struct cluster *cluster, uint32_t node, int64_t now_ns)
     machine->boot_max_ns = MAX(machine->boot_max_ns, boot_ns);
 }
 
+static void node_alarm(struct cluster *cluster, uint32_t node)
+{
+    struct member *member = &cluster->members[node];
+    if (!member->serves || member->paused || (member->limited && member->alarms == cluster->alarms[node]))
+        return;
+    member->limited = true;
+    member->alarms = cluster->alarms[node];
+    g_autofree char *problem = cluster->plan->broker->alarm(cluster, node, member->alarms);
+    if (problem != NULL)
+        live_fail(cluster->log, "cannot set the alarms of %s: %s", cluster->scenario->nodes[node].name, problem);
+}
+
 void cluster_tend(struct cluster *cluster)
 {
     uint32_t actors = cluster->plan->shape->actor_count;
@@ -116,6 +141,8 @@ void cluster_tend(struct cluster *cluster)
         else if (member->pid != 0 && member->ended_ns == 0 && actor < cluster->scenario->node_count)
             node_probe(cluster, actor, now_ns);
     }
+    for (uint32_t node = 0; cluster->scenario->has_alarms && node < cluster->scenario->node_count; node++)
+        node_alarm(cluster, node);
 }
 
 void cluster_end(struct cluster *cluster, uint32_t actor, int number)

@@ -12,6 +12,8 @@ struct member {
     bool wanted; /* it gets a new process when the old one has ended */
     bool serves; /* a node accepts connections */
     bool paused;
+    bool limited; /* this process has the limits of the scenario, and these alarms */
+    uint8_t alarms;
     bool wipes;                              /* its data is deleted when its process has ended */
     int64_t started_ns, probed_ns, ended_ns; /* of live_clock_ns(). ended_ns 0: the process was not told to end */
 };
@@ -21,7 +23,9 @@ struct cluster {
     const struct scenario *scenario;
     struct live_log *log;
     struct lan lan;
-    bool wiped; /* a node has lost its data */
+    bool wiped;                      /* a node has lost its data */
+    bool shaken;                     /* a fault has hit a node or a link between nodes */
+    uint8_t alarms[LIVE_ACTORS_MAX]; /* that the faults want */
     struct member members[LIVE_ACTORS_MAX];
 };
 
@@ -38,5 +42,6 @@ uint32_t cluster_leader(const struct cluster *cluster, uint32_t queue);
 /* For brokers. */
 bool cluster_spawn(struct cluster *cluster, uint32_t node, const char *const *argv, char **environment);
 void cluster_kept(const struct cluster *cluster, const struct message *message);
+void cluster_died(const struct cluster *cluster, const struct message *letter, const struct live_death *death);
 
 #endif

@@ -106,6 +106,7 @@ static void delivery_test(struct judge *judge, const struct observation *seen)
     judge_test(judge, PROPERTY_NO_PHANTOM, copy != NULL && copy->sent > 0, seen->actor, message);
     if (copy == NULL)
         return;
+    fresh = fresh && message_deaths(message) == 0; /* a dead letter is a new message, in a new order */
     judge_test(judge, PROPERTY_REDELIVERED, !fresh || copy->fresh <= copy->sent, seen->actor, message);
     if (config->prefetch > 0 && !config->auto_ack)
         judge_test(judge, PROPERTY_PREFETCH, seen->tag - view->acked <= config->prefetch, seen->actor, message);
@@ -132,7 +133,7 @@ static void observation_test(struct judge *judge, const struct observation *seen
         view->acked = seen->tag;
     } else if (seen->kind == OBSERVE_DELIVERED) {
         delivery_test(judge, seen);
-    } else if (seen->kind == OBSERVE_COMPLETED &&
+    } else if (seen->kind == OBSERVE_COMPLETED && message_deaths(message) == 0 &&
                judge->shape->oracle_client[seen->actor - judge->shape->node_count].once &&
                judge->shape->oracle_queue[message->route].consumers == 1) {
         const struct tally_copy *copy = tally_find(judge->tally, message);
@@ -153,7 +154,33 @@ static bool copy_is_given_up(const struct judge *judge, const struct message *me
 {
     const struct tally_copy *copy = tally_find(judge->tally, message);
     uint32_t limit = judge->shape->scenario->queues[message->route].delivery_limit;
-    return copy != NULL && (copy->refused || (limit > 0 && copy->requeued == limit + 1));
+    return copy != NULL && message_deaths(message) == 0 &&
+           (copy->refused || (limit > 0 && copy->requeued == limit + 1));
+}
+
+/* Reports a removal that the witness has seen, as a simulated leader would. */
+static void death_record(struct judge *judge, struct observation seen)
+{
+    const struct tally_copy *copy = tally_find(judge->tally, &seen.message);
+    if (copy == NULL)
+        return;
+    enum event_kind kind = seen.reason == REMOVAL_EXPIRED    ? EVENT_EXPIRED
+                           : seen.reason == REMOVAL_OVERFLOW ? EVENT_DROPPED
+                                                             : EVENT_REMOVED;
+    judge_tell(judge, kind, UINT32_MAX, &seen.message)->value = 1u + seen.reason;
+    seen.kind = seen.reason == REMOVAL_EXHAUSTED ? OBSERVE_EXHAUSTED : OBSERVE_DROPPED;
+    judge_record(judge, seen);
+    if (!judge->shape->scenario->queues[seen.queue].rules.dead_letters)
+        return;
+    seen.kind = OBSERVE_DEAD_LETTERED;
+    judge_record(judge, seen);
+    judge_tell(judge, EVENT_DEAD_LETTERED, UINT32_MAX, &seen.message)->value = 1u + seen.reason;
+    if (copy->turn == NULL || (copy->turn->target_count > 0 && !copy->turn->cycles))
+        return;
+    seen.kind = OBSERVE_DEAD_END;
+    seen.tag = copy->turn->cycles ? DEAD_END_CYCLE : DEAD_END_NO_ROUTE;
+    judge_tell(judge, EVENT_DEAD_END, UINT32_MAX, &seen.message)->value = seen.tag;
+    judge_record(judge, seen);
 }
 
 static void judge_observed(struct judge *judge, struct history_event event)
@@ -167,6 +194,10 @@ static void judge_observed(struct judge *judge, struct history_event event)
     if (seen.kind == OBSERVE_RECOVERED && copy_is_given_up(judge, &message))
         return;
     tally_add(judge->tally, &seen);
+    if (seen.kind == OBSERVE_DIED) {
+        death_record(judge, seen);
+        return;
+    }
     if (tally_find(judge->tally, &message) == NULL)
         seen.message = (struct message){.route = message.route};
     event.observation = &seen;
@@ -176,7 +207,7 @@ static void judge_observed(struct judge *judge, struct history_event event)
     observation_tell(judge, &seen, &message);
     observation_test(judge, &seen, &message);
     if (seen.kind == OBSERVE_DELIVERED)
-        length_record(judge, message.route);
+        length_record(judge, live_origin(&message));
     for (uint32_t i = 0; seen.kind == OBSERVE_ANSWERED && producer != NULL && i <= producer->further_count; i++)
         length_record(judge, producer_queue_at(scenario, producer, i));
 }
@@ -208,11 +239,14 @@ static void copy_close(struct judge *judge, const struct message *message, const
 {
     uint32_t limit = judge->shape->scenario->queues[message->route].delivery_limit;
     bool gone = copy->processed == 0 && !copy->kept, exhausted = limit > 0 && copy->delivered > limit;
-    if (gone && (exhausted || copy->refused))
+    if (gone && copy->deaths == 0 && (exhausted || copy->refused))
         judge_record(
             judge, (struct observation){.kind = exhausted ? OBSERVE_EXHAUSTED : OBSERVE_DROPPED, .message = *message});
-    bool settled =
-        exhausted || copy->refused || (copy->delivered > 0 && judge->shape->oracle_queue[message->route].auto_ack);
+    bool settled = copy->deaths > 0 || exhausted || copy->refused ||
+                   (copy->delivered > 0 && judge->shape->oracle_queue[message->route].auto_ack);
+    if (copy->turn != NULL &&
+        judge->shape->scenario->queues[copy->turn->queue].rules.dead_letters == DEAD_LETTERS_AT_LEAST_ONCE)
+        settled = copy->letter_delivered == copy->deaths;
     if (copy->confirmed)
         judge_test(judge, PROPERTY_DURABILITY, !gone || settled, UINT32_MAX, message);
 }
@@ -261,9 +295,10 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
     recorder_restrict(judge.recorder, log->uncounted ? VIEW_CLIENTS : VIEW_CLIENTS_AND_REST);
     for (uint32_t actor = 0; actor < shape->actor_count; actor++)
         judge.views[actor].answered = g_byte_array_new();
-    for (uint64_t i = 0; i < live_log_count(log); i++)
-        if (live_log_at(log, i, &event))
-            judge_event(&judge, event);
+    for (int rest = 0; rest <= 1; rest++) /* a kept dead letter follows its removals, which were read later */
+        for (uint64_t i = 0; i < live_log_count(log); i++)
+            if (live_log_at(log, i, &event) && (event.observation->kind == OBSERVE_RECOVERED) == rest)
+                judge_event(&judge, event);
     if (!log->uncounted)
         messages_close(&judge);
     totals->exercised[PROPERTY_ANSWERED] = totals->exercised[PROPERTY_ONE_ANSWER] > 0 && judge.tally->unanswered == 0;

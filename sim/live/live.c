@@ -85,6 +85,7 @@ static void run_tick(struct run *run)
     schedule_advance(run->schedule);
     cluster_tend(&run->cluster);
     run_read(run, false);
+    live_log_prepare(log);
     int64_t due_ns = live_now_ns(log) + TICK_NS;
     g_usleep(TICK_NS / NS_PER_US);
     int64_t late_ns = live_now_ns(log) - due_ns;
@@ -123,7 +124,7 @@ static bool run_is_calm(struct run *run)
     const struct cluster *cluster = &run->cluster;
     const struct live_broker *broker = cluster->plan->broker;
     int64_t now_ns = live_now_ns(cluster->log);
-    bool attempts = false;
+    bool attempts = live_has_witness(cluster->scenario); /* no client sees that a message waits for its expiry */
     for (uint32_t actor = 0; actor < cluster->plan->shape->actor_count; actor++)
         attempts |= cluster->log->attempts[actor];
     if (attempts || !tally_is_done(run->tally) || !cluster_serves(cluster) || schedule_has_more(run->schedule))
@@ -169,9 +170,10 @@ static bool queue_list(struct run *run, uint32_t queue)
         if (problem == NULL)
             return true;
         if (cluster->log->doubt[0] != '\0' || !run_has_patience(run, since_ns))
-            return live_doubt(cluster->log,
-                              "lost and kept messages are unknown, because %s could not be read at the end: %s",
-                              cluster->scenario->queues[queue].name, problem);
+            return live_doubt(
+                cluster->log, "lost and kept messages are unknown, because %s could not be read at the end: %s",
+                queue < cluster->scenario->queue_count ? cluster->scenario->queues[queue].name : "the witness",
+                problem);
     }
 }
 
@@ -186,11 +188,30 @@ static bool cluster_recover(struct run *run)
            live_doubt(cluster->log, "lost and kept messages are unknown, because a node did not start again");
 }
 
+/* Dead letters still move, so this ends only when all queues and the witness were empty in one pass. */
+static bool run_count_witnessed(struct run *run)
+{
+    const struct cluster *cluster = &run->cluster;
+    for (uint64_t before = 0; before != cluster->log->count;) {
+        before = cluster->log->count;
+        for (uint32_t queue = 0; queue <= cluster->scenario->queue_count; queue++)
+            if (!queue_list(run, queue))
+                return false;
+    }
+    run_read(run, true);
+    return !tally_is_doubtful(run->tally, cluster->shaken) ||
+           live_doubt(cluster->log,
+                      "confirmed messages are missing, and it is unknown whether a fault or a rule of their queue "
+                      "removed them. Repeat the run without 'ttl', length limits and 'dead-letter'");
+}
+
 static bool run_count_rest(struct run *run)
 {
     bool recovered = false;
     if (run->cluster.wiped && run->cluster.scenario->node_count == 1)
         return true; /* the queues themselves are gone */
+    if (live_has_witness(run->cluster.scenario))
+        return cluster_recover(run) && run_count_witnessed(run);
     for (uint32_t queue = 0; queue < run->cluster.scenario->queue_count; queue++) {
         if (run->tally->queues[queue].open == 0)
             continue;

@@ -7,6 +7,7 @@
 
 #define RECORDS_MAX (UINT64_C(1) << 24)
 #define RECORDS_MIN (UINT64_C(1) << 16)
+#define RECORDS_AHEAD 2048
 
 static size_t log_bytes(uint64_t capacity)
 {
@@ -84,6 +85,13 @@ bool live_log_at(const struct live_log *log, uint64_t index, struct history_even
                                         .value = record->value,
                                         .observation = &record->seen};
     return true;
+}
+
+void live_log_prepare(const struct live_log *log)
+{
+    uint64_t first = live_log_count(log);
+    for (uint64_t index = first; index < MIN(first + RECORDS_AHEAD, log->capacity); index += 16)
+        (void)*(const volatile _Atomic bool *)&log->records[index].written;
 }
 
 bool live_fail(struct live_log *log, const char *format, ...)

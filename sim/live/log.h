@@ -66,6 +66,9 @@ uint64_t live_log_count(const struct live_log *log);
 /* False: the writer of this event has not finished it, or was killed. The event points into the log. */
 bool live_log_at(const struct live_log *log, uint64_t index, struct history_event *ret_event);
 
+/* Gets memory for the next events, so that no client waits for it. */
+void live_log_prepare(const struct live_log *log);
+
 /* Both keep the first text, and return false. */
 bool live_fail(struct live_log *log, const char *format, ...) G_GNUC_PRINTF(2, 3);
 bool live_doubt(struct live_log *log, const char *format, ...) G_GNUC_PRINTF(2, 3);

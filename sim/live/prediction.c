@@ -56,6 +56,14 @@ static void machines_json(struct json *json, const GArray *machines)
     json_close(json, '}');
 }
 
+static size_t compared_count(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        if (rules_are_observed(&scenario->queues[i].rules))
+            return COMPARED_MEASURES;
+    return COMPARED_ALWAYS;
+}
+
 char *measurement_text(const struct live_plan *plan, const struct experiment *experiment, const GArray *machines)
 {
     struct json json = {.text = g_string_new(NULL)};
@@ -71,7 +79,7 @@ char *measurement_text(const struct live_plan *plan, const struct experiment *ex
     for (uint32_t queue = 0; queue < experiment->scenario->queue_count; queue++) {
         json_open(&json, NULL, '{');
         json_string(&json, "name", experiment->scenario->queues[queue].name);
-        for (size_t i = 0; i < COMPARED_MEASURES; i++) {
+        for (size_t i = 0; i < compared_count(experiment->scenario); i++) {
             g_autofree double *values = queue_values(experiment, queue, &compared_measures[i]);
             json_open(&json, compared_measures[i].key, '[');
             json.one_line = TRUE;

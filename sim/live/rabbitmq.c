@@ -4,19 +4,10 @@
 #include <signal.h>
 #include <sys/time.h>
 
-#if __has_include(<rabbitmq-c/amqp.h>)
-#include <rabbitmq-c/amqp.h>
-#include <rabbitmq-c/tcp_socket.h>
-#else
-#include <amqp.h>
-#include <amqp_tcp_socket.h>
-#endif
-
-#include "sim/live/cluster.h"
 #include "sim/live/program.h"
+#include "sim/live/rabbitmq_rules.h"
 
 #define PORT 5672
-#define CHANNEL 1
 #define NODE_NAME "rabbit@host"
 #define COOKIE "crashq" /* no secret: only the sandbox reaches the nodes */
 #define ADMIN_PATIENCE_S 20
@@ -74,9 +65,10 @@ static bool rabbitmq_start(struct cluster *cluster, uint32_t node, const char *h
 {
     g_auto(GStrv) environment = node_environment(cluster, node, home);
     g_autofree char *cookie = g_build_filename(home, ".erlang.cookie", NULL);
-    g_autoptr(GString) config = g_string_new(NULL);
-    g_string_printf(config, "[{rabbit, [{loopback_users, []}, {heartbeat, %d}, {cluster_nodes, {[",
-                    live_heartbeat_s(cluster->scenario));
+    g_autoptr(GString) config = g_string_new("[{rabbit, [");
+    rabbitmq_timeouts_configure(config, cluster->scenario);
+    g_string_append_printf(config, "{loopback_users, []}, {heartbeat, %d}, {cluster_nodes, {[",
+                           live_heartbeat_s(cluster->scenario));
     for (uint32_t peer = 0; peer < cluster->scenario->node_count; peer++)
         g_string_append_printf(config, "%s" NODE_NAME "%u", peer > 0 ? ", " : "", peer + 1);
     g_string_append(config, "], disc}}]}].\n");
@@ -116,6 +108,13 @@ static uint32_t rabbitmq_leader(const struct cluster *cluster, uint32_t node, ui
                                           : LIVE_NO_NODE;
 }
 
+static char *rabbitmq_alarm(const struct cluster *cluster, uint32_t node, uint8_t alarms)
+{
+    g_autofree char *expression = rabbitmq_alarms_expression(cluster->scenario, alarms);
+    g_autofree char *value = node_evaluate(cluster, node, expression);
+    return g_str_equal(value, "{ok, ok}") ? NULL : g_steal_pointer(&value);
+}
+
 /* ---- sessions ---- */
 
 struct channel {
@@ -125,6 +124,10 @@ struct channel {
     struct frame arriving; /* a delivery or a return whose body is incomplete */
     GByteArray *body;
     uint64_t body_bytes;
+    struct live_death death; /* of `arriving` */
+    uint8_t priority;
+    struct arguments arguments;
+    amqp_basic_properties_t properties; /* of all publishes */
 };
 
 static void rabbitmq_close(struct session *session)
@@ -143,10 +146,13 @@ static struct session *rabbitmq_open(const struct session *wanted, uint32_t node
     amqp_connection_state_t amqp = amqp_new_connection();
     *channel = (struct channel){.session = *wanted, .amqp = amqp, .body = g_byte_array_new()};
     bool client = wanted->producer != NULL || wanted->consumer != NULL;
-    amqp_table_entry_t cancels = {amqp_cstring_bytes("consumer_cancel_notify"),
-                                  {AMQP_FIELD_KIND_BOOLEAN, {.boolean = 1}}};
+    if (wanted->producer != NULL)
+        channel->properties = rabbitmq_properties(&channel->arguments, wanted->producer);
+    amqp_field_value_t yes = {AMQP_FIELD_KIND_BOOLEAN, {.boolean = 1}};
+    amqp_table_entry_t notices[] = {{amqp_cstring_bytes("consumer_cancel_notify"), yes},
+                                    {amqp_cstring_bytes("connection.blocked"), yes}};
     amqp_table_entry_t abilities = {amqp_cstring_bytes("capabilities"),
-                                    {AMQP_FIELD_KIND_TABLE, {.table = {1, &cancels}}}};
+                                    {AMQP_FIELD_KIND_TABLE, {.table = {2, notices}}}};
     amqp_set_handshake_timeout(amqp, &timeout);
     amqp_set_rpc_timeout(amqp, &timeout);
     bool open =
@@ -171,24 +177,30 @@ static int channel_publish(struct channel *channel, const struct frame *frame)
     bool direct = producer->exchange == SCENARIO_NO_EXCHANGE;
     const char *key = direct && producer->queue < scenario->queue_count ? scenario->queues[producer->queue].name
                                                                         : producer->routing_key;
-    amqp_basic_properties_t properties = {._flags = AMQP_BASIC_DELIVERY_MODE_FLAG,
-                                          .delivery_mode = producer->persistent ? 2 : 1};
     size_t bytes;
     g_autofree void *body = live_body(&frame->message, &bytes);
     if (frame->tag != 0)
         g_queue_push_tail(&channel->unanswered, GSIZE_TO_POINTER(frame->tag));
-    return amqp_basic_publish(
-        channel->amqp, CHANNEL, amqp_cstring_bytes(direct ? "" : scenario->exchanges[producer->exchange].name),
-        amqp_cstring_bytes(key != NULL ? key : ""), producer->mandatory, 0, &properties, (amqp_bytes_t){bytes, body});
+    return amqp_basic_publish(channel->amqp, CHANNEL,
+                              amqp_cstring_bytes(direct ? "" : scenario->exchanges[producer->exchange].name),
+                              amqp_cstring_bytes(key != NULL ? key : ""), producer->mandatory, 0, &channel->properties,
+                              (amqp_bytes_t){bytes, body});
+}
+
+static amqp_bytes_t queue_name(const struct channel *channel, uint32_t queue)
+{
+    const struct scenario *scenario = channel->session.cluster->scenario;
+    return amqp_cstring_bytes(queue < scenario->queue_count ? scenario->queues[queue].name : WITNESS);
 }
 
 /* Does not wait for the answers, which take as long as an election. */
 static bool channel_consume(struct channel *channel, const struct frame *frame)
 {
     amqp_basic_qos_t qos = {.prefetch_count = (uint16_t)MIN(frame->count, UINT16_MAX)};
-    amqp_basic_consume_t consume = {
-        .queue = amqp_cstring_bytes(channel->session.cluster->scenario->queues[frame->queue].name),
-        .no_ack = (frame->flags & FRAME_AUTO_ACK) != 0};
+    amqp_basic_consume_t consume = {.queue = queue_name(channel, frame->queue),
+                                    .arguments =
+                                        rabbitmq_consumer_arguments(&(struct arguments){0}, channel->session.consumer),
+                                    .no_ack = (frame->flags & FRAME_AUTO_ACK) != 0};
     channel->arriving.queue = frame->queue;
     return amqp_send_method(channel->amqp, CHANNEL, AMQP_BASIC_QOS_METHOD, &qos) == 0 &&
            amqp_send_method(channel->amqp, CHANNEL, AMQP_BASIC_CONSUME_METHOD, &consume) == 0;
@@ -201,6 +213,8 @@ static bool rabbitmq_send(struct session *session, const struct frame *frame)
         return channel_consume(channel, frame);
     if (frame->kind == FRAME_PUBLISH)
         return channel_publish(channel, frame) == 0;
+    if ((frame->flags & FRAME_NACK) != 0)
+        return amqp_basic_nack(channel->amqp, CHANNEL, frame->tag, 0, (frame->flags & FRAME_REQUEUE) != 0) == 0;
     if ((frame->flags & FRAME_NEGATIVE) != 0)
         return amqp_basic_reject(channel->amqp, CHANNEL, frame->tag, (frame->flags & FRAME_REQUEUE) != 0) == 0;
     return amqp_basic_ack(channel->amqp, CHANNEL, frame->tag, (frame->flags & FRAME_MULTIPLE) != 0) == 0;
@@ -247,6 +261,12 @@ static bool channel_method(struct channel *channel, const amqp_method_t *method,
         channel->arriving.kind = FRAME_RETURN;
         channel->arriving.queue = (uint16_t)channel->session.cluster->scenario->queue_count;
         return true;
+    case AMQP_CONNECTION_BLOCKED_METHOD:
+        g_array_append_vals(frames, &(struct frame){.kind = FRAME_FLOW, .hint = ALARM_MEMORY}, 1);
+        return true;
+    case AMQP_CONNECTION_UNBLOCKED_METHOD:
+        g_array_append_vals(frames, &(struct frame){.kind = FRAME_FLOW, .count = 1}, 1);
+        return true;
     case AMQP_BASIC_CANCEL_METHOD:
         g_array_append_vals(frames, &(struct frame){.kind = FRAME_CANCEL}, 1);
         return false;
@@ -264,12 +284,17 @@ static bool channel_frame(struct channel *channel, const amqp_frame_t *frame, GA
         return channel_method(channel, &frame->payload.method, frames);
     if (frame->frame_type == AMQP_FRAME_HEADER) {
         channel->body_bytes = frame->payload.properties.body_size;
+        const amqp_basic_properties_t *properties = frame->payload.properties.decoded;
+        channel->death = rabbitmq_death_read(channel->session.cluster->scenario, properties);
+        channel->priority = (properties->_flags & AMQP_BASIC_PRIORITY_FLAG) != 0 ? properties->priority : 0;
         g_byte_array_set_size(channel->body, 0);
     } else {
         g_byte_array_append(channel->body, frame->payload.body_fragment.bytes, (guint)frame->payload.body_fragment.len);
     }
     if (channel->body->len == channel->body_bytes) {
-        channel->arriving.message = live_body_read(channel->body->data, channel->body->len, channel->arriving.queue);
+        struct message message = live_body_read(channel->body->data, channel->body->len, channel->arriving.queue);
+        message.priority = channel->priority;
+        channel->arriving.message = live_letter(message, channel->death.count, channel->death.origin);
         g_array_append_val(frames, channel->arriving);
     }
     return true;
@@ -317,57 +342,15 @@ static char *admin_run(const struct cluster *cluster, uint32_t node, bool (*work
     return problem;
 }
 
-static amqp_table_entry_t text_argument(const char *key, const char *value)
-{
-    return (amqp_table_entry_t){amqp_cstring_bytes(key), {AMQP_FIELD_KIND_UTF8, {.bytes = amqp_cstring_bytes(value)}}};
-}
-
-static amqp_table_entry_t number_argument(const char *key, int64_t value)
-{
-    return (amqp_table_entry_t){amqp_cstring_bytes(key), {AMQP_FIELD_KIND_I64, {.i64 = value}}};
-}
-
-/* The node that declares a queue leads it. Since version 4, only -1 turns the delivery limit off. */
+/* The node that declares a queue leads it. */
 static bool queue_declare(struct channel *channel, uint32_t index)
 {
-    const struct cluster *cluster = channel->session.cluster;
-    const struct scenario_queue *queue = &cluster->scenario->queues[index];
-    amqp_table_entry_t arguments[] = {
-        text_argument("x-queue-type", queue->quorum ? "quorum" : "classic"),
-        number_argument("x-quorum-initial-group-size", cluster->scenario->node_count),
-        number_argument("x-delivery-limit", queue->delivery_limit > 0 ? (int64_t)queue->delivery_limit : -1)};
-    bool limit = queue->delivery_limit > 0 || !g_str_has_prefix(cluster->plan->installation.version, "3.");
-    amqp_table_t table = {queue->quorum ? 2 + limit : 1, arguments};
-    return amqp_queue_declare(channel->amqp, CHANNEL, amqp_cstring_bytes(queue->name), 0, 1, 0, 0, table) != NULL;
+    return rabbitmq_queue_declare(channel->amqp, channel->session.cluster, index);
 }
 
 static bool routes_declare(struct channel *channel, G_GNUC_UNUSED uint32_t subject)
 {
-    static const char *const types[] = {
-        [EXCHANGE_DIRECT] = "direct", [EXCHANGE_FANOUT] = "fanout", [EXCHANGE_TOPIC] = "topic"};
-    const struct scenario *scenario = channel->session.cluster->scenario;
-    const void *answer = channel;
-    for (uint32_t i = 0; i < scenario->exchange_count && answer != NULL; i++) {
-        const struct scenario_exchange *exchange = &scenario->exchanges[i];
-        bool alternates = exchange->alternate != SCENARIO_NO_EXCHANGE;
-        amqp_table_entry_t alternate =
-            text_argument("alternate-exchange", alternates ? scenario->exchanges[exchange->alternate].name : "");
-        answer = amqp_exchange_declare(channel->amqp, CHANNEL, amqp_cstring_bytes(exchange->name),
-                                       amqp_cstring_bytes(types[exchange->type]), 0, 1, 0, 0,
-                                       (amqp_table_t){alternates, &alternate});
-    }
-    for (uint32_t i = 0; i < scenario->binding_count && answer != NULL; i++) {
-        const struct scenario_binding *binding = &scenario->bindings[i];
-        amqp_bytes_t from = amqp_cstring_bytes(scenario->exchanges[binding->exchange].name),
-                     key = amqp_cstring_bytes(binding->routing_key);
-        amqp_bytes_t to = amqp_cstring_bytes(binding->to_exchange ? scenario->exchanges[binding->to].name
-                                                                  : scenario->queues[binding->to].name);
-        if (binding->to_exchange)
-            answer = amqp_exchange_bind(channel->amqp, CHANNEL, to, from, key, amqp_empty_table);
-        else
-            answer = amqp_queue_bind(channel->amqp, CHANNEL, to, from, key, amqp_empty_table);
-    }
-    return answer != NULL;
+    return rabbitmq_routes_declare(channel->amqp, channel->session.cluster->scenario);
 }
 
 /* RabbitMQ would choose fewer replicas by itself, so a queue begins on all nodes and leaves the wrong ones. */
@@ -413,19 +396,23 @@ static char *rabbitmq_declare(const struct cluster *cluster)
 
 static bool queue_take(struct channel *channel, uint32_t queue, uint32_t count)
 {
-    enum { PREFETCH = 500 };
+    enum { PREFETCH = 500, PATIENCE_S = 3 }; /* a counted message can still expire */
+    const struct scenario *scenario = channel->session.cluster->scenario;
     if (!channel_consume(channel, &(struct frame){.queue = (uint16_t)queue, .count = PREFETCH}))
         return false;
     g_autoptr(GArray) frames = g_array_new(FALSE, FALSE, sizeof(struct frame));
     for (amqp_frame_t frame; count > 0; count -= frames->len) {
         amqp_maybe_release_buffers(channel->amqp);
-        if (amqp_simple_wait_frame_noblock(channel->amqp, &frame, &(struct timeval){.tv_sec = ADMIN_PATIENCE_S}) != 0 ||
+        if (amqp_simple_wait_frame_noblock(channel->amqp, &frame, &(struct timeval){.tv_sec = PATIENCE_S}) != 0 ||
             !channel_frame(channel, &frame, g_array_set_size(frames, 0)))
             return false;
-        if (frames->len > 0) {
+        if (frames->len == 0)
+            continue;
+        if (queue < scenario->queue_count)
             cluster_kept(channel->session.cluster, &channel->arriving.message);
-            amqp_basic_ack(channel->amqp, CHANNEL, channel->arriving.tag, 0);
-        }
+        else
+            cluster_died(channel->session.cluster, &channel->arriving.message, &channel->death);
+        amqp_basic_ack(channel->amqp, CHANNEL, channel->arriving.tag, 0);
     }
     return true;
 }
@@ -434,7 +421,7 @@ static bool queue_take(struct channel *channel, uint32_t queue, uint32_t count)
  * without a leader counts 0, too, but answers no basic.get. */
 static bool queue_empty(struct channel *channel, uint32_t queue)
 {
-    amqp_bytes_t name = amqp_cstring_bytes(channel->session.cluster->scenario->queues[queue].name);
+    amqp_bytes_t name = queue_name(channel, queue);
     const amqp_queue_declare_ok_t *state =
         amqp_queue_declare(channel->amqp, CHANNEL, name, 1, 1, 0, 0, amqp_empty_table);
     if (state == NULL || state->consumer_count > 0)
@@ -443,6 +430,10 @@ static bool queue_empty(struct channel *channel, uint32_t queue)
         queue_take(channel, queue, state->message_count);
         return false;
     }
+    const struct scenario *scenario = channel->session.cluster->scenario;
+    if (queue < scenario->queue_count && scenario->queues[queue].rules.single_active) /* it refuses basic.get */
+        return amqp_basic_consume(channel->amqp, CHANNEL, name, name, 0, 0, 0, amqp_empty_table) != NULL &&
+               amqp_basic_cancel(channel->amqp, CHANNEL, name) != NULL && !amqp_frames_enqueued(channel->amqp);
     amqp_rpc_reply_t reply = amqp_basic_get(channel->amqp, CHANNEL, name, 0);
     return reply.reply_type == AMQP_RESPONSE_NORMAL && reply.reply.id == AMQP_BASIC_GET_EMPTY_METHOD;
 }
@@ -462,15 +453,23 @@ const struct live_broker live_rabbitmq = {
     .remedy = "Install Debian's package rabbitmq-server, or without root and service:\n"
               "  micromamba create -p ~/rabbitmq -c conda-forge rabbitmq-server=4.2\n"
               "and add --broker-dir ~/rabbitmq",
-    .notes = (const char *const[]){"queues.*.delivery-limit", "only quorum queues have it", NULL},
+    .notes = (const char *const[]){"queues.*.delivery-limit", "only quorum queues have it", "queues.*.priorities",
+                                   "quorum queues keep their own priorities", "queues.*.consumer-timeout",
+                                   "on version 3.10, the shortest applies to all queues", "queues.*.timeout-check",
+                                   "the shortest applies to all queues", "queues.*.dead-letter.resend-after",
+                                   "the shortest applies to all queues", "cluster.memory",
+                                   "all growth of the node's process counts", "cluster.disk.capacity",
+                                   "all growth on the disk of this machine counts", NULL},
     .port = PORT,
     .stop_signal = SIGTERM,
     .exchanges = true,
+    .rules = true,
     .size_max_bytes = 16 << 20,
     .find = rabbitmq_find,
     .start = rabbitmq_start,
     .declare = rabbitmq_declare,
     .list = rabbitmq_list,
+    .alarm = rabbitmq_alarm,
     .leader = rabbitmq_leader,
     .open = rabbitmq_open,
     .send = rabbitmq_send,

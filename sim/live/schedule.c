@@ -99,6 +99,7 @@ static void process_derive(const struct schedule *schedule, uint32_t actor)
     struct cluster *cluster = schedule->cluster;
     bool down = false, paused = false, stalled = false;
     int64_t factor_ppm = LIVE_PPM;
+    cluster->alarms[actor] = 0;
     for (guint i = 0; i < schedule->hits->len; i++) {
         const struct scenario_fault *fault = &schedule->scenario->faults[hit_at(schedule, i)->fault];
         if (hit_at(schedule, i)->actor != actor)
@@ -106,6 +107,8 @@ static void process_derive(const struct schedule *schedule, uint32_t actor)
         down |= (fault_effects(fault) & FAULT_CRASHES) != 0;
         paused |= fault->kind == &fault_pause;
         stalled |= fault->kind == &fault_stall;
+        if (fault->kind == &fault_alarm || fault->kind == &fault_full_disk)
+            cluster->alarms[actor] |= fault->kind == &fault_alarm ? ALARM_MEMORY : ALARM_DISK;
         if (fault->kind->slows != FAULT_SLOWS_NOTHING)
             factor_ppm = intmath_mul_div(factor_ppm, fault->factor_ppm, LIVE_PPM);
     }
@@ -122,6 +125,8 @@ static void hit_begin(const struct schedule *schedule, struct hit *hit)
     const struct scenario_fault *fault = &schedule->scenario->faults[hit->fault];
     struct cluster *cluster = schedule->cluster;
     hit->begun = true;
+    cluster->shaken |=
+        MAX(hit->actor, hit->other) < schedule->scenario->node_count && (fault_effects(fault) & FAULT_BLOCKS) == 0;
     schedule_log(schedule, HISTORY_FAULT_BEGINS, hit);
     if ((fault_effects(fault) & FAULT_CRASHES) == 0)
         return;

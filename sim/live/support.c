@@ -17,7 +17,11 @@ static const char *const key_notes[] = {"cluster.boot-time",
                                         OF_MACHINE,
                                         "cluster.connect",
                                         OF_MACHINE,
-                                        "cluster.disk",
+                                        "cluster.disk.fsync",
+                                        OF_MACHINE,
+                                        "cluster.disk.append",
+                                        OF_MACHINE,
+                                        "cluster.disk.bandwidth",
                                         OF_MACHINE,
                                         "network.bandwidth",
                                         OF_MACHINE,
@@ -55,6 +59,16 @@ static const char *const key_notes[] = {"cluster.boot-time",
                                         OF_BROKER,
                                         "queues.*.recovery",
                                         OF_BROKER,
+                                        "cluster.alarm-check",
+                                        OF_BROKER,
+                                        "queues.*.on-timeout",
+                                        OF_BROKER,
+                                        "queues.*.counted-requeues",
+                                        OF_BROKER,
+                                        "queues.*.disconnected-timeout",
+                                        OF_BROKER,
+                                        "queues.*.memory-per-message",
+                                        OF_BROKER,
                                         "consumers.*.weight",
                                         OF_BROKER,
                                         "queues.*.durable",
@@ -77,8 +91,9 @@ static G_GNUC_PRINTF(2, 3) void line_add(GPtrArray *lines, const char *format, .
 static const char *fault_obstacle(const struct live_plan *plan, const struct scenario_fault *fault)
 {
     static const struct fault_kind *const applied[] = {
-        &fault_kill,      &fault_power_off, &fault_stop,    &fault_pause, &fault_disconnect, &fault_cut,
-        &fault_partition, &fault_isolate,   &fault_degrade, &fault_stall, &fault_overload,   &fault_slow_cpu};
+        &fault_kill,     &fault_power_off, &fault_stop,    &fault_pause,    &fault_disconnect,
+        &fault_cut,      &fault_partition, &fault_isolate, &fault_degrade,  &fault_stall,
+        &fault_overload, &fault_slow_cpu,  &fault_alarm,   &fault_full_disk};
     if (fault->when.given)
         return "a real fault cannot wait for an event. Replace 'when' by 'at'";
     if (fault->latency.given && !plan->delays)
@@ -105,6 +120,30 @@ static void producer_check(const struct live_broker *broker, const struct scenar
         line_add(lines, "producer '%s': %s has no exchanges. Publish to a 'queue'", producer->name, broker->title);
 }
 
+static void rules_check(const struct live_broker *broker, const struct scenario *scenario, GPtrArray *lines)
+{
+    if (scenario->has_alarms && broker->alarm == NULL)
+        line_add(lines, "%s has no alarms. Remove 'alarm', 'full-disk', cluster.memory and cluster.disk.capacity",
+                 broker->title);
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        const struct scenario_queue *queue = &scenario->queues[i];
+        if (rules_are_observed(&queue->rules) && !broker->rules)
+            line_add(
+                lines,
+                "queue '%s': its rules are those of RabbitMQ. Keep only 'consumer-timeout' and 'delivery-limit' for %s",
+                queue->name, broker->title);
+        else if (queue->rules.dead_letters == DEAD_LETTERS_AT_LEAST_ONCE && !queue->quorum)
+            line_add(lines, "queue '%s': dead letters 'at-least-once' need 'replication: quorum'", queue->name);
+    }
+    for (uint32_t i = 0; i < scenario->turn_count; i++) {
+        const struct scenario_queue *queue = &scenario->queues[scenario->turns[i].queue];
+        if (queue->rules.dead_letters == DEAD_LETTERS_AT_LEAST_ONCE && scenario->turns[i].target_count == 0)
+            line_add(lines,
+                     "queue '%s': a live run cannot count dead letters that wait for a target. Give each one a queue",
+                     queue->name);
+    }
+}
+
 GPtrArray *live_obstacles(const struct live_plan *plan)
 {
     const struct scenario *scenario = plan->shape->scenario;
@@ -124,6 +163,7 @@ GPtrArray *live_obstacles(const struct live_plan *plan)
                      "queue '%s': a live run needs 'replication: quorum' or 'none'. Change it, or choose a variant "
                      "with --only",
                      scenario->queues[i].name);
+    rules_check(plan->broker, scenario, lines);
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         producer_check(plan->broker, &scenario->producers[i], lines);
     for (uint32_t i = 0; i < scenario->fault_count; i++) {

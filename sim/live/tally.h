@@ -4,6 +4,7 @@
 
 #include <glib.h>
 
+#include "sim/live/witness.h"
 #include "sim/world/shape.h"
 
 struct tally_copy {
@@ -11,7 +12,11 @@ struct tally_copy {
     uint32_t delivered, processed, requeued;
     bool answered; /* or given up, or sent without confirms */
     bool confirmed, kept;
-    bool refused; /* by a consumer, without requeue */
+    bool refused;                     /* by a consumer, without requeue */
+    uint16_t deaths;                  /* that the witness has seen */
+    uint16_t letter_delivered;        /* the deaths of the last delivery */
+    const struct scenario_turn *turn; /* of the last death; NULL: its queue has no dead letters */
+    bool puzzling;                    /* the witness has missed a death */
 };
 
 struct tally_queue {
@@ -29,10 +34,13 @@ struct tally {
 struct tally *tally_new(const struct world_shape *shape);
 void tally_free(struct tally *tally);
 void tally_add(struct tally *tally, const struct observation *seen);
-/* The copy in the queue `message->route`, until the next tally_add(). NULL: it was not meant for this queue. */
+/* The copy in the queue live_origin(message), until the next tally_add(). NULL: it was not meant for this queue. */
 struct tally_copy *tally_find(const struct tally *tally, const struct message *message);
 /* Whether no producer waits for an answer, and no consumer for a message. */
 bool tally_is_done(const struct tally *tally);
+
+/* Whether a missing message may have left by a rule that the witness has not seen. `shaken`: it was not always there. */
+bool tally_is_doubtful(const struct tally *tally, bool shaken);
 
 /* Each queue of a producer, for `position` 0 to further_count. The number of queues stands for no queue. */
 static inline uint16_t producer_queue_at(const struct scenario *scenario, const struct scenario_producer *producer,

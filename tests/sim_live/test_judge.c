@@ -6,6 +6,7 @@
 #include "analysis/agreement.h"
 #include "sim/live/broker.h"
 #include "sim/live/judge.h"
+#include "sim/live/tally.h"
 
 enum { NODE, PRODUCER, CONSUMER };
 
@@ -103,6 +104,45 @@ static void losses_are_unknown_if_the_queue_could_not_be_read(G_GNUC_UNUSED void
     history->uncounted = true;
     assert_int_equal(violated(0), 0);
     assert_true(isnan(measure("messages.lost")) && judged.measures->lost_from[0] == 0);
+}
+
+/* Of two confirmed messages, the witness has seen the first expire. */
+static void one_expires(const char *rules)
+{
+    g_autofree char *text =
+        g_strdup_printf("queues: {q: {%s}, other: {}}\nproducers: {p: {queue: q, rate: 1/s}}\n", rules);
+    shape_free(shape);
+    scenario_free(scenario);
+    scenario = loaded_with(text, NULL);
+    shape = shape_new(scenario, SHAPE_RUN);
+    confirmed(2);
+    sees(NODE, OBSERVE_DIED, 1, 0, REMOVAL_EXPIRED);
+}
+
+static bool doubtful(bool shaken)
+{
+    struct tally *tally = tally_new(shape);
+    for (uint64_t i = 0; i < history->count; i++)
+        tally_add(tally, &history->records[i].seen);
+    bool result = tally_is_doubtful(tally, shaken);
+    tally_free(tally);
+    return result;
+}
+
+static void a_message_that_the_witness_lacks_is_lost_or_after_a_fault_unknown(G_GNUC_UNUSED void **state)
+{
+    one_expires("ttl: 1ms");
+    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+    assert_true(measure("messages.expired") == 1 && measure("messages.lost") == 1);
+    assert_true(doubtful(true) && !doubtful(false));
+}
+
+static void a_dead_letter_that_its_target_lacks_is_lost(G_GNUC_UNUSED void **state)
+{
+    one_expires("ttl: 1ms, dead-letter: {queue: other, strategy: at-least-once}");
+    sees(NODE, OBSERVE_RECOVERED, 2, 0, 0);
+    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+    assert_true(measure("messages.dead_letters_lost") == 1 && !doubtful(true));
 }
 
 static void a_requeued_message_must_return(G_GNUC_UNUSED void **state)
@@ -205,6 +245,8 @@ int main(void)
         JUDGED(a_correct_broker_is_judged_only_from_outside),
         JUDGED(a_message_is_lost_only_if_the_queue_has_not_kept_it),
         JUDGED(losses_are_unknown_if_the_queue_could_not_be_read),
+        JUDGED(a_message_that_the_witness_lacks_is_lost_or_after_a_fault_unknown),
+        JUDGED(a_dead_letter_that_its_target_lacks_is_lost),
         JUDGED(a_requeued_message_must_return),
         JUDGED(refused_and_exhausted_messages_are_not_lost),
         JUDGED(a_poison_message_is_exhausted_although_a_stream_lists_it),
