@@ -1,7 +1,7 @@
 /* A search from the queues of each producer through all dead-letter exchanges.
  *
- * Where a dead letter goes depends on its trail: its routing key, its headers, and the queues in which it has died since
- * a consumer last rejected it. As in RabbitMQ, it does not enter those again, so only a consumer keeps a cycle going. */
+ * The way of a dead letter depends on its trail: its key, its headers, and the queues in which it has died since
+ * a consumer last rejected it. As in RabbitMQ, it skips those queues, so only a consumer keeps a cycle going. */
 #include "sim/scenario/dead_letters.h"
 
 #include <string.h>

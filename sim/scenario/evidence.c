@@ -144,7 +144,7 @@ char *evidence_find(const struct scenario *scenario, const struct tree_node *roo
     else
         g_string_printf(line, "read in the source of %s %s (settings only), not measured", profile->title,
                         profile->version);
-    rules_append(line, "; as in RabbitMQ 4.2: ", rules);
+    rules_append(line, "; modelled on RabbitMQ 4.2: ", rules);
     words_append(line, "; the scenario changes ", changes);
     gaps_append(line, scenario, queues);
     return g_string_free(line, FALSE);

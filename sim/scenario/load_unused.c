@@ -155,10 +155,11 @@ static bool balances_nothing(const struct usage *usage, uint32_t cluster)
 
 /* ---- rules of queues ---- */
 
+/* RabbitMQ demands an `overflow` beside `at-least-once`. */
 static bool has_no_limit(const struct usage *usage, uint32_t queue)
 {
     const struct queue_rules *limits = &usage->scenario->queues[queue].rules;
-    return !limits->has_max_length && !limits->has_max_bytes;
+    return !limits->has_max_length && !limits->has_max_bytes && limits->dead_letters != DEAD_LETTERS_AT_LEAST_ONCE;
 }
 
 static bool has_no_timeout(const struct usage *usage, uint32_t queue)

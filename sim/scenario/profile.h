@@ -68,7 +68,8 @@ enum profile_rule {
     RULE_CONSUMER_PRIORITIES = 1 << 7,
     RULE_HEADERS = 1 << 8,
     RULE_ALARMS = 1 << 9,
-    RULES_OF_AMQP = RULE_TTL | RULE_LENGTH | RULE_DEAD_LETTERS | RULE_SINGLE_ACTIVE | RULE_CONSUMER_PRIORITIES | RULE_HEADERS,
+    RULES_OF_AMQP =
+        RULE_TTL | RULE_LENGTH | RULE_DEAD_LETTERS | RULE_SINGLE_ACTIVE | RULE_CONSUMER_PRIORITIES | RULE_HEADERS,
 };
 
 /* A rule of the real broker that crashq lacks. It matters for these queues in any of these situations. */
@@ -88,7 +89,7 @@ struct profile {
     unsigned from[2]; /* it is the nearest profile from this major and minor version on */
     unsigned queues;  /* the kinds that the broker has */
     bool exchanges;
-    unsigned rules, quorum_rules; /* those that the broker has in this form, in other queues and in quorum queues */
+    unsigned rules, quorum_rules;   /* those that the broker has in this form, by kind of queue */
     unsigned patience_s;            /* then it takes messages away from a consumer; 0: never */
     const struct profile_gap *gaps; /* ends with a NULL rule */
 };

@@ -1,4 +1,4 @@
-/* The rules of queues and the alarms in the configuration of the nodes. `timed`: a run, or a check that continues one. */
+/* Rules and alarms in the configuration of the nodes. `timed`: a run, or a check that continues one. */
 #ifndef CRASHQ_SHAPE_RULES_H
 #define CRASHQ_SHAPE_RULES_H
 
