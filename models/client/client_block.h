@@ -48,7 +48,7 @@ struct outgoing_copy {
      * message. */
     uint8_t reported;
     uint8_t returned; /* returned as unroutable since it was last sent: its confirm counts as a rejection */
-    uint32_t reserved2;
+    uint32_t rejected; /* bit per link whose answer was negative */
     struct publish publish[]; /* by link */
 };
 
@@ -194,6 +194,8 @@ void outgoing_remove(struct client *client, struct outgoing_ref ref);
 void outgoing_finished(struct client *client);
 /* Whether enough links have answered. Without confirms: whether all open links have sent it. */
 bool outgoing_is_answered(const struct client *client, const struct outgoing_copy *copy);
+/* Of an answered message: whether too few links have accepted it. */
+bool outgoing_is_rejected(const struct client *client, const struct outgoing_copy *copy);
 /* Whether it was sent on the current connection of a link. */
 bool outgoing_was_sent(const struct client *client, const struct outgoing_copy *copy, uint32_t link);
 bool outgoing_is_under_way(const struct client *client, const struct outgoing_copy *copy);

@@ -3,6 +3,7 @@
  *
  *   head ... waiting ... unsent ... tail
  *      answered  in flight   not sent on this connection */
+#include "models/base/bits.h"
 #include "models/client/client_block.h"
 
 struct outgoing_ref outgoing_append(struct client *client)
@@ -86,6 +87,12 @@ static bool client_takes_all(const struct client *client)
     return client->config.acks_needed == 0 || !client->config.confirms;
 }
 
+bool outgoing_is_rejected(const struct client *client, const struct outgoing_copy *copy)
+{
+    return copy->rejected != 0 &&
+           (client_takes_all(client) || bits_count(copy->answered & ~copy->rejected) < client->config.acks_needed);
+}
+
 bool outgoing_is_answered(const struct client *client, const struct outgoing_copy *copy)
 {
     uint32_t answers = 0, missing = 0;
@@ -96,7 +103,9 @@ bool outgoing_is_answered(const struct client *client, const struct outgoing_cop
     }
     if (client->links == 1)
         return answers > 0;
-    return client_takes_all(client) ? answers > 0 && missing == 0 : answers >= client->config.acks_needed;
+    if (client_takes_all(client))
+        return answers > 0 && missing == 0;
+    return answers >= client->config.acks_needed && (missing == 0 || !outgoing_is_rejected(client, copy));
 }
 
 void outgoing_answer(struct client *client, struct outgoing_ref ref, uint32_t index)
@@ -109,12 +118,21 @@ void outgoing_answer(struct client *client, struct outgoing_ref ref, uint32_t in
     link_pass_answered(client, index);
 }
 
+static bool outgoing_has_rejection(const struct client *client)
+{
+    struct outgoing_ref ref = client->first;
+    while (ref.at != 0 && outgoing_at(client, ref)->rejected == 0)
+        ref = outgoing_at(client, ref)->after;
+    return ref.at != 0;
+}
+
 /* Messages that a multiple confirm has answered, but that were not handled yet, stay answered and are not sent
  * again. */
 void outgoing_rewind(struct client *client, uint32_t index)
 {
     struct link *link = link_at(client, index);
-    bool over = client->links > 1 && client_takes_all(client); /* other messages may have waited only for this link */
+    /* other messages may have waited only for this link */
+    bool over = client->links > 1 && (client_takes_all(client) || outgoing_has_rejection(client));
     while (link->waiting.at != link->unsent.at &&
            outgoing_at(client, link->waiting)->publish[index].tag <= link->answered_tag) {
         outgoing_answer(client, link->waiting, index);

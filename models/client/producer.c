@@ -85,7 +85,7 @@ void producer_arrival(struct step *step)
 
 /* Observes the answer that completes a message, and frees the message unless a replica still lacks it. `link`: the link
  * that answered. Without confirms there is no answer to observe. */
-static void producer_review(struct step *step, struct outgoing_ref ref, uint32_t link, uint8_t flags)
+static void producer_review(struct step *step, struct outgoing_ref ref, uint32_t link)
 {
     struct client *client = step->client;
     struct outgoing_copy *copy = outgoing_at(client, ref);
@@ -95,7 +95,7 @@ static void producer_review(struct step *step, struct outgoing_ref ref, uint32_t
     if (client->config.confirms && !copy->reported) {
         struct observation *seen = client_observe(step, link_at(client, link), OBSERVE_ANSWERED);
         seen->message = producer_message(client, copy);
-        seen->flags = copy->returned ? FRAME_NEGATIVE : flags & FRAME_NEGATIVE;
+        seen->flags = copy->returned || outgoing_is_rejected(client, copy) ? FRAME_NEGATIVE : 0;
         seen->tag = copy->attempts;
         copy->reported = 1;
         outgoing_finished(client);
@@ -137,7 +137,9 @@ void producer_confirm(struct step *step, uint32_t index, const struct frame *fra
     if (ref.at == 0 || outgoing_at(client, ref)->publish[index].tag != frame->tag)
         return;
     outgoing_answer(client, ref, index);
-    producer_review(step, ref, index, frame->flags);
+    if ((frame->flags & FRAME_NEGATIVE) != 0)
+        outgoing_at(client, ref)->rejected |= 1u << index;
+    producer_review(step, ref, index);
 }
 
 /* A mandatory message that no queue accepts is returned before its confirm. It counts as rejected when the confirm
@@ -195,7 +197,7 @@ static void link_work_answers(struct step *step, uint32_t index)
     struct outgoing_ref ref;
     while (step->work > 0 && (ref = link_answered_first(step->client, index)).at != 0) {
         outgoing_answer(step->client, ref, index);
-        producer_review(step, ref, index, 0);
+        producer_review(step, ref, index);
         step->work--;
     }
 }
@@ -208,7 +210,7 @@ static void producer_work_answers(struct step *step)
     while (step->work > 0 && client->review.at != 0) {
         struct outgoing_ref ref = client->review;
         client->review = outgoing_at(client, ref)->after;
-        producer_review(step, ref, 0, 0);
+        producer_review(step, ref, 0);
         step->work--;
     }
 }
