@@ -137,8 +137,23 @@ static char *keys_named(enum key_place place)
     return g_strdup_printf("; valid keys: %s", list);
 }
 
+/* The key of a queue that an argument or a policy of RabbitMQ stands for, or NULL. */
+static const char *key_of_argument(const char *name)
+{
+    static const char *const names[][2] = {
+        {"message-ttl", "ttl"},        {"max-length-bytes", "max-bytes"}, {"max-priority", "priorities"},
+        {"queue-type", "replication"}, {"dead-letter-", "dead-letter"},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(names); i++)
+        if (strstr(name, names[i][0]))
+            return names[i][1];
+    return NULL;
+}
+
 char *key_hint(enum key_place place, const char *name)
 {
+    if (place == IN_QUEUE && key_of_argument(name))
+        return g_strdup_printf(", did you mean '%s'?", key_of_argument(name));
     struct nearest nearest = {.text = name};
     const struct key *elsewhere = NULL;
     for (const struct key *key = keys_of(place); key->name; key++)

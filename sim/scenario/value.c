@@ -40,7 +40,7 @@ static const struct unit durations[] = {{"ns", 1},
                                         {NULL, 0}};
 static const struct unit sizes[] = {{"B", 1},     {"KiB", 1024}, {"MiB", 1024 * 1024}, {"GiB", 1024 * 1024 * 1024},
                                     {"kB", 1000}, {"KB", 1000},  {"MB", 1000 * 1000},  {"GB", 1000 * 1000 * 1000},
-                                    {NULL, 0}};
+                                    {"TiB", UINT64_C(1) << 40}, {"TB", UINT64_C(1000000000000)}, {NULL, 0}};
 
 static const struct unit *unit_find(const struct unit *units, const char *name)
 {
