@@ -14,4 +14,4 @@ check:
   for: 0s
   from: start
   states: 0
-  properties: [durabilty, max-length, colour]
+  properties: [durabilty, throughput, colour]

@@ -1,4 +1,4 @@
 queues: {orders: {}}
 producers: {web: {queue: orders, rate: 200/s}}
 consumers: {worker: {queue: orders}}
-expect: {messages.dead_lettered: 1, availability.service.no: 1, lost: {share: at least 99%, holds: 0}, messages.expired: 0}
+expect: {messages.shovelled_out: 1, availability.service.no: 1, lost: {share: at least 99%, holds: 0}, messages.unknown: 0}
