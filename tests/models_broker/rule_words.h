@@ -6,6 +6,7 @@
 #include "cluster_words.h"
 #include "models/base/units.h"
 #include "models/broker/broker_block.h"
+#include "models/contract/declaration.h"
 
 enum { WORK, DEAD };              /* queues */
 enum { OTHER = CONSUMER + 1 };    /* a slot */
@@ -167,6 +168,21 @@ static inline void leader_dies(struct lab *lab)
         all_recover(lab);
     else
         takes_over(lab->cluster, 1);
+}
+
+/* Deletes a queue and declares it again, with frames about it still on their way. */
+static inline void is_replaced(struct lab *lab, uint16_t queue)
+{
+    struct broker_config config = lab->cluster->config;
+    struct declaration declaration = {.kind = DECLARE_QUEUE, .queue = queue, .config = &config};
+    config.queue[queue].generation++;
+    for (unsigned i = 0; i < 2 * RULE_NODES; i++) {
+        config.node = i % RULE_NODES;
+        declaration.deletes = i < RULE_NODES;
+        cluster_step(lab->cluster, config.node,
+                     (struct broker_input){.kind = INPUT_DECLARE, .declaration = &declaration});
+    }
+    cluster_run(lab->cluster);
 }
 
 /* ---- clients ---- */

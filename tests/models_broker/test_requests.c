@@ -1,5 +1,4 @@
 /* The requests of clients: get, count, purge, cancel, qos and close. Queues whose numbers are used again. */
-#include "models/contract/declaration.h"
 #include "rule_words.h"
 
 static void a_get_takes_one_message_and_tells_how_many_are_left(void **state)
@@ -121,21 +120,6 @@ static void the_consumers_of_a_channel_share_its_prefetch(void **state)
     has_got(lab, CONSUMER, "789");
 }
 
-/* Deletes WORK and declares it again, with frames about it still on their way. */
-static void work_is_replaced(struct lab *lab)
-{
-    struct broker_config config = lab->cluster->config;
-    struct declaration declaration = {.kind = DECLARE_QUEUE, .config = &config};
-    config.queue[WORK].generation++;
-    for (unsigned i = 0; i < 2 * RULE_NODES; i++) {
-        config.node = i % RULE_NODES;
-        declaration.deletes = i < RULE_NODES;
-        cluster_step(lab->cluster, config.node,
-                     (struct broker_input){.kind = INPUT_DECLARE, .declaration = &declaration});
-    }
-    cluster_run(lab->cluster);
-}
-
 static void a_queue_inherits_no_frame_and_no_record_with_its_number(void **state)
 {
     struct broker_config config = lab_config(*state, (struct queue_rules){0});
@@ -144,7 +128,7 @@ static void a_queue_inherits_no_frame_and_no_record_with_its_number(void **state
     struct lab *lab = lab_begin(*state, config);
     fills(lab, 3);
     cluster_say(lab->cluster, lab->at, OTHER, next_publish(lab));
-    work_is_replaced(lab);
+    is_replaced(lab, WORK);
     fills(lab, 1);
     assert_int_equal(length_of(lab, WORK), 1);
     all_restart(lab);
@@ -161,7 +145,7 @@ static void queues_come_and_go_without_more_memory(void **state)
     for (unsigned i = 0; i < 200; i++) {
         top = i == 10 ? lab->cluster->node[0].node->pool.arena.top : top;
         fills(lab, 2);
-        work_is_replaced(lab);
+        is_replaced(lab, WORK);
     }
     assert_int_equal(lab->cluster->node[0].node->pool.arena.top, top);
 }

@@ -1,5 +1,5 @@
-/* Seeded mixtures of rules, requests and faults. Each request gets one answer, a channel keeps its prefetch, no confirmed
- * message vanishes without a reason, and nothing is left over. An argument gives the number of seeds. */
+/* Seeded mixtures of rules, requests and faults. Each request gets one answer, a channel keeps its prefetch, no
+ * confirmed message vanishes without a reason, and nothing is left over. An argument gives the number of seeds. */
 #include "models/base/digest.h"
 #include "models/broker/duty.h"
 #include "rule_words.h"
@@ -128,7 +128,8 @@ static struct frame frame_draw(struct game *game, struct played *channel)
         frame.tag = below(game, 2);
         return frame;
     }
-    if (frame.kind == FRAME_QOS && game->lab.mode == QUORUM) /* elsewhere a lost leader voids deliveries */
+    /* In other games, a lost leader or a deleted queue voids deliveries. */
+    if (frame.kind == FRAME_QOS && game->lab.mode == QUORUM && game->lab.cluster->config.exchange_bytes == 0)
         channel->prefetch = frame.count;
     channel->asked[frame.kind]++;
     return frame;
@@ -143,6 +144,15 @@ static void client_moves(struct game *game, uint16_t node)
     struct frame frame = frame_draw(game, channel);
     frame.channel = number;
     cluster_say(game->lab.cluster, node, CONSUMER, frame);
+}
+
+static void dead_is_replaced(struct game *game)
+{
+    for (uint16_t node = 0; node < RULE_NODES; node++)
+        if (!game->lab.cluster->node[node].up || !game->lab.cluster->node[node].serves)
+            return;
+    is_replaced(&game->lab, DEAD);
+    memset(game->explained, true, game->lab.published + 1);
 }
 
 static void move(struct game *game)
@@ -161,6 +171,8 @@ static void move(struct game *game)
     } else if (kind < 22) {
         cluster->now_ns += NS_PER_MS;
         rule_timers_fire(cluster);
+    } else if (kind < 25 && cluster->config.exchange_bytes > 0) {
+        dead_is_replaced(game);
     } else {
         client_moves(game, node);
     }
@@ -210,6 +222,7 @@ static void game_play(struct game *game)
     config.queue[WORK].dispatch = below(game, DISPATCH_POLICIES);
     config.queue[DEAD].unavailable = below(game, 3);
     config.alarms.memory_bytes = below(game, 3) == 0 ? 500 : 0;
+    config.exchange_bytes = below(game, 3) == 0 ? 1024 : 0;
     config.sizes.step_work = below(game, 2) * 2U;
     config.sizes.operations = config.operations_max = below(game, 2) ? 16 : 64;
     struct cluster *cluster = lab_begin(&game->lab, config)->cluster;
