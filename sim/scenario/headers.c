@@ -31,7 +31,8 @@ void headers_read(struct loading *loading, const struct tree_node *node, bool of
             match_read(loading, value, ret);
             continue;
         }
-        const char *text = of_binding && tree_null(value) ? NULL : bind_text(loading, value, name->text);
+        bool any = of_binding && g_strcmp0(value->text, "null") == 0; /* stored scenarios have it in quotes */
+        const char *text = any ? NULL : bind_text(loading, value, name->text);
         ret->list[ret->count++] = (struct scenario_header){g_strdup(name->text), g_strdup(text)};
     }
 }
