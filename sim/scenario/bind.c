@@ -206,10 +206,12 @@ static void number_store(const struct key *key, uint64_t value, void *field)
 /* Reads a word that stands for 0 or for one of the highest values. */
 static bool number_word(const struct key *key, const char *text, uint64_t *ret)
 {
-    g_auto(GStrv) words = g_strsplit(key->words ? key->words : "", "|", -1);
     *ret = 0;
     if (key->zero && g_str_equal(text, key->zero))
         return true;
+    if (!key->words)
+        return false;
+    g_auto(GStrv) words = g_strsplit(key->words, "|", -1);
     for (guint i = 0; words[i]; i++)
         if (g_str_equal(text, words[i])) {
             *ret = (key->bytes == 4 ? UINT32_MAX : UINT64_MAX) - i;
@@ -223,7 +225,7 @@ static char *number_bind(const struct key *key, const char *text, void *field)
     uint64_t value;
     char *problem = NULL;
     if (!number_word(key, text, &value)) {
-        g_autofree char *unread = number_read(key, text, &value), *words = words_text(key);
+        g_autofree char *unread = number_read(key, text, &value), *words = unread ? words_text(key) : NULL;
         problem = unread ? g_strconcat(unread, words, NULL) : bounds_check(key, value);
     }
     if (!problem)

@@ -19,12 +19,14 @@ static void put(struct tree_node *map, const char *key, struct tree_node *value)
 
 bool key_belongs(const struct key *key, const struct tree_node *map)
 {
-    g_auto(GStrv) words = g_strsplit(key->with ? key->with : "", "|", -1);
+    if (!key->with)
+        return true;
+    g_auto(GStrv) words = g_strsplit(key->with, "|", -1);
     const struct tree_node *replication = map ? tree_get(map, "replication") : NULL;
     for (guint i = 0; words[i]; i++)
         if ((replication && g_strcmp0(replication->text, words[i]) == 0) || (map && tree_get(map, words[i])))
             return true;
-    return key->with == NULL;
+    return false;
 }
 
 /* The fault at this position of the list; the first part of a random fault. */

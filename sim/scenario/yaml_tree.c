@@ -390,6 +390,8 @@ struct tree_node *tree_read(const char *bytes, gsize length, struct place origin
 static bool word_is_retyped(const char *text)
 {
     static const char *const words[] = {"y", "n", "yes", "no", "on", "off", "null"};
+    if (strlen(text) > strlen("null"))
+        return false;
     for (size_t i = 0; i < G_N_ELEMENTS(words); i++)
         if (g_ascii_strcasecmp(text, words[i]) == 0)
             return true;
@@ -409,9 +411,10 @@ static bool number_is_retyped(const char *text)
 
 static bool text_is_plain(const char *text)
 {
-    static const char allowed[] = G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "_-. +%/()<>";
-    size_t length = strlen(text);
-    return length > 0 && text[strspn(text, allowed)] == '\0' && text[length - 1] != ' ' &&
+    size_t length = 0;
+    while (g_ascii_isalnum(text[length]) || (text[length] != '\0' && strchr("_-. +%/()<>", text[length])))
+        length++;
+    return length > 0 && text[length] == '\0' && text[length - 1] != ' ' &&
            (g_ascii_isalnum(text[0]) || text[0] == '+') && !word_is_retyped(text) && !number_is_retyped(text);
 }
 
@@ -491,7 +494,8 @@ static void map_write(GString *out, const struct tree_node *map, int indent, boo
     for (guint i = 0; i < map->items->len; i += 2) {
         const struct tree_node *name = g_ptr_array_index(map->items, i), *value = g_ptr_array_index(map->items, i + 1);
         bool block = is_written_as_block(value, brief, indent + (int)strlen(name->text));
-        g_string_append_printf(out, "%*s", i == 0 && begun ? 0 : indent, "");
+        for (int left = i == 0 && begun ? 0 : indent; left > 0; left--)
+            g_string_append_c(out, ' ');
         text_write(out, name);
         g_string_append(out, block ? ":\n" : ": ");
         if (!block) {
