@@ -353,6 +353,9 @@ static void frames_perform(struct link *link)
     guint done = 0;
     for (; done < link->frames->len && link->phase != LINK_ENDED && !link_is_full(link); done++) {
         struct frame frame = g_array_index(link->frames, struct frame, done);
+        while (done + 1 < link->frames->len &&
+               publishing_merge(link, &frame, &g_array_index(link->frames, struct frame, done + 1)))
+            done++;
         if (link->input_ended && backlog_count(&link->output) >= OUTPUT_BYTES_MAX) /* no client will read them */
             backlog_use(&link->output, backlog_count(&link->output));
         if (frame.kind == FRAME_FLOW) {

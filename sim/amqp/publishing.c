@@ -266,6 +266,19 @@ static void unconfirmed_remove(struct channel *channel, uint64_t first, uint64_t
     }
 }
 
+bool publishing_merge(struct link *link, struct frame *first, const struct frame *second)
+{
+    if (first->kind != FRAME_CONFIRM || second->kind != FRAME_CONFIRM || first->channel != second->channel ||
+        ((first->flags | second->flags) & FRAME_NEGATIVE) || second->tag != first->tag + 1)
+        return false;
+    GTreeNode *oldest = g_tree_node_first(link_channel(link, first->channel)->unconfirmed);
+    if (oldest == NULL || (!(first->flags & FRAME_MULTIPLE) && GPOINTER_TO_SIZE(g_tree_node_key(oldest)) != first->tag))
+        return false;
+    first->flags |= FRAME_MULTIPLE;
+    first->tag = second->tag;
+    return true;
+}
+
 void publishing_confirmed(struct channel *channel, const struct frame *frame)
 {
     struct link *link = channel->link;

@@ -18,6 +18,8 @@ void publishing_resume(struct link *link);
 void publishing_send(struct channel *channel, struct payload *payload);
 void publishing_discard(struct channel *channel, struct payload *payload);
 
+/* If both frames are confirms that one with `multiple` can replace, `first` becomes that one. */
+bool publishing_merge(struct link *link, struct frame *first, const struct frame *second);
 void publishing_confirmed(struct channel *channel, const struct frame *frame);
 void publishing_returned(struct channel *channel, const struct frame *frame);
 void publishing_forget(struct channel *channel);

@@ -55,10 +55,9 @@ static inline void rig_post(struct rig *rig, struct broker_input input, struct a
 static inline void rig_perform(struct rig *rig, const struct broker_output *output)
 {
     struct rig_socket *socket = &rig->sockets[output->connection];
+    CHECK(output->kind != OUTPUT_CLOSE); /* the gateway sends no frame that the node must refuse */
     if (output->kind == OUTPUT_SEND && socket->opened)
         link_receive_frame(socket->link, &output->u.frame);
-    else if (output->kind == OUTPUT_CLOSE && socket->opened)
-        link_force_close(socket->link, "the node has closed the connection");
     else if (output->kind == OUTPUT_ARM || output->kind == OUTPUT_CANCEL)
         rig->timer_ns[output->timer] = output->kind == OUTPUT_ARM ? rig->now_ns + MAX(output->u.arm.min_ns, 0) : 0;
     else if (output->kind == OUTPUT_APPEND)

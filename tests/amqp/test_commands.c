@@ -192,6 +192,18 @@ static void a_commit_can_be_larger_than_the_window_of_confirms(void **state G_GN
     assert_hears("tx_select_ok; queue_declare_ok 0 0; tx_commit_ok; queue_declare_ok 6144 0");
 }
 
+static void one_confirm_covers_many_but_none_that_is_open_or_negative(void **state G_GNUC_UNUSED)
+{
+    DECLARE("q", .durable = 1, .arguments = TABLE(NUMBER("x-max-length", 7), TEXT("x-overflow", "reject-publish")));
+    SAY(CONFIRM_SELECT, confirm_select, .nowait = 1);
+    for (int i = 1; i <= 6; i++)
+        publish_bytes("", "q", (amqp_bytes_t){3, i == 4 ? "\x10\0\2" : "\x10\0\1"}, B("only 4 is persistent"));
+    assert_hears("basic_ack 3; basic_ack 5; basic_ack 6; basic_ack 4");
+    publish("q", "fits");
+    publish("q", "overflows");
+    assert_hears("basic_ack 7; basic_nack 8");
+}
+
 static void an_alarm_blocks_only_publishers(void **state G_GNUC_UNUSED)
 {
     DECLARE("q", );
@@ -258,6 +270,7 @@ int main(void)
         TALK(a_cycle_without_a_rejection_ends),
         TALK(a_consumer_that_does_not_answer_loses_its_channel),
         TALK(a_commit_can_be_larger_than_the_window_of_confirms),
+        TALK(one_confirm_covers_many_but_none_that_is_open_or_negative),
         TALK(an_alarm_blocks_only_publishers),
         TALK(a_direct_reply_reaches_the_channel_that_asked),
         TALK(each_argument_without_an_effect_is_reported_once),
