@@ -257,6 +257,15 @@ static void socket_dismiss(struct sockets *sockets, struct socket *socket)
     sockets->stirred = socket->dismissed = true;
 }
 
+/* A close with unread bytes would be a reset, and a client that still writes would miss its last reply. */
+static bool socket_drained(const struct socket *socket)
+{
+    char bytes[65536];
+    shutdown(socket->descriptor, SHUT_WR);
+    ssize_t count = recv(socket->descriptor, bytes, sizeof bytes, MSG_DONTWAIT);
+    return count == 0 || (count < 0 && errno != EAGAIN);
+}
+
 static void socket_finish(struct sockets *sockets, struct socket *socket, bool unwritten)
 {
     enum link_end end = link_end(socket->link);
@@ -268,7 +277,7 @@ static void socket_finish(struct sockets *sockets, struct socket *socket, bool u
         socket_unwire(sockets, socket, WIRE_END_TIMED_OUT);
     else
         socket_unwire(sockets, socket, end == LINK_CLOSED && !socket->lost ? WIRE_END_ORDERLY : WIRE_END_ABRUPT);
-    if (!unwritten || sockets->stage->now_ns > socket->ended_ns + LINGER_NS)
+    if ((!unwritten && socket_drained(socket)) || sockets->stage->now_ns > socket->ended_ns + LINGER_NS)
         socket_close(sockets, socket, false);
 }
 
