@@ -149,7 +149,7 @@ static void publish_add(struct conduct *conduct, const struct history_event *eve
     conduct->without_confirms += sends == 1 && seen->tag == 0;
 }
 
-static void publish_answered(const struct conduct *conduct, const struct history_event *event)
+static void publish_answered(struct conduct *conduct, const struct history_event *event)
 {
     const struct observation *seen = event->observation;
     struct publish *publish = publish_at(conduct, seen->message.sequence), *first = publish_at(conduct, publish->alike);
@@ -159,6 +159,7 @@ static void publish_answered(const struct conduct *conduct, const struct history
     }
     if ((publish->flags & (IS_CONFIRMED | IS_DOUBTED)) != 0)
         return;
+    conduct->nacks += (publish->flags & IS_NACKED) != 0 && seen->queue != UINT16_MAX;
     publish->flags |= IS_DOUBTED;
     publish->next_doubted = first->doubted;
     first->doubted = (uint32_t)seen->message.sequence;
@@ -345,7 +346,10 @@ static void publish_is_gone(void *context, const struct message *message)
     guint state = copy_get(conduct, key) + COPY_GONE;
     enum deed cause = loss_cause(conduct, message, publish->flags);
     copy_set(conduct, key, state);
-    if (state / COPY_GONE < original->sends || (original->flags & IS_COUNTED) != 0 ||
+    bool other = state / COPY_GONE < original->sends;
+    if (other && (publish->flags & IS_CONFIRMED) == 0 && cause != DEED_UNROUTABLE)
+        recorder_supersede(conduct->follow->recorder, message);
+    if (other || (original->flags & IS_COUNTED) != 0 ||
         (cause == DEED_UNROUTABLE && (publish->flags & IS_MANDATORY) != 0))
         return;
     original->flags |= IS_COUNTED;

@@ -1,6 +1,6 @@
 /* The verdict on a real program (sim/world/guest.h): how it dealt with the faults of its broker.
  *
- * The other measures count publishes. Here, a message that the program sends again is still one message, and it is lost
+ * A message that the program sends again is still one message, and it is lost
  * only if all its publishes are. */
 #ifndef CRASHQ_EXPERIMENT_CONDUCT_H
 #define CRASHQ_EXPERIMENT_CONDUCT_H
@@ -50,7 +50,7 @@ struct remark {
 
 struct conduct {
     const struct world_shape *shape;
-    uint64_t connections, messages, sent_again, without_confirms, deliveries;
+    uint64_t connections, messages, sent_again, nacks, without_confirms, deliveries;
     struct deed_count deeds[DEEDS];
     struct absence connection, consumer;
     bool struck;           /* a fault has begun */

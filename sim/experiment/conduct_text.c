@@ -119,7 +119,8 @@ static void deed_tell(struct conduct *conduct, enum deed deed)
 
 static void absence_tell(struct conduct *conduct, const struct absence *absence, const char *verb)
 {
-    g_autofree char *longest = text_value(MEASURE_SECONDS, seconds(absence->longest_ns));
+    char longest[24];
+    text_seconds(seconds(absence->longest_ns), longest);
     if (absence->returns == 1)
         remark_add(conduct, REMARK_NOTE, g_strdup_printf("the program %s after %s", verb, longest));
     else if (absence->returns > 1)
@@ -236,6 +237,7 @@ void conduct_json(struct json *json, const struct conduct *conduct)
     json_unsigned(json, "connections", conduct->connections);
     json_unsigned(json, "messages", conduct->messages);
     json_unsigned(json, "sent_again", conduct->sent_again);
+    json_unsigned(json, "nacks", conduct->nacks);
     json_unsigned(json, "without_confirms", conduct->without_confirms);
     json_unsigned(json, "deliveries", conduct->deliveries);
     for (enum deed deed = 0; deed < DEEDS; deed++)

@@ -131,8 +131,11 @@ static int result_print(const struct experiment *experiment, const struct option
     } else if (!options->quiet || status != EXIT_HELD) {
         g_autofree char *failed = g_ascii_strup(status_verdict(status), -1);
         g_autofree char *evidence = evidence_text(experiment->scenario);
-        if (result_value(result, "messages.attempted") > 0 || experiment->expectations->len > 0)
+        if (result_value(result, "messages.attempted") > 0 || run_violated(experiment, result) != 0 ||
+            experiment->expectations->len > 0) {
+            putchar('\n');
             report_table(experiment, options, NULL);
+        }
         conduct_print(experiment, result);
         bool reason = vacuous != NULL && status != EXIT_VIOLATED;
         printf("\nverdict  %s%s%s\nevidence %s\n", status == EXIT_HELD ? "held" : failed, reason ? ": " : "",

@@ -260,7 +260,7 @@ static void socket_dismiss(struct sockets *sockets, struct socket *socket)
 /* A close with unread bytes would be a reset, and a client that still writes would miss its last reply. */
 static bool socket_drained(const struct socket *socket)
 {
-    char bytes[65536];
+    char bytes[READ_BYTES];
     shutdown(socket->descriptor, SHUT_WR);
     ssize_t count = recv(socket->descriptor, bytes, sizeof bytes, MSG_DONTWAIT);
     return count == 0 || (count < 0 && errno != EAGAIN);

@@ -82,13 +82,24 @@ static uint64_t alike_find(struct stage *stage, const struct publication *public
     return first;
 }
 
+/* A quorum queue stores all messages. With one replica, it is a plain queue to the core, which would not. */
+static bool is_lone_quorum(const struct scenario *scenario, uint32_t queue)
+{
+    const struct served *served = served_of(scenario);
+    return queue >= served->guest.own_queues && !scenario->queues[queue].quorum &&
+           g_array_index(served->queues, struct served_queue, queue - served->guest.own_queues).quorum;
+}
+
 static void input_route(struct stage *stage, const struct address *address)
 {
     uint16_t queues[QUEUES_MAX];
     stage->input.queue_count = exchanges_route(&stage->topology->arena, &stage->topology->exchanges, address->exchange,
                                                address->words, address->count, queues);
-    for (uint32_t i = 0; i < stage->input.queue_count; i++)
+    for (uint32_t i = 0; i < stage->input.queue_count; i++) {
         stage->input.queues[i] = queues[i];
+        if (is_lone_quorum(stage->scenario, queues[i]))
+            stage->input.frame.message.flags |= MESSAGE_PERSISTENT;
+    }
 }
 
 void stage_publish(struct stage *stage, uint32_t wire, struct frame *frame, const struct publication *publication)
