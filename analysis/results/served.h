@@ -1,4 +1,4 @@
-/* The scenario of `crashq serve`: that of a file, with a guest (sim/world/guest.h) and everything that it adds. A result
+/* The scenario of `crashq serve`: that of a file, with a guest (sim/world/guest.h) and all that it adds. A result
  * stores the scenario of the file, and these additions in program.json and inputs.bin. */
 #ifndef CRASHQ_RESULTS_SERVED_H
 #define CRASHQ_RESULTS_SERVED_H

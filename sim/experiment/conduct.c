@@ -2,7 +2,7 @@
  *
  * Publishes with the same address and message-id are one message. Without an id, an equal body may also be a new
  * message, such as a second "ping". It counts as sent again if an earlier one is in doubt, because it was nacked or its
- * confirm never came. It also does after any lost connection, unless this body was already repeated without a reason. */
+ * confirm never came. It also does after any lost connection, unless this body was repeated without a reason. */
 #include "sim/experiment/conduct.h"
 
 #include "models/base/units.h"

@@ -144,7 +144,7 @@ static void fault_inject(struct simulator *sim, uint32_t fault)
     fault_begin(sim, fault);
 }
 
-/* As at the end of the load phase. While it lasts, each of two faults of a node would leave the restart to the other. */
+/* As at the end of the load phase. Before it, each of two faults of a node would leave the restart to the other. */
 static void faults_end(struct simulator *sim)
 {
     bool over = sim->load_over;

@@ -1,5 +1,5 @@
 /* The way of `crashq fault` to `crashq serve`: a Unix socket in Linux's abstract namespace, which is named after the
- * user and the first AMQP port. Such a socket has no permissions, so each side asks the kernel for the user of the other.
+ * user and the first AMQP port. Such a socket has no permissions, so each side asks the kernel for the other's user.
  * A request is one packet with a text. The answer is one packet with an exit status as its first byte, and a line. */
 #ifndef CRASHQ_SERVE_CONTROL_H
 #define CRASHQ_SERVE_CONTROL_H
