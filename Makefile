@@ -157,6 +157,8 @@ test: setup
 test-real:
 	@tests/setup live
 	@$(MAKE) $(PARALLEL) crashq
+	@tests/setup serve
+	@tests/serve/run $(BUILD)
 	@tests/live/run $(BUILD)
 	@tests/slurm/run $(BUILD)
 
