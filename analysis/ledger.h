@@ -24,6 +24,8 @@ enum ledger_flag {
     LEDGER_SUPERSEDED = 4096,    /* see recorder_supersede() */
 };
 
+#define LEDGER_CAUSE_SHIFT 13 /* the flags from this bit on are the cause of LEDGER_REMOVED */
+
 struct ledger_hold {
     uint64_t position; /* log position after its first record; 0: only in memory */
     uint32_t copies;   /* since the last crash of the node; a message that was sent again is in the queue twice */

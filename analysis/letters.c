@@ -110,6 +110,22 @@ bool letter_leaves(struct recorder *recorder, const struct message *letter)
     return true;
 }
 
+bool letter_returns(struct recorder *recorder, const struct message *letter)
+{
+    struct stay *stay = stay_of(recorder, letter);
+    if (stay == NULL || stay->left != letter->deaths)
+        return false;
+    stay->left--;
+    return true;
+}
+
+bool letter_forget(const struct producer_record *producer, uint64_t sequence)
+{
+    const struct journey *journey = g_hash_table_lookup(producer->journeys, &sequence);
+    return journey->stays == NULL && journey->fate == LETTER_UNDER_WAY &&
+           g_hash_table_remove(producer->journeys, &sequence);
+}
+
 bool letter_note(struct recorder *recorder, const struct message *message, enum letter_fate fate, int64_t now_ns)
 {
     struct journey *journey = journey_of(recorder, message);
@@ -213,6 +229,8 @@ void letters_close(struct recorder *recorder, GArray *lost)
                                       .sequence = journey->sequence,
                                       .route = (uint16_t)producer->queue};
             enum letter_fate end = letter_end(recorder, producer, journey->sequence);
+            if (end == LETTER_DELIVERED && journey->stays == NULL)
+                continue; /* its first queue has delivered it after all */
             producer->traffic->counts.dead_lettered++;
             producer->traffic->counts.dead_letters_kept += end == LETTER_KEPT;
             producer->traffic->counts.dead_letters_lost += end == LETTER_LOST;
@@ -229,6 +247,8 @@ void letters_close(struct recorder *recorder, GArray *lost)
 GArray *recorder_letters_lost(struct recorder *recorder)
 {
     GArray *lost = g_array_new(FALSE, FALSE, sizeof(struct message));
+    g_autofree uint64_t *lost_from = g_new0(uint64_t, recorder->scenario->queue_count + 1);
+    messages_close(recorder, lost_from);
     letters_close(recorder, lost);
     return lost;
 }

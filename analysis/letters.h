@@ -22,6 +22,10 @@ uint32_t letter_origin(const struct recorder *recorder, const struct producer_re
 struct ledger_entry *letter_stay(struct recorder *recorder, const struct message *letter);
 /* A rule removes it from its present queue. False: this is known already. */
 bool letter_leaves(struct recorder *recorder, const struct message *letter);
+/* Takes that back. False: the removal was that of another round. */
+bool letter_returns(struct recorder *recorder, const struct message *letter);
+/* Deletes a journey. False: its letter has got somewhere, so it stays. */
+bool letter_forget(const struct producer_record *producer, uint64_t sequence);
 /* Returns whether this changes the fate. News from before the latest death of the message does not. */
 bool letter_note(struct recorder *recorder, const struct message *message, enum letter_fate fate, int64_t now_ns);
 bool letter_is_known(const struct producer_record *producer, const struct message *message); /* it has a journey */

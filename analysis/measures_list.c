@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/recorder.h"
+#include "analysis/letters.h"
 #include "models/base/check.h"
 
 static const char *const latency_names[LATENCY_KINDS] = {"confirm", "delivery", "completion", "confirm_during_faults",
@@ -368,6 +368,7 @@ struct measures *recorder_measures(struct recorder *recorder, const struct histo
     traffic_init(&all, recorder->scenario);
     measures->lost_from = g_new0(uint64_t, recorder->scenario->queue_count + 1);
     messages_close(recorder, measures->lost_from);
+    letters_close(recorder, NULL);
     service_changed(recorder, recorder->end_ns);
     traffic_judge(recorder, &all);
     all.risk = recorder->risk;

@@ -1,5 +1,6 @@
 /* Counts the messages that are still open at the end of the run. */
 #include "analysis/letters.h"
+#include "analysis/rules.h"
 
 struct open_messages {
     struct recorder *recorder;
@@ -41,6 +42,7 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool acknowledged = (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
     bool delivered = (entry->flags & LEDGER_DELIVERED) != 0;
     struct message_counts *counts = &open->traffic->counts;
+    rules_unanswered(open->recorder, open->record, sequence, entry);
     enum letter_fate end = open_end(open, sequence, entry);
     bool held = end == LETTER_KEPT, removed = end == LETTER_REMOVED;
     bool kept = acknowledged && !delivered && held;
@@ -88,7 +90,6 @@ static bool *queues_with_auto_ack(const struct scenario *scenario)
 void messages_close(struct recorder *recorder, uint64_t *lost_from)
 {
     struct open_messages open = {.recorder = recorder, .lost_from = lost_from};
-    letters_close(recorder, NULL);
     g_autofree bool *auto_ack = queues_with_auto_ack(recorder->scenario);
     for (uint32_t record = 0; record < recorder->records; record++) {
         const struct producer_record *producer = &recorder->producers[record];

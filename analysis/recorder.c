@@ -334,14 +334,16 @@ static void recorder_taken_back(struct recorder *recorder, int64_t now_ns, const
 static void recorder_removed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
     enum removal reason = seen->kind == OBSERVE_EXHAUSTED ? REMOVAL_EXHAUSTED : (enum removal)seen->reason;
+    if (seen->kind != OBSERVE_DIED)
+        holdings_remove(recorder, seen);
+    if (rules_overruled(recorder, seen))
+        return;
     if (reason == REMOVAL_EXHAUSTED)
         recorder_delivered(recorder, now_ns, seen);
     else if (reason != REMOVAL_PASSED_ON)
         recorder_taken_back(recorder, now_ns, seen);
     rules_removed(recorder, now_ns, &seen->message, reason);
     letter_awaits_confirm(recorder, &seen->message, seen->kind == OBSERVE_DIED);
-    if (seen->kind != OBSERVE_DIED)
-        holdings_remove(recorder, seen);
 }
 
 static void recorder_appended(struct recorder *recorder, const struct observation *seen)
@@ -413,6 +415,8 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
 {
     const struct observation *seen = event->observation;
     int64_t now_ns = event->time_ns;
+    if (recorder->may_undo && (seen->kind == OBSERVE_DELIVERED || seen->kind == OBSERVE_SETTLED))
+        rules_served(recorder, now_ns, seen);
     switch (seen->kind) {
     case OBSERVE_ATTEMPTED:
     case OBSERVE_ANSWERED:

@@ -20,6 +20,58 @@ static bool is_active(const struct recorder *recorder, uint32_t queue)
            recorder->scenario->queues[queue].replication == REPLICATION_ACTIVE;
 }
 
+/* NULL: it is another kind of queue, or its leader is not known. */
+static const struct queue_watch *quorum_watch(const struct recorder *recorder, uint32_t queue)
+{
+    bool quorum = queue < recorder->scenario->queue_count && recorder->scenario->queues[queue].quorum;
+    return quorum && recorder->watches[queue].epoch != 0 ? &recorder->watches[queue] : NULL;
+}
+
+bool rules_overruled(const struct recorder *recorder, const struct observation *seen)
+{
+    const struct queue_watch *watch = quorum_watch(recorder, seen->queue);
+    return watch != NULL && watch->primary != seen->actor && watch->role[seen->actor] == ROLE_PRIMARY;
+}
+
+static void removal_undo(struct queue_traffic *traffic, struct ledger_entry *entry)
+{
+    uint32_t cause = entry->flags >> LEDGER_CAUSE_SHIFT;
+    entry->flags &= (uint16_t)~LEDGER_REMOVED;
+    traffic->counts.removed[cause] -= traffic->counts.removed[cause] > 0;
+    if (traffic->counts.removed[cause] == 0)
+        traffic->witness[WITNESS_REMOVED + cause].time_ns = NS_NEVER;
+}
+
+void rules_unanswered(struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                      struct ledger_entry *entry)
+{
+    uint16_t known = LEDGER_ACKNOWLEDGED | LEDGER_NO_CONFIRM | LEDGER_DELIVERED;
+    if ((entry->flags & (known | LEDGER_REMOVED)) != LEDGER_REMOVED ||
+        quorum_watch(recorder, producer->queue) == NULL || holdings_keep(recorder, producer->queue, entry) ||
+        ((entry->flags & LEDGER_DEAD_LETTERED) != 0 && !letter_forget(producer, sequence)))
+        return;
+    entry->flags &= (uint16_t)~LEDGER_DEAD_LETTERED;
+    removal_undo(producer->traffic, entry);
+}
+
+void rules_served(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    const struct message *message = &seen->message;
+    const struct queue_watch *watch = quorum_watch(recorder, message->route);
+    bool settled = seen->kind == OBSERVE_SETTLED;
+    if (watch == NULL || (settled && (seen->actor != watch->primary || watch->role[seen->actor] != ROLE_PRIMARY)))
+        return;
+    if (settled && letter_is_known(recorder_record(recorder, message), message)) {
+        letter_note(recorder, message, LETTER_DELIVERED, now_ns);
+        letter_awaits_confirm(recorder, message, false);
+    }
+    struct ledger_entry *entry = holdings_entry(recorder, message);
+    if (entry == NULL || (entry->flags & LEDGER_REMOVED) == 0 || (entry->held_by >> watch->primary & 1) == 0 ||
+        (message_deaths(message) > 0 && !letter_returns(recorder, message)))
+        return;
+    removal_undo(traffic_of(recorder, message->route), entry);
+}
+
 /* A new leader, a restarted node or another active replica can remove the same message again. */
 void rules_removed(struct recorder *recorder, int64_t now_ns, const struct message *message, enum removal reason)
 {
@@ -44,6 +96,9 @@ void rules_removed(struct recorder *recorder, int64_t now_ns, const struct messa
         traffic_of(recorder, message->route)->counts.withdrawn++;
     if (entry != NULL && !letter)
         entry->flags |= LEDGER_REMOVED;
+    if (entry != NULL && !repeated)
+        entry->flags = (uint16_t)(entry->flags % (1u << LEDGER_CAUSE_SHIFT) | causes[reason] << LEDGER_CAUSE_SHIFT);
+    recorder->may_undo |= quorum_watch(recorder, message->route) != NULL;
     if (passes || letter || letter_is_known(recorder_record(recorder, message), message))
         letter_note(recorder, message, passes ? LETTER_UNDER_WAY : LETTER_REMOVED, now_ns);
 }

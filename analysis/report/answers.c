@@ -101,7 +101,7 @@ static void answer_lost_once(const struct experiment *experiment)
         printf("No message was confirmed.");
     }
     put_count(unprocessed - result_value(run, "messages.discarded"), "was", "were", lost_late(experiment));
-    put_count(expired, "has", "have", "expired by a rule of the queue");
+    put_count(expired, "was", "were", "expired, dropped or purged");
     put_count(exhausted, "was", "were", "removed by the delivery limit");
     put_count(kept, "is", "are", is_journal(experiment) ? "in the journal" : "still in a queue");
     put_count(missing - lost - kept - expired, "was", "were", "neither confirmed nor delivered");
@@ -163,7 +163,7 @@ static void answer_lost_over_runs(const struct experiment *experiment)
         guint runs;
         const char *text;
     } others[] = {{runs_with_late_loss(experiment), late},
-                  {measure_over_runs(experiment, "messages.expired").hits, "have expired by a rule of the queue"},
+                  {measure_over_runs(experiment, "messages.expired").hits, "were expired, dropped or purged"},
                   {exhausted.hits, "were removed by the delivery limit"},
                   {measure_over_runs(experiment, "messages.kept").hits,
                    is_journal(experiment) ? "are in the journal" : "are still in a queue"},
@@ -243,7 +243,7 @@ static const char *faultless_text(const struct experiment *experiment, const str
     if (!found->delivery && result_value(found->run, "alarms.blocked") > 0)
         return "no fault, but the run had an alarm";
     if (found->queue == experiment->scenario->queue_count)
-        return "no fault";
+        return result_value(found->run, "messages.returned") > 0 ? "no fault, but messages were returned" : "no fault";
     const struct queue_rules *rules = &experiment->scenario->queues[found->queue].rules;
     bool rejects = rules->overflow != OVERFLOW_DROP_HEAD && (rules->has_max_length || rules->has_max_bytes);
     bool unseen = isnan(result_value(found->run, "messages.overflowed")); /* on a real broker */
