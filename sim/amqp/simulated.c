@@ -136,7 +136,7 @@ struct payload *simulated_payload(struct gateway *gateway, const struct message 
                   (message->priority > 0 ? AMQP_BASIC_PRIORITY_FLAG : 0) |
                   (producer->has_ttl ? AMQP_BASIC_EXPIRATION_FLAG : 0),
         .message_id =
-            amqp_cstring_bytes(codec_printf(pool, "%.200s.%u#%" PRIu64, producer->name, member, message->sequence)),
+            amqp_cstring_bytes(codec_printf(pool, "%.200s.%u/%" PRIu64, producer->name, member, message->sequence)),
         .delivery_mode = message->flags & MESSAGE_PERSISTENT ? 2 : 1,
         .headers = headers_table(pool, &producer->headers),
         .priority = message->priority,
