@@ -104,7 +104,7 @@ crashq: $(BUILD)/crashq # of the mode asked for now, whatever was built before
 	@cmp -s $< $@ || cp -f $< $@
 tests: $(TEST_BINS)
 fuzzers: $(FUZZERS)
-benches: $(BENCHES) $(BUILD)/tests/live/bench
+benches: $(BENCHES) $(BUILD)/tests/live/bench $(BUILD)/tests/amqp/load
 
 define archive
 $(call LIB,$(1)): $(call OBJ,$(1))
@@ -159,6 +159,8 @@ test-real:
 	@$(MAKE) $(PARALLEL) crashq
 	@tests/setup serve
 	@tests/serve/run $(BUILD)
+	@tests/setup amqp
+	@tests/amqp/run $(BUILD)
 	@tests/live/run $(BUILD)
 	@tests/slurm/run $(BUILD)
 
@@ -193,12 +195,15 @@ lint:
 	@tests/house/lint_bites
 	@tests/lint
 	@tests/browser/lint
+	@pyflakes3 $$(git ls-files "*.py")
 
 bench:
 	@tests/setup test bench
 	@$(MAKE) $(PARALLEL) crashq benches
 	@for b in $(BENCHES); do $$b || exit 1; done
 	@tests/bench/compare $(BUILD)
+	@tests/setup live
+	@tests/amqp/bench $(BUILD)
 
 mutants: setup
 	@tests/mutants/run
