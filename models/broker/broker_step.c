@@ -113,7 +113,7 @@ static void recv_timer(struct step *step, uint16_t timer)
     else if (timer == BROKER_TIMER_ALARM)
         alarms_timer(step);
     else
-        replication_timer(step, (enum broker_timer)timer);
+        replication_timer(step, timer);
 }
 
 static void recv_input(struct step *step, const struct broker_input *in)

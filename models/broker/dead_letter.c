@@ -115,8 +115,9 @@ __attribute__((noinline)) void recv_dead_letter(struct step *step, const struct 
     routing.hint = letter->term >> GENERATION_SHIFT;
     uint32_t count = step->in->flags & INPUT_ADDRESSED ? address_queues(step->node, step->in->address, routed)
                                                        : route_queues(step->node, &letter->message.route, &queues);
-    if (count == 0)
-        letter_observe(step, &routing, OBSERVE_DEAD_END, DEAD_END_NO_ROUTE);
+    bool cycles = (letter->flags & FRAME_NEGATIVE) != 0;
+    if (cycles || count == 0)
+        letter_observe(step, &routing, OBSERVE_DEAD_END, cycles ? DEAD_END_CYCLE : DEAD_END_NO_ROUTE);
     letter_send(step, &routing, &letter->message, queues, count);
 }
 

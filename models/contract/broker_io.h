@@ -491,7 +491,8 @@ enum { INPUT_DECLARE = 64 };
 enum {
     INPUT_ALARM = INPUT_DECLARE + 1, /* value: the alarms that hold whatever the backlog is, until a crash */
     /* The answer to OBSERVE_DEAD_LETTERED, unless the node has crashed since. frame: queue; term: its tag; tag: its
-     * value; message: the dead letter, which can be any message. It goes to message.route, or INPUT_ADDRESSED */
+     * value; message: the dead letter, which can be any message. It goes to message.route, or INPUT_ADDRESSED.
+     * FRAME_NEGATIVE: a queue was left out because of a cycle */
     INPUT_DEAD_LETTER,
 };
 enum input_flag {

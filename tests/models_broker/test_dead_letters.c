@@ -129,10 +129,12 @@ static void the_host_routes_a_dead_letter_that_has_no_turn(void **state)
     fills(lab, 1);
     const struct observation *seen = &lab->last[OBSERVE_DEAD_LETTERED];
     struct frame letter = {.queue = WORK, .term = seen->tag, .tag = seen->value, .message = host_message(DEAD, 7)};
+    letter.flags = FRAME_NEGATIVE;
     assert_int_equal(lab->count[OBSERVE_DROPPED], 0);
     cluster_step(lab->cluster, 0, (struct broker_input){.kind = INPUT_DEAD_LETTER, .frame = letter});
     subscribes(lab, OTHER, DEAD, 0);
     has_got(lab, OTHER, "7");
+    assert_int_equal(lab->last[OBSERVE_DEAD_END].tag, DEAD_END_CYCLE);
     assert_int_equal(lab->count[OBSERVE_DROPPED], 1);
 }
 
