@@ -267,7 +267,20 @@ static void counters_read(const struct reading *reading)
     reading->sink(reading->context, METRIC_LATENCY, "", counters->latency);
 }
 
-static void queue_read(const struct reading *reading, enum metric metric, uint16_t queue)
+/* A result tells a queue that was declared again by its number, as "orders#7". A label must stay the same. */
+static char *queue_labels(const struct scenario *scenario, uint32_t queue, GHashTable *taken)
+{
+    const char *stored = scenario->queues[queue].name;
+    g_autofree char *number = g_strdup_printf("#%u", queue + 1);
+    bool numbered = scenario->guest != NULL && g_str_has_suffix(stored, number);
+    char *name = g_strndup(stored, strlen(stored) - (numbered ? strlen(number) : 0));
+    GString *labels = g_string_new("vhost=\"/\"");
+    metric_put_label(labels, "queue", g_hash_table_contains(taken, name) ? stored : name);
+    g_hash_table_add(taken, name);
+    return g_string_free(labels, FALSE);
+}
+
+static void queue_read(const struct reading *reading, enum metric metric, uint16_t queue, const char *labels)
 {
     struct queue_view view = world_queue(reading->meter->world, reading->node, queue);
     bool leads = view.role == ROLE_ALONE || (view.role == ROLE_PRIMARY && !view.paused);
@@ -276,11 +289,8 @@ static void queue_read(const struct reading *reading, enum metric metric, uint16
                                       [METRIC_READY] = view.ready,
                                       [METRIC_UNACKED] = view.unacknowledged,
                                       [METRIC_CONSUMERS] = view.consumers};
-    if (!leads && metric != METRIC_LEADER)
-        return;
-    g_autoptr(GString) labels = g_string_new("vhost=\"/\"");
-    metric_put_label(labels, "queue", reading->meter->shape->scenario->queues[queue].name);
-    put(reading, metric, labels->str, (double)values[metric]);
+    if (leads || metric == METRIC_LEADER)
+        put(reading, metric, labels, (double)values[metric]);
 }
 
 void meter_read(const struct meter *meter, uint32_t node, metric_sink sink, void *context)
@@ -289,8 +299,13 @@ void meter_read(const struct meter *meter, uint32_t node, metric_sink sink, void
     node_read(&reading);
     connections_read(&reading);
     counters_read(&reading);
+    g_autoptr(GHashTable) taken = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GPtrArray) labels = g_ptr_array_new_with_free_func(g_free);
+    for (uint32_t queue = 0; queue < meter->shape->scenario->queue_count; queue++)
+        g_ptr_array_add(
+            labels, meter->shape->queue[queue].undeclared ? NULL : queue_labels(meter->shape->scenario, queue, taken));
     for (enum metric metric = METRIC_LEADER; metric < METRICS; metric++)
         for (uint32_t queue = 0; queue < meter->shape->scenario->queue_count; queue++)
-            if (!meter->shape->queue[queue].undeclared)
-                queue_read(&reading, metric, (uint16_t)queue);
+            if (labels->pdata[queue] != NULL)
+                queue_read(&reading, metric, (uint16_t)queue, labels->pdata[queue]);
 }
