@@ -108,10 +108,9 @@ static struct seed_journal *journal_claim(const char *directory, const char *ide
     return NULL;
 }
 
-struct seed_journal *resume_claim(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept,
-                                  guint64 seed, const struct options *options, const char *directory, int *ret_status)
+static struct seed_journal *identity_claim(struct resume *resume, const char *identity, const struct options *options,
+                                           const char *directory, int *ret_status)
 {
-    g_autofree char *identity = identity_new(resume, scenarios, swept, seed);
     struct seed_journal *journal = journal_claim(directory, identity, options, ret_status);
     if (journal == NULL)
         return NULL;
@@ -119,6 +118,13 @@ struct seed_journal *resume_claim(struct resume *resume, const GPtrArray *scenar
     g_free(resume->stamp);
     resume->stamp = g_strdup_printf("%s%" G_GUINT64_FORMAT "\n", identity, options->runs);
     return journal;
+}
+
+struct seed_journal *resume_claim(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept,
+                                  guint64 seed, const struct options *options, const char *directory, int *ret_status)
+{
+    g_autofree char *identity = identity_new(resume, scenarios, swept, seed);
+    return identity_claim(resume, identity, options, directory, ret_status);
 }
 
 static char *shard_simulate(void *experiments, guint64 seed, guint part)
@@ -146,7 +152,7 @@ GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const s
         *ret_status = study_run_shard(&study, directory, shard_simulate, parts);
         return NULL;
     }
-    struct seed_journal *journal = resume_claim(resume, scenarios, swept, seed, options, directory, ret_status);
+    struct seed_journal *journal = identity_claim(resume, identity, options, directory, ret_status);
     if (journal != NULL)
         *ret_status = gather_runs(&study, directory, journal);
     if (*ret_status != EXIT_HELD)
