@@ -1,11 +1,15 @@
 /* Bucket 0 has a slot for each value below 1,024. Bucket b holds the values in [2^(b+9), 2^(b+10)) in steps of
- * 2^(b-1). */
+ * 2^(b-1).
+ *
+ * New values wait in a short list, and enter their slots together. So their cache misses overlap, and a histogram with
+ * few values needs no buckets. */
 #include "analysis/histogram.h"
 
 #include <glib.h>
 
 #define SLOTS 1024u
 #define BUCKETS (63 - 10 + 1)
+#define RECENT_MAX 256u
 
 __extension__ typedef __int128 int128;
 
@@ -18,7 +22,10 @@ struct histogram {
     uint64_t count;
     int64_t max_ns;
     int128 sum_ns;
+    uint32_t recent_count;
+    uint32_t sorted; /* so many of the recent values are in ascending order */
     struct bucket *buckets[BUCKETS]; /* NULL: empty */
+    int64_t recent[RECENT_MAX];
 };
 
 static uint32_t value_bucket(int64_t value)
@@ -55,13 +62,39 @@ static struct bucket *histogram_bucket(struct histogram *histogram, uint32_t buc
     return histogram->buckets[bucket];
 }
 
+static void recent_flush(struct histogram *histogram)
+{
+    for (uint32_t i = 0; i < histogram->recent_count; i++) {
+        uint32_t number = value_bucket(histogram->recent[i]);
+        struct bucket *bucket = histogram_bucket(histogram, number);
+        bucket->slots[value_slot(histogram->recent[i], number)]++;
+        bucket->count++;
+    }
+    histogram->recent_count = histogram->sorted = 0;
+}
+
+static void recent_add(struct histogram *histogram, int64_t value_ns)
+{
+    if (histogram->recent_count == RECENT_MAX)
+        recent_flush(histogram);
+    histogram->recent[histogram->recent_count++] = value_ns;
+}
+
+/* By insertion, so that further percentiles cost nothing. */
+static void recent_sort(struct histogram *histogram)
+{
+    for (int64_t *recent = histogram->recent; histogram->sorted < histogram->recent_count; histogram->sorted++) {
+        int64_t *at = &recent[histogram->sorted], value = *at;
+        for (; at > recent && at[-1] > value; at--)
+            *at = at[-1];
+        *at = value;
+    }
+}
+
 void histogram_add(struct histogram *histogram, int64_t value_ns)
 {
     g_assert(value_ns >= 0);
-    uint32_t number = value_bucket(value_ns);
-    struct bucket *bucket = histogram_bucket(histogram, number);
-    bucket->slots[value_slot(value_ns, number)]++;
-    bucket->count++;
+    recent_add(histogram, value_ns);
     histogram->count++;
     histogram->sum_ns += value_ns;
     histogram->max_ns = MAX(histogram->max_ns, value_ns);
@@ -69,6 +102,8 @@ void histogram_add(struct histogram *histogram, int64_t value_ns)
 
 void histogram_merge(struct histogram *histogram, const struct histogram *other)
 {
+    for (uint32_t i = 0; i < other->recent_count; i++)
+        recent_add(histogram, other->recent[i]);
     for (uint32_t number = 0; number < BUCKETS; number++) {
         const struct bucket *from = other->buckets[number];
         if (from == NULL)
@@ -98,9 +133,15 @@ int64_t histogram_max_ns(const struct histogram *histogram)
     return histogram->max_ns;
 }
 
-int64_t histogram_percentile_ns(const struct histogram *histogram, uint32_t per_100k)
+int64_t histogram_percentile_ns(struct histogram *histogram, uint32_t per_100k)
 {
     int128 wanted = MAX(((int128)histogram->count * per_100k + 99999) / 100000, 1);
+    if (histogram->count == histogram->recent_count && wanted <= histogram->count) {
+        recent_sort(histogram);
+        int64_t value = histogram->recent[(uint32_t)wanted - 1];
+        return MIN(slot_upper(value_bucket(value), value_slot(value, value_bucket(value))), histogram->max_ns);
+    }
+    recent_flush(histogram);
     int128 seen = 0;
     for (uint32_t number = 0; number < BUCKETS; number++) {
         const struct bucket *bucket = histogram->buckets[number];

@@ -20,6 +20,6 @@ double histogram_mean_ns(const struct histogram *histogram);
 int64_t histogram_max_ns(const struct histogram *histogram);
 /* The lowest recorded value that at least `per_100k` of 100,000 values do not exceed. The result is the upper end of
  * its slot, but not more than the maximum. */
-int64_t histogram_percentile_ns(const struct histogram *histogram, uint32_t per_100k);
+int64_t histogram_percentile_ns(struct histogram *histogram, uint32_t per_100k);
 
 #endif

@@ -77,6 +77,23 @@ static void merged_histograms_have_the_values_of_both(void **state)
     histogram_free(other);
 }
 
+/* Each value three hundred times gives the same percentiles, from the buckets. */
+static void few_values_have_the_percentiles_of_many(void **state)
+{
+    (void)state;
+    struct histogram *few = histogram_new(), *many = histogram_new();
+    for (uint64_t i = 0; i < 300; i++) {
+        int64_t value = (int64_t)(draw_keyed(8, DRAW_PICK, 0, i) >> (20 + i % 40));
+        histogram_add(few, value);
+        for (int times = 0; times < 300; times++)
+            histogram_add(many, value);
+        for (uint32_t per_100k = 0; per_100k <= 100000; per_100k += 10000)
+            assert_int_equal(histogram_percentile_ns(few, per_100k), histogram_percentile_ns(many, per_100k));
+    }
+    histogram_free(few);
+    histogram_free(many);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -85,6 +102,7 @@ int main(void)
         cmocka_unit_test(the_highest_percentile_is_the_maximum),
         cmocka_unit_test(the_mean_does_not_overflow),
         cmocka_unit_test(merged_histograms_have_the_values_of_both),
+        cmocka_unit_test(few_values_have_the_percentiles_of_many),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
