@@ -153,8 +153,9 @@ static void queue_read(struct reading *reading, const char *text)
 static void fault_read(struct reading *reading, const char *text)
 {
     uint32_t queues = (uint32_t)number_read(reading, "queues", reading->scenario->queue_count);
-    if (reading->problem == NULL)
-        reading->problem = served_add_fault(reading->scenario, text, queues);
+    g_autofree char *problem = reading->problem == NULL ? served_add_fault(reading->scenario, text, queues) : NULL;
+    if (problem != NULL)
+        reading->problem = g_strdup_printf("'%stext' is no valid fault: %s", reading->place, problem);
 }
 
 static void end_read(struct reading *reading)

@@ -238,13 +238,14 @@ def in_own_network(script):
 def test_the_default_is_port_5672_on_loopback():
     pathlib.Path("hello.py").write_text("import pika; pika.BlockingConnection().close()")
     inner = f"ss -Hltn; {sys.executable} hello.py; env -u CRASHQ_SERVER crashq fault heal"
-    listening = re.findall(r"\S+:\d+", in_own_network(f"crashq serve --quiet --set cluster.nodes=2 -- sh -ec '{inner}'"))
+    text = in_own_network(f"crashq serve --quiet --set cluster.nodes=2 -- sh -ec '{inner}'")
+    listening = re.findall(r"\S+:\d+", text)
     assert set(listening) - {"[::1]:5672", "[::1]:5673"} == {"127.0.0.1:5672", "127.0.0.1:5673"}
 
 
 def test_another_address_needs_a_password():
     for password in ("", "guest"):
-        text = in_own_network(f"CRASHQ_PASSWORD={password} crashq serve --listen 0.0.0.0 -- true 2>&1 || echo status $?")
-        assert "your own password\nstatus 2" in text
+        text = in_own_network(f"CRASHQ_PASSWORD={password} crashq serve --listen 0.0.0.0 -- true 2>&1 || echo $?")
+        assert "your own password\n2" in text
     text = in_own_network("CRASHQ_PASSWORD=a/b crashq serve --listen 0.0.0.0 -- sh -c 'ss -Hltn; echo $AMQP_URL'")
     assert "0.0.0.0:5672" in text and "amqp://guest:a%2Fb@127.0.0.1:5672/%2F" in text
