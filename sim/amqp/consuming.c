@@ -11,7 +11,7 @@ struct reader {
     int number; /* on its link */
     char *tag;
     struct channel *channel;
-    struct named_queue *queue; /* NULL: it is deleted */
+    struct named_queue *queue; /* NULL: it is deleted, or the node has crashed */
     GList in_queue;
     bool no_ack, takes_replies;
     bool owed_ok;   /* its consume-ok waits until the queue has it */
@@ -39,17 +39,24 @@ static struct reader *reader_new(struct channel *channel, struct named_queue *qu
 }
 
 /* `deserts`: it leaves a queue that works, which may then delete itself. */
+static void reader_leave_queue(struct reader *reader, bool deserts)
+{
+    const struct link *link = reader->channel->link;
+    struct named_queue *queue = g_steal_pointer(&reader->queue);
+    if (queue == NULL)
+        return;
+    g_queue_unlink(&queue->consumers, &reader->in_queue);
+    queue->one_consumer = false;
+    queues_use(link->gateway, queue);
+    bool died_too = link->orphaned && queue->wish.node == link->node;
+    if (deserts && !died_too && queue->auto_delete && queue->consumers.length == 0)
+        queues_doom(link->gateway, queue);
+}
+
 static void reader_free(struct reader *reader, bool deserts)
 {
     struct channel *channel = reader->channel;
-    struct named_queue *queue = reader->queue;
-    if (queue != NULL) {
-        g_queue_unlink(&queue->consumers, &reader->in_queue);
-        queue->one_consumer = false;
-        queues_use(gateway_of(channel), queue);
-        if (deserts && queue->auto_delete && queue->consumers.length == 0)
-            queues_doom(gateway_of(channel), queue);
-    }
+    reader_leave_queue(reader, deserts);
     if (reader->takes_replies)
         g_clear_pointer(&channel->reply_queue, g_free);
     g_hash_table_remove(channel->link->consumers, reader);
@@ -63,6 +70,13 @@ void consuming_forget(struct channel *channel)
     g_autoptr(GList) readers = g_hash_table_get_values(channel->consumers);
     for (GList *at = readers; at != NULL; at = at->next)
         reader_free(at->data, true);
+}
+
+void consuming_lose_node(struct link *link)
+{
+    g_autoptr(GList) readers = g_hash_table_get_values(link->consumers);
+    for (GList *at = readers; at != NULL; at = at->next)
+        reader_leave_queue(at->data, true);
 }
 
 void consuming_lose_queue(struct named_queue *queue)

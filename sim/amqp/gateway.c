@@ -40,8 +40,12 @@ void gateway_free(struct gateway *gateway)
 }
 
 /* A node that has crashed must not get the dead letters that it has asked for. */
-static void dead_letters_withdraw(struct gateway *gateway, uint16_t node)
+static void crash_note(struct gateway *gateway, uint16_t node)
 {
+    for (GList *at = gateway->links.head; at != NULL; at = at->next) {
+        struct link *link = at->data;
+        link->orphaned |= link->node == node;
+    }
     for (guint i = 0; i < gateway->observations->len; i++) {
         struct observation *earlier = &g_array_index(gateway->observations, struct observation, i);
         if (earlier->kind == OBSERVE_DEAD_LETTERED && earlier->actor == node)
@@ -53,7 +57,7 @@ void gateway_observe(struct gateway *gateway, const struct observation *observat
 {
     CHECK(observation->actor < NODES_MAX);
     if (observation->kind == OBSERVE_CRASHED)
-        dead_letters_withdraw(gateway, observation->actor);
+        crash_note(gateway, observation->actor);
     if (observation->kind == OBSERVE_ALARM || observation->kind == OBSERVE_CRASHED) {
         gateway->alarms[observation->actor] = observation->kind == OBSERVE_ALARM ? (uint32_t)observation->tag : 0;
         gateway->alarms_changed = true;

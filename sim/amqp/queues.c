@@ -84,6 +84,9 @@ void queues_disown(struct link *link)
 
 void queues_lose_node(struct gateway *gateway, uint16_t node)
 {
+    for (GList *at = gateway->links.head; at != NULL; at = at->next)
+        if (((struct link *)at->data)->orphaned)
+            consuming_lose_node(at->data);
     for (guint i = 0; i < gateway->directory.numbered->len; i++) {
         const struct named_queue *queue = directory_queue_at(&gateway->directory, i);
         if (queue != NULL && !queue->target.of_scenario && !queue->wish.config.durable && queue->wish.node == node)

@@ -63,8 +63,8 @@ static bool queue_define(struct directory *directory, const struct scenario *sce
                                            .replicas = (uint16_t)__builtin_popcount(queue->replicas),
                                            .config = *config}};
     if (config->rules.dead_letters != DEAD_LETTERS_NONE) {
-        pattern.dead_exchange = exchange_name(scenario, queue->dead_letter_exchange);
-        pattern.dead_key = queue->dead_letter_key;
+        pattern.dead_exchange = text_cut(directory->pool, exchange_name(scenario, queue->dead_letter_exchange));
+        pattern.dead_key = queue->dead_letter_key == NULL ? NULL : text_cut(directory->pool, queue->dead_letter_key);
     }
     return directory_add_queue(directory, &pattern) != NULL;
 }

@@ -69,6 +69,7 @@ struct link {
     struct backlog input, output;
     GArray *frames; /* from the node */
     bool input_ended, abandoned;
+    bool orphaned;  /* its node has crashed */
     bool impatient; /* its close waits for no queue any more */
     bool awaits_close_ok;
     char *forced; /* see link_force_close() */

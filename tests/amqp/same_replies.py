@@ -4,7 +4,7 @@ Usage: same_replies.py PORT PORT FIRST_SEED SEEDS
 
 After each command it also compares the length and the consumers of each queue. Brokers work asynchronously, so it asks
 again until they agree or its patience ends. The commands avoid races: a channel consumes only from its own queue, with
-one consumer, and only one queue has dead letters. They also avoid the differences that docs/amqp.md lists: clients hold
+one consumer, and only one queue has dead letters. They also avoid two differences that docs/amqp.md lists: clients hold
 at most one message of a quorum queue, and no consumer tag is used twice.
 """
 import collections

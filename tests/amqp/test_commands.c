@@ -118,6 +118,18 @@ static void a_transient_queue_ends_with_its_node(void **state G_GNUC_UNUSED)
     assert_hears("queue_declare_ok 0 0; channel_close 404 *");
 }
 
+static void a_durable_queue_outlives_the_consumer_that_dies_with_it(void **state G_GNUC_UNUSED)
+{
+    DECLARE("q", .durable = 1, .auto_delete = 1);
+    CONSUME("q", .exclusive = 1);
+    assert_hears("basic_consume_ok");
+    gateway_observe(rig->gateway, &(struct observation){.kind = OBSERVE_CRASHED});
+    me = 2;
+    rig_log_in(rig, me, 0);
+    CONSUME("q", .exclusive = 1);
+    assert_hears("basic_consume_ok");
+}
+
 static void a_queue_expires_when_it_was_unused_for_its_time(void **state G_GNUC_UNUSED)
 {
     DECLARE("q", .arguments = TABLE(NUMBER("x-expires", 1000)));
@@ -265,6 +277,7 @@ int main(void)
         TALK(an_abandoned_link_reports_the_publishes_in_its_buffers),
         TALK(queues_end_with_their_owner_or_their_last_consumer),
         TALK(a_transient_queue_ends_with_its_node),
+        TALK(a_durable_queue_outlives_the_consumer_that_dies_with_it),
         TALK(a_queue_expires_when_it_was_unused_for_its_time),
         TALK(a_retry_queue_counts_the_deaths_of_a_message),
         TALK(a_cycle_without_a_rejection_ends),
