@@ -313,10 +313,12 @@ bool core_is_full(const struct world_shape *shape, const struct actor *actor, bo
     return core->limit - core->top < ARENA_SIZES || (is_node && shape->model->was_full(actor_core(actor)));
 }
 
+/* With a profile, gcc follows the pointer too, and would flatten the whole broker. */
 NOT_INLINED
-static int client_think(void *core, const struct broker_input *input, struct broker_output *ret_outputs)
+static int core_step(const struct world_shape *shape, bool is_node, void *core, const struct broker_input *input,
+                     struct broker_output *ret_outputs)
 {
-    return client_step(core, input, ret_outputs);
+    return is_node ? shape->model->step(core, input, ret_outputs) : client_step(core, input, ret_outputs);
 }
 
 uint32_t actor_think(const struct part_context *context, struct actor *actor, const struct part_input *in,
@@ -331,8 +333,7 @@ uint32_t actor_think(const struct part_context *context, struct actor *actor, co
     if (is_node && actor_reads_disk(actor, in))
         input.disk = context->disk;
 
-    int count = is_node ? shape->model->step(actor_core(actor), &input, ret_outputs)
-                        : client_think(actor_core(actor), &input, ret_outputs);
+    int count = core_step(shape, is_node, actor_core(actor), &input, ret_outputs);
     CHECK(count >= 0 && count <= OUTPUTS_MAX);
     return (uint32_t)count;
 }
