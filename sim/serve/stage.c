@@ -102,6 +102,17 @@ static void input_route(struct stage *stage, const struct address *address)
     }
 }
 
+/* Whether a dead letter would enter more queues without its exceptions, which cut cycles. */
+static bool letter_cycles(const struct stage *stage, const struct address *address)
+{
+    uint16_t queues[QUEUES_MAX];
+    uint32_t count = 0;
+    while (count < address->count && address->words[count] != WORD_EXCEPT)
+        count++;
+    return exchanges_route(&stage->topology->arena, &stage->topology->exchanges, address->exchange, address->words,
+                           count, queues) > stage->input.queue_count;
+}
+
 void stage_publish(struct stage *stage, uint32_t wire, struct frame *frame, const struct publication *publication)
 {
     struct message *message = &frame->message;
@@ -118,6 +129,8 @@ void stage_publish(struct stage *stage, uint32_t wire, struct frame *frame, cons
     }
     input->frame = *frame;
     input_route(stage, &publication->address);
+    if (publication->dead && letter_cycles(stage, &publication->address))
+        input->frame.flags |= FRAME_NEGATIVE;
     input_add(stage, wire);
 }
 
