@@ -50,7 +50,7 @@ static void reply_in_order(struct step *step, uint16_t to, struct frame *frame, 
     if (queue_at(step->node, frame->queue)->lends)
         reply_later(step->node, to, frame, safety);
     else
-        reply_now(step, to, frame, safety);
+        reply_now(step, to, frame, (struct safety){0}); /* it does not wait, so it relies on nothing */
 }
 
 /* Publishes that wait only for the same fsync share a letter. */

@@ -207,8 +207,7 @@ enum duty duty_next(const struct step *step, uint16_t queue, const struct frame 
 /* A quorum queue publishes a dead letter only when the death is committed. */
 static void dead_letter_post(struct step *step, struct frame *letter, struct safety safety)
 {
-    desk_reply(step, step->node->node, letter,
-               queue_at(step->node, letter->queue)->lends ? safety : (struct safety){0});
+    desk_reply(step, step->node->node, letter, safety);
 }
 
 static void dead_pass(struct step *step, uint16_t queue)
