@@ -1,4 +1,4 @@
-name: Dead letters for a full queue
+name: dead letters for a full queue
 duration: 2s
 queues:
   orders: {ttl: 100ms, dead-letter: {queue: failed, strategy: at-least-once}}
