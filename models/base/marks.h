@@ -74,7 +74,7 @@ enum mark {
     MARK_JOURNAL_TORN_RECORD_CUT,
     MARK_JOURNAL_CONFIRM_WAITS,
     MARKS_OF_STEPS,
-    /* The oracle derives these from observations. */
+    /* Only the oracle sets these, in a word of its own. */
     MARK_EXPIRED = MARKS_OF_STEPS,
     MARK_EXPIRED_AFTER_RETURN,
     MARK_EXPIRED_AT_SUCCESSOR,

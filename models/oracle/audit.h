@@ -164,10 +164,13 @@ static inline bool node_is_apart(const struct oracle *oracle, uint16_t queue, ui
            audit_replica(oracle, queue, node)->term < queue_state(oracle, queue)->epoch;
 }
 
-/* ... or the queue has no leader. */
+/* ... or the queue has no leader, or an election has begun. */
 static inline bool session_may_end(const struct oracle *oracle, uint16_t queue, uint32_t node)
 {
     const struct queue_state *state = queue_state(oracle, queue);
+    for (uint32_t other = 0; other < oracle->config.nodes && state->epoch != 0; other++)
+        if (audit_replica(oracle, queue, other)->term > state->epoch)
+            return true;
     return node_is_apart(oracle, queue, node) ||
            (state->config.replication == REPLICATION_PASSIVE && state->leading != 1U << state->primary);
 }

@@ -89,13 +89,16 @@ struct claim claim_new(const struct oracle *oracle, const struct observation *se
     const struct audit_end *end = audit_end(oracle, seen->actor, seen->connection);
     bool quorum = state->config.confirm_after == CONFIRM_AFTER_MAJORITY;
     bool kept = end->blocked != 0 && (quorum || state->config.forwards);
+    /* The node can still receive deliveries of a leader that has given it up, and has ended since. */
+    const struct audit_queue *queue = audit_queue(oracle, seen->queue);
+    bool stale = quorum && !queue->led && audit_replica(oracle, seen->queue, seen->actor)->apart >= queue->changed;
     return (struct claim){
         .moment = kept ? end->blocked : audit_of(oracle)->moment,
         .tag = (uint32_t)seen->tag,
         .node = seen->actor,
         .slot = seen->connection,
         .failures = (uint8_t)seen->message.failures,
-        .fragile = kept || (state->config.forwards && !quorum) || state->primary == seen->actor,
+        .fragile = kept || stale || (state->config.forwards && !quorum) || state->primary == seen->actor,
         .shared = node_is_apart(oracle, seen->queue, seen->actor),
     };
 }
