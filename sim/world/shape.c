@@ -5,6 +5,7 @@
 #include "models/base/bits.h"
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "models/base/units.h"
 #include "sim/world/client_setup.h"
 #include "sim/world/guest.h"
 #include "sim/world/part.h"
@@ -128,6 +129,18 @@ static uint64_t check_copies(const struct scenario *scenario)
 
 #define RUN_COPIES 16 /* of each message in a queue of a node: after a time-out, a producer sends it again */
 
+#define STORM_FAULTS 64     /* from this number on, a message can be sent again more often than RUN_COPIES */
+#define STORM_COPIES 16384u /* the least room in such a run */
+
+static bool has_storm(const struct scenario *scenario)
+{
+    int64_t faults = 0;
+    for (uint32_t i = 0; i < scenario->fault_count && faults < STORM_FAULTS; i++)
+        if (scenario->faults[i].recurring)
+            faults += scenario->duration_ns / ns_later(variate_mean(&scenario->faults[i].at), 1);
+    return faults >= STORM_FAULTS;
+}
+
 /* The most copies of messages in a run whose producers have a limit; UINT64_MAX: one of them has none. A restart clears
  * the memory of its node, so a small world makes runs with many crashes faster. */
 static uint64_t run_copies(const struct scenario *scenario)
@@ -139,6 +152,8 @@ static uint64_t run_copies(const struct scenario *scenario)
             return UINT64_MAX;
         copies += RUN_COPIES * producer->messages * producer->count * (1 + producer->further_count);
     }
+    if (copies < STORM_COPIES && has_storm(scenario))
+        copies = STORM_COPIES;
     return dead_letters_multiply(scenario) ? UINT64_MAX : scenario->turn_count > 0 ? 4 * copies : copies;
 }
 
@@ -366,6 +381,13 @@ static void shape_expect_queues(struct world_shape *shape, uint32_t client, cons
     }
 }
 
+/* Then a slow consumer can get the same messages again and again, beyond its prefetch. */
+static bool queue_times_out(const struct scenario *scenario, uint16_t queue)
+{
+    int64_t timeout_ns = scenario->queues[queue].rules.consumer_timeout_ns;
+    return timeout_ns != 0 && timeout_ns < ns_later(scenario->duration_ns, scenario->drain_ns);
+}
+
 static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct client_config config, const char *name,
                              uint32_t group, uint32_t member, char **names)
 {
@@ -397,6 +419,8 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
     if (config.kind == CLIENT_PRODUCER && scenario->producers[group].exchange != SCENARIO_NO_EXCHANGE)
         shape_expect_queues(shape, client, &scenario->producers[group]);
     uint64_t messages = messages_room(shape, RUN_CLIENT_MESSAGES);
+    if (shape->purpose == SHAPE_RUN && config.kind == CLIENT_CONSUMER && queue_times_out(scenario, config.queue))
+        messages = RUN_CLIENT_MESSAGES;
     *self = (struct shape_actor){
         .name = name_put(names, name, member + 1),
         .kind = config.kind,
