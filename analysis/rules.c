@@ -30,7 +30,8 @@ static const struct queue_watch *quorum_watch(const struct recorder *recorder, u
 bool rules_overruled(const struct recorder *recorder, const struct observation *seen)
 {
     const struct queue_watch *watch = quorum_watch(recorder, seen->queue);
-    return watch != NULL && watch->primary != seen->actor && watch->role[seen->actor] == ROLE_PRIMARY;
+    return watch != NULL && watch->primary != seen->actor && watch->role[seen->actor] == ROLE_PRIMARY &&
+           watch->role[watch->primary] == ROLE_PRIMARY;
 }
 
 static void removal_undo(struct queue_traffic *traffic, struct ledger_entry *entry)
