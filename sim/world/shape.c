@@ -141,6 +141,17 @@ static bool has_storm(const struct scenario *scenario)
     return faults >= STORM_FAULTS;
 }
 
+/* Then a slow consumer can get the same messages again and again, beyond its prefetch. */
+static bool has_timeouts(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        int64_t timeout_ns = scenario->queues[scenario->consumers[i].queue].rules.consumer_timeout_ns;
+        if (timeout_ns != 0 && timeout_ns < ns_later(scenario->duration_ns, scenario->drain_ns))
+            return true;
+    }
+    return false;
+}
+
 /* The most copies of messages in a run whose producers have a limit; UINT64_MAX: one of them has none. A restart clears
  * the memory of its node, so a small world makes runs with many crashes faster. */
 static uint64_t run_copies(const struct scenario *scenario)
@@ -154,7 +165,9 @@ static uint64_t run_copies(const struct scenario *scenario)
     }
     if (copies < STORM_COPIES && has_storm(scenario))
         copies = STORM_COPIES;
-    return dead_letters_multiply(scenario) ? UINT64_MAX : scenario->turn_count > 0 ? 4 * copies : copies;
+    if (dead_letters_multiply(scenario) || has_timeouts(scenario))
+        return UINT64_MAX;
+    return scenario->turn_count > 0 ? 4 * copies : copies;
 }
 
 /* The most messages that a part may hold: in a run at most `run`, in a check as many as its faults can cause. */
@@ -381,13 +394,6 @@ static void shape_expect_queues(struct world_shape *shape, uint32_t client, cons
     }
 }
 
-/* Then a slow consumer can get the same messages again and again, beyond its prefetch. */
-static bool queue_times_out(const struct scenario *scenario, uint16_t queue)
-{
-    int64_t timeout_ns = scenario->queues[queue].rules.consumer_timeout_ns;
-    return timeout_ns != 0 && timeout_ns < ns_later(scenario->duration_ns, scenario->drain_ns);
-}
-
 static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct client_config config, const char *name,
                              uint32_t group, uint32_t member, char **names)
 {
@@ -419,8 +425,6 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
     if (config.kind == CLIENT_PRODUCER && scenario->producers[group].exchange != SCENARIO_NO_EXCHANGE)
         shape_expect_queues(shape, client, &scenario->producers[group]);
     uint64_t messages = messages_room(shape, RUN_CLIENT_MESSAGES);
-    if (shape->purpose == SHAPE_RUN && config.kind == CLIENT_CONSUMER && queue_times_out(scenario, config.queue))
-        messages = RUN_CLIENT_MESSAGES;
     *self = (struct shape_actor){
         .name = name_put(names, name, member + 1),
         .kind = config.kind,
