@@ -35,6 +35,8 @@ static void queue_note_apart(const struct oracle *oracle, uint16_t number, uint3
     for (uint32_t left = apart | queue->apart; left != 0; left &= left - 1)
         audit_replica(oracle, number, (uint32_t)__builtin_ctz(left))->apart = moment;
     queue->apart = (uint16_t)apart;
+    if (led)
+        queue->forsaken = queue->apart;
 }
 
 static void peer_changed(const struct oracle *oracle, const struct observation *seen, bool open)

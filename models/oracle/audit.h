@@ -76,8 +76,9 @@ struct audit_queue {
     uint8_t led;        /* the leader of the newest term has neither crashed nor taken another role */
     uint8_t cancelled;  /* a follower has lost the connection of a consumer */
     uint32_t found;     /* enum found, of the last review (starvation.c) */
-    uint16_t uneven;    /* different contents were reported */
-    uint16_t active;    /* a replica has moved since the last review, or was behind in it */
+    uint16_t forsaken;  /* `apart`, while it was last led */
+    uint8_t uneven;     /* different contents were reported */
+    uint8_t active;     /* a replica has moved since the last review, or was behind in it */
 };
 
 struct audit_producer { /* sequence numbers, for one queue */

@@ -90,8 +90,7 @@ struct claim claim_new(const struct oracle *oracle, const struct observation *se
     bool quorum = state->config.confirm_after == CONFIRM_AFTER_MAJORITY;
     bool kept = end->blocked != 0 && (quorum || state->config.forwards);
     /* The node can still receive deliveries of a leader that has given it up, and has ended since. */
-    const struct audit_queue *queue = audit_queue(oracle, seen->queue);
-    bool stale = quorum && !queue->led && audit_replica(oracle, seen->queue, seen->actor)->apart >= queue->changed;
+    bool stale = (audit_queue(oracle, seen->queue)->forsaken >> seen->actor & 1) != 0;
     return (struct claim){
         .moment = kept ? end->blocked : audit_of(oracle)->moment,
         .tag = (uint32_t)seen->tag,

@@ -266,6 +266,20 @@ static void a_node_cancels_a_consumer_only_when_it_has_lost_the_leader(void **st
     }
 }
 
+static void a_delivery_of_a_dead_leader_that_had_given_the_node_up_may_be_repeated(void **state)
+{
+    (void)state;
+    struct oracle_host *host = audit_open(audit_prepare());
+    see_enqueued(host, 1);
+    see_wire(host, N1, N2, WIRE_LOST, 0);
+    see_node_crashed(host, N1, 128);
+    see_handed(host, WORKER, 1);
+    n3_elected(host);
+    see_handed(host, HELPER, 1);
+    expect_held(host, PROPERTY_REDELIVERY_CAUSE);
+    host_free(host);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -283,6 +297,7 @@ int main(void)
         cmocka_unit_test(a_torn_end_that_stays_in_the_log_breaks_recovery),
         cmocka_unit_test(a_verdict_tells_a_violation_from_a_permitted_loss),
         cmocka_unit_test(a_node_cancels_a_consumer_only_when_it_has_lost_the_leader),
+        cmocka_unit_test(a_delivery_of_a_dead_leader_that_had_given_the_node_up_may_be_repeated),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
