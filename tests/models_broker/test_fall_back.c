@@ -158,6 +158,23 @@ static void a_leader_with_too_few_replicas_in_sync_does_not_fall_back(void **sta
     cluster_free(cluster);
 }
 
+/* A queue with rules delivers a message in the command that adds it. */
+static void a_delivery_does_not_end_the_wait_of_a_confirm(void **state)
+{
+    (void)state;
+    struct broker_config config = cluster_config(3, 2, CONFIRM_AFTER_ONE);
+    config.queue[0].fall_back_ns = 100 * NS_PER_MS;
+    config.queue[0].rules.max_priority = 1;
+    struct cluster *cluster = cluster_with_clients(config);
+    consumes(cluster, 0, 0);
+    cluster->apart[1][0] = true;
+    publishes(cluster, 0, 1);
+    receives(cluster, 0, 1);
+    times_out(at(cluster, 100));
+    is_answered(cluster, 0, 1, 0);
+    cluster_free(cluster);
+}
+
 /* Only node 1 has message 1, which was confirmed before the fall-back. Message 2 is at risk. */
 static void a_new_in_sync_set_must_have_the_messages_from_before_the_risk(void **state)
 {
@@ -255,6 +272,7 @@ int main(void)
         cmocka_unit_test(the_risk_lasts_until_a_dead_follower_has_returned),
         cmocka_unit_test(a_failover_loses_the_messages_at_risk),
         cmocka_unit_test(a_leader_with_too_few_replicas_in_sync_does_not_fall_back),
+        cmocka_unit_test(a_delivery_does_not_end_the_wait_of_a_confirm),
         cmocka_unit_test(a_new_in_sync_set_must_have_the_messages_from_before_the_risk),
         cmocka_unit_test(no_failover_loses_a_message_that_is_not_reported_at_risk),
     };
