@@ -2,8 +2,8 @@
  * old rank. It holds deliveries back
  *
  *   - while the first in line has not reported, or one that may still hold messages;
- *   - until it has proposed the CANCEL of each consumer that is gone. So no delivery to a successor is committed while a
- *     later leader could bring its predecessor back. */
+ *   - until it has proposed the CANCEL of each consumer that is gone. So no delivery to a successor is committed while
+ *     a later leader could bring its predecessor back. */
 #include "models/replication/quorum_roster.h"
 
 enum { LINE_AWAITED = 1, LINE_REPORTED };
