@@ -15,7 +15,7 @@
 #define ROOM_BYTES 8192    /* a writable socket takes this much */
 #define FRAMING_BYTES 100  /* of a frame, roughly */
 #define TIMERS_IN_A_ROW 64 /* then the socket has its turn */
-#define BATCH_NS NS_PER_MS /* as _flusher() in conn.c of libnats 3.4.1 */
+#define BATCH_NS (2 * NS_PER_MS)
 #define BATCH_WINDOW_MIN 64
 #define BUSY_MESSAGES 100 /* within BUSY_NS */
 #define BUSY_NS (50 * NS_PER_MS)

@@ -1,7 +1,6 @@
 /* NATS JetStream, through libnats. Queue number 1 is the stream q1 in files, with one durable push consumer that the
  * scenario's consumers share. A publish is a request to the stream: its answer is the confirm, and an error or "no
  * responders" is a rejection. The library neither reconnects nor reads by itself, because the client does both. */
-#include <sched.h>
 #include <signal.h>
 
 #include <json.h>
@@ -333,29 +332,16 @@ static bool confirms_subscribe(struct link *link)
                NATS_OK;
 }
 
-/* Threads that begin now stay on this core and wait until the client sleeps. Otherwise each message wakes one. */
-static void threads_tame(void)
-{
-    cpu_set_t cores;
-    CPU_ZERO(&cores);
-    CPU_SET((size_t)MAX(sched_getcpu(), 0), &cores);
-    sched_setaffinity(0, sizeof cores, &cores);
-    sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){0});
-}
-
 static struct session *nats_open(const struct session *wanted, uint32_t node, int64_t timeout_ns)
 {
     struct link *link = g_new0(struct link, 1);
     link->session = *wanted;
     link->spent = g_ptr_array_new_with_free_func(message_destroy);
-    threads_tame();
     g_autoptr(natsOptions) options = options_new(wanted->cluster, node, timeout_ns / NS_PER_MS);
     natsOptions_SetPingInterval(options, live_heartbeat_s(wanted->cluster->scenario) * 1000);
     natsOptions_SetEventLoop(options, link, loop_attach, loop_watch, loop_watch, loop_detach);
-    bool open = natsConnection_Connect(&link->connection, options) == NATS_OK &&
-                (wanted->producer == NULL || confirms_subscribe(link)) && link_flush(link);
-    sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){0});
-    if (open)
+    if (natsConnection_Connect(&link->connection, options) == NATS_OK &&
+        (wanted->producer == NULL || confirms_subscribe(link)) && link_flush(link))
         return &link->session;
     nats_close(&link->session);
     return NULL;
