@@ -53,8 +53,8 @@ struct live_broker {
     char *(*list)(const struct cluster *cluster, uint32_t queue);
     /* The leader of a replicated queue as this node sees it, or LIVE_NO_NODE. */
     uint32_t (*leader)(const struct cluster *cluster, uint32_t node, uint32_t queue);
-    /* Sets the scenario's limits of memory and disk, and raises these alarms. Returns NULL, or a problem that the caller
-     * frees. NULL: it has no alarms. */
+    /* Sets the scenario's limits of memory and disk, and raises these alarms. The caller frees the problem that it
+     * returns. NULL: it has no alarms. */
     char *(*alarm)(const struct cluster *cluster, uint32_t node, uint8_t alarms);
     /* Whether a timer of the broker will deliver messages again. NULL: it has no such timer. */
     bool (*redelivers)(const struct cluster *cluster, uint32_t queue);

@@ -39,7 +39,7 @@ struct tally_copy *tally_find(const struct tally *tally, const struct message *m
 /* Whether no producer waits for an answer, and no consumer for a message. */
 bool tally_is_done(const struct tally *tally);
 
-/* Whether a missing message may have left by a rule that the witness has not seen. `shaken`: it was not always there. */
+/* Whether a missing message may have left by a rule that the witness has not seen. `shaken`: see cluster.h. */
 bool tally_is_doubtful(const struct tally *tally, bool shaken);
 
 /* Each queue of a producer, for `position` 0 to further_count. The number of queues stands for no queue. */

@@ -16,11 +16,11 @@
 static const struct recorded_kind kinds[] = {
     {"rabbitmq-4.2", "4.2.5", "kill", 3, {5, 0}, {2, 0}},
     {"rabbitmq-4.2", "4.2.5", "stop", 3, {5, 0}, {2, 1}},
-    {"rabbitmq-4.2", "4.2.5", "pause", 12, {5, 1}, {2, 0}},
+    {"rabbitmq-4.2", "4.2.5", "pause", 12, {5, 0}, {2, 0}},
     {"rabbitmq-4.2", "4.2.5", "partition", 15, {5, 0}, {2, 0}},
     {"rabbitmq-4.2", "4.2.5", "power-off", 12, {5, 0}, {2, 0}},
     {"rabbitmq-3.10", "3.10.8", "kill", 3, {5, 0}, {2, 1}},
-    {"rabbitmq-3.10", "3.10.8", "pause", 12, {5, 1}, {2, 0}},
+    {"rabbitmq-3.10", "3.10.8", "pause", 12, {5, 0}, {2, 0}},
     {"nats-jetstream", "2.9.10", "kill", 10, {5, 0}, {2, 1}},
     {0},
 };
