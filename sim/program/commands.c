@@ -77,7 +77,7 @@ static const struct command commands[] = {
     {"serve", command_serve, "[FILE] [-- COMMAND...]", "port metrics-port listen seed set only out force json quiet",
      "crash-test your own program: open the simulated cluster to AMQP clients",
      "Runs a scenario at the pace of the real clock, with an AMQP 0-9-1 port for each node. Its faults reach the\n"
-     "sockets. Without FILE there is one node. The user and the password are 'guest'. It stores no message.\n"
+     "sockets. Without FILE there is one node. User and password are 'guest'. It stores no message.\n"
      "\n"
      "  crashq serve leader-dies.yaml -- python3 worker.py\n"
      "\n"
