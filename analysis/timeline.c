@@ -1,5 +1,7 @@
 #include "analysis/timeline.h"
 
+#include <gsl/gsl_statistics_long.h>
+
 #include "analysis/csv.h"
 #include "models/base/units.h"
 
@@ -44,21 +46,17 @@ void timeline_free(struct timeline *timeline)
     g_free(timeline);
 }
 
-static gint latency_compare(gconstpointer a, gconstpointer b)
-{
-    int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-    return x < y ? -1 : x > y;
-}
-
 /* The lowest value that at least this percentage of the values does not exceed. */
-static int64_t latency_percentile(const GArray *sorted, guint percent)
+static int64_t latency_percentile(GArray *latencies, guint percent)
 {
-    return sorted->len == 0 ? -1 : g_array_index(sorted, int64_t, (sorted->len * (guint64)percent + 99) / 100 - 1);
+    if (latencies->len == 0)
+        return -1;
+    return gsl_stats_long_select(&g_array_index(latencies, int64_t, 0), 1, latencies->len,
+                                 (latencies->len * (guint64)percent + 99) / 100 - 1);
 }
 
 static void timeline_close(struct timeline *timeline)
 {
-    g_array_sort(timeline->latencies, latency_compare);
     timeline->open.confirm_p50_ns = latency_percentile(timeline->latencies, 50);
     timeline->open.confirm_p99_ns = latency_percentile(timeline->latencies, 99);
     g_array_append_val(timeline->rows, timeline->open);
