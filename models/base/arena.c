@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "models/base/inlining.h"
+
 static void *unit_at(const struct arena *block, uint32_t at)
 {
     return (char *)(uintptr_t)block + (uint64_t)at * UNIT_BYTES;
@@ -30,6 +32,7 @@ uint32_t arena_reserve(struct arena *block, uint32_t units)
     return at;
 }
 
+INLINED
 uint32_t arena_take(struct arena *block, uint32_t units)
 {
     CHECK(units >= 1 && units <= ARENA_SIZES);
@@ -44,6 +47,7 @@ uint32_t arena_take(struct arena *block, uint32_t units)
     return at;
 }
 
+INLINED
 void arena_give(struct arena *block, uint32_t at, uint32_t units)
 {
     CHECK(units >= 1 && units <= ARENA_SIZES);

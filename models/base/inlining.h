@@ -7,5 +7,7 @@
 #define FLATTENED __attribute__((flatten, noinline))
 /* A large or rare function below a flattened one. */
 #define NOT_INLINED __attribute__((noinline))
+/* A function that shrinks for constant arguments, also in other files. */
+#define INLINED __attribute__((always_inline)) inline
 
 #endif
