@@ -2,7 +2,7 @@
  * As in crashq, a transition is a whole step of a node, and each direction of a connection keeps its order.
  * A message for a full connection is lost. No term may have two leaders. */
 #define NODES 3
-#define TERMS 2
+#define TERMS 3
 #define LINK(from, to) link[(from) * NODES + (to)]
 
 mtype = { ASK, VOTE, LEAD };

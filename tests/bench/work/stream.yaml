@@ -7,4 +7,4 @@ variants:
   single: {duration: 60s}
   passive: {cluster: {nodes: 3}, queues: {orders: {replication: passive}}}
   quorum: {cluster: {nodes: 3}, queues: {orders: {replication: quorum}}}
-  backlog: {cluster: {nodes: 3}, queues: {orders: {replication: quorum}}, consumers: {worker: {service: 2ms}}}
+  backlog: {duration: 15s, cluster: {nodes: 3}, queues: {orders: {replication: quorum}}, consumers: {worker: {service: 2ms}}}
