@@ -289,23 +289,24 @@ static void packet_read(struct link *link, struct packet packet)
 {
     struct channel *zero = link_channel(link, 0);
     bool of_content = packet.type == AMQP_FRAME_HEADER || packet.type == AMQP_FRAME_BODY;
-    if ((link->abandoned || link->forced != NULL) && packet.channel != 0 && packet.channel <= link->channels_max)
+    bool routable = (of_content || packet.type == AMQP_FRAME_METHOD) && packet.channel <= link->channels_max;
+    bool keeps = link->abandoned || link->forced != NULL; /* see link_abandon() */
+    if (routable && (packet.channel != 0 ? keeps || link->phase == LINK_RUNS
+                                         : !of_content && !link->abandoned && link->phase < LINK_LEAVES))
         packet_route(link, packet);
     else if (link->abandoned || link->phase == LINK_LEAVES)
         farewell_read(link, packet);
     else if (packet.type == AMQP_FRAME_HEARTBEAT && packet.channel == 0)
         return;
-    else if (link->phase != LINK_RUNS && (packet.channel != 0 || packet.type != AMQP_FRAME_METHOD))
+    else if (link->phase != LINK_RUNS)
         link_hang_up(link, LINK_REFUSED, "an unexpected frame in the handshake");
     else if (packet.type == AMQP_FRAME_HEARTBEAT || (of_content && packet.channel == 0))
         refuse(zero, AMQP_UNEXPECTED_FRAME, "type %u on channel %u", packet.type, packet.channel);
     else if (packet.type != AMQP_FRAME_METHOD && !of_content)
         refuse(zero, AMQP_FRAME_ERROR, "type %u: unknown_frame", packet.type);
-    else if (packet.channel > link->channels_max)
+    else
         refuse(zero, AMQP_NOT_ALLOWED, "channel %u is above the negotiated channel_max (%u)", packet.channel,
                link->channels_max);
-    else
-        packet_route(link, packet);
 }
 
 /* Returns the bytes that it has used. After a broken packet, the next one cannot be found, so it uses all. */

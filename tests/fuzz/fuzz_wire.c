@@ -1,7 +1,7 @@
 /* The bytes of AMQP clients, through the gateway into a real node. No input may crash either, make the gateway write a
  * malformed packet, or harm a third client.
  *
- * An input that begins with "AMQP" is the whole stream of one connection. Any other one is a list of steps of two clients
+ * An input that begins with "AMQP" is the whole stream of one connection. Any other one has the steps of two clients
  * that have logged in: raw bytes, packets, events, and valid commands about a few names, which reach deep states. */
 #include "tests/amqp/rig.h"
 
