@@ -1,5 +1,5 @@
-/* ttl: a message expires only when it is old enough and the next to be delivered. It then does, and no consumer gets it.
- * The judge keeps the age itself, so a node that starts it again after a requeue, a failover or a restart is noticed. */
+/* ttl: a message expires only when it is old enough and the next to be delivered. It then does, and no consumer gets
+ * it. The judge keeps the age itself, so it notices a node that resets it at a requeue, a failover or a restart. */
 #include "models/oracle/ledger.h"
 
 int64_t expiry_ttl_ns(const struct hearing *hearing)

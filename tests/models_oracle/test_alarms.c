@@ -35,8 +35,8 @@ static void an_alarm_needs_a_backlog_or_a_fault(void **state)
 static void each_node_must_learn_of_a_backlog(void **state)
 {
     (void)state;
-    for (uint16_t nodes = 0; nodes < NODES; nodes += 2) {
-        struct oracle_host *host = alarmed(backlog_new(2), nodes);
+    for (unsigned nodes = 0; nodes < NODES; nodes += 2) {
+        struct oracle_host *host = alarmed(backlog_new(2), (uint16_t)nodes);
         see_seconds(host, 10);
         end_broken(host, PROPERTY_ALARM, 0);
     }
