@@ -396,7 +396,7 @@ const struct key keys[] = {
      .line = "rejected messages return to the queue (true) or are dropped or dead-lettered (false)",
      .range = "3*-|false"},
     {IN_REJECT, "method", KEY_WORD, FIELD(scenario_consumer, reject_method), .words = "reject|nack|crash",
-     .fallback = "reject", .range = "4*-|nack",
+     .fallback = "reject", .range = "12*-|3*nack|crash",
      .line = "basic.reject, basic.nack, or crash: the client drops its connection and messages, and connects again"},
     {IN_REJECT, "poison-every", KEY_COUNT, FIELD(scenario_consumer, poison_every), .min = 1, .max = UINT32_MAX,
      .zero = "never", .fallback = "never",

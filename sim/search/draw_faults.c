@@ -237,7 +237,8 @@ static bool event_can_happen(const struct drawing *drawing, uint32_t kind)
     return event_rows[kind].triggers != 0 && (needed[kind] == NULL || setting_occurs(drawing->root, needed[kind]));
 }
 
-/* Faults at random times meet the events of messages often enough, and elections and copies seldom. */
+/* Faults at random times meet the events of messages often enough, and elections and copies seldom. Few scenarios have
+ * a given rule, so its events weigh most. */
 static const struct event_row *event_draw(const struct drawing *drawing, struct stream *dice)
 {
     const struct event_row *chosen = &event_rows[EVENT_ELECTED];
@@ -245,6 +246,7 @@ static const struct event_row *event_draw(const struct drawing *drawing, struct 
         const struct event_row *event = &event_rows[kind];
         uint32_t of_roles = drawing_nodes(drawing) > 1 ? 6 : 0;
         uint32_t weight = !event_can_happen(drawing, kind) ? 0
+                          : kind > EVENT_BROKEN            ? 12
                           : event->about == ABOUT_MESSAGE  ? 1
                           : event->about == ABOUT_ACTOR    ? 3
                                                            : of_roles;
