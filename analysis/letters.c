@@ -212,6 +212,42 @@ enum letter_fate letter_end(const struct recorder *recorder, const struct produc
     return journey->fate == LETTER_DELIVERED || journey->fate == LETTER_REMOVED ? journey->fate : LETTER_LOST;
 }
 
+static const struct journey *journey_find(const struct producer_record *producer, uint64_t sequence)
+{
+    return producer->journeys == NULL ? NULL : g_hash_table_lookup(producer->journeys, &sequence);
+}
+
+static bool is_processed_in(const struct producer_record *producer, uint64_t sequence, uint32_t queue)
+{
+    const struct journey *journey = journey_find(producer, sequence);
+    for (const struct stay *stay = journey != NULL ? journey->stays : NULL; stay != NULL; stay = stay->next)
+        if (stay->queue == queue && (stay->entry->flags & LEDGER_COMPLETED) != 0)
+            return true;
+    if (journey != NULL || producer->queue != queue)
+        return false;
+    const struct ledger_entry *entry = ledger_find(producer->ledger, sequence);
+    return entry == NULL || (entry->flags & LEDGER_COMPLETED) != 0;
+}
+
+bool letter_stood_in(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence)
+{
+    const struct journey *journey = journey_find(producer, sequence);
+    if (!recorder->scenario->has_dead_letters || recorder->guest != UINT32_MAX ||
+        (journey != NULL && journey->fate != LETTER_DELIVERED))
+        return false;
+    for (uint32_t i = 0; i < recorder->records; i++) {
+        const struct producer_record *other = &recorder->producers[i];
+        if (other == producer || other->client != producer->client || other->ledger == NULL)
+            continue;
+        if (is_processed_in(other, sequence, producer->queue))
+            return true;
+        for (const struct stay *stay = journey != NULL ? journey->stays : NULL; stay != NULL; stay = stay->next)
+            if (is_processed_in(other, sequence, stay->queue))
+                return true;
+    }
+    return false;
+}
+
 static gint journey_compare(gconstpointer a, gconstpointer b)
 {
     const struct journey *one = a, *other = b;

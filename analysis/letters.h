@@ -43,4 +43,8 @@ enum letter_fate letter_end(const struct recorder *recorder, const struct produc
 /* Counts all journeys, once after the run. `lost` can be NULL, and receives each struct message that was lost. */
 void letters_close(struct recorder *recorder, GArray *lost);
 
+/* Dead letters can bring the copies of two queues together. Returns whether a consumer has processed the other copy
+ * there. With `dedupe`, it then skips this one. */
+bool letter_stood_in(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence);
+
 #endif

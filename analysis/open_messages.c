@@ -48,7 +48,8 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool kept = acknowledged && !delivered && held;
     bool expired = acknowledged && !delivered && removed;
     bool lost = acknowledged && !delivered && !held && !removed;
-    bool unprocessed = delivered && (entry->flags & LEDGER_COMPLETED) == 0 && !held;
+    bool unprocessed = delivered && (entry->flags & LEDGER_COMPLETED) == 0 && !held &&
+                       (removed || !letter_stood_in(open->recorder, open->record, sequence));
     bool routed = open->queue < open->recorder->scenario->queue_count;
     counts->kept += kept;
     counts->lost += lost;
