@@ -158,10 +158,20 @@ static inline bool audit_judges(const struct oracle *oracle, uint16_t queue, enu
            (queue_state(oracle, queue)->config.promised >> property & 1) != 0;
 }
 
-/* Whether a node has no connection to the leader, or is in an older term. */
+/* Whether a replica of a passive queue that forwards follows no leader. It can have entered the term of a leader that
+ * it suspects, while its session with the previous one goes on. */
+static inline bool node_seeks_leader(const struct oracle *oracle, uint16_t queue, uint32_t node)
+{
+    const struct queue_state *state = queue_state(oracle, queue);
+    uint8_t role = audit_replica(oracle, queue, node)->role;
+    return (role == ROLE_SEEKING || role == ROLE_CANDIDATE) && node != state->primary && state->config.forwards &&
+           !queue_is_quorum(state);
+}
+
+/* Whether a node has no connection to the leader, seeks one, or is in an older term. */
 static inline bool node_is_apart(const struct oracle *oracle, uint16_t queue, uint32_t node)
 {
-    return (audit_queue(oracle, queue)->apart >> node & 1) != 0 ||
+    return (audit_queue(oracle, queue)->apart >> node & 1) != 0 || node_seeks_leader(oracle, queue, node) ||
            audit_replica(oracle, queue, node)->term < queue_state(oracle, queue)->epoch;
 }
 

@@ -280,6 +280,45 @@ static void a_delivery_of_a_dead_leader_that_had_given_the_node_up_may_be_repeat
     host_free(host);
 }
 
+/* N3 leads term 2 of a passive queue. N2 has entered this term in `role` before the worker connects to it. */
+static struct oracle_host *worker_connects_to(enum broker_role role)
+{
+    struct oracle_host *host = audit_prepare();
+    host->queues[ORDERS].confirm_after = CONFIRM_AFTER_ALL;
+    host->queues[ORDERS].forwards = 1;
+    see_enqueued(audit_open(host), 1);
+    see_role(host, N1, ROLE_SEEKING, 2, ALL);
+    see_role(host, N3, ROLE_PRIMARY, 2, ALL);
+    see_role(host, N2, ROLE_SEEKING, 2, ALL);
+    see_role(host, N2, role, 2, ALL);
+    see_wire(host, N2, WORKER, WIRE_OPENED, 0);
+    return host;
+}
+
+static void a_node_may_cancel_a_consumer_that_came_before_it_followed_the_new_leader(void **state)
+{
+    (void)state;
+    for (int follows = 0; follows < 2; follows++) {
+        struct oracle_host *host = worker_connects_to(follows ? ROLE_BACKUP : ROLE_SEEKING);
+        see_role(host, N2, ROLE_BACKUP, 2, ALL);
+        see_wire(host, N2, WORKER, WIRE_CANCEL, 0);
+        assert_int_equal(host->verdict.breached, follows ? BIT(PROPERTY_REDELIVERY_CAUSE) : 0);
+        host_free(host);
+    }
+}
+
+static void a_node_may_pass_on_old_deliveries_until_it_follows_the_new_leader(void **state)
+{
+    (void)state;
+    for (int follows = 0; follows < 2; follows++) {
+        struct oracle_host *host = worker_connects_to(follows ? ROLE_BACKUP : ROLE_SEEKING);
+        see_handed(host, WORKER, 1);
+        see_handed(host, HELPER, 1);
+        assert_int_equal(host->verdict.breached, follows ? BIT(PROPERTY_REDELIVERY_CAUSE) : 0);
+        host_free(host);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -298,6 +337,8 @@ int main(void)
         cmocka_unit_test(a_verdict_tells_a_violation_from_a_permitted_loss),
         cmocka_unit_test(a_node_cancels_a_consumer_only_when_it_has_lost_the_leader),
         cmocka_unit_test(a_delivery_of_a_dead_leader_that_had_given_the_node_up_may_be_repeated),
+        cmocka_unit_test(a_node_may_cancel_a_consumer_that_came_before_it_followed_the_new_leader),
+        cmocka_unit_test(a_node_may_pass_on_old_deliveries_until_it_follows_the_new_leader),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
