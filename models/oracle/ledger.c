@@ -179,8 +179,11 @@ static void letter_published(const struct hearing *hearing, struct item *item)
     ledger->overdue[CHORE_PASS] = 0;
     ledger->lettered_ns = hearing->judgement->circumstances->now_ns;
     if (item == NULL) {
-        rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, ledger->unlettered > 0);
-        ledger->unlettered -= ledger->unlettered > 0;
+        rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, ledger->unlettered > 0 || ledger->leftover > 0);
+        if (ledger->unlettered > 0)
+            ledger->unlettered--;
+        else if (ledger->leftover > 0)
+            ledger->leftover--;
         return;
     }
     rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, item->state == ITEM_DEAD || item->state == ITEM_UNSURE);
@@ -217,8 +220,23 @@ static void message_seen(const struct hearing *hearing)
 
 /* ---- terms ---- */
 
+/* A busy node can learn of a new term between the commit of a death and its dead letter. It then still publishes the
+ * letter. The ledger does not see commits, so it permits the open letters of the old term, and demands none. */
+static void letters_leave_over(const struct hearing *hearing, bool crashed)
+{
+    struct ledger *ledger = hearing->ledger;
+    if (crashed)
+        ledger->leftover = 0;
+    else if (queue_state(hearing->oracle, hearing->queue)->config.passes_on)
+        ledger->leftover += ledger->count[ITEM_DEAD] + ledger->count[ITEM_UNSURE];
+    else
+        ledger->leftover += ledger->unlettered;
+    ledger->rested = 0;
+}
+
 static void ledger_restart(const struct hearing *hearing, bool crashed)
 {
+    letters_leave_over(hearing, crashed);
     struct ledger *ledger = hearing->ledger;
     struct item *item = NULL;
     for (uint64_t place = 0; (item = item_from(hearing, &ledger->items, place)) != NULL;) {
@@ -247,6 +265,13 @@ void chore_review(const struct hearing *hearing, enum chore chore, enum property
         judge_breach(hearing->judgement, property, &subject);
 }
 
+static void leftover_review(const struct hearing *hearing, uint32_t node)
+{
+    bool calm = review_is_calm(hearing->judgement) && (hearing->seen->position >> node & 1);
+    if (rules_overdue(hearing->judgement, &hearing->ledger->rested, calm))
+        hearing->ledger->leftover = 0;
+}
+
 static void ledger_review(const struct hearing *hearing, bool serves)
 {
     struct ledger *ledger = hearing->ledger;
@@ -272,10 +297,12 @@ static void ledgers_visit(struct judgement *judgement)
     for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++)
         for (uint32_t node = 0; node < judgement->oracle->config.nodes && has_ledgers(judgement, queue); node++) {
             struct hearing hearing = hearing_of(judgement, queue, node);
-            if (judgement->seen->kind == OBSERVE_REVIEW)
+            if (judgement->seen->kind == OBSERVE_REVIEW) {
+                leftover_review(&hearing, node);
                 ledger_review(&hearing, review_leader(judgement, queue) == node);
-            else if (judgement->seen->actor == node)
+            } else if (judgement->seen->actor == node) {
                 ledger_restart(&hearing, true);
+            }
         }
 }
 

@@ -51,6 +51,7 @@ struct ledger {
     uint64_t count[ITEM_STATES], bytes[ITEM_STATES];
     uint64_t term;
     int64_t lettered_ns; /* of its last dead letter, or the last review that excused it */
+    uint64_t leftover;   /* dead letters of earlier terms that its node may still publish */
     uint32_t unlettered; /* removals whose dead letter is not published yet */
     uint32_t subscribed; /* consumers so far */
     uint8_t overdue[CHORES];
@@ -58,9 +59,9 @@ struct ledger {
     uint8_t favoured;   /* fair priorities: high ones that have overtaken in a row */
     uint8_t owed;       /* ... that must come before the next normal one */
     uint8_t overfilled; /* quorum: it was full and took a publish, since the last review */
-    uint8_t reserved;
+    uint8_t rested;     /* calm reviews in a row, in this term */
 };
-static_assert(sizeof(struct item) == 48 && sizeof(struct age) == UNIT_BYTES && sizeof(struct ledger) == 120,
+static_assert(sizeof(struct item) == 48 && sizeof(struct age) == UNIT_BYTES && sizeof(struct ledger) == 128,
               "no padding in stored structs");
 
 static inline struct ledger *ledger_at(const struct oracle *oracle, uint32_t queue, uint32_t node)

@@ -53,6 +53,50 @@ static void at_most_once_permits_no_second_letter(void **state)
     end_broken(host, PROPERTY_DEAD_LETTER, 1);
 }
 
+static void see_deposed(struct oracle_host *host, uint64_t term)
+{
+    host_observe(host, (struct observation){.kind = OBSERVE_ROLE, .tag = term, .value = ROLE_SEEKING});
+}
+
+static void a_deposed_leader_may_publish_its_letter_once(void **state)
+{
+    (void)state;
+    struct oracle_host *host = death_new(DEAD_LETTERS_AT_MOST_ONCE);
+    see_deposed(host, 2);
+    see_deposed(host, 3);
+    see_lettered(host, REMOVAL_EXPIRED);
+    expect_held(host, PROPERTY_DEAD_LETTER);
+    see_lettered(host, REMOVAL_EXPIRED);
+    end_broken(host, PROPERTY_DEAD_LETTER, 1);
+}
+
+static void a_deposed_leader_may_publish_what_its_successor_has_removed(void **state)
+{
+    (void)state;
+    struct oracle_host *host = letter_new(DEAD_LETTERS_AT_LEAST_ONCE);
+    see_deposed(host, 2);
+    host_observe(host, about_letter(OBSERVE_APPENDED, 1, LOGS));
+    see_dropped(host, 1, REMOVAL_PASSED_ON);
+    see_lettered(host, REMOVAL_EXPIRED);
+    end_held(host, PROPERTY_DEAD_LETTER);
+}
+
+static void the_letter_of_a_deposed_leader_ends_with_a_crash_or_a_calm_time(void **state)
+{
+    (void)state;
+    for (int crashes = 0; crashes < 2; crashes++) {
+        struct oracle_host *host = death_new(DEAD_LETTERS_AT_MOST_ONCE);
+        see_deposed(host, 2);
+        if (crashes)
+            see_crashed(host, 64);
+        else
+            see_seconds(host, 10);
+        expect_held(host, PROPERTY_DEAD_LETTER);
+        see_lettered(host, REMOVAL_EXPIRED);
+        end_broken(host, PROPERTY_DEAD_LETTER, 1);
+    }
+}
+
 static void a_dead_letter_must_keep_to_its_route(void **state)
 {
     (void)state;
@@ -139,6 +183,9 @@ int main(void)
         cmocka_unit_test(a_dead_letter_is_no_phantom_in_its_target),
         cmocka_unit_test(a_death_needs_a_dead_letter),
         cmocka_unit_test(at_most_once_permits_no_second_letter),
+        cmocka_unit_test(a_deposed_leader_may_publish_its_letter_once),
+        cmocka_unit_test(a_deposed_leader_may_publish_what_its_successor_has_removed),
+        cmocka_unit_test(the_letter_of_a_deposed_leader_ends_with_a_crash_or_a_calm_time),
         cmocka_unit_test(a_dead_letter_must_keep_to_its_route),
         cmocka_unit_test(a_dead_letter_must_arrive_in_a_calm_cluster),
         cmocka_unit_test(a_crash_may_lose_a_letter_that_is_sent_at_most_once),
