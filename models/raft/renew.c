@@ -8,8 +8,9 @@
  *   2. The leader removes it from the voters and makes it a learner. A majority of the others commits this change. From
  *      then on, an old vote of the lost node elects no candidate of a later term: the candidate needs half of the
  *      others as well, and one of them has the change in its log and refuses.
- *   3. The leader tells the node that it is new (RENEWED). Its old self may have voted in this term, so the node does
- *      not vote in this term.
+ *   3. When the node has the change on its disk, the leader tells it that it is new (RENEWED). A shorter log would name
+ *      its old self as a voter, and several such nodes could elect each other. Its old self may have voted in this
+ *      term, so the node does not vote in this term.
  *   4. Like every learner, it becomes a voter when it has caught up.
  *
  * The change must be newer than the loss, so the leader makes one for each loss, even if the node was a learner. The
@@ -35,7 +36,7 @@ void raft_end_renewals(struct raft *raft)
 {
     for (uint16_t node = 0; node < raft->nodes; node++) {
         struct raft_peer *peer = &raft->peers[node];
-        if (peer->renewal == RAFT_RENEWAL_REMOVED) {
+        if (peer->renewal == RAFT_RENEWAL_REMOVED && peer->matched >= raft->log.members_at) {
             peer->renewal = RAFT_RENEWAL_DONE;
             peer->told = 0; /* so the next message leaves at once */
         }

@@ -209,6 +209,37 @@ static void a_node_that_lost_its_disk_returns_as_a_new_member(void **state)
     group_free(group);
 }
 
+/* The node receives the messages of n1 only until it is renewed. */
+static void lose_disk_and_lag(struct group *group, uint16_t node)
+{
+    group_lose_disk(group, node);
+    group_start(group, node);
+    group->held[N1][node] = true;
+    for (group_settle(group); view(group, node).lost && group->wire[N1][node].count > 0; group_settle(group))
+        group_deliver(group, N1, node);
+}
+
+/* The start of the log names n2 and n3 as two of three voters. */
+static void renewed_nodes_form_no_majority_of_former_voters(void **state)
+{
+    (void)state;
+    struct group *group = group_new(3, 0x7);
+    group->stores_nothing[N1] = true; /* so it sends entries instead of a copy */
+    group_elect(group, N1);
+    for (int i = 0; i < 8; i++)
+        group_commit(group, N1);
+    lose_disk_and_lag(group, N3);
+    lose_disk_and_lag(group, N2);
+    group_crash(group, N1);
+    group_heal(group);
+    for (uint16_t node = N2; node <= N3; node++) {
+        group_timeout(group, node);
+        group_settle(group);
+        assert_true(view(group, node).written >= 9);
+    }
+    group_free(group);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -222,6 +253,7 @@ int main(void)
         cmocka_unit_test(a_removed_node_learns_of_its_removal),
         cmocka_unit_test(a_node_that_lost_its_disk_does_not_elect_a_leader_without_its_entries),
         cmocka_unit_test(a_node_that_lost_its_disk_returns_as_a_new_member),
+        cmocka_unit_test(renewed_nodes_form_no_majority_of_former_voters),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
