@@ -206,7 +206,6 @@ bool raft_next_election_message(struct raft *raft, const struct arena *block, ui
     switch (due) {
     case RAFT_DUE_TERM:
         message->kind = RAFT_TERM;
-        message->flags = raft_is_blank(raft) ? RAFT_LOST : 0;
         return true;
     case RAFT_DUE_PRE_VOTED:
         message->kind = RAFT_PRE_VOTED;

@@ -60,7 +60,7 @@ void raft_connected(struct raft *raft, uint16_t peer)
     if (raft->lost && raft->speculative)
         raft_call_roll(raft);
     if (raft_is_blank(raft))
-        raft->peers[peer].due |= RAFT_DUE_TERM;
+        raft_ask_for_terms(raft);
     if (raft->role == RAFT_LEADER)
         raft_begin_streams(raft);
     else
@@ -134,7 +134,6 @@ void raft_receive(struct raft *raft, struct arena *block, uint16_t peer, const s
         return;
     switch (message->kind) {
     case RAFT_TERM:
-        raft_receive_term(raft, peer, message);
         break;
     case RAFT_PRE_VOTE:
     case RAFT_VOTE:

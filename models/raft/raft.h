@@ -64,7 +64,7 @@ enum raft_message_kind {
 };
 enum raft_message_flag {
     RAFT_TRANSFER = 1, /* VOTE: the leader asked for this election */
-    RAFT_LOST = 2,     /* TERM, APPENDED, MISMATCH: the sender's disk was lost, see raft_recovered() */
+    RAFT_LOST = 2,     /* APPENDED, MISMATCH: the sender's disk was lost, see raft_recovered() */
     RAFT_QUESTION = 4, /* APPEND, ENTRY: the leader sends nothing more before the answer */
     RAFT_RENEWED = 8,  /* APPEND, ENTRY: the receiver, whose disk was lost, is a new member now */
     RAFT_PRESENT = 8,  /* TERM: the answer to a TERM with QUESTION. (index, entry_term): the last entry of the sender */

@@ -138,7 +138,8 @@ struct raft_peer {
     uint8_t renewal; /* enum raft_renewal */
     uint8_t roll;    /* RAFT_QUESTION, RAFT_PRESENT: a TERM with these flags is due */
     uint8_t suspected;
-    uint8_t reserved[2];
+    uint8_t answers; /* blank: 1: its next answer counts. 2: that one is too old, so it is asked again */
+    uint8_t reserved;
 };
 static_assert(sizeof(struct raft_peer) == 32, "no padding in stored structs");
 
@@ -187,7 +188,7 @@ struct raft {
     uint8_t voided; /* see speculate.c */
     uint8_t reserved[2];
     uint16_t heard; /* lost: nodes that have answered the roll call */
-    uint16_t blank; /* lost, in term 0: nodes that have reported term 0 since the boot */
+    uint16_t blank; /* lost, in term 0: nodes that have reported term 0 since the newest connection */
     uint64_t marks; /* since raft_take_marks() */
     uint64_t floor_index, floor_term; /* lost: the newest entry in the answers to the roll call */
     struct raft_log log;
@@ -247,6 +248,7 @@ void raft_note_loss(struct raft *raft, uint16_t node, const struct raft_message 
 void raft_end_renewals(struct raft *raft);
 void raft_renew(struct raft *raft);
 bool raft_is_blank(const struct raft *raft);
+void raft_ask_for_terms(struct raft *raft);
 void raft_receive_term(struct raft *raft, uint16_t node, const struct raft_message *message);
 
 /* ---- roll_call.c ---- */

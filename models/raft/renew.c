@@ -60,12 +60,29 @@ bool raft_is_blank(const struct raft *raft)
     return raft->lost && raft->term == 0 && !raft->speculative;
 }
 
-/* The sender is in the same term. Between two blank nodes, the question of each one answers that of the other. */
+/* Each new connection repeats the questions: its node may have passed on a term and lost its disk since the answers. */
+void raft_ask_for_terms(struct raft *raft)
+{
+    raft->blank = 0;
+    for (uint16_t node = 0; node < raft->nodes; node++) {
+        struct raft_peer *peer = &raft->peers[node];
+        if (!peer->connected || (peer->roll & RAFT_QUESTION) != 0)
+            continue;
+        if (peer->answers == 0)
+            peer->roll |= RAFT_QUESTION;
+        peer->answers = peer->answers == 0 ? 1 : 2;
+    }
+}
+
 void raft_receive_term(struct raft *raft, uint16_t node, const struct raft_message *message)
 {
-    if (!raft_is_blank(raft)) {
-        if ((message->flags & RAFT_LOST) != 0)
-            raft->peers[node].due |= RAFT_DUE_TERM;
+    struct raft_peer *peer = &raft->peers[node];
+    if (!raft_is_blank(raft) || message->term != 0) {
+        peer->answers = 0;
+        return;
+    }
+    if (--peer->answers > 0) {
+        peer->roll |= RAFT_QUESTION;
         return;
     }
     raft->blank |= raft_bit(node);

@@ -37,7 +37,9 @@ void raft_receive_roll(struct raft *raft, uint16_t node, const struct raft_messa
 {
     if (message->flags & RAFT_QUESTION)
         raft->peers[node].roll |= RAFT_PRESENT;
-    if (!raft_is_silenced(raft) || !(message->flags & RAFT_PRESENT))
+    if (!raft->speculative && (message->flags & RAFT_PRESENT))
+        raft_receive_term(raft, node, message);
+    if (!raft->speculative || !raft_is_silenced(raft) || !(message->flags & RAFT_PRESENT))
         return;
     if (message->term > raft->term)
         raft_enter_term(raft, message->term);
