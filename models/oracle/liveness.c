@@ -465,6 +465,8 @@ static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t n
     /* A producer that waited once still waits if nothing was answered since, even while it connects again. */
     bool direct = (state->waits & WAIT_ANSWERS) != 0;
     bool waits = direct || (state->overdue[OVERDUE_ANSWERS] > 0 && (state->waits & WAIT_PRODUCER_PARKED) == 0);
+    if (state->config.replication == REPLICATION_ACTIVE) /* the answers of too few replicas complete no publish */
+        waits &= bits_count(state->config.replicas & nodes) >= state->config.min_in_sync;
     obligation_review(judgement, queue, OVERDUE_ANSWERS, whole ? PROPERTY_ANSWERED : PROPERTY_SERVES,
                       patience_with_producers(judgement, queue, nodes, direct),
                       (excused & PROGRESS_ANSWERS) == 0 && queue_confirms(state, nodes) && waits);
