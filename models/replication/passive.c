@@ -4,8 +4,8 @@
  * member of its in-sync set that has never connected. After the failure detector gave the primary up, the queue waits
  * for BROKER_TIMER_SUSPICION instead, usually longer. Later events do not shorten this wait, and a new primary ends it.
  * All queues that wait for a timer share it. */
-#include "models/replication/passive_fall_back.h"
 #include "models/base/units.h"
+#include "models/replication/passive_fall_back.h"
 
 /* Without a configured time, the other members ask again after this one. */
 #define ELECTION_NS_MIN (150 * NS_PER_MS)
