@@ -61,7 +61,7 @@ void recorder_restrict(struct recorder *recorder, enum recorder_view view);
 /* Instead of recorder_measures(): each struct message of messages.dead_letters_lost. The caller frees the array. */
 GArray *recorder_letters_lost(struct recorder *recorder);
 /* After the run: each message of this producer that was never delivered, is in no queue, and was not removed by a rule,
- * whatever its answer was. `route` is its queue; UINT16_MAX: none. */
+ * with any answer or none. `route` is its queue; UINT16_MAX: none. */
 void recorder_foreach_gone(struct recorder *recorder, uint32_t actor,
                            void (*visit)(void *context, const struct message *message), void *context);
 /* One of them has no confirm, and the guest has also sent it under another sequence. It counts as no message. */

@@ -489,7 +489,7 @@ enum optional_input_kind {
 enum { INPUT_DECLARE = 64 };
 /* Only for the broker, after its recovery. */
 enum {
-    INPUT_ALARM = INPUT_DECLARE + 1, /* value: the alarms that hold whatever the backlog is, until a crash */
+    INPUT_ALARM = INPUT_DECLARE + 1, /* value: the alarms that hold even without a backlog, until a crash */
     /* The answer to OBSERVE_DEAD_LETTERED, unless the node has crashed since. frame: queue; term: its tag; tag: its
      * value; message: the dead letter, which can be any message. It goes to message.route, or INPUT_ADDRESSED.
      * FRAME_NEGATIVE: a queue was left out because of a cycle */

@@ -112,7 +112,7 @@ struct oracle_queue {
  * Its slots at the nodes follow those of the clients. */
 enum { ORACLE_PRODUCER, ORACLE_CONSUMER, ORACLE_GUEST };
 
-/* What a guest does with a queue. */
+/* The actions of a guest on a queue. */
 enum guest_use { GUEST_PUBLISHES = 1, GUEST_TRANSIENT = 2, GUEST_CONSUMES = 4, GUEST_AUTO_ACK = 8 };
 
 /* The configuration of the client with number actor - nodes.
@@ -185,7 +185,7 @@ void oracle_init(struct oracle *oracle, const struct oracle_config *config, cons
  * "truncated", and a run fails. */
 bool oracle_step(struct oracle *oracle, const struct observation *seen, struct verdict *ret_verdict);
 
-/* What the judge needs for rules. It is not part of its block, which a check stores with each state. */
+/* The oracle's state for rules. It is not part of its block, which a check stores with each state. */
 struct circumstances {
     const struct broker_config *broker; /* of any node */
     int64_t now_ns;                     /* 0: unknown */

@@ -3,8 +3,8 @@
  * all functions need quorum.has_roster.
  *
  * The roster maps the name of each consumer to its rank: its priority, and the index of the entry that subscribed it.
- * It changes when a SUBSCRIBE or CANCEL is committed, so it needs no undo. Each sets one name, whatever its rank
- * was. So a snapshot may be written piece by piece while the queue goes on: the entries since its start make it exact.
+ * It changes when a SUBSCRIBE or CANCEL is committed, so it needs no undo. Each sets one name, and ignores its old
+ * rank. So a snapshot may be written in pieces while the queue goes on: the entries since its start make it exact.
  *
  *   CONSUMER with BEGINS   a snapshot begins
  *   CONSUMER               this name has this rank (0: it is gone)

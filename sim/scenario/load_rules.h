@@ -1,4 +1,4 @@
-/* The rules of queues and the limits of alarms: what the table of keys cannot say about them. */
+/* Checks and completes the rules of queues and the limits of alarms, after their keys are read. */
 #ifndef CRASHQ_SCENARIO_LOAD_RULES_H
 #define CRASHQ_SCENARIO_LOAD_RULES_H
 

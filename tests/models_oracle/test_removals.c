@@ -1,4 +1,4 @@
-/* The properties ttl and max-length, and what they mean for durability. */
+/* The properties ttl and max-length, and their effect on durability. */
 #include "rules_host.h"
 
 static struct oracle_host *two_messages(struct queue_rules rules)

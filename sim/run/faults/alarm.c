@@ -1,4 +1,4 @@
-/* alarm: a node is short of memory, whatever its backlog is. A restart frees the memory. */
+/* alarm: a node is short of memory, even without a backlog. A restart frees the memory. */
 #include "sim/run/alarms.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys.h"
