@@ -113,12 +113,23 @@ static void judge_matching(struct judgement *judgement, const struct log_view *v
             judge_breach(judgement, PROPERTY_LOG_MATCHING, &subject);
 }
 
+/* The first index at which the earlier reports of a node may no longer hold. A power loss can bring back entries that
+ * the node had replaced, at any depth. So its log is known after a restart only if it ends with a reported entry. */
+static uint64_t first_outdated(const struct judgement *judgement, const struct log_view *view)
+{
+    const struct observation *seen = judgement->seen;
+    if (!node_view(judgement->oracle, seen->actor)->crashed)
+        return seen->value;
+    const struct log_entry *entry = entry_of(judgement->oracle, view, seen->value, seen->actor);
+    return entry != NULL && entry->digest == seen->position ? seen->value : 0;
+}
+
 void consensus_logged(struct judgement *judgement)
 {
     struct oracle *oracle = judgement->oracle;
     const struct observation *seen = judgement->seen;
     struct log_view *view = log_view(oracle, seen->queue);
-    uint64_t *last = &view->last[seen->actor], index = seen->value;
+    uint64_t *last = &view->last[seen->actor], index = first_outdated(judgement, view);
     uint32_t at;
     for (; index <= *last && omap_ceiling(&oracle->arena, &view->entries, index, &index, &at); index++)
         entry_leave(oracle, view, index, observer_bit(judgement)); /* replaced, or lost in a crash */

@@ -217,6 +217,36 @@ static void an_entry_applied_together_with_later_ones_is_compared_too(void **sta
     host_free(host);
 }
 
+/* N1 replaces b1 by x2, and a power loss takes that back. Then all apply the log that N1 has recovered. */
+static void an_entry_that_a_power_loss_has_taken_back_is_not_applied(void **state)
+{
+    (void)state;
+    struct oracle_host *host = cluster_new(CONFIRM_AFTER_MAJORITY);
+    see_log(host, N1, "a1 b1");
+    see_log(host, N1, "a1 b1 c1");
+    see_log(host, N1, "a1 x2");
+    see_node_crashed(host, N1, 64);
+    see_log(host, N1, "a1 b1 c1");
+    see_applied(host, N1, 3, "a1 b1 c1");
+    see_log(host, N2, "a1 b1");
+    see_applied(host, N2, 3, "a1 b1");
+    expect_no_breach(host);
+    host_free(host);
+}
+
+static void a_log_that_survives_a_crash_is_still_compared(void **state)
+{
+    (void)state;
+    struct oracle_host *host = cluster_new(CONFIRM_AFTER_MAJORITY);
+    see_log(host, N1, "a1");
+    see_log(host, N1, "a1 b1");
+    see_node_crashed(host, N1, 64);
+    see_log(host, N1, "a1 b1");
+    see_log(host, N2, "c1");
+    expect_breach(host, PROPERTY_LOG_MATCHING, 1, 0);
+    host_free(host);
+}
+
 /* ---- single-leader, durability ---- */
 
 static void two_leaders_of_one_term_are_a_breach(void **state)
@@ -261,6 +291,8 @@ int main(void)
         TEST(nodes_that_apply_the_same_entries_agree),
         TEST(applying_different_entries_at_one_index_is_a_breach),
         TEST(an_entry_applied_together_with_later_ones_is_compared_too),
+        TEST(an_entry_that_a_power_loss_has_taken_back_is_not_applied),
+        TEST(a_log_that_survives_a_crash_is_still_compared),
         TEST(two_leaders_of_one_term_are_a_breach),
         TEST(a_confirmed_message_needs_a_majority),
     };
