@@ -65,6 +65,8 @@ static void end_changed(const struct oracle *oracle, const struct observation *s
                                             session_may_end(oracle, client->queue, seen->actor)};
     else if (client->kind == ORACLE_CONSUMER && queue_state(oracle, client->queue)->primary != seen->actor)
         audit_queue(oracle, client->queue)->cancelled = 1;
+    else if (client->kind == ORACLE_CONSUMER)
+        audit_queue(oracle, client->queue)->deserted = audit_next_moment(oracle);
     end->state = state;
 }
 

@@ -79,6 +79,8 @@ struct audit_queue {
     uint16_t forsaken;  /* `apart`, while it was last led */
     uint8_t uneven;     /* different contents were reported */
     uint8_t active;     /* a replica has moved since the last review, or was behind in it */
+    uint32_t deserted;  /* the last moment at which the leader lost the connection of a consumer */
+    uint32_t reserved;
 };
 
 struct audit_producer { /* sequence numbers, for one queue */

@@ -72,14 +72,17 @@ static enum cause cause_find(const struct oracle *oracle, uint16_t queue, const 
 }
 
 /* A failed delivery counts towards the limit, and one that its consumer still holds does not. But a delivery can also
- * fail on its way to a follower whose consumer is gone. */
+ * fail unseen: on its way to a follower whose consumer is gone, or in the leader while it waits for its commit. */
 static bool failures_fit(const struct oracle *oracle, uint16_t queue, const struct claim *last,
                          const struct claim *next, enum cause cause)
 {
     if (cause == CAUSE_FAILED)
         return next->failures > last->failures;
     bool spared = cause == CAUSE_SPARED || claim_is_open(oracle, last);
-    return next->failures <= last->failures || !spared || audit_queue(oracle, queue)->cancelled;
+    const struct audit_queue *audited = audit_queue(oracle, queue);
+    bool unseen = audited->cancelled || (audited->deserted > claims_since(last, next) &&
+                                         queue_state(oracle, queue)->config.replication == REPLICATION_PASSIVE);
+    return next->failures <= last->failures || !spared || unseen;
 }
 
 /* A follower keeps the leader's deliveries while the window to the consumer is full, so they can be that old. */

@@ -138,6 +138,19 @@ static void exactly_the_failed_deliveries_count_towards_the_limit(void **state)
     assert_int_equal(broken_by_a_count_after(node_cut_off, 1), BIT(PROPERTY_DELIVERY_LIMIT));
 }
 
+static void consumer_of_the_leader_lost(struct oracle_host *host)
+{
+    node_cut_off(host);
+    see_wire(host, N1, HELPER, WIRE_OPENED, 0);
+    see_wire(host, N1, HELPER, WIRE_LOST, 0);
+}
+
+static void a_delivery_can_fail_while_it_waits_for_its_commit(void **state)
+{
+    (void)state;
+    assert_int_equal(broken_by_a_count_after(consumer_of_the_leader_lost, 1), 0);
+}
+
 static void only_a_repeated_publish_enters_twice(void **state)
 {
     (void)state;
@@ -327,6 +340,7 @@ int main(void)
         cmocka_unit_test(an_election_alone_is_no_cause),
         cmocka_unit_test(a_cause_allows_one_redelivery),
         cmocka_unit_test(exactly_the_failed_deliveries_count_towards_the_limit),
+        cmocka_unit_test(a_delivery_can_fail_while_it_waits_for_its_commit),
         cmocka_unit_test(only_a_repeated_publish_enters_twice),
         cmocka_unit_test(publishes_overtake_each_other_only_on_two_connections),
         cmocka_unit_test(a_copy_must_leave_a_replica_with_the_messages_of_its_leader),
