@@ -21,7 +21,7 @@
 ##   PREFIX=/usr/local, DESTDIR, CC, CFLAGS, CPPFLAGS, LDFLAGS   as usual
 ##   MODE=release       or debug, or san (sanitizers; also SAN=1)
 ##   EXTRA=             more compiler flags, such as EXTRA=-march=native
-##   LTO=1              0: no optimisation across files: the program links in a second and runs a fifth slower
+##   LTO=1              0: no optimisation across files and by a profile: a change builds in seconds, and runs are slower
 ##   WERROR=0           1: warnings are errors, as in CI and in the other modes
 ##   JOBS=              cores for builds and tests (default: all)
 ##   V=0                1: print the commands
@@ -40,20 +40,15 @@ MODE := san
 endif
 BUILD ?= build/$(MODE)
 
-CFLAGS_release := -O3 -g
+CFLAGS_release := -O2 -g
 CFLAGS_debug   := -O0 -g3
 CFLAGS_san     := -O1 -g3 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 LDFLAGS_san    := -fsanitize=address,undefined
 CFLAGS_fuzz    := -O1 -g -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=undefined
 LDFLAGS_fuzz   := -fsanitize=fuzzer,address,undefined
 
-# Objects serve both links: the program's goes across files, a test's (there are a hundred) does not.
-LTO_APART := -fno-lto
-LTO_LINK  := $(LTO_APART)
-ifeq ($(MODE)-$(strip $(LTO))-$(findstring gcc,$(CC)),release-1-gcc)
-LTO_COMPILE := -flto -ffat-lto-objects
-LTO_LINK    := -flto=auto -Wno-maybe-uninitialized -Wno-stringop-overflow
-endif
+# A tuned program needs gcc, and a machine that can run it.
+TUNED := $(filter release-1-gcc-$(shell uname -m)-%,$(MODE)-$(strip $(LTO))-$(findstring gcc,$(CC))-$(shell $(CC) -dumpmachine 2>/dev/null))
 
 WERROR ?= $(if $(filter release,$(MODE)),0,1)
 WARN   := -Wall -Wextra -Wconversion -Wshadow $(if $(filter 1,$(WERROR)),-Werror)
@@ -72,6 +67,7 @@ PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 # Rooms: an archive each. Only the rooms outside the pure zone see glib and friends.
 PURE  := models/base models/contract models/detector models/raft models/node models/queue models/store models/replication models/broker models/journal models/client models/oracle sim/world sim/run sim/run/faults sim/check
 HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*.c analysis/*/*.c)))))
+HOT   := $(PURE) analysis sim/experiment# tuned by a profile
 LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra librabbitmq libnats
 LIBS_TESTS  := cmocka
 
@@ -118,22 +114,27 @@ $(BUILD)/tests/%.o: ALL_CPPFLAGS += $(PKG_CFLAGS)
 
 $(BUILD)/%.o: %.c
 	@mkdir -p $(@D)
-	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) $(LTO_COMPILE) -MMD -MP -c $< -o $@
+	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -MMD -MP -c $< -o $@
 
-$(BUILD)/crashq: $(BUILD)/sim/program/main.o $(HOST:%.c=$(BUILD)/%.o) $(ARCHIVES)
-	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_LDFLAGS) $(ALL_CFLAGS) $(LTO_LINK) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) -lpthread
+LINK_PROGRAM = $(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_LDFLAGS) $(ALL_CFLAGS) $(1) \
+	-Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) -lpthread
+MAIN_OBJ := $(BUILD)/sim/program/main.o $(HOST:%.c=$(BUILD)/%.o)
+
+# from the same objects as the tests
+$(BUILD)/crashq-plain $(if $(TUNED),,$(BUILD)/crashq): $(MAIN_OBJ) $(ARCHIVES)
+	$(call LINK_PROGRAM)
 
 $(BUILD)/tests/%: $(BUILD)/tests/%.o $(SUPPORT_OBJ) $(ARCHIVES)
-	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(LTO_APART) $(ALL_LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
+	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
 
 # all of sim/scenario links without the folders above it
 $(BUILD)/tests/sim_scenario/test_alone: $(BUILD)/tests/sim_scenario/test_alone.o $(call OBJ,sim/scenario) $(HOST:%.c=$(BUILD)/%.o) \
 		$(foreach room,oracle detector contract base,$(call LIB,models/$(room)))
-	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(LTO_APART) $(ALL_LDFLAGS) $^ -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
+	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) $^ -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
 
 # its toy replaces sim/world, which the tables of the program would bring back
 $(BUILD)/tests/sim_check/test_by_hand: $(BUILD)/tests/sim_check/test_by_hand.o $(filter-out %/tables.o,$(SUPPORT_OBJ)) $(ARCHIVES)
-	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(LTO_APART) $(ALL_LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
+	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
 
 # the one benchmark that must be able to leave the fingerprint out
 $(BUILD)/tests/bench/bench_run: ALL_LDFLAGS += -Wl,--wrap=history_outputs,--wrap=history_fold
@@ -151,7 +152,7 @@ setup:
 	@tests/setup test
 
 test: setup
-	@$(MAKE) $(PARALLEL) crashq tests
+	@$(MAKE) $(PARALLEL) crashq $(BUILD)/crashq-plain tests
 	@JOBS=$(JOBS) tests/run $(BUILD)
 
 test-real:
@@ -223,5 +224,5 @@ demo studies answers:
 clean:
 	rm -rf build crashq
 
-include sim/package/install.mk
+include sim/package/install.mk $(if $(TUNED),sim/package/tuned.mk)
 -include $(shell find $(BUILD) -name '*.d' -type f 2>/dev/null)

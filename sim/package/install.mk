@@ -36,5 +36,5 @@ deb:
 	@tests/setup deb
 	@rm -rf build/deb/debian
 	@eval "$$(dpkg-buildflags --export=sh)"; \
-	$(MAKE) --no-print-directory install BUILD=build/deb EXTRA=-O3 PREFIX=/usr DESTDIR=build/deb/debian/crashq
+	$(MAKE) --no-print-directory install BUILD=build/deb PREFIX=/usr DESTDIR=build/deb/debian/crashq
 	@sim/package/deb build/deb build
