@@ -69,8 +69,8 @@ enum found {
 };
 
 struct audit_queue {
-    uint64_t deliveries;
-    uint64_t operation; /* the leader's last one at the last review */
+    uint64_t deliveries; /* by the nodes that are together: another leader may serve the others */
+    uint64_t operation;  /* the leader's last one at the last review */
     uint32_t changed;   /* the last moment at which a leader began, paused or ended */
     uint16_t apart;     /* bit per node without a connection to the leader */
     uint8_t led;        /* the leader of the newest term has neither crashed nor taken another role */
@@ -112,6 +112,8 @@ struct audit_client {
 struct audit {
     uint32_t moment;
     uint32_t reviewed;           /* moment */
+    uint32_t together;           /* the nodes that worked and reached each other in the last review */
+    uint32_t reserved;
     uint32_t crashed[NODES_MAX]; /* moment */
     uint32_t peers[NODES_MAX];   /* bit 2 * peer + turn: the node's end of this connection is open */
 };

@@ -138,7 +138,7 @@ void redeliveries_delivered(struct judgement *judgement)
     if (client_view(oracle, seen->connection / 2U)->config.auto_ack)
         end->answered = end->delivered;
     audit_client(oracle, seen->connection / 2U)->served = 1;
-    audit_queue(oracle, seen->queue)->deliveries++;
+    audit_queue(oracle, seen->queue)->deliveries += audit_of(oracle)->together >> seen->actor & 1;
     struct live *live = message_live(oracle, &seen->message);
     if (live == NULL)
         return;

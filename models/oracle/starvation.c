@@ -294,5 +294,6 @@ void starvation_review(struct judgement *judgement, uint32_t nodes)
     for (uint32_t view = 0; view < oracle->clients; view++)
         if (client_view(oracle, view)->config.kind == ORACLE_CONSUMER)
             consumer_review(&review, view);
+    audit_of(oracle)->together = nodes;
     audit_of(oracle)->reviewed = audit_next_moment(oracle);
 }

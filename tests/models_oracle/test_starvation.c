@@ -58,6 +58,16 @@ static void a_consumer_starves_if_the_other_one_gets_all_turns(void **state)
     expect_starved(host, PROPERTY_DELIVERED, HELPER);
 }
 
+static void turns_behind_a_partition_do_not_count(void **state)
+{
+    (void)state;
+    struct oracle_host *host = audit_open(audit_prepare());
+    struct traffic traffic = traffic_of(50);
+    traffic.nodes = SET(N1, N3);
+    assert_int_equal(reviews_until_a_breach(host, traffic), 0);
+    host_free(host);
+}
+
 static void few_messages_or_a_hash_may_leave_a_consumer_out(void **state)
 {
     (void)state;
@@ -175,6 +185,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_consumer_starves_if_the_other_one_gets_all_turns),
+        cmocka_unit_test(turns_behind_a_partition_do_not_count),
         cmocka_unit_test(few_messages_or_a_hash_may_leave_a_consumer_out),
         cmocka_unit_test(a_consumer_starves_while_an_unconfirmed_message_waits),
         cmocka_unit_test(an_acknowledged_message_must_leave_its_queue),
