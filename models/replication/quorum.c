@@ -47,6 +47,7 @@ static void quorum_init(struct node *node, uint16_t queue, const struct broker_c
     quorum->replicas = raft.members = settings->replicas;
     quorum->has_roster = has_roster;
     quorum->founder = settings->first;
+    quorum->forgetful = !settings->durable || !fsync_before_confirm(settings->fsync);
     quorum->stride = STRIDE_MAX;
     while (quorum->stride > raft.entries_max / 4)
         quorum->stride /= 2;

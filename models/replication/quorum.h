@@ -80,7 +80,8 @@ struct quorum {
     uint8_t leaves;     /* leader: it will hand over as soon as it can */
     uint8_t has_roster; /* a struct roster follows `outgoing` */
     uint8_t silent;     /* 1 + its leader, if a suspicion began while it followed this one */
-    uint8_t reserved[9];
+    uint8_t forgetful;  /* it commits entries before their fsync, so a new leader can lack them */
+    uint8_t reserved[8];
     struct outgoing_copy outgoing[]; /* by node */
 };
 static_assert(sizeof(struct quorum) == 192, "no padding in stored structs");

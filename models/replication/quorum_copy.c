@@ -228,6 +228,14 @@ static void part_receive(struct step *step, struct quorum *quorum, const struct 
     }
 }
 
+/* The places whose messages are those of the leader, if it still has them. A forgetful queue can have given a committed
+ * place to another message, unless the log of the leader starts in the term of the last applied entry. */
+static uint64_t places_known(const struct node *node, const struct quorum *quorum, uint64_t start_term)
+{
+    const struct raft *raft = quorum_raft(node, quorum);
+    return quorum->forgetful && raft_applied_term(raft, &node->pool.arena) != start_term ? 0 : raft_applied(raft);
+}
+
 /* Frames of an earlier offer, term or leader have no effect. */
 bool quorum_copy_receive(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame)
 {
@@ -245,7 +253,7 @@ bool quorum_copy_receive(struct step *step, uint16_t queue, uint16_t peer, const
         if (of_leader && raft_accept_copy(raft, &node->pool.arena, frame->tag, frame->hint)) {
             mark_hit(&node->marks, MARK_COPY_BEGINS);
             incoming_reset(node, quorum, COPY_OFFERED);
-            quorum->incoming.known = view.voided ? 0 : view.applied;
+            quorum->incoming.known = view.voided ? 0 : places_known(node, quorum, frame->hint);
         }
         return true;
     case FRAME_COPY:
