@@ -12,6 +12,13 @@ void tape_draw(struct tape *tape, uint64_t key)
     *tape = (struct tape){.key = key, .draws = 1};
 }
 
+void tape_draw_for(struct tape *tape, uint64_t key, uint64_t identity, uint64_t index)
+{
+    tape_draw(tape, key);
+    tape->identity = identity;
+    tape->count = index + 1;
+}
+
 void tape_read(struct tape *tape, const uint32_t *picks, unsigned count)
 {
     CHECK(count <= PICKS_MAX);
@@ -22,7 +29,8 @@ void tape_read(struct tape *tape, const uint32_t *picks, unsigned count)
 
 static uint64_t tape_bits(const struct tape *tape, enum choice_purpose purpose)
 {
-    return digest_u64(tape->key, (uint64_t)purpose << 8 | tape->used);
+    uint64_t key = tape->count == 0 ? tape->key : draw_with_key(tape->key, tape->identity, tape->count - 1);
+    return digest_u64(key, (uint64_t)purpose << 8 | tape->used);
 }
 
 /* The next pick of the list. Behind its end, returns 0 and sets `ran_off`. */

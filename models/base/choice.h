@@ -28,9 +28,12 @@ struct tape {
     uint32_t ran_off_n;       /* number of alternatives of the first missing pick */
     uint32_t picks[PICKS_MAX];
     uint64_t marks;           /* bits of enum mark (marks.h): rare situations that the steps with this tape reached */
+    uint64_t identity, count; /* see tape_draw_for(); count 0: `key` is complete */
 };
 
 void tape_draw(struct tape *tape, uint64_t key);
+/* The same with draw_with_key() of these arguments. Most steps pick nothing, and then it is not computed. */
+void tape_draw_for(struct tape *tape, uint64_t key, uint64_t identity, uint64_t index);
 void tape_read(struct tape *tape, const uint32_t *picks, unsigned count);
 /* Returns a number in [0, n), n >= 1. With a single alternative there is no choice: 0 is returned, and nothing is
  * recorded. */

@@ -3,9 +3,19 @@
 
 #include "models/base/digest.h"
 
+uint64_t draw_key(uint64_t seed, enum draw_purpose purpose)
+{
+    return digest_u64(seed, (uint64_t)purpose);
+}
+
+uint64_t draw_with_key(uint64_t key, uint64_t identity, uint64_t index)
+{
+    return digest_u64(key, digest_u64(identity, index));
+}
+
 uint64_t draw_keyed(uint64_t seed, enum draw_purpose purpose, uint64_t identity, uint64_t index)
 {
-    return digest_u64(digest_u64(seed, (uint64_t)purpose), digest_u64(identity, index));
+    return draw_with_key(draw_key(seed, purpose), identity, index);
 }
 
 /* splitmix64 (Steele, Lea, Flood 2014) */

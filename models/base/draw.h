@@ -17,6 +17,10 @@ enum draw_purpose { /* these numbers enter the draws: a changed one changes all 
 /* 64 random bits: draw number `index` for `identity`, which is a digest of the link, message or actor concerned. */
 uint64_t draw_keyed(uint64_t seed, enum draw_purpose purpose, uint64_t identity, uint64_t index);
 
+/* The same in two steps, for many draws of one purpose. */
+uint64_t draw_key(uint64_t seed, enum draw_purpose purpose);
+uint64_t draw_with_key(uint64_t key, uint64_t identity, uint64_t index);
+
 struct stream {
     uint64_t state[4];
 };

@@ -5,6 +5,7 @@
 
 #include <assert.h>
 #include <stdbool.h>
+#include <string.h>
 
 #include "models/base/inlining.h"
 #include "models/base/intmath_table.h"
@@ -73,6 +74,13 @@ static uint32_t row_compute(struct quantiles_row *row, const struct variate *var
     }
     error = 2 * error + 16 + (row->terms[0] >> 36); /* the last two cover the rounding of both functions */
     return error < ERROR_TOO_LARGE ? (uint32_t)error : ERROR_TOO_LARGE;
+}
+
+void quantiles_serve(struct quantiles *table, const struct variate *variate)
+{
+    if (table->served.kind != variate->kind || table->served.a != variate->a || table->served.b != variate->b)
+        memset(table->rows, 0, sizeof table->rows);
+    table->served = *variate;
 }
 
 int64_t quantiles_at(struct quantiles *table, const struct variate *variate, uint64_t bits)

@@ -20,9 +20,12 @@ struct quantiles_row {
 
 /* All zero at first. A table serves one variate. */
 struct quantiles {
+    struct variate served; /* see quantiles_serve() */
     struct quantiles_row rows[QUANTILES_OCTAVES][2][QUANTILES_STEPS];
 };
 
+/* Prepares a table that may have served another variate. It keeps its rows if the variate is equal. */
+void quantiles_serve(struct quantiles *table, const struct variate *variate);
 int64_t quantiles_at(struct quantiles *table, const struct variate *variate, uint64_t bits);
 
 #endif

@@ -89,8 +89,8 @@ static uint32_t lane_loss_ppm(const struct simulator *sim, const struct lane *la
 static int64_t lane_latency_ns(const struct simulator *sim, const struct lane *lane, uint64_t identity, uint64_t index)
 {
     const struct scenario_fault *fault = lane_degraded(sim, lane);
-    uint64_t bits = draw_keyed(sim->options.seed, DRAW_LATENCY, identity, index);
-    int64_t latency_ns = quantiles_at(sim->latencies, &sim->scenario->latency, bits);
+    uint64_t bits = draw_with_key(sim->keys[DRAW_LATENCY], identity, index);
+    int64_t latency_ns = quantiles_at(&sim->tables->latencies, &sim->scenario->latency, bits);
     if (fault == NULL || !fault->latency.given)
         return latency_ns;
     bits = draw_keyed(sim->options.seed, DRAW_LATENCY, digest_u64(identity, lane->degraded), index);

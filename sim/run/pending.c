@@ -56,7 +56,7 @@ static int64_t process_due(struct simulator *sim, uint32_t actor, uint32_t timer
     if (timer == TIMER_ARRIVAL)
         return arrival_due(sim, actor - sim->shape->node_count, ret_value);
     const struct variate *service = &sim->scenario->consumers[sim->shape->actors[actor].group].service;
-    int64_t service_ns = variate_at(service, host_slot_draw(sim, actor, DRAW_SERVICE));
+    int64_t service_ns = host_slot_value(sim, actor, DRAW_SERVICE, service);
     return ns_later(sim->now_ns, faults_slow(sim, actor, FAULT_SLOWS_CPU, service_ns));
 }
 
@@ -97,7 +97,7 @@ static void pending_append(struct simulator *sim, const struct pending *pending)
 {
     ++*written_now(sim, pending->actor);
     sim->totals.stored_bytes += pending->value;
-    int64_t takes = variate_at(&sim->scenario->disk_append, host_slot_draw(sim, pending->actor, DRAW_APPEND));
+    int64_t takes = host_slot_value(sim, pending->actor, DRAW_APPEND, &sim->scenario->disk_append);
     disk_busy(sim, pending->actor, takes, pending->value);
 }
 
@@ -114,7 +114,8 @@ static void fsync_schedule(struct simulator *sim, uint32_t node, int64_t due_ns)
 static void pending_synced(struct simulator *sim, const struct pending *pending)
 {
     uint64_t bits = host_slot_draw(sim, pending->actor, DRAW_FSYNC);
-    int64_t due_ns = disk_busy(sim, pending->actor, quantiles_at(sim->fsyncs, &sim->scenario->disk_fsync, bits), 0);
+    int64_t takes = quantiles_at(&sim->tables->fsyncs, &sim->scenario->disk_fsync, bits);
+    int64_t due_ns = disk_busy(sim, pending->actor, takes, 0);
     sim->totals.fsyncs++;
     fsync_schedule(sim, pending->actor, due_ns);
 }

@@ -133,10 +133,13 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     sim->shape = shape;
     sim->scenario = shape->scenario;
     sim->options = *options;
+    for (int purpose = 0; purpose < DRAW_PURPOSES; purpose++)
+        sim->keys[purpose] = draw_key(options->seed, (enum draw_purpose)purpose);
     range_lay_out(sim);
     sim->world = world_new(shape);
-    sim->latencies = host_reserve(sizeof *sim->latencies);
-    sim->fsyncs = host_reserve(sizeof *sim->fsyncs);
+    sim->tables = options->tables != NULL ? options->tables : host_reserve(sizeof *sim->tables);
+    quantiles_serve(&sim->tables->latencies, &sim->scenario->latency);
+    quantiles_serve(&sim->tables->fsyncs, &sim->scenario->disk_fsync);
     event_queue_init(&sim->queue);
     vector_init(&sim->targets, sizeof(struct fault_target));
     if (sim->scenario->guest != NULL)
@@ -168,8 +171,8 @@ void simulator_free(struct simulator *sim)
         world_recycle(sim->world);
     else
         world_free(sim->world);
-    host_release(sim->latencies, sizeof *sim->latencies);
-    host_release(sim->fsyncs, sizeof *sim->fsyncs);
+    if (sim->options.tables == NULL)
+        host_release(sim->tables, sizeof *sim->tables);
     host_release(sim, sim->range_bytes);
 }
 
@@ -246,7 +249,8 @@ void simulator_apply(struct simulator *sim, struct action *action)
 {
     const struct world_effects *effects;
     struct tape tape;
-    tape_draw(&tape, host_slot_draw(sim, action_stepper(sim, action), DRAW_PICK));
+    struct host_slot *stepper = &sim->host_slots[action_stepper(sim, action)];
+    tape_draw_for(&tape, sim->keys[DRAW_PICK], stepper->identity, stepper->draws[DRAW_PICK]++);
     int64_t input_ns = sim->options.untimed_inputs ? 0 : sim->now_ns;
     if (!world_apply(sim->world, action, input_ns, &tape, action, &effects)) {
         sim->status = SIMULATOR_FULL;
@@ -492,8 +496,7 @@ void simulator_restore(struct simulator *sim, const struct simulator_snapshot *s
     sim->options.seed = snapshot->seed;
     sim->options.untimed_inputs = snapshot->untimed_inputs;
     sim->world = own.world;
-    sim->latencies = own.latencies;
-    sim->fsyncs = own.fsyncs;
+    sim->tables = own.tables;
     sim->queue = own.queue;
     sim->targets = own.targets;
     range_lay_out(sim);

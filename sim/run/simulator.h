@@ -4,10 +4,16 @@
 #define CRASHQ_SIMULATOR_H
 
 #include "models/base/host.h"
+#include "models/base/quantiles.h"
 #include "sim/world/history.h"
 #include "sim/world/world.h"
 
 struct simulator;
+
+/* All zero at first. The tables only save time: a run with filled ones has the same result. */
+struct simulator_tables {
+    struct quantiles latencies, fsyncs;
+};
 
 struct simulator_options {
     uint64_t seed;
@@ -19,6 +25,7 @@ struct simulator_options {
     void *applied_context;
     /* now_ns is 0 in every step, as in a check, so that a test can compare the states of both */
     bool untimed_inputs;
+    struct simulator_tables *tables; /* borrowed, for one run at a time; NULL: it has its own */
 };
 
 /* Why an occurrence of a fault had no effect: the `value` of HISTORY_FAULT_SKIPPED. */

@@ -16,7 +16,6 @@
 
 #include "models/base/digest.h"
 #include "models/base/draw.h"
-#include "models/base/quantiles.h"
 #include "models/base/units.h"
 #include "sim/run/balancer.h"
 #include "sim/run/event_queue.h"
@@ -130,6 +129,7 @@ struct simulator {
     const struct world_shape *shape;
     const struct scenario *scenario;
     struct simulator_options options;
+    uint64_t keys[DRAW_PURPOSES]; /* draw_key() of the seed */
     struct world *world;
     struct event_queue queue;
     struct history_totals totals;
@@ -155,7 +155,7 @@ struct simulator {
     struct role_seen *roles;      /* by role_index(), if a fault waits for an event */
     unsigned char *arrivals;      /* the state of the failure detectors (watchers.h) */
     uint64_t range_bytes;         /* of this struct and the arrays */
-    struct quantiles *latencies, *fsyncs; /* of the scenario; no state of the run */
+    struct simulator_tables *tables; /* no state of the run */
 };
 
 /* simulator.c: applies an action now, and assigns due times to everything that it made pending */
@@ -241,7 +241,14 @@ bool faults_slow_any(const struct simulator *sim, uint32_t actor);
 static inline uint64_t host_slot_draw(struct simulator *sim, uint32_t actor, enum draw_purpose purpose)
 {
     struct host_slot *host = &sim->host_slots[actor];
-    return draw_keyed(sim->options.seed, purpose, host->identity, host->draws[purpose]++);
+    return draw_with_key(sim->keys[purpose], host->identity, host->draws[purpose]++);
+}
+
+/* The actor's next value of a variate. It must be the only one with this purpose, because a constant takes no draw. */
+static inline int64_t host_slot_value(struct simulator *sim, uint32_t actor, enum draw_purpose purpose,
+                                      const struct variate *variate)
+{
+    return variate->kind == VARIATE_CONSTANT ? variate->a : variate_at(variate, host_slot_draw(sim, actor, purpose));
 }
 
 static inline struct lane *lane_of(const struct simulator *sim, uint32_t connection, unsigned end)

@@ -102,7 +102,7 @@ static int64_t cpu_time_ns(struct simulator *sim, const struct due *due)
         return faults_slow(sim, due->actor, FAULT_SLOWS_CPU, sim->scenario->connect_ns);
     if (!due_publishes(sim, due) || due_is_void(sim, due))
         return 0;
-    int64_t time_ns = variate_at(&sim->scenario->cpu, host_slot_draw(sim, due->actor, DRAW_CPU));
+    int64_t time_ns = host_slot_value(sim, due->actor, DRAW_CPU, &sim->scenario->cpu);
     return faults_slow(sim, due->actor, FAULT_SLOWS_CPU, time_ns);
 }
 
@@ -230,26 +230,25 @@ void station_crashed(struct simulator *sim, uint32_t actor)
 
 /* ---- actions ---- */
 
-static struct action due_action(const struct simulator *sim, const struct due *due)
+static void due_action(const struct simulator *sim, const struct due *due, struct action *ret_action)
 {
-    struct action action = {.kind = (uint8_t)due->argument};
+    *ret_action = (struct action){.kind = (uint8_t)due->argument};
     if (due_of_connection(due)) {
-        action.connection = due->connection;
-        action.end =
+        ret_action->connection = due->connection;
+        ret_action->end =
             due->argument == ACTION_ESTABLISHED || due->argument == ACTION_ACCEPT || due->argument == ACTION_REFUSE
                 ? 0
                 : due->end;
         if (due->argument == ACTION_ACCEPT &&
             !world_actor_up(sim->world, shape_actor_at(sim->shape, due->connection, 1)))
-            action.kind = ACTION_REFUSE;
-        return action;
+            ret_action->kind = ACTION_REFUSE;
+        return;
     }
-    action.actor = due->actor;
+    ret_action->actor = due->actor;
     if (due->argument == ACTION_TIMER) {
-        action.argument = due->connection;
-        action.value = due->value;
+        ret_action->argument = due->connection;
+        ret_action->value = due->value;
     }
-    return action;
 }
 
 /* A notice that a connection is gone may come while earlier frames are still on their way or wait for the CPU. Then it
@@ -281,7 +280,8 @@ void station_apply(struct simulator *sim, const struct due *due)
         wires_serve(sim, due);
         return;
     }
-    struct action action = due_action(sim, due);
+    struct action action;
+    due_action(sim, due, &action);
     if (due->argument == ACTION_TIMER) {
         if (!world_is_enabled(sim->world, &action))
             return; /* a time-out that the check's budget does not permit */

@@ -488,15 +488,32 @@ static uint64_t shape_bytes(uint64_t actors, uint64_t nodes, uint64_t queues, ui
            further * sizeof(struct oracle_client);
 }
 
-/* Pairs all nodes in the order of their connection numbers, unless no queue is replicated passively. */
-static void shape_pair_nodes(struct world_shape *shape)
+static struct shape_end end_of(const struct world_shape *shape, uint32_t actor, uint32_t peer, uint32_t turn)
 {
-    for (uint32_t opener = 1; opener < shape->node_count && scenario_replicates(shape->scenario); opener++)
-        for (uint32_t acceptor = 0; acceptor < opener; acceptor++) {
-            uint8_t *pair = shape->pair[shape->pair_count++];
-            pair[0] = (uint8_t)opener;
-            pair[1] = (uint8_t)acceptor;
-        }
+    uint32_t first = !shape_is_node(shape, actor) ? 2 * peer
+                     : shape_is_node(shape, peer) ? shape_peer_slots(shape) + 2 * peer
+                                                  : 2 * (peer - shape->node_count);
+    return (struct shape_end){.actor = (uint16_t)actor, .slot = (uint16_t)(first + turn)};
+}
+
+static uint64_t ends_bytes(const struct world_shape *shape)
+{
+    return (shape->connection_count + UINT64_C(1)) * sizeof *shape->ends;
+}
+
+/* The actor with the higher number opens a connection. */
+static void ends_make(struct world_shape *shape)
+{
+    shape->ends = host_reserve(ends_bytes(shape));
+    for (uint32_t opener = 1; opener < shape->actor_count; opener++)
+        for (uint32_t acceptor = 0; acceptor < opener && acceptor < shape->node_count; acceptor++)
+            for (uint32_t turn = 0; turn < 2; turn++) {
+                uint32_t connection = shape_connection_between(shape, opener, acceptor, turn);
+                if (connection == SHAPE_NO_CONNECTION)
+                    continue;
+                shape->ends[connection][0] = end_of(shape, opener, acceptor, turn);
+                shape->ends[connection][1] = end_of(shape, acceptor, opener, turn);
+            }
 }
 
 /* The log of a checked node. Each copy may be written, moved by a compaction, and settled. A replica may write all
@@ -518,9 +535,10 @@ static void shape_count(struct world_shape *shape)
     shape->actor_count = shape->node_count + shape->client_count;
     shape->client_connections = shape->node_count * shape->client_count * 2;
     shape->wires = scenario->guest != NULL ? GUEST_WIRES : 0;
-    shape_pair_nodes(shape);
+    shape->pair_count = scenario_replicates(scenario) ? shape->node_count * (shape->node_count - 1) / 2 : 0;
     shape->connection_count = shape->client_connections + 2 * shape->pair_count;
     shape->part_count = shape_part_budget(shape) + 1;
+    ends_make(shape);
     shape->window_frames = is_run(scenario, shape->purpose) ? RUN_WINDOW_FRAMES : CHECK_WINDOW_FRAMES;
     if (scenario->sizes.window_frames != 0)
         shape->window_frames = scenario->sizes.window_frames;
@@ -570,5 +588,6 @@ void shape_free(struct world_shape *shape)
 {
     struct shape_memory *memory = (struct shape_memory *)shape;
     routes_release(shape);
+    host_release(shape->ends, ends_bytes(shape));
     host_release(memory, memory->bytes);
 }

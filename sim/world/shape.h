@@ -44,7 +44,11 @@ struct shape_actor {
     uint64_t messages_max; /* messages that its block has room for */
 };
 
-#define SHAPE_PAIRS_MAX (NODES_MAX * (NODES_MAX - 1) / 2)
+struct shape_end {
+    uint16_t actor;
+    uint16_t slot; /* the actor's number for the connection */
+};
+
 #define SHAPE_NO_CONNECTION UINT32_MAX
 
 struct world_shape {
@@ -56,7 +60,7 @@ struct world_shape {
     uint32_t guest;              /* the actor of scenario->guest; 0: none */
     uint32_t wires;              /* slots of each node for its connections, behind those of the clients */
     uint32_t pair_count;         /* pairs of nodes that connect to each other: all or none */
-    uint8_t pair[SHAPE_PAIRS_MAX][2]; /* opener, acceptor */
+    struct shape_end (*ends)[2]; /* by connection: opener, acceptor */
     uint32_t window_frames;     /* frames on their way in one direction; beyond them the sender is blocked */
     uint32_t connection_frames; /* room for frames in one direction: window_frames + OUTPUTS_MAX */
     uint64_t disk_bytes;        /* reserved for each log */
@@ -121,9 +125,7 @@ static inline uint32_t shape_connection_turn(uint32_t connection) { return conne
 /* The actor at an end of a connection. */
 static inline uint32_t shape_actor_at(const struct world_shape *s, uint32_t connection, unsigned end)
 {
-    if (shape_joins_nodes(s, connection))
-        return s->pair[(connection - s->client_connections) / 2][end];
-    return end == 1 ? connection / 2 % s->node_count : s->node_count + connection / 2 / s->node_count;
+    return s->ends[connection][end].actor;
 }
 /* The end of a connection that belongs to this actor, which must have one of them. */
 static inline unsigned shape_end_of(const struct world_shape *s, uint32_t connection, uint32_t actor)
@@ -142,12 +144,7 @@ static inline uint32_t shape_slots(const struct world_shape *s, uint32_t actor)
 /* The slot number that the actor at this end uses for the connection. */
 static inline uint16_t shape_slot_at(const struct world_shape *s, uint32_t connection, unsigned end)
 {
-    uint32_t peer = shape_actor_at(s, connection, 1 - end), slots = 2 * peer;
-    if (shape_joins_nodes(s, connection))
-        slots += shape_peer_slots(s);
-    else if (end == 1)
-        slots -= 2 * s->node_count;
-    return (uint16_t)(slots + shape_connection_turn(connection));
+    return s->ends[connection][end].slot;
 }
 /* The connection between two actors, for one of the two turns; SHAPE_NO_CONNECTION: they never connect. */
 static inline uint32_t shape_connection_between(const struct world_shape *s, uint32_t a, uint32_t b, uint32_t turn)

@@ -50,11 +50,30 @@ static void a_usual_latency_rarely_needs_the_exact_function(void **state)
             assert_in_range(table.rows[octave][row % 2][row / 2].error_q16, 1, 65536 / 100);
 }
 
+static void a_table_keeps_its_rows_only_for_an_equal_variate(void **state)
+{
+    (void)state;
+    const struct variate variates[] = {{.kind = VARIATE_LOGNORMAL, .a = 400000, .b = 1500000},
+                                       {.kind = VARIATE_LOGNORMAL, .a = 400000, .b = 900000},
+                                       {.kind = VARIATE_LOGNORMAL, .a = 300000, .b = 900000},
+                                       {.kind = VARIATE_EXPONENTIAL, .a = 300000, .b = 900000}};
+    struct stream chance;
+    struct quantiles table = {0};
+    stream_seed(&chance, 3, DRAW_LATENCY, 0);
+    for (int i = 0; i < 4; i++) {
+        quantiles_serve(&table, &variates[i]);
+        agrees(&table, &variates[i], &chance);
+        quantiles_serve(&table, &variates[i]);
+        assert_int_not_equal(table.rows[0][0][0].error_q16, 0);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(values_of_every_size_and_spread_are_exact),
         cmocka_unit_test(a_usual_latency_rarely_needs_the_exact_function),
+        cmocka_unit_test(a_table_keeps_its_rows_only_for_an_equal_variate),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
