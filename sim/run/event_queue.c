@@ -103,14 +103,12 @@ static bool near_fill(struct event_queue *queue, int64_t until_ns)
 }
 
 NOT_INLINED
-event_handle event_queue_push(struct event_queue *queue, int64_t time_ns, const struct due *due)
+static event_handle entry_add(struct event_queue *queue, int64_t time_ns)
 {
     CHECK(time_ns >= queue->now_ns);
     uint32_t slot = slot_take(queue);
     uint64_t key = ++queue->sequence << SLOT_BITS | slot;
-    struct event_slot *place = slot_at(queue, slot);
-    place->key = key;
-    place->due = *due;
+    slot_at(queue, slot)->key = key;
     queue->live++;
     struct due_entry entry = {.time_ns = time_ns, .key = key};
     if (time_ns < queue->beyond_ns && queue->near_count == EVENT_QUEUE_NEAR)
@@ -119,6 +117,15 @@ event_handle event_queue_push(struct event_queue *queue, int64_t time_ns, const 
         near_insert(queue, entry);
     else
         radix_heap_push(&queue->far, entry);
+    return key;
+}
+
+/* Inlined, so that the members of a literal go straight into their slot. A copy would have to wait for them. */
+INLINED
+event_handle event_queue_push(struct event_queue *queue, int64_t time_ns, const struct due *due)
+{
+    event_handle key = entry_add(queue, time_ns);
+    slot_at(queue, key & SLOT_MASK)->due = *due;
     return key;
 }
 

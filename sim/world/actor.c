@@ -138,12 +138,12 @@ static uint8_t actor_input_flags(const struct part_input *in)
 }
 
 /* Updates the host's state before the core handles the input. */
-static void actor_note_input(struct actor *actor, const struct part_input *in)
+static void actor_note_input(struct actor *actor, const struct broker_input *in)
 {
-    if (in->kind == PART_ACTOR_TIMER) {
+    if (in->kind == INPUT_TIMER) {
         CHECK(in->timer < TIMERS_MAX && (actor->armed >> in->timer & 1));
         actor->armed &= (uint16_t) ~(1u << in->timer);
-    } else if (in->kind == PART_ACTOR_CONTINUE) {
+    } else if (in->kind == INPUT_CONTINUE) {
         CHECK(actor->continues);
         actor->continues = 0;
     }
@@ -321,19 +321,12 @@ static int core_step(const struct world_shape *shape, bool is_node, void *core, 
     return is_node ? shape->model->step(core, input, ret_outputs) : client_step(core, input, ret_outputs);
 }
 
-uint32_t actor_think(const struct part_context *context, struct actor *actor, const struct part_input *in,
-                     struct broker_output ret_outputs[OUTPUTS_MAX])
+uint32_t actor_run(const struct world_shape *shape, struct actor *actor, bool is_node, const struct broker_input *input,
+                   struct broker_output ret_outputs[OUTPUTS_MAX])
 {
-    const struct world_shape *shape = context->shape;
     CHECK(actor->up);
-    bool is_node = shape_is_node(shape, in->part);
-    actor_note_input(actor, in);
-    struct broker_input input;
-    actor_input(context, in, &input);
-    if (is_node && actor_reads_disk(actor, in))
-        input.disk = context->disk;
-
-    int count = core_step(shape, is_node, actor_core(actor), &input, ret_outputs);
+    actor_note_input(actor, input);
+    int count = core_step(shape, is_node, actor_core(actor), input, ret_outputs);
     CHECK(count >= 0 && count <= OUTPUTS_MAX);
     return (uint32_t)count;
 }
@@ -358,7 +351,11 @@ void actor_step(const struct part_context *context, struct actor *actor, const s
         actor_start(context, actor, in, effects);
     bool is_node = shape_is_node(shape, in->part);
     struct broker_output outputs[OUTPUTS_MAX];
-    uint32_t count = actor_think(context, actor, in, outputs);
+    struct broker_input input;
+    actor_input(context, in, &input);
+    if (is_node && actor_reads_disk(actor, in))
+        input.disk = context->disk;
+    uint32_t count = actor_run(shape, actor, is_node, &input, outputs);
     effects->outputs = count;
     uint32_t performed = outputs_performed(context, outputs, count);
     if (is_node)

@@ -131,8 +131,8 @@ void suspicion_step(const struct part_context *context, struct connection *conne
                     struct part_effects *effects);
 
 /* Pieces of these steps, which shortcut.c calls too. Those that add to a part return false when it is full. */
-uint32_t actor_think(const struct part_context *context, struct actor *actor, const struct part_input *in,
-                     struct broker_output ret_outputs[OUTPUTS_MAX]); /* steps the core; returns its number of outputs */
+uint32_t actor_run(const struct world_shape *shape, struct actor *actor, bool is_node, const struct broker_input *input,
+                   struct broker_output ret_outputs[OUTPUTS_MAX]); /* steps the core; returns its number of outputs */
 bool core_is_full(const struct world_shape *shape, const struct actor *actor, bool is_node);
 void output_perform(const struct part_context *context, struct actor *actor, uint32_t self,
                     const struct broker_output *output, struct part_effects *effects);

@@ -91,12 +91,12 @@ static bool shortcut_check_windows(struct shortcut *way)
 }
 
 /* As in actor_step(), the actor's own pendings come before those of other parts. */
-static bool shortcut_step(struct shortcut *way, struct actor *actor, const struct part_input *in)
+static bool shortcut_step(struct shortcut *way, struct actor *actor, const struct broker_input *in)
 {
     const unsigned own = 1U << OUTPUT_ARM | 1U << OUTPUT_CANCEL | 1U << OUTPUT_CONTINUE;
     struct world *world = way->cascade.world;
     bool is_node = shape_is_node(world->shape, way->self);
-    uint32_t count = world->effects.outputs = actor_think(&way->cascade.context, actor, in, world->outputs);
+    uint32_t count = world->effects.outputs = actor_run(world->shape, actor, is_node, in, world->outputs);
     uint64_t stay = 0, leave = count > 0 ? UINT64_MAX >> (64 - count) : 0;
     for (uint32_t i = 0; i < count; i++)
         stay |= (uint64_t)(own >> world->outputs[i].kind % 32 & 1) << i;
@@ -105,8 +105,8 @@ static bool shortcut_step(struct shortcut *way, struct actor *actor, const struc
         output_perform(&way->cascade.context, actor, way->self, &world->outputs[__builtin_ctzll(stay)], &way->effects);
     if (core_is_full(world->shape, actor, is_node))
         return world_note_full(world, way->self, BOUND_BLOCK);
-    if (is_node)
-        wire_input(world->shape, in, &way->effects);
+    if (is_node && in->kind == INPUT_FRAME)
+        wire_frame(world->shape, way->self, in->connection, &in->frame, &way->effects);
     if (!shortcut_drain(way))
         return false;
     for (; leave != 0; leave &= leave - 1)
@@ -131,20 +131,23 @@ static bool shortcut_run(struct shortcut *way, const struct action *action)
     const struct world *world = way->cascade.world;
     const struct world_shape *shape = world->shape;
     struct disk *synced = NULL;
-    struct part_input in;
-    part_input_begin(&in, way->self, PART_ACTOR_FRAME);
+    static const struct broker_input none;
+    struct broker_input in = none;
+    in.now_ns = in.wall_ns = way->cascade.context.now_ns;
+    in.tape = way->cascade.context.tape;
     if (action->kind == ACTION_DELIVER) {
+        in.kind = INPUT_FRAME;
         in.connection = shape_slot_at(shape, action->connection, action->end);
         connection_pop(shape, world_block(world, shape_part_connection(shape, action->connection)), action->connection,
-                       action->end, &in.u.frame, &way->effects);
+                       action->end, &in.frame, &way->effects);
     } else if (action->kind == ACTION_TIMER) {
         CHECK(action->argument < TIMERS_MAX);
-        in.kind = PART_ACTOR_TIMER;
+        in.kind = INPUT_TIMER;
         in.timer = (uint16_t)action->argument;
         in.value = action->value;
     } else {
         synced = world_block(world, shape_part_disk(shape, way->self));
-        in.kind = PART_ACTOR_SYNCED;
+        in.kind = INPUT_SYNCED;
         in.value = disk_complete(synced);
     }
     uint64_t position = synced != NULL ? synced->synced : 0; /* before the step can trim the log */

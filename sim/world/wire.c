@@ -18,13 +18,15 @@ static bool slot_is_of_client(const struct world_shape *shape, uint16_t slot)
     return slot < 2 * shape->client_count;
 }
 
-static void frame_received(const struct world_shape *shape, const struct part_input *in, struct part_effects *effects)
+void wire_frame(const struct world_shape *shape, uint32_t node, uint16_t slot, const struct frame *frame,
+                struct part_effects *effects)
 {
-    const struct frame *frame = &in->u.frame;
-    if (frame->kind == FRAME_ACK && slot_is_of_client(shape, in->connection)) {
-        wire_report(shape, in->part, in->connection, WIRE_ANSWER, effects)->tag = frame->tag;
+    if (!shape->oracle.audits)
+        return;
+    if (frame->kind == FRAME_ACK && slot_is_of_client(shape, slot)) {
+        wire_report(shape, node, slot, WIRE_ANSWER, effects)->tag = frame->tag;
     } else if (frame->kind == FRAME_COPY || frame->kind == FRAME_KEEP) {
-        struct observation *seen = wire_report(shape, in->part, in->connection, WIRE_COPY, effects);
+        struct observation *seen = wire_report(shape, node, slot, WIRE_COPY, effects);
         seen->queue = frame->queue;
         seen->tag = frame->hint;
     }
@@ -35,7 +37,7 @@ void wire_input(const struct world_shape *shape, const struct part_input *in, st
     if (!shape->oracle.audits)
         return;
     if (in->kind == PART_ACTOR_FRAME)
-        frame_received(shape, in, effects);
+        wire_frame(shape, in->part, in->connection, &in->u.frame, effects);
     else if (in->kind == PART_ACTOR_OPENED)
         wire_report(shape, in->part, in->connection, WIRE_OPENED, effects);
     else if (in->kind == PART_ACTOR_LOST)

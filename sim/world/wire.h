@@ -8,6 +8,9 @@
 
 /* Before the outputs of the step that has this input. */
 void wire_input(const struct world_shape *shape, const struct part_input *in, struct part_effects *effects);
+/* The same for an input that is a frame. */
+void wire_frame(const struct world_shape *shape, uint32_t node, uint16_t slot, const struct frame *frame,
+                struct part_effects *effects);
 /* After the host has performed outputs[index], one of the `count` outputs of a step of this node. */
 void wire_output(const struct part_context *context, uint32_t node, const struct broker_output *outputs, uint32_t index,
                  uint32_t count, struct part_effects *effects);

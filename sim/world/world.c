@@ -231,6 +231,8 @@ static void action_with_picks(const struct action *action, const struct tape *ta
 {
     if (ret_action != action)
         *ret_action = *action;
+    if (tape->used == 0 && action->pick_count == 0)
+        return;
     ret_action->pick_count = tape->used;
     memset(ret_action->picks, 0, sizeof ret_action->picks);
     for (uint32_t i = 0; i < tape->used; i++)
