@@ -1,4 +1,4 @@
-/* Numbers for runs.csv. A large study has millions of them, and printf() would take most of the time of a merge. */
+/* Numbers for CSV files. A large study has millions of them, and printf() would take most of the time of a merge. */
 #ifndef CRASHQ_DIGITS_H
 #define CRASHQ_DIGITS_H
 

@@ -80,15 +80,20 @@ static void recent_add(struct histogram *histogram, int64_t value_ns)
     histogram->recent[histogram->recent_count++] = value_ns;
 }
 
-/* By insertion, so that further percentiles cost nothing. */
+/* Shell's sort, with the gaps of Ciura 2001. Further percentiles find the values sorted. */
 static void recent_sort(struct histogram *histogram)
 {
-    for (int64_t *recent = histogram->recent; histogram->sorted < histogram->recent_count; histogram->sorted++) {
-        int64_t *at = &recent[histogram->sorted], value = *at;
-        for (; at > recent && at[-1] > value; at--)
-            *at = at[-1];
-        *at = value;
-    }
+    static const uint32_t gaps[] = {23, 10, 4, 1};
+    int64_t *recent = histogram->recent;
+    for (size_t i = 0; i < G_N_ELEMENTS(gaps) && histogram->sorted < histogram->recent_count; i++)
+        for (uint32_t gap = gaps[i], next = gap; next < histogram->recent_count; next++) {
+            int64_t value = recent[next];
+            uint32_t at = next;
+            for (; at >= gap && recent[at - gap] > value; at -= gap)
+                recent[at] = recent[at - gap];
+            recent[at] = value;
+        }
+    histogram->sorted = histogram->recent_count;
 }
 
 void histogram_add(struct histogram *histogram, int64_t value_ns)

@@ -115,6 +115,9 @@ void measure_names_free(struct measure_names *names);
  * Of the lists, only those in the scenario's expectations are kept. */
 struct measures *measures_compact(struct measures *measures, const struct measure_names *names,
                                   const struct scenario *scenario);
+/* The same as measures_compact() of recorder_measures(), with less work. */
+struct measures *recorder_measures_compact(struct recorder *recorder, const struct history_totals *totals,
+                                           const struct measure_names *names);
 
 /* NULL: there is no such path. */
 const struct measure *measures_find(const struct measures *measures, const char *path);

@@ -17,6 +17,8 @@ struct column {
     uint32_t name;
     char *pattern; /* "queues.*.length_max" */
     char **parts;  /* "queues", "*" and "length_max"; the last one can contain further dots */
+    bool is_list;
+    guint together; /* the first column of a subject: the number of its columns */
     int place[3];  /* in result.json: of its first part, of its first two parts, and of the measure */
 };
 
@@ -84,10 +86,16 @@ static GArray *columns_new(void)
             struct column column = {.row = row, .name = name};
             column.pattern = g_strdup_printf("%.*s%s", (int)(last - row->pattern), row->pattern, names[name]);
             column.parts = g_strsplit(column.pattern, ".", 3);
+            column.is_list = strstr(column.pattern, "[]") != NULL;
             g_array_append_val(columns, column);
         }
     }
     columns_sort(columns);
+    struct column *column = (struct column *)(void *)columns->data;
+    for (guint first = 0; first < columns->len; first += column[first].together)
+        while (first + column[first].together < columns->len &&
+               same_subject(&column[first], &column[first + column[first].together]))
+            column[first].together++;
     return columns;
 }
 
@@ -130,14 +138,27 @@ static GPtrArray *subject_paths(const struct scenario *scenario, const struct co
     return paths;
 }
 
+static guint subject_count(const struct scenario *scenario, const struct column *column)
+{
+    const char *names = column->parts[1] != NULL ? column->parts[1] : "";
+    if (strcmp(names, "*") == 0)
+        return strcmp(column->parts[0], "queues") == 0 ? scenario->queue_count : scenario->consumer_count;
+    guint count = 1;
+    for (; *names != '\0'; names++)
+        count += *names == '|';
+    return count;
+}
+
+/* The path may be NULL. */
 static void value_add(struct measures *measures, char *path, enum measure_unit unit, double value)
 {
-    struct measure measure = {.path = g_string_chunk_insert(measures->paths, path),
+    struct measure measure = {.path = path != NULL ? g_string_chunk_insert(measures->paths, path) : NULL,
                               .unit = isnan(value) ? MEASURE_NULL : unit,
                               .unit_of_row = unit,
                               .value = isnan(value) ? 0 : value};
     g_array_append_val(measures->list, measure);
-    g_hash_table_insert(measures->by_path, measure.path, GUINT_TO_POINTER(measures->list->len));
+    if (path != NULL)
+        g_hash_table_insert(measures->by_path, measure.path, GUINT_TO_POINTER(measures->list->len));
     g_free(path);
 }
 
@@ -174,34 +195,39 @@ static void entries_add(struct measures *measures, char *path, char *mark, const
 
 static void run_measure(struct measures *measures, struct measured_run *run, const char *beginning);
 
+/* `subject` is the beginning of the path; NULL: only the value is wanted. */
+static void column_measure(struct measures *measures, struct measured_run *run, const char *subject,
+                           const struct column *column)
+{
+    const char *last = column->parts[1] != NULL ? column->parts[2] : NULL;
+    bool visible = row_is_visible(column->row, run->recorder->view);
+    if (column->is_list && (!visible || subject == NULL))
+        return;
+    char *path = subject != NULL ? g_strconcat(subject, last != NULL ? "." : NULL, last, NULL) : NULL;
+    run->name = column->name;
+    if (column->is_list) /* the name of a queue can contain the mark of a list, too */
+        entries_add(measures, path, g_strrstr(path, "[]"), column->row, run);
+    else
+        value_add(measures, path, column->row->unit, visible ? column->row->get(run) : NAN);
+}
+
 /* The measures of a queue are together, and so are those of each other subject. `beginning` is "", or such as
  * "queues.orders." for measures that the whole run has, too. */
 static void columns_measure(struct measures *measures, struct measured_run *run, const char *beginning,
-                            const struct column *columns, guint count)
+                            const struct column *columns)
 {
-    g_autoptr(GPtrArray) subjects = subject_paths(run->recorder->scenario, columns);
-    for (guint subject = 0; subject < subjects->len; subject++) {
+    g_autoptr(GPtrArray) subjects = measures->paths != NULL ? subject_paths(run->recorder->scenario, columns) : NULL;
+    for (guint subject = 0, count = subject_count(run->recorder->scenario, columns); subject < count; subject++) {
+        g_autofree char *path = subjects != NULL ? g_strconcat(beginning, subjects->pdata[subject], NULL) : NULL;
         if (strcmp(columns->parts[0], "queues") == 0) {
-            g_autofree char *queue = g_strconcat(subjects->pdata[subject], ".", NULL);
+            g_autofree char *queue = g_strconcat(path != NULL ? path : "queues", ".", NULL);
             struct measured_run of_queue = *run;
             of_queue.traffic = &run->recorder->traffic[subject];
             run_measure(measures, &of_queue, queue);
         }
         run->subject = subject;
-        for (guint i = 0; i < count; i++) {
-            const char *last = columns[i].parts[1] != NULL ? columns[i].parts[2] : NULL;
-            char *path = g_strconcat(beginning, subjects->pdata[subject], last != NULL ? "." : NULL, last, NULL);
-            /* The name of a queue can contain the mark of a list, too. */
-            char *mark = strstr(columns[i].pattern, "[]") != NULL ? g_strrstr(path, "[]") : NULL;
-            run->name = columns[i].name;
-            bool visible = row_is_visible(columns[i].row, run->recorder->view);
-            if (mark == NULL)
-                value_add(measures, path, columns[i].row->unit, visible ? columns[i].row->get(run) : NAN);
-            else if (visible)
-                entries_add(measures, path, mark, columns[i].row, run);
-            else
-                g_free(path);
-        }
+        for (guint i = 0; i < columns->together; i++)
+            column_measure(measures, run, path, &columns[i]);
     }
 }
 
@@ -210,13 +236,9 @@ static void run_measure(struct measures *measures, struct measured_run *run, con
 {
     const GArray *columns = columns_all();
     const struct column *column = (const struct column *)(const void *)columns->data;
-    for (guint first = 0, next; first < columns->len; first = next) {
-        next = first + 1;
-        while (next < columns->len && same_subject(&column[first], &column[next]))
-            next++;
+    for (guint first = 0; first < columns->len; first += column[first].together)
         if (beginning[0] == '\0' || measure_is_of_queues(column[first].row))
-            columns_measure(measures, run, beginning, &column[first], next - first);
-    }
+            columns_measure(measures, run, beginning, &column[first]);
 }
 
 /* ---- outages ---- */
@@ -328,11 +350,11 @@ static void outages_clear(void *outages)
     g_array_unref(((struct outages *)outages)->list);
 }
 
-static struct measures *measures_new(void)
+static struct measures *measures_new(bool named)
 {
     struct measures *measures = g_new0(struct measures, 1);
     measures->list = g_array_new(FALSE, TRUE, sizeof(struct measure));
-    measures->paths = g_string_chunk_new(4096);
+    measures->paths = named ? g_string_chunk_new(4096) : NULL;
     measures->lists = g_array_new(FALSE, TRUE, sizeof(struct measure_entries));
     g_array_set_clear_func(measures->lists, entries_clear);
     measures->outages = g_array_new(FALSE, TRUE, sizeof(struct outages));
@@ -360,9 +382,10 @@ static void traffic_judge(const struct recorder *recorder, struct queue_traffic 
     availability_judge(delivery, count, &all->availability[1]);
 }
 
-struct measures *recorder_measures(struct recorder *recorder, const struct history_totals *totals)
+/* Measures that are not named have no paths, lists or witnesses. */
+static struct measures *measures_make(struct recorder *recorder, const struct history_totals *totals, bool named)
 {
-    struct measures *measures = measures_new();
+    struct measures *measures = measures_new(named);
     struct queue_traffic all;
     struct measured_run run = {.recorder = recorder, .totals = totals, .traffic = &all};
     traffic_init(&all, recorder->scenario);
@@ -374,12 +397,28 @@ struct measures *recorder_measures(struct recorder *recorder, const struct histo
     all.risk = recorder->risk;
     cluster_watched(recorder, recorder->end_ns);
     run_measure(measures, &run, "");
-    measures_add_witnesses(measures, recorder, &all);
+    if (named)
+        measures_add_witnesses(measures, recorder, &all);
     measures_add_outages(measures, recorder, &all);
     measures->failovers = g_array_ref(recorder->failovers);
     timeline_end(recorder->timeline, recorder->end_ns, &measures->timeline, &measures->fault_spans);
     traffic_clear(&all);
     return measures;
+}
+
+struct measures *recorder_measures(struct recorder *recorder, const struct history_totals *totals)
+{
+    return measures_make(recorder, totals, true);
+}
+
+struct measures *recorder_measures_compact(struct recorder *recorder, const struct history_totals *totals,
+                                           const struct measure_names *names)
+{
+    const struct scenario *scenario = recorder->scenario;
+    bool lists = false;
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        lists = lists || scenario->expectations[i].list != EXPECT_VALUE;
+    return measures_compact(measures_make(recorder, totals, lists), names, scenario);
 }
 
 void measures_free(struct measures *measures)

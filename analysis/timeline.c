@@ -3,6 +3,7 @@
 #include <gsl/gsl_statistics_long.h>
 
 #include "analysis/csv.h"
+#include "analysis/digits.h"
 #include "models/base/units.h"
 
 #define ROWS_MAX 10000
@@ -152,8 +153,7 @@ void timeline_end(struct timeline *timeline, int64_t now_ns, GArray **ret_rows, 
 
 static void csv_number(GString *text, double number)
 {
-    char digits[G_ASCII_DTOSTR_BUF_SIZE];
-    g_string_append_printf(text, ",%s", g_ascii_formatd(digits, sizeof digits, "%.9g", number));
+    digits_append(g_string_append_c(text, ','), number);
 }
 
 static void csv_latency(GString *text, int64_t latency_ns)

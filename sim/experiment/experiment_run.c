@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "analysis/results/door.h"
+#include "models/base/inlining.h"
 #include "models/base/units.h"
 #include "sim/cli/door.h"
 #include "sim/experiment/conduct.h"
@@ -16,10 +17,9 @@ struct observer {
     struct run_result *result;
 };
 
-static void observer_sink(void *context, const struct history_event *event)
+NOT_INLINED
+static void observer_note(struct observer *observer, const struct history_event *event)
 {
-    struct observer *observer = context;
-    recorder_sink(observer->recorder, event);
     if (event->kind == HISTORY_FAULT_SKIPPED && observer->result->skipped[event->fault].reason == 0)
         observer->result->skipped[event->fault] =
             (struct skipped_fault){.reason = event->value, .actor = event->actor, .time_ns = event->time_ns};
@@ -37,6 +37,14 @@ static void observer_sink(void *context, const struct history_event *event)
         else if ((event->verdict->breached >> property & 1) != 0 && first->time_ns == NS_NEVER)
             *first = (struct breach){.time_ns = event->time_ns, .message = event->verdict->message};
     }
+}
+
+static void observer_sink(void *context, const struct history_event *event)
+{
+    struct observer *observer = context;
+    if (event->kind != HISTORY_OBSERVED)
+        observer_note(observer, event);
+    recorder_sink(observer->recorder, event);
 }
 
 static void observer_sink_with_guest(void *context, const struct history_event *event)
@@ -99,8 +107,18 @@ static void run_result_unref(gpointer result)
     run_result_free(result);
 }
 
+/* The runs of a thread follow each other, so each one can use the tables of the one before. */
+static struct simulator_tables *thread_tables(void)
+{
+    static GPrivate tables = G_PRIVATE_INIT(g_free);
+    if (g_private_get(&tables) == NULL)
+        g_private_set(&tables, g_new0(struct simulator_tables, 1));
+    return g_private_get(&tables);
+}
+
+/* With `names`, the measures are compact. */
 static struct run_result *run_within(const struct world_shape *shape, guint64 seed, gboolean may_cut,
-                                     guint64 events_max, gint64 *ret_cut_ns)
+                                     guint64 events_max, const struct measure_names *names, gint64 *ret_cut_ns)
 {
     struct run_result *result = g_new0(struct run_result, 1);
     gint64 began_us = g_get_monotonic_time();
@@ -108,7 +126,8 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
     result->skipped = g_new0(struct skipped_fault, shape->scenario->fault_count);
     struct observer observer = {.recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
                                 .result = result};
-    struct simulator_options options = {.seed = seed, .sink = observer_sink, .sink_context = &observer};
+    struct simulator_options options = {
+        .seed = seed, .sink = observer_sink, .sink_context = &observer, .tables = thread_tables()};
     if (shape->guest != 0) {
         result->conduct = conduct_new(shape, observer.recorder);
         options.sink = observer_sink_with_guest;
@@ -127,7 +146,8 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
     } else {
         if (result->conduct != NULL)
             conduct_end(result->conduct, result->failure == NULL);
-        result->measures = recorder_measures(observer.recorder, &result->totals);
+        result->measures = names != NULL ? recorder_measures_compact(observer.recorder, &result->totals, names)
+                                         : recorder_measures(observer.recorder, &result->totals);
         result->wall_us = g_get_monotonic_time() - began_us;
     }
     simulator_free(sim);
@@ -137,19 +157,19 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
 
 struct run_result *run_one(const struct world_shape *shape, guint64 seed, gboolean may_cut, gint64 *ret_cut_ns)
 {
-    return run_within(shape, seed, may_cut, G_MAXUINT64, ret_cut_ns);
+    return run_within(shape, seed, may_cut, G_MAXUINT64, NULL, ret_cut_ns);
 }
 
 struct run_result *run_one_short(const struct world_shape *shape, guint64 seed, guint64 events_max)
 {
     gint64 cut_ns;
-    return run_within(shape, seed, TRUE, events_max, &cut_ns);
+    return run_within(shape, seed, TRUE, events_max, NULL, &cut_ns);
 }
 
 struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed, guint64 events_max)
 {
     gint64 cut_ns;
-    return run_within(shape, seed, FALSE, events_max, &cut_ns);
+    return run_within(shape, seed, FALSE, events_max, NULL, &cut_ns);
 }
 
 /* All runs of a scenario have the same measures, even one without events. */
@@ -165,6 +185,8 @@ void experiment_name_measures(struct experiment *experiment)
 /* Reports need all details of only a few runs. runs_restore() repeats these. */
 static void run_compact(struct experiment *experiment, struct run_result *result)
 {
+    if (result->measures->values != NULL)
+        return;
     if (g_once_init_enter(&experiment->names))
         g_once_init_leave(&experiment->names, measure_names_new(result->measures));
     result->measures = measures_compact(result->measures, experiment->names, experiment->scenario);
@@ -222,11 +244,12 @@ static void pool_run_one(void *context, guint64 index)
         return;
     guint scenarios = pool->experiments->len, part = (guint)(index % scenarios);
     struct experiment *experiment = pool->experiments->pdata[part];
+    gboolean compact = !pool_needs_details(pool, index);
     struct run_result *result =
-        run_one(experiment->shape, pool->seed + index / scenarios, pool_may_cut(pool), &pool->cut_ns);
+        run_within(experiment->shape, pool->seed + index / scenarios, pool_may_cut(pool), G_MAXUINT64,
+                   compact ? g_atomic_pointer_get(&experiment->names) : NULL, &pool->cut_ns);
     if (result == NULL)
         return;
-    gboolean compact = !pool_needs_details(pool, index);
     if (compact)
         run_compact(experiment, result);
     if (pool->journal != NULL) {

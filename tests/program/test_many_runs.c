@@ -64,10 +64,9 @@ static void a_run_takes_at_most_4_kib(void **state)
     }
 }
 
-static void compact_measures_have_the_values_of_the_run(void **state)
+static void compare_compact_with_full(const char *more, bool lists)
 {
-    (void)state;
-    GPtrArray *owner, *scenarios = scenarios_of("vary: {network.latency: [1ms, 2ms]}\n", &owner);
+    GPtrArray *owner, *scenarios = scenarios_of(more, &owner);
     GPtrArray *experiments = experiments_run(scenarios, 1, 2, 1, TRUE);
     struct experiment *alone = experiment_run(scenarios->pdata[1], 2, 1, 1, TRUE);
     const struct measures *full = ((const struct run_result *)alone->results->pdata[0])->measures,
@@ -82,11 +81,19 @@ static void compact_measures_have_the_values_of_the_run(void **state)
         assert_true(one.value == other.value || (isnan(one.value) && isnan(other.value)));
     }
     assert_null(measures_get(compact, "no.such.path").path);
-    assert_int_equal(measures_entries(compact, "failover.recovery")->len, 1);
+    assert_int_equal(lists ? measures_entries(compact, "failover.recovery")->len : compact->lists->len, lists);
     experiment_free(alone);
     g_ptr_array_unref(experiments);
     g_ptr_array_unref(scenarios);
     g_ptr_array_unref(owner);
+}
+
+static void compact_measures_have_the_values_of_the_run(void **state)
+{
+    (void)state;
+    compare_compact_with_full("vary: {network.latency: [1ms, 2ms]}\n", true);
+    compare_compact_with_full("variants: {a: {}, b: {expect: null, queues: {r: {}}, consumers: {d: {queue: r}}}}\n",
+                              false);
 }
 
 static void a_comparison_has_all_details_of_the_runs_that_it_reports(void **state)
