@@ -4,14 +4,17 @@ HOT_SRC       := $(foreach room,$(HOT),$(call SRC,$(room)))
 COUNTING_OBJ  := $(HOT_SRC:%.c=$(BUILD)/tuned/%.counting)
 TUNED_OBJ     := $(HOT_SRC:%.c=$(BUILD)/tuned/%.o)
 COLD_ARCHIVES := $(filter-out $(foreach room,$(HOT),$(call LIB,$(room))),$(ARCHIVES))
-# Functions that the training never calls are optimised as usual. The plain objects have all warnings, and these two misfire here.
-BY_PROFILE    := -flto=auto -fprofile-use -fprofile-partial-training -Wno-missing-profile -Wno-maybe-uninitialized -Wno-stringop-overflow
+# Both compilations need the same flags, or the counts do not fit.
+TUNING        := -O3 --param inline-unit-growth=200 --param max-inline-insns-auto=100 --param large-function-growth=400
+# Functions that the training never calls are optimised as usual. The plain objects have all warnings, and two misfire across files.
+BY_PROFILE    := $(TUNING) -flto=auto -fprofile-use -fprofile-partial-training -Wno-missing-profile -Wno-maybe-uninitialized \
+	-Wno-stringop-overflow
 
 $(filter $(addprefix $(BUILD)/tuned/,$(HOSTED:%=%/%)),$(COUNTING_OBJ) $(TUNED_OBJ)): private ALL_CPPFLAGS += $(PKG_CFLAGS)
 
 $(COUNTING_OBJ): $(BUILD)/tuned/%.counting: %.c
 	@mkdir -p $(@D)
-	$(if $(filter 1,$(V)),,@echo "  CC    $< (with counters)"; )$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -g0 -fprofile-generate -MMD -MP -c $< -o $@
+	$(if $(filter 1,$(V)),,@echo "  CC    $< (with counters)"; )$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) $(TUNING) -g0 -fprofile-generate -MMD -MP -c $< -o $@
 
 $(BUILD)/tuned/crashq-counting: $(MAIN_OBJ) $(COUNTING_OBJ) $(COLD_ARCHIVES)
 	$(call LINK_PROGRAM,-fprofile-generate)
