@@ -240,6 +240,8 @@ void broker_canonical(const struct node *node, const struct anchor *anchors, int
     mover_list(mover, &broker_of(ret_node)->answered, UNITS_OF(struct ticket), NULL, NULL);
     mover_list(mover, &broker_of(ret_node)->errands, UNITS_OF(struct letter), NULL, NULL);
     mover_list(mover, &broker_of(ret_node)->parked, UNITS_OF(struct letter), parked_moved, &canonical);
+    if (broker_of(node)->rulebook_table != 0)
+        mover_map(mover, &rulebook_of(ret_node)->admitted, 0, 0, NULL, NULL);
     log_move(mover, ret_node, lowered_by(&canonical, ANCHOR_LOG, 0), lowered_by(&canonical, ANCHOR_RECORD, 0));
     if (broker_of(node)->topology_table != 0)
         topology_canonical(node, ret_node);

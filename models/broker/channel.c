@@ -1,6 +1,6 @@
 /* Channels (AMQP 0-9-1, 4.3). A channel begins with the first frame that names it, and ends with a CLOSE or with
  * its connection. */
-#include "models/broker/session.h"
+#include "models/broker/duty.h"
 
 uint32_t channel_find(struct node *node, uint16_t slot, uint16_t number)
 {
@@ -28,6 +28,7 @@ void channels_close(struct step *step, uint16_t slot)
         struct channel *channel = channel_at(node, at);
         tickets_orphan(node, channel);
         subscriptions_close(step, channel);
+        admissions_forget(node, channel);
         connection->channels = channel->next;
         arena_give(&node->pool.arena, at, UNITS_OF(struct channel));
         broker_of(node)->channels--;
@@ -49,6 +50,7 @@ static void channel_empty(struct step *step, struct channel *channel)
     }
     tickets_orphan(node, channel);
     subscriptions_close(step, channel);
+    admissions_forget(node, channel);
     flow_review(step, channel);
 }
 

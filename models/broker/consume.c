@@ -107,6 +107,29 @@ static void cancel_send(struct step *step, uint16_t slot, uint16_t channel, uint
                     &(struct frame){.kind = FRAME_CANCEL, .queue = queue, .channel = channel, .consumer = consumer});
 }
 
+/* False: no such consumer holds messages. A classic queue of RabbitMQ gives the new consumer its whole prefetch, and
+ * more for each answer with its tag (ack_from_queue/3 in rabbit_limiter.erl). */
+static bool subscription_continue(struct step *step, const struct channel *channel, const struct frame *frame)
+{
+    const struct node *node = step->node;
+    for (uint32_t at = channel->subscriptions; at != 0; at = subscription_at(node, at)->next) {
+        struct subscription *subscription = subscription_at(node, at);
+        if (subscription_number(subscription) != frame->consumer || subscription->queue != frame->queue ||
+            subscription->asker || subscription->asks != FRAME_NONE)
+            continue;
+        subscription->auto_ack = (frame->flags & FRAME_AUTO_ACK) != 0;
+        subscription->prefetch = frame->count;
+        if (!queue_at(node, frame->queue)->lends)
+            subscription->prefetch =
+                subscription->auto_ack || frame->count == 0 ? 0 : frame->count + subscription->holds;
+        subscription->priority = (int16_t)frame->tag;
+        subscription->retired = subscription->known = 0;
+        subscribe(step, subscription, is_paused(node, subscription));
+        return true;
+    }
+    return false;
+}
+
 void recv_consume(struct step *step, uint16_t slot, const struct frame *frame)
 {
     struct node *node = step->node;
@@ -120,7 +143,10 @@ void recv_consume(struct step *step, uint16_t slot, const struct frame *frame)
         connection_refuse(step, slot, frame->queue, 0);
         return;
     }
-    if (channel == 0 || number_is_used(node, slot, frame->consumer) || !subscription_begin(step, channel, frame, false))
+    bool valid = channel != 0 && !number_is_used(node, slot, frame->consumer);
+    if (valid && (frame->flags & FRAME_FIRST) && subscription_continue(step, channel_at(node, channel), frame))
+        return;
+    if (!valid || !subscription_begin(step, channel, frame, false))
         connection_close(step, slot);
 }
 
@@ -144,14 +170,16 @@ static bool delivery_leave(const struct node *node, struct delivery *delivery)
 }
 
 /* Takes a consumer and its deliveries from its channel. The queue returns these messages by itself. */
-static void subscription_cancel(struct step *step, uint32_t at)
+static void subscription_cancel(struct step *step, uint32_t at, bool more)
 {
     struct node *node = step->node;
     struct arena *block = &node->pool.arena;
     struct subscription *subscription = subscription_at(node, at);
     struct channel *channel = channel_at(node, subscription->channel);
     uint32_t *link = &channel->subscriptions, held;
+    uint8_t flags = standing_at(node, subscription->queue)->office == OFFICE_LEADS ? FRAME_MULTIPLE : 0; /* evicted */
     withheld_return(step, subscription);
+    deliveries_give_back(step, at, flags);
     for (uint64_t tag = 0; subscription->holds > 0 && omap_ceiling(block, &channel->unacked, tag, &tag, &held); tag++) {
         if (delivery_at(node, held)->subscription != at)
             continue;
@@ -162,24 +190,32 @@ static void subscription_cancel(struct step *step, uint32_t at)
         link = &subscription_at(node, *link)->next;
     *link = subscription->next;
     subscription->next = subscription->channel = 0;
-    bool evicted = standing_at(node, subscription->queue)->office == OFFICE_LEADS;
     if (session_at(node, subscription->queue)->leader == 0)
         subscription_free(node, subscription->queue, subscription->name);
     else
-        request(step, subscription, &(struct frame){.kind = FRAME_CANCEL, .flags = evicted ? FRAME_MULTIPLE : 0});
+        request(step, subscription, &(struct frame){.kind = FRAME_CANCEL, .flags = flags | (more ? FRAME_MORE : 0)});
 }
 
 void subscription_tidy(struct step *step, uint32_t at)
 {
     const struct subscription *subscription = subscription_at(step->node, at);
     if (subscription->retired && subscription->holds == 0 && subscription->asks == FRAME_NONE)
-        subscription_cancel(step, at);
+        subscription_cancel(step, at, false);
 }
 
+static bool queue_recurs(const struct node *node, const struct subscription *subscription)
+{
+    for (uint32_t at = subscription->next; at != 0; at = subscription_at(node, at)->next)
+        if (subscription_at(node, at)->queue == subscription->queue)
+            return true;
+    return false;
+}
+
+/* Each queue takes all messages of the channel back before it drops or delivers one. */
 void subscriptions_close(struct step *step, struct channel *channel)
 {
-    while (channel->subscriptions != 0)
-        subscription_cancel(step, channel->subscriptions);
+    for (uint32_t at; (at = channel->subscriptions) != 0;)
+        subscription_cancel(step, at, queue_recurs(step->node, subscription_at(step->node, at)));
 }
 
 void subscriptions_flow(struct step *step, const struct channel *channel)
@@ -203,12 +239,13 @@ void subscriptions_pause(struct step *step, uint16_t slot, bool paused)
 
 /* ---- deliveries and answers ---- */
 
-/* A leader counts the requeues without MULTIPLE as failures. */
+/* A leader counts the requeues without MULTIPLE as failures. An overdue answer could not end a batch. */
 static uint8_t requeue_flags(const struct queue_rules *rules, uint8_t flags)
 {
     bool rejects = !(flags & (FRAME_MULTIPLE | FRAME_NACK));
     bool counts = rules->counted_requeues == COUNTS_ALL || (rules->counted_requeues == COUNTS_REJECTS && rejects);
-    return (flags & (FRAME_NEGATIVE | FRAME_REQUEUE)) | (counts ? 0 : FRAME_MULTIPLE);
+    uint8_t more = (flags & FRAME_NEGATIVE) && !(flags & FRAME_MULTIPLE) && !rules->timeout_redelivers ? FRAME_MORE : 0;
+    return (flags & (FRAME_NEGATIVE | FRAME_REQUEUE | more)) | (counts ? 0 : FRAME_MULTIPLE);
 }
 
 /* A settlement is kept until it is committed. A requeue need not be: the next leader returns all unreported
@@ -220,7 +257,7 @@ static void delivery_answer(struct step *step, uint32_t at, uint8_t flags)
     uint32_t holder = delivery->subscription;
     const struct subscription *subscription = subscription_at(node, delivery->subscription);
     struct session *session = session_at(node, subscription->queue);
-    struct frame frame = {.kind = FRAME_ACK, .flags = flags, .tag = delivery->place};
+    struct frame frame = {.kind = FRAME_ACK, .flags = flags & (uint8_t)~FRAME_MORE, .tag = delivery->place};
     if (flags & FRAME_REQUEUE)
         frame.flags = requeue_flags(rules_of(&node->pool, subscription->queue), flags);
     frame.flags |= delivery_leave(node, delivery) ? FRAME_FIRST : 0;
@@ -245,7 +282,7 @@ void recv_ack(struct step *step, uint16_t slot, const struct frame *frame)
         return;
     }
     struct channel *channel = channel_at(step->node, at);
-    uint8_t flags = frame->flags & (FRAME_NEGATIVE | FRAME_REQUEUE | FRAME_MULTIPLE | FRAME_NACK);
+    uint8_t flags = frame->flags & (FRAME_NEGATIVE | FRAME_REQUEUE | FRAME_MULTIPLE | FRAME_NACK | FRAME_MORE);
     bool multiple = (flags & FRAME_MULTIPLE) != 0, all = multiple && frame->tag == 0;
     uint32_t named = omap_remove(block, &channel->unacked, frame->tag);
     uint64_t tag;
@@ -372,7 +409,7 @@ static void subscription_interrupt(struct step *step, uint32_t at)
     channel->cancelled = 1;
     if (!subscription->retired)
         cancel_send(step, channel->slot, channel->number, subscription->queue, subscription_number(subscription));
-    subscription_cancel(step, at);
+    subscription_cancel(step, at, false);
     prefetch_review(step, channel);
 }
 

@@ -133,7 +133,7 @@ static void node_apply(struct node *node, uint16_t queue, enum queue_command_kin
 {
     struct queue_command command = {.kind = (uint8_t)kind, .node = of, .pauses = node_pauses(node, of)};
     if (kind == QUEUE_NODE_DOWN && queue_at(node, queue)->ruled) {
-        duties_at(node, queue)->gone |= 1U << of;
+        duties_at(node, queue)->gone |= (uint16_t)(1U << of);
         replication_node_down(node, queue, of);
     }
     queue_apply(&node->pool, queue_at(node, queue), &command);
@@ -315,7 +315,8 @@ static void subscribe_perform(struct step *step, uint16_t from, const struct fra
 static void consumer_perform(struct step *step, uint16_t from, const struct frame *frame)
 {
     struct node *node = step->node;
-    struct queue_command command = {.node = from, .consumer = frame->hint, .place = frame->tag};
+    struct queue_command command = {
+        .more = (frame->flags & FRAME_MORE) != 0, .node = from, .consumer = frame->hint, .place = frame->tag};
     switch (frame->kind) {
     case FRAME_ACK:
         command.kind = frame->flags & FRAME_FIRST ? QUEUE_SETTLE : QUEUE_ANSWER;
@@ -372,6 +373,8 @@ static void question_perform(struct step *step, uint16_t number)
         return;
     }
     struct letter letter = letter_pop(node, &desk_at(node, number)->inbox);
+    if (letter.frame.kind == FRAME_PURGE)
+        queue_purged(&node->pool, queue);
     if (letter.frame.kind == FRAME_GET && queue->ready > 0 && head_is_visible(node, queue))
         perform(step, number, &(struct queue_command){.kind = QUEUE_GET, .consumer = letter.frame.hint});
     struct frame done = {.kind = FRAME_DONE,
@@ -379,6 +382,8 @@ static void question_perform(struct step *step, uint16_t number)
                          .count = letter.frame.kind == FRAME_PURGE ? letter.frame.count : queue->ready,
                          .tag = letter.frame.kind == FRAME_COUNT ? queue_consumers(&node->pool, queue) : 0,
                          .hint = letter.frame.hint};
+    if (letter.frame.kind == FRAME_COUNT && queue->lends)
+        done.tag += queue_holders(&node->pool, queue);
     reply_in_order(step, (uint16_t)letter.node, &done, letter.safety);
 }
 

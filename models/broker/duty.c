@@ -76,7 +76,7 @@ void duties_timer(struct step *step)
 void duties_end(struct node *node, uint16_t queue)
 {
     omap_clear(&node->pool.arena, &duties_at(node, queue)->absent);
-    *duties_at(node, queue) = (struct duties){0};
+    *duties_at(node, queue) = (struct duties){.crossings = duties_at(node, queue)->crossings};
     work_done(node, WORK_TIMED, queue);
 }
 
@@ -84,11 +84,20 @@ void duties_end(struct node *node, uint16_t queue)
  *
  * Its leader cannot reject a publish, because the next session could not tell which ones have entered. */
 
+static enum fullness fullness_of(const struct node *node, uint16_t queue)
+{
+    if (queue_exceeds(&node->pool, queue_at(node, queue), 100, NULL))
+        return FULL_BEYOND;
+    if (duties_at(node, queue)->full == FULL_NOT ||
+        !queue_exceeds(&node->pool, queue_at(node, queue), ROOM_AGAIN_PERCENT, NULL))
+        return FULL_NOT;
+    return broker_of(node)->channel_errors ? FULL_STILL : FULL_BEYOND;
+}
+
 static bool must_signal(const struct node *node, uint16_t queue)
 {
-    bool full = duties_at(node, queue)->full;
     return queue_at(node, queue)->lends && rules_of(&node->pool, queue)->overflow != OVERFLOW_DROP_HEAD &&
-           queue_exceeds(&node->pool, queue_at(node, queue), full ? ROOM_AGAIN_PERCENT : 100, NULL) != full;
+           fullness_of(node, queue) != duties_at(node, queue)->full;
 }
 
 static void signal_to(struct step *step, uint16_t queue, uint16_t to, struct safety safety)
@@ -100,7 +109,7 @@ static void signal_to(struct step *step, uint16_t queue, uint16_t to, struct saf
 static void signal_all(struct step *step, uint16_t queue, struct safety safety)
 {
     const struct node *node = step->node;
-    duties_at(node, queue)->full ^= 1;
+    duties_at(node, queue)->full = (uint16_t)fullness_of(node, queue);
     for (uint16_t to = 0; to < node->nodes; to++)
         if (to == node->node || (peer_is_open(node, to) && session_at(node, queue)->forwards))
             signal_to(step, queue, to, safety);
@@ -138,7 +147,7 @@ static void node_part(struct step *step, uint16_t queue, struct duties *duties)
     const struct ruling *ruling = ruling_at(&node->pool, queue);
     int64_t wait_ns = ruling->rules.disconnected_timeout_ns;
     uint16_t of = (uint16_t)__builtin_ctz(duties->gone);
-    duties->gone &= duties->gone - 1;
+    duties->gone &= (uint16_t)(duties->gone - 1);
     replication_reported(node, queue, of);
     if (ruling->observed)
         consumer_observe(step, OBSERVE_UNSUBSCRIBED, queue, consumer_name(of, 0, 0, 0))->flags = FRAME_MULTIPLE;

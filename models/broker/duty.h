@@ -8,6 +8,13 @@
 #include "models/broker/session.h"
 #include "models/contract/declaration.h"
 
+/* Of a quorum queue that rejects publishes. */
+enum fullness {
+    FULL_NOT,
+    FULL_BEYOND, /* a limit */
+    FULL_STILL,  /* it is within its limits again, but has no room yet. Only with broker_config.channel_errors */
+};
+
 /* Of the leader of a queue that is `ruled`, for its term. Times are 0 for none. */
 struct duties {
     struct omap absent; /* time << 4 | node: when the messages that are lent to a disconnected node return */
@@ -15,8 +22,9 @@ struct duties {
     int64_t due_ms;     /* WORK_TIMED: the earliest of these times and the next expiry */
     int64_t rung_ms;    /* the timer has fired for this time */
     uint64_t announced; /* ruling.heir at the last OBSERVE_ACTIVATED */
-    uint32_t gone;      /* bit per node whose loss is still to be dealt with */
-    uint32_t full;      /* the sessions were told to reject publishes */
+    uint16_t gone;      /* bit per node whose loss is still to be dealt with */
+    uint16_t full;      /* enum fullness, as the sessions were told */
+    uint32_t crossings; /* of every node, across terms: see admission.c */
 };
 
 /* Only in a node that has pool.ruling_table. */
@@ -25,11 +33,12 @@ struct rulebook {
     struct alarm_limits limits;
     uint32_t turn_table, trail_table; /* see struct dead_routes */
     uint32_t turns, producers;
-    uint32_t plot_table; /* node.c */
-    uint32_t overdue;    /* deliveries that have timed out and still await their answer */
+    uint32_t plot_table;  /* node.c */
+    uint32_t overdue;     /* deliveries that have timed out and still await their answer */
+    struct omap admitted; /* admission.c */
     struct duties duties[];
 };
-static_assert(sizeof(struct duties) == 48 && sizeof(struct rulebook) == 96, "no padding in stored structs");
+static_assert(sizeof(struct duties) == 48 && sizeof(struct rulebook) == 104, "no padding in stored structs");
 
 static inline struct rulebook *rulebook_of(const struct node *node)
 {
@@ -67,6 +76,11 @@ bool duties_admit(struct step *step, uint16_t queue, struct content_ref *content
 /* Instead of replication_record(), and also for effects without a change. */
 struct safety duties_record(struct step *step, uint16_t queue, const struct queue_command *command,
                             const struct queue_effect *effect);
+
+/* admission.c */
+void admission_hear(struct node *node, const struct frame *full);
+bool admission_refuses(struct node *node, const struct channel *channel, uint16_t queue); /* for each publish */
+void admissions_forget(struct node *node, const struct channel *channel);
 
 /* dead_letter.c. A dead letter waits as a RETURN. count: enum removal; tag: its place if it stays there;
  * term and hint: the term and the generation of its queue. */

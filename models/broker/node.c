@@ -28,9 +28,11 @@
 
 /* ---- layout ---- */
 
+/* Even a node without peers can be declared a quorum queue, with itself as the only replica. */
 static bool is_clustered(const struct broker_config *config)
 {
-    bool clustered = config->forwards && config->nodes > 1;
+    bool clustered =
+        (config->forwards && config->nodes > 1) || (config->exchange_bytes > 0 && config->operations_max > 0);
     for (uint32_t i = 0; i < config->queues; i++)
         clustered |= replication_needs_peers(&config->queue[i]) || config->queue[i].unavailable != UNAVAILABLE_BUFFER;
     return clustered;

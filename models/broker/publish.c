@@ -6,7 +6,7 @@
  * A message without a queue is confirmed at once, after its return if it is mandatory: a confirm is an answer and does
  * not prove storage. If a publisher has too many unconfirmed messages, or the memory of the node is full, the node
  * closes the connection, and the publisher sends its unconfirmed messages again. */
-#include "models/broker/session.h"
+#include "models/broker/duty.h"
 
 /* ---- parcels ---- */
 
@@ -285,7 +285,8 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
         enum way way = way_to(node, queues[i]);
         if (way == WAY_HERE)
             channel_at(node, channel)->published = (uint16_t)(1 + queues[i]);
-        if (way <= WAY_FORWARD && session_at(node, queues[i])->full)
+        if (way <= WAY_FORWARD && queue_at(node, queues[i])->ruled &&
+            admission_refuses(node, channel_at(node, channel), queues[i]))
             parcel_refuse(step, queues[i], &frame->message, ticket);
         else if (way <= WAY_FORWARD)
             parcel_post(step, queues[i], content_share(&node->pool, content), ticket);

@@ -5,8 +5,6 @@
  * like all others. The subscription ends when it has neither a question nor a message. */
 #include "models/broker/session.h"
 
-#define ASKER_NUMBER UINT16_MAX
-
 static void done_send(struct step *step, uint16_t slot, const struct frame *request, uint8_t flags)
 {
     connection_send(step, slot,

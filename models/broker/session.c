@@ -4,7 +4,7 @@
  * `keeps_clients`, they stay and wait like the clients of any other node. */
 #include "models/broker/session.h"
 
-#include "models/broker/desk.h"
+#include "models/broker/duty.h"
 
 void session_request(struct step *step, struct frame *frame, struct content_ref content)
 {
@@ -37,7 +37,7 @@ void session_receive(struct step *step, uint16_t leader, const struct frame *fra
     else if (frame->kind == FRAME_DONE)
         question_answered(step, frame);
     else if (frame->kind == FRAME_FULL)
-        session->full = frame->count != 0;
+        admission_hear(node, frame);
     else if (frame->kind == FRAME_SUBSCRIBED)
         subscription_at(node, omap_get(&node->pool.arena, &session->subscriptions, frame->hint))->known = 1;
     else if (frame->kind == FRAME_RETURN)

@@ -9,9 +9,10 @@
  *   QOS        ... has the prefetch `count` now
  *   FLOW       ... continues (count 1) or pauses (0)
  *   ACK        ... answers the message at place `tag`, with the flags of its client. FIRST: in an earlier session,
- *              or after its timeout
+ *              or after its timeout. MORE: see struct queue_command
  *   HELD       ... got the message at place `tag` in an earlier session
- *   CANCEL     ... is gone. MULTIPLE: through no fault of its client. LAST: it only takes no more messages
+ *   CANCEL     ... is gone. MULTIPLE: through no fault of its client. LAST: it only takes no more messages.
+ *              MORE: another consumer of its channel follows
  *   GET        ... asks, like COUNT and PURGE (question.c)
  *   REPORTED   the node's consumers have no other messages from earlier sessions
  *   RESUME     how many publishes of this node have entered? FIRST: it has not known this since its boot
@@ -25,7 +26,7 @@
  *   RESUMED    `count` publishes, modulo 2^16
  *   DONE       the answer to the question of the consumer `hint`, or to its CANCEL with LAST
  *   SUBSCRIBED the replicas know the consumer `hint`
- *   FULL       reject publishes (count 1), or accept them again
+ *   FULL       reject publishes, or accept them again. count: enum fullness
  *   RETURN     only to the leader itself: a dead letter (duty.h)
  *
  * A session lasts as long as the leader's term and the connection, so its frames need no numbers. A suspicion does not
@@ -184,6 +185,9 @@ void subscriptions_close(struct step *step, struct channel *channel);
 void subscriptions_pause(struct step *step, uint16_t slot, bool paused);
 void subscriptions_report(struct step *step, uint16_t queue);    /* a session begins */
 void subscriptions_interrupt(struct step *step, uint16_t queue); /* ... has ended */
+
+/* give_back.c. Before the CANCEL of a subscription, with its flags. */
+void deliveries_give_back(struct step *step, uint32_t holder, uint8_t flags);
 
 /* question.c */
 static inline bool frame_is_question(const struct frame *frame)

@@ -176,6 +176,7 @@ enum frame_flag {
     FRAME_FIRST = 64,   /* SHIP, COPY, JOIN; in a session: ACK, RESUME */
     FRAME_LAST = 128,   /* COPY, JOIN */
     FRAME_NACK = 32,    /* ACK of a client: a basic.nack of one message */
+    FRAME_MORE = 8,     /* a requeue of one message; in a session: CANCEL. It takes effect with the next one */
     FRAME_COMMAND = 16, /* RAFT_ENTRY: the entry is a published message */
 };
 

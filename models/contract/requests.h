@@ -5,7 +5,7 @@
  *
  *   GET      `queue`, FRAME_AUTO_ACK. If a message is ready, a DELIVER with FRAME_FIRST precedes the answer.
  *            Answer: count: the ready messages that are left
- *   COUNT    `queue`. Answer: count: its ready messages; tag: its consumers
+ *   COUNT    `queue`. Answer: count: its ready messages; tag: its consumers. A quorum queue adds queue_holders()
  *   PURGE    `queue` loses its ready messages. Answer: count: their number
  *   CANCEL   `consumer` gets no message after the answer, which names it. It need not exist. Its unacknowledged
  *            messages stay with the channel
@@ -15,6 +15,12 @@
  *
  * FRAME_NEGATIVE in the answer to GET, COUNT or PURGE: the queue does not exist, its only node is away, or it has no
  * leader and does not buffer publishes. basic.recover is an ACK of tag 0 with MULTIPLE, NEGATIVE and REQUEUE.
+ *
+ * Requeues with FRAME_MORE form a batch with the next answer, which must be for the same consumer. The queue drops and
+ * delivers messages only after the whole batch.
+ *
+ * A CONSUME with FRAME_FIRST continues the cancelled consumer with its number, channel and queue, if that one still
+ * holds messages. These count towards the new prefetch in a quorum queue, and raise it in the others.
  *
  * With broker_config.channel_errors, the node sends CLOSE (count: enum channel_error; tag: of the delivery) where it
  * would otherwise close the connection. The messages of the channel return, and the node ignores its frames until the

@@ -74,8 +74,9 @@ void redelivered_delivered(struct judgement *judgement)
 
 /* ---- fifo ----
  *
- * A requeued message returns to its original place in the queue. So if the queue has a single consumer, later messages
- * of the same producer must not be delivered for the first time before the requeued one.
+ * A requeued message returns to its original place, or in a quorum queue before all new ones. So if the queue has a
+ * single consumer, later messages of the same producer must not be delivered for the first time before the requeued
+ * one.
  *
  * Deliveries that were already on their way are no breach. A consumer answers in the order of arrival and never holds
  * more than its prefetch. So deliveries after tag t + prefetch - 1 were sent after the node had received the answer to

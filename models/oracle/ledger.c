@@ -47,9 +47,11 @@ static void item_enter(const struct hearing *hearing, struct item *item, enum it
     item->state = (uint8_t)state;
     ledger->count[state]++;
     ledger->bytes[state] += item->size_bytes;
+    if (state == ITEM_READY && item->returned && hearing->quorum)
+        item->turn = 1 + rank_last_turn(hearing);
     if (state == ITEM_READY)
-        hearing->oracle->full |= !omap_put(arena, &ledger->ready, rank_key(hearing->rules, item),
-                                           omap_get(arena, &ledger->items, item->place));
+        hearing->oracle->full |=
+            !omap_put(arena, &ledger->ready, rank_key(hearing, item), omap_get(arena, &ledger->items, item->place));
     lengths_changed(hearing);
 }
 
@@ -59,7 +61,7 @@ static void item_leave(const struct hearing *hearing, const struct item *item)
     ledger->count[item->state]--;
     ledger->bytes[item->state] -= item->size_bytes;
     if (item->state == ITEM_READY)
-        omap_remove(&hearing->oracle->arena, &ledger->ready, rank_key(hearing->rules, item));
+        omap_remove(&hearing->oracle->arena, &ledger->ready, rank_key(hearing, item));
     if (item->state == ITEM_HELD)
         subscribers_released(hearing, item);
 }

@@ -25,8 +25,11 @@ struct item {
     uint64_t holder; /* ITEM_HELD: the name of the consumer */
     int64_t ttl_ns;  /* NS_NEVER: none */
     uint32_t view, size_bytes;
-    uint32_t since; /* of the holder */
-    uint8_t state;  /* enum item_state */
+    union {
+        uint32_t since; /* of the holder */
+        uint32_t turn;  /* ITEM_READY again in a quorum queue: its position among the returned messages */
+    };
+    uint8_t state; /* enum item_state */
     uint8_t priority;
     uint8_t returned;  /* it may have been delivered */
     uint8_t inherited; /* it entered at another leader, or before a restart */
@@ -106,7 +109,8 @@ void lengths_dropped(const struct hearing *hearing, const struct item *item);
 void lengths_refused(const struct hearing *hearing);
 void lengths_review(const struct hearing *hearing, bool serves);
 
-uint64_t rank_key(const struct queue_rules *rules, const struct item *item);
+uint64_t rank_key(const struct hearing *hearing, const struct item *item);
+uint32_t rank_last_turn(const struct hearing *hearing); /* 0: no returned message is ready */
 /* Whether the queue may take this message now, for a consumer or for a rule. */
 bool rank_is_next(const struct hearing *hearing, const struct item *item);
 void ranks_assigned(const struct hearing *hearing, const struct item *item);

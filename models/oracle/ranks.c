@@ -1,5 +1,6 @@
 /* priority: a queue delivers the oldest of its ready messages with the highest priority. With fair priorities, returned
- * messages come first, and an older normal message gets exactly each third turn beside the high ones. */
+ * messages come first, and an older normal message gets exactly each third turn beside the high ones. A quorum queue
+ * always delivers returned messages first, in the order of their return. */
 #include "models/oracle/ledger.h"
 
 #define RANK_SHIFT 48
@@ -8,18 +9,30 @@
 
 enum { FAIR_RETURNED, FAIR_HIGH, FAIR_NORMAL };
 
-static uint64_t item_rank(const struct queue_rules *rules, const struct item *item)
+static uint64_t item_rank(const struct hearing *hearing, const struct item *item)
 {
-    if (!rules->fair_priorities)
-        return item->priority >= rules->max_priority ? 0 : (uint64_t)rules->max_priority - item->priority;
-    if (item->returned || item->state == ITEM_UNSURE)
+    const struct queue_rules *rules = hearing->rules;
+    if ((rules->fair_priorities || hearing->quorum) && (item->returned || item->state == ITEM_UNSURE))
         return FAIR_RETURNED;
+    if (!rules->fair_priorities)
+        return item->priority >= rules->max_priority ? 1 : 1 + (uint64_t)rules->max_priority - item->priority;
     return item->priority > NORMAL_PRIORITY_MAX ? FAIR_HIGH : FAIR_NORMAL;
 }
 
-uint64_t rank_key(const struct queue_rules *rules, const struct item *item)
+/* A message that an earlier leader has returned can precede all others. */
+uint64_t rank_key(const struct hearing *hearing, const struct item *item)
 {
-    return item_rank(rules, item) << RANK_SHIFT | item->place;
+    uint64_t rank = item_rank(hearing, item);
+    if (hearing->quorum && rank == FAIR_RETURNED)
+        return item->state == ITEM_UNSURE ? 0 : item->turn;
+    return rank << RANK_SHIFT | item->place;
+}
+
+uint32_t rank_last_turn(const struct hearing *hearing)
+{
+    uint64_t key;
+    uint32_t at;
+    return omap_floor(&hearing->oracle->arena, &hearing->ledger->ready, UINT32_MAX, &key, &at) ? (uint32_t)key : 0;
 }
 
 static const struct item *rank_first(const struct hearing *hearing, uint64_t rank)
@@ -33,10 +46,10 @@ bool rank_is_next(const struct hearing *hearing, const struct item *item)
     const struct item *head = ledger_next(hearing, 0);
     if (item->state != ITEM_READY && item->state != ITEM_UNSURE)
         return false;
-    if (head == NULL || rank_key(rules, item) <= rank_key(rules, head))
+    if (head == NULL || rank_key(hearing, item) <= rank_key(hearing, head))
         return true;
-    return rules->fair_priorities && item_rank(rules, head) == FAIR_HIGH && item == rank_first(hearing, FAIR_NORMAL) &&
-           item->place < head->place;
+    return rules->fair_priorities && item_rank(hearing, head) == FAIR_HIGH &&
+           item == rank_first(hearing, FAIR_NORMAL) && item->place < head->place;
 }
 
 /* Counts the turn. Returns whether it is fair. */
@@ -45,7 +58,7 @@ static bool turn_take(const struct hearing *hearing, const struct item *item, bo
     struct ledger *ledger = hearing->ledger;
     if (item->state == ITEM_UNSURE)
         ledger->favoured = ledger->owed = 0;
-    if (item_rank(hearing->rules, item) == FAIR_RETURNED)
+    if (item_rank(hearing, item) == FAIR_RETURNED)
         return true;
     bool yields = item != ledger_next(hearing, 0);
     bool fair = yields ? ledger->owed == 0 : !overtakes || ledger->favoured < HIGH_TURNS;
@@ -59,7 +72,7 @@ void ranks_assigned(const struct hearing *hearing, const struct item *item)
     const struct queue_rules *rules = hearing->rules;
     if (rules->max_priority == 0 && !rules->fair_priorities)
         return;
-    const struct item *lower = rank_first(hearing, item_rank(rules, item) + 1);
+    const struct item *lower = rank_first(hearing, item_rank(hearing, item) + 1);
     bool overtakes = lower != NULL && lower->place < item->place;
     rules_judge(hearing->judgement, PROPERTY_PRIORITY,
                 rank_is_next(hearing, item) && (!rules->fair_priorities || turn_take(hearing, item, overtakes)));

@@ -36,8 +36,9 @@ static inline struct queue_effect hand(struct pool *pool, struct queue *queue, s
 {
     const struct entry *entry = entry_at(pool, head);
     struct consumer *consumer = consumer_at(pool, taker);
+    bool passes = queue->indexed && queue->cursor <= entry->place && !entry_takes_turns(queue, entry);
     struct queue_effect effect = hold(pool, queue, consumer, head);
-    if (queue->indexed && queue->cursor <= entry->place)
+    if (passes)
         queue->cursor = (uint64_t)entry->place + 1;
     consumer->unacked++;
     dispatch_refresh(pool, queue, taker);
@@ -112,6 +113,17 @@ static struct queue_effect release(struct pool *pool, struct queue *queue, struc
     return effect;
 }
 
+/* Messages return in the order of their places. In a queue that lends, the gathered ones come first, in their order. */
+static void return_later(struct pool *pool, struct queue *queue, struct entry_ref ref, bool fails)
+{
+    uint64_t key = entry_at(pool, ref)->place;
+    if (queue->lends)
+        key = queue->gathers ? turn_behind(pool, &queue->returning, PLACE_MASK) : PLACE_MASK + key;
+    entry_become(pool, queue, ref, ENTRY_RETURNING);
+    entry_at(pool, ref)->fails = fails;
+    pool_put(pool, &queue->returning, key, ref.at);
+}
+
 /* Takes a message that has timed out from wherever it is now. Its present holder still owes an answer. */
 static struct entry_ref overdue_take(struct pool *pool, struct queue *queue, uint64_t place)
 {
@@ -148,22 +160,40 @@ static struct queue_effect answer(struct pool *pool, struct queue *queue, const 
     struct consumer_ref holder = consumer_find(pool, queue, command->consumer);
     struct consumer *consumer = consumer_at(pool, holder);
     struct entry_ref ref = {omap_remove(&pool->arena, &consumer->held, command->place)};
-    CHECK(consumer->unacked > 0);
-    consumer->unacked--;
+    CHECK(consumer->unacked > 0 || queue->lends);
+    consumer->unacked -= consumer->unacked > 0;
+    consumer->pauses = (uint8_t)((consumer->pauses & ~PAUSED_BY_BATCH) | (command->more ? PAUSED_BY_BATCH : 0));
     dispatch_refresh(pool, queue, holder);
     if (ref.at == 0)
         return settle(pool, queue, consumer_node(command->consumer), command);
-    return release(pool, queue, ref, command->answer);
+    if (command->answer < QUEUE_REQUEUED || (!command->more && queue->returning.count == 0))
+        return release(pool, queue, ref, command->answer);
+    return_later(pool, queue, ref, command->answer == QUEUE_FAILED);
+    return no_effect;
 }
 
 /* ---- consumers come and go ---- */
 
+/* In a queue that lends, each answer makes room for a message, even beyond a lower prefetch (merge_consumer/5 in
+ * rabbit_fifo.erl). */
+static void inherit(const struct queue *queue, struct consumer *successor, const struct consumer *retired)
+{
+    uint32_t owed = retired->unacked > retired->held.count ? retired->unacked : retired->held.count;
+    bool exceeds = successor->prefetch != 0 && owed > successor->prefetch;
+    CHECK(retired->pauses & PAUSED_FOR_GOOD);
+    successor->held = retired->held;
+    successor->unacked = queue->lends && exceeds ? successor->prefetch : owed;
+}
+
 static void subscribe(struct pool *pool, struct queue *queue, const struct queue_command *command)
 {
-    CHECK(consumer_find(pool, queue, command->consumer).at == 0);
-    struct consumer_ref ref = {pool_take(pool, UNITS_OF(struct consumer))};
-    *consumer_at(pool, ref) =
-        (struct consumer){.name = command->consumer, .prefetch = command->prefetch, .pauses = command->pauses};
+    struct consumer joining = {.name = command->consumer, .prefetch = command->prefetch, .pauses = command->pauses};
+    struct consumer_ref ref = {omap_remove(&pool->arena, &queue->consumers, command->consumer)};
+    if (ref.at != 0)
+        inherit(queue, &joining, consumer_at(pool, ref));
+    else
+        ref.at = pool_take(pool, UNITS_OF(struct consumer));
+    *consumer_at(pool, ref) = joining;
     if (queue->ruled)
         select_join(pool, queue, consumer_at(pool, ref), command);
     pool_put(pool, &queue->consumers, command->consumer, ref.at);
@@ -188,13 +218,6 @@ static void prefetch_set(struct pool *pool, struct queue *queue, struct consumer
 {
     consumer_at(pool, ref)->prefetch = prefetch;
     dispatch_refresh(pool, queue, ref);
-}
-
-static void return_later(struct pool *pool, struct queue *queue, struct entry_ref ref, bool fails)
-{
-    entry_become(pool, queue, ref, ENTRY_RETURNING);
-    entry_at(pool, ref)->fails = fails;
-    pool_put(pool, &queue->returning, entry_at(pool, ref)->place, ref.at);
 }
 
 static struct entry_ref map_pop(struct pool *pool, struct omap *map)
@@ -273,13 +296,14 @@ static void resign(struct pool *pool, struct queue *queue)
         entry_become(pool, queue, map_pop(pool, &queue->returning), queue->lends ? ENTRY_LENT : ENTRY_READY);
     if (queue->ruled)
         ruling_resign(pool, queue);
-    if (queue->indexed)
+    if (queue->indexed && !queue->lends)
         omap_clear(&pool->arena, &queue->returned);
     queue->cursor = queue->doubted = queue->turn = 0;
 }
 
 struct queue_effect queue_apply(struct pool *pool, struct queue *queue, const struct queue_command *command)
 {
+    queue->gathers = command->more;
     switch ((enum queue_command_kind)command->kind) {
     case QUEUE_ENQUEUE:
         return enqueue(pool, queue, command);

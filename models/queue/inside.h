@@ -30,7 +30,14 @@ static inline struct consumer *consumer_at(const struct pool *pool, struct consu
     return arena_at(&pool->arena, ref.at);
 }
 
+/* Whether it waits in queue.returned under its turn while it is READY. */
+static inline bool entry_takes_turns(const struct queue *queue, const struct entry *entry)
+{
+    return queue->lends && entry->delivered;
+}
+
 /* messages.c */
+uint64_t turn_behind(const struct pool *pool, const struct omap *map, uint64_t most); /* all keys up to `most` */
 void entry_become(struct pool *pool, struct queue *queue, struct entry_ref ref, enum entry_state state);
 void entry_set_failures(struct queue *queue, struct entry *entry, uint8_t failures);
 

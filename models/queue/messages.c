@@ -2,7 +2,10 @@
  *
  * Without an index, new messages form a list. With one, a cursor moves through it, so a follower that becomes the
  * leader has nothing to prepare. In both cases, returned messages are in a map and precede the others. With
- * priorities, ruling.c keeps the order instead. */
+ * priorities, ruling.c keeps the order instead.
+ *
+ * In a queue that lends, the key of a returned message is its turn, whatever its priority. Followers keep this map,
+ * too. Records and copies contain no turns, so a replica that has restarted or caught up can have another order. */
 #include "models/queue/inside.h"
 
 #define STATUS_DELIVERED 0x100U
@@ -10,7 +13,31 @@
 #define STATUS_HOLDER_SHIFT 10
 #define STATUS_DEAD 0x4000U
 
-static void entry_leave_state(struct pool *pool, struct queue *queue, struct entry_ref ref, const struct entry *entry)
+uint64_t turn_behind(const struct pool *pool, const struct omap *map, uint64_t most)
+{
+    uint64_t last;
+    uint32_t at;
+    return omap_floor(&pool->arena, map, most, &last, &at) ? last + 1 : 1;
+}
+
+static void turn_take(struct pool *pool, struct queue *queue, struct entry_ref ref)
+{
+    uint64_t turn = turn_behind(pool, &queue->returned, UINT64_MAX);
+    entry_at(pool, ref)->turn = (uint32_t)turn;
+    pool_put(pool, &queue->returned, turn, ref.at);
+}
+
+static void turn_give_up(struct pool *pool, struct queue *queue, struct entry_ref ref)
+{
+    uint64_t first;
+    uint32_t at;
+    CHECK(omap_ceiling(&pool->arena, &queue->returned, 0, &first, &at));
+    uint64_t turn = first + (uint32_t)(entry_at(pool, ref)->turn - first);
+    CHECK(omap_remove(&pool->arena, &queue->returned, turn) == ref.at);
+}
+
+static inline void entry_leave_state(struct pool *pool, struct queue *queue, struct entry_ref ref,
+                                     const struct entry *entry)
 {
     if (queue->ruled)
         ruling_leave(pool, queue, entry);
@@ -22,14 +49,15 @@ static void entry_leave_state(struct pool *pool, struct queue *queue, struct ent
     queue->ready--;
     if (queue->fresh.first == ref.at)
         list_pop(&pool->arena, &queue->fresh);
-    else if (queue->returned.count > 0)
+    else if (entry_takes_turns(queue, entry))
+        turn_give_up(pool, queue, ref);
+    else if (queue->returned.count > 0 && !queue->lends)
         omap_remove(&pool->arena, &queue->returned, entry->place);
 }
 
-void entry_become(struct pool *pool, struct queue *queue, struct entry_ref ref, enum entry_state state)
+static inline void entry_enter_state(struct pool *pool, struct queue *queue, struct entry_ref ref, struct entry *entry,
+                                     enum entry_state state)
 {
-    struct entry *entry = entry_at(pool, ref);
-    entry_leave_state(pool, queue, ref, entry);
     entry->state = state & 7U;
     entry->next = 0;
     if (queue->ruled)
@@ -41,8 +69,17 @@ void entry_become(struct pool *pool, struct queue *queue, struct entry_ref ref, 
     }
     queue->ready++;
     entry->holder = 0;
-    if ((!queue->indexed || entry->place < queue->cursor) && !queue->ranked)
+    if (entry_takes_turns(queue, entry))
+        turn_take(pool, queue, ref);
+    else if ((!queue->indexed || entry->place < queue->cursor) && !queue->ranked && !queue->lends)
         pool_put(pool, &queue->returned, entry->place, ref.at);
+}
+
+void entry_become(struct pool *pool, struct queue *queue, struct entry_ref ref, enum entry_state state)
+{
+    struct entry *entry = entry_at(pool, ref);
+    entry_leave_state(pool, queue, ref, entry);
+    entry_enter_state(pool, queue, ref, entry, state);
 }
 
 void entry_set_failures(struct queue *queue, struct entry *entry, uint8_t failures)
@@ -57,7 +94,7 @@ struct entry_ref queue_head(const struct pool *pool, struct queue *queue)
     struct entry_ref ref = {queue->fresh.first};
     uint64_t place;
     CHECK(queue->ready > 0);
-    if (queue->ranked)
+    if (queue->ranked && queue->returned.count == 0)
         return ranked_head(pool, queue);
     if ((queue->returned.count > 0 && omap_ceiling(&pool->arena, &queue->returned, 0, &place, &ref.at)) ||
         !queue->indexed)
@@ -85,11 +122,12 @@ void queue_set_status(struct pool *pool, struct queue *queue, struct entry_ref r
 {
     struct entry *entry = entry_at(pool, ref);
     CHECK(queue->indexed && entry->state != ENTRY_HELD && entry->state != ENTRY_RETURNING);
+    entry_leave_state(pool, queue, ref, entry);
     entry_set_failures(queue, entry, status_failures(status));
     entry->delivered = (status & STATUS_DELIVERED) != 0;
     entry->holder = status >> STATUS_HOLDER_SHIFT & 15U;
     enum entry_state away = status & STATUS_DEAD ? ENTRY_DEAD : ENTRY_LENT;
-    entry_become(pool, queue, ref, queue->lends && (status & STATUS_LENT) ? away : ENTRY_READY);
+    entry_enter_state(pool, queue, ref, entry, queue->lends && (status & STATUS_LENT) ? away : ENTRY_READY);
 }
 
 struct entry_ref queue_insert(struct pool *pool, struct queue *queue, struct content_ref content, uint64_t place,

@@ -24,7 +24,7 @@ uint64_t queue_lowest_place(const struct pool *pool, const struct queue *queue)
 struct moving {
     struct mover *mover;
     const struct queue *queue;
-    uint64_t by;
+    uint64_t by, turns_by;
 };
 
 static void entry_moved(void *context, void *copy)
@@ -33,6 +33,8 @@ static void entry_moved(void *context, void *copy)
     struct entry *entry = copy;
     if (!moving->queue->indexed && entry->place < moving->queue->doubted)
         entry->delivered = 1;
+    if (entry->state == ENTRY_READY && entry_takes_turns(moving->queue, entry))
+        entry->turn -= (uint32_t)moving->turns_by;
     entry->place = (entry->place - moving->by) & PLACE_MASK;
     content_move(moving->mover, &entry->content);
 }
@@ -56,11 +58,14 @@ void queue_move(struct mover *mover, struct queue *queue, uint64_t by)
 {
     struct moving moving = {.mover = mover, .queue = queue, .by = by};
     struct consumer_ref ref;
-    if (queue->indexed)
+    if (queue->lends && omap_ceiling(mover->from, &queue->returned, 0, &moving.turns_by, &ref.at))
+        moving.turns_by--;
+    else if (queue->indexed)
         queue->returned = (struct omap){0};
     entries_move(&moving, &queue->index);
     mover_list(mover, &queue->fresh, UNITS_OF(struct entry), entry_moved, &moving);
-    entries_move(&moving, &queue->returned);
+    mover_map(mover, &queue->returned, queue->lends ? moving.turns_by : by, UNITS_OF(struct entry), entry_moved,
+              &moving);
     entries_move(&moving, &queue->returning);
     if (queue->ruled) {
         struct ruling *ruling = ruling_at((struct pool *)mover->to, queue->number);

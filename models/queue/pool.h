@@ -39,6 +39,7 @@ enum entry_state {
 struct entry {
     union {
         uint32_t next;    /* READY: in queue.fresh */
+        uint32_t turn;    /* READY again in a queue that lends: the low half of its key in queue.returned */
         uint32_t fails;   /* RETURNING: 1: its delivery counts as failed */
         uint32_t removal; /* GONE: free for the caller */
         uint32_t passing; /* DEAD: enum passing */

@@ -7,7 +7,9 @@
  * Only a leader applies commands. Followers and recoveries repeat the effects ("replicas" below). So a rule that uses
  * time or chance needs no agreement between the replicas.
  *
- * Messages are delivered in the order of their places (AMQP 0-9-1, 4.7), and a returned message keeps its place. */
+ * Messages are delivered in the order of their places (AMQP 0-9-1, 4.7), and a returned message keeps its place. A
+ * queue that lends delivers returned messages first, in the order of their return (take_next_msg/1 in
+ * rabbit_fifo.erl). */
 #ifndef CRASHQ_QUEUE_H
 #define CRASHQ_QUEUE_H
 
@@ -17,8 +19,8 @@
 struct queue {
     struct omap index;     /* `indexed`: place -> entry, for all entries */
     struct list fresh;     /* otherwise: messages that were never delivered */
-    struct omap returned;  /* place -> entry: ready messages that precede the cursor, or the list */
-    struct omap returning; /* place -> entry */
+    struct omap returned;  /* place or turn -> entry: ready messages that precede the cursor, or the list */
+    struct omap returning; /* by the order of their return; see return_later() */
     struct omap consumers; /* by name */
     struct omap takers;    /* consumers that can take a message; dispatch.c describes the keys */
     uint64_t cursor;       /* `indexed`: the search for the next ready message begins at this place */
@@ -34,8 +36,10 @@ struct queue {
     uint8_t delivery_limit; /* see struct queue_config */
     uint8_t indexed;        /* messages can be found by their place, for 32 bytes each */
     uint8_t lends;          /* holders are part of the replicated state. Needs `indexed` */
-    uint8_t ranked;         /* its messages have priorities */
     uint8_t ruled;          /* its messages and consumers pass through its ruling */
+    uint8_t ranked : 1;     /* its messages have priorities */
+    uint8_t gathers : 1;    /* no setting: the last command had `more` */
+    uint8_t reserved : 6;
 };
 static_assert(sizeof(struct queue) == 96, "no padding in stored structs");
 
@@ -46,6 +50,8 @@ static inline uint64_t consumer_name(uint16_t node, uint16_t slot, uint16_t numb
 {
     return (uint64_t)node << 48 | (uint64_t)slot << 32 | (uint64_t)number << 16 | life;
 }
+
+#define ASKER_NUMBER UINT16_MAX /* of the consumer that holds the messages of basic.get */
 
 static inline uint16_t consumer_node(uint64_t name)
 {
@@ -60,19 +66,19 @@ enum queue_answer {
 };
 
 /* Why a consumer takes no message. */
-enum queue_pause { PAUSED_BY_CLIENT = 1, PAUSED_BY_NODE = 2, PAUSED_FOR_GOOD = 4 };
+enum queue_pause { PAUSED_BY_CLIENT = 1, PAUSED_BY_NODE = 2, PAUSED_FOR_GOOD = 4, PAUSED_BY_BATCH = 8 };
 
 enum queue_command_kind {
     QUEUE_ENQUEUE,    /* content, whose reference it takes over; place; tape: deliver it at once if it is the next */
     QUEUE_DELIVER,    /* the next message, if queue_can_deliver(). tape */
-    QUEUE_ANSWER,     /* consumer, place, answer */
+    QUEUE_ANSWER,     /* consumer, place, answer, more */
     QUEUE_SETTLE,     /* node, place, answer: one that an earlier leader may have missed, or that is overdue */
-    QUEUE_SUBSCRIBE,  /* consumer, prefetch, hint, pauses, priority, since */
+    QUEUE_SUBSCRIBE,  /* consumer, prefetch, hint, pauses, priority, since. One that has retired keeps its messages */
     QUEUE_CLAIM,      /* consumer, place: it got this message before it subscribed here */
     QUEUE_PAUSE,      /* consumer, pauses: PAUSED_BY_CLIENT or 0 */
     QUEUE_PAUSE_NODE, /* all consumers of `node`. pauses: PAUSED_BY_NODE or 0 */
     QUEUE_WITHDRAW,   /* consumer, place: before its CANCEL. The delivery was never sent, so it has not failed */
-    QUEUE_CANCEL,     /* consumer; answer: for the messages that it holds, REQUEUED or FAILED */
+    QUEUE_CANCEL,     /* consumer; answer: for the messages that it holds, REQUEUED or FAILED; more */
     QUEUE_RECLAIM,    /* the messages that are lent to `node` will return */
     QUEUE_NODE_DOWN,  /* its consumers are cancelled; then RECLAIM, unless there is a disconnected timeout */
     QUEUE_RETURN,     /* the next message of a consumer that is gone, if queue_must_return() */
@@ -89,6 +95,7 @@ struct queue_command {
     uint8_t answer; /* enum queue_answer */
     uint8_t pauses; /* enum queue_pause */
     uint8_t reason; /* enum removal */
+    bool more;      /* the messages return together with those of the next command. Until then, they count as held */
     uint16_t node;
     int16_t priority;
     struct content_ref content;
@@ -132,7 +139,7 @@ static inline bool change_removes(uint8_t change)
 
 static inline bool queue_must_return(const struct queue *queue)
 {
-    return queue->returning.count > 0;
+    return queue->returning.count > 0 && !queue->gathers;
 }
 
 static inline bool queue_can_deliver(const struct queue *queue)
@@ -152,6 +159,9 @@ struct entry_ref queue_head(const struct pool *pool, struct queue *queue);
 void queue_forget(struct pool *pool, struct queue *queue, struct entry_ref ref);
 
 uint32_t queue_consumers(const struct pool *pool, const struct queue *queue); /* that are not paused for good */
+/* What a quorum queue of RabbitMQ counts as further consumers (query_consumer_count/1 in rabbit_fifo.erl): retired ones
+ * that hold messages, and each message of basic.get. */
+uint32_t queue_holders(const struct pool *pool, const struct queue *queue);
 
 /* ---- rules ---- */
 
@@ -163,6 +173,13 @@ bool queue_exceeds(const struct pool *pool, const struct queue *queue, uint32_t 
 static inline bool ruling_can_pass(const struct ruling *ruling)
 {
     return ruling->passing < ruling->dead.count && ruling->passing < PASSING_MAX;
+}
+
+/* After a purge, fair priorities begin with their first turn (rabbit_fifo_q:new/0). */
+static inline void queue_purged(const struct pool *pool, const struct queue *queue)
+{
+    if (queue->ranked)
+        ruling_at(pool, queue->number)->fair_turn = 0;
 }
 
 /* The next dead message, if ruling_can_pass(). QUEUE_PASSED must follow, or RESIGN. */

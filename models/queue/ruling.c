@@ -53,7 +53,7 @@ struct entry_ref ranked_head(const struct pool *pool, const struct queue *queue)
     return yields ? normal : first;
 }
 
-/* A replica can change `delivered` before the state, so the message may have either key. */
+/* queue_move() can set `delivered`, so the message may have either key. */
 static void ranked_remove(struct pool *pool, struct ruling *ruling, const struct entry *entry)
 {
     if (omap_remove(&pool->arena, &ruling->ranked, ranked_key(pool, entry, false)) == 0)
@@ -93,7 +93,7 @@ void ruling_enter(struct pool *pool, const struct queue *queue, struct entry_ref
     entry_weigh(pool, ruling, entry, 1);
     if (entry->state == ENTRY_DEAD)
         pool_put(pool, &ruling->dead, entry->place, ref.at);
-    else if (entry->state == ENTRY_READY && queue->ranked)
+    else if (entry->state == ENTRY_READY && queue->ranked && !entry_takes_turns(queue, entry))
         pool_put(pool, &ruling->ranked, ranked_key(pool, entry, entry->delivered), ref.at);
 }
 
@@ -105,7 +105,7 @@ void ruling_leave(struct pool *pool, const struct queue *queue, const struct ent
         omap_remove(&pool->arena, &ruling->dead, entry->place);
         if (entry->passing != PASSING_DUE)
             ruling->passing--;
-    } else if (entry->state == ENTRY_READY && queue->ranked) {
+    } else if (entry->state == ENTRY_READY && queue->ranked && !entry_takes_turns(queue, entry)) {
         ranked_remove(pool, ruling, entry);
     }
 }

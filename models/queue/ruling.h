@@ -12,7 +12,7 @@ enum passing { PASSING_DUE, PASSING_SENT, PASSING_FAILED };
 
 struct ruling {
     struct queue_rules rules;
-    struct omap ranked; /* queue.ranked: rank and place -> entry, for all ready messages */
+    struct omap ranked; /* queue.ranked: rank and place -> entry, for the ready messages that take no turns */
     struct omap dead;   /* place -> entry */
     uint64_t bytes;     /* of the ready and dead messages */
     uint64_t heir;      /* 1 + the name of the consumer that should be the active one; 0: there is none */

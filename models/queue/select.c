@@ -23,6 +23,18 @@ uint32_t queue_consumers(const struct pool *pool, const struct queue *queue)
     return count;
 }
 
+uint32_t queue_holders(const struct pool *pool, const struct queue *queue)
+{
+    struct consumer_ref ref;
+    uint32_t count = 0;
+    for (uint64_t name = 0; omap_ceiling(&pool->arena, &queue->consumers, name, &name, &ref.at); name++) {
+        const struct consumer *consumer = consumer_at(pool, ref);
+        if (consumer->pauses & PAUSED_FOR_GOOD)
+            count += (uint16_t)(name >> 16) == ASKER_NUMBER ? consumer->held.count : consumer->held.count > 0;
+    }
+    return count;
+}
+
 /* .at = 0: there is none. */
 static struct consumer_ref any_taker(const struct pool *pool, const struct queue *queue)
 {
@@ -79,7 +91,7 @@ static void heir_review(struct pool *pool, struct queue *queue, struct ruling *r
     }
     takers_clear(pool, queue);
     ruling->heir = heir.at == 0 ? 0 : 1 + consumer_at(pool, heir)->name;
-    ruling->active = heir.at != 0 && held == consumer_at(pool, heir)->held.count;
+    ruling->active = heir.at != 0 && held == consumer_at(pool, heir)->held.count && !queue->gathers;
     if (ruling->active)
         dispatch_admit(pool, queue, heir, true);
 }

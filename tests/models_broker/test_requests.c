@@ -69,7 +69,7 @@ static void a_cancelled_consumer_keeps_its_messages_and_frees_its_number(void **
     has_got(lab, CONSUMER, "12");
     assert_int_equal(asks(lab, OTHER, (struct frame){.kind = FRAME_COUNT}).tag, 1);
     asks(lab, CONSUMER, (struct frame){.kind = FRAME_CANCEL});
-    assert_int_equal(asks(lab, OTHER, (struct frame){.kind = FRAME_COUNT}).tag, 0);
+    assert_int_equal(asks(lab, OTHER, (struct frame){.kind = FRAME_COUNT}).tag, lab->mode == QUORUM);
     answers(lab, CONSUMER, 1, 0);
     has_got(lab, CONSUMER, "");
     subscribes(lab, CONSUMER, WORK, 0);

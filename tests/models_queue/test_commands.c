@@ -123,6 +123,76 @@ static void the_status_before_an_effect_undoes_it(void **state)
     assert_int_equal(entry_at(&bench.pool, effect.entry)->holder, 1);
 }
 
+static void requeues(uint16_t node, uint64_t place, bool more)
+{
+    apply(&bench,
+          (struct queue_command){
+              .kind = QUEUE_ANSWER, .answer = QUEUE_REQUEUED, .more = more, .consumer = of_node(node), .place = place});
+}
+
+static void only_a_queue_that_lends_delivers_in_the_order_of_the_returns(void **state)
+{
+    (void)state;
+    for (uint8_t lends = 0; lends < 2; lends++) {
+        two_are_held((struct queue){.indexed = 1, .lends = lends});
+        requeues(1, 2, false);
+        requeues(1, 1, false);
+        delivers(lends ? 2 : 1, 1, true);
+        delivers(lends ? 1 : 2, 1, true);
+    }
+}
+
+static void turns_continue_beyond_32_bits(void **state)
+{
+    (void)state;
+    two_are_held(lending);
+    requeues(1, 2, false);
+    uint32_t at = omap_remove(&bench.pool.arena, &bench.queue.returned, 1);
+    entry_at(&bench.pool, (struct entry_ref){at})->turn = UINT32_MAX;
+    pool_put(&bench.pool, &bench.queue.returned, UINT32_MAX, at);
+    requeues(1, 1, false);
+    assert_int_equal(says(&bench, 1, QUEUE_SETTLE, 1, QUEUE_ACKNOWLEDGED).change, CHANGE_SETTLED);
+    delivers(2, 1, true);
+    delivers(3, 1, false);
+}
+
+static void a_batch_of_requeues_makes_no_room_before_its_end(void **state)
+{
+    (void)state;
+    two_are_held((struct queue){0});
+    requeues(1, 2, true);
+    assert_false(queue_must_return(&bench.queue) || queue_can_deliver(&bench.queue));
+    requeues(1, 1, false);
+    assert_int_equal(bench.queue.ready, 2);
+    returns();
+    returns();
+    delivers(1, 1, true);
+}
+
+static void an_unfinished_batch_does_not_stop_other_consumers(void **state)
+{
+    (void)state;
+    two_are_held(lending);
+    requeues(1, 2, true);
+    subscribe(&bench, 2, 1);
+    returns();
+    delivers(2, 2, true);
+}
+
+static void a_consumer_that_continues_with_a_lower_prefetch_gets_a_message_for_each_answer(void **state)
+{
+    (void)state;
+    two_are_held(lending);
+    for (uint32_t prefetch = 1; prefetch <= 2; prefetch++) {
+        says(&bench, 1, QUEUE_RETIRE, 0, 0);
+        assert_int_equal(queue_holders(&bench.pool, &bench.queue), 1);
+        subscribe(&bench, 1, prefetch);
+        assert_false(queue_can_deliver(&bench.queue));
+        says(&bench, 1, QUEUE_ANSWER, prefetch, QUEUE_ACKNOWLEDGED);
+        delivers(2 + prefetch, 1, false);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -133,6 +203,11 @@ int main(void)
         cmocka_unit_test(lent_messages_return_unless_a_consumer_claims_them),
         cmocka_unit_test(a_late_answer_removes_only_a_message_that_its_node_can_have_had),
         cmocka_unit_test(the_status_before_an_effect_undoes_it),
+        cmocka_unit_test(only_a_queue_that_lends_delivers_in_the_order_of_the_returns),
+        cmocka_unit_test(turns_continue_beyond_32_bits),
+        cmocka_unit_test(a_batch_of_requeues_makes_no_room_before_its_end),
+        cmocka_unit_test(an_unfinished_batch_does_not_stop_other_consumers),
+        cmocka_unit_test(a_consumer_that_continues_with_a_lower_prefetch_gets_a_message_for_each_answer),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

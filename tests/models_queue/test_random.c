@@ -9,7 +9,9 @@ static struct bench leader, replica;
 static struct {
     uint16_t where;
     unsigned deliveries, failures;
+    unsigned returned; /* the number of its last return among all */
 } table[PLACES + 1];
+static unsigned returns;
 
 static unsigned messages_at(uint16_t where)
 {
@@ -48,9 +50,18 @@ static void repeat(struct queue_effect effect)
     queue_forget(&leader.pool, &leader.queue, effect.entry);
 }
 
+static uint64_t next_ready(void)
+{
+    uint64_t next = nth_at(READY, 0);
+    for (uint64_t place = next; leader.queue.lends && place <= leader.places; place++)
+        if (table[place].where == READY && table[place].deliveries > 0 && table[place].returned < table[next].returned)
+            next = place;
+    return next;
+}
+
 static void delivered(struct queue_effect effect)
 {
-    uint64_t place = nth_at(READY, 0);
+    uint64_t place = next_ready();
     assert_int_equal(place_of(&leader, effect), place);
     assert_int_equal(effect.redelivered, table[place].deliveries++ > 0);
     table[place].where = consumer_node(effect.consumer);
@@ -60,6 +71,7 @@ static void delivered(struct queue_effect effect)
 
 static void answered(struct queue_effect effect, uint64_t place, enum queue_answer answer)
 {
+    table[place].returned = ++returns;
     table[place].failures += answer == QUEUE_FAILED;
     table[place].where = answer <= QUEUE_REJECTED || table[place].failures > LIMIT ? GONE : READY;
     assert_int_equal(place_of(&leader, effect), place);

@@ -1,0 +1,48 @@
+/* The channels that may publish to a full quorum queue. All are refused while it is beyond a limit. From then until it
+ * has room again, RabbitMQ admits the channels that publish to it for the first time (register_enqueuer in
+ * rabbit_fifo.erl). Only nodes for real clients, with `channel_errors`, tell channels apart like this.
+ *
+ * duties.crossings counts how often the queue has gone beyond its limits or back, so it is odd while it is beyond them.
+ * rulebook.admitted maps a channel and a queue to this number at their first publish. */
+#include "models/broker/duty.h"
+
+#define PRESENT (UINT32_C(1) << 31) /* a map has no value 0 */
+#define MESSAGES_PER_ADMISSION 8    /* bounds the map; further channels count as old ones */
+
+static uint64_t admission_key(const struct channel *channel, uint16_t queue)
+{
+    return (uint64_t)channel->slot << 32 | (uint64_t)channel->number << 16 | queue;
+}
+
+void admission_hear(struct node *node, const struct frame *full)
+{
+    struct duties *duties = duties_at(node, full->queue);
+    session_at(node, full->queue)->full = full->count != FULL_NOT;
+    if (broker_of(node)->channel_errors && duties->crossings % 2 != (full->count == FULL_BEYOND))
+        duties->crossings++;
+}
+
+bool admission_refuses(struct node *node, const struct channel *channel, uint16_t queue)
+{
+    bool full = session_at(node, queue)->full;
+    if (!broker_of(node)->channel_errors || !queue_at(node, queue)->lends ||
+        rules_of(&node->pool, queue)->overflow == OVERFLOW_DROP_HEAD)
+        return full;
+    struct omap *admitted = &rulebook_of(node)->admitted;
+    uint32_t now = duties_at(node, queue)->crossings;
+    uint64_t key = admission_key(channel, queue);
+    if (omap_get(&node->pool.arena, admitted, key) == 0 &&
+        admitted->count < node->pool.messages_max / MESSAGES_PER_ADMISSION)
+        pool_put(&node->pool, admitted, key, now | PRESENT);
+    return full && (now % 2 != 0 || omap_get(&node->pool.arena, admitted, key) != (now | PRESENT));
+}
+
+void admissions_forget(struct node *node, const struct channel *channel)
+{
+    uint64_t key;
+    uint32_t since;
+    while (broker_of(node)->rulebook_table != 0 &&
+           omap_ceiling(&node->pool.arena, &rulebook_of(node)->admitted, admission_key(channel, 0), &key, &since) &&
+           key <= admission_key(channel, UINT16_MAX))
+        omap_remove(&node->pool.arena, &rulebook_of(node)->admitted, key);
+}
