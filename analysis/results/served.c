@@ -186,6 +186,15 @@ static char *name_unused(const struct scenario *scenario, const char *name)
     return g_string_free(unused, FALSE);
 }
 
+/* A scenario cannot have a Raft group of one. Its member needs no vote, so it leads soon after each start. */
+static void quorum_of_one(struct scenario_queue *queue)
+{
+    queue->quorum = queue->catch_up = queue->pre_vote = true;
+    queue->replication = REPLICATION_PASSIVE;
+    queue->confirm_after = CONFIRM_AFTER_MAJORITY;
+    queue->on_disconnect = queue->on_suspect = variate_constant(NS_PER_MS);
+}
+
 bool served_add_queue(struct scenario *scenario, const struct served_queue *queue)
 {
     struct served *served = served_of(scenario);
@@ -198,6 +207,8 @@ bool served_add_queue(struct scenario *scenario, const struct served_queue *queu
     uint32_t replicas = queue->quorum ? MIN(wished, scenario->node_count) : 1;
     struct scenario_queue *added = &scenario->queues[scenario->queue_count];
     *added = served->samples->queues[replicas > 1];
+    if (queue->quorum && replicas == 1)
+        quorum_of_one(added);
     added->name = name_unused(scenario, kept.name);
     added->durable = queue->durable || queue->quorum;
     added->fsync = served->guest.fsync;

@@ -238,7 +238,8 @@ struct queue_config shape_queue_config(const struct world_shape *shape, const st
         .min_in_sync = (uint16_t)scenario->min_in_sync,
         .unavailable = queue_unavailable(scenario),
         .hasty = scenario->quorum && !scenario->pre_vote,
-        .forwards = scenario_forwards(shape->scenario, (uint32_t)(scenario - shape->scenario->queues)),
+        .forwards = scenario_forwards(shape->scenario, (uint32_t)(scenario - shape->scenario->queues)) ||
+                    (scenario->quorum && shape->scenario->node_count == 1), /* its clients wait for its election */
         .delivers_committed = scenario->delivers_committed,
         .unclean = scenario->unclean,
         .fall_back_ns = scenario->fall_back_ns,
@@ -269,7 +270,7 @@ static void shape_configure_node(struct world_shape *shape, uint32_t node)
         .alarms = shape_alarm_limits(scenario, is_run(scenario, shape->purpose)),
         .keeps_clients = scenario->keeps_clients,
         .sizes = scenario->sizes,
-        .operations_max = shape->pair_count == 0 ? 0 : operations,
+        .operations_max = shape->pair_count == 0 && scenario->guest == NULL ? 0 : operations,
         .unconfirmed_max = (uint32_t)messages_room(shape, RUN_UNCONFIRMED_MAX),
     };
     config->queue = shape->queue;
