@@ -3,31 +3,82 @@
 #include <inttypes.h>
 
 #include "sim/amqp/channels.h"
+#include "sim/amqp/readers.h"
 #include "sim/amqp/replies.h"
+#include "sim/amqp/transactions.h"
 
 static void refuse_tag(struct channel *channel, uint64_t tag)
 {
     refuse(channel, AMQP_PRECONDITION_FAILED, "unknown delivery tag %" PRIu64, tag);
 }
 
-/* With transactions, each delivery gets a frame of its own: one with MULTIPLE would cover uncommitted answers. */
+void answers_await(struct channel *channel, const struct frame *delivery)
+{
+    g_tree_insert(channel->unacknowledged, GSIZE_TO_POINTER(delivery->tag),
+                  GUINT_TO_POINTER((guint)delivery->consumer << 16 | delivery->queue));
+}
+
+/* Removes the first delivery from *frame's tag to `last`, and describes it there. False: there is none. */
+static bool delivery_take(struct channel *channel, uint64_t last, struct frame *frame)
+{
+    GTreeNode *node = g_tree_lower_bound(channel->unacknowledged, GSIZE_TO_POINTER(frame->tag));
+    if (node == NULL || GPOINTER_TO_SIZE(g_tree_node_key(node)) > last)
+        return false;
+    frame->tag = GPOINTER_TO_SIZE(g_tree_node_key(node));
+    frame->queue = (uint16_t)GPOINTER_TO_UINT(g_tree_node_value(node));
+    frame->consumer = (uint16_t)(GPOINTER_TO_UINT(g_tree_node_value(node)) >> 16);
+    g_tree_remove(channel->unacknowledged, g_tree_node_key(node));
+    return true;
+}
+
+/* As in foreach_per_queue/3 of rabbit_channel.erl: the gets of a queue, then its consumers by their tags. */
+static int answer_compare(const void *one, const void *other, void *channel)
+{
+    const struct frame *a = one, *b = other;
+    int order = a->queue - b->queue;
+    if (order == 0)
+        order = g_strcmp0(reader_tag(channel, a->consumer), reader_tag(channel, b->consumer));
+    return order != 0 ? order : (a->tag > b->tag) - (a->tag < b->tag);
+}
+
+void answers_send(struct channel *channel, struct frame *frames, guint count)
+{
+    g_qsort_with_data(frames, (gint)count, sizeof *frames, answer_compare, channel);
+    for (guint i = 0; i < count; i++) {
+        struct frame frame = frames[i];
+        bool more = i + 1 < count && frames[i + 1].consumer == frame.consumer && frame.consumer != READER_NONE;
+        frame.flags |= more && (frame.flags & FRAME_REQUEUE) ? FRAME_MORE : 0;
+        reader_release(channel, frame.consumer);
+        frame.consumer = 0;
+        channel_tell(channel, frame);
+    }
+}
+
+/* One frame suffices for acknowledgements, whose order has no effect. */
+static void deliveries_acknowledge(struct channel *channel, uint64_t first, uint64_t last)
+{
+    struct frame frame = {.kind = FRAME_ACK, .flags = first != last ? FRAME_MULTIPLE : 0, .tag = first};
+    while (delivery_take(channel, last, &frame))
+        reader_release(channel, frame.consumer);
+    frame.consumer = 0;
+    if (frame.tag != 0)
+        channel_tell(channel, frame);
+}
+
 static void deliveries_answer(struct channel *channel, uint64_t first, uint64_t last, uint8_t flags, bool at_once)
 {
-    struct frame frame = {.kind = FRAME_ACK, .flags = flags};
-    for (GTreeNode *node; (node = g_tree_lower_bound(channel->unacknowledged, GSIZE_TO_POINTER(first))) != NULL &&
-                          GPOINTER_TO_SIZE(g_tree_node_key(node)) <= last;) {
-        frame.tag = GPOINTER_TO_SIZE(g_tree_node_key(node));
-        frame.queue = (uint16_t)GPOINTER_TO_UINT(g_tree_node_value(node));
-        g_tree_remove(channel->unacknowledged, g_tree_node_key(node));
-        if (channel->mode == MODE_TRANSACTIONS && at_once)
-            channel_tell(channel, frame);
-        else if (channel->mode == MODE_TRANSACTIONS)
-            g_queue_push_tail(&channel->transaction.answers, g_memdup2(&frame, sizeof frame));
+    bool waits = channel->mode == MODE_TRANSACTIONS && !at_once;
+    if (flags == 0 && !waits) {
+        deliveries_acknowledge(channel, first, last);
+        return;
     }
-    if (first != last)
-        frame.flags = (uint8_t)((flags & ~FRAME_NACK) | FRAME_MULTIPLE);
-    if (channel->mode != MODE_TRANSACTIONS && frame.tag != 0)
-        channel_tell(channel, frame);
+    g_autoptr(GArray) frames = g_array_new(FALSE, FALSE, sizeof(struct frame));
+    for (struct frame frame = {.kind = FRAME_ACK, .flags = flags, .tag = first}; delivery_take(channel, last, &frame);)
+        g_array_append_val(frames, frame);
+    if (waits)
+        transaction_add_answers(channel, frames);
+    else
+        answers_send(channel, (struct frame *)frames->data, frames->len);
 }
 
 static void answer(struct channel *channel, uint64_t tag, bool multiple, uint8_t flags)
@@ -80,7 +131,7 @@ void on_basic_recover_async(struct channel *channel, const void *arguments)
 void answers_failed(struct channel *channel, const struct frame *frame)
 {
     void *number = g_tree_lookup(channel->unacknowledged, GSIZE_TO_POINTER(frame->tag));
-    const struct named_queue *queue = directory_queue_at(directory_of(channel), GPOINTER_TO_UINT(number));
+    const struct named_queue *queue = directory_queue_at(directory_of(channel), (uint16_t)GPOINTER_TO_UINT(number));
     if (channel->phase != CHANNEL_RUNS)
         return;
     channel->errand.method = 0;

@@ -11,6 +11,12 @@ void on_basic_reject(struct channel *channel, const void *arguments);
 void on_basic_recover(struct channel *channel, const void *arguments);
 void on_basic_recover_async(struct channel *channel, const void *arguments);
 
+/* The client must answer the delivery with this tag, queue and consumer. */
+void answers_await(struct channel *channel, const struct frame *delivery);
+/* Sends answers of one kind, each to one delivery, in RabbitMQ's order. A queue takes back the requeued messages of a
+ * consumer together. */
+void answers_send(struct channel *channel, struct frame *frames, guint count);
+
 /* The node has sent CLOSE. */
 void answers_failed(struct channel *channel, const struct frame *frame);
 

@@ -143,6 +143,9 @@ static bool argument_apply(struct channel *channel, struct named_queue *queue, s
         if (number == 0 || number > DELIVERY_LIMIT_MAX)
             return refuse(channel, AMQP_NOT_IMPLEMENTED, "crashq takes an x-delivery-limit from 1 to %d, or -1",
                           DELIVERY_LIMIT_MAX);
+        if (number < 0)
+            note_once(gateway_of(channel), channel->link,
+                      "without a delivery limit, RabbitMQ puts requeued messages at the back, but crashq at the front");
         queue->wish.config.delivery_limit = (uint16_t)MAX(number, 0);
         break;
     case CONSUMER_TIMEOUT:
@@ -284,6 +287,16 @@ static bool scenario_agrees(struct channel *channel, const struct named_queue *q
     return true;
 }
 
+/* The row that is compared in this turn. A quorum queue of RabbitMQ has an order of its own (capabilities/0). */
+static size_t row_in_turn(const struct named_queue *queue, size_t turn)
+{
+    static const uint8_t of_quorum[] = {DEAD_EXCHANGE, DEAD_KEY,       DEAD_STRATEGY, EXPIRES,       MAX_LENGTH,
+                                        MAX_BYTES,     MAX_PRIORITY,   OVERFLOWS,     SINGLE_ACTIVE, QUEUE_TYPE,
+                                        GROUP_SIZE,    DELIVERY_LIMIT, MESSAGE_TTL};
+    static_assert(sizeof of_quorum == CONSUMER_TIMEOUT, "the same rows");
+    return queue->wish.quorum && turn < sizeof of_quorum ? of_quorum[turn] : turn;
+}
+
 bool arguments_agree(struct channel *channel, const struct named_queue *queue, const amqp_table_t *arguments)
 {
     unused_note(channel, arguments);
@@ -293,7 +306,8 @@ bool arguments_agree(struct channel *channel, const struct named_queue *queue, c
     const char *subject = codec_printf(pool, THE_QUEUE, queue->wish.name);
     amqp_bytes_t kept = {g_bytes_get_size(queue->arguments), (void *)g_bytes_get_data(queue->arguments, NULL)};
     amqp_table_t received = known_of(pool, arguments), current = codec_read_properties(pool, kept)->headers;
-    for (size_t i = 0; i < ROWS; i++) {
+    for (size_t turn = 0; turn < ROWS; turn++) {
+        size_t i = row_in_turn(queue, turn);
         const amqp_field_value_t *value = field_named(&received, rows[i].name),
                                  *old = field_named(&current, rows[i].name);
         bool compared = row_fits(i, queue) && i != CONSUMER_TIMEOUT;

@@ -7,6 +7,7 @@
 #include "sim/amqp/link.h"
 #include "sim/amqp/publishing.h"
 #include "sim/amqp/queues.h"
+#include "sim/amqp/readers.h"
 #include "sim/amqp/replies.h"
 #include "sim/amqp/transactions.h"
 
@@ -33,7 +34,7 @@ static void channel_reset(struct channel *channel)
 {
     transaction_forget(channel);
     publishing_forget(channel);
-    consuming_forget(channel);
+    readers_forget(channel);
     g_tree_remove_all(channel->unacknowledged);
     g_free(channel->errand.name);
     g_free(channel->error_text);

@@ -2,88 +2,14 @@
 
 #include <string.h>
 
+#include "sim/amqp/answers.h"
 #include "sim/amqp/channels.h"
 #include "sim/amqp/letters.h"
 #include "sim/amqp/queues.h"
+#include "sim/amqp/readers.h"
 #include "sim/amqp/replies.h"
 
-struct reader {
-    int number; /* on its link */
-    char *tag;
-    struct channel *channel;
-    struct named_queue *queue; /* NULL: it is deleted, or the node has crashed */
-    GList in_queue;
-    bool no_ack, takes_replies;
-    bool owed_ok;   /* its consume-ok waits until the queue has it */
-    bool cancelled; /* by the node, while the channel waits for an answer about it */
-};
-
-static struct reader *reader_numbered(const struct channel *channel, int number)
-{
-    struct reader *reader = g_hash_table_lookup(channel->link->consumers, &number);
-    return reader != NULL && reader->channel == channel ? reader : NULL;
-}
-
-static struct reader *reader_new(struct channel *channel, struct named_queue *queue, const char *tag)
-{
-    struct link *link = channel->link;
-    struct reader *reader = g_new(struct reader, 1);
-    *reader = (struct reader){.tag = g_strdup(tag), .channel = channel, .queue = queue, .in_queue.data = reader};
-    do
-        reader->number = link->last_consumer = (uint16_t)((link->last_consumer + 1) % INT16_MAX);
-    while (g_hash_table_contains(link->consumers, reader));
-    g_hash_table_add(link->consumers, reader);
-    g_hash_table_insert(channel->consumers, reader->tag, reader);
-    g_queue_push_tail_link(&queue->consumers, &reader->in_queue);
-    return reader;
-}
-
-/* `deserts`: it leaves a queue that works, which may then delete itself. */
-static void reader_leave_queue(struct reader *reader, bool deserts)
-{
-    const struct link *link = reader->channel->link;
-    struct named_queue *queue = g_steal_pointer(&reader->queue);
-    if (queue == NULL)
-        return;
-    g_queue_unlink(&queue->consumers, &reader->in_queue);
-    queue->one_consumer = false;
-    queues_use(link->gateway, queue);
-    bool died_too = link->orphaned && queue->wish.node == link->node;
-    if (deserts && !died_too && queue->auto_delete && queue->consumers.length == 0)
-        queues_doom(link->gateway, queue);
-}
-
-static void reader_free(struct reader *reader, bool deserts)
-{
-    struct channel *channel = reader->channel;
-    reader_leave_queue(reader, deserts);
-    if (reader->takes_replies)
-        g_clear_pointer(&channel->reply_queue, g_free);
-    g_hash_table_remove(channel->link->consumers, reader);
-    g_hash_table_remove(channel->consumers, reader->tag);
-    g_free(reader->tag);
-    g_free(reader);
-}
-
-void consuming_forget(struct channel *channel)
-{
-    g_autoptr(GList) readers = g_hash_table_get_values(channel->consumers);
-    for (GList *at = readers; at != NULL; at = at->next)
-        reader_free(at->data, true);
-}
-
-void consuming_lose_node(struct link *link)
-{
-    g_autoptr(GList) readers = g_hash_table_get_values(link->consumers);
-    for (GList *at = readers; at != NULL; at = at->next)
-        reader_leave_queue(at->data, true);
-}
-
-void consuming_lose_queue(struct named_queue *queue)
-{
-    while (queue->consumers.length > 0)
-        ((struct reader *)g_queue_pop_head_link(&queue->consumers)->data)->queue = NULL;
-}
+#define QUORUM_PREFETCH 2000 /* in place of none: UNLIMITED_PREFETCH_COUNT in rabbit_fifo_client.erl */
 
 /* ---- basic.qos ---- */
 
@@ -125,7 +51,7 @@ static void reader_cancelled(struct reader *reader)
     reader_announce(reader);
     if (reader->channel->link->hears_cancels)
         reply(reader->channel, AMQP_BASIC_CANCEL_METHOD, &(amqp_basic_cancel_t){amqp_cstring_bytes(reader->tag), true});
-    reader_free(reader, false);
+    reader_end(reader, false);
 }
 
 static void consume_done(struct channel *channel, const struct frame *answer)
@@ -134,7 +60,7 @@ static void consume_done(struct channel *channel, const struct frame *answer)
     if (reader == NULL)
         return;
     if (!queues_answered(channel, answer))
-        reader_free(reader, false);
+        reader_end(reader, false);
     else if (reader->cancelled)
         reader_cancelled(reader);
     else
@@ -206,12 +132,14 @@ void on_basic_consume(struct channel *channel, const void *arguments)
         channel->reply_queue = g_strdup(queue->target.name);
     queue->one_consumer = consume->exclusive && !queue->wish.quorum;
     channel->errand.consumer = (uint16_t)reader->number;
-    channel_tell(channel, (struct frame){.kind = FRAME_CONSUME,
-                                         .flags = consume->no_ack ? FRAME_AUTO_ACK : 0,
-                                         .queue = (uint16_t)queue->target.number,
-                                         .count = channel->prefetch,
-                                         .tag = (uint16_t)priority,
-                                         .consumer = channel->errand.consumer});
+    uint16_t prefetch = channel->prefetch == 0 && queue->wish.quorum ? QUORUM_PREFETCH : channel->prefetch;
+    channel_tell(channel,
+                 (struct frame){.kind = FRAME_CONSUME,
+                                .flags = (consume->no_ack ? FRAME_AUTO_ACK : 0) | (reader->holds > 0 ? FRAME_FIRST : 0),
+                                .queue = (uint16_t)queue->target.number,
+                                .count = prefetch,
+                                .tag = (uint16_t)priority,
+                                .consumer = channel->errand.consumer});
     channel_ask_queue(channel, queue, (struct frame){.kind = FRAME_COUNT}, consume_done);
 }
 
@@ -223,7 +151,7 @@ static void cancel_done(struct channel *channel, const struct frame *answer G_GN
     CHECK(reader != NULL);
     if (!channel->errand.nowait)
         reply(channel, AMQP_BASIC_CANCEL_OK_METHOD, &(amqp_basic_cancel_ok_t){amqp_cstring_bytes(reader->tag)});
-    reader_free(reader, true);
+    reader_end(reader, true);
 }
 
 void on_basic_cancel(struct channel *channel, const void *arguments)
@@ -253,13 +181,10 @@ void consuming_cancelled(struct channel *channel, const struct frame *frame)
 
 /* ---- deliveries ---- */
 
-static void delivery_complete(struct channel *channel, const struct frame *frame, const struct payload *payload,
-                              bool no_ack)
+static void delivery_complete(struct channel *channel, const struct frame *frame, const struct payload *payload)
 {
     const struct named_queue *queue = directory_queue_at(directory_of(channel), frame->queue);
     letter_reply(channel, payload, queue != NULL && queue->wish.quorum ? frame->message.failures : 0);
-    if (!no_ack)
-        g_tree_insert(channel->unacknowledged, GSIZE_TO_POINTER(frame->tag), GUINT_TO_POINTER(frame->queue));
 }
 
 void consuming_delivered(struct channel *channel, const struct frame *frame)
@@ -276,7 +201,11 @@ void consuming_delivered(struct channel *channel, const struct frame *frame)
     reply(channel, AMQP_BASIC_DELIVER_METHOD,
           &(amqp_basic_deliver_t){amqp_cstring_bytes(reader->tag), frame->tag, (frame->flags & FRAME_REDELIVERED) != 0,
                                   amqp_cstring_bytes(payload->exchange), amqp_cstring_bytes(payload->routing_key)});
-    delivery_complete(channel, frame, payload, reader->no_ack);
+    delivery_complete(channel, frame, payload);
+    if (!reader->no_ack) {
+        reader->holds++;
+        answers_await(channel, frame);
+    }
 }
 
 static void get_done(struct channel *channel, const struct frame *answer)
@@ -293,7 +222,9 @@ static void get_done(struct channel *channel, const struct frame *answer)
     reply(channel, AMQP_BASIC_GET_OK_METHOD,
           &(amqp_basic_get_ok_t){got->tag, (got->flags & FRAME_REDELIVERED) != 0, amqp_cstring_bytes(payload->exchange),
                                  amqp_cstring_bytes(payload->routing_key), answer->count});
-    delivery_complete(channel, got, payload, channel->errand.no_ack);
+    delivery_complete(channel, got, payload);
+    if (!channel->errand.no_ack)
+        answers_await(channel, &(struct frame){.queue = got->queue, .tag = got->tag, .consumer = READER_NONE});
 }
 
 void on_basic_get(struct channel *channel, const void *arguments)
@@ -305,7 +236,7 @@ void on_basic_get(struct channel *channel, const void *arguments)
     if (queue->wish.quorum && queue->wish.config.rules.single_active) {
         refuse(channel, AMQP_RESOURCE_LOCKED,
                "cannot obtain access to locked " THE_QUEUE
-               ". basic.get operations are not supported by quorum queues with single active consumer",
+               ". basic.get operations are not supported by <<\"quorum\">> queues with single active consumer",
                queue->target.name);
         return;
     }

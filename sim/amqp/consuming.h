@@ -11,10 +11,5 @@ void on_basic_get(struct channel *channel, const void *arguments);
 
 void consuming_delivered(struct channel *channel, const struct frame *frame);
 void consuming_cancelled(struct channel *channel, const struct frame *frame);
-void consuming_forget(struct channel *channel);
-/* Its consumers leave their queues, although the socket may stay open for long. */
-void consuming_lose_node(struct link *link);
-/* The queue will be deleted. Its consumers stay until their nodes cancel them. */
-void consuming_lose_queue(struct named_queue *queue);
 
 #endif

@@ -119,7 +119,7 @@ void dead_letter_answer(struct gateway *gateway, const struct observation *death
 {
     const struct named_queue *queue = directory_queue_at(&gateway->directory, death->queue);
     recycle_amqp_pool(&gateway->pool);
-    if (death->tag == 0 || queue == NULL || queue->dead_exchange == NULL)
+    if (death->tag == 0 || queue == NULL || queue->dead_exchange == NULL || queue->deserted)
         return;
     const struct payload *old = letter_find(gateway, &death->message);
     if (old == NULL)

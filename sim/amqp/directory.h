@@ -28,6 +28,7 @@ struct named_queue {
     struct target target;
     struct queue_wish wish;
     bool auto_delete;
+    bool deserted; /* ... and its last consumers close their channels, so it makes no dead letters */
     bool simulated_consumers;
     bool one_consumer;              /* its consumer is exclusive */
     const struct link *owner;       /* of an exclusive queue */

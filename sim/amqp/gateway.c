@@ -3,6 +3,7 @@
 #include "sim/amqp/dead_letters.h"
 #include "sim/amqp/link.h"
 #include "sim/amqp/queues.h"
+#include "sim/amqp/readers.h"
 
 #define POOL_PAGE_BYTES 16384
 
@@ -71,6 +72,7 @@ void gateway_observe(struct gateway *gateway, const struct observation *observat
     case OBSERVE_EXHAUSTED:
     case OBSERVE_DISCARDED:
     case OBSERVE_DEAD_LETTERED:
+    case OBSERVE_UNSUBSCRIBED:
     case OBSERVE_CRASHED:
     case OBSERVE_RECOVERY_DONE:
         g_array_append_vals(gateway->observations, observation, 1);
@@ -90,6 +92,8 @@ static void observations_perform(struct gateway *gateway)
             queues_lose_node(gateway, seen.actor);
         if (seen.kind == OBSERVE_DEAD_LETTERED)
             dead_letter_answer(gateway, &seen);
+        else if (seen.kind == OBSERVE_UNSUBSCRIBED)
+            readers_review(directory_queue_at(&gateway->directory, seen.queue));
         else if (of_node || directory_queue_at(&gateway->directory, seen.queue) != NULL)
             payloads_observe(&gateway->payloads, &seen);
     }

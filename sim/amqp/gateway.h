@@ -44,6 +44,8 @@ struct gateway_hooks {
      * that no other publish has. Without a socket, `frame` is that of an INPUT_DEAD_LETTER for publication->node. Its
      * message has an identity already, whose `trail` is no dead_turn, so the nodes must have no dead_routes. */
     void (*publish)(void *host, void *socket, struct frame *frame, const struct publication *publication);
+    /* Writes the queues that a publish would enter now, and returns their number. There is room for QUEUES_MAX. */
+    uint32_t (*route)(void *host, const struct address *address, uint16_t *ret_queues);
     /* May be NULL. Changes the defaults in wish->config, which are those of RabbitMQ 4.2, before arguments apply. */
     void (*queue_defaults)(void *host, struct queue_wish *wish);
     /* Declares a queue to all nodes, with the number that has been free for longest. False: there is no room. */

@@ -29,6 +29,7 @@ static void keys_add(struct gateway *gateway, amqp_array_t keys)
 void letter_address(struct gateway *gateway, const struct payload *payload, const amqp_table_t *headers)
 {
     struct words *words = &gateway->directory.words;
+    gateway->exchange = words_number(words, amqp_cstring_bytes(payload->exchange), false);
     g_array_set_size(gateway->address, 0);
     words_add_key(words, gateway->address, amqp_cstring_bytes(payload->routing_key), false);
     keys_add(gateway, letter_keys(payload, headers, "CC"));
@@ -40,13 +41,33 @@ void letter_address(struct gateway *gateway, const struct payload *payload, cons
         words_add_header(words, &gateway->pool, gateway->address, &headers->entries[i], false);
 }
 
+void letter_address_nowhere(struct gateway *gateway)
+{
+    gateway->exchange = directory_exchange(&gateway->directory, "")->target.number;
+    g_array_set_size(gateway->address, 0);
+}
+
+void letter_address_queue(struct gateway *gateway, const char *name)
+{
+    words_add(gateway->address, WORD_OR);
+    words_add_key(&gateway->directory.words, gateway->address, amqp_cstring_bytes(name), false);
+}
+
+static struct address address_of(const struct gateway *gateway)
+{
+    return (struct address){gateway->exchange, gateway->address->len, (uint32_t *)gateway->address->data};
+}
+
+uint32_t letter_route(struct gateway *gateway, uint16_t *ret_queues)
+{
+    struct address address = address_of(gateway);
+    return gateway->hooks.route(gateway->host, &address, ret_queues);
+}
+
 void letter_post(struct gateway *gateway, void *socket, struct payload *payload,
                  const amqp_basic_properties_t *properties, struct frame *frame, struct publication publication)
 {
-    publication.address = (struct address){
-        .exchange = words_number(&gateway->directory.words, amqp_cstring_bytes(payload->exchange), false),
-        .count = gateway->address->len,
-        .words = (uint32_t *)gateway->address->data};
+    publication.address = address_of(gateway);
     publication.confirms = payload->awaited != 0;
     publication.exchange = payload->exchange;
     publication.routing_key = payload->routing_key;

@@ -74,7 +74,7 @@ static const char *expiration_read(amqp_pool_t *pool, amqp_bytes_t expiration, i
     return NULL;
 }
 
-void publishing_send(struct channel *channel, struct payload *payload)
+void publishing_send(struct channel *channel, struct payload *payload, bool addressed)
 {
     struct link *link = channel->link;
     const amqp_basic_properties_t *properties = letter_properties(pool_of(channel), payload);
@@ -91,7 +91,8 @@ void publishing_send(struct channel *channel, struct payload *payload)
     }
     unstage(link, payload);
     channel->frames_sent = ++link->frames_sent;
-    letter_address(link->gateway, payload, &properties->headers);
+    if (!addressed)
+        letter_address(link->gateway, payload, &properties->headers);
     letter_post(link->gateway, link->socket, payload, properties, &frame, (struct publication){.node = link->node});
 }
 
@@ -238,9 +239,9 @@ void publishing_continue(struct channel *channel, struct packet packet)
     payload->body = g_bytes_new_take(g_steal_pointer(&arrival->body), arrival->body_bytes);
     arrival_forget(channel);
     if (channel->mode == MODE_TRANSACTIONS)
-        g_queue_push_tail(&channel->transaction.publishes, payload);
+        transaction_add_publish(channel, payload);
     else
-        publishing_send(channel, payload);
+        publishing_send(channel, payload, false);
 }
 
 void on_confirm_select(struct channel *channel, const void *arguments)

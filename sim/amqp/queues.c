@@ -2,7 +2,7 @@
 
 #include "sim/amqp/arguments.h"
 #include "sim/amqp/channels.h"
-#include "sim/amqp/consuming.h"
+#include "sim/amqp/readers.h"
 #include "sim/amqp/replies.h"
 
 const char *queues_name(struct channel *channel, amqp_bytes_t name)
@@ -52,7 +52,7 @@ bool queues_answered(struct channel *channel, const struct frame *answer)
 
 static void queue_delete(struct gateway *gateway, struct named_queue *queue)
 {
-    consuming_lose_queue(queue);
+    readers_lose_queue(queue);
     payloads_forget_queue(&gateway->payloads, (uint16_t)queue->target.number);
     directory_delete_queue(&gateway->directory, queue);
 }
@@ -86,7 +86,7 @@ void queues_lose_node(struct gateway *gateway, uint16_t node)
 {
     for (GList *at = gateway->links.head; at != NULL; at = at->next)
         if (((struct link *)at->data)->orphaned)
-            consuming_lose_node(at->data);
+            readers_lose_node(at->data);
     for (guint i = 0; i < gateway->directory.numbered->len; i++) {
         const struct named_queue *queue = directory_queue_at(&gateway->directory, i);
         if (queue != NULL && !queue->target.of_scenario && !queue->wish.config.durable && queue->wish.node == node)

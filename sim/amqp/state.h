@@ -30,8 +30,9 @@ struct gateway {
     void *host;
     char *user, *password;
     const struct scenario *scenario;
-    amqp_pool_t pool; /* for one packet, frame or observation */
-    GArray *address;  /* the words of one publish */
+    amqp_pool_t pool;  /* for one packet, frame or observation */
+    GArray *address;   /* the words of one publish */
+    uint32_t exchange; /* ... and its exchange */
     struct directory directory;
     struct payloads payloads;
     GQueue links;
@@ -120,8 +121,8 @@ struct arrival {
 };
 
 struct transaction {
-    GQueue publishes; /* payloads */
-    GQueue answers;   /* frames */
+    GQueue publishes; /* struct routed */
+    GArray *answers;  /* frames; NULL: none yet */
     bool commits, failed;
 };
 
@@ -156,7 +157,8 @@ struct channel {
     GTree *unconfirmed; /* tag -> payload */
 
     GHashTable *consumers; /* by tag */
-    GTree *unacknowledged; /* tag -> number of the queue */
+    GQueue ended;          /* consumers that still hold deliveries */
+    GTree *unacknowledged; /* tag -> numbers of the queue and the consumer */
     uint16_t prefetch, shared_prefetch;
 };
 

@@ -85,6 +85,11 @@ static void hook_publish(void *host, void *socket, struct frame *frame, const st
     stage_publish(((struct sockets *)host)->stage, wire, frame, publication);
 }
 
+static uint32_t hook_route(void *host, const struct address *address, uint16_t *ret_queues)
+{
+    return stage_route(((struct sockets *)host)->stage, address, ret_queues);
+}
+
 static void hook_queue_defaults(void *host, struct queue_wish *wish)
 {
     stage_queue_defaults(((struct sockets *)host)->stage, wish);
@@ -400,6 +405,7 @@ struct sockets *sockets_new(struct stage *stage, const char *password)
     static const struct gateway_hooks hooks = {.opened = hook_opened,
                                                .send = hook_send,
                                                .publish = hook_publish,
+                                               .route = hook_route,
                                                .queue_defaults = hook_queue_defaults,
                                                .queue_new = hook_queue_new,
                                                .declare = hook_declare,

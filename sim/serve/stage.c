@@ -82,24 +82,18 @@ static uint64_t alike_find(struct stage *stage, const struct publication *public
     return first;
 }
 
-/* A quorum queue stores all messages. With one replica, it is a plain queue to the core, which would not. */
-static bool is_lone_quorum(const struct scenario *scenario, uint32_t queue)
+uint32_t stage_route(const struct stage *stage, const struct address *address, uint16_t *ret_queues)
 {
-    const struct served *served = served_of(scenario);
-    return queue >= served->guest.own_queues && !scenario->queues[queue].quorum &&
-           g_array_index(served->queues, struct served_queue, queue - served->guest.own_queues).quorum;
+    return exchanges_route(&stage->topology->arena, &stage->topology->exchanges, address->exchange, address->words,
+                           address->count, ret_queues);
 }
 
 static void input_route(struct stage *stage, const struct address *address)
 {
     uint16_t queues[QUEUES_MAX];
-    stage->input.queue_count = exchanges_route(&stage->topology->arena, &stage->topology->exchanges, address->exchange,
-                                               address->words, address->count, queues);
-    for (uint32_t i = 0; i < stage->input.queue_count; i++) {
+    stage->input.queue_count = stage_route(stage, address, queues);
+    for (uint32_t i = 0; i < stage->input.queue_count; i++)
         stage->input.queues[i] = queues[i];
-        if (is_lone_quorum(stage->scenario, queues[i]))
-            stage->input.frame.message.flags |= MESSAGE_PERSISTENT;
-    }
 }
 
 /* Whether a dead letter would enter more queues without its exceptions, which cut cycles. */
@@ -109,8 +103,8 @@ static bool letter_cycles(const struct stage *stage, const struct address *addre
     uint32_t count = 0;
     while (count < address->count && address->words[count] != WORD_EXCEPT)
         count++;
-    return exchanges_route(&stage->topology->arena, &stage->topology->exchanges, address->exchange, address->words,
-                           count, queues) > stage->input.queue_count;
+    return stage_route(stage, &(struct address){address->exchange, count, address->words}, queues) >
+           stage->input.queue_count;
 }
 
 void stage_publish(struct stage *stage, uint32_t wire, struct frame *frame, const struct publication *publication)

@@ -34,6 +34,7 @@ void stage_input(struct stage *stage, enum guest_input_kind kind, uint32_t wire,
 /* The hooks of the gateway. */
 void stage_send(struct stage *stage, uint32_t wire, const struct frame *frame);
 void stage_publish(struct stage *stage, uint32_t wire, struct frame *frame, const struct publication *publication);
+uint32_t stage_route(const struct stage *stage, const struct address *address, uint16_t *ret_queues);
 void stage_queue_defaults(const struct stage *stage, struct queue_wish *wish); /* those of the profile */
 bool stage_queue_new(struct stage *stage, const struct queue_wish *wish, uint16_t *ret_queue);
 bool stage_declare(struct stage *stage, const struct declaration *declaration);

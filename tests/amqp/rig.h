@@ -120,6 +120,14 @@ static inline void rig_publish(void *host, void *socket, struct frame *frame, co
     rig_post(rig, input, publication->address);
 }
 
+/* Of models/broker/declare.h, whose other names collide with those of the gateway. */
+uint32_t address_queues(const struct node *node, const struct address *address, uint16_t *ret_queues);
+
+static inline uint32_t rig_route(void *host, const struct address *address, uint16_t *ret_queues)
+{
+    return address_queues(((struct rig *)host)->node, address, ret_queues);
+}
+
 static inline bool rig_declare(void *host, const struct declaration *declaration)
 {
     struct rig *rig = host;
@@ -132,7 +140,7 @@ static inline bool rig_declare(void *host, const struct declaration *declaration
     return rig->declared == DECLARED;
 }
 
-/* A quorum queue has its rules, but no Raft group. */
+/* A quorum queue is a Raft group of one. */
 static inline bool rig_queue_new(void *host, const struct queue_wish *wish, uint16_t *ret_queue)
 {
     struct rig *rig = host;
@@ -145,6 +153,10 @@ static inline bool rig_queue_new(void *host, const struct queue_wish *wish, uint
         *config = wish->config;
         config->generation = generation + 1;
         config->replicas = 1;
+        config->forwards = wish->quorum;
+        config->replication = wish->quorum ? REPLICATION_PASSIVE : REPLICATION_NONE;
+        config->confirm_after = wish->quorum ? CONFIRM_AFTER_MAJORITY : 0;
+        config->election_min_ns = config->election_max_ns = MILLISECOND_NS;
         return rig_declare(rig, &(struct declaration){.kind = DECLARE_QUEUE, .queue = *ret_queue});
     }
     return false;
@@ -228,6 +240,7 @@ static inline struct rig *rig_new(uint64_t messages_max)
     static const struct gateway_hooks hooks = {.opened = rig_opened,
                                                .send = rig_send,
                                                .publish = rig_publish,
+                                               .route = rig_route,
                                                .queue_new = rig_queue_new,
                                                .declare = rig_declare,
                                                .changed = rig_changed,
@@ -240,6 +253,7 @@ static inline struct rig *rig_new(uint64_t messages_max)
                                          .connections = RIG_SOCKETS,
                                          .peer_slots = RIG_SOCKETS,
                                          .unconfirmed_max = 2 * UNCONFIRMED_MAX,
+                                         .operations_max = 64,
                                          .queue = rig->queues,
                                          .exchange_bytes = 1 << 15,
                                          .channel_errors = 1};

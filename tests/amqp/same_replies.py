@@ -4,11 +4,12 @@ Usage: same_replies.py PORT PORT FIRST_SEED SEEDS
 
 After each command it also compares the length and the consumers of each queue. Brokers work asynchronously, so it asks
 again until they agree or its patience ends. The commands avoid races: a channel consumes only from its own queue, with
-one consumer, and only one queue has dead letters. They also avoid two differences that docs/amqp.md lists: clients hold
-at most one message of a quorum queue, and no consumer tag is used twice.
+one consumer; only one queue has dead letters; and the channels of a connection, which RabbitMQ closes in any order, hold
+no messages of the same queue, except dead letters.
 """
 import collections
 import random
+import re
 import socket
 import sys
 import time
@@ -54,8 +55,7 @@ class Client:
 
     def state(self, channel):
         if channel not in self.channels:
-            self.channels[channel] = {'tags': [], 'consumers': 0, 'consumes': False, 'prefetch': 0, 'transacts': False,
-                                      'confirmed': set()}
+            self.channels[channel] = {'tags': [], 'consumer': None, 'transacts': False, 'confirmed': set()}
             self.call(channel, Channel.Open())
         return self.channels[channel]
 
@@ -68,8 +68,8 @@ class Client:
 
     def described(self, method):
         fields = dict(vars(method), method=method.NAME)
-        if isinstance(method, Queue.DeclareOk) and method.queue.startswith('quorum'):
-            del fields['consumer_count']  # RabbitMQ adds gets and cancelled consumers that hold messages
+        if 'reply_text' in fields:
+            fields['reply_text'] = re.sub('\n *', '', method.reply_text)  # Erlang folds long terms
         if spec.has_content(method.INDEX):
             header = self.read()
             fields.update({name: value for name, value in vars(header.properties).items() if value is not None})
@@ -83,7 +83,7 @@ class Client:
         if isinstance(method, (Basic.Deliver, Basic.GetOk)):
             state['tags'].append(method.delivery_tag)
         elif isinstance(method, (Basic.ConsumeOk, Basic.CancelOk, Basic.Cancel)):
-            state['consumes'] = isinstance(method, Basic.ConsumeOk)
+            state['consumer'] = method.consumer_tag if isinstance(method, Basic.ConsumeOk) else None
         elif isinstance(method, Tx.SelectOk):
             state['transacts'] = True
         elif isinstance(method, Channel.Close):
@@ -122,12 +122,14 @@ class Commands:
 
     def __init__(self, seed):
         self.random = random.Random(seed)
-        self.queues = [self.pick('classic', 'classic', 'quorum') + f'{seed}.{i}' for i in range(len(CHANNELS))]
+        self.calm = self.chance(0.5)  # few errors, so that a channel lives long and holds many messages
+        self.transacts = self.chance(0.3)
+        self.queues = [self.pick('classic', 'quorum') + f'{seed}.{i}' for i in range(len(CHANNELS))]
         self.graves = f'graves{seed}'
         self.exchanges = [f'x{seed}.{i}' for i in range(3)]
         self.usual = {name: self.queue_declare(name) for name in self.queues}
         self.usual.update({name: self.exchange_declare(name) for name in self.exchanges})
-        self.bindings = []
+        self.bindings, self.speaks = [], None
 
     def chance(self, share):
         return self.random.random() < share
@@ -139,6 +141,8 @@ class Commands:
         return {name: self.pick(*values) for name, values in choices.items() if self.chance(share)}
 
     def queue(self):
+        if self.calm and self.chance(0.6):
+            return self.queues[0]
         return self.pick('absent', '') if self.chance(0.05) else self.pick(*self.queues)
 
     def exchange(self):
@@ -151,14 +155,17 @@ class Commands:
         return self.some(0.4, {'kind': ['a', 1, 2**40, None], 'size': [1, True], 'x-zone': ['a', 'b']})
 
     def queue_declare(self, name):
-        arguments = self.some(0.15, {'x-max-length': [1, 3], 'x-max-length-bytes': [12], 'x-max-priority': [5],
+        arguments = self.some(0.2, {'x-max-length': [1, 3], 'x-max-length-bytes': [12], 'x-max-priority': [5],
                                      'x-overflow': ['drop-head', 'reject-publish', 'reject-publish-dlx'],
                                      'x-message-ttl': [10**7], 'x-expires': [10**7], 'unknown': [1],
                                      'x-single-active-consumer': [True]})
         if name.startswith('quorum'):
-            arguments = {'x-queue-type': 'quorum', **self.some(0.5, {'x-delivery-limit': [1, 2]})}
+            arguments.pop('x-max-priority', None)
+            arguments.update({'x-queue-type': 'quorum', **self.some(0.5, {'x-delivery-limit': [1, 2]})})
         if name == self.queues[0]:
             arguments.update({'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': self.graves})
+        if self.calm:
+            return Queue.Declare(queue=name, durable=True, arguments=arguments)
         return Queue.Declare(queue=name, durable=self.chance(0.9), exclusive=self.chance(0.1),
                              auto_delete=self.chance(0.1), arguments=arguments)
 
@@ -185,7 +192,7 @@ class Commands:
         return kind.Unbind(*ends, arguments=arguments if self.chance(0.8) else {})
 
     def publish(self):
-        exchange, key = ('', self.queue()) if self.chance(0.5) else (self.exchange(), self.key())
+        exchange, key = ('', self.queue()) if self.chance(0.8 if self.calm else 0.5) else (self.exchange(), self.key())
         headers = {**self.headers(), **self.some(0.08, {'CC': [['a'], self.queues], 'BCC': [['b'], self.queues]})}
         properties = self.some(0.4, {'delivery_mode': [1, 2], 'priority': [0, 3, 9], 'message_id': ['id'],
                                      'headers': [headers], 'expiration': ['10000000']})
@@ -195,45 +202,49 @@ class Commands:
                 b'' if self.chance(0.05) else b'%d' % self.random.randrange(10**5))
 
     def get(self, queue):
-        return Basic.Get(0, queue, no_ack=self.chance(0.2) or not queue.startswith(('classic', 'graves')))
-
-    def qos(self, state, prefetch):
-        state['prefetch'] = prefetch
-        return Basic.Qos(0, prefetch)
+        of_sibling = {CHANNELS[0]: ('', self.queues[1]), CHANNELS[1]: ('', self.queues[0], self.queues[2])}
+        return Basic.Get(0, queue, no_ack=self.chance(0.2) or queue in of_sibling.get(self.speaks, ()))
 
     def consume(self, queue, state):
-        quorum = queue.startswith('quorum')
-        if state['consumes']:
-            return Basic.Cancel(f'c{state["consumers"]}')
-        if quorum and state['prefetch'] != 1:
-            return self.qos(state, 1)
-        state['consumers'] += 1
-        return Basic.Consume(0, queue, f'c{state["consumers"]}', exclusive=self.chance(0.1),
-                             no_ack=self.chance(0.2) or (quorum and state['consumers'] > 1))
+        if state['consumer']:
+            return Basic.Cancel(state['consumer'])
+        return Basic.Consume(0, queue, self.pick('a', 'b', 'b'), exclusive=self.chance(0.1), no_ack=self.chance(0.2))
 
     def answer(self, tags):
         if not tags and self.chance(0.9):
             return self.get(self.queue())
         tag, multiple = self.pick(*tags or [0, 99]), self.chance(0.3)
-        tags[:] = [other for other in tags if other > tag or (other < tag and not multiple)]
-        return self.pick(Basic.Ack(tag, multiple), Basic.Nack(tag, multiple, self.chance(0.5)),
-                         Basic.Reject(tag, self.chance(0.5)))
+        method = self.pick(Basic.Ack(tag, multiple), Basic.Nack(tag, multiple, self.chance(0.7)),
+                           Basic.Reject(tag, self.chance(0.7)))
+        tags[:] = [other for other in tags if other > tag or (other < tag and not getattr(method, 'multiple', False))]
+        return method
+
+    def speaker(self):
+        """A channel and its own queue."""
+        pairs = list(zip(self.queues, CHANNELS))
+        own_queue, self.speaks = pairs[0] if self.calm and self.chance(0.6) else self.pick(*pairs)
+        return own_queue, self.speaks
 
     def opening(self):
         return [Queue.Declare(queue=self.graves, durable=True), *self.usual.values(), *(self.bind() for _ in range(5))]
 
     def next(self, own_queue, state):
-        weighted = [
+        usual = [
             (30, self.publish),
-            (20, lambda: self.answer(state['tags'])),
-            (8, lambda: self.get(self.pick(self.queue(), self.graves))),
-            (8, lambda: self.consume(own_queue, state)),
+            (14, lambda: self.answer(state['tags'])),
+            (12, lambda: self.get(self.pick(self.queue(), self.queue(), self.graves))),
+            (10, lambda: self.consume(own_queue, state)),
+            (3, lambda: Basic.Qos(0, self.pick(0, 1, 2))),
+            (2, lambda: self.pick(Basic.Recover(True), Channel.Close(200, '', 0, 0))),
+            (12 if state['transacts'] else 0, lambda: self.pick(Tx.Commit(), Tx.Commit(), Tx.Commit(), Tx.Rollback())),
+            (15 if self.transacts and not state['transacts'] else 0, Tx.Select),
+        ]
+        others = [
             (6, lambda: self.pick(*self.usual.values())),
             (5, self.bind),
             (3, self.unbind),
-            (3, lambda: self.qos(state, self.pick(0, 1, 2))),
             (3, lambda: self.pick(Confirm.Select(), Confirm.Select(), Tx.Select())),
-            (20 if state['transacts'] else 0.5, lambda: self.pick(Tx.Commit(), Tx.Commit(), Tx.Rollback())),
+            (0.5, lambda: self.pick(Tx.Commit(), Tx.Rollback())),
             (2, lambda: self.queue_declare(self.pick(*self.queues))),
             (2, lambda: self.exchange_declare(self.pick(*self.exchanges, '', 'amq.topic', 'amq.new'))),
             (1, self.queue_misdeclare),
@@ -241,10 +252,9 @@ class Commands:
             (1, lambda: Exchange.Delete(0, self.exchange(), self.chance(0.5))),
             (1, lambda: Queue.Delete(0, self.queue(), self.chance(0.3), self.chance(0.3))),
             (1, lambda: Queue.Purge(0, self.queue())),
-            (1, lambda: Basic.Recover(True)),
-            (1, lambda: Channel.Close(200, '', 0, 0)),
             (0.3, lambda: self.pick(Channel.Flow(False), Basic.Qos(1), Basic.Recover(False), Channel.Open())),
         ]
+        weighted = usual + [(weight / 5 if self.calm else weight, make) for weight, make in others]
         return self.random.choices([make for _, make in weighted], [weight for weight, _ in weighted])[0]()
 
 
@@ -273,7 +283,7 @@ def agree(ports, seed, seen):
     brokers = [[Client(port), Client(port)] for port in ports]
     queues, opening = [*commands.queues, commands.graves], commands.opening()
     while len(story) < STEPS and not different:
-        own_queue, (connection, channel) = commands.pick(*zip(commands.queues, CHANNELS))
+        own_queue, (connection, channel) = commands.speaker()
         command = opening.pop(0) if opening else commands.next(own_queue, brokers[0][connection].state(channel))
         command = command if isinstance(command, tuple) else (command,)
         replies = [clients[connection].perform(channel, *command) for clients in brokers]

@@ -265,6 +265,25 @@ static void each_argument_without_an_effect_is_reported_once(void **state G_GNUC
     assert_noted("*'a?' of an exchange*'b' of a binding*no-local*'c' of a consumer*");
 }
 
+static void the_first_different_argument_depends_on_the_type_of_the_queue(void **state G_GNUC_UNUSED)
+{
+    for (me = 0; me < 2; me++) {
+        const char *type = me == 0 ? "classic" : "quorum";
+        DECLARE(type, .durable = 1, .arguments = TABLE(TEXT("x-queue-type", type)));
+        DECLARE(type, .durable = 1,
+                .arguments = TABLE(TEXT("x-queue-type", type), NUMBER("x-max-length", 1), NUMBER("x-message-ttl", 1)));
+        assert_hears(me == 0 ? "*inequivalent arg 'x-message-ttl'*" : "*inequivalent arg 'x-max-length'*");
+    }
+}
+
+static void a_quorum_queue_with_a_single_active_consumer_refuses_gets(void **state G_GNUC_UNUSED)
+{
+    DECLARE("q", .durable = 1,
+            .arguments = TABLE(TEXT("x-queue-type", "quorum"), {B("x-single-active-consumer"), field_of_bool(true)}));
+    GET("q");
+    assert_hears("channel_close 405 * not supported by <<\"quorum\">> queues with single active consumer");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -287,6 +306,8 @@ int main(void)
         TALK(an_alarm_blocks_only_publishers),
         TALK(a_direct_reply_reaches_the_channel_that_asked),
         TALK(each_argument_without_an_effect_is_reported_once),
+        TALK(the_first_different_argument_depends_on_the_type_of_the_queue),
+        TALK(a_quorum_queue_with_a_single_active_consumer_refuses_gets),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
