@@ -14,6 +14,7 @@ struct journey {
     int64_t noted_ns;
     uint16_t deaths;     /* the highest number so far. `fate` is about the copies with this one */
     bool awaits_confirm; /* in its first queue */
+    uint32_t cycled;     /* 1 + its deaths when it was last dropped to end a cycle; 0: it was not */
     enum letter_fate fate;
 };
 
@@ -135,6 +136,16 @@ bool letter_note(struct recorder *recorder, const struct message *message, enum 
     journey->fate = fate;
     journey->noted_ns = now_ns;
     return changes;
+}
+
+bool letter_cycles(struct recorder *recorder, const struct message *message, int64_t now_ns)
+{
+    if (!letter_note(recorder, message, LETTER_REMOVED, now_ns))
+        return false;
+    struct journey *journey = journey_of(recorder, message);
+    bool again = journey->cycled == 1U + message_deaths(message);
+    journey->cycled = 1U + message_deaths(message);
+    return !again;
 }
 
 bool letter_is_known(const struct producer_record *producer, const struct message *message)

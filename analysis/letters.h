@@ -28,6 +28,8 @@ bool letter_returns(struct recorder *recorder, const struct message *letter);
 bool letter_forget(const struct producer_record *producer, uint64_t sequence);
 /* Returns whether this changes the fate. News from before the latest death of the message does not. */
 bool letter_note(struct recorder *recorder, const struct message *message, enum letter_fate fate, int64_t now_ns);
+/* It is dropped to end a cycle. False: this is known already, as when a restarted node repeats the death. */
+bool letter_cycles(struct recorder *recorder, const struct message *message, int64_t now_ns);
 bool letter_is_known(const struct producer_record *producer, const struct message *message); /* it has a journey */
 /* Its queue keeps a copy, or no longer does. The ledger may have closed the message. */
 void letter_awaits_confirm(struct recorder *recorder, const struct message *message, bool awaits);

@@ -152,8 +152,9 @@ void rules_crashed(struct recorder *recorder, int64_t now_ns, uint32_t node)
 
 static void dead_end(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
-    bool cycles = seen->tag == DEAD_END_CYCLE;
-    if (letter_note(recorder, &seen->message, cycles ? LETTER_REMOVED : LETTER_LOST, now_ns) && cycles)
+    if (seen->tag != DEAD_END_CYCLE)
+        letter_note(recorder, &seen->message, LETTER_LOST, now_ns);
+    else if (letter_cycles(recorder, &seen->message, now_ns))
         removal_count(traffic_of(recorder, seen->queue), REMOVED_CYCLE, now_ns, &seen->message);
 }
 
