@@ -17,14 +17,14 @@ static const char lossy[] = "duration: 5s\n"
                             "queues: {q: {replication: passive, confirm-after: primary, ship: {every: 100ms}}}\n"
                             "producers: {p: {queue: q, rate: 100/s}}\n"
                             "consumers: {c: {queue: q}}\n"
-                            "faults: [{at: uniform(2s..2100ms), kill: leader of q, restart: 1s}]\n"
-                            "expect: {duplicated: 0, all failover.recovery: 1ms}\n";
+                            "faults: [{at: uniform(2s..2100ms), kill: leader of q, restart: 1s}]\n";
+static const char of_a_list[] = "expect: {duplicated: 0, all failover.recovery: 1ms}\n";
 
 /* The scenarios of a comparison (two variants), or the points of a sweep. */
-static GPtrArray *scenarios_of(const char *more, GPtrArray **ret_owner)
+static GPtrArray *scenarios_expecting(const char *expect, const char *more, GPtrArray **ret_owner)
 {
     g_autoptr(GPtrArray) problems = NULL;
-    g_autofree char *text = g_strconcat(lossy, more, NULL);
+    g_autofree char *text = g_strconcat(lossy, expect, more, NULL);
     *ret_owner = scenario_load_all_bytes("lossy.yaml", text, strlen(text), NULL, &problems);
     assert_non_null(*ret_owner);
     GPtrArray *scenarios = g_ptr_array_new();
@@ -34,6 +34,11 @@ static GPtrArray *scenarios_of(const char *more, GPtrArray **ret_owner)
     for (guint i = 1; i < (*ret_owner)->len; i++)
         g_ptr_array_add(scenarios, (*ret_owner)->pdata[i]);
     return scenarios;
+}
+
+static GPtrArray *scenarios_of(const char *more, GPtrArray **ret_owner)
+{
+    return scenarios_expecting(of_a_list, more, ret_owner);
 }
 
 static const struct run_result *run_at(const GPtrArray *experiments, guint experiment, guint run)
@@ -64,9 +69,10 @@ static void a_run_takes_at_most_4_kib(void **state)
     }
 }
 
-static void compare_compact_with_full(const char *more, bool lists)
+static void compare_compact_with_full(bool lists)
 {
-    GPtrArray *owner, *scenarios = scenarios_of(more, &owner);
+    GPtrArray *owner;
+    GPtrArray *scenarios = scenarios_expecting(lists ? of_a_list : "", "vary: {network.latency: [1ms, 2ms]}\n", &owner);
     GPtrArray *experiments = experiments_run(scenarios, 1, 2, 1, TRUE);
     struct experiment *alone = experiment_run(scenarios->pdata[1], 2, 1, 1, TRUE);
     const struct measures *full = ((const struct run_result *)alone->results->pdata[0])->measures,
@@ -91,9 +97,8 @@ static void compare_compact_with_full(const char *more, bool lists)
 static void compact_measures_have_the_values_of_the_run(void **state)
 {
     (void)state;
-    compare_compact_with_full("vary: {network.latency: [1ms, 2ms]}\n", true);
-    compare_compact_with_full("variants: {a: {}, b: {expect: null, queues: {r: {}}, consumers: {d: {queue: r}}}}\n",
-                              false);
+    compare_compact_with_full(true);
+    compare_compact_with_full(false);
 }
 
 static void a_comparison_has_all_details_of_the_runs_that_it_reports(void **state)
