@@ -51,6 +51,7 @@ static bool delivery_time_out(struct step *step, struct channel *channel, uint64
                                                .connection = channel->slot,
                                                .queue = subscription->queue,
                                                .tag = tag,
+                                               .position = !step_has_room(step, 1),
                                                .value = delivery->place});
     node->full |= !room;
     if (!room || !rules_of(&node->pool, subscription->queue)->timeout_redelivers) {

@@ -410,7 +410,7 @@ enum rule_observation {
     OBSERVE_AT_RISK,
     /* by any node */
     OBSERVE_REFUSED,   /* the message does not enter `queue`, which is full; value: 0 */
-    OBSERVE_TIMED_OUT, /* delivery `tag` on `connection` is overdue. No message; value: its place */
+    OBSERVE_TIMED_OUT, /* delivery `tag` on `connection` is overdue. No message; value: its place; position 1: late */
     OBSERVE_ALARM,     /* value: its own alarms; tag: those of the cluster, as it knows them. A boot begins with none */
     OBSERVE_DELETED,   /* `queue` is gone from this node, with all its messages */
     OBSERVE_CANCELLED, /* by a consumer: the node on `connection` has cancelled it */

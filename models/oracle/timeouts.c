@@ -53,7 +53,7 @@ static void delivery_timed_out(struct judgement *judgement)
     uint64_t key = delivery_key(seen->actor, seen->connection, seen->tag);
     uint32_t at = omap_get(&oracle->arena, &rules_state(oracle)->deliveries, key);
     struct message subject = view_message(oracle, seen->connection / 2U, 0);
-    bool early = true;
+    bool early = seen->position == 0; /* a report that had to wait can follow the end of its delivery */
     rules_mark(judgement, MARK_DELIVERY_TIMED_OUT, true);
     if (!audit_judges(oracle, subject.route, PROPERTY_CONSUMER_TIMEOUT))
         return;
