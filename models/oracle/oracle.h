@@ -122,7 +122,11 @@ enum guest_use { GUEST_PUBLISHES = 1, GUEST_TRANSIENT = 2, GUEST_CONSUMES = 4, G
  * they were messages of another producer. */
 struct oracle_client {
     uint8_t kind; /* enum client_kind */
-    uint8_t confirms, auto_ack;
+    uint8_t confirms;
+    union {
+        uint8_t auto_ack; /* consumer */
+        uint8_t lingers;  /* producer: its own batches can keep it from sending for a long time */
+    };
     uint8_t links;               /* simultaneous connections: 1, or one for each node (slot / 2 is the node) */
     uint16_t queue;              /* a number beyond all queues: no queue */
     uint16_t once : 1;           /* consumer: it removes duplicates */

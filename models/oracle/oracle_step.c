@@ -228,7 +228,7 @@ static void step_attempted(struct judgement *judgement)
     struct client_view *view = observer_view(judgement);
     if (judgement->seen->message.sequence > view->attempted)
         view->attempted = judgement->seen->message.sequence;
-    if (judgement->oracle->config.reviews && view->config.links == 1)
+    if (judgement->oracle->config.reviews && view->config.links == 1 && !view->config.lingers)
         link_view(judgement->oracle, view, 0)->held_back = 1;
 }
 

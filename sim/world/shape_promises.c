@@ -498,6 +498,14 @@ static bool detectors_are_judged(const struct world_shape *shape)
     return shape->client_count > 0 && detector_is_judged(scenario, clients_fastest_detector(shape));
 }
 
+/* Whether a batch can outlast the deadlines of its messages, or the patience of the oracle. */
+static bool client_lingers(const struct world_shape *shape, const struct client_config *config)
+{
+    return config->kind == CLIENT_PRODUCER && config->linger_ns > 0 &&
+           (config->linger_ns >= shape->recovery_ns / 2 ||
+            (config->deadline_ns != 0 && config->linger_ns >= config->deadline_ns));
+}
+
 void shape_promise(struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
@@ -538,4 +546,7 @@ void shape_promise(struct world_shape *shape)
     shape->oracle.tracks_log = may_crash(shape, true);
     shape->promised = promised | shape->oracle.promised;
     shape->recovery_ns = simulated ? recovery_ns(shape) : NS_NEVER;
+    for (uint32_t client = 0; client < shape->client_count; client++)
+        if (client_lingers(shape, &shape->client[client]))
+            shape->oracle_client[client].lingers = 1;
 }
