@@ -246,7 +246,7 @@ static void list_kind(const struct world_shape *shape, const void *block, struct
                 offer(list, action);
         return;
     case VALUES_TIMER:
-        for (action.argument = 0; action.argument < TIMERS_MAX; action.argument++)
+        for (action.argument = 0; ((const struct actor *)block)->armed >> action.argument != 0; action.argument++)
             for (action.early = 0; action.early <= 1; action.early++)
                 if (part_offers_action(shape, block, &action))
                     offer(list, action);
@@ -271,6 +271,8 @@ void part_list_offers(const struct world_shape *shape, uint32_t part, const void
         action.actor = (uint16_t)(part - shape_part_disk(shape, 0));
     else if (part < shape_part_monitor(shape))
         action.connection = part - shape_part_connection(shape, 0);
+    else
+        return; /* the monitor and the budgets never act */
     for (unsigned i = 0; i < ACTION_KINDS - 1; i++) {
         action.kind = action_listing[i];
         if (action_part(shape, &action) == part)
