@@ -179,6 +179,11 @@ void *host_pages_reserve(uint64_t bytes, bool dense)
     return range;
 }
 
+bool host_prefer_small_pages(void *pages, uint64_t bytes)
+{
+    return zone_of(pages) == NULL && madvise(pages, bytes, MADV_NOHUGEPAGE) == 0;
+}
+
 void host_forget(void *pages, uint64_t bytes)
 {
     if (zone_of(pages) != NULL)

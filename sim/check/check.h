@@ -70,7 +70,7 @@ struct check_result {
     const char *truncated_by; /* "states", "memory", "a connection's capacity", ...; NULL: not truncated */
     uint64_t states, transitions;
     uint64_t largest_level;  /* the most states that were expanded at one depth */
-    uint64_t steps_executed; /* steps of parts that were executed */
+    uint64_t steps_executed; /* steps of parts that were executed; a bundle counts once */
     uint64_t parts_interned; /* different contents of parts */
     uint64_t collisions;     /* different states with equal fingerprints; counted only with `exact` */
     uint32_t depth;          /* of the deepest state, in actions from the start */

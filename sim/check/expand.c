@@ -19,16 +19,35 @@ struct expansion {
     struct worker *worker;
     struct explorer *explorer;
     const uint32_t *tuple;
+    const uint32_t *active; /* the parts that offer more than faults, in their order */
+    uint32_t active_count;
+    const struct offer *usual; /* NULL: nothing is pending */
 };
 
-static const struct content *part_content(const struct expansion *expansion, uint32_t part)
+static void expansion_begin(struct expansion *expansion, struct worker *worker, uint32_t state, uint32_t *active)
 {
-    return contents_at(&expansion->explorer->contents, expansion->tuple[part]);
+    struct explorer *explorer = worker->explorer;
+    const uint32_t *tuple = states_tuple(&explorer->states, state);
+    uint32_t count = 0;
+    for (uint32_t part = 0, parts = explorer->shape->part_count; part < parts; part++) { /* without a branch */
+        active[count] = part;
+        count += tuple[part] >= CONTENT_INDEXES;
+    }
+    expansion->worker = worker;
+    expansion->explorer = explorer;
+    expansion->tuple = tuple;
+    expansion->active = active;
+    expansion->active_count = count;
+}
+
+static const struct offers *part_content(const struct expansion *expansion, uint32_t part)
+{
+    return contents_offers(&expansion->explorer->contents, expansion->tuple[part]);
 }
 
 static const struct content_body *part_body(const struct expansion *expansion, uint32_t part)
 {
-    return contents_body(&expansion->explorer->contents, expansion->tuple[part]);
+    return contents_at(&expansion->explorer->contents, expansion->tuple[part])->body;
 }
 
 /* ---- the successors ---- */
@@ -61,6 +80,7 @@ void worker_look_up(struct worker *worker)
 {
     struct chunk *chunk = worker->chunk;
     uint32_t width = worker->explorer->states.width;
+    worker_make_keys(worker);
     if (worker->explorer->options->exact) {
         chunk->looked_up = chunk->candidate_count; /* all of them are compared */
         return;
@@ -137,17 +157,16 @@ static void note_transition(struct worker *worker, const struct successor *succe
     struct chunk *chunk = worker->chunk;
     const uint32_t *tuple = successor->tuple;
     if ((tuple[explorer->shape->part_count] & TURN_FAULT_FOLLOWS) != 0 &&
-        contents_at(&explorer->contents, tuple[shape_part_budget(explorer->shape)])->faultless)
+        contents_offers(&explorer->contents, tuple[shape_part_budget(explorer->shape)])->faultless)
         return; /* no fault can follow: the other mode has this state */
     chunk->transitions++;
     chunk_note_tested(worker, successor->exercised);
     if (__builtin_expect(successor->breached != 0, 0))
         note_breach(worker, successor, state, action);
     struct candidate *candidate = &chunk->candidates[chunk->candidate_count];
-    candidate->fingerprint = worker_fingerprint_after(worker, states_tuple(&explorer->states, state), successor->tuple);
-    candidate->key = worker_key(worker, candidate->fingerprint, successor->tuple);
-    candidate->link = (struct state_link){.parent = state, .action = action};
-    visited_prefetch(&explorer->visited, candidate->key);
+    candidate->link.parent = state;
+    candidate->link.action = action;
+    candidate->stepped = successor->stepped;
     if (++chunk->candidate_count - chunk->looked_up == LOOK_UP_BATCH)
         worker_look_up(worker);
 }
@@ -159,20 +178,20 @@ static bool offer_is_allowed(const struct explorer *explorer, const uint32_t *tu
 {
     const struct contents *contents = &explorer->contents;
     if (offer->needs != OFFER_NEEDS_NOTHING &&
-        contents_at(contents, tuple[offer->node])->up != (offer->needs == OFFER_NEEDS_UP))
+        contents_offers(contents, tuple[offer->node])->up != (offer->needs == OFFER_NEEDS_UP))
         return false;
     return offer->budgets == 0 ||
-           (offer->budgets & contents_at(contents, tuple[shape_part_budget(explorer->shape)])->exhausted) == 0;
+           (offer->budgets & contents_offers(contents, tuple[shape_part_budget(explorer->shape)])->exhausted) == 0;
 }
 
 static void expand_crashes(struct expansion *expansion, const struct successor *cut, uint32_t state, uint32_t action)
 {
     struct explorer *explorer = expansion->explorer;
-    const struct content *disk =
-        contents_at(&explorer->contents, cut->tuple[shape_part_disk(explorer->shape, cut->actor)]);
-    for (uint32_t i = 0; i < disk->offer_count && !expansion->worker->chunk->stop; i++) {
-        uint32_t crash = disk->offers[i].action;
-        if (disk->offers[i].order != ORDER_FAULT || !offer_is_allowed(explorer, cut->tuple, &disk->offers[i]))
+    const struct offers *disk =
+        contents_offers(&explorer->contents, cut->tuple[shape_part_disk(explorer->shape, cut->actor)]);
+    for (uint32_t i = 0; i < disk->count && !expansion->worker->chunk->stop; i++) {
+        uint32_t crash = disk->list[i].action;
+        if (disk->list[i].order != ORDER_FAULT || !offer_is_allowed(explorer, cut->tuple, &disk->list[i]))
             continue;
         uint32_t named = catalogue_with_crash(&explorer->catalogue, action, cut->cut, crash);
         if (named == 0)
@@ -180,7 +199,7 @@ static void expand_crashes(struct expansion *expansion, const struct successor *
         struct successor crashed = *cut;
         crashed.tuple = chunk_spare_tuple(expansion->worker);
         memcpy(crashed.tuple, cut->tuple, explorer->states.width * sizeof *cut->tuple);
-        successor_crash(&crashed, &explorer->memo, crash);
+        successor_crash(&crashed, &expansion->worker->stepper, crash);
         if (crashed.kind == SUCCESSOR_DONE)
             note_transition(expansion->worker, &crashed, state, named);
         else
@@ -199,7 +218,7 @@ static void expand_cuts(struct expansion *expansion, const struct successor *who
         cut.cut = (uint32_t)__builtin_ctzll(cuts);
         memcpy(tuple, expansion->tuple, sizeof tuple);
         tuple[explorer->shape->part_count] = turn;
-        successor_apply(&cut, &explorer->memo, action);
+        successor_apply(&cut, &expansion->worker->stepper, action);
         CHECK(cut.kind != SUCCESSOR_NEEDS_PICK);
         if (cut.kind == SUCCESSOR_DONE)
             expand_crashes(expansion, &cut, state, named);
@@ -212,10 +231,10 @@ static void expand_cuts(struct expansion *expansion, const struct successor *who
 static bool node_may_crash(const struct expansion *expansion, uint32_t node)
 {
     const struct world_shape *shape = expansion->explorer->shape;
-    const struct content *disk = part_content(expansion, shape_part_disk(shape, node));
+    const struct offers *disk = part_content(expansion, shape_part_disk(shape, node));
     uint32_t exhausted = part_content(expansion, shape_part_budget(shape))->exhausted;
-    for (uint32_t i = disk->faults; i < disk->offer_count; i++)
-        if ((disk->offers[i].budgets & exhausted) == 0)
+    for (uint32_t i = disk->faults; i < disk->count; i++)
+        if ((disk->list[i].budgets & exhausted) == 0)
             return true;
     return false;
 }
@@ -236,7 +255,7 @@ static void expand_picked(struct expansion *expansion, struct successor *success
     successor->tuple = chunk_spare_tuple(expansion->worker);
     memcpy(successor->tuple, expansion->tuple, explorer->states.width * sizeof *successor->tuple);
     successor->tuple[explorer->shape->part_count] = step->turn;
-    successor_apply(successor, &explorer->memo, step->action);
+    successor_apply(successor, &expansion->worker->stepper, step->action);
     if (successor->kind == SUCCESSOR_NEEDS_PICK) {
         expand_picks(expansion, successor, step);
         return;
@@ -251,7 +270,7 @@ static void expand_picked(struct expansion *expansion, struct successor *success
     CHECK(successor->picks_used == successor->pick_count);
     bool may_crash =
         step->cut && successor->actor < explorer->shape->node_count && node_may_crash(expansion, successor->actor);
-    uint64_t cuts = may_crash ? successor_cuts(successor, &explorer->memo) : 0;
+    uint64_t cuts = may_crash ? successor_cuts(successor, &expansion->worker->stepper) : 0;
     if (step->whole)
         note_transition(expansion->worker, successor, step->state, named);
     if (cuts != 0)
@@ -276,7 +295,7 @@ static bool reconnects_to_down_node(const struct expansion *expansion, const str
 {
     const struct explorer *explorer = expansion->explorer;
     const struct world_shape *shape = explorer->shape;
-    const struct action *action = catalogue_at(&explorer->catalogue, offer->action)->action;
+    const struct action *action = &catalogue_at(&explorer->catalogue, offer->action)->action;
     if (action->kind != ACTION_TIMER || shape->pair_count == 0 || action->actor >= shape->node_count ||
         action->argument != BROKER_TIMER_CONNECT)
         return false;
@@ -289,10 +308,10 @@ static bool reconnects_to_down_node(const struct expansion *expansion, const str
     return true;
 }
 
-static bool awaits_timeout(const struct content *node)
+static bool awaits_timeout(const struct offers *node)
 {
-    for (uint32_t i = 0; i < node->offer_count; i++)
-        if (node->offers[i].timeout == 1)
+    for (uint32_t i = 0; i < node->count; i++)
+        if (node->list[i].timeout == 1)
             return true;
     return false;
 }
@@ -306,7 +325,21 @@ static void quiet_observe(struct expansion *expansion, struct successor *quiet, 
     input.kind = PART_MONITOR_OBSERVE;
     input.u.observation = seen;
     if (quiet->kind == SUCCESSOR_DONE)
-        successor_observe(quiet, &explorer->memo, catalogue_input(&explorer->catalogue, &input));
+        successor_observe(quiet, &expansion->worker->stepper, catalogue_input(&explorer->catalogue, &input));
+}
+
+static struct observation node_log(const struct expansion *expansion, uint32_t node)
+{
+    const struct explorer *explorer = expansion->explorer;
+    uint8_t *block = expansion->worker->stepper.block;
+    uint32_t used = contents_read(&explorer->contents, expansion->tuple[shape_part_disk(explorer->shape, node)], block);
+    struct disk_view log;
+    part_disk_view(block, &log);
+    memset(block, 0, used);
+    used = contents_read(&explorer->contents, expansion->tuple[node], block);
+    struct observation seen = wire_log(explorer->shape, node, block, log.end - log.start);
+    memset(block, 0, used);
+    return seen;
 }
 
 /* In a quiet state only faults and timeouts can happen, so the monitor checks the liveness properties now. It gets the
@@ -318,13 +351,10 @@ static void expand_quiet(struct expansion *expansion, uint32_t state)
     memcpy(tuple, expansion->tuple, sizeof tuple);
     struct successor quiet = {.tuple = tuple, .kind = SUCCESSOR_DONE};
     for (uint32_t node = 0; node < explorer->shape->node_count; node++) {
-        const struct disk_view log = part_body(expansion, shape_part_disk(explorer->shape, node))->view;
         if (!part_content(expansion, node)->up)
             continue;
         timeouts |= awaits_timeout(part_content(expansion, node));
-        contents_read(&explorer->contents, expansion->tuple[node], expansion->worker->block);
-        quiet_observe(expansion, &quiet,
-                      wire_log(explorer->shape, node, expansion->worker->block, log.end - log.start));
+        quiet_observe(expansion, &quiet, node_log(expansion, node));
     }
     quiet_observe(expansion, &quiet, (struct observation){.kind = OBSERVE_QUIET, .value = timeouts});
     if (quiet.kind != SUCCESSOR_DONE) {
@@ -340,7 +370,7 @@ static void expand_quiet(struct expansion *expansion, uint32_t state)
 /* Timers take turns: each has a number, and the next one is the lowest after the one that ran last. */
 static uint32_t timer_turn(const struct explorer *explorer, const struct offer *offer)
 {
-    const struct action *action = catalogue_at(&explorer->catalogue, offer->action)->action;
+    const struct action *action = &catalogue_at(&explorer->catalogue, offer->action)->action;
     return action->actor * TIMERS_MAX + action->argument + 1;
 }
 
@@ -367,13 +397,14 @@ static const struct offer *find_usual_up_to(const struct expansion *expansion, s
     const struct explorer *explorer = expansion->explorer;
     const struct offer *usual = NULL;
     uint64_t least = UINT64_MAX;
-    for (uint32_t part = 0; part < explorer->shape->part_count; part++) {
-        if (contents_order(&explorer->contents, expansion->tuple[part]) > order_max)
+    for (uint32_t at = 0; at < expansion->active_count; at++) {
+        uint32_t part = expansion->active[at];
+        if (content_order(expansion->tuple[part]) > order_max)
             continue;
-        const struct content *content = part_content(expansion, part);
+        const struct offers *content = part_content(expansion, part);
         bool of_client = part >= explorer->shape->node_count && part < explorer->shape->actor_count;
-        for (uint32_t i = 0; i < content->offer_count && content->offers[i].order <= ORDER_TIMER; i++) {
-            const struct offer *offer = &content->offers[i];
+        for (uint32_t i = 0; i < content->count && content->list[i].order <= ORDER_TIMER; i++) {
+            const struct offer *offer = &content->list[i];
             uint64_t rank = usual_rank(explorer, offer, wanted.last_timer);
             if (rank >= least || offer->timeout == 2 || !offer_is_allowed(explorer, expansion->tuple, offer) ||
                 (wanted.settling && offer->order == ORDER_TIMER && of_client))
@@ -390,11 +421,13 @@ static const struct offer *find_usual_up_to(const struct expansion *expansion, s
 static const struct offer *find_usual(const struct expansion *expansion, struct usual_search wanted)
 {
     const struct explorer *explorer = expansion->explorer;
-    uint32_t first = UINT8_MAX;
-    for (uint32_t part = 0; part < explorer->shape->part_count; part++) {
-        uint32_t order = contents_order(&explorer->contents, expansion->tuple[part]);
+    uint32_t first = CONTENT_ORDER_NONE;
+    for (uint32_t at = 0; at < expansion->active_count; at++) {
+        uint32_t order = content_order(expansion->tuple[expansion->active[at]]);
         first = order < first ? order : first;
     }
+    if (first == CONTENT_ORDER_NONE)
+        return NULL;
     const struct offer *usual = explorer->rules.disks_last ? NULL : find_usual_up_to(expansion, wanted, first);
     return usual != NULL && usual->order == first ? usual : find_usual_up_to(expansion, wanted, ORDER_TIMER);
 }
@@ -402,10 +435,10 @@ static const struct offer *find_usual(const struct expansion *expansion, struct 
 /* Whether only faults and timeouts can happen. Progress that only a limit of the check forbids counts as well. */
 static bool state_is_quiet(const struct expansion *expansion)
 {
-    for (uint32_t part = 0; part < expansion->explorer->shape->part_count; part++) {
-        const struct content *content = part_content(expansion, part);
+    for (uint32_t at = 0; at < expansion->active_count; at++) {
+        const struct offers *content = part_content(expansion, expansion->active[at]);
         for (uint32_t i = 0; i < content->faults; i++)
-            if (content->offers[i].progress && !reconnects_to_down_node(expansion, &content->offers[i]))
+            if (content->list[i].progress && !reconnects_to_down_node(expansion, &content->list[i]))
                 return false;
     }
     return true;
@@ -477,15 +510,13 @@ static void expand_offer(const struct pass *pass, const struct offer *offer)
                   !fault && cost + rules->fault_cost == pass->cost);
 }
 
-void worker_expand(struct worker *worker, uint32_t state, uint32_t cost)
+static void expand_state(struct expansion *expansion, uint32_t state, uint32_t cost)
 {
+    struct worker *worker = expansion->worker;
     struct explorer *explorer = worker->explorer;
     const struct search_rules *rules = &explorer->rules;
-    struct expansion expansion = {
-        .worker = worker, .explorer = explorer, .tuple = states_tuple(&explorer->states, state)};
-    struct pass pass = {.expansion = &expansion, .state = state, .cost = cost};
-    pass.turn = expansion.tuple[explorer->shape->part_count];
-    pass.usual = find_usual(&expansion, (struct usual_search){.last_timer = pass.turn % TURN_TIMERS});
+    struct pass pass = {.expansion = expansion, .usual = expansion->usual, .state = state, .cost = cost};
+    pass.turn = expansion->tuple[explorer->shape->part_count];
     pass.idle = pass.usual == NULL || pass.usual->order == ORDER_TIMER;
     /* Without the actions out of order or the faults, most offers need no look. */
     bool reorderings = !rules->in_order || rules->reordering_cost == 0 || cost == rules->reordering_cost ||
@@ -497,14 +528,41 @@ void worker_expand(struct worker *worker, uint32_t state, uint32_t cost)
     bool all = reorderings || faults || scenario_keeps_suspects(explorer->shape->scenario);
     uint32_t parts = all ? explorer->shape->part_count : explorer->shape->node_count;
     faults = faults && (!rules->reduced || (pass.turn & TURN_FAULT_FOLLOWS) != 0); /* see expand_with_modes() */
-    for (uint32_t part = 0; part < parts; part++) {
-        const struct content *content = part_content(&expansion, part);
-        uint32_t end = faults ? content->offer_count : content->faults;
+    for (uint32_t at = 0; at < (faults ? parts : expansion->active_count); at++) {
+        uint32_t part = faults ? at : expansion->active[at];
+        if (part >= parts || (!reorderings && !faults && (expansion->tuple[part] & CONTENT_UNORDERED) == 0))
+            continue;
+        const struct offers *content = part_content(expansion, part);
+        uint32_t end = faults ? content->count : content->faults;
         for (uint32_t i = reorderings ? 0 : content->unordered; i < end && !worker->chunk->stop; i++)
-            expand_offer(&pass, &content->offers[i]);
+            expand_offer(&pass, &content->list[i]);
     }
-    if (cost == 0 && pass.idle && !worker->chunk->stop && state_is_quiet(&expansion))
-        expand_quiet(&expansion, state);
+    if (cost == 0 && pass.idle && !worker->chunk->stop && state_is_quiet(expansion))
+        expand_quiet(expansion, state);
+}
+
+void worker_expand(struct worker *worker, uint32_t first, uint32_t count, uint32_t cost)
+{
+    struct explorer *explorer = worker->explorer;
+    struct expansion group[GROUP_STATES];
+    struct scout_path paths[GROUP_STATES];
+    uint32_t parts = explorer->shape->part_count, path_count = 0;
+    CHECK(count <= GROUP_STATES);
+    scout_states(&explorer->contents, &explorer->states, first, count);
+    for (uint32_t i = 0; i < count; i++)
+        expansion_begin(&group[i], worker, first + i, worker->active + (size_t)i * parts);
+    for (uint32_t i = 0; i < count; i++) {
+        group[i].usual =
+            find_usual(&group[i], (struct usual_search){.last_timer = group[i].tuple[parts] % TURN_TIMERS});
+        if (group[i].usual == NULL || cost != 0)
+            continue;
+        const struct known_action *usual = catalogue_at(&explorer->catalogue, group[i].usual->action);
+        paths[path_count++] =
+            (struct scout_path){.tuple = group[i].tuple, .next = usual->inputs[usual->input_count - 1]};
+    }
+    scout_run(&explorer->memo, paths, path_count);
+    for (uint32_t i = 0; i < count && !worker->chunk->stop; i++)
+        expand_state(&group[i], first + i, cost);
 }
 
 /* ---- the start (check.from: settled) ---- */
@@ -513,21 +571,21 @@ bool worker_settle(struct worker *worker, uint32_t state, uint32_t *last_timer, 
                    struct state_link *ret_link)
 {
     struct explorer *explorer = worker->explorer;
-    struct expansion expansion = {
-        .worker = worker, .explorer = explorer, .tuple = states_tuple(&explorer->states, state)};
+    struct expansion expansion;
+    expansion_begin(&expansion, worker, state, worker->active);
     const struct offer *usual = find_usual(
         &expansion, (struct usual_search){.last_timer = *last_timer, .settling = true}); /* nothing is published */
     if (usual == NULL)
         return false;
     uint32_t action = usual->action;
-    const struct action *known = catalogue_at(&explorer->catalogue, action)->action;
+    const struct action *known = &catalogue_at(&explorer->catalogue, action)->action;
     if (known->kind == ACTION_TIMER)
         *last_timer = known->actor * TIMERS_MAX + known->argument + 1;
     struct successor successor = {.tuple = ret_tuple};
     do { /* the first option of each choice */
         successor.pick_count = successor.kind == SUCCESSOR_NEEDS_PICK ? successor.pick_count + 1 : 0;
         memcpy(ret_tuple, expansion.tuple, explorer->states.width * sizeof *ret_tuple);
-        successor_apply(&successor, &explorer->memo, action);
+        successor_apply(&successor, &worker->stepper, action);
     } while (successor.kind == SUCCESSOR_NEEDS_PICK);
     CHECK(successor.kind == SUCCESSOR_DONE);
     *ret_link = (struct state_link){

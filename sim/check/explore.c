@@ -87,8 +87,10 @@ static void explorer_conclude(struct explorer *explorer, bool complete, struct c
     const struct check_trace *last = result->trace_count > 0 ? &result->traces[result->trace_count - 1] : NULL;
     result->truncated_by = explorer->stopped_by;
     result->verdict = last != NULL && last->stops ? CHECK_VIOLATION : complete ? CHECK_COMPLETE : CHECK_TRUNCATED;
-    result->steps_executed = explorer->memo.executed;
-    result->parts_interned = explorer->contents.intern.count;
+    for (uint32_t i = 0; i < explorer->worker_count; i++) {
+        result->steps_executed += explorer->workers[i].stepper.executed;
+        result->parts_interned += explorer->workers[i].stepper.writer.created;
+    }
     unsigned bits = explorer->options->fingerprint_bits;
     result->omission_probability = omission_probability(result->states, bits ? bits : 128);
     explorer_sum_exercised(explorer, result);
@@ -107,11 +109,13 @@ static void explorer_open(struct explorer *explorer, const struct world_shape *s
     contents_init(&explorer->contents, &explorer->catalogue);
     memo_init(&explorer->memo, &explorer->contents, options->memo_off);
     explorer->worker_count = options->exact ? 1 : host_threads(options->jobs);
-    explorer->workers = memory_allocate(memory, explorer->worker_count * sizeof *explorer->workers);
+    explorer->workers = host_reserve(explorer->worker_count * sizeof *explorer->workers);
     for (uint32_t i = 0; i < explorer->worker_count; i++) {
         struct worker *worker = &explorer->workers[i];
         worker->explorer = explorer;
-        worker->block = host_reserve(explorer->contents.scratch_bytes);
+        stepper_init(&worker->stepper, &explorer->memo);
+        worker->active = memory_allocate(memory, shape->part_count * sizeof *worker->active * GROUP_STATES);
+        worker->anchored = memory_allocate(memory, shape->part_count * sizeof *worker->anchored);
         worker->part_fingerprints = memory_allocate(memory, shape->part_count * sizeof *worker->part_fingerprints);
         worker->lowest = memory_allocate(memory, shape_space_count(shape) * sizeof *worker->lowest);
     }
@@ -122,7 +126,9 @@ static void worker_close(struct worker *worker)
     struct memory *memory = &worker->explorer->memory;
     memory_free(memory, worker->part_fingerprints,
                 worker->explorer->shape->part_count * sizeof *worker->part_fingerprints);
-    host_release(worker->block, worker->explorer->contents.scratch_bytes);
+    memory_free(memory, worker->anchored, worker->explorer->shape->part_count * sizeof *worker->anchored);
+    memory_free(memory, worker->active, worker->explorer->shape->part_count * sizeof *worker->active * GROUP_STATES);
+    stepper_clear(&worker->stepper);
     memory_free(memory, worker->lowest, shape_space_count(worker->explorer->shape) * sizeof *worker->lowest);
 }
 
@@ -130,13 +136,13 @@ static void explorer_close(struct explorer *explorer)
 {
     for (uint32_t i = 0; i < explorer->worker_count; i++)
         worker_close(&explorer->workers[i]);
-    memory_free(&explorer->memory, explorer->workers, explorer->worker_count * sizeof *explorer->workers);
+    host_release(explorer->workers, explorer->worker_count * sizeof *explorer->workers);
     memo_clear(&explorer->memo);
     contents_clear(&explorer->contents);
     catalogue_clear(&explorer->catalogue);
     memory_settle(&explorer->memory);
     CHECK(explorer->memory.bytes == 0);
-    free(explorer);
+    host_release(explorer, sizeof *explorer);
 }
 
 void check_run(const struct world_shape *shape, const struct check_options *options, struct check_result *ret_result)
@@ -144,8 +150,7 @@ void check_run(const struct world_shape *shape, const struct check_options *opti
     CHECK(shape->purpose == SHAPE_CHECK);
     CHECK(shape->node_count <= 32);
     memset(ret_result, 0, sizeof *ret_result);
-    struct explorer *explorer = calloc(1, sizeof *explorer);
-    CHECK(explorer != NULL);
+    struct explorer *explorer = host_reserve(sizeof *explorer);
     explorer->result = ret_result;
     explorer_open(explorer, shape, options);
     struct wave_work work;

@@ -10,6 +10,7 @@
 
 #include "sim/check/check.h"
 #include "sim/check/crew.h"
+#include "sim/check/scout.h"
 #include "sim/check/states.h"
 #include "sim/check/successor.h"
 #include "sim/check/visited.h"
@@ -49,8 +50,9 @@ struct trace_end {
 };
 
 struct candidate {
-    struct digest key, fingerprint;
+    struct digest key;
     struct state_link link;
+    uint64_t stepped; /* of its struct successor */
 };
 
 /* Transitions that tested the same properties, one after the other. */
@@ -61,7 +63,7 @@ struct tested {
 /* The successors of some states of a wave. One thread computes them, and they are added in the order of the chunks. So
  * the result does not depend on the number of threads. */
 struct chunk {
-    struct chunk *next; /* in the list of free chunks */
+    _Alignas(CACHE_LINE_BYTES) struct chunk *next; /* in the list of free chunks */
     uint32_t expanded;  /* number of states whose successors it has */
     struct candidate *candidates;
     uint32_t *tuples;
@@ -77,11 +79,13 @@ struct chunk {
 };
 
 struct worker { /* a thread */
-    struct explorer *explorer;
+    _Alignas(CACHE_LINE_BYTES) struct explorer *explorer;
     struct chunk *chunk; /* that it computes */
-    uint8_t *block;      /* buffer for the bytes of a part */
+    struct stepper stepper;
+    uint32_t *active; /* buffer for GROUP_STATES lists of parts */
     /* buffers for the fingerprint of a state */
-    const struct part_fingerprint **part_fingerprints; /* one for each part */
+    struct part_fingerprint *anchored;                 /* one for each part */
+    const struct part_fingerprint **part_fingerprints; /* ... */
     uint64_t *lowest;                                  /* one for each counter space */
 };
 
@@ -107,7 +111,7 @@ struct explorer {
     bool faultless; /* no fault has happened in the states of this level */
     bool stop;
     const char *stopped_by;                  /* the limit that ended the search; NULL: none did */
-    uint32_t bounds_hit;                     /* bits of enum part_bound */
+    _Alignas(CACHE_LINE_BYTES) uint32_t bounds_hit; /* bits of enum part_bound */
     bool world_full;                         /* the search ended because a limit of the world was reached */
     struct trace_end ends[CHECK_TRACES_MAX]; /* found in the current wave; the first one for each property */
     uint32_t end_count;
@@ -129,11 +133,11 @@ struct source {
 struct wave_work {
     struct explorer *explorer;
     struct crew *crew; /* the threads */
-    pthread_mutex_t lock;
-    pthread_cond_t added; /* a chunk is free again */
     struct source sources[SOURCES_MAX];
     uint32_t source_count, depth;
     uint64_t states, chunks;
+    _Alignas(CACHE_LINE_BYTES) pthread_mutex_t lock;
+    pthread_cond_t added; /* a chunk is free again */
     uint64_t chunk_next;  /* to be computed */
     uint64_t chunk_added; /* number of chunks that were added */
     bool adding;          /* a thread adds chunks; the others continue to compute */
@@ -161,8 +165,9 @@ bool search_run(struct wave_work *work, const struct search_rules *rules);
 uint32_t faults_most(const struct world_shape *shape);
 
 /* expand.c */
-/* Adds the successors of a state by transitions of this cost to the worker's chunk. */
-void worker_expand(struct worker *worker, uint32_t state, uint32_t cost);
+#define GROUP_STATES SCOUT_PATHS_MAX
+/* Adds the successors of at most GROUP_STATES states by transitions of this cost to the worker's chunk. */
+void worker_expand(struct worker *worker, uint32_t first, uint32_t count, uint32_t cost);
 /* Looks up the successors of the chunk that were not looked up yet. */
 void worker_look_up(struct worker *worker);
 /* Makes the next state of the start: the usual one, as long as no client publishes. False: the start is over. */
@@ -171,8 +176,8 @@ bool worker_settle(struct worker *worker, uint32_t state, uint32_t *last_timer, 
 
 /* world_fingerprint() of a state; also stores its summands in the tuple. */
 struct digest worker_fingerprint(struct worker *worker, uint32_t *tuple);
-/* The same for a successor of the state `before`. */
-struct digest worker_fingerprint_after(struct worker *worker, const uint32_t *before, uint32_t *tuple);
+/* Computes the keys of the successors that were not looked up yet. By now, their contents have reached the cache. */
+void worker_make_keys(struct worker *worker);
 /* The key of a state in the visited set: the fingerprint of the world, and the last number of the tuple. */
 struct digest worker_key(const struct worker *worker, struct digest fingerprint, const uint32_t *tuple);
 /* A world in the first state. */

@@ -3,93 +3,61 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "models/base/digest.h"
 
-static uint64_t intern_home(const struct intern *intern, uint32_t hash)
+void intern_init(struct intern *intern, struct memory *memory)
 {
-    return (uint64_t)hash * intern->slot_count >> 32;
-}
-
-static uint64_t intern_next(const struct intern *intern, uint64_t slot)
-{
-    return slot + 1 == intern->slot_count ? 0 : slot + 1;
-}
-
-static struct intern_entry *intern_entry(const struct intern *intern, uint32_t id)
-{
-    return steady_at(&intern->entries, id - 1);
-}
-
-static void intern_grow_slots(struct intern *intern)
-{
-    uint64_t old_count = intern->slot_count;
-    struct intern_slot *old = intern->slots;
-    intern->slot_count = old_count ? old_count * 2 : 256;
-    intern->slots = memory_allocate(intern->memory, intern->slot_count * sizeof *intern->slots);
-    for (uint64_t i = 0; i < old_count; i++) {
-        if (old[i].id == 0)
-            continue;
-        uint64_t slot = intern_home(intern, old[i].hash);
-        while (intern->slots[slot].id != 0)
-            slot = intern_next(intern, slot);
-        intern->slots[slot] = old[i];
-    }
-    memory_free(intern->memory, old, old_count * sizeof *old);
-}
-
-void intern_init(struct intern *intern, struct memory *memory, size_t slack)
-{
-    *intern = (struct intern){.memory = memory, .slack = slack};
-    memory_pool_init(&intern->pool, memory);
-    steady_init(&intern->entries, memory, sizeof(struct intern_entry), INTERN_IDS_MAX);
-    intern_grow_slots(intern);
+    ids_init(&intern->ids, memory);
+    atomic_init(&intern->count, 0);
+    steady_init(&intern->units, memory, sizeof(uint64_t), INTERN_UNITS_MAX);
 }
 
 void intern_clear(struct intern *intern)
 {
-    memory_free(intern->memory, intern->slots, intern->slot_count * sizeof *intern->slots);
-    steady_clear(&intern->entries);
-    memory_pool_clear(&intern->pool);
-    *intern = (struct intern){0};
+    ids_clear(&intern->ids);
+    steady_clear(&intern->units);
 }
 
-static bool entry_holds(const struct intern_entry *entry, uint32_t salt, const void *bytes, size_t length)
+struct wanted_key {
+    const struct intern *intern;
+    const void *bytes;
+    size_t length;
+};
+
+static bool key_matches(const void *wanted, uint32_t id)
 {
-    return entry->salt == salt && entry->length == length && memcmp(entry->bytes, bytes, length) == 0;
+    const struct wanted_key *key = wanted;
+    return intern_key_bytes(key->intern, id) == key->length &&
+           memcmp(intern_item(key->intern, id), key->bytes, key->length) == 0;
 }
 
-uint32_t intern_put(struct intern *intern, uint32_t salt, const void *bytes, size_t length, bool *ret_new)
+uint32_t intern_find(const struct intern *intern, const void *key, size_t key_bytes)
 {
-    CHECK(length <= UINT32_MAX && intern->count < INTERN_IDS_MAX);
-    uint32_t hash = (uint32_t)digest_bytes(bytes, length, salt).low;
-    uint64_t slot = intern_home(intern, hash);
-    for (; intern->slots[slot].id != 0; slot = intern_next(intern, slot)) {
-        uint32_t id = intern->slots[slot].id;
-        if (intern->slots[slot].hash == hash && entry_holds(intern_entry(intern, id), salt, bytes, length)) {
-            *ret_new = false;
-            return id;
-        }
-    }
-
-    uint8_t *copy = memory_pool_allocate(&intern->pool, length + intern->slack);
-    memcpy(copy, bytes, length);
-    steady_reserve(&intern->entries, ++intern->count);
-    *intern_entry(intern, intern->count) =
-        (struct intern_entry){.bytes = copy, .length = (uint32_t)length, .salt = salt};
-    intern->slots[slot] = (struct intern_slot){.id = intern->count, .hash = hash};
-    if ((uint64_t)intern->count * 2 > intern->slot_count)
-        intern_grow_slots(intern);
-    *ret_new = true;
-    return intern->count;
+    struct wanted_key wanted = {.intern = intern, .bytes = key, .length = key_bytes};
+    return ids_find(&intern->ids, ids_hash(key, key_bytes), key_matches, &wanted);
 }
 
-const void *intern_bytes(const struct intern *intern, uint32_t id, size_t *ret_length)
+uint32_t intern_add(struct intern *intern, const void *item, size_t key_bytes, size_t item_bytes)
 {
-    CHECK(id >= 1);
-    const struct intern_entry *entry = intern_entry(intern, id);
-    if (ret_length != NULL)
-        *ret_length = entry->length;
-    return entry->bytes;
+    CHECK(key_bytes <= item_bytes);
+    uint64_t first = steady_append(&intern->units, 1 + (item_bytes + sizeof(uint64_t) - 1) / sizeof(uint64_t));
+    uint64_t *units = steady_at(&intern->units, first);
+    units[0] = key_bytes;
+    memcpy(units + 1, item, item_bytes);
+    struct wanted_key wanted = {.intern = intern, .bytes = item, .length = key_bytes};
+    uint32_t serial = atomic_fetch_add_explicit(&intern->count, 1, memory_order_relaxed);
+    return ids_add(&intern->ids, ids_hash(item, key_bytes), (uint32_t)first + 1, serial, key_matches, &wanted);
+}
+
+uint32_t intern_put_hashed(struct intern *intern, const void *key, size_t key_bytes, uint32_t hash)
+{
+    struct wanted_key wanted = {.intern = intern, .bytes = key, .length = key_bytes};
+    uint32_t id = ids_find(&intern->ids, hash, key_matches, &wanted);
+    return id != 0 ? id : intern_add(intern, key, key_bytes, key_bytes);
+}
+
+uint32_t intern_put(struct intern *intern, const void *key, size_t key_bytes)
+{
+    return intern_put_hashed(intern, key, key_bytes, ids_hash(key, key_bytes));
 }
 
 /* ---- map from a pair of ids to an id ---- */
@@ -111,11 +79,13 @@ static struct pairs_table *table_new(struct memory *memory, uint64_t slots)
 void pairs_init(struct pairs *pairs, struct memory *memory)
 {
     *pairs = (struct pairs){.memory = memory, .table = table_new(memory, SLOTS_FIRST)};
+    CHECK(pthread_mutex_init(&pairs->lock, NULL) == 0);
 }
 
 void pairs_clear(struct pairs *pairs)
 {
     memory_free(pairs->memory, pairs->table, table_bytes(pairs->table->mask + 1));
+    pthread_mutex_destroy(&pairs->lock);
     *pairs = (struct pairs){0};
 }
 
@@ -141,12 +111,16 @@ static void pairs_grow(struct pairs *pairs)
     memory_retire(pairs->memory, old, table_bytes(old->mask + 1));
 }
 
-void pairs_put(struct pairs *pairs, uint32_t kind, uint32_t left, uint32_t right, uint32_t value)
+uint32_t pairs_put(struct pairs *pairs, uint32_t kind, uint32_t left, uint32_t right, uint32_t value)
 {
     CHECK(value != 0);
-    CHECK(pairs_get(pairs, kind, left, right) == 0);
-    if ((pairs->count + 1) * 2 > pairs->table->mask)
-        pairs_grow(pairs);
-    table_place(pairs->table, (struct pairs_slot){.left = left, .right = right, .kind = kind, .value = value});
-    pairs->count++;
+    pthread_mutex_lock(&pairs->lock);
+    uint32_t known = pairs_get(pairs, kind, left, right);
+    if (known == 0) {
+        if (++pairs->count * 2 > pairs->table->mask)
+            pairs_grow(pairs);
+        table_place(pairs->table, (struct pairs_slot){.left = left, .right = right, .kind = kind, .value = value});
+    }
+    pthread_mutex_unlock(&pairs->lock);
+    return known != 0 ? known : value;
 }

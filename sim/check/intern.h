@@ -1,48 +1,48 @@
 /* Two hash tables: `intern` gives equal byte strings the same 32-bit id (hash consing; Filliatre and Conchon 2006), and
- * `pairs` maps two such ids to a third. A state of the world is therefore a short tuple of ids, and looking up the
- * result of a step costs one probe.
+ * `pairs` maps two such ids to a third. All threads look up and add at the same time.
  *
- * Ids start at 1 and are never removed. Equal hashes are followed by a comparison of the bytes. Stored bytes never
- * move. They are followed by `slack` zero bytes, for readers that expect a whole block. */
+ * An item of `intern` begins with its key, and may continue with facts that follow from the key. Ids are not 0 and are
+ * never removed. Equal hashes are followed by a comparison of the keys. Stored items never move. */
 #ifndef CRASHQ_CHECK_INTERN_H
 #define CRASHQ_CHECK_INTERN_H
 
-#include "sim/check/memory.h"
+#include "sim/check/ids.h"
 
-#define INTERN_IDS_MAX (UINT32_C(1) << 28)
-
-struct intern_entry {
-    const uint8_t *bytes;
-    uint32_t length;
-    uint32_t salt;
-};
-
-struct intern_slot {
-    uint32_t id; /* 0: empty */
-    uint32_t hash;
-};
+#define INTERN_UNITS_MAX (UINT64_C(1) << 30)
 
 struct intern {
-    struct memory *memory;
-    struct memory_pool pool;
-    size_t slack;
-    struct steady entries; /* struct intern_entry [id - 1] */
-    uint32_t count;
-    struct intern_slot *slots; /* by hash, with linear probing */
-    uint64_t slot_count;
+    struct ids ids;
+    struct steady units; /* uint64_t: for each item the length of its key, then its bytes. An id is their index */
+    _Atomic uint32_t count;
 };
 
-void intern_init(struct intern *intern, struct memory *memory, size_t slack);
+void intern_init(struct intern *intern, struct memory *memory);
 void intern_clear(struct intern *intern);
-/* The id of these bytes. The same bytes with another salt have another id. */
-uint32_t intern_put(struct intern *intern, uint32_t salt, const void *bytes, size_t length, bool *ret_new);
-const void *intern_bytes(const struct intern *intern, uint32_t id, size_t *ret_length);
+/* The id of the item with this key. 0: there is none, or another thread is adding it. */
+uint32_t intern_find(const struct intern *intern, const void *key, size_t key_bytes);
+/* Adds an item, unless one has the same key. Returns the id of the one that is stored. */
+uint32_t intern_add(struct intern *intern, const void *item, size_t key_bytes, size_t item_bytes);
+/* The id of an item that is only a key. */
+uint32_t intern_put(struct intern *intern, const void *key, size_t key_bytes);
+/* The same with ids_hash() of the key. */
+uint32_t intern_put_hashed(struct intern *intern, const void *key, size_t key_bytes, uint32_t hash);
+
+/* It is aligned to 8 bytes. */
+static inline const void *intern_item(const struct intern *intern, uint32_t id)
+{
+    return intern->units.items + id * sizeof(uint64_t);
+}
+
+static inline size_t intern_key_bytes(const struct intern *intern, uint32_t id)
+{
+    return ((const uint64_t *)intern_item(intern, id))[-1];
+}
 
 /* A map from (kind, left id, right id) to an id. It uses open addressing and is at most half full. Key and value share
  * a slot of 16 bytes, so a probe costs at most one cache miss.
  *
- * One thread adds pairs while others look them up. `value` is written last, and makes the slot visible. A thread that
- * misses a new pair must look again before it adds the pair itself, with the lock of the caller. */
+ * A thread that adds a pair holds the lock, and a look-up needs none. `value` is written last, and makes the slot
+ * visible. */
 struct pairs_slot {
     uint32_t left, right;
     uint32_t kind;
@@ -57,13 +57,14 @@ struct pairs_table {
 struct pairs {
     struct memory *memory;
     struct pairs_table *table;
+    _Alignas(CACHE_LINE_BYTES) pthread_mutex_t lock;
     uint64_t count;
 };
 
 void pairs_init(struct pairs *pairs, struct memory *memory);
 void pairs_clear(struct pairs *pairs);
-/* Adds a pair, which must be new. `value` is not 0. */
-void pairs_put(struct pairs *pairs, uint32_t kind, uint32_t left, uint32_t right, uint32_t value);
+/* Adds a pair, unless it is in the map. `value` is not 0. Returns the value that is in the map. */
+uint32_t pairs_put(struct pairs *pairs, uint32_t kind, uint32_t left, uint32_t right, uint32_t value);
 
 static inline uint64_t pairs_home(const struct pairs_table *table, uint32_t kind, uint32_t left, uint32_t right)
 {

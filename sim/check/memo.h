@@ -1,17 +1,21 @@
 /* Memoised steps. A step of a part is a pure function of its content and its input, so each step is executed once and
- * later looked up. In a check of a cluster, ten million states had only a few hundred different contents of nodes.
+ * later looked up.
  *
  * Some steps also read the disk of their node, or make choices. Such a step is stored as STEP_NEEDS_DISK or
  * STEP_NEEDS_PICK, and the disk or the pick leads to the next entry, so the entries form a tree:
  *
  *     (content, input) -> [crash after k outputs ->] [disk ->] [pick ->]* done
  *
- * Nearly all steps need neither and cost one probe. A content holds its first few edges itself. */
+ * Nearly all steps need neither and cost one probe. A content holds its first few edges itself. Most steps of disks,
+ * connections and the monitor only change their part. Their edges are plain: they lead directly to the next content.
+ *
+ * Each thread executes new steps with a stepper of its own. If two execute the same one, both use the result that was
+ * stored first. */
 #ifndef CRASHQ_CHECK_MEMO_H
 #define CRASHQ_CHECK_MEMO_H
 
 #include "models/base/host.h"
-#include "sim/check/catalogue.h"
+#include "sim/check/contents.h"
 
 enum edge { EDGE_INPUT, EDGE_CUT, EDGE_DISK, EDGE_PICK };
 
@@ -23,18 +27,17 @@ enum step_kind {
 };
 
 struct memo_step {
-    uint32_t content;  /* DONE: the content of the part after the step */
-    uint8_t kind;      /* enum step_kind */
-    uint8_t truncated; /* DONE: enum part_bound; if not 0, the other results are invalid */
-    uint8_t cuts_known;
+    uint32_t content;                       /* DONE: the content of the part after the step */
+    uint8_t kind;                           /* enum step_kind */
+    uint8_t truncated;                      /* DONE: enum part_bound; if not 0, the other results are invalid */
     uint8_t outputs;                        /* DONE: number of outputs of the whole step, for actors */
     uint32_t breached, violated, exercised; /* DONE, of the monitor: bits of enum property */
-    uint32_t ways;                          /* NEEDS_PICK: number of options */
+    uint32_t effect_count;
     union {
-        uint64_t cuts;                      /* DONE, valid if cuts_known: see memo_cuts() */
+        _Atomic uint64_t cuts;              /* DONE: memo_cuts() + 1; 0: not computed yet */
+        uint32_t ways;                      /* NEEDS_PICK: number of options */
         const struct host_failure *failure; /* FAILED */
     } u;
-    uint32_t effect_count;
     struct known_input effects[]; /* DONE: inputs of other parts, in depth-first order */
 };
 
@@ -49,43 +52,56 @@ struct memo_query {
 struct memo {
     struct contents *contents;
     struct catalogue *catalogue;
-    struct memory *memory;
-    struct pairs edges;
-    struct memory_pool pool;
-    struct steady steps; /* units of STEP_UNIT_BYTES; the number of a step is that of its first unit, plus 1 */
-    uint32_t unit_count;
-    uint8_t **scratch; /* a zeroed block for each part */
+    bool always_execute; /* execute stored steps again and compare the results */
+    struct pairs edges;  /* those that no content holds */
+    struct steady steps; /* units of STEP_UNIT_BYTES; the number of a step is the index of its first unit */
+};
+
+struct stepper {
+    struct memo *memo;
+    struct contents_writer writer;
+    struct stretch steps;
+    uint8_t *block, *disk; /* for the part that steps, and for the disk that it reads; all zero between steps */
     struct part_effects *effects;
-    struct memo_step *last; /* buffer for the last executed step */
-    uint32_t last_room;     /* for effects */
-    bool always_execute;    /* execute stored steps again and compare the results */
     uint64_t executed;
 };
 
 void memo_init(struct memo *memo, struct contents *contents, bool always_execute);
 void memo_clear(struct memo *memo);
+void stepper_init(struct stepper *stepper, struct memo *memo);
+void stepper_clear(struct stepper *stepper);
 
 /* The number of the content in these `bytes` bytes of `part`. */
-uint32_t memo_content(struct memo *memo, uint32_t part, const void *used, uint64_t bytes);
+uint32_t memo_content(struct stepper *stepper, uint32_t part, const void *used, uint64_t bytes);
 
-/* Returns the number of the step. Its kind is NEEDS_PICK if there are too few picks, otherwise DONE or FAILED. */
-uint32_t memo_find(struct memo *memo, const struct memo_query *query, uint32_t *ret_picks_used);
-#define STEP_UNIT_BYTES 16
+/* Returns the number of the step. Its kind is NEEDS_PICK if there are too few picks, otherwise DONE or FAILED. If its
+ * edge is plain, the number is valid only until the next call. */
+uint32_t memo_find(struct stepper *stepper, const struct memo_query *query, uint32_t *ret_picks_used);
+#define STEP_UNIT_BYTES 8
 static inline const struct memo_step *memo_at(const struct memo *memo, uint32_t step)
 {
-    return (const void *)(memo->steps.items + (uint64_t)(step - 1) * STEP_UNIT_BYTES);
+    return (const void *)(memo->steps.items + (uint64_t)step * STEP_UNIT_BYTES);
 }
 
-/* The step at the end of an edge; 0: it is not stored yet. */
-static inline uint32_t memo_edge(const struct memo *memo, enum edge kind, uint32_t left, uint32_t right)
+/* An edge that a content holds is input << 32 | step, or EDGE_PLAIN | input << 32 | content. */
+#define EDGE_PLAIN (UINT64_C(1) << 63)
+_Static_assert(INTERN_UNITS_MAX < UINT64_C(1) << 31, "no input has this bit");
+
+static inline uint32_t edge_input(uint64_t edge)
 {
-    if (kind == EDGE_INPUT) {
-        const uint64_t *steps = contents_at(memo->contents, left)->steps;
-        uint64_t own = __atomic_load_n(&steps[right % CONTENT_STEPS], __ATOMIC_ACQUIRE);
-        if (own >> 32 == right || own == 0)
-            return (uint32_t)own;
+    return (uint32_t)((edge & ~EDGE_PLAIN) >> 32);
+}
+
+/* The edge of an input. Its lower half is 0 if it is not stored yet. */
+static inline uint64_t memo_edge(const struct memo *memo, uint32_t content, uint32_t input)
+{
+    const struct content *from = contents_at(memo->contents, content);
+    for (unsigned i = 0; i < CONTENT_EDGES; i++) {
+        uint64_t own = atomic_load_explicit(&from->edges[i], memory_order_acquire);
+        if (edge_input(own) == input || own == 0)
+            return own;
     }
-    return pairs_get(&memo->edges, kind, left, right);
+    return pairs_get(&memo->edges, EDGE_INPUT, content, input);
 }
 
 /* The crashes in the middle of this step that must be explored: bit k stands for a crash after output k.
@@ -93,6 +109,6 @@ static inline uint32_t memo_edge(const struct memo *memo, enum edge kind, uint32
  * Such a crash differs from others only by the outputs that already reached another part (send, close, append, fsync,
  * truncate, trim), so one k for each of these outputs is enough. Crashes before the first and after the last output are
  * transitions of their own. */
-uint64_t memo_cuts(struct memo *memo, const struct memo_query *query, uint32_t step);
+uint64_t memo_cuts(struct stepper *stepper, const struct memo_query *query, uint32_t step);
 
 #endif

@@ -6,20 +6,19 @@
 #include "models/base/check.h"
 #include "models/base/host.h"
 
-#define CHUNK_BYTES ((size_t)64 << 10)
-#define CHUNK_DENSE_BYTES ((size_t)8 << 20) /* for pools that hold at least this much */
-#define DENSE_LEAST ((size_t)4 << 20)       /* larger allocations use large pages, if the system has them */
+#define LARGE_PAGE_BYTES ((size_t)2 << 20)
+#define DENSE_LEAST (LARGE_PAGE_BYTES / 4) /* small pages for more than this cost more time than one large page */
 
-struct memory_pool_chunk {
-    struct memory_pool_chunk *before;
-    size_t size; /* of `bytes` */
-    _Alignas(16) uint8_t bytes[];
-};
+/* The system aligns whole large pages. */
+static size_t dense_bytes(size_t bytes)
+{
+    return (bytes + LARGE_PAGE_BYTES - 1) / LARGE_PAGE_BYTES * LARGE_PAGE_BYTES;
+}
 
 static void *piece_allocate(size_t bytes)
 {
     if (bytes >= DENSE_LEAST)
-        return host_reserve_dense(bytes);
+        return host_reserve_dense(dense_bytes(bytes));
     void *piece = calloc(1, bytes ? bytes : 1);
     if (piece == NULL)
         host_out_of_memory();
@@ -29,7 +28,7 @@ static void *piece_allocate(size_t bytes)
 static void piece_free(void *piece, size_t bytes)
 {
     if (bytes >= DENSE_LEAST)
-        host_release(piece, bytes);
+        host_release(piece, dense_bytes(bytes));
     else
         free(piece);
 }
@@ -110,75 +109,46 @@ bool memory_fits(const struct memory *memory, uint64_t more)
 
 /* ---- arrays that never move ---- */
 
-#define STEADY_STEP_BYTES (UINT64_C(1) << 16) /* memory is counted in steps of this size */
-#define PAGE_BYTES UINT64_C(4096)
+static uint64_t steady_range_bytes(const struct steady *array)
+{
+    return LARGE_PAGE_BYTES + dense_bytes(array->limit * array->item_bytes);
+}
 
+/* The first items lie in small pages before the first large one, so that a small check clears little memory. */
 void steady_init(struct steady *array, struct memory *memory, size_t item_bytes, uint64_t limit)
 {
     *array = (struct steady){.memory = memory, .item_bytes = item_bytes, .limit = limit};
-    array->items = host_reserve_dense(limit * item_bytes);
+    array->items = array->range = host_reserve_dense(steady_range_bytes(array));
+    if (host_prefer_small_pages(array->range, LARGE_PAGE_BYTES))
+        array->items += LARGE_PAGE_BYTES - DENSE_LEAST;
+}
+
+static uint64_t steady_counted_bytes(const struct steady *array, uint64_t count)
+{
+    return (count * array->item_bytes + STEADY_STEP_BYTES - 1) / STEADY_STEP_BYTES * STEADY_STEP_BYTES;
 }
 
 void steady_clear(struct steady *array)
 {
-    memory_count(array->memory, 0, array->counted - array->forgotten);
-    host_release(array->items, array->limit * array->item_bytes);
+    memory_count(array->memory, 0, steady_counted_bytes(array, array->count) - array->forgotten);
+    host_release(array->range, steady_range_bytes(array));
     *array = (struct steady){0};
 }
 
-void steady_reserve(struct steady *array, uint64_t count)
+uint64_t steady_append(struct steady *array, uint64_t count)
 {
-    CHECK(count <= array->limit);
-    uint64_t bytes = count * array->item_bytes;
-    if (bytes <= array->counted)
-        return;
-    bytes = (bytes + STEADY_STEP_BYTES - 1) / STEADY_STEP_BYTES * STEADY_STEP_BYTES;
-    memory_count(array->memory, bytes, array->counted);
-    array->counted = bytes;
+    uint64_t first = __atomic_fetch_add(&array->count, count, __ATOMIC_RELAXED);
+    CHECK(first + count <= array->limit);
+    uint64_t before = steady_counted_bytes(array, first), after = steady_counted_bytes(array, first + count);
+    if (after > before)
+        memory_count(array->memory, after, before);
+    return first;
 }
 
-uint64_t steady_forget(struct steady *array, uint64_t first, uint64_t end)
+void steady_forget(struct steady *array, void *item)
 {
-    uint64_t from = (first * array->item_bytes + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
-    uint64_t to = end * array->item_bytes / PAGE_BYTES * PAGE_BYTES;
-    if (to < from + STEADY_STEP_BYTES)
-        return first;
-    host_forget(array->items + from, to - from);
-    memory_count(array->memory, 0, to - from);
-    array->forgotten += to - from;
-    return (to + array->item_bytes - 1) / array->item_bytes;
-}
-
-void memory_pool_init(struct memory_pool *pool, struct memory *memory)
-{
-    *pool = (struct memory_pool){.memory = memory};
-}
-
-void memory_pool_clear(struct memory_pool *pool)
-{
-    while (pool->last != NULL) {
-        struct memory_pool_chunk *before = pool->last->before;
-        memory_free(pool->memory, pool->last, sizeof *pool->last + pool->last->size);
-        pool->last = before;
-    }
-    pool->used = pool->bytes = 0;
-}
-
-void *memory_pool_allocate(struct memory_pool *pool, size_t bytes)
-{
-    bytes = (bytes + 15) & ~(size_t)15;
-    if (pool->last == NULL || pool->last->size - pool->used < bytes) {
-        size_t usual =
-            pool->bytes < CHUNK_DENSE_BYTES ? CHUNK_BYTES : CHUNK_DENSE_BYTES - sizeof(struct memory_pool_chunk);
-        size_t size = bytes > usual ? bytes : usual;
-        struct memory_pool_chunk *chunk = memory_allocate(pool->memory, sizeof *chunk + size);
-        chunk->before = pool->last;
-        chunk->size = size;
-        pool->bytes += size;
-        pool->last = chunk;
-        pool->used = 0;
-    }
-    void *piece = pool->last->bytes + pool->used;
-    pool->used += bytes;
-    return piece;
+    CHECK(array->item_bytes % STEADY_STEP_BYTES == 0);
+    host_forget(item, array->item_bytes);
+    memory_count(array->memory, 0, array->item_bytes);
+    array->forgotten += array->item_bytes;
 }

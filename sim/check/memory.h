@@ -1,6 +1,6 @@
 /* Memory of a search. It is counted, so that a check can stop at a limit and report the bytes per state.
  *
- * Several threads read the tables while one of them adds to them. Therefore nothing that they can see moves: arrays
+ * Several threads read the tables while others add to them. Therefore nothing that they can see moves: arrays
  * keep their addresses, and a hash table that was replaced stays readable until no thread works (memory_settle()). */
 #ifndef CRASHQ_CHECK_MEMORY_H
 #define CRASHQ_CHECK_MEMORY_H
@@ -9,8 +9,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* A field that threads change often has a line of its own, so that it does not slow the readers of its neighbours. */
+#define CACHE_LINE_BYTES 64
+
 struct memory {
-    uint64_t bytes;     /* in use */
+    _Alignas(CACHE_LINE_BYTES) uint64_t bytes; /* in use */
     uint64_t bytes_max; /* the limit; 0: none */
     struct memory_retired *retired;
 };
@@ -33,33 +36,42 @@ bool memory_fits(const struct memory *memory, uint64_t more);
  * item is first used. New items are zero. */
 struct steady {
     struct memory *memory;
-    uint8_t *items;
+    uint8_t *range, *items;
     uint64_t item_bytes, limit;
-    uint64_t counted;   /* bytes from the start that have been counted as in use */
-    uint64_t forgotten; /* bytes among them that were given back */
+    _Alignas(CACHE_LINE_BYTES) uint64_t count; /* items in use */
+    uint64_t forgotten;                        /* bytes among them that were given back */
 };
+#define STEADY_STEP_BYTES (UINT64_C(1) << 16) /* memory is counted in steps of this size, which are whole pages */
 void steady_init(struct steady *array, struct memory *memory, size_t item_bytes, uint64_t limit);
 void steady_clear(struct steady *array);
-/* Counts the memory of the first `count` items. */
-void steady_reserve(struct steady *array, uint64_t count);
-/* Gives back the memory of the items from `first` to before `end`, which are not used any more. Returns the first item
- * that still has memory, because memory consists of pages. */
-uint64_t steady_forget(struct steady *array, uint64_t first, uint64_t end);
+/* Appends `count` items, and returns the index of the first one. Any thread may call it. */
+uint64_t steady_append(struct steady *array, uint64_t count);
+/* Gives back the memory of an item that is not used any more. Its size is a multiple of STEADY_STEP_BYTES. */
+void steady_forget(struct steady *array, void *item);
 static inline void *steady_at(const struct steady *array, uint64_t index)
 {
     return array->items + index * array->item_bytes;
 }
 
-struct memory_pool_chunk;
-struct memory_pool {
-    struct memory *memory;
-    struct memory_pool_chunk *last;
-    size_t used;  /* bytes of the last chunk */
-    size_t bytes; /* bytes of all chunks */
+/* Items of a shared array that one thread has appended in advance, and fills one after the other. */
+struct stretch {
+    uint64_t next, end;
 };
-void memory_pool_init(struct memory_pool *pool, struct memory *memory);
-void memory_pool_clear(struct memory_pool *pool);
-/* Returns zeroed memory, aligned to 16 bytes and valid until memory_pool_clear(). */
-void *memory_pool_allocate(struct memory_pool *pool, size_t bytes);
+#define STRETCH_BYTES 4096
+
+/* Returns the index of `count` items in a row. They count as used when the caller adds them to `next`. */
+static inline uint64_t stretch_room(struct stretch *stretch, struct steady *array, uint64_t count)
+{
+    if (stretch->end - stretch->next < count) {
+        uint64_t ahead = 8 * count * array->item_bytes > STRETCH_BYTES ? 8 * count : STRETCH_BYTES / array->item_bytes;
+        uint64_t first = steady_append(array, ahead);
+        stretch->next = first == stretch->end ? stretch->next : first;
+        stretch->end = first + ahead;
+    }
+    const uint8_t *soon = (const uint8_t *)steady_at(array, stretch->next) + 4 * CACHE_LINE_BYTES;
+    __builtin_prefetch(soon, 1); /* an atomic operation waits for all earlier writes */
+    __builtin_prefetch(soon + CACHE_LINE_BYTES, 1);
+    return stretch->next;
+}
 
 #endif

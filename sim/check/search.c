@@ -118,7 +118,7 @@ void explorer_start_tuple(struct explorer *explorer, uint32_t *ret_tuple)
     for (uint32_t part = 0; part < explorer->shape->part_count; part++) {
         uint64_t bytes;
         const void *used = world_part(world, part, &bytes);
-        ret_tuple[part] = memo_content(&explorer->memo, part, used, bytes);
+        ret_tuple[part] = memo_content(&explorer->workers[0].stepper, part, used, bytes);
     }
     ret_tuple[explorer->shape->part_count] = 0;
     world_free(world);
@@ -126,8 +126,8 @@ void explorer_start_tuple(struct explorer *explorer, uint32_t *ret_tuple)
 
 static void start_add(struct explorer *explorer, uint32_t *tuple, struct state_link link)
 {
-    struct candidate candidate = {.fingerprint = worker_fingerprint(&explorer->workers[0], tuple), .link = link};
-    candidate.key = worker_key(&explorer->workers[0], candidate.fingerprint, tuple);
+    struct worker *worker = &explorer->workers[0];
+    struct candidate candidate = {.key = worker_key(worker, worker_fingerprint(worker, tuple), tuple), .link = link};
     visited_reserve(&explorer->visited, 1);
     explorer_add(explorer, &candidate, tuple);
 }

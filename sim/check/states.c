@@ -11,15 +11,19 @@ void states_init(struct states *states, struct memory *memory, uint32_t width)
 {
     CHECK(width > 0);
     *states = (struct states){.memory = memory, .width = width};
-    steady_init(&states->tuples, memory, width * sizeof(uint32_t), STATES_LIMIT);
-    steady_init(&states->links, memory, sizeof(struct state_link), STATES_LIMIT);
+    uint64_t blocks = STATES_LIMIT / BLOCK_STATES + 1, bytes = (uint64_t)BLOCK_STATES * width * sizeof(uint32_t);
+    steady_init(&states->blocks, memory, (bytes + STEADY_STEP_BYTES - 1) / STEADY_STEP_BYTES * STEADY_STEP_BYTES,
+                blocks);
+    steady_init(&states->block_of, memory, sizeof(uint32_t *), blocks);
+    steady_init(&states->links, memory, sizeof(struct state_link), blocks * BLOCK_STATES);
     steady_init(&states->waves, memory, sizeof(struct wave), WAVES_MAX);
     steady_init(&states->levels, memory, sizeof(struct level), LEVELS_MAX);
 }
 
 void states_clear(struct states *states)
 {
-    steady_clear(&states->tuples);
+    steady_clear(&states->blocks);
+    steady_clear(&states->block_of);
     steady_clear(&states->links);
     steady_clear(&states->waves);
     steady_clear(&states->levels);
@@ -32,11 +36,19 @@ static struct wave *last_wave(const struct states *states)
     return steady_at(&states->waves, states->wave_count - 1);
 }
 
+static void states_begin_block(struct states *states)
+{
+    uint32_t **block = steady_at(&states->block_of, steady_append(&states->block_of, 1));
+    *block = states->spare_count > 0 ? states->spare[--states->spare_count]
+                                     : steady_at(&states->blocks, steady_append(&states->blocks, 1));
+    steady_append(&states->links, BLOCK_STATES);
+}
+
 uint32_t states_add(struct states *states, const uint32_t *tuple, struct state_link link)
 {
     uint32_t state = states->count++;
-    steady_reserve(&states->tuples, states->count);
-    steady_reserve(&states->links, states->count);
+    if (state % BLOCK_STATES == 0)
+        states_begin_block(states);
     memcpy(states_tuple(states, state), tuple, states->width * sizeof *tuple);
     *states_link(states, state) = link;
     last_wave(states)->count++;
@@ -45,7 +57,7 @@ uint32_t states_add(struct states *states, const uint32_t *tuple, struct state_l
 
 void states_begin_level(struct states *states, uint32_t depth)
 {
-    steady_reserve(&states->levels, states->level_count + 1);
+    steady_append(&states->levels, 1);
     *states_level(states, states->level_count++) =
         (struct level){.depth = depth, .wave_first = states->wave_count, .kept = states->count};
 }
@@ -53,7 +65,7 @@ void states_begin_level(struct states *states, uint32_t depth)
 void states_begin_wave(struct states *states)
 {
     CHECK(states->level_count > 0);
-    steady_reserve(&states->waves, states->wave_count + 1);
+    steady_append(&states->waves, 1);
     states->wave_count++;
     *last_wave(states) = (struct wave){.first = states->count};
     states_level(states, states->level_count - 1)->wave_count++;
@@ -72,6 +84,13 @@ void states_forget(struct states *states, uint32_t cost, uint32_t depth)
 {
     struct wave wave = states_wave(states, cost, depth);
     struct level *level = states_level(states, cost);
-    if (wave.count > 0)
-        level->kept = (uint32_t)steady_forget(&states->tuples, level->kept, wave.first + wave.count);
+    uint64_t block = ((uint64_t)level->kept + BLOCK_STATES - 1) / BLOCK_STATES;
+    for (; block < (wave.first + wave.count) / BLOCK_STATES; block++) {
+        uint32_t *tuples = states_tuple(states, (uint32_t)block * BLOCK_STATES);
+        if (states->spare_count < SPARE_BLOCKS_MAX)
+            states->spare[states->spare_count++] = tuples;
+        else
+            steady_forget(&states->blocks, tuples);
+        level->kept = ((uint32_t)block + 1) * BLOCK_STATES;
+    }
 }

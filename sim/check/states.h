@@ -12,6 +12,9 @@
 #include "sim/check/memory.h"
 
 #define STATES_LIMIT (UINT32_MAX - 1)
+/* Tuples lie in blocks. A forgotten block serves later states, because it is still mapped, and often in the cache. */
+#define BLOCK_STATES 2048u
+#define SPARE_BLOCKS_MAX 32u /* further ones give their memory back */
 
 struct state_link {
     uint32_t parent; /* UINT32_MAX: none, this is the first state */
@@ -32,8 +35,12 @@ struct level {
 struct states {
     struct memory *memory;
     uint32_t width; /* numbers in a tuple */
+    struct steady blocks;   /* of tuples */
+    struct steady block_of; /* uint32_t * [state / BLOCK_STATES] */
+    struct steady links, waves, levels;
     uint32_t count;
-    struct steady tuples, links, waves, levels;
+    uint32_t spare_count;
+    uint32_t *spare[SPARE_BLOCKS_MAX];
     uint32_t wave_count, level_count;
 };
 
@@ -48,12 +55,13 @@ void states_begin_level(struct states *states, uint32_t depth);
 void states_begin_wave(struct states *states);
 /* The wave of this cost and depth; an empty one if there is none. */
 struct wave states_wave(const struct states *states, uint32_t cost, uint32_t depth);
-/* Gives back the memory of the tuples of this level up to this depth. */
+/* Frees the tuples of this level up to this depth. */
 void states_forget(struct states *states, uint32_t cost, uint32_t depth);
 
 static inline uint32_t *states_tuple(const struct states *states, uint32_t state)
 {
-    return steady_at(&states->tuples, state);
+    uint32_t *const *blocks = (const void *)states->block_of.items;
+    return blocks[state / BLOCK_STATES] + (size_t)(state % BLOCK_STATES) * states->width;
 }
 static inline struct state_link *states_link(const struct states *states, uint32_t state)
 {

@@ -19,8 +19,11 @@ static uint32_t acting_cut(struct successor *successor, const struct memo_query 
     return successor->cut;
 }
 
-static uint32_t step_find(struct successor *successor, struct memo *memo, struct known_input first)
+/* `number` is the step at the end of the edge of the input; 0: none. */
+static uint32_t step_find(struct successor *successor, struct stepper *stepper, struct known_input first,
+                          uint32_t number)
 {
+    const struct memo *memo = stepper->memo;
     struct memo_query query = {
         .content = successor->tuple[first.part],
         .input = first.input,
@@ -32,10 +35,9 @@ static uint32_t step_find(struct successor *successor, struct memo *memo, struct
     if (acts)
         query.cut = acting_cut(successor, &query);
     /* The most frequent case: a stored step that needs neither disk nor picks. */
-    uint32_t number = memo_edge(memo, EDGE_INPUT, query.content, query.input);
     if (number == 0 || query.cut != 0 || memo->always_execute || memo_at(memo, number)->kind != STEP_DONE) {
         uint32_t picks_used;
-        number = memo_find(memo, &query, &picks_used);
+        number = memo_find(stepper, &query, &picks_used);
         successor->picks_used += picks_used;
     }
     if (acts)
@@ -43,13 +45,35 @@ static uint32_t step_find(struct successor *successor, struct memo *memo, struct
     return number;
 }
 
-static bool successor_step(struct successor *successor, struct memo *memo, struct known_input first, unsigned depth)
+static void successor_move(struct successor *successor, const struct memo *memo, uint32_t part, uint32_t content)
+{
+    successor->tuple[part] = content;
+    successor->stepped |= UINT64_C(1) << part % 64;
+    __builtin_prefetch(contents_at(memo->contents, content));
+}
+
+static bool successor_follow(struct successor *successor, struct stepper *stepper, struct known_input first,
+                             uint32_t number, unsigned depth);
+
+static inline bool successor_step(struct successor *successor, struct stepper *stepper, struct known_input first,
+                                  unsigned depth)
+{
+    uint64_t edge = memo_edge(stepper->memo, successor->tuple[first.part], first.input);
+    if ((edge & EDGE_PLAIN) == 0)
+        return successor_follow(successor, stepper, first, (uint32_t)edge, depth);
+    successor_move(successor, stepper->memo, first.part, (uint32_t)edge);
+    return true;
+}
+
+/* A step whose edge is not plain, and its effects. */
+static bool successor_follow(struct successor *successor, struct stepper *stepper, struct known_input first,
+                             uint32_t number, unsigned depth)
 {
     CHECK(depth < DEPTH_MAX);
-    const struct memo_step *step = memo_at(memo, step_find(successor, memo, first));
+    const struct memo_step *step = memo_at(stepper->memo, step_find(successor, stepper, first, number));
     if (step->kind == STEP_NEEDS_PICK) {
         successor->kind = SUCCESSOR_NEEDS_PICK;
-        successor->ways = step->ways;
+        successor->ways = step->u.ways;
         return false;
     }
     if (step->kind == STEP_FAILED) {
@@ -62,52 +86,52 @@ static bool successor_step(struct successor *successor, struct memo *memo, struc
         successor->bound = step->truncated;
         return false;
     }
-    successor->tuple[first.part] = step->content;
-    contents_prefetch(memo->contents, step->content);
+    successor_move(successor, stepper->memo, first.part, step->content);
     successor->breached |= step->breached;
     successor->violated |= step->violated;
     successor->exercised |= step->exercised;
-    const struct known_input *effects = step->effects; /* a pointer into the pool, which stays valid; `step` does not */
+    const struct known_input *effects = step->effects;
     for (uint32_t i = 0, count = step->effect_count; i < count; i++)
-        if (!successor_step(successor, memo, effects[i], depth + 1))
+        if (!successor_step(successor, stepper, effects[i], depth + 1))
             return false;
     return true;
 }
 
-static void successor_run(struct successor *successor, struct memo *memo, uint32_t action)
+static void successor_run(struct successor *successor, struct stepper *stepper, uint32_t action)
 {
-    struct known_action known = *catalogue_at(memo->catalogue, action);
-    for (uint32_t i = 0; i < known.input_count; i++)
-        if (!successor_step(successor, memo, known.inputs[i], 0))
+    const struct known_action *known = catalogue_at(stepper->memo->catalogue, action);
+    for (uint32_t i = 0; i < known->input_count; i++)
+        if (!successor_step(successor, stepper, known->inputs[i], 0))
             return;
     successor->kind = SUCCESSOR_DONE;
 }
 
-void successor_apply(struct successor *successor, struct memo *memo, uint32_t action)
+void successor_apply(struct successor *successor, struct stepper *stepper, uint32_t action)
 {
     successor->picks_used = 0;
+    successor->stepped = 0;
     successor->breached = successor->violated = successor->exercised = 0;
-    successor->actor = catalogue_at(memo->catalogue, action)->actor;
+    successor->actor = catalogue_at(stepper->memo->catalogue, action)->actor;
     successor->acting_step = 0;
-    successor_run(successor, memo, action);
+    successor_run(successor, stepper, action);
 }
 
-void successor_crash(struct successor *successor, struct memo *memo, uint32_t crash)
+void successor_crash(struct successor *successor, struct stepper *stepper, uint32_t crash)
 {
     CHECK(successor->kind == SUCCESSOR_DONE && successor->cut != 0);
     successor->actor = UINT32_MAX;
-    successor_run(successor, memo, crash);
+    successor_run(successor, stepper, crash);
 }
 
-void successor_observe(struct successor *successor, struct memo *memo, uint32_t input)
+void successor_observe(struct successor *successor, struct stepper *stepper, uint32_t input)
 {
     successor->actor = UINT32_MAX;
-    struct known_input known = {.part = shape_part_monitor(memo->contents->shape), .input = input};
-    if (successor_step(successor, memo, known, 0))
+    struct known_input known = {.part = shape_part_monitor(stepper->memo->contents->shape), .input = input};
+    if (successor_step(successor, stepper, known, 0))
         successor->kind = SUCCESSOR_DONE;
 }
 
-uint64_t successor_cuts(const struct successor *successor, struct memo *memo)
+uint64_t successor_cuts(const struct successor *successor, struct stepper *stepper)
 {
     CHECK(successor->kind == SUCCESSOR_DONE && successor->cut == 0);
     if (successor->acting_step == 0)
@@ -119,5 +143,5 @@ uint64_t successor_cuts(const struct successor *successor, struct memo *memo)
         .picks = successor->picks + successor->acting_picks_from,
         .pick_count = successor->pick_count - successor->acting_picks_from,
     };
-    return memo_cuts(memo, &whole, successor->acting_step);
+    return memo_cuts(stepper, &whole, successor->acting_step);
 }

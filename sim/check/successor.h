@@ -1,5 +1,5 @@
 /* Applies an action to a tuple of contents. The order is that of world_apply(): each input is followed by all of its
- * effects, depth first, before the next input. */
+ * effects, depth first, before the next input. Bundles (bundle.h) change only the order of steps that commute. */
 #ifndef CRASHQ_CHECK_SUCCESSOR_H
 #define CRASHQ_CHECK_SUCCESSOR_H
 
@@ -24,18 +24,19 @@ struct successor {
     uint32_t bound;
     const struct host_failure *failure;
     uint32_t breached, violated, exercised; /* bits of enum property */
+    uint64_t stepped;                       /* bit (part % 64) for each part that has made a step */
     uint32_t acting_step;                   /* 0 until the actor has made its step */
     uint32_t acting_content, acting_input, acting_disk;
     uint32_t acting_picks_from; /* number of picks used before the acting step */
 };
 
 /* Applies `action`. With `cut`, it stops where the node crashes; successor_crash() must follow. */
-void successor_apply(struct successor *successor, struct memo *memo, uint32_t action);
+void successor_apply(struct successor *successor, struct stepper *stepper, uint32_t action);
 /* Applies a CRASH action to the tuple of an interrupted step. */
-void successor_crash(struct successor *successor, struct memo *memo, uint32_t crash);
+void successor_crash(struct successor *successor, struct stepper *stepper, uint32_t crash);
 /* Passes one more observation to the monitor, given by its number in the catalogue. */
-void successor_observe(struct successor *successor, struct memo *memo, uint32_t input);
+void successor_observe(struct successor *successor, struct stepper *stepper, uint32_t input);
 /* The crashes in the middle of the acting step that must be explored (memo_cuts). */
-uint64_t successor_cuts(const struct successor *successor, struct memo *memo);
+uint64_t successor_cuts(const struct successor *successor, struct stepper *stepper);
 
 #endif

@@ -23,10 +23,10 @@ static void trace_fill(const struct explorer *explorer, const struct trace_end *
 {
     uint32_t at = trace->length;
     if (end->action != 0)
-        trace->actions[--at] = *catalogue_at(&explorer->catalogue, end->action)->action;
+        trace->actions[--at] = catalogue_at(&explorer->catalogue, end->action)->action;
     for (uint32_t state = end->state; at > 0; state = states_link(&explorer->states, state)->parent)
         trace->actions[--at] =
-            *catalogue_at(&explorer->catalogue, states_link(&explorer->states, state)->action)->action;
+            catalogue_at(&explorer->catalogue, states_link(&explorer->states, state)->action)->action;
     trace->settled = explorer->first;
 }
 
@@ -43,10 +43,10 @@ static void tuple_apply(struct explorer *explorer, uint32_t *tuple, const struct
     }
     struct successor successor = {.tuple = tuple, .cut = action->cut, .pick_count = action->pick_count};
     memcpy(successor.picks, action->picks, sizeof successor.picks);
-    successor_apply(&successor, &explorer->memo, catalogue_action(&explorer->catalogue, &whole));
+    successor_apply(&successor, &explorer->workers[0].stepper, catalogue_action(&explorer->catalogue, &whole));
     if (action->cut != 0) {
         struct action crash = action_crash_of_cut(explorer->shape, action);
-        successor_crash(&successor, &explorer->memo, catalogue_action(&explorer->catalogue, &crash));
+        successor_crash(&successor, &explorer->workers[0].stepper, catalogue_action(&explorer->catalogue, &crash));
     }
     CHECK(successor.kind == SUCCESSOR_DONE && successor.picks_used == successor.pick_count);
 }

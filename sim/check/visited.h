@@ -24,8 +24,8 @@ struct visited {
     struct memory *memory;
     struct visited_table *table;
     uint32_t *states; /* state of each slot; NULL unless numbered */
-    uint64_t count;
     struct digest mask;
+    _Alignas(CACHE_LINE_BYTES) uint64_t count;
 };
 
 void visited_init(struct visited *visited, struct memory *memory, unsigned bits_kept, bool numbered);
@@ -46,7 +46,9 @@ static inline uint64_t visited_home(const struct visited_table *table, struct di
 static inline void visited_prefetch(const struct visited *visited, struct digest key)
 {
     const struct visited_table *table = __atomic_load_n(&visited->table, __ATOMIC_ACQUIRE);
-    __builtin_prefetch(&table->slots[visited_home(table, key)]);
+    const struct digest *home = &table->slots[visited_home(table, key)];
+    __builtin_prefetch(home);
+    __builtin_prefetch(home + 3); /* a probe often reaches the next line */
 }
 
 /* Whether the key is in the set. For other threads than the one that adds keys. */

@@ -11,7 +11,7 @@
 #define PROGRESS_EVERY 65536u
 #define STOP_EVERY 256u /* expanded states after which options.stop() is asked; some steps are slow */
 #define CHUNK_STATES 256u
-#define WAVE_SHARED 1024u /* states from which a wave is divided among the threads */
+#define WAVE_SHARED 512u /* states from which a wave is divided among the threads */
 
 /* ---- fingerprints ----
  *
@@ -33,6 +33,13 @@ struct summands {
 };
 _Static_assert(sizeof(struct summands) == TUPLE_SUMMANDS * sizeof(uint32_t), "the summands fit into the tuple");
 
+static struct digest tuple_fingerprint(const struct explorer *explorer, const uint32_t *tuple)
+{
+    struct summands summands;
+    memcpy(&summands, tuple + explorer->shape->part_count + 1, sizeof summands);
+    return narrow(wide(summands.parts) + wide(summands.distances));
+}
+
 static struct digest tuple_seal(const struct explorer *explorer, uint32_t *tuple, const struct summands *summands)
 {
     memcpy(tuple + explorer->shape->part_count + 1, summands, sizeof *summands);
@@ -42,8 +49,10 @@ static struct digest tuple_seal(const struct explorer *explorer, uint32_t *tuple
 static struct digest worker_distances(struct worker *worker, const uint32_t *tuple)
 {
     uint32_t parts = worker->explorer->shape->part_count;
-    for (uint32_t part = 0; part < parts; part++)
-        worker->part_fingerprints[part] = &contents_at(&worker->explorer->contents, tuple[part])->fingerprint;
+    for (uint32_t part = 0; part < parts; part++) {
+        worker->anchored[part] = contents_fingerprint(&worker->explorer->contents, tuple[part]);
+        worker->part_fingerprints[part] = &worker->anchored[part];
+    }
     return world_distances_of(worker->part_fingerprints, parts, worker->lowest);
 }
 
@@ -57,12 +66,9 @@ struct digest worker_fingerprint(struct worker *worker, uint32_t *tuple)
     return tuple_seal(worker->explorer, tuple, &summands);
 }
 
-static bool same_anchors(const struct part_fingerprint *a, const struct part_fingerprint *b)
-{
-    return a->anchor_count == b->anchor_count && a->anchors == b->anchors; /* contents share equal lists */
-}
-
-struct digest worker_fingerprint_after(struct worker *worker, const uint32_t *before, uint32_t *tuple)
+/* The fingerprint of a successor of the state `before`. */
+static struct digest worker_fingerprint_after(struct worker *worker, const uint32_t *before, uint64_t stepped,
+                                              uint32_t *tuple)
 {
     const struct explorer *explorer = worker->explorer;
     uint32_t parts = explorer->shape->part_count;
@@ -70,18 +76,31 @@ struct digest worker_fingerprint_after(struct worker *worker, const uint32_t *be
     memcpy(&summands, before + parts + 1, sizeof summands);
     digest_u128 sum = wide(summands.parts);
     bool same = true;
-    for (uint32_t part = 0; part < parts; part++) {
-        if (tuple[part] == before[part])
-            continue;
-        const struct part_fingerprint *now = &contents_at(&explorer->contents, tuple[part])->fingerprint;
-        const struct part_fingerprint *then = &contents_at(&explorer->contents, before[part])->fingerprint;
-        sum += wide(now->digest) - wide(then->digest);
-        same = same && same_anchors(now, then);
-    }
+    for (; stepped != 0; stepped &= stepped - 1)
+        for (uint32_t part = (uint32_t)__builtin_ctzll(stepped); part < parts; part += 64) {
+            const struct content *now = contents_at(&explorer->contents, tuple[part]);
+            const struct content *then = contents_at(&explorer->contents, before[part]);
+            sum += wide(now->digest) - wide(then->digest);
+            same = same && now->anchors == then->anchors;
+        }
     summands.parts = narrow(sum);
     if (!same)
         summands.distances = worker_distances(worker, tuple);
     return tuple_seal(explorer, tuple, &summands);
+}
+
+void worker_make_keys(struct worker *worker)
+{
+    const struct explorer *explorer = worker->explorer;
+    struct chunk *chunk = worker->chunk;
+    for (uint32_t i = chunk->looked_up; i < chunk->candidate_count; i++) {
+        struct candidate *candidate = &chunk->candidates[i];
+        uint32_t *tuple = chunk->tuples + (uint64_t)i * explorer->states.width;
+        const uint32_t *before = states_tuple(&explorer->states, candidate->link.parent);
+        candidate->key = worker_key(worker, worker_fingerprint_after(worker, before, candidate->stepped, tuple), tuple);
+    }
+    for (uint32_t i = chunk->looked_up; i < chunk->candidate_count; i++)
+        visited_prefetch(&explorer->visited, chunk->candidates[i].key);
 }
 
 /* ---- comparing states in full ---- */
@@ -93,26 +112,26 @@ static uint64_t space_lowest(const struct explorer *explorer, const uint32_t *tu
 {
     uint64_t lowest = UINT64_MAX;
     for (uint32_t part = 0; part < explorer->shape->part_count; part++) {
-        const struct part_fingerprint *fingerprint = &contents_at(&explorer->contents, tuple[part])->fingerprint;
-        for (int i = 0; i < fingerprint->anchor_count; i++)
-            if (fingerprint->anchors[i].space == space && fingerprint->anchors[i].lowest < lowest)
-                lowest = fingerprint->anchors[i].lowest;
+        struct part_fingerprint fingerprint = contents_fingerprint(&explorer->contents, tuple[part]);
+        for (int i = 0; i < fingerprint.anchor_count; i++)
+            if (fingerprint.anchors[i].space == space && fingerprint.anchors[i].lowest < lowest)
+                lowest = fingerprint.anchors[i].lowest;
     }
     return lowest;
 }
 
 static bool anchors_equal(const struct explorer *explorer, const uint32_t *one, const uint32_t *other, uint32_t part)
 {
-    const struct part_fingerprint *a = &contents_at(&explorer->contents, one[part])->fingerprint;
-    const struct part_fingerprint *b = &contents_at(&explorer->contents, other[part])->fingerprint;
-    if (a->anchor_count != b->anchor_count)
+    struct part_fingerprint a = contents_fingerprint(&explorer->contents, one[part]);
+    struct part_fingerprint b = contents_fingerprint(&explorer->contents, other[part]);
+    if (a.anchor_count != b.anchor_count)
         return false;
-    for (int i = 0; i < a->anchor_count; i++) {
-        uint32_t space = a->anchors[i].space;
-        if (b->anchors[i].space != space)
+    for (int i = 0; i < a.anchor_count; i++) {
+        uint32_t space = a.anchors[i].space;
+        if (b.anchors[i].space != space)
             return false;
-        if (a->anchors[i].lowest - space_lowest(explorer, one, space) !=
-            b->anchors[i].lowest - space_lowest(explorer, other, space))
+        if (a.anchors[i].lowest - space_lowest(explorer, one, space) !=
+            b.anchors[i].lowest - space_lowest(explorer, other, space))
             return false;
     }
     return true;
@@ -122,8 +141,8 @@ static bool explorer_states_equal(const struct explorer *explorer, const uint32_
 {
     CHECK(one != NULL && other != NULL);
     for (uint32_t part = 0; part < explorer->shape->part_count; part++)
-        if (!digest_equal(contents_at(&explorer->contents, one[part])->fingerprint.digest,
-                          contents_at(&explorer->contents, other[part])->fingerprint.digest))
+        if (!digest_equal(contents_at(&explorer->contents, one[part])->digest,
+                          contents_at(&explorer->contents, other[part])->digest))
             return false;
     for (uint32_t part = 0; part < explorer->shape->part_count; part++)
         if (!anchors_equal(explorer, one, other, part))
@@ -155,7 +174,7 @@ void explorer_add(struct explorer *explorer, const struct candidate *candidate, 
     }
     states_add(states, tuple, candidate->link);
     if (explorer->options->visited != NULL)
-        explorer->options->visited(explorer->options->context, candidate->fingerprint);
+        explorer->options->visited(explorer->options->context, tuple_fingerprint(explorer, tuple));
 }
 
 static void count_exercised(struct explorer *explorer, const struct tested *tested)
@@ -182,6 +201,8 @@ static void chunk_add(struct explorer *explorer, struct chunk *chunk)
     uint32_t width = explorer->states.width;
     if (!visited_reserve(&explorer->visited, chunk->candidate_count) || !memory_fits(&explorer->memory, 0))
         explorer_stop(explorer, "memory");
+    for (uint32_t i = 0; i < chunk->candidate_count && explorer->worker_count > 1; i++) /* another core looked */
+        visited_prefetch(&explorer->visited, chunk->candidates[i].key);
     for (uint32_t i = 0; i < chunk->candidate_count && !explorer->stop; i++)
         explorer_add(explorer, &chunk->candidates[i], chunk->tuples + (uint64_t)i * width);
     for (uint32_t i = 0; i < chunk->tested_count; i++)
@@ -217,7 +238,7 @@ void wave_open(struct wave_work *work, struct explorer *explorer)
 {
     struct memory *memory = &explorer->memory;
     *work = (struct wave_work){.explorer = explorer, .chunk_room = CHUNKS_EACH * explorer->worker_count};
-    work->chunks_all = memory_allocate(memory, work->chunk_room * sizeof *work->chunks_all);
+    work->chunks_all = host_reserve(work->chunk_room * sizeof *work->chunks_all);
     work->ready = memory_allocate(memory, work->chunk_room * sizeof *work->ready);
     for (uint32_t i = 0; i < work->chunk_room; i++) {
         work->chunks_all[i].next = work->free;
@@ -246,7 +267,7 @@ void wave_close(struct wave_work *work)
     pthread_mutex_destroy(&work->lock);
     for (uint32_t i = 0; i < work->chunk_room; i++)
         chunk_close(work->explorer, &work->chunks_all[i]);
-    memory_free(memory, work->chunks_all, work->chunk_room * sizeof *work->chunks_all);
+    host_release(work->chunks_all, work->chunk_room * sizeof *work->chunks_all);
     memory_free(memory, work->ready, work->chunk_room * sizeof *work->ready);
 }
 
@@ -257,16 +278,6 @@ static void chunk_clear(struct chunk *chunk)
     chunk->stop = false;
 }
 
-/* Begins to load the contents of a state, and the tuple of the next one. gcc would drop a call as useless. */
-static inline __attribute__((always_inline)) void state_prefetch(const struct explorer *explorer, uint32_t state)
-{
-    const uint32_t *tuple = states_tuple(&explorer->states, state);
-    for (uint32_t part = 0; part < explorer->shape->part_count; part++)
-        contents_prefetch(&explorer->contents, tuple[part]);
-    for (uint32_t i = 0; i < explorer->states.width; i += 16)
-        __builtin_prefetch(tuple + explorer->states.width + i);
-}
-
 /* Expands the states `from` to before `to` of the wave, counted over all its sources. */
 static void worker_expand_range(struct worker *worker, const struct wave_work *work, uint64_t from, uint64_t to)
 {
@@ -275,13 +286,10 @@ static void worker_expand_range(struct worker *worker, const struct wave_work *w
     worker->chunk->expanded = (uint32_t)(to - from);
     for (uint32_t i = 0; i < work->source_count; i++) {
         const struct source *source = &work->sources[i];
-        for (uint64_t at = from > before ? from : before;
-             at < to && at < before + source->wave.count && !worker->chunk->stop; at++) {
-            uint32_t index = (uint32_t)(at - before);
-            if (index + 2 < source->wave.count)
-                state_prefetch(worker->explorer, source->wave.first + index + 1);
-            worker_expand(worker, source->wave.first + index, source->cost);
-        }
+        uint64_t end = to < before + source->wave.count ? to : before + source->wave.count;
+        for (uint64_t at = from > before ? from : before; at < end && !worker->chunk->stop; at += GROUP_STATES)
+            worker_expand(worker, source->wave.first + (uint32_t)(at - before),
+                          end - at < GROUP_STATES ? (uint32_t)(end - at) : GROUP_STATES, source->cost);
         before += source->wave.count;
     }
     worker_look_up(worker);

@@ -17,7 +17,7 @@ static int open_store(void **state)
 {
     static struct store store;
     store.memory = (struct memory){0};
-    intern_init(&store.intern, &store.memory, 32);
+    intern_init(&store.intern, &store.memory);
     *state = &store;
     return 0;
 }
@@ -26,59 +26,97 @@ static int close_store(void **state)
 {
     struct store *store = *state;
     intern_clear(&store->intern);
+    memory_settle(&store->memory);
     return store->memory.bytes == 0 ? 0 : -1;
 }
 
-static uint32_t put(struct store *store, uint32_t salt, const char *text)
+static uint32_t put(struct store *store, const char *text)
 {
-    bool is_new;
-    return intern_put(&store->intern, salt, text, strlen(text), &is_new);
+    return intern_put(&store->intern, text, strlen(text));
 }
 
 static void equal_bytes_get_one_id_and_different_bytes_another(void **state)
 {
-    assert_int_equal(put(*state, 0, "queue"), 1);
-    assert_int_equal(put(*state, 0, "log"), 2);
-    assert_int_equal(put(*state, 0, "queue"), 1);
-    assert_int_equal(put(*state, 0, "queu"), 3);
+    uint32_t queue = put(*state, "queue"), log = put(*state, "log"), shorter = put(*state, "queu");
+    assert_int_equal(put(*state, "queue"), queue);
+    assert_true(queue != log && queue != shorter && log != shorter);
 }
 
-static void equal_bytes_of_two_parts_are_two_contents(void **state)
+static void an_item_is_found_by_its_key_and_keeps_its_first_facts(void **state)
 {
-    assert_int_not_equal(put(*state, 1, "block"), put(*state, 2, "block"));
+    struct intern *intern = &((struct store *)*state)->intern;
+    assert_int_equal(intern_find(intern, "key", 3), 0);
+    uint32_t id = intern_add(intern, "key: first", 3, 11);
+    assert_int_equal(intern_add(intern, "key: second", 3, 12), id);
+    assert_int_equal(intern_find(intern, "key", 3), id);
+    assert_string_equal(intern_item(intern, id), "key: first");
 }
 
 static void the_empty_content_is_a_content(void **state)
 {
-    uint32_t id = put(*state, 0, "");
-    size_t length = 1;
-    (void)intern_bytes(&((struct store *)*state)->intern, id, &length);
-    assert_int_equal(length, 0);
-    assert_int_equal(put(*state, 0, ""), id);
+    uint32_t id = put(*state, "");
+    assert_int_equal(intern_key_bytes(&((struct store *)*state)->intern, id), 0);
+    assert_int_equal(put(*state, ""), id);
 }
 
-static void stored_bytes_stay_where_they_are_and_zeroes_follow_them(void **state)
+static void stored_bytes_stay_where_they_are(void **state)
 {
     struct store *store = *state;
-    const uint8_t *bytes = intern_bytes(&store->intern, put(store, 0, "first"), NULL);
-    for (uint32_t i = 0; i < 10000; i++) {
-        bool is_new;
-        intern_put(&store->intern, 0, &i, sizeof i, &is_new);
-        assert_true(is_new);
-    }
-    assert_ptr_equal(intern_bytes(&store->intern, 1, NULL), bytes);
-    assert_memory_equal(bytes, "first\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0", 20);
+    const void *bytes = intern_item(&store->intern, put(store, "first"));
+    for (uint32_t i = 0; i < 10000; i++)
+        intern_put(&store->intern, &i, sizeof i);
+    assert_ptr_equal(intern_item(&store->intern, put(store, "first")), bytes);
+    assert_memory_equal(bytes, "first", 5);
 }
 
 /* Among 300,000 contents, about n^2 / 2^33 = 10 pairs have the same 32-bit hash and can only be distinguished by their
  * bytes. */
 static void contents_whose_hashes_collide_are_told_apart(void **state)
 {
+    struct intern *intern = &((struct store *)*state)->intern;
+    for (uint32_t i = 0; i < 300000; i++)
+        assert_memory_equal(intern_item(intern, intern_put(intern, &i, sizeof i)), &i, sizeof i);
+}
+
+#define RACED_KEYS 100000u
+
+struct racer {
+    struct intern *intern;
+    struct pairs *pairs;
+    uint32_t number;
+    uint32_t ids[RACED_KEYS], values[RACED_KEYS];
+};
+
+static void *put_all(void *context)
+{
+    struct racer *racer = context;
+    for (uint32_t i = 0; i < RACED_KEYS; i++) {
+        racer->ids[i] = intern_put(racer->intern, &i, sizeof i);
+        racer->values[i] = pairs_put(racer->pairs, 0, i, 0, racer->number);
+    }
+    return NULL;
+}
+
+static void threads_that_add_the_same_keys_get_the_same_ids_and_values(void **state)
+{
     struct store *store = *state;
-    for (uint32_t i = 0; i < 300000; i++) {
-        bool is_new;
-        assert_int_equal(intern_put(&store->intern, 0, &i, sizeof i, &is_new), i + 1);
-        assert_true(is_new);
+    static struct racer racers[2];
+    struct pairs pairs;
+    pthread_t thread;
+    pairs_init(&pairs, &store->memory);
+    for (uint32_t i = 0; i < 2; i++) {
+        racers[i].intern = &store->intern;
+        racers[i].pairs = &pairs;
+        racers[i].number = i + 1;
+    }
+    assert_int_equal(pthread_create(&thread, NULL, put_all, &racers[1]), 0);
+    put_all(&racers[0]);
+    pthread_join(thread, NULL);
+    pairs_clear(&pairs);
+    for (uint32_t i = 0; i < RACED_KEYS; i++) {
+        assert_int_equal(racers[0].ids[i], racers[1].ids[i]);
+        assert_int_equal(racers[0].values[i], racers[1].values[i]);
+        assert_memory_equal(intern_item(&store->intern, racers[0].ids[i]), &i, sizeof i);
     }
 }
 
@@ -163,11 +201,12 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(equal_bytes_get_one_id_and_different_bytes_another, open_store, close_store),
-        cmocka_unit_test_setup_teardown(equal_bytes_of_two_parts_are_two_contents, open_store, close_store),
+        cmocka_unit_test_setup_teardown(an_item_is_found_by_its_key_and_keeps_its_first_facts, open_store, close_store),
         cmocka_unit_test_setup_teardown(the_empty_content_is_a_content, open_store, close_store),
-        cmocka_unit_test_setup_teardown(stored_bytes_stay_where_they_are_and_zeroes_follow_them, open_store,
-                                        close_store),
+        cmocka_unit_test_setup_teardown(stored_bytes_stay_where_they_are, open_store, close_store),
         cmocka_unit_test_setup_teardown(contents_whose_hashes_collide_are_told_apart, open_store, close_store),
+        cmocka_unit_test_setup_teardown(threads_that_add_the_same_keys_get_the_same_ids_and_values, open_store,
+                                        close_store),
         cmocka_unit_test(a_pair_is_found_again_and_only_under_its_kind_and_order),
         cmocka_unit_test(pairs_survive_growth),
         cmocka_unit_test(other_threads_find_pairs_while_the_map_grows),

@@ -1,4 +1,4 @@
-/* The number of threads has no effect on the result. Only waves of more than 2,048 states are shared, so these worlds
+/* The number of threads has no effect on the result. Only waves of many states are shared, so these worlds
  * are larger than those of other tests. */
 #include <setjmp.h>
 #include <stdarg.h>

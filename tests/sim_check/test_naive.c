@@ -194,6 +194,34 @@ static void with_two_nodes_both_searches_find_the_same(void **state)
     searches_agree(&small);
 }
 
+/* The search is cut off, so the simple one follows it only for its first states. */
+static void with_more_than_64_parts_both_searches_begin_the_same(void **state)
+{
+    (void)state;
+    struct small_scenario small;
+    small_scenario_with(&small, (struct scenario_check){.messages = 1, .states_max = 20000});
+    small_scenario_cluster(&small, 7);
+    struct world_shape *shape = shape_new(&small.scenario, SHAPE_CHECK);
+    assert_true(shape_part_monitor(shape) > 64);
+    struct state_list list;
+    struct check_result result = state_list_make(&list, shape);
+    struct naive naive = {.list = &list, .world = world_new(shape)};
+    naive.seen = calloc(list.count, sizeof *naive.seen);
+    naive.queue = calloc(list.count, sizeof *naive.queue);
+    naive_find(&naive);
+    for (size_t i = 0; i < 100; i++)
+        naive_expand(&naive, naive.queue[i]);
+    assert_true(naive.found > 200);
+    for (size_t i = 0; i < naive.found; i++)
+        world_snapshot_free(naive.queue[i]);
+    free(naive.queue);
+    free(naive.seen);
+    free(list.states);
+    world_free(naive.world);
+    check_result_clear(&result);
+    shape_free(shape);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -204,6 +232,7 @@ int main(void)
         cmocka_unit_test(with_a_consumer_and_a_power_loss_both_searches_find_the_same),
         cmocka_unit_test(with_an_early_timeout_both_searches_find_the_same),
         cmocka_unit_test(with_two_nodes_both_searches_find_the_same),
+        cmocka_unit_test(with_more_than_64_parts_both_searches_begin_the_same),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

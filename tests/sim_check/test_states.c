@@ -110,35 +110,37 @@ static void a_long_chain_of_links_leads_back_to_the_start(void **state)
     assert_int_equal(last, UINT32_MAX);
 }
 
-/* Two waves of 100,000 states with 12 bytes each. The tuples after the forgotten ones must not change. */
+/* Two waves of 1,000,000 states with 12 bytes each. The tuples after the forgotten ones must not change. */
 static void forgotten_tuples_give_their_memory_back(void **state)
 {
     struct store *store = *state;
     struct states *states = &store->states;
     states_begin_level(states, 0);
-    add_wave(states, 100000);
-    add_wave(states, 100000);
+    add_wave(states, 1000000);
+    add_wave(states, 1000000);
     uint64_t before = store->memory.bytes;
     states_forget(states, 0, 0);
-    assert_in_range(before - store->memory.bytes, 100000 * 12 - 8192, 100000 * 12);
-    for (uint32_t i = 0; i < 100000; i++)
-        assert_int_equal(states_tuple(states, 100000 + i)[1], i + 1);
-    assert_int_equal(states_link(states, 99999)->action, 99999);
-    states_forget(states, 0, 1);
-    assert_in_range(before - store->memory.bytes, 200000 * 12 - 16384, 200000 * 12);
+    assert_true(before - store->memory.bytes > 1000000 * 12 * 9 / 10);
+    add_wave(states, 100000);
+    for (uint32_t i = 0; i < 1000000; i++)
+        assert_int_equal(states_tuple(states, 1000000 + i)[1], i + 1);
+    assert_int_equal(states_link(states, 999999)->action, 999999);
 }
 
-static void small_waves_are_forgotten_together(void **state)
+/* Only the links remain. */
+static void the_tuples_of_small_waves_serve_later_ones(void **state)
 {
     struct store *store = *state;
     struct states *states = &store->states;
     states_begin_level(states, 0);
-    for (uint32_t depth = 0; depth < 1000; depth++)
-        add_wave(states, 100);
-    uint64_t before = store->memory.bytes;
-    for (uint32_t depth = 0; depth < 1000; depth++)
+    add_wave(states, 700);
+    for (uint32_t depth = 0; depth < 1000; depth++) {
+        add_wave(states, 700);
+        for (uint32_t i = 0; i < 1400; i++)
+            assert_int_equal(states_tuple(states, depth * 700 + i)[1], i % 700 + 1);
         states_forget(states, 0, depth);
-    assert_true(before - store->memory.bytes > 100000 * 12 * 9 / 10);
+    }
+    assert_true(store->memory.bytes < states->count * sizeof(struct state_link) + (1 << 20));
 }
 
 #define TEST(behaviour) cmocka_unit_test_setup_teardown(behaviour, open_store, close_store)
@@ -148,7 +150,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_state_has_its_tuple_and_its_parent),       TEST(a_wave_is_found_by_its_cost_and_its_depth),
         TEST(where_no_state_was_found_the_wave_is_empty), TEST(a_long_chain_of_links_leads_back_to_the_start),
-        TEST(forgotten_tuples_give_their_memory_back),    TEST(small_waves_are_forgotten_together),
+        TEST(forgotten_tuples_give_their_memory_back),    TEST(the_tuples_of_small_waves_serve_later_ones),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,49 @@
+/* The actions that a part offers while it has a certain content, sorted and with the facts that the search needs. Many
+ * contents have the same offers, so each list is computed and stored once. All threads share the lists. */
+#ifndef CRASHQ_CHECK_OFFERS_H
+#define CRASHQ_CHECK_OFFERS_H
+
+#include "sim/check/catalogue.h"
+
+struct offer {
+    uint32_t action;  /* number in the catalogue */
+    uint8_t order;    /* enum action_order */
+    uint8_t progress; /* action_is_progress() */
+    uint8_t timeout;  /* 1: a timeout that expires when only timers are pending; 2: one that expires earlier */
+    uint8_t needs;    /* enum offer_needs */
+    uint16_t budgets; /* action_budgets() */
+    uint16_t node;    /* action_node(); only if `needs` is set */
+    uint16_t frames;  /* of a delivery: the frames on their way to this end */
+    uint16_t reserved;
+};
+_Static_assert(sizeof(struct offer) == 16, "no padding in stored structs");
+enum offer_needs { OFFER_NEEDS_NOTHING, OFFER_NEEDS_UP, OFFER_NEEDS_DOWN };
+
+/* The offers of a content, and its effect on the offers of other parts. */
+struct offers {
+    uint32_t count;
+    uint32_t unordered;  /* the first offer without a place in the usual order: restarts and ticks, then faults */
+    uint32_t faults;     /* the first fault */
+    uint16_t exhausted;  /* of the budgets: budgets_exhausted() */
+    bool faultless;      /* of the budgets: they allow no further fault */
+    bool up;             /* of actors */
+    struct offer list[]; /* in the usual order */
+};
+_Static_assert(sizeof(struct offers) == 16, "no padding in stored structs");
+
+/* The buffers of one thread. */
+struct offers_lister {
+    struct catalogue *catalogue;
+    struct intern *lists; /* struct offers */
+    struct action *offered;
+    struct offers *sorted;
+    uint32_t room;  /* of both */
+    uint32_t empty; /* bits of the budgets that are exhausted from the start */
+};
+
+void offers_lister_init(struct offers_lister *lister, struct catalogue *catalogue, struct intern *lists);
+void offers_lister_clear(struct offers_lister *lister);
+/* The id in `lists` of the offers of this block. */
+uint32_t offers_put(struct offers_lister *lister, uint32_t part, const void *block);
+
+#endif

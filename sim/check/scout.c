@@ -1,0 +1,67 @@
+#include "sim/check/scout.h"
+
+#define ROUNDS 2 /* a connection or a disk, and then an actor */
+
+void scout_states(const struct contents *contents, const struct states *states, uint32_t first, uint32_t count)
+{
+    const struct content *known = contents_at(contents, 0);
+    uint32_t parts = contents->shape->part_count, width = states->width;
+    for (uint32_t state = first; state < first + count; state++) {
+        const uint32_t *tuple = states_tuple(states, state);
+#pragma GCC unroll 4
+        for (uint32_t part = 0; part < parts; part++)
+            __builtin_prefetch(known + tuple[part] % CONTENT_INDEXES);
+        for (uint32_t i = 0; i < width; i += CACHE_LINE_BYTES / sizeof *tuple)
+            __builtin_prefetch(tuple + (size_t)count * width + i);
+    }
+    atomic_signal_fence(memory_order_seq_cst); /* gcc would drop a call without an effect */
+}
+
+struct scout {
+    const struct memo *memo;
+    const struct content_body *bodies[ROUNDS * SCOUT_PATHS_MAX]; /* on which new steps will be executed */
+    uint32_t body_count;
+};
+
+/* Loads the step of a path, or else the body of its content. 0: no stored step follows. */
+static uint32_t path_look(struct scout *scout, const struct scout_path *path)
+{
+    uint32_t content = path->tuple[path->next.part];
+    uint64_t edge = memo_edge(scout->memo, content, path->next.input);
+    if ((edge & EDGE_PLAIN) != 0)
+        return 0;
+    const void *needed = memo_at(scout->memo, (uint32_t)edge);
+    if ((uint32_t)edge == 0)
+        needed = scout->bodies[scout->body_count++] = contents_at(scout->memo->contents, content)->body;
+    __builtin_prefetch(needed);
+    __builtin_prefetch((const uint8_t *)needed + CACHE_LINE_BYTES - 1);
+    return (uint32_t)edge;
+}
+
+/* Continues the paths whose first effect is an input of an actor, and returns their number. */
+static uint32_t paths_advance(const struct memo *memo, struct scout_path *paths, const uint32_t *steps, uint32_t count)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct memo_step *step = memo_at(memo, steps[i]);
+        if (steps[i] != 0 && step->effect_count > 0 && step->effects[0].part < memo->contents->shape->actor_count)
+            paths[kept++] = (struct scout_path){.tuple = paths[i].tuple, .next = step->effects[0]};
+    }
+    return kept;
+}
+
+void scout_run(const struct memo *memo, struct scout_path *paths, uint32_t count)
+{
+    struct scout scout;
+    uint32_t steps[SCOUT_PATHS_MAX];
+    scout.memo = memo;
+    scout.body_count = 0;
+    for (unsigned round = 0; round < ROUNDS; round++) {
+        count = round == 0 ? count : paths_advance(memo, paths, steps, count);
+        for (uint32_t i = 0; i < count; i++)
+            steps[i] = path_look(&scout, &paths[i]);
+    }
+    for (uint32_t i = 0; i < scout.body_count; i++)
+        for (uint32_t piece = 0; piece < pieces_count(scout.bodies[i]->length); piece++)
+            pieces_prefetch(&memo->contents->pieces, scout.bodies[i]->pieces[piece]);
+}

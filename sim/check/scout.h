@@ -1,0 +1,22 @@
+/* Loads the first steps of transitions into the processor's cache before they are applied. A transition is a chain of
+ * look-ups, and each of them misses the cache. The scout follows the chains of several transitions side by side, so
+ * that their misses overlap. It changes nothing, so no result depends on it. */
+#ifndef CRASHQ_CHECK_SCOUT_H
+#define CRASHQ_CHECK_SCOUT_H
+
+#include "sim/check/memo.h"
+#include "sim/check/states.h"
+
+#define SCOUT_PATHS_MAX 16
+
+struct scout_path {
+    const uint32_t *tuple;
+    struct known_input next;
+};
+
+/* Loads the contents of these states, and as many tuples behind them. */
+void scout_states(const struct contents *contents, const struct states *states, uint32_t first, uint32_t count);
+/* Follows each input to the step of an actor. It overwrites the paths. */
+void scout_run(const struct memo *memo, struct scout_path *paths, uint32_t count);
+
+#endif
