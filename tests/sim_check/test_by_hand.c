@@ -122,6 +122,15 @@ static void the_trace_to_a_violation_is_shortest(void **state)
     check_result_clear(&result);
 }
 
+static void a_breach_counts_although_the_next_observation_of_its_step_is_harmless(void **state)
+{
+    (void)state;
+    struct check_result result = toy_checked((struct toy){.work = 5, .observes_twice = true, .broken_at = 3}, PLAIN);
+    assert_int_equal(violation_of(&result)->property, PROPERTY_FIFO);
+    assert_int_equal(violation_of(&result)->length, 2);
+    check_result_clear(&result);
+}
+
 static void picks_made_on_the_way_are_part_of_a_trace(void **state)
 {
     (void)state;
@@ -413,6 +422,7 @@ int main(void)
         cmocka_unit_test(two_choices_in_one_step_give_every_pair),
         cmocka_unit_test(a_step_that_reads_the_disk_sees_each_disk),
         cmocka_unit_test(the_trace_to_a_violation_is_shortest),
+        cmocka_unit_test(a_breach_counts_although_the_next_observation_of_its_step_is_harmless),
         cmocka_unit_test(picks_made_on_the_way_are_part_of_a_trace),
         cmocka_unit_test(what_is_missing_when_all_is_quiet_is_a_violation),
         cmocka_unit_test(a_full_block_truncates_and_the_rest_is_explored),

@@ -25,6 +25,7 @@ struct naive {
     size_t found, transitions;
     size_t cuts; /* transitions with a crash in the middle of a step */
     uint32_t breached;
+    uint64_t exercised[PROPERTY_COUNT];
 };
 
 static void naive_find(struct naive *naive)
@@ -47,8 +48,13 @@ static uint32_t naive_apply(struct naive *naive, const struct world_snapshot *st
     if (action->cut != 0 && !world_is_enabled(naive->world, action))
         return 0;
     assert_true(world_apply(naive->world, action, 0, NULL, NULL, &effects));
-    for (uint32_t i = 0; i < effects->observation_count; i++)
+    uint32_t exercised = 0;
+    for (uint32_t i = 0; i < effects->observation_count; i++) {
         naive->breached |= effects->verdicts[i].breached;
+        exercised |= effects->verdicts[i].exercised;
+    }
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
+        naive->exercised[property] += exercised >> property & 1;
     uint32_t outputs = effects->outputs;
     naive->transitions++;
     naive->cuts += action->cut != 0;
@@ -124,6 +130,9 @@ static size_t searches_agree(const struct small_scenario *small)
     assert_int_equal(naive.found, result.states);
     assert_true(naive.cuts > 0 ? naive.transitions > result.transitions : naive.transitions == result.transitions);
     assert_int_equal(naive.breached, result.found & ~liveness);
+    for (uint32_t property = 0; property < PROPERTY_COUNT && naive.cuts == 0; property++)
+        if (naive.exercised[property] > 0 && (liveness >> property & 1) == 0)
+            assert_int_equal(naive.exercised[property], result.exercised[property]);
     free(naive.queue);
     free(naive.seen);
     free(list.states);

@@ -20,6 +20,7 @@ static struct toy {
     bool chooses;            /* once: a choice of two options, then one of three */
     bool looks;              /* once: the node copies the length of its disk */
     bool restarts;           /* the node restarts after each crash, appends a record and notifies the monitor */
+    bool observes_twice;     /* each work notifies the monitor twice, and asks for no fsync */
     uint32_t grows;          /* number of bytes by which the disk grows on its own */
     uint32_t full_at;        /* amount of work after which the block of the node is full; 0: never */
     uint32_t broken_at;      /* amount of work at which the monitor reports a breach of FIFO; 0: never */
@@ -105,7 +106,7 @@ static void node_step(const struct part_context *context, struct block *node, co
         effects->input_count = 4;
         effects->inputs[0] = toy_input(DISK, PART_DISK_APPEND);
         effects->inputs[1] = toy_input(MONITOR, PART_MONITOR_OBSERVE);
-        effects->inputs[2] = toy_input(DISK, PART_DISK_FSYNC);
+        effects->inputs[2] = toy.observes_twice ? effects->inputs[1] : toy_input(DISK, PART_DISK_FSYNC);
         effects->inputs[3] = toy_input(NODE, PART_ACTOR_BLOCKED);
         if (context->cut != 0)
             effects->input_count = context->cut;
