@@ -188,7 +188,12 @@ static void letter_published(const struct hearing *hearing, struct item *item)
             ledger->leftover--;
         return;
     }
-    rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, item->state == ITEM_DEAD || item->state == ITEM_UNSURE);
+    bool dead = item->state == ITEM_DEAD || item->state == ITEM_UNSURE;
+    if (!dead && ledger->leftover > 0) { /* in a passive queue, its death has ended with that term */
+        ledger->leftover--;
+        return;
+    }
+    rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, dead);
     item_touch(hearing, item, ITEM_DEAD);
     item_age(hearing->oracle, item)->lettered = 1;
 }
