@@ -1,10 +1,13 @@
 /* crashq validate: checks scenario files without running them. */
 #include <stdio.h>
+#include <string.h>
 
 #include "analysis/json.h"
+#include "analysis/results/door.h"
 #include "sim/cli/door.h"
 #include "sim/program/commands.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/problem.h"
 #include "sim/scenario/text_file.h"
 
 static void json_problem(struct json *json, const struct scenario_problem *problem)
@@ -43,19 +46,92 @@ static void json_file(struct json *json, const char *file, const GPtrArray *prob
     json_close(json, '}');
 }
 
+static GPtrArray *one_problem(const char *file, const char *message, bool is_note)
+{
+    struct problems problems;
+    problems_init(&problems, file);
+    problem_add(&problems, (struct place){0}, "%s", message);
+    GPtrArray *list = problems_list(&problems);
+    ((struct scenario_problem *)list->pdata[0])->is_note = is_note;
+    problems_clear(&problems);
+    return list;
+}
+
+/* ---- files for `crashq serve` ---- */
+
+static bool lacks_producers(const struct tree_node *root)
+{
+    const struct tree_node *producers = tree_get(root, "producers");
+    return producers == NULL || tree_null(producers) || (producers->kind == TREE_MAP && producers->items->len == 0);
+}
+
+static bool names_guest(const GPtrArray *problems)
+{
+    for (guint i = 0; i < problems->len; i++)
+        if (strstr(((const struct scenario_problem *)problems->pdata[i])->message, "'" SERVED_GUEST "'") != NULL)
+            return true;
+    return false;
+}
+
+/* NULL: `crashq serve` takes it. */
+static GPtrArray *served_problems(const char *file, struct tree_node *root, const char *const *sets)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    g_autofree char *problem = served_prepare(root);
+    struct scenario *scenario = problem == NULL ? scenario_load_tree(file, root, sets, &problems) : NULL;
+    if (problem == NULL && scenario == NULL)
+        return g_steal_pointer(&problems);
+    if (scenario != NULL)
+        problem = served_begin(scenario);
+    scenario_free(scenario);
+    return problem == NULL ? NULL : one_problem(file, problem, false);
+}
+
+/* Judges an invalid file again if it has no producers, or names the real clients. Returns whether it is valid. */
+static bool served_validate(const char *file, GPtrArray *trees, const char *const *sets, GPtrArray **problems)
+{
+    bool idle = trees != NULL && lacks_producers(trees->pdata[0]);
+    if (trees == NULL || (!idle && !names_guest(*problems)))
+        return false;
+    GPtrArray *found = NULL;
+    for (guint i = 0; found == NULL && i < trees->len; i++)
+        found = served_problems(file, trees->pdata[i], sets);
+    const char *note = idle ? "only 'crashq serve' takes this file, because 'crashq run' needs a producer"
+                            : "only 'crashq serve' takes this file, because it names '" SERVED_GUEST "'";
+    g_ptr_array_unref(*problems);
+    *problems = found != NULL ? found : one_problem(file, note, true);
+    return found == NULL;
+}
+
+/* ---- all files ---- */
+
+static int file_judge(const char *path, const char *const *sets, GPtrArray **ret_problems)
+{
+    const char *file = g_str_equal(path, "-") ? "stdin" : path;
+    gsize length;
+    g_autoptr(GError) error = NULL;
+    g_autofree char *bytes = text_file_read(path, &length, &error);
+    if (bytes == NULL) {
+        *ret_problems = one_problem(file, error->message, false);
+        return g_error_matches(error, TEXT_FILE_ERROR, TEXT_FILE_UNREADABLE) ? EXIT_IO : EXIT_USAGE;
+    }
+    g_autoptr(GPtrArray) scenarios = scenario_load_all_bytes(file, bytes, length, sets, ret_problems);
+    g_autoptr(GPtrArray) trees = scenarios == NULL ? scenario_read_trees(bytes, length, sets) : NULL;
+    return scenarios != NULL || served_validate(file, trees, sets, ret_problems) ? EXIT_HELD : EXIT_USAGE;
+}
+
 static int validate_file(const char *file, const struct options *options, struct json *json)
 {
-    g_autoptr(GPtrArray) problems = NULL, scenarios = NULL;
-    bool io_error = false;
-    scenarios = scenario_load_all(file, (const char *const *)options->sets->pdata, &problems, &io_error);
+    g_autoptr(GPtrArray) problems = NULL;
+    int status = file_judge(file, (const char *const *)options->sets->pdata, &problems);
     if (options->json)
-        json_file(json, file, problems, scenarios != NULL);
+        json_file(json, file, problems, status == EXIT_HELD);
     else
         cli_problems_print(problems);
     g_autofree char *shown = text_escaped(file, "");
-    if (scenarios != NULL && !options->json && !options->quiet)
+    if (status == EXIT_HELD && !options->json && !options->quiet)
         printf("%s: valid\n", shown);
-    return scenarios != NULL ? EXIT_HELD : io_error ? EXIT_IO : EXIT_USAGE;
+    return status;
 }
 
 int command_validate(int argc, char **argv)

@@ -492,6 +492,33 @@ struct tree_node *scenario_read_tree(const char *file, const char *variant, cons
     return root;
 }
 
+static void tree_release(void *root)
+{
+    tree_free(root);
+}
+
+GPtrArray *scenario_read_trees(const char *bytes, gsize length, const char *const *sets)
+{
+    GPtrArray *trees = g_ptr_array_new_with_free_func(tree_release);
+    struct loading loading = {0};
+    problems_init(&loading.problems, "");
+    loading.problems.sets = sets;
+    struct tree_node *root = source_read(bytes, length, sets, &loading.problems);
+    if (root && bind_is_map(&loading, root, "scenario")) {
+        const struct tree_node *variants = tree_get(root, "variants");
+        g_ptr_array_add(trees, variant_choose(&loading, tree_copy(root), NULL));
+        for (guint i = 0; variants && bind_is_map(&loading, variants, "variants") && i < variants->items->len; i += 2) {
+            const struct tree_node *name = variants->items->pdata[i];
+            g_ptr_array_add(trees, variant_choose(&loading, tree_copy(root), name->text));
+        }
+    }
+    if (problems_any(&loading.problems) || trees->len == 0 || g_ptr_array_find(trees, NULL, NULL))
+        g_clear_pointer(&trees, g_ptr_array_unref);
+    tree_free(root);
+    problems_clear(&loading.problems);
+    return trees;
+}
+
 struct scenario *scenario_load_tree(const char *file, const struct tree_node *root, const char *const *sets,
                                     GPtrArray **ret_problems)
 {

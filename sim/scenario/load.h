@@ -49,6 +49,9 @@ void scenario_free(struct scenario *scenario);
  * The caller frees it with tree_free(). */
 struct tree_node *scenario_read_tree(const char *file, const char *variant, const char *const *sets,
                                      GPtrArray **ret_problems, bool *ret_io_error);
+/* The same for a file in memory: the trees of the scenario itself and of each variant. The caller frees the array with
+ * g_ptr_array_unref. NULL: the file has a problem. */
+GPtrArray *scenario_read_trees(const char *bytes, gsize length, const char *const *sets);
 /* Loads such a tree; the scenario has no `source`. `sets` only names the places of problems. Threads can call it at
  * the same time, each with a tree of its own. */
 struct scenario *scenario_load_tree(const char *file, const struct tree_node *root, const char *const *sets,
