@@ -60,11 +60,43 @@ static void broken_packets_get_the_errors_of_rabbitmq(void **state G_GNUC_UNUSED
 
 static void another_protocol_gets_the_right_header(void **state G_GNUC_UNUSED)
 {
-    rig_write(rig, 2, "GET / HTTP/1.1\r\n\r\n", 18);
-    rig_settle(rig);
-    assert_int_equal(rig->sockets[2].heard->len, 8);
-    assert_memory_equal(rig->sockets[2].heard->data, "AMQP\0\0\11\1", 8);
-    assert_int_equal(rig->sockets[2].end, LINK_REFUSED);
+    const amqp_bytes_t others[] = {B("GET / HTTP/1.1\r\n\r\n"), {8, "AMQP\1\1\10\0"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(others); i++) {
+        rig_write(rig, 2, others[i].bytes, others[i].len);
+        rig_settle(rig);
+        assert_int_equal(rig->sockets[2].heard->len, 8);
+        assert_memory_equal(rig->sockets[2].heard->data, "AMQP\0\0\11\1", 8);
+        assert_int_equal(rig->sockets[2].end, LINK_REFUSED);
+        g_byte_array_set_size(rig->sockets[2].heard, 0);
+    }
+}
+
+static void a_login_without_its_end_octet_gets_no_answer(void **state G_GNUC_UNUSED)
+{
+    static const char bytes[] = "AMQP\0\0\11\1"
+                                "\1\0\0\0\0\0\44\0\12\0\13\0\0\0\0\5PLAIN\0\0\0\14\0guest\0guest\5en_US";
+    me = 2;
+    rig_write(rig, me, bytes, sizeof bytes);
+    assert_hears("connection_start");
+    assert_int_equal(rig->sockets[me].end, LINK_REFUSED);
+}
+
+static void a_wrong_password_or_virtual_host_gets_the_error_of_rabbitmq(void **state G_GNUC_UNUSED)
+{
+    amqp_table_t can = TABLE({B("authentication_failure_close"), field_of_bool(true)});
+    amqp_table_t properties = TABLE({B("capabilities"), {AMQP_FIELD_KIND_TABLE, {.table = can}}});
+    me = 2;
+    on = 0;
+    rig_write(rig, me, "AMQP\0\0\11\1", 8);
+    SAY(CONNECTION_START_OK, connection_start_ok, properties, B("PLAIN"), {12, "\0guest\0wrong"}, B("en_US"));
+    assert_hears("connection_start; connection_close 403 ACCESS_REFUSED - Login was refused using authentication "
+                 "mechanism PLAIN. For details see the broker logfile.");
+    rig_wait(rig, FAREWELL_S * 1000);
+    rig_write(rig, me, "AMQP\0\0\11\1", 8);
+    SAY(CONNECTION_START_OK, connection_start_ok, properties, B("PLAIN"), {12, "\0guest\0guest"}, B("en_US"));
+    SAY(CONNECTION_TUNE_OK, connection_tune_ok, CHANNELS_MAX, FRAME_BYTES_MAX, 0);
+    SAY(CONNECTION_OPEN, connection_open, .virtual_host = B("absent"));
+    assert_hears("*connection_tune; connection_close 530 NOT_ALLOWED - vhost absent not found");
 }
 
 static void only_the_whole_password_logs_in(void **state G_GNUC_UNUSED)
@@ -220,6 +252,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TALK(broken_packets_get_the_errors_of_rabbitmq),
         TALK(another_protocol_gets_the_right_header),
+        TALK(a_login_without_its_end_octet_gets_no_answer),
+        TALK(a_wrong_password_or_virtual_host_gets_the_error_of_rabbitmq),
         TALK(only_the_whole_password_logs_in),
         TALK(a_table_has_a_limited_depth),
         TALK(a_long_error_is_cut_between_characters),
