@@ -14,8 +14,8 @@ static void refuse_tag(struct channel *channel, uint64_t tag)
 
 void answers_await(struct channel *channel, const struct frame *delivery)
 {
-    g_tree_insert(channel->unacknowledged, GSIZE_TO_POINTER(delivery->tag),
-                  GUINT_TO_POINTER((guint)delivery->consumer << 16 | delivery->queue));
+    uint64_t packed = (uint64_t)delivery->message.priority << 32 | (uint64_t)delivery->consumer << 16 | delivery->queue;
+    g_tree_insert(channel->unacknowledged, GSIZE_TO_POINTER(delivery->tag), GSIZE_TO_POINTER(packed));
 }
 
 /* Removes the first delivery from *frame's tag to `last`, and describes it there. False: there is none. */
@@ -25,10 +25,20 @@ static bool delivery_take(struct channel *channel, uint64_t last, struct frame *
     if (node == NULL || GPOINTER_TO_SIZE(g_tree_node_key(node)) > last)
         return false;
     frame->tag = GPOINTER_TO_SIZE(g_tree_node_key(node));
-    frame->queue = (uint16_t)GPOINTER_TO_UINT(g_tree_node_value(node));
-    frame->consumer = (uint16_t)(GPOINTER_TO_UINT(g_tree_node_value(node)) >> 16);
+    uint64_t packed = GPOINTER_TO_SIZE(g_tree_node_value(node));
+    frame->queue = (uint16_t)packed;
+    frame->consumer = (uint16_t)(packed >> 16);
+    frame->message.priority = (uint8_t)(packed >> 32);
     g_tree_remove(channel->unacknowledged, g_tree_node_key(node));
     return true;
+}
+
+/* A classic queue makes dead letters of its highest priority first (ackfold/4 in rabbit_priority_queue.erl). */
+static int answer_rank(const struct channel *channel, const struct frame *answer)
+{
+    const struct named_queue *queue = directory_queue_at(directory_of(channel), answer->queue);
+    bool ranks = queue != NULL && !queue->wish.quorum && answer->consumer != READER_NONE;
+    return ranks ? MIN(answer->message.priority, queue->wish.config.rules.max_priority) : 0;
 }
 
 /* As in foreach_per_queue/3 of rabbit_channel.erl: the gets of a queue, then its consumers by their tags. */
@@ -38,19 +48,22 @@ static int answer_compare(const void *one, const void *other, void *channel)
     int order = a->queue - b->queue;
     if (order == 0)
         order = g_strcmp0(reader_tag(channel, a->consumer), reader_tag(channel, b->consumer));
+    if (order == 0)
+        order = answer_rank(channel, b) - answer_rank(channel, a);
     return order != 0 ? order : (a->tag > b->tag) - (a->tag < b->tag);
 }
 
 void answers_send(struct channel *channel, struct frame *frames, guint count)
 {
-    g_qsort_with_data(frames, (gint)count, sizeof *frames, answer_compare, channel);
+    if (count > 1)
+        g_qsort_with_data(frames, (gint)count, sizeof *frames, answer_compare, channel);
     for (guint i = 0; i < count; i++) {
         struct frame frame = frames[i];
         bool more = i + 1 < count && frames[i + 1].consumer == frame.consumer && frame.consumer != READER_NONE;
         frame.flags |= more && (frame.flags & FRAME_REQUEUE) ? FRAME_MORE : 0;
         reader_release(channel, frame.consumer);
-        frame.consumer = 0;
-        channel_tell(channel, frame);
+        channel_tell(channel,
+                     (struct frame){.kind = FRAME_ACK, .flags = frame.flags, .queue = frame.queue, .tag = frame.tag});
     }
 }
 
@@ -60,9 +73,9 @@ static void deliveries_acknowledge(struct channel *channel, uint64_t first, uint
     struct frame frame = {.kind = FRAME_ACK, .flags = first != last ? FRAME_MULTIPLE : 0, .tag = first};
     while (delivery_take(channel, last, &frame))
         reader_release(channel, frame.consumer);
-    frame.consumer = 0;
     if (frame.tag != 0)
-        channel_tell(channel, frame);
+        channel_tell(channel,
+                     (struct frame){.kind = FRAME_ACK, .flags = frame.flags, .queue = frame.queue, .tag = frame.tag});
 }
 
 static void deliveries_answer(struct channel *channel, uint64_t first, uint64_t last, uint8_t flags, bool at_once)

@@ -11,7 +11,7 @@ void on_basic_reject(struct channel *channel, const void *arguments);
 void on_basic_recover(struct channel *channel, const void *arguments);
 void on_basic_recover_async(struct channel *channel, const void *arguments);
 
-/* The client must answer the delivery with this tag, queue and consumer. */
+/* The client must answer the delivery with this tag, queue, consumer and priority. */
 void answers_await(struct channel *channel, const struct frame *delivery);
 /* Sends answers of one kind, each to one delivery, in RabbitMQ's order. A queue takes back the requeued messages of a
  * consumer together. */

@@ -158,7 +158,7 @@ struct channel {
 
     GHashTable *consumers; /* by tag */
     GQueue ended;          /* consumers that still hold deliveries */
-    GTree *unacknowledged; /* tag -> numbers of the queue and the consumer */
+    GTree *unacknowledged; /* tag -> queue, consumer and priority */
     uint16_t prefetch, shared_prefetch;
 };
 

@@ -96,6 +96,16 @@ static void a_multiple_requeue_is_complete_before_the_next_delivery(void **state
     assert_hears("basic_deliver B; basic_deliver a");
 }
 
+static void a_multiple_rejection_makes_dead_letters_by_their_priority(void **state G_GNUC_UNUSED)
+{
+    DECLARE("graves", );
+    DECLARE("q", .arguments = TABLE(NUMBER("x-max-priority", 5), GRAVES));
+    CONSUME("q", );
+    publish_each("aBc");
+    SAY(BASIC_NACK, basic_nack, .delivery_tag = 3, .multiple = 1);
+    assert_string_equal(taken("graves"), "Bac");
+}
+
 static void a_full_queue_takes_all_messages_of_a_channel_back_before_it_drops(void **state G_GNUC_UNUSED)
 {
     DECLARE("graves", );
@@ -215,6 +225,7 @@ int main(void)
         TALK(the_gets_of_a_closed_channel_return_by_the_text_of_their_tags),
         TALK(a_multiple_requeue_takes_the_gets_first_and_then_the_consumers_by_their_tags),
         TALK(a_multiple_requeue_is_complete_before_the_next_delivery),
+        TALK(a_multiple_rejection_makes_dead_letters_by_their_priority),
         TALK(a_full_queue_takes_all_messages_of_a_channel_back_before_it_drops),
         TALK(a_queue_that_ends_with_its_consumer_drops_nothing),
         TALK(a_quorum_queue_counts_gets_and_cancelled_consumers_that_hold_messages),
