@@ -9,7 +9,7 @@ The commands avoid only the races in which RabbitMQ itself gives different repli
 
 - A channel consumes only from its own queue, with one consumer, and only one queue has dead letters.
 - The channels of a connection, which close in any order, hold no messages of the same queue, except dead letters.
-- A transaction that can answer messages of a quorum queue does not also publish.
+- A transaction has either publishes or answers, because an answer can overtake a publish on its way to the queue.
 """
 import collections
 import random
@@ -60,7 +60,7 @@ class Client:
     def state(self, channel):
         if channel not in self.channels:
             self.channels[channel] = {'tags': [], 'consumer': None, 'transacts': False, 'confirmed': set(),
-                                      'reads_quorum': False, 'uncommitted': set()}
+                                      'uncommitted': set()}
             self.call(channel, Channel.Open())
         return self.channels[channel]
 
@@ -117,9 +117,7 @@ class Client:
 
     def perform(self, channel, method, *content):
         state = self.state(channel)
-        if isinstance(method, (Basic.Get, Basic.Consume)):
-            state['reads_quorum'] |= not method.queue.startswith(('classic', 'graves'))
-        elif isinstance(method, (Tx.Commit, Tx.Rollback)):
+        if isinstance(method, (Tx.Commit, Tx.Rollback)):
             state['uncommitted'].clear()
         elif state['transacts'] and not method.synchronous:
             state['uncommitted'].add('publish' if content else 'answer')
@@ -241,10 +239,9 @@ class Commands:
         return [Queue.Declare(queue=self.graves, durable=True), *self.usual.values(), *(self.bind() for _ in range(5))]
 
     def next(self, own_queue, state):
-        alone = state['uncommitted'] if state['reads_quorum'] else ()
         usual = [
-            (0 if 'answer' in alone else 30, self.publish),
-            (0 if 'publish' in alone else 14, lambda: self.answer(state['tags'])),
+            (0 if 'answer' in state['uncommitted'] else 30, self.publish),
+            (0 if 'publish' in state['uncommitted'] else 14, lambda: self.answer(state['tags'])),
             (12, lambda: self.get(self.pick(self.queue(), self.queue(), self.graves))),
             (10, lambda: self.consume(own_queue, state)),
             (3, lambda: Basic.Qos(0, self.pick(0, 1, 2))),

@@ -1,4 +1,4 @@
-/* Changes between a publish and its commit. RabbitMQ 4.2.5 gives the same replies. */
+/* Changes between a publish and its commit. RabbitMQ 4.2.5 gives the same replies, in a race its usual ones. */
 #include "tests/amqp/talk.h"
 
 static const amqp_bytes_t plain = {2, "\0"};

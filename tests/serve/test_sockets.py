@@ -249,3 +249,22 @@ def test_another_address_needs_a_password():
         assert "your own password\n2" in text
     text = in_own_network("CRASHQ_PASSWORD=a/b crashq serve --listen 0.0.0.0 -- sh -c 'ss -Hltn; echo $AMQP_URL'")
     assert "0.0.0.0:5672" in text and "amqp://guest:a%2Fb@127.0.0.1:5672/%2F" in text
+
+
+def test_a_quorum_queue_on_one_node_has_the_rules_of_one_on_three():
+    with serving() as server:
+        channel = server.channel()
+        channel.queue_declare("q", durable=True, arguments=QUORUM)
+        channel.confirm_delivery()
+        for body in "ab":
+            channel.basic_publish("", "q", body)
+        server.fault("kill: n1")
+        server.fault("heal")
+        channel = server.channel()
+        tags = [channel.basic_get("q")[0].delivery_tag for _ in "ab"]
+        assert channel.queue_declare("q", passive=True).method.consumer_count == 2
+        for tag in reversed(tags):
+            channel.basic_reject(tag)
+        assert [channel.basic_get("q", auto_ack=True)[2] for _ in "ab"] == [b"b", b"a"]
+        channel.connection.close()
+        server.end()
