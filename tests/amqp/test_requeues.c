@@ -88,12 +88,14 @@ static void a_multiple_requeue_takes_the_gets_first_and_then_the_consumers_by_th
 
 static void a_multiple_requeue_is_complete_before_the_next_delivery(void **state G_GNUC_UNUSED)
 {
-    DECLARE("q", .arguments = TABLE(NUMBER("x-max-priority", 9)));
+    DECLARE("q", .durable = 1, .arguments = TABLE(QUORUM, NUMBER("x-delivery-limit", 1)));
     PREFETCH(2);
     CONSUME("q", );
-    publish_each("aBc");
-    SAY(BASIC_NACK, basic_nack, .delivery_tag = 2, .multiple = 1, .requeue = 1);
-    assert_hears("basic_deliver B; basic_deliver a");
+    publish_each("a");
+    REQUEUE(1);
+    publish_each("bc");
+    SAY(BASIC_NACK, basic_nack, .delivery_tag = 3, .multiple = 1, .requeue = 1);
+    assert_hears("basic_deliver b; basic_deliver c");
 }
 
 static void a_multiple_rejection_makes_dead_letters_by_their_priority(void **state G_GNUC_UNUSED)
