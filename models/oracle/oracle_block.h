@@ -452,7 +452,7 @@ void recovery_done(struct judgement *judgement);
 void bounded_disk_log(struct judgement *judgement);
 void detection_heartbeat(struct judgement *judgement);
 void detection_check(struct judgement *judgement);
-/* Whether a single active consumer may hold up one with a higher priority, because it keeps a message. */
+/* Whether a consumer that was the single active one may hold up its successor, because it keeps a message. */
 bool successor_may_wait(const struct oracle *oracle, uint16_t queue);
 bool alarms_block(const struct oracle *oracle);
 uint32_t nodes_with_a_log(const struct oracle *oracle, uint32_t nodes);

@@ -78,7 +78,7 @@ bool successor_may_wait(const struct oracle *oracle, uint16_t queue)
     const struct queue_state *state = queue_state(oracle, queue);
     for (uint32_t client = 0; client < oracle->clients && state->config.single && queue_is_quorum(state); client++) {
         const struct client_view *view = client_view(oracle, client);
-        if (state->config.prefers && view->config.queue == queue && link_view(oracle, view, 0)->unacked.count > 0)
+        if (view->config.queue == queue && link_view(oracle, view, 0)->unacked.count > 0)
             return true;
     }
     return false;
