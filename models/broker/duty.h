@@ -79,7 +79,9 @@ struct safety duties_record(struct step *step, uint16_t queue, const struct queu
 
 /* admission.c */
 void admission_hear(struct node *node, const struct frame *full);
-bool admission_refuses(struct node *node, const struct channel *channel, uint16_t queue); /* for each publish */
+/* `more`: the publish has FRAME_MORE, so its commit goes on. */
+bool admission_refuses(struct node *node, const struct channel *channel, uint16_t queue, bool more);
+void admissions_end_commit(struct node *node, const struct channel *channel);
 void admissions_forget(struct node *node, const struct channel *channel);
 
 /* dead_letter.c. A dead letter waits as a RETURN. count: enum removal; tag: its place if it stays there;

@@ -286,7 +286,7 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
         if (way == WAY_HERE)
             channel_at(node, channel)->published = (uint16_t)(1 + queues[i]);
         if (way <= WAY_FORWARD && queue_at(node, queues[i])->ruled &&
-            admission_refuses(node, channel_at(node, channel), queues[i]))
+            admission_refuses(node, channel_at(node, channel), queues[i], frame->flags & FRAME_MORE))
             parcel_refuse(step, queues[i], &frame->message, ticket);
         else if (way <= WAY_FORWARD)
             parcel_post(step, queues[i], content_share(&node->pool, content), ticket);
@@ -296,6 +296,8 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
         ticket_answer(node, ticket, ways >> WAY_REJECT & 1);
     if (ways >> WAY_FORWARD & 1)
         flow_review(step, channel_at(node, channel));
+    if (frame->flags & FRAME_LAST)
+        admissions_end_commit(node, channel_at(node, channel));
 }
 
 /* The table of routes contains the end of each route's queues, then the queues. */

@@ -86,7 +86,7 @@ enum frame_kind {
     FRAME_NONE,
     /* client -> node. tag: number of the publish on its channel, from 1 (confirm mode); 0: no confirm is wanted.
      * hint: 1 + the TTL of the message in ms; 0: it has none */
-    FRAME_PUBLISH,
+    FRAME_PUBLISH, /* in the commit of a transaction: MORE, or LAST */
     /* node -> client. tag; FRAME_MULTIPLE: answers all unanswered publishes up to tag; FRAME_NEGATIVE: a nack */
     FRAME_CONFIRM,
     FRAME_RETURN, /* node -> client: a mandatory message that no queue accepts; precedes its confirm */

@@ -74,11 +74,12 @@ static const char *expiration_read(amqp_pool_t *pool, amqp_bytes_t expiration, i
     return NULL;
 }
 
-void publishing_send(struct channel *channel, struct payload *payload, bool addressed)
+void publishing_send(struct channel *channel, struct payload *payload, uint8_t flags)
 {
     struct link *link = channel->link;
     const amqp_basic_properties_t *properties = letter_properties(pool_of(channel), payload);
-    struct frame frame = {.kind = FRAME_PUBLISH, .message = payload->message, .channel = channel->number};
+    struct frame frame = {
+        .kind = FRAME_PUBLISH, .flags = flags, .message = payload->message, .channel = channel->number};
     int64_t ttl_ms;
     if ((properties->_flags & AMQP_BASIC_EXPIRATION_FLAG) &&
         expiration_read(pool_of(channel), properties->expiration, &ttl_ms) == NULL)
@@ -91,7 +92,7 @@ void publishing_send(struct channel *channel, struct payload *payload, bool addr
     }
     unstage(link, payload);
     channel->frames_sent = ++link->frames_sent;
-    if (!addressed)
+    if (flags == 0)
         letter_address(link->gateway, payload, &properties->headers);
     letter_post(link->gateway, link->socket, payload, properties, &frame, (struct publication){.node = link->node});
 }
@@ -241,7 +242,7 @@ void publishing_continue(struct channel *channel, struct packet packet)
     if (channel->mode == MODE_TRANSACTIONS)
         transaction_add_publish(channel, payload);
     else
-        publishing_send(channel, payload, false);
+        publishing_send(channel, payload, 0);
 }
 
 void on_confirm_select(struct channel *channel, const void *arguments)

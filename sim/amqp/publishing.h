@@ -14,8 +14,9 @@ bool publishing_may(struct link *link);
 /* After frames of the node: lets publishes and commits that wait try again. */
 void publishing_resume(struct link *link);
 
-/* Both take a staged payload. `addressed`: it goes to the present address of the gateway, not to its own. */
-void publishing_send(struct channel *channel, struct payload *payload, bool addressed);
+/* Both take a staged payload. In a commit, `flags` is FRAME_MORE or FRAME_LAST, and the payload goes to the present
+ * address of the gateway, not to its own. Otherwise it is 0. */
+void publishing_send(struct channel *channel, struct payload *payload, uint8_t flags);
 void publishing_discard(struct channel *channel, struct payload *payload);
 
 /* If both frames are confirms that one with `multiple` can replace, `first` becomes that one. */

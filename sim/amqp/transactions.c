@@ -86,7 +86,7 @@ static bool publishes_commit(struct channel *channel)
         struct routed *routed = g_queue_pop_head(publishes);
         if (routed->count > 0)
             routed->payload->message.flags &= (uint8_t)~MESSAGE_MANDATORY;
-        publishing_send(channel, routed_free(channel, routed), true);
+        publishing_send(channel, routed_free(channel, routed), publishes->length > 0 ? FRAME_MORE : FRAME_LAST);
     }
     return true;
 }

@@ -219,9 +219,23 @@ static void a_full_quorum_queue_admits_new_channels_before_old_ones(void **state
     assert_string_equal(taken("q"), "cde");
 }
 
+static void a_quorum_queue_takes_a_whole_commit_and_refuses_the_next(void **state G_GNUC_UNUSED)
+{
+    DECLARE("q", .durable = 1,
+            .arguments = TABLE(QUORUM, NUMBER("x-max-length", 1), TEXT("x-overflow", "reject-publish")));
+    SAY(TX_SELECT, tx_select, 0);
+    publish_each("abcd");
+    SAY(TX_COMMIT, tx_commit, 0);
+    publish_each("xy");
+    SAY(TX_COMMIT, tx_commit, 0);
+    me = 1;
+    assert_string_equal(taken("q"), "abcd");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        TALK(a_quorum_queue_takes_a_whole_commit_and_refuses_the_next),
         TALK(a_quorum_queue_delivers_in_the_order_of_the_returns),
         TALK(a_closed_channel_returns_its_deliveries_in_their_order_and_then_its_gets),
         TALK(the_gets_of_a_closed_channel_return_by_the_text_of_their_tags),
