@@ -101,7 +101,11 @@ guint measures_count(const struct measures *measures)
 
 struct measure measures_get(const struct measures *measures, const char *path)
 {
-    GHashTable *by_path = measures->values != NULL ? measures->names->by_path : measures->by_path;
-    guint index = GPOINTER_TO_UINT(g_hash_table_lookup(by_path, path));
+    if (measures->values == NULL) {
+        const struct measure *found = measures_find(measures, path);
+        guint at = found != NULL ? (guint)(found - &g_array_index(measures->list, struct measure, 0)) : 0;
+        return found != NULL ? measures_at(measures, at) : (struct measure){.value = NAN};
+    }
+    guint index = GPOINTER_TO_UINT(g_hash_table_lookup(measures->names->by_path, path));
     return index == 0 ? (struct measure){.value = NAN} : measures_at(measures, index - 1);
 }

@@ -87,7 +87,8 @@ struct measures {
     GArray *failovers;            /* struct failover */
     GArray *timeline;             /* struct timeline_row */
     GArray *fault_spans;          /* struct fault_span */
-    GHashTable *by_path;          /* path -> index + 1 */
+    GHashTable *by_path;          /* path -> index + 1, except for the measures of queues */
+    GHashTable *of_queues;        /* the same for these; NULL until measures_find() needs one */
     /* Acknowledged messages that each queue lost before a consumer had processed them: messages.lost, and with manual
      * acknowledgements also messages.unprocessed. Unroutable messages have no queue. */
     uint64_t *lost_from; /* by queue */

@@ -149,17 +149,21 @@ static guint subject_count(const struct scenario *scenario, const struct column 
     return count;
 }
 
-/* The path may be NULL. */
+static bool path_is_of_a_queue(const char *path)
+{
+    return strncmp(path, "queues.", strlen("queues.")) == 0;
+}
+
+/* `path` is in measures->paths, or NULL. */
 static void value_add(struct measures *measures, char *path, enum measure_unit unit, double value)
 {
-    struct measure measure = {.path = path != NULL ? g_string_chunk_insert(measures->paths, path) : NULL,
+    struct measure measure = {.path = path,
                               .unit = isnan(value) ? MEASURE_NULL : unit,
                               .unit_of_row = unit,
                               .value = isnan(value) ? 0 : value};
     g_array_append_val(measures->list, measure);
-    if (path != NULL)
-        g_hash_table_insert(measures->by_path, measure.path, GUINT_TO_POINTER(measures->list->len));
-    g_free(path);
+    if (path != NULL && !path_is_of_a_queue(path))
+        g_hash_table_insert(measures->by_path, path, GUINT_TO_POINTER(measures->list->len));
 }
 
 static bool row_is_among(const struct measure_row *row, const char *const *beginnings)
@@ -195,20 +199,28 @@ static void entries_add(struct measures *measures, char *path, char *mark, const
 
 static void run_measure(struct measures *measures, struct measured_run *run, const char *beginning);
 
-/* `subject` is the beginning of the path; NULL: only the value is wanted. */
-static void column_measure(struct measures *measures, struct measured_run *run, const char *subject,
+/* `path` has the subject, and is the same afterwards; NULL: only the value is wanted. */
+static void column_measure(struct measures *measures, struct measured_run *run, GString *path,
                            const struct column *column)
 {
-    const char *last = column->parts[1] != NULL ? column->parts[2] : NULL;
     bool visible = row_is_visible(column->row, run->recorder->view);
-    if (column->is_list && (!visible || subject == NULL))
-        return;
-    char *path = subject != NULL ? g_strconcat(subject, last != NULL ? "." : NULL, last, NULL) : NULL;
     run->name = column->name;
-    if (column->is_list) /* the name of a queue can contain the mark of a list, too */
-        entries_add(measures, path, g_strrstr(path, "[]"), column->row, run);
-    else
-        value_add(measures, path, column->row->unit, visible ? column->row->get(run) : NAN);
+    if (path == NULL) {
+        if (!column->is_list)
+            value_add(measures, NULL, column->row->unit, visible ? column->row->get(run) : NAN);
+        return;
+    }
+    gsize subject = path->len;
+    if (column->parts[1] != NULL && column->parts[2] != NULL)
+        g_string_append(g_string_append_c(path, '.'), column->parts[2]);
+    if (!column->is_list) {
+        char *stored = g_string_chunk_insert_len(measures->paths, path->str, (gssize)path->len);
+        value_add(measures, stored, column->row->unit, visible ? column->row->get(run) : NAN);
+    } else if (visible) { /* the name of a queue can contain the mark of a list, too */
+        char *own = g_strdup(path->str);
+        entries_add(measures, own, g_strrstr(own, "[]"), column->row, run);
+    }
+    g_string_truncate(path, subject);
 }
 
 /* The measures of a queue are together, and so are those of each other subject. `beginning` is "", or such as
@@ -217,10 +229,12 @@ static void columns_measure(struct measures *measures, struct measured_run *run,
                             const struct column *columns)
 {
     g_autoptr(GPtrArray) subjects = measures->paths != NULL ? subject_paths(run->recorder->scenario, columns) : NULL;
+    g_autoptr(GString) path = subjects != NULL ? g_string_new(NULL) : NULL;
     for (guint subject = 0, count = subject_count(run->recorder->scenario, columns); subject < count; subject++) {
-        g_autofree char *path = subjects != NULL ? g_strconcat(beginning, subjects->pdata[subject], NULL) : NULL;
+        if (path != NULL)
+            g_string_append(g_string_assign(path, beginning), subjects->pdata[subject]);
         if (strcmp(columns->parts[0], "queues") == 0) {
-            g_autofree char *queue = g_strconcat(path != NULL ? path : "queues", ".", NULL);
+            g_autofree char *queue = g_strconcat(path != NULL ? path->str : "queues", ".", NULL);
             struct measured_run of_queue = *run;
             of_queue.traffic = &run->recorder->traffic[subject];
             run_measure(measures, &of_queue, queue);
@@ -426,6 +440,7 @@ void measures_free(struct measures *measures)
     if (measures == NULL)
         return;
     g_clear_pointer(&measures->by_path, g_hash_table_unref);
+    g_clear_pointer(&measures->of_queues, g_hash_table_unref);
     g_clear_pointer(&measures->witnesses, g_hash_table_unref);
     g_clear_pointer(&measures->list, g_array_unref);
     g_clear_pointer(&measures->paths, g_string_chunk_free);
@@ -439,9 +454,25 @@ void measures_free(struct measures *measures)
     g_free(measures);
 }
 
+static GHashTable *queue_index(const struct measures *measures)
+{
+    GHashTable **index = (GHashTable **)(guintptr)&measures->of_queues;
+    if (g_once_init_enter(index)) {
+        GHashTable *table = g_hash_table_new(g_str_hash, g_str_equal);
+        for (guint i = 0; i < measures->list->len; i++) {
+            char *path = g_array_index(measures->list, struct measure, i).path;
+            if (path_is_of_a_queue(path))
+                g_hash_table_insert(table, path, GUINT_TO_POINTER(i + 1));
+        }
+        g_once_init_leave(index, table);
+    }
+    return *index;
+}
+
 const struct measure *measures_find(const struct measures *measures, const char *path)
 {
-    guint index = GPOINTER_TO_UINT(g_hash_table_lookup(measures->by_path, path));
+    GHashTable *table = path_is_of_a_queue(path) ? queue_index(measures) : measures->by_path;
+    guint index = GPOINTER_TO_UINT(g_hash_table_lookup(table, path));
     return index == 0 ? NULL : &g_array_index(measures->list, struct measure, index - 1);
 }
 

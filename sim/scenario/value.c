@@ -320,14 +320,15 @@ char *value_bool(const char *text, bool *ret)
 char *value_word(const char *text, const char *words, uint8_t *ret_index)
 {
     g_auto(GStrv) all = g_strsplit(words, "|", -1);
-    g_autoptr(GString) allowed = g_string_new(NULL);
     for (uint8_t i = 0; all[i]; i++) {
         if (g_str_equal(all[i], text)) {
             *ret_index = i;
             return NULL;
         }
-        g_string_append_printf(allowed, "%s%s", i == 0 ? "" : !all[i + 1] ? " or " : ", ", all[i]);
     }
+    g_autoptr(GString) allowed = g_string_new(NULL);
+    for (uint8_t i = 0; all[i]; i++)
+        g_string_append_printf(allowed, "%s%s", i == 0 ? "" : !all[i + 1] ? " or " : ", ", all[i]);
     g_autofree char *shown = problem_shown(text);
     return g_strdup_printf("invalid value '%s': write %s", shown, allowed->str);
 }
