@@ -71,15 +71,15 @@ enum found {
 struct audit_queue {
     uint64_t deliveries; /* by the nodes that are together: another leader may serve the others */
     uint64_t operation;  /* the leader's last one at the last review */
-    uint32_t changed;   /* the last moment at which a leader began, paused or ended */
-    uint16_t apart;     /* bit per node without a connection to the leader */
-    uint8_t led;        /* the leader of the newest term has neither crashed nor taken another role */
-    uint8_t cancelled;  /* a follower has lost the connection of a consumer */
-    uint32_t found;     /* enum found, of the last review (starvation.c) */
-    uint16_t forsaken;  /* `apart`, while it was last led */
-    uint8_t uneven;     /* different contents were reported */
-    uint8_t active;     /* a replica has moved since the last review, or was behind in it */
-    uint32_t deserted;  /* the last moment at which the leader lost the connection of a consumer */
+    uint32_t changed;    /* the last moment at which a leader began, paused or ended */
+    uint16_t apart;      /* bit per node without a connection to the leader */
+    uint8_t led;         /* the leader of the newest term has neither crashed nor taken another role */
+    uint8_t cancelled;   /* a follower has lost the connection of a consumer */
+    uint32_t found;      /* enum found, of the last review (starvation.c) */
+    uint16_t forsaken;   /* `apart`, while it was last led */
+    uint8_t uneven;      /* different contents were reported */
+    uint8_t active;      /* a replica has moved since the last review, or was behind in it */
+    uint32_t deserted;   /* the last moment at which the leader lost the connection of a consumer */
     uint32_t reserved;
 };
 
@@ -111,8 +111,8 @@ struct audit_client {
 /* The queues, replicas, clients, ends and sums follow it. */
 struct audit {
     uint32_t moment;
-    uint32_t reviewed;           /* moment */
-    uint32_t together;           /* the nodes that worked and reached each other in the last review */
+    uint32_t reviewed; /* moment */
+    uint32_t together; /* the nodes that worked and reached each other in the last review */
     uint32_t reserved;
     uint32_t crashed[NODES_MAX]; /* moment */
     uint32_t peers[NODES_MAX];   /* bit 2 * peer + turn: the node's end of this connection is open */
