@@ -67,7 +67,7 @@ static_assert(offsetof(struct node, pool.arena) == 0, "a block begins with its a
 
 static inline void *node_table(const struct node *node, uint32_t table)
 {
-    return arena_table(&node->pool.arena, table);
+    return arena_table((const void *)node, table); /* gcc would take the member `arena` for the whole object */
 }
 
 static inline uint32_t units_for(uint64_t bytes)
