@@ -36,6 +36,7 @@ struct rig {
     struct rig_socket sockets[RIG_SOCKETS];
     GQueue wire; /* struct rig_input */
     bool paused; /* the node takes no input */
+    bool hasty;  /* an fsync ends before the next frame */
     int64_t now_ns, gateway_due_ns, timer_ns[TIMERS_MAX];
     uint64_t log_end, published;
     enum declared declared;
@@ -49,7 +50,7 @@ static inline void rig_post(struct rig *rig, struct broker_input input, struct a
     for (uint32_t i = 0; i < address.count; i++)
         posted->words[i] = address.words[i];
     posted->input.address = input.flags & INPUT_ADDRESSED ? &posted->address : NULL;
-    g_queue_push_tail(&rig->wire, posted);
+    g_queue_push_nth(&rig->wire, posted, rig->hasty && input.kind == INPUT_SYNCED ? 0 : -1);
 }
 
 static inline void rig_perform(struct rig *rig, const struct broker_output *output)

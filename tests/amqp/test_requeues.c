@@ -223,6 +223,7 @@ static void a_quorum_queue_takes_a_whole_commit_and_refuses_the_next(void **stat
 {
     DECLARE("q", .durable = 1,
             .arguments = TABLE(QUORUM, NUMBER("x-max-length", 1), TEXT("x-overflow", "reject-publish")));
+    rig->hasty = true;
     SAY(TX_SELECT, tx_select, 0);
     publish_each("abcd");
     SAY(TX_COMMIT, tx_commit, 0);
