@@ -4,7 +4,7 @@
  * leader has nothing to prepare. In both cases, returned messages are in a map and precede the others. With
  * priorities, ruling.c keeps the order instead.
  *
- * In a queue that lends, the key of a returned message is its turn, whatever its priority. Followers keep this map,
+ * A queue that lends orders returned messages by their turn, and ignores their priority. Followers keep this map,
  * too. Records and copies contain no turns, so a replica that has restarted or caught up can have another order. */
 #include "models/queue/inside.h"
 

@@ -159,8 +159,8 @@ struct entry_ref queue_head(const struct pool *pool, struct queue *queue);
 void queue_forget(struct pool *pool, struct queue *queue, struct entry_ref ref);
 
 uint32_t queue_consumers(const struct pool *pool, const struct queue *queue); /* that are not paused for good */
-/* What a quorum queue of RabbitMQ counts as further consumers (query_consumer_count/1 in rabbit_fifo.erl): retired ones
- * that hold messages, and each message of basic.get. */
+/* The number of retired consumers that hold messages, plus one for each message of basic.get. A quorum queue of
+ * RabbitMQ counts them as consumers (query_consumer_count/1 in rabbit_fifo.erl). */
 uint32_t queue_holders(const struct pool *pool, const struct queue *queue);
 
 /* ---- rules ---- */
