@@ -67,8 +67,8 @@ PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 
 # Rooms: an archive each. Only the rooms outside the pure zone see glib and friends.
 PURE  := models/base models/contract models/detector models/raft models/node models/queue models/store models/replication models/broker models/journal models/client models/oracle sim/world sim/run sim/run/faults sim/check
-HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*.c analysis/*/*.c)))))
-HOT   := $(PURE) analysis sim/experiment# tuned by a profile
+HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*/*.c commands/*/*.c)))))
+HOT   := $(PURE) analysis/statistics analysis/text analysis/measures commands/experiment# tuned by a profile
 LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra librabbitmq libnats
 LIBS_TESTS  := cmocka
 
@@ -119,7 +119,7 @@ $(BUILD)/%.o: %.c
 
 LINK_PROGRAM = $(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_LDFLAGS) $(ALL_CFLAGS) $(1) \
 	-Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) -lpthread
-MAIN_OBJ := $(BUILD)/sim/program/main.o $(HOST:%.c=$(BUILD)/%.o)
+MAIN_OBJ := $(BUILD)/commands/program/main.o $(HOST:%.c=$(BUILD)/%.o)
 
 # from the same objects as the tests
 $(BUILD)/crashq-plain $(if $(TUNED),,$(BUILD)/crashq): $(MAIN_OBJ) $(ARCHIVES)
@@ -141,8 +141,8 @@ $(BUILD)/tests/sim_check/test_by_hand: $(BUILD)/tests/sim_check/test_by_hand.o $
 $(BUILD)/tests/bench/bench_run: ALL_LDFLAGS += -Wl,--wrap=history_outputs,--wrap=history_fold
 
 # `crashq --version` names the commit. The stamp changes only with it.
-$(BUILD)/sim/program/main.o: ALL_CPPFLAGS += -DCRASHQ_COMMIT='"$(COMMIT)"'
-$(BUILD)/sim/program/main.o: $(BUILD)/commit
+$(BUILD)/commands/program/main.o: ALL_CPPFLAGS += -DCRASHQ_COMMIT='"$(COMMIT)"'
+$(BUILD)/commands/program/main.o: $(BUILD)/commit
 $(BUILD)/commit: always
 	@mkdir -p $(@D); echo '$(COMMIT)' | cmp -s - $@ || echo '$(COMMIT)' >$@
 
@@ -230,5 +230,5 @@ demo studies answers:
 clean:
 	rm -rf build crashq
 
-include sim/package/install.mk $(if $(TUNED),sim/package/tuned.mk)
+include commands/package/install.mk $(if $(TUNED),commands/package/tuned.mk)
 -include $(shell find $(BUILD) -name '*.d' -type f 2>/dev/null)

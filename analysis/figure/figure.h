@@ -3,7 +3,7 @@
 #ifndef CRASHQ_FIGURE_H
 #define CRASHQ_FIGURE_H
 
-#include "analysis/results/door.h"
+#include "analysis/result/door.h"
 #include "sim/scenario/measure.h"
 
 struct figure_size {

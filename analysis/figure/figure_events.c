@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/results/door.h"
-#include "analysis/text_value.h"
+#include "analysis/result/door.h"
+#include "analysis/text/text_value.h"
 
 /* The rows that fit on a page. */
 enum { FAILOVERS_MAX = 50, LANES_MAX = 14 };

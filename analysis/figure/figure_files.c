@@ -8,7 +8,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/cli/door.h"
+#include "analysis/text/say.h"
+#include "analysis/text/shipped.h"
 #include "sim/scenario/text_file.h"
 
 /* In these two functions, errno tells the reason of a failure. */

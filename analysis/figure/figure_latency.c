@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
-#include "sim/cli/door.h"
+#include "analysis/text/say.h"
 
 static const struct {
     const char *name;

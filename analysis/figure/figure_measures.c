@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/results/door.h"
-#include "sim/cli/door.h"
+#include "analysis/result/door.h"
+#include "analysis/text/say.h"
 
 #define STYLES 8 /* colours and marks that a reader can tell apart */
 #define PANELS_MAX 4

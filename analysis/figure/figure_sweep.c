@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/comparison.h"
 #include "analysis/figure/swept.h"
-#include "sim/cli/door.h"
+#include "analysis/measures/comparison.h"
+#include "analysis/text/say.h"
 
 #define PANELS_OF_PAGE 12
 #define PANELS_MAX 3

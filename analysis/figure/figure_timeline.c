@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/results/door.h"
+#include "analysis/result/door.h"
 
 #define COLUMNS_MAX 8
 

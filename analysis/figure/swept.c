@@ -2,7 +2,7 @@
 
 #include <math.h>
 
-#include "analysis/comparison.h"
+#include "analysis/measures/comparison.h"
 
 enum { LINES_MAX = 8, FACETS_MAX = 36 };
 

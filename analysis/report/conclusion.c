@@ -5,7 +5,7 @@
 
 #include <json-c/json.h>
 
-#include "analysis/results/door.h"
+#include "analysis/result/door.h"
 
 /* Less is better in each of them. */
 static const char *const ranked[][2] = {{"availability.publish.max_outage", "The longest outage of publishing"},

@@ -6,7 +6,7 @@
 #ifndef CRASHQ_CONCLUSION_H
 #define CRASHQ_CONCLUSION_H
 
-#include "analysis/results/door.h"
+#include "analysis/result/door.h"
 
 /* Sentences (char*). The caller frees the array. */
 GPtrArray *conclusion_of_comparison(struct json_object *result);

@@ -2,11 +2,9 @@
 #ifndef CRASHQ_STORY_DOOR_H
 #define CRASHQ_STORY_DOOR_H
 
-#include "analysis/story/listed.h"
 #include "analysis/story/live_history.h"
 #include "analysis/story/story.h"
-#include "analysis/story/trace.h"
 #include "analysis/story/trace_formats.h"
-#include "analysis/story/violation.h"
+#include "analysis/story/transfers.h"
 
 #endif

@@ -2,8 +2,8 @@
 
 #include <math.h>
 
-#include "analysis/csv.h"
-#include "analysis/results/door.h"
+#include "analysis/result/door.h"
+#include "analysis/text/csv.h"
 #include "sim/scenario/load.h"
 
 #define TIME_MAX_S 1e9

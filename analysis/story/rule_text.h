@@ -3,7 +3,7 @@
 #ifndef CRASHQ_STORY_RULE_TEXT_H
 #define CRASHQ_STORY_RULE_TEXT_H
 
-#include "analysis/json.h"
+#include "analysis/result/json.h"
 #include "sim/world/event.h"
 
 #define RULE_ITEMS "jxyz"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/json.h"
+#include "analysis/result/json.h"
 #include "analysis/story/diagram.h"
 #include "analysis/story/rule_text.h"
 #include "models/base/units.h"

@@ -4,7 +4,8 @@
 
 #include <stdio.h>
 
-#include "analysis/story/trace.h"
+#include "analysis/story/story.h"
+#include "analysis/story/transfers.h"
 
 enum trace_format { TRACE_TEXT, TRACE_JSONL, TRACE_SVG, TRACE_PERFETTO, TRACE_FORMATS };
 extern const char *const trace_format_names[TRACE_FORMATS];

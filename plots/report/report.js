@@ -1,4 +1,4 @@
-// The time slider of `crashq report`, which copies this file into each page. analysis/page/film.h describes the data.
+// The time slider of `crashq report`, which copies this file into each page. analysis/report/film.h describes the data.
 // Names come from users, so they enter the page only as text nodes.
 
 /**

@@ -1,5 +1,5 @@
 /* The names of measures: paths in result.json, and short names for `expect`. Each measure is a row of `measure_rows`,
- * which is in analysis/measures.c. */
+ * which is in analysis/measures/measures.c. */
 #ifndef CRASHQ_SCENARIO_MEASURE_H
 #define CRASHQ_SCENARIO_MEASURE_H
 
@@ -27,7 +27,7 @@ struct measure_row {
     enum measure_unit unit;
     enum measure_bare bare; /* EXACTLY for counts */
     const char *line;
-    double (*get)(const struct measured_run *run); /* see analysis/recorder.h */
+    double (*get)(const struct measured_run *run); /* see analysis/measures/recorder.h */
 };
 
 enum measure_list {

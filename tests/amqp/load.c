@@ -10,8 +10,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "commands/amqp/fields.h"
 #include "models/base/check.h"
-#include "sim/amqp/fields.h"
 #include "tests/bench/bench.h"
 
 #if __has_include(<rabbitmq-c/tcp_socket.h>)

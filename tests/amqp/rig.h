@@ -5,9 +5,9 @@
 
 #include <string.h>
 
+#include "commands/amqp/state.h"
 #include "models/base/host.h"
 #include "models/broker/broker.h"
-#include "sim/amqp/state.h"
 
 #define RIG_SOCKETS 3
 #define RIG_QUEUES 8

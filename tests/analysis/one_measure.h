@@ -4,7 +4,7 @@
 
 #include <math.h>
 
-#include "analysis/measures.h"
+#include "analysis/measures/measures.h"
 
 static inline void one_measure_clear(void *measure)
 {

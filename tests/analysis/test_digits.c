@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "analysis/digits.h"
+#include "analysis/text/digits.h"
 
 static void assert_as_printf_around(double middle)
 {

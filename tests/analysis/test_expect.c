@@ -5,8 +5,8 @@
 #include <stddef.h>
 #include <cmocka.h>
 
-#include "analysis/expect.h"
-#include "analysis/statistics.h"
+#include "analysis/measures/expect.h"
+#include "analysis/statistics/statistics.h"
 #include "models/base/units.h"
 #include "tests/analysis/one_measure.h"
 

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <cmocka.h>
 
-#include "analysis/histogram.h"
+#include "analysis/measures/histogram.h"
 #include "models/base/draw.h"
 
 static void small_values_are_exact(void **state)

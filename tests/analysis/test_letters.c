@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "analysis/measures.h"
+#include "analysis/measures/measures.h"
 #include "models/base/units.h"
 
 enum { A, B, C, D, END_MS = 100000 };

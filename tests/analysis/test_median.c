@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <cmocka.h>
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "models/base/draw.h"
 
 /* ---- distributions, by their quantile functions: share in (0, 1) ---- */

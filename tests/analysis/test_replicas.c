@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "analysis/measures.h"
+#include "analysis/measures/measures.h"
 #include "models/base/units.h"
 #include "sim/run/faults/kinds.h"
 

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "analysis/comparison.h"
+#include "analysis/measures/comparison.h"
 #include "tests/analysis/one_measure.h"
 
 static void assert_near(double is, double wanted, double within)

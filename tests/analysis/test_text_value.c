@@ -5,8 +5,8 @@
 #include <stddef.h>
 #include <cmocka.h>
 
-#include "analysis/expect.h"
-#include "analysis/text_value.h"
+#include "analysis/measures/expect.h"
+#include "analysis/text/text_value.h"
 #include "models/base/units.h"
 #include "tests/analysis/one_measure.h"
 

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "analysis/timeline.h"
+#include "analysis/measures/timeline.h"
 #include "models/base/units.h"
 
 static const struct fault_kind kind = {.scope = FAULT_OF_ACTORS}, groups = {.scope = FAULT_OF_GROUPS},

@@ -9,11 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "commands/search/failure.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
-#include "sim/search/failure.h"
 #include "tests/bench/bench.h"
 
 static const char text[] = "duration: 60s\n"

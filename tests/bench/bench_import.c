@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "commands/import/definitions.h"
 #include "models/base/check.h"
-#include "sim/import/definitions.h"
 #include "sim/scenario/load.h"
 #include "tests/bench/bench.h"
 

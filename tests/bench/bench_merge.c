@@ -6,9 +6,10 @@
 #include <string.h>
 #include <sys/resource.h>
 
+#include "commands/folder/door.h"
+#include "commands/shards/door.h"
 #include "models/base/check.h"
 #include "models/base/digest.h"
-#include "sim/shards/door.h"
 
 enum { VARIANTS = 4, SAMPLE_SEEDS = 25, SHARDS = 20 };
 

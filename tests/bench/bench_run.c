@@ -14,7 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "analysis/measures.h"
+#include "analysis/measures/measures.h"
 #include "models/base/check.h"
 #include "sim/run/simulator.h"
 #include "tests/bench/bench.h"

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "analysis/report/report.h"
+#include "commands/experiment/experiment.h"
+#include "commands/terminal/report.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
-#include "sim/experiment/experiment.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
 #include "tests/bench/bench.h"

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "commands/tune/door.h"
 #include "models/base/check.h"
 #include "sim/scenario/load.h"
-#include "sim/tune/door.h"
 
 #define MEASURE "latency.confirm.mean"
 

@@ -1,8 +1,8 @@
 /* The import of rabbitmq.conf: any input gives problems or a valid scenario. */
 #include <string.h>
 
+#include "commands/import/definitions.h"
 #include "models/base/check.h"
-#include "sim/import/definitions.h"
 #include "sim/scenario/load.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -3,8 +3,9 @@
 
 #include "analysis/story/live_history.h"
 #include "analysis/story/trace_formats.h"
+#include "commands/live/prediction.h"
+#include "commands/trace/door.h"
 #include "models/base/check.h"
-#include "sim/live/prediction.h"
 #include "sim/scenario/load.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

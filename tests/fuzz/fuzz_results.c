@@ -7,7 +7,7 @@
 #include <gsl/gsl_errno.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/page/door.h"
+#include "analysis/report/door.h"
 #include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

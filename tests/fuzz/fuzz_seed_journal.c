@@ -3,9 +3,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "analysis/results/seed_journal.h"
+#include "commands/experiment/run_record.h"
+#include "commands/folder/door.h"
+#include "commands/folder/seed_journal.h"
 #include "models/base/check.h"
-#include "sim/experiment/run_record.h"
 #include "sim/scenario/load.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -2,9 +2,10 @@
  * separated by form feeds. It also serves as the output of squeue. fuzz_seed_journal.c covers the records of runs. */
 #include <string.h>
 
+#include "commands/folder/door.h"
+#include "commands/shards/door.h"
+#include "commands/shards/slurm_tools.h"
 #include "models/base/check.h"
-#include "sim/shards/door.h"
-#include "sim/shards/slurm_tools.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -2,8 +2,8 @@
  * confirms and one consumer with acks use a single real node. Usage: bench BROKER DIRECTORY */
 #include <stdio.h>
 
-#include "analysis/agreement.h"
-#include "sim/live/live.h"
+#include "analysis/measures/agreement.h"
+#include "commands/live/live.h"
 #include "sim/scenario/load.h"
 
 static const char text[] = "duration: 10s\n"

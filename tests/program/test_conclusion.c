@@ -9,6 +9,7 @@
 #include <json-c/json.h>
 
 #include "analysis/report/conclusion.h"
+#include "analysis/report/door.h"
 
 #define MEASURES(value, width)                                                                                         \
     "'measures': {'messages.lost': {'mean': 0}, 'latency.confirm.p50': {'mean': " #value ", 'half_width': " #width "}" \

@@ -7,9 +7,9 @@
 #include <cmocka.h>
 #include <string.h>
 
+#include "commands/search/failure.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
-#include "sim/search/failure.h"
 
 struct tried {
     struct scenario *scenario;

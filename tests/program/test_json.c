@@ -4,9 +4,9 @@
 #include <stddef.h>
 #include <cmocka.h>
 
-#include "analysis/json.h"
-#include "analysis/report/report.h"
-#include "sim/experiment/experiment.h"
+#include "analysis/result/json.h"
+#include "commands/experiment/experiment.h"
+#include "commands/terminal/report.h"
 #include "sim/scenario/load.h"
 #include "tests/program/json_text.h"
 

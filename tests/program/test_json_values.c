@@ -5,7 +5,7 @@
 #include <cmocka.h>
 #include <math.h>
 
-#include "analysis/results/stored_json.h"
+#include "analysis/result/stored_json.h"
 
 static GHashTable *json_values(const char *text)
 {

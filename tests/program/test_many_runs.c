@@ -7,8 +7,8 @@
 /* cmocka.h requires the headers above */
 #include <cmocka.h>
 
-#include "analysis/report/report.h"
-#include "sim/experiment/experiment.h"
+#include "commands/experiment/experiment.h"
+#include "commands/terminal/report.h"
 #include "sim/scenario/load.h"
 
 static const char lossy[] = "duration: 5s\n"

@@ -8,8 +8,9 @@
 
 #include <cmocka.h>
 
-#include "analysis/results/seed_journal.h"
-#include "sim/experiment/run_record.h"
+#include "commands/experiment/run_record.h"
+#include "commands/folder/door.h"
+#include "commands/folder/seed_journal.h"
 #include "sim/scenario/load.h"
 
 static const struct options resuming = {.resume = TRUE, .quiet = TRUE, .runs = 3, .jobs = 1};

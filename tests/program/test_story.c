@@ -1,6 +1,7 @@
 /* The events of a run in words: the story of a message, the reason of its loss, and the frames on their way. */
+#include "commands/experiment/experiment.h"
+#include "commands/trace/door.h"
 #include "models/base/units.h"
-#include "sim/experiment/experiment.h"
 #include "tests/program/recorded_trace.h"
 
 static const char power_loss[] = "name: power loss\n"

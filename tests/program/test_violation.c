@@ -10,11 +10,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "analysis/report/checked.h"
-#include "analysis/report/report.h"
-#include "analysis/story/violation.h"
+#include "commands/program/commands.h"
+#include "commands/terminal/checked.h"
+#include "commands/terminal/report.h"
+#include "commands/terminal/violation.h"
 #include "models/broker/broker.h"
-#include "sim/program/commands.h"
 #include "sim/scenario/load.h"
 
 static struct scenario *loaded(const char *text)

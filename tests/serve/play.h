@@ -10,14 +10,14 @@
 
 #include <cmocka.h>
 
-#include "analysis/report/door.h"
-#include "analysis/results/door.h"
+#include "analysis/result/door.h"
+#include "commands/experiment/door.h"
+#include "commands/serve/stage.h"
+#include "commands/terminal/door.h"
 #include "models/base/units.h"
 #include "models/broker/exchange.h"
-#include "sim/experiment/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
-#include "sim/serve/stage.h"
 
 enum { CONFIRMED = 1, TRANSIENT = 2, NAMED = 4 };
 

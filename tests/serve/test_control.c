@@ -10,9 +10,9 @@
 
 #include <cmocka.h>
 
-#include "sim/cli/door.h"
-#include "sim/serve/control.h"
-#include "sim/serve/port.h"
+#include "commands/cli/door.h"
+#include "commands/serve/control.h"
+#include "commands/serve/port.h"
 
 static uid_t disguise;
 

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 #include <string.h>
 
-#include "analysis/measures.h"
+#include "analysis/measures/measures.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"

@@ -1,0 +1,31 @@
+#include "analysis/measures/agreement.h"
+
+#include <math.h>
+
+#include <glib.h>
+#include <gsl/gsl_sort_double.h>
+#include <gsl/gsl_statistics_double.h>
+
+#define NEAR_SHARE 0.2
+#define NEAR_S 0.2
+
+struct spread spread_of(const double *values, size_t count, double tail)
+{
+    g_autofree double *sorted = g_new(double, count + 1);
+    size_t known = 0;
+    for (size_t i = 0; i < count; i++)
+        if (!isnan(values[i]))
+            sorted[known++] = values[i];
+    if (known == 0)
+        return (struct spread){NAN, NAN, NAN};
+    gsl_sort(sorted, 1, known);
+    size_t outside = (size_t)(tail * (double)known);
+    return (struct spread){gsl_stats_median_from_sorted_data(sorted, 1, known), sorted[outside],
+                           sorted[known - 1 - outside]};
+}
+
+bool agreement_holds(enum measure_unit unit, const struct spread *predicted, double measured)
+{
+    double near = fmax(NEAR_SHARE * measured, unit == MEASURE_SECONDS ? NEAR_S : 0);
+    return (measured >= predicted->low && measured <= predicted->high) || fabs(predicted->median - measured) <= near;
+}

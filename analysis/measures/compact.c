@@ -1,0 +1,111 @@
+/* A compact form of measures, for a hundred thousand runs. It has only the values, outages and faults, and the runs of
+ * a scenario share the paths. */
+#include <math.h>
+
+#include "analysis/measures/measures.h"
+#include "models/base/check.h"
+
+struct measure_names {
+    GArray *list;        /* struct measure: path and unit */
+    GHashTable *by_path; /* path -> index + 1 */
+};
+
+static void name_clear(void *measure)
+{
+    g_free(((struct measure *)measure)->path);
+}
+
+struct measure_names *measure_names_new(const struct measures *measures)
+{
+    struct measure_names *names = g_new(struct measure_names, 1);
+    names->list = g_array_new(FALSE, FALSE, sizeof(struct measure));
+    g_array_set_clear_func(names->list, name_clear);
+    names->by_path = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < measures->list->len; i++) {
+        const struct measure *measure = &g_array_index(measures->list, struct measure, i);
+        struct measure name = {.path = g_strdup(measure->path), .unit = measure->unit_of_row};
+        g_array_append_val(names->list, name);
+        g_hash_table_insert(names->by_path, name.path, GUINT_TO_POINTER(names->list->len));
+    }
+    return names;
+}
+
+void measure_names_free(struct measure_names *names)
+{
+    if (names == NULL)
+        return;
+    g_hash_table_unref(names->by_path);
+    g_array_unref(names->list);
+    g_free(names);
+}
+
+static void entries_clear(void *entries)
+{
+    g_free(((struct measure_entries *)entries)->path);
+    g_array_unref(((struct measure_entries *)entries)->values);
+}
+
+/* The lists that the scenario's expectations need. */
+static GArray *lists_expected(const struct measures *measures, const struct scenario *scenario)
+{
+    GArray *lists = g_array_new(FALSE, FALSE, sizeof(struct measure_entries));
+    g_array_set_clear_func(lists, entries_clear);
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
+        const char *path = scenario->expectations[i].path;
+        const GArray *values = scenario->expectations[i].list != EXPECT_VALUE ? measures_entries(measures, path) : NULL;
+        if (values == NULL)
+            continue;
+        struct measure_entries entries = {.path = g_strdup(path),
+                                          .values = g_array_sized_new(FALSE, FALSE, sizeof(double), values->len)};
+        g_array_append_vals(entries.values, values->data, values->len);
+        g_array_append_val(lists, entries);
+    }
+    return lists;
+}
+
+struct measures *measures_compact(struct measures *measures, const struct measure_names *names,
+                                  const struct scenario *scenario)
+{
+    struct measures *compact = g_new0(struct measures, 1);
+    guint count = measures->list->len;
+    CHECK(names->list->len == count);
+    compact->names = names;
+    compact->values = g_new(double, count);
+    for (guint i = 0; i < count; i++) {
+        const struct measure *measure = &g_array_index(measures->list, struct measure, i);
+        compact->values[i] = measure->unit == MEASURE_NULL ? NAN : measure->value;
+    }
+    compact->lists = lists_expected(measures, scenario);
+    compact->lost_from = g_steal_pointer(&measures->lost_from);
+    compact->outages = g_steal_pointer(&measures->outages);
+    compact->fault_spans = g_steal_pointer(&measures->fault_spans);
+    measures_free(measures);
+    return compact;
+}
+
+struct measure measures_at(const struct measures *measures, guint index)
+{
+    const GArray *list = measures->values != NULL ? measures->names->list : measures->list;
+    struct measure measure = g_array_index(list, struct measure, index);
+    if (measures->values != NULL)
+        measure.value = measures->values[index];
+    if (isnan(measure.value) || measure.unit == MEASURE_NULL)
+        measure = (struct measure){.path = measure.path, .unit = MEASURE_NULL, .value = NAN};
+    return measure;
+}
+
+guint measures_count(const struct measures *measures)
+{
+    return (measures->values != NULL ? measures->names->list : measures->list)->len;
+}
+
+struct measure measures_get(const struct measures *measures, const char *path)
+{
+    if (measures->values == NULL) {
+        const struct measure *found = measures_find(measures, path);
+        guint at = found != NULL ? (guint)(found - &g_array_index(measures->list, struct measure, 0)) : 0;
+        return found != NULL ? measures_at(measures, at) : (struct measure){.value = NAN};
+    }
+    guint index = GPOINTER_TO_UINT(g_hash_table_lookup(measures->names->by_path, path));
+    return index == 0 ? (struct measure){.value = NAN} : measures_at(measures, index - 1);
+}

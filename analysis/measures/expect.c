@@ -1,0 +1,169 @@
+/* Compares measures with `expect:`.
+ *
+ * A mean is `near` a value if its 99.9 % confidence interval contains the value and is not wider than the tolerance on
+ * either side. If the interval contains the value but is wider, there were too few runs, and the expectation is neither
+ * held nor broken. */
+#include "analysis/measures/expect.h"
+
+#include <math.h>
+
+#include "analysis/statistics/statistics.h"
+#include "analysis/text/text_value.h"
+#include "models/base/check.h"
+
+#define CONFIDENCE 0.999
+
+static bool condition_holds(const struct scenario_expectation *expectation, double value)
+{
+    switch ((enum scenario_condition)expectation->condition) {
+    case CONDITION_EQUAL:
+        return value == expectation->low;
+    case CONDITION_LESS:
+        return value < expectation->low;
+    case CONDITION_AT_MOST:
+        return value <= expectation->low;
+    case CONDITION_MORE:
+        return value > expectation->low;
+    case CONDITION_AT_LEAST:
+        return value >= expectation->low;
+    case CONDITION_BETWEEN:
+        return value >= expectation->low && value <= expectation->high;
+    case CONDITION_NEAR:
+        return fabs(value - expectation->low) <= expectation->high;
+    }
+    g_assert_not_reached();
+}
+
+static void judged(struct expectation_result *result, enum expectation_verdict verdict, double value, char *actual)
+{
+    g_free(result->actual);
+    result->verdict = verdict;
+    result->value = value;
+    result->actual = actual;
+}
+
+/* The number of entries that have a value. */
+static double entries_count(const GArray *entries)
+{
+    double count = 0;
+    for (guint i = 0; i < entries->len; i++)
+        count += isfinite(g_array_index(entries, double, i));
+    return count;
+}
+
+/* The entry that decides the result for a list: with `all` the first that breaks the condition, with `any` the first
+ * that meets it, otherwise the last. An entry without a value is infinite. NAN: the list is empty. */
+static double entries_deciding(const struct scenario_expectation *expectation, const GArray *entries)
+{
+    double deciding = NAN;
+    for (guint i = 0; i < entries->len; i++) {
+        deciding = g_array_index(entries, double, i);
+        if (condition_holds(expectation, deciding) == (expectation->list == EXPECT_ANY))
+            break;
+    }
+    return deciding;
+}
+
+/* The value of one run; NAN: not measured. */
+static double run_value(const struct scenario_expectation *expectation, const struct measures *run)
+{
+    if (expectation->list == EXPECT_VALUE)
+        return measures_get(run, expectation->path).value;
+    const GArray *entries = measures_entries(run, expectation->path);
+    if (entries == NULL) /* of a real broker */
+        return NAN;
+    return expectation->list == EXPECT_COUNT ? entries_count(entries) : entries_deciding(expectation, entries);
+}
+
+/* All lists contain times. */
+static enum measure_unit value_unit(const struct scenario_expectation *expectation, const struct measures *run)
+{
+    if (expectation->list != EXPECT_VALUE)
+        return expectation->list == EXPECT_COUNT ? MEASURE_COUNT : MEASURE_SECONDS;
+    return measures_get(run, expectation->path).unit;
+}
+
+static char *run_actual(const struct scenario_expectation *expectation, const struct measures *run, double value)
+{
+    return isnan(value)   ? g_strdup("nothing measured")
+           : isinf(value) ? g_strdup("never")
+                          : text_value(value_unit(expectation, run), value);
+}
+
+/* Counts and plain numbers have no unit, so their digits depend only on their size. */
+static char *mean_actual(enum measure_unit unit, const struct interval *interval)
+{
+    if (unit == MEASURE_SECONDS || unit == MEASURE_SHARE || interval->low < 0)
+        return text_interval(unit, interval, false);
+    return g_strdup_printf("%.5g +- %.2g", interval->centre, interval->high - interval->centre);
+}
+
+/* A broken run decides the result. Otherwise a run without a measured value does. */
+static void judge_every_run(struct expectation_result *result, const struct measures *const *runs,
+                            const uint64_t *seeds, size_t count)
+{
+    for (size_t run = 0; run < count && result->verdict != EXPECTATION_FAILED; run++) {
+        double value = run_value(result->expectation, runs[run]);
+        enum expectation_verdict verdict = isnan(value)                                  ? EXPECTATION_UNTESTED
+                                           : condition_holds(result->expectation, value) ? EXPECTATION_HELD
+                                                                                         : EXPECTATION_FAILED;
+        if (run > 0 && (verdict == EXPECTATION_HELD || verdict == result->verdict))
+            continue;
+        result->seed = seeds[run];
+        judged(result, verdict, value, run_actual(result->expectation, runs[run], value));
+    }
+}
+
+static void judge_mean(struct expectation_result *result, const struct measures *const *runs, const uint64_t *seeds,
+                       size_t count)
+{
+    g_autofree double *values = g_new(double, count);
+    for (size_t run = 0; run < count; run++) {
+        values[run] = run_value(result->expectation, runs[run]);
+        if (isnan(values[run])) {
+            result->seed = seeds[run];
+            judged(result, EXPECTATION_UNTESTED, NAN, g_strdup("nothing measured"));
+            return;
+        }
+    }
+    struct interval interval = statistics_mean(values, count, CONFIDENCE);
+    enum measure_unit unit = value_unit(result->expectation, runs[0]);
+    g_autofree char *mean = count < 2 ? text_value(unit, interval.centre) : mean_actual(unit, &interval);
+    if (count < 2) {
+        judged(result, EXPECTATION_UNTESTED, interval.centre,
+               g_strdup_printf("%s in a single run, too few for a mean: add --runs 30", mean));
+        return;
+    }
+    result->half_width = interval.high - interval.centre;
+    bool inside = fabs(interval.centre - result->expectation->low) <= result->half_width;
+    bool narrow = result->half_width <= result->expectation->high;
+    judged(result,
+           !inside  ? EXPECTATION_FAILED
+           : narrow ? EXPECTATION_HELD
+                    : EXPECTATION_UNTESTED,
+           interval.centre,
+           g_strdup_printf("%s%s", mean, inside && !narrow ? ", not precise enough to decide: add runs" : ""));
+}
+
+static void result_clear(void *result)
+{
+    g_free(((struct expectation_result *)result)->actual);
+}
+
+GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,
+                     size_t count)
+{
+    GArray *results = g_array_new(FALSE, TRUE, sizeof(struct expectation_result));
+    g_array_set_clear_func(results, result_clear);
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
+        struct expectation_result result = {
+            .expectation = &scenario->expectations[i], .value = NAN, .half_width = NAN, .seed = seeds[0]};
+        CHECK(result.expectation->list != EXPECT_VALUE || measures_get(runs[0], result.expectation->path).path != NULL);
+        if (result.expectation->over == EXPECT_MEAN)
+            judge_mean(&result, runs, seeds, count);
+        else
+            judge_every_run(&result, runs, seeds, count);
+        g_array_append_val(results, result);
+    }
+    return results;
+}

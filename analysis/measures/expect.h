@@ -1,0 +1,26 @@
+/* Compares the measures of one or more runs with `expect:`. */
+#ifndef CRASHQ_EXPECT_H
+#define CRASHQ_EXPECT_H
+
+#include "analysis/measures/measures.h"
+
+enum expectation_verdict {
+    EXPECTATION_HELD,
+    EXPECTATION_FAILED,
+    EXPECTATION_UNTESTED, /* neither held nor broken: not measured, or too few runs */
+};
+
+struct expectation_result {
+    const struct scenario_expectation *expectation; /* owned by the scenario */
+    enum expectation_verdict verdict;
+    char *actual;             /* text for the report: "14", "99.88 %", "2.010 +- 0.012 s" */
+    double value, half_width; /* the compared value, and for a mean the half-width of its interval; NAN: none */
+    uint64_t seed;            /* with EVERY_RUN: the first run that is not held, or the first run */
+};
+
+/* `runs` and `seeds` have the same order. Each path must be one that recorder_measures() produces. Returns a GArray of
+ * struct expectation_result; free it with g_array_unref(). */
+GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,
+                     size_t count);
+
+#endif

@@ -1,0 +1,98 @@
+/* The nodes and clients that a fault hit, as text. */
+#include "analysis/measures/timeline.h"
+#include "models/base/limits.h"
+
+static void put_member(GString *text, const char *group, uint32_t member)
+{
+    g_string_append_printf(text, "%s.%u", group, member + 1);
+}
+
+/* Actors are numbered in the order nodes, producers, consumers. */
+static void put_actor(GString *text, const struct scenario *scenario, uint32_t actor)
+{
+    if (actor < scenario->node_count) {
+        g_string_append(text, scenario->nodes[actor].name);
+        return;
+    }
+    uint32_t client = actor - scenario->node_count;
+    for (uint32_t i = 0; i < scenario->producer_count; client -= scenario->producers[i++].count)
+        if (client < scenario->producers[i].count) {
+            put_member(text, scenario->producers[i].name, client);
+            return;
+        }
+    for (uint32_t i = 0; i < scenario->consumer_count; client -= scenario->consumers[i++].count)
+        if (client < scenario->consumers[i].count) {
+            put_member(text, scenario->consumers[i].name, client);
+            return;
+        }
+}
+
+/* ---- partitions ----
+ *
+ * The targets are the links between nodes of different groups. Nodes without a link between them are in the same
+ * group. */
+
+/* For each node, a bit for each node of another group. Returns false if the nodes have no connections. */
+static bool groups_read(const struct scenario *scenario, const struct fault_span *span, uint32_t apart[NODES_MAX])
+{
+    bool found = false;
+    for (uint32_t i = 0; i < MIN(span->target_count, SPAN_TARGETS); i++) {
+        uint32_t one = span->targets[i].actor, other = span->targets[i].other;
+        if (one >= scenario->node_count || other >= scenario->node_count)
+            continue;
+        apart[one] |= 1u << other;
+        apart[other] |= 1u << one;
+        found = true;
+    }
+    return found;
+}
+
+static void put_groups(GString *text, const struct scenario *scenario, const uint32_t apart[NODES_MAX],
+                       const char *separator)
+{
+    uint32_t written = 0;
+    for (uint32_t first = 0; first < scenario->node_count; first++) {
+        if (apart[first] == 0 || (written >> first & 1) != 0)
+            continue;
+        g_string_append(text, written == 0 ? "" : " | ");
+        for (uint32_t node = first; node < scenario->node_count; node++) {
+            if (apart[node] == 0 || (apart[first] >> node & 1) != 0)
+                continue;
+            g_string_append(text, node == first ? "" : separator);
+            put_actor(text, scenario, node);
+            written |= 1u << node;
+        }
+    }
+}
+
+/* ---- all faults ---- */
+
+#define SHOWN_MAX 5u
+
+static void put_target(GString *text, const struct scenario *scenario, const struct scenario_fault *fault,
+                       struct fault_target target)
+{
+    put_actor(text, scenario, target.actor);
+    if (target.actor == target.other)
+        return;
+    g_string_append(text, fault->one_way ? " -> " : " <-> ");
+    put_actor(text, scenario, target.other);
+}
+
+void fault_targets_text(GString *text, const struct scenario *scenario, const struct fault_span *span,
+                        const char *separator)
+{
+    const struct scenario_fault *fault = &scenario->faults[span->fault];
+    uint32_t apart[NODES_MAX] = {0};
+    if (fault->kind->scope == FAULT_OF_GROUPS && groups_read(scenario, span, apart)) {
+        put_groups(text, scenario, apart, separator);
+        return;
+    }
+    uint32_t shown = span->target_count > SHOWN_MAX ? SHOWN_MAX - 1 : span->target_count;
+    for (uint32_t i = 0; i < shown; i++) {
+        g_string_append(text, i == 0 ? "" : separator);
+        put_target(text, scenario, fault, span->targets[i]);
+    }
+    if (span->target_count > shown)
+        g_string_append_printf(text, " and %u more", span->target_count - shown);
+}

@@ -1,0 +1,169 @@
+/* The active faults, in the order in which they began, and the nodes that cannot hear each other.
+ *
+ * An outage is caused by the active fault that began last. Three kinds of faults are ignored: a cut link to a machine
+ * that is down anyway, a fault of a client that uses another queue, and, for outages of publishing, a fault of a
+ * consumer. */
+#include "analysis/measures/recorder.h"
+#include "models/base/check.h"
+
+/* Whether a fault of an actor, or of the link between two actors, can disturb this queue: that of a client only the
+ * queues that it uses. */
+static bool fault_disturbs(const struct recorder *recorder, uint32_t actor, uint32_t other,
+                           const struct queue_traffic *traffic)
+{
+    uint32_t last = MAX(actor, other); /* actors are numbered in the order nodes, clients */
+    if (last < recorder->nodes)
+        return true;
+    const struct producer_record *client = &recorder->producers[last - recorder->nodes];
+    uint32_t further = client->scenario == NULL ? 0 : client->scenario->further_count;
+    bool uses = client->traffic == traffic;
+    for (uint32_t i = 0; i < further; i++)
+        uses = uses || recorder->producers[client->further + i].traffic == traffic;
+    return uses;
+}
+
+static bool active_fault_concerns(const struct recorder *recorder, const struct active_fault *active,
+                                  const struct queue_traffic *traffic, bool publishing)
+{
+    bool link = active->actor != active->other;
+    uint32_t last = MAX(active->actor, active->other);
+    if (publishing && last >= recorder->nodes + recorder->producing)
+        return false;
+    if (!fault_disturbs(recorder, active->actor, active->other, traffic))
+        return false;
+    return !link || (!recorder->down[active->actor] && !recorder->down[active->other]);
+}
+
+static struct cause faults_cause(const struct recorder *recorder, const struct queue_traffic *traffic, bool publishing)
+{
+    for (guint i = recorder->active_faults->len; i-- > 0;) {
+        const struct active_fault *active = &g_array_index(recorder->active_faults, struct active_fault, i);
+        if (active_fault_concerns(recorder, active, traffic, publishing))
+            return (struct cause){.fault = recorder->scenario->faults[active->fault].name,
+                                  .since_ns = active->since_ns};
+    }
+    return (struct cause){0};
+}
+
+static void active_fault_end(struct recorder *recorder, const struct history_event *event)
+{
+    guint i = 0;
+    for (; i < recorder->active_faults->len; i++) {
+        const struct active_fault *active = &g_array_index(recorder->active_faults, struct active_fault, i);
+        if (active->fault == event->fault && active->actor == event->actor && active->other == event->value)
+            break;
+    }
+    CHECK(i < recorder->active_faults->len);
+    g_array_remove_index(recorder->active_faults, i);
+}
+
+static void faults_count(struct recorder *recorder, const struct history_event *event, bool begins)
+{
+    uint32_t *targets = &recorder->fault_targets[event->fault];
+    if (begins ? (*targets)++ == 0 : --*targets == 0)
+        timeline_fault(recorder->timeline, event->time_ns, event->fault, begins);
+    const struct scenario_fault *fault = &recorder->scenario->faults[event->fault];
+    struct fault_target target = {.actor = (uint16_t)event->actor, .other = (uint16_t)event->value};
+    if (fault->kind->scope == FAULT_OF_BORDER) /* one target for all links of an isolated actor */
+        target.other = target.actor;
+    else if (!fault->one_way) /* a fault of all links between some nodes hits each of them twice */
+        target =
+            (struct fault_target){.actor = MIN(target.actor, target.other), .other = MAX(target.actor, target.other)};
+    if (begins)
+        timeline_target(recorder->timeline, event->fault, target);
+    if (fault_effects(fault) & FAULT_CRASHES)
+        recorder->down[event->actor] = begins;
+}
+
+/* A fault of a node, or of a link between nodes, puts the waiting messages of its queues to the test. */
+static void faults_strike_queues(struct recorder *recorder, const struct history_event *event)
+{
+    if (MAX(event->actor, event->value) >= recorder->nodes ||
+        (fault_effects(&recorder->scenario->faults[event->fault]) & ~(FAULT_DELAYS | FAULT_BLOCKS)) == 0)
+        return;
+    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
+        struct message_counts *counts = &recorder->traffic[queue].counts;
+        if ((recorder->scenario->queues[queue].replicas & (1u << event->actor | 1u << event->value)) == 0)
+            continue;
+        counts->strikes++;
+        uint64_t undelivered = counts->acknowledged - counts->acknowledged_delivered;
+        counts->at_risk = MAX(counts->at_risk, undelivered - MIN(undelivered, counts->withdrawn));
+    }
+}
+
+void faults_change(struct recorder *recorder, const struct history_event *event)
+{
+    bool begins = event->kind == HISTORY_FAULT_BEGINS;
+    struct active_fault active = {
+        .fault = event->fault, .actor = event->actor, .other = event->value, .since_ns = event->time_ns};
+    if (begins)
+        g_array_append_val(recorder->active_faults, active);
+    else
+        active_fault_end(recorder, event);
+    faults_count(recorder, event, begins);
+    if (begins)
+        faults_strike_queues(recorder, event);
+    cluster_fault(recorder, event);
+    for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++) {
+        const struct queue_traffic *traffic = &recorder->traffic[queue];
+        if (!fault_disturbs(recorder, event->actor, event->value, traffic))
+            continue;
+        availability_cause(traffic->publish, event->time_ns, faults_cause(recorder, traffic, true));
+        availability_cause(traffic->delivery, event->time_ns, faults_cause(recorder, traffic, false));
+    }
+}
+
+/* ---- nodes that cannot hear each other ----
+ *
+ * A silence begins with the first fault that keeps one node from hearing another and ends when no such fault is active.
+ * Faults that begin in between do not change its cause. A slow or lossy link (`degrade`) only delays a node, so it
+ * counts as the cause only if no other fault does. */
+
+static struct silence *silence_of(const struct recorder *recorder, uint32_t speaker, uint32_t listener, bool slow)
+{
+    return &recorder->silences[((slow ? recorder->nodes : 0) + speaker) * recorder->nodes + listener];
+}
+
+static void silence_change(const struct recorder *recorder, const struct history_event *event, uint32_t speaker,
+                           uint32_t listener)
+{
+    const struct scenario_fault *fault = &recorder->scenario->faults[event->fault];
+    struct silence *silence = silence_of(recorder, speaker, listener, fault_effects(fault) & FAULT_DELAYS);
+    if (event->kind == HISTORY_FAULT_ENDS) {
+        CHECK(silence->faults > 0);
+        silence->faults--;
+    } else if (silence->faults++ == 0) {
+        silence->cause = (struct cause){.fault = fault->name, .since_ns = event->time_ns};
+    }
+}
+
+void silence_fault(struct recorder *recorder, const struct history_event *event)
+{
+    uint32_t from = event->actor, to = event->value;
+    if (from >= recorder->nodes || to >= recorder->nodes ||
+        (fault_effects(&recorder->scenario->faults[event->fault]) & FAULT_BLOCKS) != 0)
+        return;
+    if (from != to) {
+        silence_change(recorder, event, from, to);
+        if (!recorder->scenario->faults[event->fault].one_way)
+            silence_change(recorder, event, to, from);
+        return;
+    }
+    for (uint32_t listener = 0; listener < recorder->nodes; listener++)
+        silence_change(recorder, event, from, listener);
+}
+
+bool silence_is_total(const struct recorder *recorder, uint32_t speaker, uint32_t listener)
+{
+    return silence_of(recorder, speaker, listener, false)->faults > 0;
+}
+
+const struct cause *silence_cause(const struct recorder *recorder, uint32_t speaker, uint32_t listener)
+{
+    for (int slow = 0; slow < 2; slow++) {
+        const struct silence *silence = silence_of(recorder, speaker, listener, slow);
+        if (silence->faults > 0)
+            return &silence->cause;
+    }
+    return NULL;
+}

@@ -1,0 +1,164 @@
+/* Bucket 0 has a slot for each value below 1,024. Bucket b holds the values in [2^(b+9), 2^(b+10)) in steps of
+ * 2^(b-1).
+ *
+ * New values wait in a short list, and enter their slots together. So their cache misses overlap, and a histogram with
+ * few values needs no buckets. */
+#include "analysis/measures/histogram.h"
+
+#include <glib.h>
+
+#define SLOTS 1024u
+#define BUCKETS (63 - 10 + 1)
+#define RECENT_MAX 256u
+
+__extension__ typedef __int128 int128;
+
+struct bucket {
+    uint64_t count;
+    uint64_t slots[SLOTS];
+};
+
+struct histogram {
+    uint64_t count;
+    int64_t max_ns;
+    int128 sum_ns;
+    uint32_t recent_count;
+    uint32_t sorted; /* so many of the recent values are in ascending order */
+    struct bucket *buckets[BUCKETS]; /* NULL: empty */
+    int64_t recent[RECENT_MAX];
+};
+
+static uint32_t value_bucket(int64_t value)
+{
+    return value < (int64_t)SLOTS ? 0 : 64u - (uint32_t)__builtin_clzll((uint64_t)value) - 10u;
+}
+
+static uint32_t value_slot(int64_t value, uint32_t bucket)
+{
+    return bucket == 0 ? (uint32_t)value : (uint32_t)((uint64_t)value >> (bucket - 1)) - SLOTS;
+}
+
+static int64_t slot_upper(uint32_t bucket, uint32_t slot)
+{
+    return bucket == 0 ? slot : (int64_t)(((uint64_t)(slot + SLOTS + 1) << (bucket - 1)) - 1);
+}
+
+struct histogram *histogram_new(void)
+{
+    return g_new0(struct histogram, 1);
+}
+
+void histogram_free(struct histogram *histogram)
+{
+    for (uint32_t bucket = 0; histogram != NULL && bucket < BUCKETS; bucket++)
+        g_free(histogram->buckets[bucket]);
+    g_free(histogram);
+}
+
+static struct bucket *histogram_bucket(struct histogram *histogram, uint32_t bucket)
+{
+    if (histogram->buckets[bucket] == NULL)
+        histogram->buckets[bucket] = g_new0(struct bucket, 1);
+    return histogram->buckets[bucket];
+}
+
+static void recent_flush(struct histogram *histogram)
+{
+    for (uint32_t i = 0; i < histogram->recent_count; i++) {
+        uint32_t number = value_bucket(histogram->recent[i]);
+        struct bucket *bucket = histogram_bucket(histogram, number);
+        bucket->slots[value_slot(histogram->recent[i], number)]++;
+        bucket->count++;
+    }
+    histogram->recent_count = histogram->sorted = 0;
+}
+
+static void recent_add(struct histogram *histogram, int64_t value_ns)
+{
+    if (histogram->recent_count == RECENT_MAX)
+        recent_flush(histogram);
+    histogram->recent[histogram->recent_count++] = value_ns;
+}
+
+/* Shell's sort, with the gaps of Ciura 2001. Further percentiles find the values sorted. */
+static void recent_sort(struct histogram *histogram)
+{
+    static const uint32_t gaps[] = {23, 10, 4, 1};
+    int64_t *recent = histogram->recent;
+    for (size_t i = 0; i < G_N_ELEMENTS(gaps) && histogram->sorted < histogram->recent_count; i++)
+        for (uint32_t gap = gaps[i], next = gap; next < histogram->recent_count; next++) {
+            int64_t value = recent[next];
+            uint32_t at = next;
+            for (; at >= gap && recent[at - gap] > value; at -= gap)
+                recent[at] = recent[at - gap];
+            recent[at] = value;
+        }
+    histogram->sorted = histogram->recent_count;
+}
+
+void histogram_add(struct histogram *histogram, int64_t value_ns)
+{
+    g_assert(value_ns >= 0);
+    recent_add(histogram, value_ns);
+    histogram->count++;
+    histogram->sum_ns += value_ns;
+    histogram->max_ns = MAX(histogram->max_ns, value_ns);
+}
+
+void histogram_merge(struct histogram *histogram, const struct histogram *other)
+{
+    for (uint32_t i = 0; i < other->recent_count; i++)
+        recent_add(histogram, other->recent[i]);
+    for (uint32_t number = 0; number < BUCKETS; number++) {
+        const struct bucket *from = other->buckets[number];
+        if (from == NULL)
+            continue;
+        struct bucket *to = histogram_bucket(histogram, number);
+        to->count += from->count;
+        for (uint32_t slot = 0; slot < SLOTS; slot++)
+            to->slots[slot] += from->slots[slot];
+    }
+    histogram->count += other->count;
+    histogram->sum_ns += other->sum_ns;
+    histogram->max_ns = MAX(histogram->max_ns, other->max_ns);
+}
+
+uint64_t histogram_count(const struct histogram *histogram)
+{
+    return histogram == NULL ? 0 : histogram->count;
+}
+
+double histogram_mean_ns(const struct histogram *histogram)
+{
+    return histogram->count == 0 ? 0 : (double)histogram->sum_ns / (double)histogram->count;
+}
+
+int64_t histogram_max_ns(const struct histogram *histogram)
+{
+    return histogram->max_ns;
+}
+
+int64_t histogram_percentile_ns(struct histogram *histogram, uint32_t per_100k)
+{
+    int128 wanted = MAX(((int128)histogram->count * per_100k + 99999) / 100000, 1);
+    if (histogram->count == histogram->recent_count && wanted <= histogram->count) {
+        recent_sort(histogram);
+        int64_t value = histogram->recent[(uint32_t)wanted - 1];
+        return MIN(slot_upper(value_bucket(value), value_slot(value, value_bucket(value))), histogram->max_ns);
+    }
+    recent_flush(histogram);
+    int128 seen = 0;
+    for (uint32_t number = 0; number < BUCKETS; number++) {
+        const struct bucket *bucket = histogram->buckets[number];
+        if (bucket == NULL || seen + bucket->count < wanted) {
+            seen += bucket == NULL ? 0 : bucket->count;
+            continue;
+        }
+        for (uint32_t slot = 0; slot < SLOTS; slot++) {
+            seen += bucket->slots[slot];
+            if (seen >= wanted)
+                return MIN(slot_upper(number, slot), histogram->max_ns);
+        }
+    }
+    return histogram->max_ns;
+}

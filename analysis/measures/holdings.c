@@ -1,0 +1,165 @@
+/* Which nodes hold each message, and how long the queues are.
+ *
+ * A node holds a message if it is in memory, or in the part of the log that survived a crash. A message is `kept` at
+ * the end of the run if a node holds it that may still serve it. For a passive queue, that is a member of the newest
+ * in-sync set. */
+#include "analysis/measures/letters.h"
+
+/* A follower that is down still has the messages that its leader has removed since. */
+bool holdings_keep(const struct recorder *recorder, uint32_t queue, const struct ledger_entry *entry)
+{
+    bool passive =
+        queue < recorder->scenario->queue_count && recorder->scenario->queues[queue].replication == REPLICATION_PASSIVE;
+    if (!passive || recorder->watches[queue].epoch == 0)
+        return entry->held_by != 0;
+    const struct queue_watch *watch = &recorder->watches[queue];
+    bool left = (entry->flags & (LEDGER_REMOVED | LEDGER_COMPLETED)) != 0;
+    return (entry->held_by & (left ? 1u << watch->primary : watch->in_sync)) != 0;
+}
+
+struct ledger_entry *holdings_entry(struct recorder *recorder, const struct message *message)
+{
+    if (message_deaths(message) > 0)
+        return letter_stay(recorder, message);
+    const struct producer_record *producer = recorder_record(recorder, message);
+    return producer == NULL || producer->ledger == NULL ? NULL : ledger_find(producer->ledger, message->sequence);
+}
+
+void holdings_add(struct recorder *recorder, const struct observation *seen)
+{
+    struct ledger_entry *entry = holdings_entry(recorder, &seen->message);
+    uint16_t node = (uint16_t)(1u << seen->actor);
+    if (entry == NULL)
+        return;
+    struct ledger_hold *hold = &entry->hold[seen->actor];
+    if ((entry->held_by & node) == 0 || hold->position == 0 || (seen->position != 0 && seen->position < hold->position))
+        hold->position = seen->position;
+    if (seen->kind != OBSERVE_MOVED)
+        hold->copies++;
+    entry->held_by |= node;
+    entry->present |= node;
+}
+
+void holdings_remove(struct recorder *recorder, const struct observation *seen)
+{
+    struct ledger_entry *entry = holdings_entry(recorder, &seen->message);
+    if (entry == NULL)
+        return;
+    struct ledger_hold *hold = &entry->hold[seen->actor];
+    if (hold->copies > 0)
+        hold->copies--;
+    if (hold->copies == 0)
+        entry->held_by &= (uint16_t) ~(1u << seen->actor);
+}
+
+static void holdings_each(struct recorder *recorder, const struct observation *seen,
+                          void (*visit)(void *context, uint64_t sequence, struct ledger_entry *entry))
+{
+    struct observation context = *seen;
+    for (uint32_t record = 0; record < recorder->records; record++) {
+        if (recorder->producers[record].ledger != NULL)
+            ledger_foreach_open(recorder->producers[record].ledger, visit, &context);
+        letters_foreach(&recorder->producers[record], visit, &context);
+    }
+}
+
+static void crash_message(void *context, uint64_t sequence, struct ledger_entry *entry)
+{
+    (void)sequence;
+    const struct observation *crash = context;
+    uint16_t node = (uint16_t)(1u << crash->actor);
+    uint64_t position = entry->hold[crash->actor].position;
+    entry->hold[crash->actor].copies = 0;
+    entry->present &= (uint16_t)~node;
+    if (position == 0 || position > crash->position)
+        entry->held_by &= (uint16_t)~node;
+}
+
+/* After a crash, the node no longer holds messages that were only in memory or beyond the end of the surviving log. */
+void holdings_crashed(struct recorder *recorder, const struct observation *seen)
+{
+    if (seen->actor < recorder->nodes)
+        holdings_each(recorder, seen, crash_message);
+}
+
+static void forget_message(void *context, uint64_t sequence, struct ledger_entry *entry)
+{
+    (void)sequence;
+    const struct observation *boot = context;
+    uint16_t node = (uint16_t)(1u << boot->actor);
+    if ((entry->present & node) == 0)
+        entry->held_by &= (uint16_t)~node;
+}
+
+/* The node has lost the messages that were in its log but were not recovered. */
+void holdings_recovered(struct recorder *recorder, const struct observation *seen)
+{
+    if (seen->value == REFUSE_NOTHING)
+        holdings_each(recorder, seen, forget_message);
+}
+
+/* ---- queue lengths ---- */
+
+/* The length of a passive queue is that of the newest primary. For an active queue, all replicas serve consumers and
+ * hold nearly the same messages, so the longest replica counts. After a restart, a replica also holds messages that
+ * other replicas delivered in the meantime. They count as waiting until they are acknowledged there. */
+
+/* `held` is the sum of ready and unacknowledged messages of one node. */
+static void queue_length_set(struct recorder *recorder, struct queue_length *queue, int64_t now_ns, uint64_t ready,
+                             uint64_t unacked, uint64_t held)
+{
+    queue->ready_integral += (int128)queue->ready * (now_ns - queue->since_ns);
+    queue->held_integral += (int128)queue->held * (now_ns - queue->since_ns);
+    queue->since_ns = now_ns;
+    recorder->waiting += ready - queue->ready;
+    if (queue->ready == 0)
+        queue->filled_ns = now_ns;
+    if (ready > 0 && ready >= queue->ready_max) {
+        queue->backlog_since_ns = queue->filled_ns;
+        queue->backlog_gone_ns = NS_NEVER;
+    } else if (ready == 0 && queue->backlog_gone_ns == NS_NEVER) {
+        queue->backlog_gone_ns = now_ns;
+    }
+    queue->ready = ready;
+    queue->held = held;
+    queue->ready_max = MAX(queue->ready_max, ready);
+    queue->unacked_max = MAX(queue->unacked_max, unacked);
+    timeline_waiting(recorder->timeline, now_ns, recorder->waiting);
+}
+
+static void queue_length_of_replicas(struct recorder *recorder, struct queue_length *queue, int64_t now_ns)
+{
+    uint64_t ready = 0, unacked = 0, held = 0;
+    for (uint32_t node = 0; node < recorder->nodes; node++) {
+        ready = MAX(ready, queue->ready_at[node]);
+        unacked = MAX(unacked, queue->unacked_at[node]);
+        held = MAX(held, queue->ready_at[node] + queue->unacked_at[node]);
+    }
+    queue_length_set(recorder, queue, now_ns, ready, unacked, held);
+}
+
+void queue_length_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    if (seen->queue >= recorder->scenario->queue_count || seen->actor >= recorder->nodes)
+        return;
+    struct queue_length *queue = &recorder->queues[seen->queue];
+    const struct queue_watch *watch = &recorder->watches[seen->queue];
+    uint8_t replication = recorder->scenario->queues[seen->queue].replication;
+    if (replication == REPLICATION_ACTIVE) {
+        queue->ready_at[seen->actor] = seen->value;
+        queue->unacked_at[seen->actor] = seen->tag;
+        queue_length_of_replicas(recorder, queue, now_ns);
+    } else if (replication == REPLICATION_NONE || watch->epoch == 0 || watch->primary == seen->actor) {
+        queue_length_set(recorder, queue, now_ns, seen->value, seen->tag, seen->value + seen->tag);
+    }
+}
+
+void queue_length_crashed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    for (uint32_t queue = 0; queue < recorder->scenario->queue_count && seen->actor < recorder->nodes; queue++) {
+        struct queue_length *length = &recorder->queues[queue];
+        length->ready_at[seen->actor] = length->unacked_at[seen->actor] = 0;
+        if (recorder->scenario->queues[queue].replication == REPLICATION_ACTIVE)
+            queue_length_of_replicas(recorder, length, now_ns);
+    }
+}

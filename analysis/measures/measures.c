@@ -1,0 +1,512 @@
+/* The table of measures, at the end of this file, and the functions that compute their values from the counters of a
+ * run. Ratios and seconds are computed only here.
+ *
+ * A function returns NAN if nothing was measured or if the measure does not apply, such as the changes of leader of a
+ * queue without a leader. The second and the last part of a path can have several names:
+ * - `run->name` is the number of the name in the last part: 1 for max in detector.detection_time.mean|max.
+ * - `run->subject` is the number of the name in a second part that is not the last: the queue, the group of consumers,
+ *   the side (publish, delivery) or the kind of latency, in the order of enum latency_kind.
+ * - For a list, the function is called with `run->entry` 0, 1, 2 and so on, until it returns NAN. */
+#include <math.h>
+
+#include "analysis/measures/measures_parts.h"
+
+/* ---- messages ---- */
+
+static double messages_attempted(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.attempted;
+}
+
+static double messages_answered(const struct measured_run *run)
+{
+    const struct message_counts *messages = &run->traffic->counts;
+    const uint64_t counts[] = {messages->acknowledged, messages->rejected,
+                               messages->attempted - messages->acknowledged - messages->rejected};
+    return (double)counts[run->name];
+}
+
+static double messages_returned(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.returned;
+}
+
+static double messages_delivered(const struct measured_run *run)
+{
+    return (double)(run->name == 0 ? run->traffic->counts.delivered : run->traffic->counts.consumed);
+}
+
+static double messages_lost(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.lost;
+}
+
+static double messages_kept(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.kept;
+}
+
+static double messages_missing(const struct measured_run *run)
+{
+    return (double)(run->traffic->counts.attempted - run->traffic->counts.delivered);
+}
+
+static double messages_recovered(const struct measured_run *run)
+{
+    return (double)(run->traffic->counts.delivered - run->traffic->counts.acknowledged_delivered);
+}
+
+static double messages_duplicated(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.duplicated;
+}
+
+static double messages_reordered(const struct measured_run *run)
+{
+    const struct message_counts *messages = &run->traffic->counts;
+    return (double)(run->name == 0 ? messages->reordered : messages->reordered_completion);
+}
+
+static double messages_unexpected(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.unexpected;
+}
+
+static double messages_unprocessed(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.unprocessed;
+}
+
+static double messages_exhausted(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.removed[REMOVED_EXHAUSTED];
+}
+
+static double messages_stuck(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.stuck;
+}
+
+static double stuck_max(const struct measured_run *run)
+{
+    return seconds(run->recorder->stuck_max_ns);
+}
+
+static double messages_at_risk(const struct measured_run *run)
+{
+    return run->traffic->counts.strikes == 0 ? NAN : (double)run->traffic->counts.at_risk;
+}
+
+static double error_rate(const struct measured_run *run)
+{
+    const struct message_counts *messages = &run->traffic->counts;
+    return run->name == 0 ? 1 - ratio((double)messages->acknowledged, (double)messages->asked)
+                          : 1 - ratio((double)messages->delivered, (double)messages->attempted);
+}
+
+/* ---- availability, latency, throughput ---- */
+
+static double availability_requests(const struct measured_run *run)
+{
+    return run->traffic->availability[run->subject].requests;
+}
+
+static double availability_time(const struct measured_run *run)
+{
+    return run->traffic->availability[run->subject].time;
+}
+
+static double availability_windowed(const struct measured_run *run)
+{
+    const struct availability_report *report = &run->traffic->availability[run->subject];
+    const double worst[] = {report->worst_second, report->worst_minute, report->worst_hour};
+    return worst[run->name];
+}
+
+static double service_share(const struct measured_run *run, enum service_state state)
+{
+    const int64_t *ns = run->traffic->service_ns;
+    return ratio((double)ns[state], (double)(ns[SERVICE_UP] + ns[SERVICE_NO_MAJORITY] + ns[SERVICE_ELECTION]));
+}
+
+static double service_up(const struct measured_run *run)
+{
+    return service_share(run, SERVICE_UP);
+}
+
+static double service_down(const struct measured_run *run)
+{
+    return service_share(run, run->name == 0 ? SERVICE_NO_MAJORITY : SERVICE_ELECTION);
+}
+
+static double availability_nines(const struct measured_run *run)
+{
+    return run->traffic->availability[run->subject].nines;
+}
+
+static double availability_mttf(const struct measured_run *run)
+{
+    return run->traffic->availability[run->subject].mttf_s;
+}
+
+static double availability_outage(const struct measured_run *run)
+{
+    const struct availability_report *report = &run->traffic->availability[run->subject];
+    return run->name == 0 ? report->mttr_s : report->attempted == 0 ? NAN : report->max_outage_s;
+}
+
+static double availability_gap(const struct measured_run *run)
+{
+    const struct continuity *continuity = &run->traffic->continuity[run->subject];
+    return continuity->began ? seconds(continuity->gap_max_ns) : NAN;
+}
+
+static double connections_lost(const struct measured_run *run)
+{
+    return (double)run->traffic->continuity[run->subject].connections_lost;
+}
+
+static double outage_time(const struct measured_run *run)
+{
+    const GArray *outages = run->traffic->availability[run->subject].outages;
+    if (run->entry == outages->len)
+        return NAN;
+    const struct outage *outage = &g_array_index(outages, struct outage, run->entry);
+    return seconds(run->name == 0 ? outage->start_ns : outage->end_ns);
+}
+
+static double latency_value(struct histogram *histogram, uint32_t name)
+{
+    static const uint32_t per_100k[] = {0, 10000, 25000, 50000, 75000, 90000, 99000, 99900, 99990}; /* after the mean */
+    if (histogram_count(histogram) == 0)
+        return NAN;
+    return name == 0                       ? histogram_mean_ns(histogram) / (double)NS_PER_S
+           : name < G_N_ELEMENTS(per_100k) ? seconds(histogram_percentile_ns(histogram, per_100k[name]))
+                                           : seconds(histogram_max_ns(histogram));
+}
+
+static double latency_count(const struct measured_run *run)
+{
+    return (double)histogram_count(run->traffic->latency[run->subject]);
+}
+
+static double latency(const struct measured_run *run)
+{
+    return latency_value(run->traffic->latency[run->subject], run->name);
+}
+
+static double latency_by_fault_count(const struct measured_run *run)
+{
+    return (double)histogram_count(run->traffic->latency[LATENCY_FAULTS + run->subject]);
+}
+
+static double latency_by_fault(const struct measured_run *run)
+{
+    return latency_value(run->traffic->latency[LATENCY_FAULTS + run->subject], run->name);
+}
+
+static double throughput(const struct measured_run *run)
+{
+    const struct recorder *recorder = run->recorder;
+    const uint64_t counts[] = {recorder->offered, recorder->confirmed_in_load, recorder->consumed_in_load};
+    return (double)counts[run->name] / seconds(recorder->scenario->duration_ns - recorder->scenario->warm_up_ns);
+}
+
+/* ---- queues and consumers ---- */
+
+static double queue_mean(const struct measured_run *run, int128 integral, uint64_t now)
+{
+    int64_t end_ns = run->recorder->end_ns;
+    integral += (int128)now * (end_ns - run->recorder->queues[run->subject].since_ns);
+    return (double)integral / (double)MAX(end_ns, 1);
+}
+
+static double queue_length(const struct measured_run *run)
+{
+    const struct queue_length *queue = &run->recorder->queues[run->subject];
+    return run->name == 0 ? queue_mean(run, queue->ready_integral, queue->ready) : (double)queue->ready_max;
+}
+
+static double queue_in_system(const struct measured_run *run)
+{
+    const struct queue_length *queue = &run->recorder->queues[run->subject];
+    return queue_mean(run, queue->held_integral, queue->held);
+}
+
+static double queue_unacked(const struct measured_run *run)
+{
+    return (double)run->recorder->queues[run->subject].unacked_max;
+}
+
+static double queue_backlog(const struct measured_run *run)
+{
+    const struct queue_length *queue = &run->recorder->queues[run->subject];
+    return queue->ready_max == 0 ? NAN : seconds(run->name == 0 ? queue->backlog_since_ns : queue->backlog_gone_ns);
+}
+
+/* Messages x ns. */
+static double system_integral(const struct recorder *recorder)
+{
+    return (double)(recorder->in_system_integral +
+                    (int128)recorder->in_system * (recorder->end_ns - recorder->in_system_since_ns));
+}
+
+static double system_length(const struct measured_run *run)
+{
+    return system_integral(run->recorder) / (double)MAX(run->recorder->end_ns, 1);
+}
+
+/* 0 for a run that ends with empty queues, because both sides are then the same sum of whole nanoseconds. */
+static double little_error(const struct measured_run *run)
+{
+    const struct recorder *recorder = run->recorder;
+    if (recorder->in_system != 0)
+        return NAN;
+    return ratio(fabs((double)(recorder->in_system_integral - recorder->completion_sum_ns)), system_integral(recorder));
+}
+
+static bool queue_has(const struct measured_run *run, int replication)
+{
+    return run->recorder->scenario->queues[run->subject].replication == replication;
+}
+
+static double leader_changes(const struct measured_run *run)
+{
+    return queue_has(run, REPLICATION_PASSIVE) ? (double)run->recorder->watches[run->subject].leader_changes : NAN;
+}
+
+static double in_sync_min(const struct measured_run *run)
+{
+    const struct queue_watch *watch = &run->recorder->watches[run->subject];
+    return queue_has(run, REPLICATION_PASSIVE) && watch->epoch != 0 ? (double)watch->in_sync_min : NAN;
+}
+
+static double divergent_messages(const struct measured_run *run)
+{
+    const struct recorder *recorder = run->recorder;
+    uint64_t divergent = 0;
+    if (!queue_has(run, REPLICATION_ACTIVE))
+        return NAN;
+    for (uint32_t client = 0; client < recorder->clients; client++) {
+        const struct producer_record *producer = &recorder->producers[client];
+        if (producer->appended == NULL || producer->queue != run->subject)
+            continue;
+        const struct intervals *sets[NODES_MAX];
+        uint32_t count = 0;
+        for (uint32_t node = 0; node < recorder->nodes; node++)
+            if ((recorder->scenario->queues[run->subject].replicas >> node & 1) != 0)
+                sets[count++] = &producer->appended[node];
+        divergent += intervals_divergent(sets, count);
+    }
+    return (double)divergent;
+}
+
+/* The messages that each member of a group of consumers completed. */
+static const uint64_t *group_completed(const struct measured_run *run, uint32_t *ret_members)
+{
+    const struct scenario *scenario = run->recorder->scenario;
+    uint32_t client = 0;
+    for (uint32_t group = 0; group < scenario->producer_count; group++)
+        client += scenario->producers[group].count;
+    for (uint32_t group = 0; group < run->subject; group++)
+        client += scenario->consumers[group].count;
+    *ret_members = scenario->consumers[run->subject].count;
+    return &run->recorder->completed_by[client];
+}
+
+static double share_max_over_mean(const struct measured_run *run)
+{
+    uint32_t members;
+    const uint64_t *completed = group_completed(run, &members);
+    double sum = 0, most = 0;
+    for (uint32_t member = 0; member < members; member++) {
+        sum += (double)completed[member];
+        most = MAX(most, (double)completed[member]);
+    }
+    return ratio(most * members, sum);
+}
+
+/* 1 if all members did the same amount of work, and 1/n if one of n members did all of it. */
+static double jain(const struct measured_run *run)
+{
+    uint32_t members;
+    const uint64_t *completed = group_completed(run, &members);
+    double sum = 0, squares = 0;
+    for (uint32_t member = 0; member < members; member++) {
+        sum += (double)completed[member];
+        squares += (double)completed[member] * (double)completed[member];
+    }
+    return ratio(sum * sum, members * squares);
+}
+
+/* ---- totals ---- */
+
+static double cost(const struct measured_run *run)
+{
+    const struct history_totals *totals = run->totals;
+    const uint64_t counts[] = {totals->frames, totals->frame_bytes, totals->fsyncs, totals->stored_bytes};
+    return (double)counts[run->name];
+}
+
+static double frames_per_message(const struct measured_run *run)
+{
+    return ratio((double)run->totals->frames, (double)run->traffic->counts.attempted);
+}
+
+static double heartbeat_share(const struct measured_run *run)
+{
+    return ratio((double)run->totals->heartbeats, (double)run->totals->frames);
+}
+
+static double time_length(const struct measured_run *run)
+{
+    return seconds(run->name == 0 ? run->totals->simulated_ns : run->recorder->scenario->duration_ns);
+}
+
+static double time_events(const struct measured_run *run)
+{
+    return (double)run->totals->events;
+}
+
+/* ---- the table ---- */
+
+#define CLIENT_SIDES "publish|delivery"
+#define LATENCIES "confirm|delivery|completion"
+#define STATISTICS "mean|p10|p25|p50|p75|p90|p99|p999|p9999|max"
+
+const struct measure_row measure_rows[] = {
+    {"messages.attempted", MEASURE_COUNT, BARE_EXACTLY, "messages that producers meant to send, once for each queue",
+     messages_attempted},
+    {"messages.acknowledged|rejected|unanswered", MEASURE_COUNT, BARE_EXACTLY, "how they were answered",
+     messages_answered},
+    {"messages.returned", MEASURE_COUNT, BARE_EXACTLY, "rejected because no queue took them", messages_returned},
+    {"messages.delivered|consumed", MEASURE_COUNT, BARE_EXACTLY, "delivered at least once; processed completely",
+     messages_delivered},
+    {"messages.lost", MEASURE_COUNT, BARE_EXACTLY, "acknowledged, but not delivered, kept or expired", messages_lost},
+    {"messages.kept", MEASURE_COUNT, BARE_EXACTLY, "acknowledged, not delivered, and still in a queue at the end",
+     messages_kept},
+    {"messages.missing", MEASURE_COUNT, BARE_EXACTLY, "attempted and not delivered, whatever the answer",
+     messages_missing},
+    {"messages.recovered", MEASURE_COUNT, BARE_EXACTLY, "delivered without acknowledgement", messages_recovered},
+    {"messages.duplicated", MEASURE_COUNT, BARE_EXACTLY, "processed again", messages_duplicated},
+    {"messages.reordered|reordered_completion", MEASURE_COUNT, BARE_EXACTLY,
+     "delivered, or processed, after a later message of the same producer", messages_reordered},
+    {"messages.unexpected", MEASURE_COUNT, BARE_EXACTLY, "delivered, but never attempted", messages_unexpected},
+    {"messages.unprocessed", MEASURE_COUNT, BARE_EXACTLY,
+     "delivered, not processed completely, and no longer in a queue", messages_unprocessed},
+    {"messages.exhausted", MEASURE_COUNT, BARE_EXACTLY,
+     "removed, because their delivery failed too often (delivery-limit)", messages_exhausted},
+    {"messages.stuck", MEASURE_COUNT, BARE_EXACTLY,
+     "held by a stalled or paused consumer for longer than measures.deadline", messages_stuck},
+    {"messages.at_risk", MEASURE_COUNT, BARE_AT_LEAST,
+     "the most that were confirmed and not delivered when a fault hit a node of their queue", messages_at_risk},
+    {"messages.expired", MEASURE_COUNT, BARE_EXACTLY,
+     "acknowledged, not delivered, and removed for good by ttl, max-length, a purge or a cycle", measured_expired},
+    {"messages.discarded", MEASURE_COUNT, BARE_EXACTLY,
+     "unprocessed, because a consumer rejected them or a rule removed them for good", measured_discarded},
+    {"messages.dead_lettered", MEASURE_COUNT, BARE_EXACTLY,
+     "became dead letters; they still count for their first queue", measured_dead_lettered},
+    {"messages.dead_letters_kept|dead_letters_lost", MEASURE_COUNT, BARE_EXACTLY,
+     "of these: in a queue at the end; vanished on their way or in a later queue", measured_letter_ends},
+    {"messages.dead_letters_received", MEASURE_COUNT, BARE_EXACTLY,
+     "arrivals of dead letters in the queue", measured_letters_received},
+    {"messages.overflowed", MEASURE_COUNT, BARE_EXACTLY,
+     "publishes and dead letters that a full queue refused", measured_overflowed},
+    {"messages.timed_out", MEASURE_COUNT, BARE_EXACTLY,
+     "deliveries that ran into consumer-timeout", measured_timed_out},
+    {"messages.unroutable", MEASURE_COUNT, BARE_EXACTLY,
+     "no binding matches their routing key or headers", measured_unroutable},
+    {"messages.removed.ttl|max_length|rejected|purged|cycle", MEASURE_COUNT, BARE_EXACTLY,
+     "removals from the queue by their cause, with or without a dead letter", measured_removed},
+    {"error_rate." CLIENT_SIDES, MEASURE_SHARE, BARE_AT_MOST, "share of messages not acknowledged; not delivered",
+     error_rate},
+    {"availability." CLIENT_SIDES ".requests", MEASURE_SHARE, BARE_AT_LEAST,
+     "share of messages answered within measures.deadline", availability_requests},
+    {"availability." CLIENT_SIDES ".time", MEASURE_SHARE, BARE_AT_LEAST,
+     "share of windows in which each queue reached measures.threshold", availability_time},
+    {"availability." CLIENT_SIDES ".windowed.1s|1m|1h", MEASURE_SHARE, BARE_AT_LEAST,
+     "requests in the worst period of that length", availability_windowed},
+    {"availability." CLIENT_SIDES ".nines", MEASURE_NUMBER, BARE_AT_LEAST, "-log10 of the share that failed",
+     availability_nines},
+    {"availability." CLIENT_SIDES ".outages[]", MEASURE_COUNT, BARE_EXACTLY, "consecutive failed windows", outage_time},
+    {"availability." CLIENT_SIDES ".outages[].start|end", MEASURE_SECONDS, BARE_EXACTLY, "times of an outage",
+     outage_time},
+    {"availability." CLIENT_SIDES ".mttf", MEASURE_SECONDS, BARE_AT_LEAST, "up time per outage", availability_mttf},
+    {"availability." CLIENT_SIDES ".mttr|max_outage", MEASURE_SECONDS, BARE_AT_MOST,
+     "down time per outage; the longest outage of one queue", availability_outage},
+    {"availability." CLIENT_SIDES ".max_gap", MEASURE_SECONDS, BARE_AT_MOST,
+     "longest time between two confirms of one queue; between two first deliveries", availability_gap},
+    {"availability." CLIENT_SIDES ".connections_lost", MEASURE_COUNT, BARE_EXACTLY,
+     "connections in use that producers, or consumers, lost or gave up; once for each queue", connections_lost},
+    {"availability.service.up", MEASURE_SHARE, BARE_AT_LEAST,
+     "share of time in which the queue has a leader that can confirm; needs no messages", service_up},
+    {"availability.service.by_cause.no_majority|election", MEASURE_SHARE, BARE_AT_MOST,
+     "share of time without it, because too few nodes reach each other; until a leader is elected", service_down},
+    {"availability.fall_back.count", MEASURE_COUNT, BARE_EXACTLY,
+     "number of times that a leader began to confirm without followers (fall-back-after)", measured_fall_backs},
+    {"availability.fall_back.at_risk", MEASURE_SECONDS, BARE_AT_MOST,
+     "time from then until the followers had all confirmed messages", measured_risk},
+    {"latency." LATENCIES ".count", MEASURE_COUNT, BARE_EXACTLY, "number of measured latencies", latency_count},
+    {"latency." LATENCIES "." STATISTICS, MEASURE_SECONDS, BARE_AT_MOST, "counted from the intended send time",
+     latency},
+    {"latency.confirm_during_faults|confirm_otherwise.count", MEASURE_COUNT, BARE_EXACTLY,
+     "number of measured latencies", latency_by_fault_count},
+    {"latency.confirm_during_faults|confirm_otherwise." STATISTICS, MEASURE_SECONDS, BARE_AT_MOST,
+     "messages due while a fault was active; all others", latency_by_fault},
+    {"throughput.offered|confirmed|consumed", MEASURE_NUMBER, BARE_AT_LEAST, "messages per second", throughput},
+    {"queues.*.length_mean|length_max", MEASURE_NUMBER, BARE_AT_MOST,
+     "messages ready (active: at the fullest replica); means include the drain", queue_length},
+    {"queues.*.in_system_mean", MEASURE_NUMBER, BARE_AT_MOST, "messages ready or unacknowledged", queue_in_system},
+    {"queues.*.unacked_max", MEASURE_NUMBER, BARE_AT_MOST, "messages unacknowledged", queue_unacked},
+    {"queues.*.backlog_since|backlog_gone", MEASURE_SECONDS, BARE_AT_MOST,
+     "time at which the backlog that reached length_max began; at which no message was ready again", queue_backlog},
+    {"system.length_mean", MEASURE_NUMBER, BARE_AT_MOST, "messages attempted and not yet processed", system_length},
+    {"system.little_error", MEASURE_NUMBER, BARE_AT_MOST,
+     "relative error of Little's law in a run that ends empty: 0 up to rounding", little_error},
+    {"system.stuck_max", MEASURE_SECONDS, BARE_AT_MOST, "longest time for which a message was stuck", stuck_max},
+    {"queues.*.leader_changes", MEASURE_COUNT, BARE_EXACTLY, "number of times that another node became the primary",
+     leader_changes},
+    {"queues.*.in_sync_min", MEASURE_COUNT, BARE_EXACTLY, "fewest nodes in sync, with the primary (passive)",
+     in_sync_min},
+    {"queues.*.divergent_messages", MEASURE_COUNT, BARE_EXACTLY, "messages that only some replicas appended (active)",
+     divergent_messages},
+    {"queues.*.active_changes", MEASURE_COUNT, BARE_EXACTLY,
+     "number of times that another consumer became the single active one", measured_active_changes},
+    {"queues.*.consumers_cancelled", MEASURE_COUNT, BARE_EXACTLY,
+     "subscriptions that the broker ended, because the queue was gone", measured_cancelled},
+    {"queues.*.wait_high_priority|wait_low_priority", MEASURE_SECONDS, BARE_AT_MOST,
+     "mean time until the first delivery, for the highest and the lowest delivered priority", measured_priority_wait},
+    {"consumers.*.share_max_over_mean", MEASURE_NUMBER, BARE_AT_MOST,
+     "messages of the busiest client, relative to the mean", share_max_over_mean},
+    {"consumers.*.jain", MEASURE_NUMBER, BARE_AT_LEAST, "Jain's fairness index: 1 if all clients got as many messages",
+     jain},
+    {"cost.frames|bytes|fsyncs|stored_bytes", MEASURE_COUNT, BARE_EXACTLY, "totals of network and disks", cost},
+    {"cost.frames_per_message", MEASURE_NUMBER, BARE_AT_MOST, "frames per attempted message", frames_per_message},
+    {"cost.heartbeat_share", MEASURE_SHARE, BARE_AT_MOST, "share of frames that are heartbeats", heartbeat_share},
+    {"time.simulated|load", MEASURE_SECONDS, BARE_EXACTLY, "length of the run; of its load phase", time_length},
+    {"time.events", MEASURE_COUNT, BARE_EXACTLY, "number of simulated actions", time_events},
+    {"detector.detections|mistakes", MEASURE_COUNT, BARE_EXACTLY, "peers suspected during a fault; without a fault",
+     measured_suspicions},
+    {"detector.detection_time.mean|max", MEASURE_SECONDS, BARE_AT_MOST, "from the fault until the suspicion",
+     measured_detection_time},
+    {"detector.mistake_rate", MEASURE_NUMBER, BARE_AT_MOST, "mistakes per second, of one node about one other",
+     measured_mistake_rate},
+    {"detector.mistake_recurrence", MEASURE_SECONDS, BARE_AT_LEAST,
+     "mean time between two mistakes of one node about one other", measured_mistake_recurrence},
+    {"detector.mistake_duration", MEASURE_SECONDS, BARE_AT_MOST,
+     "mean time from a mistake until the nodes were connected again", measured_mistake_duration},
+    {"detector.query_accuracy", MEASURE_SHARE, BARE_AT_LEAST,
+     "share of time without a mistake, while no fault separated the nodes", measured_query_accuracy},
+    {"alarms.memory|disk", MEASURE_COUNT, BARE_EXACTLY,
+     "number of times that a node raised this alarm", measured_alarms},
+    {"alarms.blocked", MEASURE_SECONDS, BARE_AT_MOST,
+     "time in which a node had an alarm, which blocks publishers", measured_blocked},
+    {"elections.held|split", MEASURE_COUNT, BARE_EXACTLY, "elections with a winner; without", measured_elections},
+    {"two_primaries", MEASURE_SECONDS, BARE_AT_MOST,
+     "time in which two running nodes could serve the same queue as primary", measured_two_primaries},
+    {"failover[]", MEASURE_COUNT, BARE_EXACTLY, "faults after which another node became primary",
+     measured_failover_elected},
+    {"failover[].detected|elected|first_confirm|recovery", MEASURE_SECONDS, BARE_AT_MOST,
+     "from the fault until detection, election, first confirm, all replicas in sync", measured_failover_time},
+    {.pattern = NULL},
+};

@@ -1,0 +1,49 @@
+/* Functions of the table in measures.c that have files of their own. */
+#ifndef CRASHQ_MEASURES_PARTS_H
+#define CRASHQ_MEASURES_PARTS_H
+
+#include <math.h>
+
+#include "analysis/measures/recorder.h"
+
+static inline double seconds(int64_t ns)
+{
+    return ns == NS_NEVER ? NAN : (double)ns / (double)NS_PER_S;
+}
+
+static inline double ratio(double part, double whole)
+{
+    return whole > 0 ? part / whole : NAN;
+}
+
+/* measures_cluster.c */
+double measured_suspicions(const struct measured_run *run);
+double measured_detection_time(const struct measured_run *run);
+double measured_mistake_rate(const struct measured_run *run);
+double measured_mistake_recurrence(const struct measured_run *run);
+double measured_mistake_duration(const struct measured_run *run);
+double measured_query_accuracy(const struct measured_run *run);
+double measured_elections(const struct measured_run *run);
+double measured_two_primaries(const struct measured_run *run);
+double measured_failover_elected(const struct measured_run *run);
+double measured_failover_time(const struct measured_run *run);
+
+/* measures_rules.c */
+double measured_expired(const struct measured_run *run);
+double measured_discarded(const struct measured_run *run);
+double measured_removed(const struct measured_run *run);
+double measured_dead_lettered(const struct measured_run *run);
+double measured_letter_ends(const struct measured_run *run);
+double measured_letters_received(const struct measured_run *run);
+double measured_overflowed(const struct measured_run *run);
+double measured_timed_out(const struct measured_run *run);
+double measured_unroutable(const struct measured_run *run);
+double measured_active_changes(const struct measured_run *run);
+double measured_cancelled(const struct measured_run *run);
+double measured_priority_wait(const struct measured_run *run);
+double measured_alarms(const struct measured_run *run);
+double measured_blocked(const struct measured_run *run);
+double measured_fall_backs(const struct measured_run *run);
+double measured_risk(const struct measured_run *run);
+
+#endif

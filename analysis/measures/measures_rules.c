@@ -1,0 +1,93 @@
+/* The measures of the rules of queues, of alarms, and of confirms that fall back. */
+#include "analysis/measures/measures_parts.h"
+
+double measured_expired(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.expired;
+}
+
+double measured_discarded(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.discarded;
+}
+
+double measured_removed(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.removed[run->name];
+}
+
+double measured_dead_lettered(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.dead_lettered;
+}
+
+/* The clients of a real broker do not see it. */
+static double of_nodes(const struct measured_run *run, uint64_t count)
+{
+    return run->recorder->view == VIEW_ALL ? (double)count : NAN;
+}
+
+double measured_letter_ends(const struct measured_run *run)
+{
+    const struct message_counts *counts = &run->traffic->counts;
+    return (double)(run->name == 0 ? counts->dead_letters_kept : counts->dead_letters_lost);
+}
+
+double measured_letters_received(const struct measured_run *run)
+{
+    return of_nodes(run, run->traffic->counts.dead_letters_received);
+}
+
+double measured_overflowed(const struct measured_run *run)
+{
+    return of_nodes(run, run->traffic->counts.overflowed);
+}
+
+double measured_timed_out(const struct measured_run *run)
+{
+    return of_nodes(run, run->traffic->counts.timed_out);
+}
+
+double measured_unroutable(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.unroutable;
+}
+
+double measured_active_changes(const struct measured_run *run)
+{
+    const struct queue_traffic *traffic = &run->recorder->traffic[run->subject];
+    return traffic->active != 0 ? (double)traffic->counts.active_changes : NAN;
+}
+
+double measured_cancelled(const struct measured_run *run)
+{
+    return (double)run->recorder->traffic[run->subject].counts.consumers_cancelled;
+}
+
+double measured_priority_wait(const struct measured_run *run)
+{
+    const struct priority_wait *waits = run->recorder->traffic[run->subject].waits;
+    return waits[0].priority == waits[1].priority
+               ? NAN
+               : seconds((int64_t)(waits[run->name].sum_ns / waits[run->name].count));
+}
+
+double measured_alarms(const struct measured_run *run)
+{
+    return (double)run->recorder->alarms_raised[run->name];
+}
+
+double measured_blocked(const struct measured_run *run)
+{
+    return seconds(spell_ns(&run->recorder->alarmed, run->recorder->end_ns));
+}
+
+double measured_fall_backs(const struct measured_run *run)
+{
+    return run->traffic->counts.can_fall_back > 0 ? (double)run->traffic->counts.fall_backs : NAN;
+}
+
+double measured_risk(const struct measured_run *run)
+{
+    return run->traffic->counts.can_fall_back > 0 ? seconds(spell_ns(&run->traffic->risk, run->recorder->end_ns)) : NAN;
+}

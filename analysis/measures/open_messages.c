@@ -1,0 +1,146 @@
+/* Counts the messages that are still open at the end of the run. */
+#include "analysis/measures/letters.h"
+#include "analysis/measures/rules.h"
+
+struct open_messages {
+    struct recorder *recorder;
+    const struct producer_record *record;
+    struct queue_traffic *traffic;
+    uint32_t producer;   /* actor */
+    bool blames;         /* a message that is gone without a trace was lost by its queue */
+    uint32_t queue;      /* of the producer */
+    bool auto_ack;       /* the queue deletes messages when it sends them */
+    uint64_t *lost_from; /* by queue */
+};
+
+/* A request that is unanswered at the end of the run has failed. */
+static void open_request(const struct open_messages *open, const struct ledger_entry *entry)
+{
+    if (!recorder_counts(open->recorder, entry->intended_ns))
+        return;
+    if ((entry->flags & (LEDGER_ACKNOWLEDGED | LEDGER_REJECTED | LEDGER_NO_CONFIRM)) == 0)
+        availability_failure(open->traffic->publish, entry->intended_ns);
+    if ((entry->flags & LEDGER_DELIVERED) == 0)
+        availability_failure(open->traffic->delivery, entry->intended_ns);
+}
+
+static enum letter_fate open_end(const struct open_messages *open, uint64_t sequence, const struct ledger_entry *entry)
+{
+    if (ledger_travels(entry))
+        return letter_end(open->recorder, open->record, sequence);
+    if (holdings_keep(open->recorder, open->queue, entry))
+        return LETTER_KEPT;
+    return (entry->flags & LEDGER_REMOVED) != 0 ? LETTER_REMOVED : LETTER_LOST;
+}
+
+static void open_message(void *context, uint64_t sequence, struct ledger_entry *entry)
+{
+    struct open_messages *open = context;
+    open_request(open, entry);
+    if ((entry->flags & LEDGER_SUPERSEDED) != 0)
+        return;
+    bool acknowledged = (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
+    bool delivered = (entry->flags & LEDGER_DELIVERED) != 0;
+    struct message_counts *counts = &open->traffic->counts;
+    rules_unanswered(open->recorder, open->record, sequence, entry);
+    enum letter_fate end = open_end(open, sequence, entry);
+    bool held = end == LETTER_KEPT, removed = end == LETTER_REMOVED;
+    bool kept = acknowledged && !delivered && held;
+    bool expired = acknowledged && !delivered && removed;
+    bool lost = acknowledged && !delivered && !held && !removed;
+    bool unprocessed = delivered && (entry->flags & LEDGER_COMPLETED) == 0 && !held &&
+                       (removed || !letter_stood_in(open->recorder, open->record, sequence));
+    bool routed = open->queue < open->recorder->scenario->queue_count;
+    counts->kept += kept;
+    counts->lost += lost;
+    counts->expired += expired;
+    counts->unprocessed += unprocessed;
+    counts->discarded += unprocessed && removed;
+    counts->unroutable += !routed;
+    if (routed && open->blames && !ledger_travels(entry))
+        open->lost_from[open->queue] += lost || (acknowledged && unprocessed && !removed && !open->auto_ack);
+    const struct {
+        enum witness_kind kind;
+        bool shown;
+    } rows[] = {{WITNESS_UNANSWERED, (entry->flags & (LEDGER_ACKNOWLEDGED | LEDGER_REJECTED)) == 0},
+                {WITNESS_LOST, lost},
+                {WITNESS_KEPT, kept},
+                {WITNESS_MISSING, !delivered},
+                {WITNESS_RECOVERED, delivered && !acknowledged},
+                {WITNESS_EXPIRED, expired},
+                {WITNESS_DISCARDED, unprocessed && removed},
+                {WITNESS_UNROUTABLE, !routed},
+                {WITNESS_UNPROCESSED, unprocessed}};
+    struct message message = {.producer = (uint16_t)open->producer, .sequence = sequence};
+    if (held)
+        stuck_release(open->recorder, open->traffic, entry, &message, open->recorder->end_ns);
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
+        if (rows[i].shown)
+            traffic_witness(open->traffic, rows[i].kind, entry->intended_ns, &message);
+}
+
+/* By queue, and false for messages to no queue. Free it with g_free(). */
+static bool *queues_with_auto_ack(const struct scenario *scenario)
+{
+    bool *auto_ack = g_new0(bool, scenario->queue_count + 1);
+    for (uint32_t consumer = 0; consumer < scenario->consumer_count; consumer++)
+        auto_ack[scenario->consumers[consumer].queue] |= scenario->consumers[consumer].auto_ack;
+    return auto_ack;
+}
+
+void messages_close(struct recorder *recorder, uint64_t *lost_from)
+{
+    struct open_messages open = {.recorder = recorder, .lost_from = lost_from};
+    g_autofree bool *auto_ack = queues_with_auto_ack(recorder->scenario);
+    for (uint32_t record = 0; record < recorder->records; record++) {
+        const struct producer_record *producer = &recorder->producers[record];
+        if (producer->ledger == NULL)
+            continue;
+        open.traffic = producer->traffic;
+        open.producer = recorder->nodes + producer->client;
+        open.queue = producer->queue;
+        open.auto_ack = auto_ack[MIN(open.queue, recorder->scenario->queue_count)];
+        open.record = producer;
+        open.blames = recorder->guest == UINT32_MAX && recorder->view != VIEW_CLIENTS;
+        ledger_foreach_open(producer->ledger, open_message, &open);
+    }
+}
+
+struct gone_search {
+    struct open_messages open;
+    void (*visit)(void *context, const struct message *message);
+    void *context;
+};
+
+static void gone_offer(void *context, uint64_t sequence, struct ledger_entry *entry)
+{
+    const struct gone_search *search = context;
+    struct message message = {.producer = search->open.producer,
+                              .sequence = sequence,
+                              .route = (uint16_t)MIN(search->open.queue, UINT16_MAX)};
+    if ((entry->flags & (LEDGER_DELIVERED | LEDGER_DEAD_LETTERED)) == 0 &&
+        open_end(&search->open, sequence, entry) == LETTER_LOST)
+        search->visit(search->context, &message);
+}
+
+void recorder_foreach_gone(struct recorder *recorder, uint32_t actor,
+                           void (*visit)(void *context, const struct message *message), void *context)
+{
+    for (uint32_t i = 0; i < recorder->records; i++) {
+        const struct producer_record *record = &recorder->producers[i];
+        struct gone_search search = {
+            {.recorder = recorder, .record = record, .producer = actor, .queue = record->queue}, visit, context};
+        if (record->ledger != NULL && recorder->nodes + record->client == actor)
+            ledger_foreach_open(record->ledger, gone_offer, &search);
+    }
+}
+
+void recorder_supersede(struct recorder *recorder, const struct message *message)
+{
+    const struct producer_record *record = recorder_record(recorder, message);
+    struct ledger_entry *entry = ledger_find(record->ledger, message->sequence);
+    entry->flags |= LEDGER_SUPERSEDED;
+    record->traffic->counts.attempted--;
+    record->traffic->counts.asked -= (entry->flags & LEDGER_NO_CONFIRM) == 0;
+    record->traffic->counts.rejected -= (entry->flags & LEDGER_REJECTED) != 0;
+}

@@ -1,0 +1,527 @@
+/* Follows each message of a run through the history and updates the counters of the measures. All counters are
+ * integers; measures.c computes ratios and seconds from them.
+ *
+ * Message counts include the warm-up, so that no loss is hidden. Latency, availability and throughput begin after
+ * it. */
+#include "analysis/measures/letters.h"
+#include "analysis/measures/recorder.h"
+#include "analysis/measures/rules.h"
+#include "sim/world/models.h"
+
+/* `position`: of the queue among those that the messages of the producer enter. */
+static void producer_begin(const struct recorder *recorder, uint32_t record, uint32_t client,
+                           const struct scenario_producer *scenario, uint32_t position)
+{
+    struct producer_record *producer = &recorder->producers[record];
+    producer->scenario = scenario;
+    producer->client = client;
+    producer->without_confirms = !scenario->confirms;
+    producer->queue = position == 0 ? scenario->queue : scenario->further[position - 1];
+    if (producer->queue >= recorder->scenario->queue_count)
+        return;
+    producer->traffic = &recorder->traffic[producer->queue];
+    if (recorder->scenario->queues[producer->queue].replication == REPLICATION_ACTIVE)
+        producer->appended = g_new0(struct intervals, recorder->nodes);
+}
+
+static void producer_end(const struct recorder *recorder, struct producer_record *producer)
+{
+    ledger_free(producer->ledger);
+    g_clear_pointer(&producer->journeys, g_hash_table_unref);
+    for (uint32_t node = 0; producer->appended != NULL && node < recorder->nodes; node++)
+        intervals_clear(&producer->appended[node]);
+    g_free(producer->appended);
+}
+
+/* Clients are numbered in the order producers, consumers. */
+static void clients_begin(struct recorder *recorder)
+{
+    const struct scenario *scenario = recorder->scenario;
+    uint32_t client = 0, further = recorder->clients;
+    for (uint32_t i = 0; i <= recorder->records; i++)
+        recorder->producers[i].traffic = &recorder->traffic[scenario->queue_count];
+    for (uint32_t group = 0; group < scenario->producer_count; group++)
+        for (uint32_t member = 0; member < scenario->producers[group].count; member++, client++) {
+            producer_begin(recorder, client, client, &scenario->producers[group], 0);
+            recorder->producers[client].further = scenario->producers[group].further_count > 0 ? further : 0;
+            for (uint32_t i = 0; i < scenario->producers[group].further_count; i++)
+                producer_begin(recorder, further++, client, &scenario->producers[group], 1 + i);
+        }
+    recorder->producing = client;
+    recorder->guest = scenario->guest != NULL ? client - 1 : UINT32_MAX;
+    for (uint32_t group = 0; group < scenario->consumer_count; group++)
+        recorder->traffic[scenario->consumers[group].queue].consumed = true;
+    for (uint32_t group = 0; group < scenario->consumer_count; group++)
+        for (uint32_t member = 0; member < scenario->consumers[group].count && client < recorder->clients; member++)
+            recorder->producers[client++].traffic = &recorder->traffic[scenario->consumers[group].queue];
+}
+
+struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, uint32_t clients)
+{
+    struct recorder *recorder = g_new0(struct recorder, 1);
+    recorder->scenario = scenario;
+    recorder->nodes = nodes;
+    recorder->clients = clients;
+    recorder->records = clients;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        recorder->records += scenario->producers[i].count * scenario->producers[i].further_count;
+    recorder->producers = g_new0(struct producer_record, recorder->records + 1);
+    recorder->queues = g_new0(struct queue_length, scenario->queue_count + 1);
+    recorder->completed_by = g_new0(uint64_t, clients + 1);
+    recorder->traffic = g_new0(struct queue_traffic, scenario->queue_count + 1);
+    for (uint32_t queue = 0; queue <= scenario->queue_count; queue++)
+        traffic_init(&recorder->traffic[queue], scenario);
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        const struct queue_rules *rules = &scenario->queues[queue].rules;
+        recorder->traffic[queue].ranked = rules->max_priority > 0 || rules->fair_priorities;
+        recorder->traffic[queue].counts.can_fall_back = scenario->queues[queue].fall_back_ns > 0;
+    }
+    clients_begin(recorder);
+    recorder->active_faults = g_array_new(FALSE, FALSE, sizeof(struct active_fault));
+    recorder->fault_targets = g_new0(uint32_t, scenario->fault_count + 1);
+    recorder->down = g_new0(bool, nodes + clients);
+    recorder->watches = g_new0(struct queue_watch, scenario->queue_count + 1);
+    recorder->silences = g_new0(struct silence, 2 * nodes * nodes);
+    recorder->failovers = g_array_new(FALSE, FALSE, sizeof(struct failover));
+    recorder->timeline = timeline_new(scenario);
+    return recorder;
+}
+
+void recorder_restrict(struct recorder *recorder, enum recorder_view view)
+{
+    recorder->view = view;
+}
+
+void recorder_free(struct recorder *recorder)
+{
+    if (recorder == NULL)
+        return;
+    for (uint32_t record = 0; record < recorder->records; record++)
+        producer_end(recorder, &recorder->producers[record]);
+    for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++)
+        traffic_clear(&recorder->traffic[queue]);
+    g_free(recorder->traffic);
+    timeline_free(recorder->timeline);
+    g_free(recorder->producers);
+    g_free(recorder->queues);
+    g_free(recorder->completed_by);
+    g_array_unref(recorder->active_faults);
+    g_free(recorder->fault_targets);
+    g_free(recorder->down);
+    g_free(recorder->watches);
+    g_free(recorder->silences);
+    g_array_unref(recorder->failovers);
+    g_free(recorder);
+}
+
+/* Not inlined, because most producers have one queue. */
+static __attribute__((noinline)) struct producer_record *
+record_of_queue(const struct recorder *recorder, struct producer_record *producer, const struct message *message)
+{
+    uint32_t queue = message_deaths(message) > 0 ? letter_origin(recorder, producer, message) : message->route;
+    uint32_t position = scenario_producer_position(producer->scenario, queue);
+    return position == 0 || position == UINT32_MAX ? producer : &recorder->producers[producer->further + position - 1];
+}
+
+struct producer_record *recorder_record(const struct recorder *recorder, const struct message *message)
+{
+    uint32_t client = message->producer - recorder->nodes;
+    if (message->producer < recorder->nodes || client >= recorder->clients)
+        return NULL;
+    struct producer_record *producer = &recorder->producers[client];
+    return producer->further == 0 ? producer : record_of_queue(recorder, producer, message);
+}
+
+static struct producer_record *record_open(const struct recorder *recorder, struct producer_record *producer)
+{
+    if (producer != NULL && producer->ledger == NULL)
+        producer->ledger = (producer->client == recorder->guest ? ledger_new_sparse : ledger_new)(recorder->nodes);
+    return producer;
+}
+
+static struct producer_record *recorder_producer(struct recorder *recorder, const struct message *message)
+{
+    return record_open(recorder, recorder_record(recorder, message));
+}
+
+/* Of the queue that a client uses. */
+static struct queue_traffic *client_traffic(const struct recorder *recorder, uint32_t actor)
+{
+    bool client = actor >= recorder->nodes && actor < recorder->nodes + recorder->clients;
+    return client ? recorder->producers[actor - recorder->nodes].traffic
+                  : &recorder->traffic[recorder->scenario->queue_count];
+}
+
+static void recorder_in_system(struct recorder *recorder, int64_t now_ns, int change)
+{
+    recorder->in_system_integral += (int128)recorder->in_system * (now_ns - recorder->in_system_since_ns);
+    recorder->in_system_since_ns = now_ns;
+    recorder->in_system += (uint64_t)(int64_t)change;
+}
+
+bool recorder_counts(const struct recorder *recorder, int64_t intended_ns)
+{
+    return intended_ns >= recorder->scenario->warm_up_ns;
+}
+
+/* A message enters the system at its intended time, even if the producer sends it late. Messages of producers without
+ * confirms do not count for the availability of publishing. */
+static void recorder_attempted(struct recorder *recorder, struct producer_record *producer, int64_t now_ns,
+                               int64_t late_ns, uint64_t sequence)
+{
+    struct queue_traffic *traffic = producer->traffic;
+    struct ledger_entry *entry = ledger_attempt(producer->ledger, sequence);
+    entry->intended_ns = now_ns - late_ns;
+    entry->flags = LEDGER_ATTEMPTED;
+    if (producer->without_confirms)
+        entry->flags |= LEDGER_NO_CONFIRM;
+    if (recorder->active_faults->len > 0 || (late_ns > 0 && recorder->view == VIEW_ALL)) /* real timers are late */
+        entry->flags |= LEDGER_IN_FAULT;
+    traffic->counts.attempted++;
+    traffic->counts.asked += !producer->without_confirms;
+    timeline_offered(recorder->timeline, now_ns);
+    recorder_in_system(recorder, now_ns, 1);
+    recorder->in_system_integral += late_ns;
+    if (!recorder_counts(recorder, entry->intended_ns))
+        return;
+    recorder->offered++;
+    if (!producer->without_confirms)
+        continuity_attempt(&traffic->continuity[0], now_ns);
+    if (traffic->consumed)
+        continuity_attempt(&traffic->continuity[1], now_ns);
+    if (!producer->without_confirms)
+        availability_attempt(traffic->publish, entry->intended_ns);
+    if (!models[recorder->scenario->model].facts.keeps_messages) /* it delivers nothing */
+        availability_attempt(traffic->delivery, entry->intended_ns);
+}
+
+static void recorder_answered(struct recorder *recorder, struct producer_record *producer, int64_t now_ns,
+                              const struct observation *seen)
+{
+    struct queue_traffic *traffic = producer->traffic;
+    struct ledger_entry *entry = ledger_find(producer->ledger, seen->message.sequence);
+    if (entry == NULL || (entry->flags & (LEDGER_ACKNOWLEDGED | LEDGER_REJECTED)) != 0)
+        return;
+    if ((seen->flags & FRAME_NEGATIVE) != 0) {
+        entry->flags |= LEDGER_REJECTED;
+        traffic->counts.rejected++;
+        traffic_witness(traffic, WITNESS_REJECTED, now_ns, &seen->message);
+        if (recorder_counts(recorder, entry->intended_ns))
+            availability_failure(traffic->publish, entry->intended_ns);
+        return;
+    }
+    entry->flags |= LEDGER_ACKNOWLEDGED;
+    traffic->counts.acknowledged++;
+    continuity_answer(&traffic->continuity[0], now_ns);
+    traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_DELIVERED) != 0;
+    timeline_confirmed(recorder->timeline, now_ns, now_ns - entry->intended_ns);
+    cluster_confirmed(recorder, now_ns, producer->queue, seen->connection / 2u); /* two slots for each node */
+    if (!recorder_counts(recorder, entry->intended_ns))
+        return;
+    int64_t latency_ns = now_ns - entry->intended_ns;
+    traffic_latency(traffic, LATENCY_CONFIRM, latency_ns, entry->intended_ns, &seen->message);
+    traffic_latency(traffic, (entry->flags & LEDGER_IN_FAULT) != 0 ? LATENCY_FAULTS : LATENCY_OTHERWISE, latency_ns,
+                    entry->intended_ns, &seen->message);
+    availability_answer(traffic->publish, entry->intended_ns, latency_ns);
+    if (now_ns <= recorder->scenario->duration_ns)
+        recorder->confirmed_in_load++;
+}
+
+/* Only the first return counts: after a reconnect, the message may be sent and returned again. */
+static void recorder_returned(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    struct producer_record *producer = recorder_producer(recorder, &seen->message);
+    struct ledger_entry *entry = producer == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
+    if (entry == NULL || (entry->flags & LEDGER_RETURNED) != 0)
+        return;
+    entry->flags |= LEDGER_RETURNED;
+    producer->traffic->counts.returned++;
+    traffic_witness(producer->traffic, WITNESS_RETURNED, now_ns, &seen->message);
+}
+
+static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    struct producer_record *producer = recorder_producer(recorder, &seen->message);
+    struct queue_traffic *traffic = producer != NULL ? producer->traffic : client_traffic(recorder, seen->actor);
+    if (producer == NULL || seen->message.sequence == 0 ||
+        seen->message.sequence > ledger_attempted(producer->ledger)) {
+        traffic->counts.unexpected++;
+        traffic_witness(traffic, WITNESS_UNEXPECTED, now_ns, &seen->message);
+        return;
+    }
+    bool letter = message_deaths(&seen->message) > 0;
+    if (letter ? letter_stay(recorder, &seen->message) != NULL : letter_is_known(producer, &seen->message))
+        letter_note(recorder, &seen->message, LETTER_DELIVERED, now_ns);
+    struct ledger_entry *entry = ledger_find(producer->ledger, seen->message.sequence);
+    if (entry == NULL)
+        return;
+    stuck_release(recorder, traffic, entry, &seen->message, now_ns);
+    entry->consumer = seen->kind == OBSERVE_DELIVERED ? (uint16_t)seen->actor : 0;
+    entry->delivered_ns = now_ns;
+    if ((entry->flags & LEDGER_DELIVERED) != 0)
+        return; /* a redelivery */
+    entry->flags |= LEDGER_DELIVERED;
+    traffic->counts.delivered++;
+    continuity_answer(&traffic->continuity[1], now_ns);
+    traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
+    bool ordered = !letter || seen->message.route == producer->queue; /* there is no order between queues */
+    if (ordered && seen->message.sequence < producer->delivered_max) {
+        traffic->counts.reordered++;
+        traffic_witness(traffic, WITNESS_REORDERED, now_ns, &seen->message);
+    }
+    producer->delivered_max = MAX(producer->delivered_max, ordered ? seen->message.sequence : 0);
+    if (!recorder_counts(recorder, entry->intended_ns))
+        return;
+    int64_t latency_ns = now_ns - entry->intended_ns;
+    traffic_latency(traffic, LATENCY_DELIVERY, latency_ns, entry->intended_ns, &seen->message);
+    availability_answer(traffic->delivery, entry->intended_ns, latency_ns);
+    if (traffic->ranked && !letter)
+        rules_waited(traffic, seen->message.priority, latency_ns);
+}
+
+static void recorder_completed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    struct producer_record *producer = recorder_producer(recorder, &seen->message);
+    struct queue_traffic *traffic = producer != NULL ? producer->traffic : client_traffic(recorder, seen->actor);
+    struct ledger_entry *entry = producer == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
+    if (seen->actor >= recorder->nodes && seen->actor < recorder->nodes + recorder->clients)
+        recorder->completed_by[seen->actor - recorder->nodes]++;
+    bool letter = message_deaths(&seen->message) > 0;
+    bool branch = letter && letter_completes_branch(recorder, &seen->message);
+    if (entry == NULL || (entry->flags & LEDGER_COMPLETED) != 0) {
+        if (branch)
+            return;
+        traffic->counts.duplicated++;
+        traffic_witness(traffic, WITNESS_DUPLICATED, now_ns, &seen->message);
+        return;
+    }
+    stuck_release(recorder, traffic, entry, &seen->message, now_ns);
+    entry->flags |= LEDGER_COMPLETED;
+    traffic->counts.consumed++;
+    timeline_consumed(recorder->timeline, now_ns);
+    recorder_in_system(recorder, now_ns, -1);
+    recorder->completion_sum_ns += now_ns - entry->intended_ns;
+    bool ordered = !letter || seen->message.route == producer->queue;
+    if (ordered && seen->message.sequence < producer->completed_max) {
+        traffic->counts.reordered_completion++;
+        traffic_witness(traffic, WITNESS_REORDERED_COMPLETION, now_ns, &seen->message);
+    }
+    producer->completed_max = MAX(producer->completed_max, ordered ? seen->message.sequence : 0);
+    if (recorder_counts(recorder, entry->intended_ns)) {
+        traffic_latency(traffic, LATENCY_COMPLETION, now_ns - entry->intended_ns, entry->intended_ns, &seen->message);
+        if (now_ns <= recorder->scenario->duration_ns)
+            recorder->consumed_in_load++;
+    }
+    ledger_sweep(producer->ledger);
+}
+
+void recorder_duplicate(struct recorder *recorder, int64_t now_ns, const struct message *message)
+{
+    struct queue_traffic *traffic = recorder_record(recorder, message)->traffic;
+    traffic->counts.duplicated++;
+    traffic_witness(traffic, WITNESS_DUPLICATED, now_ns, message);
+}
+
+static void recorder_taken_back(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    const struct producer_record *producer = recorder_producer(recorder, &seen->message);
+    struct ledger_entry *entry = producer == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
+    if (entry != NULL)
+        stuck_release(recorder, producer->traffic, entry, &seen->message, now_ns);
+}
+
+/* An exhausted message counts as delivered, even if all its deliveries were lost with their connections. */
+static void recorder_removed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    enum removal reason = seen->kind == OBSERVE_EXHAUSTED ? REMOVAL_EXHAUSTED : (enum removal)seen->reason;
+    if (seen->kind != OBSERVE_DIED)
+        holdings_remove(recorder, seen);
+    if (rules_overruled(recorder, seen))
+        return;
+    if (reason == REMOVAL_EXHAUSTED)
+        recorder_delivered(recorder, now_ns, seen);
+    else if (reason != REMOVAL_PASSED_ON)
+        recorder_taken_back(recorder, now_ns, seen);
+    rules_removed(recorder, now_ns, &seen->message, reason);
+    letter_awaits_confirm(recorder, &seen->message, seen->kind == OBSERVE_DIED);
+}
+
+static void recorder_appended(struct recorder *recorder, const struct observation *seen)
+{
+    struct producer_record *producer = recorder_producer(recorder, &seen->message);
+    if (producer != NULL && producer->appended != NULL && seen->actor < recorder->nodes)
+        intervals_add(&producer->appended[seen->actor], seen->message.sequence);
+}
+
+/* The guest reports each queue of a message by itself, and chooses confirms for each message. */
+static void guest_published(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    struct producer_record *producer = recorder_producer(recorder, &seen->message);
+    producer->without_confirms = seen->tag == 0;
+    if (seen->kind == OBSERVE_ATTEMPTED)
+        recorder_attempted(recorder, producer, now_ns, 0, seen->message.sequence);
+    else
+        recorder_answered(recorder, producer, now_ns, seen);
+}
+
+/* A producer attempts a message, or receives its answer: once for each queue that the message enters. */
+static void recorder_published(struct recorder *recorder, const struct history_event *event)
+{
+    uint32_t client = event->observation->message.producer - recorder->nodes;
+    const struct producer_record *first = &recorder->producers[client];
+    if (client == recorder->guest) {
+        guest_published(recorder, event->time_ns, event->observation);
+        return;
+    }
+    for (uint32_t position = 0; position <= first->scenario->further_count; position++) {
+        uint32_t record = position == 0 ? client : first->further + position - 1;
+        struct producer_record *producer = record_open(recorder, &recorder->producers[record]);
+        if (event->observation->kind == OBSERVE_ATTEMPTED)
+            recorder_attempted(recorder, producer, event->time_ns, event->late_ns,
+                               event->observation->message.sequence);
+        else
+            recorder_answered(recorder, producer, event->time_ns, event->observation);
+    }
+}
+
+/* A connection counts as lost only if it has served its client. Otherwise each redirect and each vain attempt would. */
+static void recorder_connection(struct recorder *recorder, const struct observation *seen)
+{
+    uint32_t index = seen->actor - recorder->nodes;
+    if (index >= recorder->clients)
+        return;
+    if (index == recorder->guest) { /* its connections belong to no queue */
+        if (seen->kind == OBSERVE_OPENED && seen->value != 0 && seen->queue < recorder->scenario->queue_count)
+            recorder->traffic[seen->queue].consumed = true;
+        return;
+    }
+    if ((seen->kind == OBSERVE_OPENED || seen->kind == OBSERVE_LOST) && seen->value != 0)
+        return; /* only its subscription begins or ends */
+    struct producer_record *client = &recorder->producers[index];
+    uint16_t node = (uint16_t)(1u << seen->connection / 2u);
+    if (seen->kind != OBSERVE_OPENED && seen->kind != OBSERVE_LOST) {
+        client->used |= node;
+        return;
+    }
+    if (seen->kind == OBSERVE_LOST && (client->used & node) != 0) {
+        client->traffic->continuity[client->scenario == NULL].connections_lost++;
+        for (uint32_t i = 0; client->scenario != NULL && i < client->scenario->further_count; i++)
+            recorder->producers[client->further + i].traffic->continuity[0].connections_lost++;
+    }
+    client->used &= (uint16_t)~node;
+}
+
+static void recorder_observed(struct recorder *recorder, const struct history_event *event)
+{
+    const struct observation *seen = event->observation;
+    int64_t now_ns = event->time_ns;
+    if (recorder->may_undo && (seen->kind == OBSERVE_DELIVERED || seen->kind == OBSERVE_SETTLED))
+        rules_served(recorder, now_ns, seen);
+    switch (seen->kind) {
+    case OBSERVE_ATTEMPTED:
+    case OBSERVE_ANSWERED:
+        recorder_published(recorder, event);
+        break;
+    case OBSERVE_SENT:
+        if (seen->tag == 0) /* no confirm will come */
+            recorder_connection(recorder, seen);
+        break;
+    case OBSERVE_ANSWER:
+    case OBSERVE_OPENED:
+    case OBSERVE_LOST:
+        recorder_connection(recorder, seen);
+        break;
+    case OBSERVE_DELIVERED:
+        recorder_connection(recorder, seen);
+        recorder_delivered(recorder, now_ns, seen);
+        break;
+    case OBSERVE_COMPLETED:
+        recorder_completed(recorder, now_ns, seen);
+        break;
+    case OBSERVE_RETURNED:
+        recorder_returned(recorder, now_ns, seen);
+        break;
+    case OBSERVE_APPENDED:
+        recorder_appended(recorder, seen);
+        holdings_add(recorder, seen);
+        break;
+    case OBSERVE_RECOVERED:
+    case OBSERVE_MOVED:
+        holdings_add(recorder, seen);
+        break;
+    case OBSERVE_REQUEUED:
+        recorder_taken_back(recorder, now_ns, seen);
+        break;
+    case OBSERVE_EXHAUSTED:
+    case OBSERVE_DROPPED:
+    case OBSERVE_DIED:
+        recorder_removed(recorder, now_ns, seen);
+        break;
+    case OBSERVE_SETTLED:
+    case OBSERVE_DISCARDED:
+        holdings_remove(recorder, seen);
+        break;
+    case OBSERVE_RECOVERY_DONE:
+        holdings_recovered(recorder, seen);
+        recorder->serving |= (uint16_t)(1u << seen->actor);
+        service_changed(recorder, now_ns);
+        break;
+    case OBSERVE_CRASHED:
+        holdings_crashed(recorder, seen);
+        cluster_crashed(recorder, now_ns, seen);
+        queue_length_crashed(recorder, now_ns, seen);
+        if (seen->actor < recorder->nodes) {
+            recorder->serving &= (uint16_t) ~(1u << seen->actor);
+            rules_crashed(recorder, now_ns, seen->actor);
+        }
+        service_changed(recorder, now_ns);
+        break;
+    case OBSERVE_ROLE:
+        cluster_role(recorder, now_ns, seen);
+        service_role(recorder, now_ns, seen->queue);
+        break;
+    case OBSERVE_QUEUE:
+        queue_length_observed(recorder, now_ns, seen);
+        break;
+    default:
+        if (seen->kind >= OBSERVE_ACTIVATED)
+            rules_observed(recorder, now_ns, seen);
+        break;
+    }
+}
+
+void recorder_sink(void *context, const struct history_event *event)
+{
+    struct recorder *recorder = context;
+    switch (event->kind) {
+    case HISTORY_OBSERVED:
+        recorder_observed(recorder, event);
+        break;
+    case HISTORY_FAULT_BEGINS:
+    case HISTORY_FAULT_ENDS:
+        faults_change(recorder, event);
+        stuck_fault(recorder, event);
+        service_changed(recorder, event->time_ns);
+        break;
+    case HISTORY_GAVE_UP:
+        cluster_gave_up(recorder, event->time_ns, event);
+        break;
+    case HISTORY_SUSPECTED:
+        cluster_suspected(recorder, event);
+        break;
+    case HISTORY_TRUSTED:
+        cluster_trusted(recorder, event);
+        break;
+    case HISTORY_CONNECTED:
+        cluster_connected(recorder, event);
+        break;
+    case HISTORY_PHASE:
+        if (event->value == PHASE_END)
+            recorder->end_ns = event->time_ns;
+        break;
+    case HISTORY_BREACH:
+    case HISTORY_FAULT_SKIPPED:
+    case HISTORY_FAULT_TRIGGERED:
+        break;
+    }
+}

@@ -1,0 +1,282 @@
+/* The state of a recorder. Private to recorder.c, to the files that update parts of it, and to measures.c. */
+#ifndef CRASHQ_RECORDER_H
+#define CRASHQ_RECORDER_H
+
+#include "analysis/measures/availability.h"
+#include "analysis/measures/continuity.h"
+#include "analysis/measures/histogram.h"
+#include "analysis/measures/intervals.h"
+#include "analysis/measures/ledger.h"
+#include "analysis/measures/measures.h"
+#include "analysis/measures/spell.h"
+#include "analysis/measures/timeline.h"
+#include "models/base/units.h"
+
+__extension__ typedef __int128 int128;
+
+enum latency_kind {
+    LATENCY_CONFIRM,
+    LATENCY_DELIVERY,
+    LATENCY_COMPLETION,
+    LATENCY_FAULTS,
+    LATENCY_OTHERWISE,
+    LATENCY_KINDS
+};
+
+enum removed_by { REMOVED_TTL, REMOVED_MAX_LENGTH, REMOVED_REJECTED, REMOVED_PURGED, REMOVED_CYCLE, REMOVED_EXHAUSTED };
+#define REMOVED_CAUSES (REMOVED_EXHAUSTED + 1)
+
+/* Examples for the report: the first message to which this happened. */
+enum witness_kind {
+    WITNESS_REJECTED,
+    WITNESS_DUPLICATED,
+    WITNESS_REORDERED,
+    WITNESS_REORDERED_COMPLETION,
+    WITNESS_UNEXPECTED,
+    WITNESS_RETURNED,
+    WITNESS_OVERFLOWED,
+    WITNESS_TIMED_OUT,
+    WITNESS_DEAD_LETTERED,
+    WITNESS_REMOVED, /* one for each enum removed_by */
+    WITNESS_STUCK = WITNESS_REMOVED + REMOVED_CAUSES,
+    WITNESS_UNANSWERED, /* this and the following ones are determined at the end of the run */
+    WITNESS_LOST,
+    WITNESS_KEPT,
+    WITNESS_MISSING,
+    WITNESS_RECOVERED,
+    WITNESS_UNPROCESSED,
+    WITNESS_EXPIRED,
+    WITNESS_DISCARDED,
+    WITNESS_LETTER_KEPT,
+    WITNESS_LETTER_LOST,
+    WITNESS_UNROUTABLE,
+    WITNESS_SLOWEST, /* one for each latency_kind */
+    WITNESSES = WITNESS_SLOWEST + LATENCY_KINDS
+};
+
+struct message_counts { /* only members of type uint64_t: see traffic_merge() */
+    uint64_t attempted, asked, acknowledged, rejected, delivered, consumed, duplicated, reordered, reordered_completion,
+        unexpected, returned, stuck;
+    uint64_t acknowledged_delivered;  /* both, in either order */
+    uint64_t lost, kept, unprocessed; /* determined at the end of the run */
+    uint64_t strikes, at_risk;        /* faults of its nodes; the most confirmed messages that waited at one */
+    uint64_t removed[REMOVED_CAUSES], dead_lettered, dead_letters_received, overflowed, timed_out;
+    uint64_t expired, discarded, dead_letters_kept, dead_letters_lost, unroutable; /* determined at the end */
+    uint64_t withdrawn; /* removed for good before a delivery, so that they no longer wait */
+    uint64_t active_changes, consumers_cancelled, fall_backs, can_fall_back;
+};
+
+struct priority_wait { /* until the first deliveries of one priority */
+    int128 sum_ns;
+    uint64_t count;
+    uint8_t priority;
+};
+
+enum service_state {
+    SERVICE_UP,          /* a leader can confirm messages */
+    SERVICE_NO_MAJORITY, /* no node reaches enough others */
+    SERVICE_ELECTION,    /* a node could lead, but none does */
+    SERVICE_STATES
+};
+
+/* The messages to one queue, to no queue, or (merged at the end of the run) all of them. */
+struct queue_traffic {
+    struct message_counts counts;
+    struct histogram *latency[LATENCY_KINDS]; /* NULL: empty */
+    int64_t slowest_ns[LATENCY_KINDS];
+    struct availability *publish, *delivery;
+    struct continuity continuity[2];            /* of publishing and of delivery */
+    bool consumed;                              /* the queue has consumers */
+    struct witness witness[WITNESSES];          /* time_ns NS_NEVER: none */
+    struct availability_report availability[2]; /* of publishing and of delivery; computed at the end of the run */
+    int64_t service_ns[SERVICE_STATES];         /* all 0 for an active queue */
+    bool ranked;                                /* the queue has priorities */
+    struct priority_wait waits[2];              /* of the highest one, and of the lowest */
+    uint64_t active;                            /* 1 + its single active consumer; 0: none yet */
+    uint16_t risky;                             /* bit per leader that has fallen back */
+    struct spell risk;
+};
+
+struct queue_length { /* of the serving node; for an active queue, of the longest replica */
+    uint64_t ready_at[NODES_MAX], unacked_at[NODES_MAX];
+    uint64_t ready, held, ready_max, unacked_max;
+    int64_t since_ns;
+    int64_t filled_ns;                         /* since then, messages have been ready without a break */
+    int64_t backlog_since_ns, backlog_gone_ns; /* the last such period that reached ready_max; NS_NEVER: not gone */
+    int128 ready_integral, held_integral; /* messages x ns */
+};
+
+/* A period in which one node cannot hear another. */
+struct silence {
+    uint32_t faults;    /* active faults that cause it */
+    struct cause cause; /* the fault with which it began */
+};
+
+/* Why and when a node lost the primary of a queue. Cleared when the node follows a primary again. */
+struct primary_loss {
+    struct cause cause; /* fault NULL: no fault, or the primary is not lost */
+    int64_t noticed_ns; /* the time at which the node noticed the loss; valid if `noticed` */
+    bool noticed;
+};
+
+/* The state of a replicated queue, as reported by its nodes. */
+struct queue_watch {
+    uint64_t epoch; /* the newest epoch with a primary; 0: none yet */
+    uint32_t primary;
+    uint16_t in_sync;
+    uint16_t candidates; /* bit per node that is a candidate in an election */
+    uint8_t role[NODES_MAX];
+    uint32_t in_sync_min;
+    uint64_t leader_changes;
+    int64_t led_since_ns;                          /* start of the time of `primary` as leader; 0 for the first one */
+    struct primary_loss primary_losses[NODES_MAX]; /* from `primary`, in this epoch */
+    guint failover;                                /* index + 1 of the latest failover; 0: none */
+    enum service_state service;
+    int64_t service_since_ns;
+};
+
+struct active_fault {             /* an active fault of an actor, or of the link between two actors */
+    uint32_t fault, actor, other; /* as in history_event */
+    int64_t since_ns;
+};
+
+/* The messages of a producer in one queue. A message that enters several queues counts once for each of them, as if it
+ * came from several producers. */
+struct producer_record {
+    const struct scenario_producer *scenario; /* NULL: a consumer */
+    uint32_t client;
+    uint32_t further; /* the record of its second queue, followed by those of the other queues; 0: it has one queue */
+    struct ledger *ledger;
+    GHashTable *journeys; /* letters.c; NULL: none */
+    uint32_t queue;
+    struct queue_traffic *traffic;         /* of its queue; consumers have it, too */
+    struct intervals *appended;            /* for an active queue: one set for each node; otherwise NULL */
+    uint64_t delivered_max, completed_max; /* highest sequence numbers so far */
+    uint16_t used;                         /* of any client: bit per node whose connection has served it */
+    bool without_confirms;                 /* the producer does not use confirms */
+    uint32_t hangs;                        /* of a consumer: active faults that keep it from working */
+    int64_t hung_ns, resumed_ns;           /* the latest period with such faults */
+};
+
+struct recorder {
+    const struct scenario *scenario;
+    enum recorder_view view;
+    uint32_t nodes, clients;
+    uint32_t producing;                /* number of producers; they are the first clients */
+    struct producer_record *producers; /* by client, then one for each further queue of a producer */
+    uint32_t records;                  /* number of both */
+    struct queue_length *queues;
+    uint64_t waiting; /* ready messages in all queues */
+    struct timeline *timeline;
+    struct queue_traffic *traffic;                         /* by queue; the last one: messages to no queue */
+    uint64_t offered, confirmed_in_load, consumed_in_load; /* after the warm-up, within the load phase */
+    uint64_t *completed_by;                                /* by client; 0 for producers */
+    int64_t stuck_max_ns;
+    uint64_t in_system;
+    int64_t in_system_since_ns;
+    int128 in_system_integral;
+    int128 completion_sum_ns; /* over all messages, including the warm-up, for Little's law */
+    GArray *active_faults;    /* struct active_fault, in the order in which they began */
+    uint32_t *fault_targets;  /* by fault: its number of active targets */
+    bool *down;               /* by actor */
+    struct queue_watch *watches;
+    uint32_t contested;       /* number of queues that several nodes serve as primary */
+    uint16_t serving;         /* bit per node that has recovered since its last start */
+    struct silence *silences; /* faults.c */
+    GArray *failovers;        /* struct failover */
+    uint64_t elections_held, elections_split, detections, mistakes;
+    int64_t detection_sum_ns, detection_max_ns;
+    uint16_t mistaken[NODES_MAX];   /* by node: bit per other node that it suspects by mistake */
+    uint16_t orphaned[NODES_MAX];   /* by node: bit per other node that crashed since the two were connected */
+    struct cause crashes[NODES_MAX]; /* by node: why it crashed last */
+    int128 watched_ns, mistaken_ns; /* over all pairs of nodes: time without a fault; of it, time of a mistake */
+    int64_t watched_until_ns;
+    bool two_primaries;
+    int64_t two_primaries_since_ns, two_primaries_ns;
+    uint8_t alarms[NODES_MAX]; /* enum alarm */
+    uint64_t alarms_raised[2]; /* memory, disk */
+    struct spell alarmed, risk;
+    int64_t crashed_ns; /* the last crash of a node */
+    bool may_undo;      /* a quorum queue has removed a message: see rules_served() */
+    uint32_t guest;     /* the client that stands for the real program of `crashq serve`; UINT32_MAX: none */
+    int64_t end_ns;
+};
+
+static inline bool recorder_dead_letters(const struct recorder *recorder, uint32_t queue)
+{
+    return queue < recorder->scenario->queue_count && recorder->scenario->queues[queue].rules.dead_letters != 0;
+}
+
+/* Whether a message with this intended time counts for latency, availability and throughput (recorder.c). */
+bool recorder_counts(const struct recorder *recorder, int64_t intended_ns);
+
+/* The record of a message in the queue that its route names, or of a dead letter in its first queue; NULL: no client
+ * published it. */
+struct producer_record *recorder_record(const struct recorder *recorder, const struct message *message);
+
+/* traffic.c */
+void traffic_init(struct queue_traffic *traffic, const struct scenario *scenario);
+void traffic_clear(struct queue_traffic *traffic);
+/* Adds the messages of another queue, except for the availability. */
+void traffic_merge(struct queue_traffic *traffic, const struct queue_traffic *other);
+/* Keeps the first example of each kind. */
+void traffic_witness(struct queue_traffic *traffic, enum witness_kind kind, int64_t time_ns,
+                     const struct message *message);
+void traffic_latency(struct queue_traffic *traffic, enum latency_kind kind, int64_t latency_ns, int64_t intended_ns,
+                     const struct message *message);
+
+/* holdings.c */
+struct ledger_entry *holdings_entry(struct recorder *recorder, const struct message *message); /* NULL: not open */
+/* Whether a node holds it that may still deliver it. */
+bool holdings_keep(const struct recorder *recorder, uint32_t queue, const struct ledger_entry *entry);
+void holdings_add(struct recorder *recorder, const struct observation *seen);
+void holdings_remove(struct recorder *recorder, const struct observation *seen);
+void holdings_crashed(struct recorder *recorder, const struct observation *seen);
+void holdings_recovered(struct recorder *recorder, const struct observation *seen);
+
+/* open_messages.c; `lost_from` as in struct measures */
+void messages_close(struct recorder *recorder, uint64_t *lost_from);
+
+/* stuck.c */
+void stuck_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */
+/* The message no longer waits at its consumer. */
+void stuck_release(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
+                   const struct message *message, int64_t now_ns);
+
+/* faults.c */
+void faults_change(struct recorder *recorder, const struct history_event *event); /* begins or ends */
+
+void silence_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */
+/* Why `listener` cannot hear `speaker`; NULL: it can. With the same node twice: why that node does not run. */
+const struct cause *silence_cause(const struct recorder *recorder, uint32_t speaker, uint32_t listener);
+/* Whether a fault keeps `listener` from hearing `speaker` at all. */
+bool silence_is_total(const struct recorder *recorder, uint32_t speaker, uint32_t listener);
+
+/* cluster.c */
+void cluster_role(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
+void cluster_crashed(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
+void cluster_confirmed(struct recorder *recorder, int64_t now_ns, uint32_t queue, uint32_t node);
+void cluster_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */
+void cluster_gave_up(struct recorder *recorder, int64_t now_ns, const struct history_event *event);
+void cluster_connected(struct recorder *recorder, const struct history_event *event);
+void cluster_suspected(struct recorder *recorder, const struct history_event *event);
+void cluster_trusted(struct recorder *recorder, const struct history_event *event);
+void cluster_watched(struct recorder *recorder, int64_t now_ns); /* counts the time of detectors until now */
+
+/* service.c */
+void service_changed(struct recorder *recorder, int64_t now_ns);              /* a node or a fault; also at the end */
+void service_role(struct recorder *recorder, int64_t now_ns, uint32_t queue); /* a role in the queue */
+
+/* holdings.c */
+void queue_length_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
+void queue_length_crashed(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
+
+/* The results of a run. The functions of measures.c compute one measure from them. */
+struct measured_run {
+    const struct recorder *recorder;
+    const struct history_totals *totals;
+    const struct queue_traffic *traffic; /* of the queue to measure, or of the whole run */
+    uint32_t subject, name, entry;       /* the measure to compute; see measures.c */
+};
+
+#endif

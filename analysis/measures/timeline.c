@@ -1,0 +1,211 @@
+#include "analysis/measures/timeline.h"
+
+#include <gsl/gsl_statistics_long.h>
+
+#include "analysis/text/csv.h"
+#include "analysis/text/digits.h"
+#include "models/base/units.h"
+
+#define ROWS_MAX 10000
+#define SPANS_MAX 10000
+
+struct timeline {
+    int64_t row_ns, ends_ns; /* of the open window */
+    struct timeline_row open;
+    uint64_t under_way;
+    GArray *spans;     /* struct fault_span; end_ns is NS_NEVER while the fault is active */
+    guint *latest;     /* by fault: 1 + its latest span; 0: it has none */
+    GArray *latencies; /* int64_t, of the open window */
+    GArray *rows;
+};
+
+int64_t timeline_row_ns(const struct scenario *scenario)
+{
+    int64_t windows = (scenario->duration_ns + scenario->drain_ns) / scenario->window_ns + 1;
+    return scenario->window_ns * ((windows + ROWS_MAX - 1) / ROWS_MAX);
+}
+
+struct timeline *timeline_new(const struct scenario *scenario)
+{
+    struct timeline *timeline = g_new0(struct timeline, 1);
+    timeline->row_ns = timeline->ends_ns = timeline_row_ns(scenario);
+    timeline->spans = g_array_new(FALSE, FALSE, sizeof(struct fault_span));
+    timeline->latest = g_new0(guint, scenario->fault_count + 1);
+    timeline->latencies = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    timeline->rows = g_array_new(FALSE, FALSE, sizeof(struct timeline_row));
+    return timeline;
+}
+
+void timeline_free(struct timeline *timeline)
+{
+    if (timeline == NULL)
+        return;
+    g_array_unref(timeline->spans);
+    g_free(timeline->latest);
+    g_array_unref(timeline->latencies);
+    g_array_unref(timeline->rows);
+    g_free(timeline);
+}
+
+/* The lowest value that at least this percentage of the values does not exceed. */
+static int64_t latency_percentile(GArray *latencies, guint percent)
+{
+    if (latencies->len == 0)
+        return -1;
+    return gsl_stats_long_select(&g_array_index(latencies, int64_t, 0), 1, latencies->len,
+                                 (latencies->len * (guint64)percent + 99) / 100 - 1);
+}
+
+static void timeline_close(struct timeline *timeline)
+{
+    timeline->open.confirm_p50_ns = latency_percentile(timeline->latencies, 50);
+    timeline->open.confirm_p99_ns = latency_percentile(timeline->latencies, 99);
+    g_array_append_val(timeline->rows, timeline->open);
+    g_array_set_size(timeline->latencies, 0);
+    timeline->open = (struct timeline_row){.waiting = timeline->open.waiting, .faults = timeline->under_way};
+    timeline->ends_ns += timeline->row_ns;
+}
+
+static void timeline_advance(struct timeline *timeline, int64_t now_ns)
+{
+    while (now_ns >= timeline->ends_ns)
+        timeline_close(timeline);
+}
+
+void timeline_offered(struct timeline *timeline, int64_t now_ns)
+{
+    timeline_advance(timeline, now_ns);
+    timeline->open.offered++;
+}
+
+void timeline_confirmed(struct timeline *timeline, int64_t now_ns, int64_t latency_ns)
+{
+    timeline_advance(timeline, now_ns);
+    timeline->open.confirmed++;
+    g_array_append_val(timeline->latencies, latency_ns);
+}
+
+void timeline_consumed(struct timeline *timeline, int64_t now_ns)
+{
+    timeline_advance(timeline, now_ns);
+    timeline->open.consumed++;
+}
+
+void timeline_waiting(struct timeline *timeline, int64_t now_ns, uint64_t messages)
+{
+    timeline_advance(timeline, now_ns);
+    timeline->open.waiting = messages;
+}
+
+/* The latest span of a fault; NULL: there were too many spans before it. */
+static struct fault_span *span_latest(const struct timeline *timeline, uint32_t fault)
+{
+    guint latest = timeline->latest[fault];
+    return latest == 0 ? NULL : &g_array_index(timeline->spans, struct fault_span, latest - 1);
+}
+
+void timeline_fault(struct timeline *timeline, int64_t now_ns, uint32_t fault, bool begins)
+{
+    timeline_advance(timeline, now_ns);
+    uint64_t bit = fault < 64 ? UINT64_C(1) << fault : 0;
+    timeline->under_way = begins ? timeline->under_way | bit : timeline->under_way & ~bit;
+    timeline->open.faults |= timeline->under_way;
+    if (!begins) {
+        if (span_latest(timeline, fault) != NULL)
+            span_latest(timeline, fault)->end_ns = now_ns;
+        return;
+    }
+    timeline->latest[fault] = 0;
+    if (timeline->spans->len == SPANS_MAX)
+        return;
+    struct fault_span span = {.fault = fault, .begin_ns = now_ns, .end_ns = NS_NEVER};
+    g_array_append_val(timeline->spans, span);
+    timeline->latest[fault] = timeline->spans->len;
+}
+
+void timeline_target(struct timeline *timeline, uint32_t fault, struct fault_target target)
+{
+    struct fault_span *span = span_latest(timeline, fault);
+    if (span == NULL)
+        return;
+    for (uint32_t known = 0; known < MIN(span->target_count, SPAN_TARGETS); known++)
+        if (span->targets[known].actor == target.actor && span->targets[known].other == target.other)
+            return;
+    if (span->target_count < SPAN_TARGETS)
+        span->targets[span->target_count] = target;
+    span->target_count++;
+}
+
+void timeline_end(struct timeline *timeline, int64_t now_ns, GArray **ret_rows, GArray **ret_spans)
+{
+    timeline_advance(timeline, now_ns);
+    if (now_ns > timeline->ends_ns - timeline->row_ns)
+        timeline_close(timeline);
+    for (guint i = 0; i < timeline->spans->len; i++) {
+        struct fault_span *span = &g_array_index(timeline->spans, struct fault_span, i);
+        span->end_ns = MIN(span->end_ns, now_ns);
+    }
+    *ret_rows = g_array_ref(timeline->rows);
+    *ret_spans = g_array_ref(timeline->spans);
+}
+
+/* ---- as text ---- */
+
+static void csv_number(GString *text, double number)
+{
+    digits_append(g_string_append_c(text, ','), number);
+}
+
+static void csv_latency(GString *text, int64_t latency_ns)
+{
+    if (latency_ns < 0)
+        g_string_append_c(text, ',');
+    else
+        csv_number(text, (double)latency_ns / (double)NS_PER_S);
+}
+
+/* The names of the active faults, separated by spaces. Names can contain spaces: faults.csv has one in a row. */
+static void csv_faults(GString *text, const struct scenario *scenario, uint64_t faults)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+    for (uint32_t fault = 0; fault < scenario->fault_count && fault < 64; fault++)
+        if ((faults >> fault & 1) != 0)
+            g_string_append_printf(names, "%s%s", names->len > 0 ? " " : "", scenario->faults[fault].name);
+    g_string_append_c(text, ',');
+    csv_append(text, names->str);
+    g_string_append_c(text, '\n');
+}
+
+void timeline_csv(GString *text, const char *variant, const struct scenario *scenario, const GArray *rows)
+{
+    double row_s = (double)timeline_row_ns(scenario) / (double)NS_PER_S;
+    for (guint i = 0; i < rows->len; i++) {
+        const struct timeline_row *row = &g_array_index(rows, struct timeline_row, i);
+        csv_append(text, variant);
+        csv_number(text, i * row_s);
+        csv_number(text, row->offered / row_s);
+        csv_number(text, row->confirmed / row_s);
+        csv_number(text, row->consumed / row_s);
+        csv_latency(text, row->confirm_p50_ns);
+        csv_latency(text, row->confirm_p99_ns);
+        csv_number(text, (double)row->waiting);
+        csv_faults(text, scenario, row->faults);
+    }
+}
+
+void faults_csv(GString *text, const char *variant, const struct scenario *scenario, const GArray *spans)
+{
+    for (guint i = 0; i < spans->len; i++) {
+        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
+        csv_append(text, variant);
+        g_string_append_c(text, ',');
+        csv_append(text, scenario->faults[span->fault].name);
+        csv_number(text, (double)span->begin_ns / (double)NS_PER_S);
+        csv_number(text, (double)span->end_ns / (double)NS_PER_S);
+        g_string_append_c(text, ',');
+        g_autoptr(GString) targets = g_string_new(NULL);
+        fault_targets_text(targets, scenario, span, " ");
+        csv_append(text, targets->str);
+        g_string_append_c(text, '\n');
+    }
+}

@@ -1,0 +1,84 @@
+/* The messages of each queue: counters, latencies and examples. A run counts a message once, for its queue. The
+ * measures of the whole run are the sum over all queues. */
+#include <string.h>
+
+#include "analysis/measures/recorder.h"
+
+void traffic_init(struct queue_traffic *traffic, const struct scenario *scenario)
+{
+    *traffic = (struct queue_traffic){0};
+    for (int kind = 0; kind < WITNESSES; kind++)
+        traffic->witness[kind].time_ns = NS_NEVER;
+    int64_t end_ns = scenario->duration_ns;
+    traffic->publish = availability_new(scenario->window_ns, scenario->threshold_ppm, scenario->deadline_ns, end_ns);
+    traffic->delivery = availability_new(scenario->window_ns, scenario->threshold_ppm, scenario->deadline_ns, end_ns);
+}
+
+void traffic_clear(struct queue_traffic *traffic)
+{
+    for (int kind = 0; kind < LATENCY_KINDS; kind++)
+        histogram_free(traffic->latency[kind]);
+    availability_free(traffic->publish);
+    availability_free(traffic->delivery);
+}
+
+/* Thousands of queues may be idle, so a histogram is created when it is first used. */
+static struct histogram *traffic_histogram(struct queue_traffic *traffic, int kind)
+{
+    if (traffic->latency[kind] == NULL)
+        traffic->latency[kind] = histogram_new();
+    return traffic->latency[kind];
+}
+
+static void counts_add(struct message_counts *counts, const struct message_counts *other)
+{
+    uint64_t sums[sizeof *counts / sizeof(uint64_t)], more[sizeof *counts / sizeof(uint64_t)];
+    memcpy(sums, counts, sizeof sums);
+    memcpy(more, other, sizeof more);
+    for (size_t i = 0; i < G_N_ELEMENTS(sums); i++)
+        sums[i] += more[i];
+    memcpy(counts, sums, sizeof sums);
+}
+
+void traffic_merge(struct queue_traffic *traffic, const struct queue_traffic *other)
+{
+    counts_add(&traffic->counts, &other->counts);
+    for (int side = 0; side < 2; side++) {
+        struct continuity *all = &traffic->continuity[side];
+        all->began |= other->continuity[side].began;
+        all->gap_max_ns = MAX(all->gap_max_ns, other->continuity[side].gap_max_ns);
+        all->connections_lost += other->continuity[side].connections_lost;
+    }
+    for (int state = 0; state < SERVICE_STATES; state++)
+        traffic->service_ns[state] += other->service_ns[state];
+    for (int kind = 0; kind < WITNESS_SLOWEST; kind++)
+        if (other->witness[kind].time_ns < traffic->witness[kind].time_ns)
+            traffic->witness[kind] = other->witness[kind];
+    for (int kind = 0; kind < LATENCY_KINDS; kind++) {
+        struct witness *slowest = &traffic->witness[WITNESS_SLOWEST + kind];
+        if (slowest->time_ns == NS_NEVER || other->slowest_ns[kind] > traffic->slowest_ns[kind]) {
+            traffic->slowest_ns[kind] = other->slowest_ns[kind];
+            *slowest = other->witness[WITNESS_SLOWEST + kind];
+        }
+        if (other->latency[kind] != NULL)
+            histogram_merge(traffic_histogram(traffic, kind), other->latency[kind]);
+    }
+}
+
+void traffic_witness(struct queue_traffic *traffic, enum witness_kind kind, int64_t time_ns,
+                     const struct message *message)
+{
+    if (time_ns < traffic->witness[kind].time_ns)
+        traffic->witness[kind] = (struct witness){.time_ns = time_ns, .message = *message};
+}
+
+void traffic_latency(struct queue_traffic *traffic, enum latency_kind kind, int64_t latency_ns, int64_t intended_ns,
+                     const struct message *message)
+{
+    histogram_add(traffic_histogram(traffic, (int)kind), latency_ns);
+    struct witness *slowest = &traffic->witness[WITNESS_SLOWEST + kind];
+    if (slowest->time_ns == NS_NEVER || latency_ns > traffic->slowest_ns[kind]) {
+        traffic->slowest_ns[kind] = latency_ns;
+        *slowest = (struct witness){.time_ns = intended_ns, .message = *message};
+    }
+}

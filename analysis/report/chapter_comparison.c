@@ -1,0 +1,139 @@
+/* The chapter of `crashq compare`. */
+#include "analysis/report/conclusion.h"
+#include "analysis/report/parts.h"
+
+enum { COLUMNS_MAX = 5, STORIES_MAX = 3 };
+
+static const char *name_at(const struct subject *subject, guint index)
+{
+    return field_text(field_item(subject->result, "variants", index), "name");
+}
+
+static char *value_cell(const struct subject *subject, guint variant, const char *path)
+{
+    struct json_object *measures = field(field_item(subject->result, "variants", variant), "measures");
+    return interval_words(path, field_interval(measures, path), false);
+}
+
+static char *difference_cell(const struct subject *subject, guint variant, const char *path)
+{
+    struct json_object *row;
+    guint index = 0;
+    while ((row = field_item(subject->result, "differences", index)) != NULL &&
+           !(field_is(row, "measure", path) && field_is(row, "variant", name_at(subject, variant))))
+        index++;
+    g_autofree char *words = interval_words(path, field_interval(row, "difference"), true);
+    int value = (int)strcspn(words, "\n");
+    return g_strdup_printf("%.*s%s%s", value, words, field_is(row, "real", "true") ? " *" : "", words + value);
+}
+
+/* A column for each variant from `first` on, in as many tables as a printed page needs. */
+static void tables_add(const struct subject *subject, const GPtrArray *paths, guint first, const char *caption,
+                       char *(*cell)(const struct subject *subject, guint variant, const char *path))
+{
+    for (guint count = field_count(subject->result, "variants"), end; first < count; first = end) {
+        guint tables = 1 + (count - first - 1) / COLUMNS_MAX;
+        end = first + 1 + (count - first - 1) / tables;
+        struct page_table *table = chapter_table(subject->chapter, caption, "k:measure");
+        for (guint variant = first; variant < end; variant++)
+            column_add(table, 'n', name_at(subject, variant));
+        for (guint i = 0; i < paths->len; i++) {
+            cell_take(table, measure_name(paths->pdata[i]));
+            for (guint variant = first; variant < end; variant++)
+                cell_take(table, cell(subject, variant, paths->pdata[i]));
+        }
+    }
+}
+
+static void measures_add(const struct subject *subject)
+{
+    struct json_object *measures = field(field_item(subject->result, "variants", 0), "measures");
+    g_autoptr(GPtrArray) paths = field_keys(measures, "");
+    g_autofree char *caption =
+        g_strdup_printf("Differences to %s, seed by seed. * marks p < 0.05 after Holm's correction for %s differences.",
+                        name_at(subject, 0), field_text(subject->result, "differences_tested"));
+    chapter_add(subject->chapter, BLOCK_SECTION, "Measures");
+    tables_add(subject, paths, 0, "Each variant, with the same seeds.", value_cell);
+    intervals_note_add(subject, measures);
+    tables_add(subject, paths, 1, caption, difference_cell);
+    definitions_add(subject, paths);
+}
+
+static void figures_add(const struct subject *subject)
+{
+    chapter_add(subject->chapter, BLOCK_SECTION, "Figures");
+    if (results_differ(subject->results, "messages.lost") ||
+        results_differ(subject->results, "availability.publish.max_outage"))
+        figure_add(subject, (struct figure_wish){.kind = "tradeoff", .lead = "Losses and outages against latency."});
+    figure_add(subject, (struct figure_wish){.kind = "latency", .lead = "Confirm latency by percentile."});
+    figure_add(subject, (struct figure_wish){.kind = "compare", .lead = "Each variant against the first."});
+    seeds_figure_add(subject);
+}
+
+static void verdict_fill(const struct subject *subject, struct page_table *table, struct json_object *variant,
+                         struct json_object *run)
+{
+    struct json_object *lossy = field(variant, "runs_with.messages.lost");
+    enum case_outcome outcome = verdict_outcome(field_text(variant, "verdict"));
+    g_autofree char *failures = run_failures(run);
+    const char *reason = *failures != '\0' ? failures : field_text(variant, "vacuous");
+    cell_add(table, field_text(variant, "name"));
+    cell_take(table, g_strconcat(field_text(variant, "verdict"), *reason != '\0' ? "\n" : "", reason, NULL));
+    cell_take(table, g_strdup_printf("%s of %s\n%.3g to %.3g %%", field_text(lossy, "hits"), field_text(lossy, "runs"),
+                                     100 * field_number(lossy, "low"), 100 * field_number(lossy, "high")));
+    row_mark(table, outcome != CASE_PASSED);
+    chapter_case(subject->chapter, outcome, reason, "variant %s", field_text(variant, "name"));
+}
+
+/* The folder of a variant keeps one of its runs. */
+static void variants_add(const struct subject *subject)
+{
+    struct chapter *chapter = subject->chapter;
+    struct json_object *variant;
+    chapter_add(chapter, BLOCK_SECTION, "Verdicts and outages");
+    struct page_table *verdicts = chapter_table(
+        chapter,
+        "A variant holds if it meets its expectations and keeps the promises of its configuration, which may "
+        "permit losses. The share of runs has an exact 95 % interval.",
+        "k:variant|t:verdict|n:runs with a loss");
+    struct page_table *outages = chapter_table(
+        chapter, "Outages in one run of each variant, and the faults that caused them.", "k:run|" OUTAGE_COLUMNS);
+    outages_note_add(subject);
+    for (guint i = 0, stories = 0; (variant = field_item(subject->result, "variants", i)) != NULL; i++) {
+        struct subject run = subject_inside(subject, name_at(subject, i));
+        g_autofree char *label = g_strdup_printf("%s, seed %s", name_at(subject, i), field_text(run.result, "seed"));
+        g_autofree char *of = g_strconcat(" with ", name_at(subject, i), NULL);
+        guint blocks = chapter->blocks->len;
+        verdict_fill(subject, verdicts, variant, run.result);
+        outages_fill(outages, run.result, label);
+        run.wishes.slider = false;
+        if (stories < STORIES_MAX)
+            subject->wishes.retell->run(&run, of);
+        stories += chapter->blocks->len > blocks;
+        subject_close(&run);
+    }
+}
+
+static GString *comparison_command(const struct subject *subject)
+{
+    g_autoptr(GString) names = g_string_new(NULL), replays = g_string_new(NULL);
+    for (guint i = 0; i < field_count(subject->result, "variants"); i++) {
+        g_string_append_printf(names, "%s%s", i > 0 ? "," : "", name_at(subject, i));
+        command_add(g_string_append(replays, i > 0 ? "\ncrashq replay" : "crashq replay"), "", name_at(subject, i));
+    }
+    return subject->source != NULL ? command_begin(subject, "compare", names->str) : g_steal_pointer(&replays);
+}
+
+void chapter_of_comparison(struct subject *subject)
+{
+    g_autoptr(GPtrArray) sentences = conclusion_of_comparison(subject->result);
+    for (guint i = 0; i < sentences->len; i++)
+        chapter_add(subject->chapter, BLOCK_ANSWER, "%s", (const char *)sentences->pdata[i]);
+    idle_answer_add(subject);
+    evidence_answers_add(subject, "variants");
+    if (subject->wishes.figures)
+        figures_add(subject);
+    measures_add(subject);
+    variants_add(subject);
+    repeat_add(subject, comparison_command(subject));
+}

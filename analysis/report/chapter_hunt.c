@@ -1,0 +1,103 @@
+/* The chapter of `crashq hunt`. Its result.json has no verdict, so the causes decide it. */
+#include <math.h>
+
+#include "analysis/report/parts.h"
+
+enum { REDUCED_MAX = 10 };
+
+static bool hunt_is_swarm(const struct subject *subject)
+{
+    return field(subject->result, "marks_before_round") != NULL;
+}
+
+static void reduced_add(const struct subject *subject, const char *cause, guint number)
+{
+    g_autofree char *folder = hunt_cause_folder(cause, hunt_is_swarm(subject));
+    g_autofree char *file = g_build_filename(folder, "repro.yaml", NULL), *of = g_strdup_printf(" of cause %u", number);
+    if (!subject_has(subject, file))
+        return;
+    struct subject run = subject_inside(subject, folder);
+    g_autofree char *failures = run_failures(run.result);
+    g_autoptr(GString) line = g_string_new("crashq replay");
+    command_add(line, "", folder);
+    chapter_add(run.chapter, BLOCK_SECTION, "Cause %u: %s", number, cause);
+    chapter_add(run.chapter, BLOCK_TEXT, "The hunt reduced the first failing seed to this scenario. %s", failures);
+    if (run.source != NULL)
+        chapter_add(run.chapter, BLOCK_CODE, "%s", run.source);
+    chapter_add(run.chapter, BLOCK_CODE, "%s", line->str);
+    outages_fill(chapter_table(run.chapter, "Outages of the reduced run.", OUTAGE_COLUMNS), run.result, NULL);
+    run.wishes.slider = false;
+    subject->wishes.retell->run(&run, of);
+    subject_close(&run);
+}
+
+static void answers_add(const struct subject *subject, double failed, double undecided, const GPtrArray *causes)
+{
+    struct chapter *chapter = subject->chapter;
+    double runs = field_number(subject->result, "runs");
+    g_autofree char *list = list_words(causes);
+    g_free(chapter->verdict);
+    chapter->verdict = g_strdup(failed > 0 ? "violated" : undecided == 0 && runs > 0 ? "held" : "vacuous");
+    chapter_add(chapter, BLOCK_ANSWER, "%.0f of %.0f seeds failed, from seed %s on.", failed, runs,
+                field_text(subject->result, "seed"));
+    if (causes->len > 0)
+        chapter_add(chapter, BLOCK_ANSWER, "The cause%s: %s.", plural_ending(causes->len), list);
+    if (undecided > 0)
+        chapter_add(chapter, BLOCK_ANSWER, "%.0f seed%s gave no verdict.", undecided, plural_ending(undecided));
+    if (failed + undecided == 0 && runs > 0 && !hunt_is_swarm(subject)) /* the seeds of a swarm are not independent */
+        chapter_add(chapter, BLOCK_ANSWER, "With 95 %% confidence, a seed fails with a probability below %.2g %%.",
+                    100 * (1 - pow(0.05, 1 / runs)));
+}
+
+static void marks_add(const struct subject *subject)
+{
+    g_autoptr(GPtrArray) marks = field_keys(subject->result, "marks");
+    if (marks->len == 0)
+        return;
+    chapter_add(subject->chapter, BLOCK_FOLDED, "Rare situations");
+    struct page_table *table = chapter_table(
+        subject->chapter, "The seeds that reached each rare situation. 'crashq list marks' explains them.",
+        "t:mark|n:seeds");
+    for (guint i = 0; i < marks->len; i++) {
+        cell_add(table, marks->pdata[i]);
+        cell_add(table, field_text(field(field(subject->result, "marks"), marks->pdata[i]), "seeds"));
+    }
+}
+
+void chapter_of_hunt(struct subject *subject)
+{
+    struct chapter *chapter = subject->chapter;
+    struct json_object *group;
+    g_autoptr(GPtrArray) causes = g_ptr_array_new();
+    double failed = 0, undecided = 0;
+    if (field_count(subject->result, "causes") > 0)
+        chapter_add(chapter, BLOCK_SECTION, "Causes");
+    struct page_table *table =
+        chapter_table(chapter, "Seeds that did not hold, by their cause.", "t:cause|n:seeds|n:first seed");
+    for (guint i = 0; (group = field_item(subject->result, "causes", i)) != NULL; i++) {
+        const char *cause = field_text(group, "cause");
+        bool fails = !g_str_equal(cause, HUNT_LIMIT) && !g_str_equal(cause, HUNT_NOT_DRAWN);
+        g_autofree char *message = g_strdup_printf("in %s of the seeds, first in seed %s", field_text(group, "seeds"),
+                                                   field_text(group, "first"));
+        *(fails ? &failed : &undecided) += fmax(1, field_number(group, "seeds"));
+        cell_add(table, cause);
+        cell_add(table, field_text(group, "seeds"));
+        cell_add(table, field_text(group, "first"));
+        chapter_case(chapter, fails ? CASE_FAILED : CASE_UNDECIDED, message, "%s", cause);
+        if (fails)
+            g_ptr_array_add(causes, (char *)cause);
+        if (fails && causes->len <= REDUCED_MAX)
+            reduced_add(subject, cause, causes->len);
+    }
+    answers_add(subject, failed, undecided, causes);
+    marks_add(subject);
+    bool fixed = subject_has(subject, "fixed.yaml");
+    GString *line = command_begin(subject, "hunt", subject_variant(subject));
+    if (hunt_is_swarm(subject))
+        g_string_replace(line, "scenario.yaml", fixed ? "--swarm fixed.yaml" : "--swarm", 1);
+    command_add(line, "--seed", field_text(subject->result, "seed"));
+    repeat_add(subject, line);
+    if (hunt_is_swarm(subject) && !fixed)
+        chapter_add(chapter, BLOCK_NOTE,
+                    "This swarm did not store its fixed keys. Add the file and each --set that it had.");
+}

@@ -1,0 +1,244 @@
+#include "analysis/report/chapters.h"
+
+#include <math.h>
+
+#include <json-c/json.h>
+
+#include "analysis/result/door.h"
+#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml_tree.h"
+
+static const struct result_kind {
+    const char *sign; /* a field that earlier rows do not have */
+    const char *name;
+    void (*write)(struct subject *subject);
+    bool seeds; /* results_read() understands it */
+    const char *each;
+} result_kinds[] = {
+    {"tune.measure", "Tuning", chapter_of_tuning, false, " of each finalist"},
+    {"cells", "Audit", chapter_of_audit, false, " of each case"},
+    {"variants", "Simulated comparison", chapter_of_comparison, true, " of each variant"},
+    {"points", "Simulated sweep", chapter_of_sweep, true, " of each combination"},
+    {"causes", "Hunt", chapter_of_hunt, false, ""},
+    {"bounds", "Model check", chapter_of_check, false, ""},
+    {"live.broker", "Measurement of a real broker", chapter_of_run, true, ""},
+    {"messages.attempted", "Simulation", chapter_of_run, true, ""},
+};
+
+void subject_fail(const struct subject *subject, int status)
+{
+    *subject->status = exit_worst(*subject->status, status);
+}
+
+bool subject_has(const struct subject *subject, const char *file)
+{
+    g_autofree char *path = g_build_filename(subject->directory, file, NULL);
+    return g_file_test(path, G_FILE_TEST_EXISTS);
+}
+
+/* NULL: the text is no mapping. */
+static struct tree_node *tree_parse(const char *text)
+{
+    struct problems problems;
+    problems_init(&problems, "");
+    struct tree_node *tree = tree_read(text, strlen(text), (struct place){0, 1, 1}, &problems);
+    problems_clear(&problems);
+    if (tree != NULL && tree->kind != TREE_MAP)
+        g_clear_pointer(&tree, tree_free);
+    return tree;
+}
+
+static const char *member_text(const struct tree_node *map, const char *key)
+{
+    const struct tree_node *node = map != NULL && map->kind == TREE_MAP ? tree_get(map, key) : NULL;
+    return node != NULL && node->kind == TREE_TEXT ? node->text : "";
+}
+
+static void source_open(struct subject *subject)
+{
+    g_autofree char *path = g_build_filename(subject->directory, "scenario.yaml", NULL);
+    subject->source = stored_read(path, subject->status);
+    if (subject->source != NULL && (subject->tree = tree_parse(subject->source)) == NULL)
+        subject_fail(subject, stored_refuse(path, "it is not a scenario"));
+}
+
+static void subject_open(struct subject *subject)
+{
+    if (*subject->status == EXIT_HELD)
+        subject->result = stored_json_tree(subject->directory, subject->status);
+    if (subject->result != NULL && subject_has(subject, "scenario.yaml"))
+        source_open(subject);
+}
+
+struct subject subject_inside(const struct subject *subject, const char *name)
+{
+    struct subject inner = {.chapter = subject->chapter,
+                            .wishes = subject->wishes,
+                            .directory = g_build_filename(subject->directory, name, NULL),
+                            .status = subject->status};
+    if (strchr(name, '/') != NULL || g_str_equal(name, ".."))
+        subject_fail(subject, stored_refuse(subject->directory, "result.json names '%s', which lies outside", name));
+    subject_open(&inner);
+    return inner;
+}
+
+void subject_close(struct subject *subject)
+{
+    g_free(subject->directory);
+    json_object_put(subject->result);
+    results_free(subject->results);
+    g_free(subject->source);
+    g_clear_pointer(&subject->tree, tree_free);
+}
+
+char *subject_yardstick(const struct subject *subject, const char *key)
+{
+    g_autofree char *path = g_build_filename(subject->directory, "repro.yaml", NULL), *text = NULL;
+    struct tree_node *repro = g_file_test(path, G_FILE_TEST_IS_REGULAR) && g_file_get_contents(path, &text, NULL, NULL)
+                                  ? tree_parse(text)
+                                  : NULL;
+    struct tree_node *scenario = tree_parse(member_text(repro, "scenario"));
+    const char *value = member_text(scenario != NULL ? tree_get(scenario, "measures") : NULL, key);
+    char *words = *value != '\0' ? g_strdup(value) : g_strconcat("measures.", key, NULL);
+    g_clear_pointer(&scenario, tree_free);
+    g_clear_pointer(&repro, tree_free);
+    return words;
+}
+
+const char *subject_variant(const struct subject *subject)
+{
+    const struct tree_node *variants = subject->tree != NULL ? tree_get(subject->tree, "variants") : NULL;
+    if (variants == NULL || variants->kind != TREE_MAP ||
+        field_is(subject->result, "scenario", member_text(subject->tree, "name")))
+        return NULL;
+    for (guint i = 0; i < variants->items->len; i += 2) {
+        const char *name = ((const struct tree_node *)variants->items->pdata[i])->text;
+        g_autofree char *ending = g_strdup_printf(" (%s)", name);
+        if (g_str_has_suffix(field_text(subject->result, "scenario"), ending))
+            return name;
+    }
+    return NULL;
+}
+
+/* ---- parts of every chapter ---- */
+
+void command_add(GString *line, const char *option, const char *value)
+{
+    bool plain = *value != '\0' && value[strspn(value, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "._-,/=")] == '\0';
+    g_autofree char *word = plain ? g_strdup(value) : text_shell_quoted(value);
+    g_string_append_printf(line, " %s%s%s", option, *option != '\0' ? " " : "", word);
+}
+
+GString *command_begin(const struct subject *subject, const char *command, const char *only)
+{
+    GString *line = g_string_new(NULL);
+    g_string_printf(line, "crashq %s scenario.yaml", command);
+    if (field(subject->result, "runs") != NULL)
+        command_add(line, "--runs", field_text(subject->result, "runs"));
+    if (only != NULL && !g_str_equal(only, "base"))
+        command_add(line, "--only", only);
+    return line;
+}
+
+void repeat_add(const struct subject *subject, GString *line)
+{
+    enum { SOURCE_BYTES_MAX = 20000 };
+    struct chapter *chapter = subject->chapter;
+    chapter_add(chapter, BLOCK_SECTION, "Repeat it");
+    chapter_add(chapter, BLOCK_TEXT,
+                "In the folder of the result, with crashq %s:", field_text(subject->result, "crashq"));
+    chapter_add(chapter, BLOCK_CODE, "%s", line->str);
+    g_string_free(line, TRUE);
+    if (subject->source != NULL && strlen(subject->source) <= SOURCE_BYTES_MAX) {
+        g_autofree char *compact = tree_yaml_short(subject->tree);
+        chapter_add(chapter, BLOCK_FOLDED, "scenario.yaml");
+        chapter_add(chapter, BLOCK_CODE, "%s", compact);
+    }
+}
+
+void answers_copy(const struct subject *subject, const char *path, const char *before)
+{
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(subject->result, path, i)) != NULL; i++) {
+        const char *text = field_text(item, "");
+        chapter_add(subject->chapter, BLOCK_ANSWER, "%s%s%s", before, text, g_str_has_suffix(text, ".") ? "" : ".");
+    }
+}
+
+static void head_write(const struct subject *subject, const struct result_kind *kind)
+{
+    struct chapter *chapter = subject->chapter;
+    struct json_object *result = subject->result;
+    double runs = field_number(result, "runs"), asked = field_number(result, "asked");
+    GString *origin = g_string_new(kind->name);
+    if (!isnan(runs))
+        g_string_append_printf(origin, " · %.0f run%s%s", runs, plural_ending(runs), kind->each);
+    g_string_append_printf(origin, " · crashq %s", field_text(result, "crashq"));
+    chapter->origin = g_string_free(origin, FALSE);
+    chapter->title = g_strdup(field_text(result, "scenario"));
+    chapter->verdict = g_strdup(field_text(result, "verdict"));
+    if (runs < asked) {
+        const struct page_block *cut =
+            chapter_add(chapter, BLOCK_ANSWER,
+                        "The command ended after %.0f of %.0f runs. The result covers only these.", runs, asked);
+        chapter_case(chapter, CASE_UNDECIDED, cut->text, "all runs finished");
+    }
+    if (field(result, "vacuous") != NULL)
+        chapter_add(chapter, BLOCK_ANSWER, "Not fully tested: %s.", field_text(result, "vacuous"));
+    if (field(result, "stopped") != NULL)
+        chapter_add(chapter, BLOCK_ANSWER, "The run stopped early: %s.", field_text(result, "stopped"));
+    if (*member_text(subject->tree, "description") != '\0') {
+        chapter_add(chapter, BLOCK_SECTION, "The scenario, in its author's words");
+        chapter_add(chapter, BLOCK_TEXT, "%s", member_text(subject->tree, "description"));
+    }
+}
+
+/* The stored verdict is a case of its own, so a failed result always fails in CI. */
+static void tail_write(const struct subject *subject)
+{
+    struct chapter *chapter = subject->chapter;
+    chapter_case(chapter, verdict_outcome(chapter->verdict), chapter_headline(chapter), "verdict");
+    /* A comparison is stored as held although a variant broke a promise. The page must not look green then. */
+    for (guint i = 0; i < chapter->cases->len && g_str_equal(chapter->verdict, "held"); i++)
+        if (((const struct page_case *)chapter->cases->pdata[i])->outcome == CASE_FAILED) {
+            g_free(chapter->verdict);
+            chapter->verdict = g_strdup("violated");
+        }
+    if (field(subject->result, "evidence") != NULL && field(subject->result, "live") == NULL)
+        chapter_add(chapter, BLOCK_ANSWER, "Evidence: %s.", field_text(subject->result, "evidence"));
+    if (!field_is(subject->result, "crashq", CRASHQ_VERSION))
+        chapter_add(chapter, BLOCK_ANSWER, "These are the numbers that crashq %s stored. crashq %s may measure others.",
+                    field_text(subject->result, "crashq"), CRASHQ_VERSION);
+}
+
+static void subject_write(struct subject *subject)
+{
+    const struct result_kind *kind = result_kinds, *end = result_kinds + G_N_ELEMENTS(result_kinds);
+    g_autoptr(GPtrArray) directories = g_ptr_array_new();
+    while (kind < end && field(subject->result, kind->sign) == NULL)
+        kind++;
+    if (kind == end || (kind->write != chapter_of_hunt && field(subject->result, "verdict") == NULL)) {
+        subject_fail(subject, stored_refuse(subject->directory, "result.json is not the result of a known command"));
+        return;
+    }
+    g_ptr_array_add(directories, subject->directory);
+    if (kind->seeds && (subject->results = results_read(directories, NULL, subject->status)) == NULL)
+        return;
+    head_write(subject, kind);
+    kind->write(subject);
+    tail_write(subject);
+}
+
+struct chapter *chapter_read(const char *directory, struct page_wishes wishes, int *ret_status)
+{
+    struct subject subject = {
+        .chapter = chapter_new(), .wishes = wishes, .directory = g_strdup(directory), .status = ret_status};
+    *ret_status = EXIT_HELD;
+    subject_open(&subject);
+    if (*ret_status == EXIT_HELD)
+        subject_write(&subject);
+    if (*ret_status != EXIT_HELD)
+        g_clear_pointer(&subject.chapter, chapter_free);
+    subject_close(&subject);
+    return subject.chapter;
+}

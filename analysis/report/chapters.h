@@ -1,0 +1,73 @@
+/* From a results directory to its chapter. A kind of result is a row of `result_kinds` in chapters.c, and a function.
+ *
+ * Every number comes from the stored files. Only stories and the slider simulate again, and they appear only if the
+ * fingerprint equals the stored one. A chapter never names its directory, so equal results give equal bytes. */
+#ifndef CRASHQ_CHAPTERS_H
+#define CRASHQ_CHAPTERS_H
+
+#include "analysis/report/page.h"
+#include "analysis/result/door.h"
+
+struct subject;
+
+/* A result does not store the events of its runs, and analysis never simulates. The command repeats the runs. */
+struct reteller {
+    /* Adds the slider, if it is wished, and the story of the first lost message or broken promise. `of` continues the
+     * heading of the story, such as " with async". */
+    void (*run)(const struct subject *subject, const char *of);
+    void (*live)(const struct subject *subject);
+    /* For each action of a trace in the result of a check, its events in words. NULL: the repetition differs. The
+     * caller frees them with g_strfreev(). */
+    char **(*actions)(const struct subject *subject, struct json_object *trace);
+};
+
+struct page_wishes {
+    bool stories, slider, figures;
+    const struct reteller *retell;
+};
+
+/* NULL: an error was printed, and *ret_status is the exit status. */
+struct chapter *chapter_read(const char *directory, struct page_wishes wishes, int *ret_status);
+
+/* ---- for the kinds of results ---- */
+
+struct subject {
+    struct chapter *chapter;
+    struct page_wishes wishes;
+    char *directory;
+    struct json_object *result;
+    struct results *results; /* the values of each seed, of runs, comparisons and sweeps */
+    char *source;            /* scenario.yaml; NULL: the result has none */
+    struct tree_node *tree;  /* of the source */
+    int *status;             /* of the whole chapter; see subject_fail() */
+};
+
+void chapter_of_run(struct subject *subject); /* also of a live result */
+void chapter_of_comparison(struct subject *subject);
+void chapter_of_sweep(struct subject *subject);
+void chapter_of_check(struct subject *subject);
+void chapter_of_hunt(struct subject *subject);
+void chapter_of_audit(struct subject *subject);
+void chapter_of_tuning(struct subject *subject);
+
+/* After a printed error. The chapter is discarded. EXIT_HELD changes nothing. */
+void subject_fail(const struct subject *subject, int status);
+bool subject_has(const struct subject *subject, const char *file);
+/* Opens a result inside this one, such as that of a variant, for the same chapter. It needs subject_close(). */
+struct subject subject_inside(const struct subject *subject, const char *name);
+void subject_close(struct subject *subject);
+/* The value of measures.KEY in the reproducer, such as "50ms", or else this path. The caller frees it. */
+char *subject_yardstick(const struct subject *subject, const char *key);
+/* The variant of the source that the result is about; NULL: none. */
+const char *subject_variant(const struct subject *subject);
+
+/* "crashq COMMAND scenario.yaml", with --runs and --only. `only` can be NULL. */
+GString *command_begin(const struct subject *subject, const char *command, const char *only);
+/* Appends " OPTION VALUE", quoted for a shell. The option can be "". */
+void command_add(GString *line, const char *option, const char *value);
+/* The last sections: how to repeat the result, and its scenario. Frees `line`. */
+void repeat_add(const struct subject *subject, GString *line);
+/* Adds each text of a list in result.json as a statement of the conclusion. */
+void answers_copy(const struct subject *subject, const char *path, const char *before);
+
+#endif

@@ -1,0 +1,394 @@
+#include "analysis/report/film.h"
+
+#include <math.h>
+
+#include "analysis/figure/door.h"
+#include "analysis/measures/recorder.h"
+#include "analysis/result/door.h"
+#include "analysis/result/json.h"
+#include "models/base/units.h"
+#include "sim/scenario/keys.h"
+
+enum { QUEUES_SHOWN = 12, FILM_BYTES_MAX = 1200000, CHANGE_BYTES = 40 };
+
+struct change {
+    double time;
+    const char *kind; /* NULL: an event */
+    double subject, detail, value;
+    char *text; /* of an event */
+};
+
+struct shown_queue {
+    uint32_t queue;
+    uint32_t leaders; /* bits of nodes */
+    uint64_t ready, held;
+    double lost, outage;
+};
+
+struct film {
+    const struct world_shape *shape; /* NULL: a stored film */
+    const struct recorder *recorder;
+    GArray *queues;     /* struct shown_queue */
+    GArray *changes;    /* struct change */
+    GHashTable *known;  /* text of a fault with its target -> 1 + its index */
+    struct json faults; /* entries of the list */
+    uint32_t *stopping; /* by actor: 1 + the index of the fault that lasts until its restart */
+    gsize bytes;
+    double full_at; /* later changes did not fit; INFINITY: all did */
+};
+
+static double in_seconds(int64_t time_ns)
+{
+    return (double)time_ns / (double)NS_PER_S;
+}
+
+static void change_clear(void *change)
+{
+    g_free(((struct change *)change)->text);
+}
+
+static void change_add(struct film *film, struct change change)
+{
+    film->bytes += CHANGE_BYTES + (change.text != NULL ? strlen(change.text) : 0);
+    if (film->bytes + film->faults.text->len > FILM_BYTES_MAX)
+        film->full_at = fmin(film->full_at, change.time);
+    if (change.time <= film->full_at)
+        g_array_append_val(film->changes, change);
+    else
+        g_free(change.text);
+}
+
+static gint harm_compare(gconstpointer a, gconstpointer b)
+{
+    const struct shown_queue *one = a, *other = b;
+    if (one->lost != other->lost)
+        return one->lost < other->lost ? 1 : -1;
+    return (one->outage < other->outage) - (one->outage > other->outage);
+}
+
+static void queues_choose(struct film *film, struct json_object *queues)
+{
+    for (uint32_t queue = 0; queue < film->shape->scenario->queue_count; queue++) {
+        struct json_object *stored = field(queues, film->shape->scenario->queues[queue].name);
+        struct shown_queue shown = {.queue = queue,
+                                    .lost = fmax(0, field_number(stored, "messages.lost")),
+                                    .outage = fmax(0, field_number(stored, "availability.publish.max_outage"))};
+        g_array_append_val(film->queues, shown);
+    }
+    if (film->queues->len > QUEUES_SHOWN) {
+        g_array_sort(film->queues, harm_compare);
+        g_array_set_size(film->queues, QUEUES_SHOWN);
+    }
+}
+
+struct film *film_new(const struct subject *subject, const struct world_shape *shape, const struct recorder *recorder)
+{
+    struct film *film = g_new(struct film, 1);
+    *film = (struct film){.shape = shape,
+                          .recorder = recorder,
+                          .queues = g_array_new(FALSE, FALSE, sizeof(struct shown_queue)),
+                          .changes = g_array_new(FALSE, FALSE, sizeof(struct change)),
+                          .known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
+                          .faults = {.text = g_string_new(NULL), .depth = 1, .first = TRUE, .one_line = TRUE},
+                          .stopping = g_new0(uint32_t, shape != NULL ? shape->actor_count : 0),
+                          .full_at = INFINITY};
+    g_array_set_clear_func(film->changes, change_clear);
+    if (shape != NULL && recorder != NULL)
+        queues_choose(film, field(subject->result, "queues"));
+    return film;
+}
+
+void film_free(struct film *film)
+{
+    g_array_unref(film->queues);
+    g_array_unref(film->changes);
+    g_hash_table_unref(film->known);
+    g_string_free(film->faults.text, TRUE);
+    g_free(film->stopping);
+    g_free(film);
+}
+
+void film_sample(struct film *film, int64_t time_ns)
+{
+    for (guint i = 0; i < film->queues->len; i++) {
+        struct shown_queue *shown = &g_array_index(film->queues, struct shown_queue, i);
+        const struct queue_length *length = &film->recorder->queues[shown->queue];
+        if (shown->ready == length->ready && shown->held == length->held)
+            continue;
+        shown->ready = length->ready;
+        shown->held = length->held;
+        change_add(film, (struct change){in_seconds(time_ns), "length", i, (double)(length->held - length->ready),
+                                         (double)length->ready, NULL});
+    }
+}
+
+/* ---- events ---- */
+
+struct strike {
+    const char *text, *word;
+    double actor, peer; /* -1: none */
+    bool cuts, one_way;
+};
+
+static guint strike_index(struct film *film, struct strike strike)
+{
+    guint number = GPOINTER_TO_UINT(g_hash_table_lookup(film->known, strike.text));
+    if (number > 0)
+        return number - 1;
+    number = g_hash_table_size(film->known) + 1;
+    g_hash_table_insert(film->known, g_strdup(strike.text), GUINT_TO_POINTER(number));
+    json_open(&film->faults, NULL, '{');
+    json_string(&film->faults, "text", strike.text);
+    json_string(&film->faults, "word", strike.word);
+    json_number(&film->faults, "actor", strike.actor);
+    json_number(&film->faults, "peer", strike.peer);
+    json_bool(&film->faults, "cuts", strike.cuts);
+    json_bool(&film->faults, "one_way", strike.one_way);
+    json_close(&film->faults, '}');
+    return number - 1;
+}
+
+/* A fault that ends a process has no event for its own end: the restart tells it. */
+static void fault_note(struct film *film, const struct event *event)
+{
+    const struct world_shape *shape = film->shape;
+    const struct scenario_fault *fault = &shape->scenario->faults[event->fault];
+    const struct fault_kind *kind = fault->kind->ways != NULL ? fault->kind->ways[fault->how] : fault->kind;
+    const char *actor = shape->actors[event->actor].name, *word = kind->keys[0].name;
+    bool link = event->peer < shape->actor_count, cuts = (fault_effects(fault) & FAULT_SILENCES) != 0;
+    g_autofree char *text =
+        link ? g_strdup_printf("'%s': link %s %s %s is %s", fault->name, actor, fault->one_way ? "→" : "↔",
+                               shape->actors[event->peer].name, cuts ? "cut" : "degraded")
+             : g_strdup_printf("'%s': %s of %s", fault->name, word, actor);
+    guint index = strike_index(
+        film, (struct strike){text, word, event->actor, link ? (double)event->peer : -1, cuts, fault->one_way});
+    double time = in_seconds(event->time_ns);
+    uint32_t *stopping = &film->stopping[event->actor];
+    if ((fault_effects(fault) & FAULT_CRASHES) != 0) {
+        if (*stopping != 0 && *stopping != index + 1)
+            change_add(film, (struct change){time, "fault", *stopping - 1, 0, 0, NULL});
+        *stopping = index + 1;
+    }
+    change_add(film, (struct change){time, "fault", index, 0, event->kind != EVENT_FAULT_ENDED, NULL});
+}
+
+static void process_note(struct film *film, const struct event *event)
+{
+    double time = in_seconds(event->time_ns);
+    bool down = event->kind != EVENT_RESTARTED;
+    if (!down && film->stopping[event->actor] != 0) {
+        change_add(film, (struct change){time, "fault", film->stopping[event->actor] - 1, 0, 0, NULL});
+        film->stopping[event->actor] = 0;
+    }
+    if (!shape_is_node(film->shape, event->actor))
+        return;
+    change_add(film, (struct change){time, "down", event->actor, 0, down, NULL});
+    for (guint i = 0; i < film->queues->len && down; i++)
+        g_array_index(film->queues, struct shown_queue, i).leaders &= ~(1U << event->actor);
+}
+
+/* Returns whether a node began or ceased to lead a queue that the film shows. */
+static bool role_note(struct film *film, const struct event *event)
+{
+    bool leads = event->kind == EVENT_ELECTED;
+    for (guint i = 0; i < film->queues->len; i++) {
+        struct shown_queue *shown = &g_array_index(film->queues, struct shown_queue, i);
+        if (shown->queue != event->queue || (shown->leaders >> event->actor & 1) == leads)
+            continue;
+        shown->leaders ^= 1U << event->actor;
+        change_add(film, (struct change){in_seconds(event->time_ns), "leads", i, event->actor, leads, NULL});
+        return true;
+    }
+    return false;
+}
+
+/* Returns whether the event is worth a stop of the slider. */
+static bool event_note(struct film *film, const struct event *event)
+{
+    bool caused = event->fault < film->shape->scenario->fault_count;
+    switch (event->kind) {
+    case EVENT_KILLED:
+    case EVENT_LOST_POWER:
+    case EVENT_RESTARTED:
+        process_note(film, event);
+        if (caused && event->kind != EVENT_RESTARTED)
+            fault_note(film, event);
+        return true;
+    case EVENT_FAULT_BEGAN:
+    case EVENT_FAULT_ENDED:
+        if (caused)
+            fault_note(film, event);
+        return caused;
+    case EVENT_ELECTED:
+    case EVENT_FOLLOWS:
+    case EVENT_LEADERLESS:
+    case EVENT_CANDIDATE:
+        return role_note(film, event);
+    case EVENT_SUSPECTED:
+        return shape_is_node(film->shape, event->actor) && shape_is_node(film->shape, event->peer);
+    default:
+        return false;
+    }
+}
+
+void film_event(void *film, const struct event *event)
+{
+    struct film *own = film;
+    double time = in_seconds(event->time_ns);
+    if (event->actor >= own->shape->actor_count || time > own->full_at || !event_note(own, event))
+        return;
+    g_autofree char *text = event_text(own->shape, event);
+    bool own_act = event->kind != EVENT_FAULT_BEGAN && event->kind != EVENT_FAULT_ENDED;
+    change_add(own, (struct change){
+                        .time = time,
+                        .text = g_strconcat(own->shape->actors[event->actor].name, own_act ? " " : ", ", text, NULL)});
+    film_sample(own, event->time_ns);
+}
+
+/* ---- JSON ---- */
+
+static void changes_write(struct json *json, const struct film *film, bool events)
+{
+    json_open(json, events ? "events" : "changes", '[');
+    for (guint i = 0; i < film->changes->len; i++) {
+        const struct change *change = &g_array_index(film->changes, struct change, i);
+        if ((change->kind == NULL) != events || change->time > film->full_at)
+            continue;
+        json_open(json, NULL, '[');
+        json_number(json, NULL, change->time);
+        json_string(json, NULL, events ? change->text : change->kind);
+        if (!events) {
+            json_number(json, NULL, change->subject);
+            json_number(json, NULL, change->detail);
+            json_number(json, NULL, change->value);
+        }
+        json_close(json, ']');
+    }
+    json_close(json, ']');
+}
+
+/* `leader` stands for the leader while there is none. */
+static void queue_write(struct json *json, const char *name, const char *leader)
+{
+    json_open(json, NULL, '{');
+    json_string(json, "name", name);
+    json_string(json, "leader", leader);
+    json_close(json, '}');
+}
+
+static void names_write(struct json *json, const struct film *film)
+{
+    const struct world_shape *shape = film->shape;
+    json_open(json, "nodes", '[');
+    for (uint32_t node = 0; shape != NULL && node < shape->node_count; node++)
+        json_string(json, NULL, shape->actors[node].name);
+    json_close(json, ']');
+    json_open(json, "queues", '[');
+    if (shape == NULL)
+        queue_write(json, "all queues", "unknown");
+    for (guint i = 0; shape != NULL && i < film->queues->len; i++) {
+        const struct scenario_queue *queue =
+            &shape->scenario->queues[g_array_index(film->queues, struct shown_queue, i).queue];
+        g_autofree char *home = g_strconcat("only on ", shape->actors[queue->first].name, NULL);
+        queue_write(json, queue->name,
+                    queue->replication == REPLICATION_NONE     ? home
+                    : queue->replication == REPLICATION_ACTIVE ? "needs none"
+                                                               : "none");
+    }
+    json_close(json, ']');
+}
+
+/* The first failover, or else the first fault. */
+static double film_start(const struct film *film)
+{
+    double start = NAN;
+    for (guint i = 0; i < film->changes->len; i++) {
+        const struct change *change = &g_array_index(film->changes, struct change, i);
+        if (isnan(start) && g_strcmp0(change->kind, "fault") == 0)
+            start = change->time;
+        if (!isnan(start) && g_strcmp0(change->kind, "leads") == 0 && change->value > 0)
+            return change->time;
+    }
+    return fmax(start, 0);
+}
+
+static gint times_compare(gconstpointer a, gconstpointer b)
+{
+    const struct change *one = a, *other = b;
+    return (one->time > other->time) - (one->time < other->time);
+}
+
+void film_add(const struct film *film, const struct subject *subject)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    struct json json = {.text = text, .one_line = TRUE};
+    g_array_sort(film->changes, times_compare); /* stable */
+    double last = film->changes->len > 0 ? g_array_index(film->changes, struct change, film->changes->len - 1).time : 0;
+    double end = fmin(ceil(fmax(last, field_number(subject->result, "time.load"))),
+                      fmax(last, field_number(subject->result, "time.simulated")));
+    json_open(&json, NULL, '{');
+    json_number(&json, "start", fmin(film_start(film), film->full_at));
+    json_number(&json, "end", fmax(fmin(end, film->full_at), 1e-9));
+    names_write(&json, film);
+    g_string_append_printf(text, ", \"faults\": [%s]", film->faults.text->str);
+    changes_write(&json, film, false);
+    changes_write(&json, film, true);
+    json_close(&json, '}');
+    chapter_add(subject->chapter, BLOCK_FILM, "%s", text->str);
+    if (isfinite(film->full_at))
+        chapter_add(subject->chapter, BLOCK_NOTE,
+                    "The slider ends at %.3f s, because the run has too many events. 'crashq trace' lists all.",
+                    film->full_at);
+    if (film->queues->len > 0 && film->queues->len < film->shape->scenario->queue_count)
+        chapter_add(subject->chapter, BLOCK_NOTE,
+                    "Leaders and lengths are those of %u of the %u queues, with the most losses and longest outages.",
+                    film->queues->len, film->shape->scenario->queue_count);
+}
+
+/* ---- from stored files ---- */
+
+static const char *stored_fault(void *film, const struct csv_row *row)
+{
+    const char *name = row->texts[FAULTS_FAULT];
+    guint column;
+    bool aimed = g_ptr_array_find_with_equal_func((GPtrArray *)row->names, "targets", g_str_equal, &column) &&
+                 column < row->fields->len;
+    g_autofree char *text =
+        g_strdup_printf("'%s'%s%s", name, aimed ? ": " : "", aimed ? (const char *)row->fields->pdata[column] : "");
+    guint index = strike_index(film, (struct strike){.text = text, .word = "", .actor = -1, .peer = -1});
+    for (int begins = 1; begins >= 0; begins--) {
+        double time = row->numbers[begins ? FAULTS_BEGIN : FAULTS_END];
+        change_add(film, (struct change){time, "fault", index, 0, begins, NULL});
+        change_add(film, (struct change){.time = time,
+                                         .text = g_strdup_printf("fault '%s' %s", name, begins ? "begins" : "ends")});
+    }
+    return NULL;
+}
+
+struct windows {
+    struct film *film;
+    double waiting, shown; /* at the end of the previous window; in the last change */
+};
+
+static const char *stored_window(void *context, const struct csv_row *row)
+{
+    struct windows *windows = context;
+    const double *numbers = &row->numbers[TIMELINE_NUMBERS];
+    if (windows->waiting != windows->shown)
+        change_add(windows->film, (struct change){numbers[ROW_TIME], "length", 0, -1, windows->waiting, NULL});
+    windows->shown = windows->waiting;
+    windows->waiting = fmax(0, numbers[ROW_WAITING]);
+    return NULL;
+}
+
+void film_add_stored(const struct subject *subject)
+{
+    struct film *film = film_new(subject, NULL, NULL);
+    guint64 format = g_array_index(subject->results->formats, guint64, 0);
+    subject_fail(subject, stored_csv_read(subject->directory, format, &faults_layout, stored_fault, film));
+    film->bytes /= 2; /* leaves room for the lengths during these faults */
+    subject_fail(subject, stored_csv_read(subject->directory, format, &timeline_layout, stored_window,
+                                          &(struct windows){.film = film, .shown = -1}));
+    film_add(film, subject);
+    film_free(film);
+}

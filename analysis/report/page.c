@@ -1,0 +1,143 @@
+#include "analysis/report/page.h"
+
+#include "sim/scenario/text_file.h"
+
+static void block_free(void *data)
+{
+    struct page_block *block = data;
+    if (block->kind == BLOCK_TABLE) {
+        g_ptr_array_unref(block->table.cells);
+        g_string_free(block->table.aligns, TRUE);
+        g_array_unref(block->table.marked);
+    } else if (block->kind == BLOCK_FIGURE) {
+        g_string_free(block->figure.narrow, TRUE);
+        if (block->figure.wide != NULL)
+            g_string_free(block->figure.wide, TRUE);
+    }
+    g_free(block->text);
+    g_free(block);
+}
+
+static void case_free(void *data)
+{
+    struct page_case *test = data;
+    g_free(test->name);
+    g_free(test->message);
+    g_free(test);
+}
+
+struct chapter *chapter_new(void)
+{
+    struct chapter *chapter = g_new0(struct chapter, 1);
+    chapter->blocks = g_ptr_array_new_with_free_func(block_free);
+    chapter->cases = g_ptr_array_new_with_free_func(case_free);
+    return chapter;
+}
+
+void chapter_free(void *chapter)
+{
+    struct chapter *own = chapter;
+    g_free(own->title);
+    g_free(own->origin);
+    g_free(own->verdict);
+    g_ptr_array_unref(own->blocks);
+    g_ptr_array_unref(own->cases);
+    g_free(own);
+}
+
+struct page_block *chapter_add(struct chapter *chapter, enum block_kind kind, const char *format, ...)
+{
+    struct page_block *block = g_new0(struct page_block, 1);
+    va_list arguments;
+    va_start(arguments, format);
+    block->kind = kind;
+    block->text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    g_ptr_array_add(chapter->blocks, block);
+    return block;
+}
+
+void chapter_case(struct chapter *chapter, enum case_outcome outcome, const char *message, const char *format, ...)
+{
+    struct page_case *test = g_new0(struct page_case, 1);
+    va_list arguments;
+    va_start(arguments, format);
+    *test = (struct page_case){outcome, g_strdup_vprintf(format, arguments), g_strdup(message)};
+    va_end(arguments);
+    g_ptr_array_add(chapter->cases, test);
+}
+
+enum case_outcome verdict_outcome(const char *verdict)
+{
+    return g_str_equal(verdict, "held") ? CASE_PASSED : g_str_equal(verdict, "violated") ? CASE_FAILED : CASE_UNDECIDED;
+}
+
+const char *chapter_headline(const struct chapter *chapter)
+{
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind == BLOCK_ANSWER)
+            return block->text;
+    }
+    return chapter->verdict;
+}
+
+struct page_table *chapter_table(struct chapter *chapter, const char *caption, const char *columns)
+{
+    struct page_table *table = &chapter_add(chapter, BLOCK_TABLE, "%s", caption)->table;
+    g_auto(GStrv) heads = g_strsplit(columns, "|", -1);
+    table->cells = g_ptr_array_new_with_free_func(g_free);
+    table->aligns = g_string_new(NULL);
+    table->marked = g_array_new(FALSE, FALSE, sizeof(guint));
+    for (char **head = heads; *head != NULL; head++)
+        column_add(table, **head, *head + 2);
+    return table;
+}
+
+void column_add(struct page_table *table, char align, const char *head)
+{
+    g_string_append_c(table->aligns, align);
+    cell_add(table, head);
+}
+
+guint page_table_rows(const struct page_table *table)
+{
+    return table->cells->len / (guint)MAX(table->aligns->len, 1);
+}
+
+void cell_take(struct page_table *table, char *text)
+{
+    if (page_table_rows(table) <= TABLE_ROWS_MAX) {
+        g_ptr_array_add(table->cells, text);
+        return;
+    }
+    table->omitted++;
+    g_free(text);
+}
+
+void cell_add(struct page_table *table, const char *text)
+{
+    cell_take(table, g_strdup(text));
+}
+
+void row_mark(struct page_table *table, bool harmed)
+{
+    guint row = page_table_rows(table) - 1;
+    if (harmed && table->omitted == 0)
+        g_array_append_val(table->marked, row);
+}
+
+bool row_is_marked(const struct page_table *table, guint row)
+{
+    for (guint i = 0; i < table->marked->len; i++)
+        if (g_array_index(table->marked, guint, i) == row)
+            return true;
+    return false;
+}
+
+void markup_append(GString *out, const char *text)
+{
+    g_autofree char *printable = text_escaped(text, "\n\t");
+    g_autofree char *escaped = g_markup_escape_text(printable, -1);
+    g_string_append(out, escaped);
+}

@@ -1,0 +1,243 @@
+/* A report as one HTML file. Its content security policy forbids every request and every script except our own. Figures
+ * are images, so their identifiers and texts cannot reach the page. */
+#include <string.h>
+
+#include "analysis/report/page.h"
+
+struct html {
+    GString *out;
+    guint level;           /* of the heading of a chapter */
+    guint chapter;         /* from 1 */
+    guint tables, figures; /* written so far */
+};
+
+static void element(GString *out, const char *before, const char *text, const char *after)
+{
+    g_string_append(out, before);
+    markup_append(out, text);
+    g_string_append(out, after);
+}
+
+static void heading(GString *out, guint level, const char *text)
+{
+    g_string_append_printf(out, "<h%u>", level);
+    markup_append(out, text);
+    g_string_append_printf(out, "</h%u>", level);
+}
+
+/* A line can break after each dot of a path such as cluster.nodes. In numbers, it breaks only before "to". */
+static void breakable(GString *out, const char *text, bool numbers)
+{
+    g_autoptr(GString) escaped = g_string_new(NULL);
+    markup_append(escaped, text);
+    if (numbers) {
+        g_string_replace(escaped, " ", "\u00a0", 0);
+        g_string_replace(escaped, "\u00a0to", " to", 0);
+    }
+    for (const char *at = escaped->str; *at != '\0'; at++) {
+        g_string_append_c(out, *at);
+        if (at[0] == '.' && g_ascii_isalpha(at[1]))
+            g_string_append(out, "<wbr>");
+    }
+}
+
+static void row_write(GString *out, const struct page_table *table, guint row)
+{
+    g_string_append(out, row_is_marked(table, row) ? "<tr class=\"harm\">" : "<tr>");
+    for (gsize column = 0; column < table->aligns->len; column++) {
+        g_auto(GStrv) lines = g_strsplit(table->cells->pdata[row * table->aligns->len + column], "\n", 2);
+        g_string_append_printf(out, "<%s class=\"%c\">", row == 0 ? "th scope=\"col\"" : "td",
+                               table->aligns->str[column]);
+        for (guint i = 0; lines[i] != NULL; i++) {
+            g_string_append(out, i > 0 ? " <small>" : "");
+            breakable(out, lines[i], row > 0 && table->aligns->str[column] == 'n');
+            g_string_append(out, i > 0 ? "</small>" : "");
+        }
+        g_string_append(out, row == 0 ? "</th>" : "</td>");
+    }
+    g_string_append(out, "</tr>\n");
+}
+
+static void table_write(struct html *html, const struct page_block *block)
+{
+    enum { ROWS_ON_ONE_SHEET = 14 };
+    const struct page_table *table = &block->table;
+    GString *out = html->out;
+    guint rows = page_table_rows(table);
+    if (rows < 2)
+        return;
+    guint number = ++html->tables;
+    g_string_append_printf(out, "<div class=\"table%s\"><p class=\"caption\" id=\"t%u\"><b>Table %u.</b> ",
+                           rows <= ROWS_ON_ONE_SHEET ? " short" : "", number, number);
+    markup_append(out, block->text);
+    g_string_append_printf(
+        out, "</p>\n<div class=\"scroll\" tabindex=\"0\" role=\"group\" aria-labelledby=\"t%u\"><table><thead>",
+        number);
+    for (guint row = 0; row < rows; row++) {
+        row_write(out, table, row);
+        g_string_append(out, row == 0 ? "</thead><tbody>\n" : "");
+    }
+    g_string_append(out, "</tbody></table></div></div>\n");
+    if (table->omitted > 0)
+        g_string_append_printf(out, "<p class=\"note\">%" G_GUINT64_FORMAT " more rows are left out.</p>\n",
+                               table->omitted / table->aligns->len);
+}
+
+static void image_write(GString *out, const char *before, const GString *svg)
+{
+    g_autofree char *encoded = g_base64_encode((const guchar *)svg->str, svg->len);
+    g_string_append_printf(out, "%s=\"data:image/svg+xml;base64,%s\"", before, encoded);
+}
+
+static void figure_write(struct html *html, const struct page_block *block)
+{
+    GString *out = html->out;
+    bool wide = block->figure.wide != NULL;
+    g_string_append(out, wide ? "<figure class=\"wide\"><picture>" : "<figure><picture>");
+    if (wide) {
+        image_write(out, "<source media=\"screen and (max-width: 40em)\" srcset", block->figure.narrow);
+        g_string_append_c(out, '>');
+    }
+    image_write(out, "<img src", wide ? block->figure.wide : block->figure.narrow);
+    element(out, " alt=\"Chart: ", block->figure.about, "\"></picture>\n");
+    g_string_append_printf(out, "<figcaption><b>Figure %u.</b> ", ++html->figures);
+    element(out, "", block->text, "</figcaption></figure>\n");
+}
+
+static void film_write(GString *out, const char *json)
+{
+    g_autofree char *valid = g_utf8_make_valid(json, -1);
+    g_string_append(out, "<div class=\"film\"><noscript><p class=\"note\">The slider needs JavaScript.</p></noscript>"
+                         "<script type=\"application/json\">");
+    for (const char *at = valid; *at != '\0'; at++)
+        if (*at == '<')
+            g_string_append(out, "\\u003c");
+        else
+            g_string_append_c(out, *at);
+    g_string_append(out, "</script></div>\n");
+}
+
+static void block_write(struct html *html, const struct page_block *block)
+{
+    if (block->kind == BLOCK_TEXT || block->kind == BLOCK_NOTE)
+        element(html->out, block->kind == BLOCK_NOTE ? "<p class=\"note\">" : "<p>", block->text, "</p>\n");
+    else if (block->kind == BLOCK_CODE)
+        element(html->out, "<pre><code>", block->text, "</code></pre>\n");
+    else if (block->kind == BLOCK_TABLE)
+        table_write(html, block);
+    else if (block->kind == BLOCK_FIGURE)
+        figure_write(html, block);
+    else if (block->kind == BLOCK_FILM)
+        film_write(html->out, block->text);
+}
+
+static void verdict_write(GString *out, const struct chapter *chapter)
+{
+    enum case_outcome outcome = verdict_outcome(chapter->verdict);
+    g_string_append_printf(out, "<span class=\"verdict %s\">",
+                           outcome == CASE_PASSED   ? "good"
+                           : outcome == CASE_FAILED ? "bad"
+                                                    : "open");
+    element(out, "", chapter->verdict, "</span> ");
+}
+
+static void conclusion_write(const struct html *html, const struct chapter *chapter)
+{
+    GString *out = html->out;
+    g_string_append(out, "<section class=\"conclusion\">");
+    heading(out, html->level + 1, "Conclusion");
+    g_string_append(out, "<ul>\n");
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind == BLOCK_ANSWER)
+            element(out, "<li>", block->text, "</li>\n");
+    }
+    g_string_append(out, "</ul>");
+    if (verdict_outcome(chapter->verdict) == CASE_PASSED)
+        g_string_append(out, "<p class=\"note\">'Held' means that no tested expectation or promise failed. "
+                             "A configuration can permit losses and outages.</p>");
+    g_string_append_printf(out, "</section>\n<nav class=\"sections\" aria-label=\"Sections of result %u\">",
+                           html->chapter);
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind != BLOCK_SECTION)
+            continue;
+        g_string_append_printf(out, "<a href=\"#r%u-%u\">", html->chapter, i);
+        element(out, "", block->text, "</a>\n");
+    }
+    g_string_append(out, "</nav>\n");
+}
+
+static void chapter_write(struct html *html, const struct chapter *chapter)
+{
+    GString *out = html->out;
+    const char *end = "";
+    g_string_append_printf(out, "<article id=\"r%u\">", ++html->chapter);
+    heading(out, html->level, chapter->title);
+    g_string_append(out, "\n<p class=\"origin\">");
+    verdict_write(out, chapter);
+    element(out, "", chapter->origin, "</p>\n");
+    conclusion_write(html, chapter);
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        bool folded = block->kind == BLOCK_FOLDED;
+        if (!folded && block->kind != BLOCK_SECTION) {
+            block_write(html, block);
+            continue;
+        }
+        g_string_append_printf(out, "%s<%s id=\"r%u-%u\">%s", end, folded ? "details" : "section", html->chapter, i,
+                               folded ? "<summary>" : "");
+        heading(out, html->level + 1, block->text);
+        g_string_append(out, folded ? "</summary>\n" : "\n");
+        end = folded ? "</details>\n" : "</section>\n";
+    }
+    g_string_append_printf(out, "%s</article>\n", end);
+}
+
+static void contents_write(GString *out, const GPtrArray *chapters, const char *title)
+{
+    heading(out, 1, title);
+    g_string_append(out, "\n<nav class=\"contents\" aria-label=\"Results\"><ol>\n");
+    for (guint i = 0; i < chapters->len; i++) {
+        const struct chapter *chapter = chapters->pdata[i];
+        g_string_append(out, "<li>");
+        verdict_write(out, chapter);
+        g_string_append_printf(out, "<a href=\"#r%u\">", i + 1);
+        element(out, "", chapter->title, "</a>");
+        element(out, "<small>", chapter_headline(chapter), "</small></li>\n");
+    }
+    g_string_append(out, "</ol></nav>\n");
+}
+
+static char *script_hash(const char *script)
+{
+    guint8 digest[32];
+    gsize size = sizeof digest;
+    g_autoptr(GChecksum) sum = g_checksum_new(G_CHECKSUM_SHA256);
+    g_checksum_update(sum, (const guchar *)script, -1);
+    g_checksum_get_digest(sum, digest, &size);
+    return g_base64_encode(digest, size);
+}
+
+void page_html(GString *out, const GPtrArray *chapters, const char *style, const char *script)
+{
+    struct html html = {.out = out, .level = chapters->len > 1 ? 2 : 1};
+    const struct chapter *first = chapters->pdata[0];
+    g_autofree char *hash = script_hash(script);
+    g_autofree char *title =
+        chapters->len > 1 ? g_strdup_printf("Report of %u results", chapters->len) : g_strdup(first->title);
+    g_string_append_printf(out,
+                           "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n"
+                           "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; img-src data:; "
+                           "style-src 'unsafe-inline'; script-src 'sha256-%s'\">\n"
+                           "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
+                           "<link rel=\"icon\" href=\"data:,\">\n",
+                           hash);
+    element(out, "<title>", title, " · crashq</title>\n");
+    g_string_append_printf(out, "<style>\n%s</style></head>\n<body><main>\n", style);
+    if (chapters->len > 1)
+        contents_write(out, chapters, title);
+    for (guint i = 0; i < chapters->len; i++)
+        chapter_write(&html, chapters->pdata[i]);
+    g_string_append_printf(out, "</main>\n<script type=\"module\">%s</script></body></html>\n", script);
+}

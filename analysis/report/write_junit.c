@@ -1,0 +1,71 @@
+/* A report as JUnit XML, with a suite for each result. A result that decided nothing is an error, so CI is not green
+ * after a vacuous or interrupted run. */
+#include "analysis/report/page.h"
+
+static void attribute(GString *out, const char *name, const char *text)
+{
+    g_string_append_printf(out, " %s=\"", name);
+    markup_append(out, text);
+    g_string_append_c(out, '"');
+}
+
+static void counts_write(GString *out, void *const *chapters, guint count)
+{
+    guint outcomes[CASE_OUTCOMES] = {0}, tests = 0;
+    for (guint i = 0; i < count; i++) {
+        const GPtrArray *cases = ((const struct chapter *)chapters[i])->cases;
+        tests += cases->len;
+        for (guint at = 0; at < cases->len; at++)
+            outcomes[((const struct page_case *)cases->pdata[at])->outcome]++;
+    }
+    g_string_append_printf(out, " tests=\"%u\" failures=\"%u\" errors=\"%u\" skipped=\"%u\" time=\"0\">\n", tests,
+                           outcomes[CASE_FAILED], outcomes[CASE_UNDECIDED], outcomes[CASE_SKIPPED]);
+}
+
+static void case_write(GString *out, const struct chapter *chapter, const struct page_case *test)
+{
+    static const char *const tags[] = {
+        [CASE_SKIPPED] = "skipped", [CASE_FAILED] = "failure", [CASE_UNDECIDED] = "error"};
+    g_string_append(out, "    <testcase");
+    attribute(out, "classname", chapter->title);
+    attribute(out, "name", test->name);
+    if (test->outcome == CASE_PASSED) {
+        g_string_append(out, " time=\"0\"/>\n");
+        return;
+    }
+    g_string_append_printf(out, " time=\"0\"><%s", tags[test->outcome]);
+    attribute(out, "message", test->message);
+    g_string_append_c(out, '>');
+    markup_append(out, test->message);
+    g_string_append_printf(out, "</%s></testcase>\n", tags[test->outcome]);
+}
+
+static void conclusion_write(GString *out, const struct chapter *chapter)
+{
+    g_string_append(out, "    <system-out>");
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind != BLOCK_ANSWER && !(block->kind == BLOCK_CODE && g_str_has_prefix(block->text, "crashq ")))
+            continue;
+        markup_append(out, block->text);
+        g_string_append_c(out, '\n');
+    }
+    g_string_append(out, "</system-out>\n");
+}
+
+void page_junit(GString *out, const GPtrArray *chapters)
+{
+    g_string_append(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"crashq\"");
+    counts_write(out, chapters->pdata, chapters->len);
+    for (guint i = 0; i < chapters->len; i++) {
+        const struct chapter *chapter = chapters->pdata[i];
+        g_string_append(out, "  <testsuite");
+        attribute(out, "name", chapter->title);
+        counts_write(out, &chapters->pdata[i], 1);
+        for (guint at = 0; at < chapter->cases->len; at++)
+            case_write(out, chapter, chapter->cases->pdata[at]);
+        conclusion_write(out, chapter);
+        g_string_append(out, "  </testsuite>\n");
+    }
+    g_string_append(out, "</testsuites>\n");
+}

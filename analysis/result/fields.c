@@ -1,0 +1,75 @@
+#include "analysis/result/fields.h"
+
+#include <math.h>
+#include <string.h>
+
+#include <json-c/json.h>
+
+#include "analysis/result/stored.h"
+
+struct json_object *field(struct json_object *object, const char *path)
+{
+    struct json_object *found = object;
+    while (*path != '\0' && !json_object_object_get_ex(object, path, &found)) {
+        const char *dot = strchr(path, '.');
+        g_autofree char *key = dot != NULL ? g_strndup(path, (gsize)(dot - path)) : NULL;
+        if (key == NULL || !json_object_object_get_ex(object, key, &object))
+            return NULL;
+        path = dot + 1;
+    }
+    return found;
+}
+
+const char *field_text(struct json_object *object, const char *path)
+{
+    struct json_object *value = field(object, path);
+    bool nested = json_object_is_type(value, json_type_object) || json_object_is_type(value, json_type_array);
+    return value == NULL || nested ? "" : json_object_get_string(value);
+}
+
+bool field_is(struct json_object *object, const char *path, const char *text)
+{
+    return strcmp(field_text(object, path), text) == 0;
+}
+
+double field_number(struct json_object *object, const char *path)
+{
+    struct json_object *value = field(object, path);
+    if (!json_object_is_type(value, json_type_int) && !json_object_is_type(value, json_type_double))
+        return NAN;
+    double number = json_object_get_double(value);
+    return fabs(number) <= STORED_NUMBER_MAX ? number : NAN;
+}
+
+/* Format 1 has only a mean and the half-width of its interval. */
+struct interval field_interval(struct json_object *object, const char *path)
+{
+    struct json_object *stored = field(object, path);
+    double mean = field_number(stored, "mean"), half_width = field_number(stored, "half_width");
+    if (field(stored, "statistic") == NULL)
+        return (struct interval){.centre = mean, .low = mean - half_width, .high = mean + half_width};
+    return (struct interval){.centre = field_number(stored, "value"),
+                             .low = field_number(stored, "low"),
+                             .high = field_number(stored, "high"),
+                             .of_median = field_is(stored, "statistic", "median")};
+}
+
+guint field_count(struct json_object *object, const char *path)
+{
+    struct json_object *list = field(object, path);
+    return json_object_is_type(list, json_type_array) ? (guint)json_object_array_length(list) : 0;
+}
+
+struct json_object *field_item(struct json_object *object, const char *path, guint index)
+{
+    return index < field_count(object, path) ? json_object_array_get_idx(field(object, path), index) : NULL;
+}
+
+GPtrArray *field_keys(struct json_object *object, const char *path)
+{
+    GPtrArray *keys = g_ptr_array_new();
+    struct lh_table *members = json_object_get_object(field(object, path));
+    for (struct lh_entry *member = members != NULL ? members->head : NULL; member != NULL; member = member->next)
+        g_ptr_array_add(keys, lh_entry_k(member));
+    return keys;
+}

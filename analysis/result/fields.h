@@ -1,0 +1,23 @@
+/* Reads the tree of a result.json. Every function accepts NULL and values of another type, because releases differ in
+ * their fields. A path is a key, or keys separated by dots; "" is the value itself. Results belong to the tree. */
+#ifndef CRASHQ_FIELDS_H
+#define CRASHQ_FIELDS_H
+
+#include <glib.h>
+
+#include "analysis/statistics/statistics.h"
+
+struct json_object;
+
+struct json_object *field(struct json_object *object, const char *path);
+const char *field_text(struct json_object *object, const char *path); /* "": there is none */
+bool field_is(struct json_object *object, const char *path, const char *text);
+double field_number(struct json_object *object, const char *path); /* NAN: there is none */
+struct interval field_interval(struct json_object *object, const char *path);
+/* Entries of a list. NULL: after the last one. */
+struct json_object *field_item(struct json_object *object, const char *path, guint index);
+guint field_count(struct json_object *object, const char *path);
+/* The keys (const char*) in the order of the file. The caller frees the array. */
+GPtrArray *field_keys(struct json_object *object, const char *path);
+
+#endif

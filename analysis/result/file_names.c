@@ -1,0 +1,17 @@
+#include "analysis/result/file_names.h"
+
+#define NAME_BYTES_MAX 230 /* of a directory; the text of a CHECK can be longer than file systems permit */
+
+char *hunt_cause_folder(const char *cause, gboolean swarm)
+{
+    g_autoptr(GString) name = g_string_new(NULL);
+    for (const char *at = cause; *at != '\0'; at++)
+        if (g_ascii_isalnum(*at) || *at == '.')
+            g_string_append_c(name, *at);
+        else if (name->len > 0 && name->str[name->len - 1] != '-')
+            g_string_append_c(name, '-');
+    if (swarm && g_str_has_suffix(name->str, "-"))
+        g_string_truncate(name, name->len - 1);
+    g_string_truncate(name, MIN(name->len, NAME_BYTES_MAX));
+    return g_strdup(name->str);
+}

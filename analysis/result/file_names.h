@@ -1,0 +1,18 @@
+/* Names of files and folders in a result. */
+#ifndef CRASHQ_FILE_NAMES_H
+#define CRASHQ_FILE_NAMES_H
+
+#include <glib.h>
+
+#define RESULT_SHARD_FILE "shard.json"      /* a directory with this file is a shard */
+#define RESULT_SLURM_FOLDER ".crashq-slurm" /* holds the shards of --on slurm until the result is written */
+#define SEED_JOURNAL_FILE ".crashq-seeds"
+
+/* Causes of a hunt that have no folder, because they are no failures. */
+#define HUNT_LIMIT "a limit of the simulator was reached"
+#define HUNT_NOT_DRAWN "no drawn scenario suited the fixed keys"
+
+/* The name of the folder with the reduced run of a cause. Free it with g_free(). */
+char *hunt_cause_folder(const char *cause, gboolean swarm);
+
+#endif

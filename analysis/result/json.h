@@ -1,0 +1,27 @@
+/* A small JSON writer. Objects and arrays can be nested. Numbers do not depend on the locale. */
+#ifndef CRASHQ_JSON_H
+#define CRASHQ_JSON_H
+
+#include <glib.h>
+
+#include "analysis/measures/measures.h"
+
+struct json {
+    GString *text;
+    guint depth;
+    gboolean first; /* nothing written at this depth yet */
+    gboolean one_line;
+};
+void json_open(struct json *json, const char *key, char bracket); /* key NULL inside an array; bracket '{' or '[' */
+void json_close(struct json *json, char bracket);                 /* '}' or ']' */
+void json_string(struct json *json, const char *key, const char *value); /* value NULL: null */
+void json_unsigned(struct json *json, const char *key, guint64 value);
+void json_number(struct json *json, const char *key, double value); /* NAN: null */
+/* value / 10^digits without rounding, for example nanoseconds as seconds. */
+void json_decimal(struct json *json, const char *key, gint64 value, guint digits);
+void json_bool(struct json *json, const char *key, gboolean value);
+/* Writes all measures. Dotted paths become nested objects. The object `availability` also contains the lists of
+ * outages. Unless wall_s is NAN, the object `time` also contains `wall` and `events_per_second`. */
+void json_measures(struct json *json, const struct measures *measures, double wall_s);
+
+#endif

@@ -1,0 +1,58 @@
+#include "analysis/result/live_result.h"
+
+#include <math.h>
+
+#include "analysis/result/stored_json.h"
+#include "analysis/text/say.h"
+#include "sim/scenario/load.h"
+
+const struct compared_measure compared_measures[COMPARED_MEASURES] = {
+    {"confirm_gap", "longest gap between confirms", "availability.publish.max_gap", MEASURE_SECONDS},
+    {"delivery_gap", "longest gap between deliveries", "availability.delivery.max_gap", MEASURE_SECONDS},
+    {"lost", "confirmed and lost", "messages.lost", MEASURE_COUNT},
+    {"rejected", "rejected", "messages.rejected", MEASURE_COUNT},
+    {"duplicated", "processed again", "messages.duplicated", MEASURE_COUNT},
+    {"producer_connections", "connections lost by producers", "availability.publish.connections_lost", MEASURE_COUNT},
+    {"consumer_connections", "connections lost by consumers", "availability.delivery.connections_lost", MEASURE_COUNT},
+    {"consumed", "processed", "messages.consumed", MEASURE_COUNT},
+    {"expired", "expired or dropped", "messages.expired", MEASURE_COUNT},
+    {"dead_lettered", "dead-lettered", "messages.dead_lettered", MEASURE_COUNT},
+    {"removed_ttl", "removals by a TTL", "messages.removed.ttl", MEASURE_COUNT},
+    {"wait_high", "wait of the high priority", "wait_high_priority", MEASURE_SECONDS},
+    {"wait_low", "wait of the low priority", "wait_low_priority", MEASURE_SECONDS},
+};
+
+static bool file_is_in(const char *directory, const char *name)
+{
+    g_autofree char *path = g_build_filename(directory, name, NULL);
+    return g_file_test(path, G_FILE_TEST_EXISTS);
+}
+
+bool live_result_is(const char *directory)
+{
+    return !file_is_in(directory, "repro.yaml") &&
+           (file_is_in(directory, MEASURED_FILE) || file_is_in(directory, LIVE_HISTORY_FILE));
+}
+
+struct scenario *live_result_open(const char *directory, char **ret_run, int *ret_status)
+{
+    bool of_run = file_is_in(directory, LIVE_HISTORY_FILE), io_error = false;
+    g_autofree char *result = g_build_filename(directory, of_run ? ".." : NULL, NULL);
+    g_autofree char *file = g_build_filename(result, "scenario.yaml", NULL);
+    g_autoptr(GHashTable) values = stored_json_read(result, ret_status);
+    g_autoptr(GPtrArray) problems = NULL;
+    if (values == NULL)
+        return NULL;
+    struct scenario *scenario =
+        scenario_load_variant(file, json_value_at(values, "live.variant"), NULL, &problems, &io_error);
+    if (scenario == NULL) {
+        cli_problems_print(problems);
+        *ret_status = io_error ? EXIT_IO : EXIT_USAGE;
+        return NULL;
+    }
+    const char *seed = json_value_at(values, "seed");
+    *ret_run = of_run ? g_strdup(directory)
+                      : g_strdup_printf("%s/" LIVE_RUN_DIRECTORY, directory,
+                                        g_ascii_strtoull(seed != NULL ? seed : "", NULL, 10));
+    return scenario;
+}

@@ -1,0 +1,424 @@
+/* Reads and writes reproducers, and copies the recorded traffic that their scenarios name. The scenario is a literal
+ * block in the file, so it can be copied out. */
+#include "analysis/result/repro.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/result/live_result.h"
+#include "analysis/result/served.h"
+#include "analysis/result/stored.h"
+#include "analysis/result/stored_json.h"
+#include "analysis/text/say.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/text_file.h"
+#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml_tree.h"
+
+char *repro_text(const struct repro *repro)
+{
+    GString *text = g_string_new("# A crashq reproducer. Repeat it with: crashq replay FILE\n");
+    g_string_append_printf(text, "crashq: %s\nschema: %d\nscheduler: %s\n", CRASHQ_VERSION, CRASHQ_FORMAT,
+                           repro->served ? "served" : repro->scheduler == REPRO_TIMED ? "timed" : "listed");
+    if (repro->scheduler == REPRO_TIMED)
+        g_string_append_printf(text, "seed: %" G_GUINT64_FORMAT "\n", repro->seed);
+    g_string_append_printf(text, "fingerprint: \"%s\"\nproperty: %s\nsteps: %" G_GUINT64_FORMAT "\n",
+                           repro->fingerprint, repro->property != NULL ? repro->property : "none", repro->step);
+    if (repro->expectation != NULL) {
+        g_autofree char *quoted = scenario_quoted(repro->expectation);
+        g_string_append_printf(text, "expectation: %s\n", quoted);
+    }
+    if (repro->scheduler == REPRO_LISTED) {
+        g_string_append(text, "actions:\n");
+        for (guint i = 0; i < repro->actions->len; i++)
+            g_string_append_printf(text, "  - \"%s\"\n", (const char *)repro->actions->pdata[i]);
+    }
+    g_string_append(text, "scenario: |\n");
+    g_auto(GStrv) lines = g_strsplit(repro->scenario, "\n", -1);
+    for (guint i = 0; lines[i] != NULL; i++)
+        if (lines[i][0] != '\0' || lines[i + 1] != NULL)
+            g_string_append_printf(text, "%s%s\n", lines[i][0] == '\0' ? "" : "  ", lines[i]);
+    return g_string_free(text, FALSE);
+}
+
+/* ---- reading ---- */
+
+static gboolean text_read(const struct tree_node *node, char **ret)
+{
+    g_free(*ret);
+    *ret = node->kind == TREE_TEXT ? text_escaped(node->text, "") : NULL;
+    return *ret != NULL;
+}
+
+static gboolean number_read(const struct tree_node *node, guint64 *ret)
+{
+    return node->kind == TREE_TEXT && g_ascii_string_to_unsigned(node->text, 10, 0, G_MAXUINT64, ret, NULL);
+}
+
+static gboolean scheduler_read(const struct tree_node *node, struct repro *repro)
+{
+    const char *text = node->kind == TREE_TEXT ? node->text : "";
+    repro->served = g_str_equal(text, "served");
+    gboolean timed = repro->served || g_str_equal(text, "timed");
+    repro->scheduler = g_str_equal(text, "listed") ? REPRO_LISTED : timed ? REPRO_TIMED : REPRO_UNKNOWN;
+    return repro->scheduler != REPRO_UNKNOWN;
+}
+
+static gboolean property_read(const struct tree_node *node, char **ret)
+{
+    gboolean good = text_read(node, ret);
+    if (good && g_str_equal(*ret, "none"))
+        g_clear_pointer(ret, g_free);
+    return good;
+}
+
+static gboolean actions_read(const struct tree_node *node, struct repro *repro)
+{
+    for (guint i = 0; node->kind == TREE_LIST && i < node->items->len; i++) {
+        const struct tree_node *action = node->items->pdata[i];
+        if (action->kind != TREE_TEXT)
+            return FALSE;
+        g_ptr_array_add(repro->actions, text_escaped(action->text, ""));
+        g_array_append_val(repro->places, action->at);
+    }
+    return node->kind == TREE_LIST;
+}
+
+static gboolean scenario_read(const struct tree_node *node, struct repro *repro)
+{
+    if (node->block)
+        /* The position that repro_text() uses. */
+        repro->begins = (struct place){.line = node->at.line + 1, .column = 3};
+    g_free(repro->scenario);
+    repro->scenario = node->kind == TREE_TEXT ? g_strdup(node->text) : NULL;
+    return repro->scenario != NULL;
+}
+
+/* False: unknown key or invalid value. */
+static gboolean key_read(struct repro *repro, const char *key, const struct tree_node *value)
+{
+    if (g_str_equal(key, "crashq"))
+        return text_read(value, &repro->version);
+    if (g_str_equal(key, "schema"))
+        return number_read(value, &repro->format) && repro->format > 0;
+    if (g_str_equal(key, "scheduler"))
+        return scheduler_read(value, repro);
+    if (g_str_equal(key, "seed"))
+        return repro->seed_given = number_read(value, &repro->seed);
+    if (g_str_equal(key, "steps"))
+        return number_read(value, &repro->step);
+    if (g_str_equal(key, "fingerprint"))
+        return text_read(value, &repro->fingerprint);
+    if (g_str_equal(key, "property"))
+        return property_read(value, &repro->property);
+    if (g_str_equal(key, "expectation"))
+        return text_read(value, &repro->expectation);
+    if (g_str_equal(key, "actions"))
+        return actions_read(value, repro);
+    return g_str_equal(key, "scenario") && scenario_read(value, repro);
+}
+
+static const char *repro_missing(const struct repro *repro)
+{
+    if (repro->scheduler == REPRO_UNKNOWN)
+        return "scheduler";
+    if (repro->scheduler == REPRO_TIMED && !repro->seed_given)
+        return "seed";
+    if (repro->scheduler == REPRO_LISTED && repro->actions->len == 0)
+        return "actions";
+    return repro->scenario == NULL ? "scenario" : repro->fingerprint == NULL ? "fingerprint" : NULL;
+}
+
+/* The format comes first, because a newer one may have other keys. */
+static gboolean format_is_known(const struct tree_node *root, struct problems *problems)
+{
+    const struct tree_node *schema = tree_get(root, "schema"), *version = tree_get(root, "crashq");
+    guint64 format;
+    if (schema == NULL || !number_read(schema, &format))
+        return TRUE;
+    char *too_new = stored_too_new(version != NULL && version->kind == TREE_TEXT ? version->text : NULL, format);
+    if (too_new == NULL)
+        return TRUE;
+    problem_take(problems, schema->at, too_new);
+    return FALSE;
+}
+
+static void repro_read(struct repro *repro, const struct tree_node *root, struct problems *problems)
+{
+    if (root == NULL || root->kind != TREE_MAP) {
+        struct place at = root != NULL ? root->at : (struct place){.line = 1, .column = 1};
+        problem_add(problems, at, "this is not a reproducer: expected keys such as 'scheduler' and 'scenario'");
+        return;
+    }
+    if (!format_is_known(root, problems))
+        return;
+    if (tree_get(root, "scheduler") == NULL && tree_get(root, "scenario") == NULL) {
+        problem_add(problems, root->at, "this is not a reproducer. To simulate a scenario, use 'crashq run'");
+        return;
+    }
+    for (guint i = 0; i < root->items->len; i += 2) {
+        const struct tree_node *key = root->items->pdata[i];
+        if (key_read(repro, key->text, root->items->pdata[i + 1]))
+            continue;
+        g_autofree char *shown = problem_shown(key->text);
+        problem_add(problems, key->at, "a reproducer has no key '%s', or its value is invalid", shown);
+    }
+    const char *missing = problems_any(problems) ? NULL : repro_missing(repro);
+    if (missing != NULL)
+        problem_add(problems, root->at, "the reproducer lacks '%s'", missing);
+    /* Formats 1 and 2 have no number. Both list all keys of the scenario, and `model` came with format 2. */
+    if (repro->format == 0 && repro->scenario != NULL)
+        repro->format = strstr(repro->scenario, "\nmodel:") != NULL ? 2 : 1;
+}
+
+gboolean repro_is_foreign(const struct repro *repro)
+{
+    return repro->format != CRASHQ_FORMAT || g_strcmp0(repro->version, CRASHQ_VERSION) != 0;
+}
+
+struct repro *repro_load_bytes(const char *file, const char *bytes, gsize length, GPtrArray **ret_problems)
+{
+    struct problems problems;
+    struct repro *repro = g_new0(struct repro, 1);
+    repro->file = g_strdup(file);
+    repro->actions = g_ptr_array_new_with_free_func(g_free);
+    repro->places = g_array_new(FALSE, FALSE, sizeof(struct place));
+    problems_init(&problems, file);
+    struct tree_node *root = tree_read(bytes, length, (struct place){.line = 1, .column = 1}, &problems);
+    if (root != NULL || !problems_any(&problems)) /* no document and no problem: the file is empty */
+        repro_read(repro, root, &problems);
+    if (root != NULL)
+        tree_free(root);
+    *ret_problems = problems_list(&problems);
+    problems_clear(&problems);
+    if ((*ret_problems)->len > 0)
+        g_clear_pointer(&repro, repro_free);
+    return repro;
+}
+
+/* ---- finding the file ---- */
+
+static gboolean directory_has(const char *directory, const char *name)
+{
+    g_autofree char *path = g_build_filename(directory, name, NULL);
+    return g_file_test(path, G_FILE_TEST_EXISTS);
+}
+
+/* The first directory of a variant with a reproducer, by name; NULL: none. Free it with g_free(). */
+static char *variant_with_repro(const char *directory)
+{
+    g_autoptr(GDir) opened = g_dir_open(directory, 0, NULL);
+    char *first = NULL;
+    for (const char *name; opened != NULL && (name = g_dir_read_name(opened)) != NULL;) {
+        g_autofree char *variant = g_build_filename(directory, name, NULL);
+        if (directory_has(variant, "repro.yaml") && (first == NULL || strcmp(variant, first) < 0)) {
+            g_free(first);
+            first = g_steal_pointer(&variant);
+        }
+    }
+    return first;
+}
+
+/* False: the directory holds a result without a reproducer; an error names the alternative. */
+static gboolean directory_repeats(const char *directory)
+{
+    if (live_result_is(directory)) {
+        cli_say(stderr,
+                "crashq: %s was measured on a real broker, and cannot be replayed exactly. 'crashq trace' shows its "
+                "events, and 'crashq live' measures its scenario.yaml again\n",
+                directory);
+        return FALSE;
+    }
+    if (directory_has(directory, "repro.yaml") || !directory_has(directory, "result.json"))
+        return TRUE;
+    int status;
+    g_autoptr(GHashTable) result = stored_json_read(directory, &status); /* a newer format may have other files */
+    if (result == NULL)
+        return FALSE;
+    g_autofree char *variant = variant_with_repro(directory);
+    if (variant != NULL)
+        cli_say(stderr, "crashq: %s holds several results. Choose one of them, such as %s\n", directory, variant);
+    else if (directory_has(directory, "power-loss.yaml"))
+        cli_say(stderr, "crashq: %s holds an audit. Run one of its cases first: crashq run %s/power-loss.yaml\n",
+                directory, directory);
+    else if (directory_has(directory, "runs.csv"))
+        cli_say(stderr,
+                "crashq: %s holds a sweep. Choose a value of each path, and replay the result of this run: crashq run "
+                "%s/scenario.yaml --set PATH=VALUE\n",
+                directory, directory);
+    else
+        cli_say(stderr,
+                "crashq: %s has nothing to replay, because the check found no breach. Replay the results of a run, or "
+                "of a check that found one\n",
+                directory);
+    return FALSE;
+}
+
+struct repro *repro_load(const char *file, int *ret_status)
+{
+    *ret_status = EXIT_USAGE;
+    gboolean in_directory = g_file_test(file, G_FILE_TEST_IS_DIR);
+    if (in_directory && !directory_repeats(file))
+        return NULL;
+    g_autofree char *path = in_directory ? g_build_filename(file, "repro.yaml", NULL) : g_strdup(file);
+    g_autofree char *bytes = stored_read(path, ret_status);
+    if (bytes == NULL)
+        return NULL;
+    g_autoptr(GPtrArray) problems = NULL;
+    struct repro *repro = repro_load_bytes(path, bytes, strlen(bytes), &problems);
+    cli_problems_print(problems);
+    *ret_status = repro != NULL ? EXIT_HELD : EXIT_USAGE;
+    return repro;
+}
+
+void repro_free(struct repro *repro)
+{
+    if (repro == NULL)
+        return;
+    g_ptr_array_unref(repro->actions);
+    g_array_unref(repro->places);
+    g_free(repro->file);
+    g_free(repro->version);
+    g_free(repro->fingerprint);
+    g_free(repro->property);
+    g_free(repro->expectation);
+    g_free(repro->scenario);
+    g_free(repro);
+}
+
+/* ---- recorded traffic ---- */
+
+/* A scenario names recorded traffic by files beside it. A result has copies of them, so that it can be moved. */
+
+/* By another copy, or by a file of the result itself. */
+static gboolean name_taken(const GPtrArray *recordings, const char *name)
+{
+    static const char *const own[] = {"result.json", "repro.yaml", "scenario.yaml", "runs.csv", "timeline.csv",
+                                      "faults.csv",  SERVED_PROGRAM_FILE, SERVED_INPUTS_FILE, NULL};
+    if (g_strv_contains(own, name))
+        return TRUE;
+    for (guint i = 0; i < recordings->len; i++)
+        if (strcmp(((const struct recording *)recordings->pdata[i])->name, name) == 0)
+            return TRUE;
+    return FALSE;
+}
+
+static const struct recording *recording_find(const GPtrArray *recordings, const char *source)
+{
+    for (guint i = 0; i < recordings->len; i++)
+        if (strcmp(((const struct recording *)recordings->pdata[i])->source, source) == 0)
+            return recordings->pdata[i];
+    return NULL;
+}
+
+static const struct recording *recording_read(GPtrArray *recordings, const char *directory, const char *source)
+{
+    g_autofree char *path = g_path_is_absolute(source) ? g_strdup(source) : g_build_filename(directory, source, NULL);
+    g_autofree char *base = g_path_get_basename(source);
+    struct recording *recording = g_new0(struct recording, 1);
+    recording->source = g_strdup(source);
+    recording->name = g_strdup(base);
+    for (guint number = 2; name_taken(recordings, recording->name); number++) {
+        g_free(recording->name);
+        recording->name = g_strdup_printf("%u-%s", number, base);
+    }
+    recording->text = text_file_read(path, NULL, NULL);
+    if (recording->text == NULL)
+        recording->text = g_strdup(""); /* it was there when the scenario was loaded */
+    g_ptr_array_add(recordings, recording);
+    return recording;
+}
+
+static void recording_free(gpointer data)
+{
+    struct recording *recording = data;
+    g_free(recording->source);
+    g_free(recording->name);
+    g_free(recording->text);
+    g_free(recording);
+}
+
+/* The part of a value that names a file: all of `arrivals`, or the argument of empirical(FILE). */
+static char *file_named(const char *key, const char *text, const char **ret_before, const char **ret_after)
+{
+    static const char *const forms[] = {"empirical(", "+empirical("};
+    *ret_before = *ret_after = "";
+    if (strcmp(key, "arrivals") == 0 || g_str_has_suffix(key, ".arrivals")) /* the latter under `vary` */
+        return g_strdup(text);
+    for (size_t i = 0; i < G_N_ELEMENTS(forms); i++)
+        if (g_str_has_prefix(text, forms[i]) && g_str_has_suffix(text, ")")) {
+            *ret_before = forms[i];
+            *ret_after = ")";
+            return g_strstrip(g_strndup(text + strlen(forms[i]), strlen(text) - strlen(forms[i]) - 1));
+        }
+    return NULL;
+}
+
+static void node_take(GPtrArray *recordings, const char *directory, const char *key, struct tree_node *node)
+{
+    const char *before, *after;
+    g_autofree char *source = node->kind == TREE_TEXT ? file_named(key, node->text, &before, &after) : NULL;
+    if (source != NULL) {
+        const struct recording *recording = recording_find(recordings, source);
+        if (recording == NULL)
+            recording = recording_read(recordings, directory, source);
+        g_free(node->text);
+        node->text = g_strconcat(before, recording->name, after, NULL);
+    }
+    for (guint i = 0; node->kind == TREE_LIST && i < node->items->len; i++)
+        node_take(recordings, directory, key, node->items->pdata[i]);
+    for (guint i = 0; node->kind == TREE_MAP && i < node->items->len; i += 2)
+        node_take(recordings, directory, ((const struct tree_node *)node->items->pdata[i])->text,
+                  node->items->pdata[i + 1]);
+}
+
+GPtrArray *recordings_new(void)
+{
+    return g_ptr_array_new_with_free_func(recording_free);
+}
+
+void recordings_take(GPtrArray *recordings, const struct scenario *scenario, struct tree_node *tree)
+{
+    g_autofree char *directory = g_path_get_dirname(scenario->file);
+    node_take(recordings, directory, "", tree);
+}
+
+struct scenario *repro_scenario(const struct repro *repro)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    /* Format 1 did not write the bounds of a check if all were defaults. One of its keys selects these defaults. */
+    static const char *const old_bounds[] = {"check.crashes=1", NULL};
+    bool implied = repro->format == 1 && repro->scheduler == REPRO_LISTED && !strstr(repro->scenario, "\ncheck:");
+    struct scenario *scenario = scenario_load_bytes(repro->file, repro->scenario, strlen(repro->scenario),
+                                                    implied ? old_bounds : NULL, &problems);
+    for (guint i = 0; repro->begins.line > 0 && i < problems->len; i++) {
+        struct scenario_problem *problem = problems->pdata[i];
+        if (problem->line == 0)
+            continue;
+        problem->line += repro->begins.line - 1;
+        problem->column += repro->begins.column - 1;
+    }
+    if (scenario == NULL) /* notes were already printed by the original run */
+        cli_problems_print(problems);
+    g_autofree char *directory = g_path_get_dirname(repro->file);
+    if (scenario != NULL && repro->served && !served_load(scenario, directory))
+        g_clear_pointer(&scenario, scenario_free);
+    return scenario;
+}
+
+struct action *repro_actions(const struct repro *repro, const struct world_shape *shape)
+{
+    struct action *actions = g_new0(struct action, repro->actions->len);
+    for (guint i = 0; i < repro->actions->len; i++) {
+        const char *text = repro->actions->pdata[i];
+        size_t at = 0;
+        if (action_parse(shape, text, &actions[i], &at))
+            continue;
+        const struct place *place = &g_array_index(repro->places, struct place, i);
+        cli_say(stderr, "%s:%u:%u: action %u '%s' is unknown, starting at '%s'\n", repro->file, place->line,
+                place->column, i + 1, text, text + at);
+        g_free(actions);
+        return NULL;
+    }
+    return actions;
+}

@@ -1,0 +1,377 @@
+#include "analysis/result/results.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/measures/comparison.h"
+#include "analysis/result/parameters.h"
+#include "analysis/result/stored.h"
+#include "analysis/result/stored_csv.h"
+#include "analysis/result/stored_json.h"
+#include "analysis/text/say.h"
+#include "analysis/text/words.h"
+#include "sim/scenario/keys.h"
+#include "sim/scenario/load.h"
+
+static void variant_free(gpointer data)
+{
+    struct result_variant *variant = data;
+    g_free(variant->name);
+    g_free(variant->label);
+    g_free(variant->directory);
+    g_strfreev(variant->texts);
+    g_strfreev(variant->numbers);
+    g_hash_table_unref(variant->values);
+    g_hash_table_unref(variant->measures);
+    g_free(variant);
+}
+
+void results_free(struct results *results)
+{
+    if (results == NULL)
+        return;
+    g_ptr_array_unref(results->variants);
+    g_ptr_array_unref(results->comparisons);
+    g_ptr_array_unref(results->directories);
+    g_array_unref(results->formats);
+    g_strfreev(results->only);
+    g_strfreev(results->varied);
+    g_free(results);
+}
+
+/* ---- runs.csv ---- */
+
+static void measure_add(struct result_variant *variant, const char *path, guint64 seed, double value)
+{
+    GArray *list = g_hash_table_lookup(variant->measures, path);
+    if (list == NULL) {
+        list = g_array_new(FALSE, FALSE, sizeof(struct run_value));
+        g_hash_table_insert(variant->measures, g_strdup(path), list);
+    }
+    struct run_value entry = {.seed = seed, .value = value};
+    g_array_append_val(list, entry);
+}
+
+/* A variant of NULL is not wanted. */
+static const char *run_row(void *variant, const struct csv_row *row)
+{
+    guint64 seed;
+    if (!g_ascii_string_to_unsigned(row->texts[RUNS_SEED], 10, 0, G_MAXUINT64, &seed, NULL))
+        return "has a seed that is not a whole number";
+    if (variant != NULL && !isnan(row->numbers[RUNS_VALUE]))
+        measure_add(variant, row->texts[RUNS_MEASURE], seed, row->numbers[RUNS_VALUE]);
+    return NULL;
+}
+
+static const char *comparison_row(void *variants, const struct csv_row *row)
+{
+    gpointer variant;
+    if (!g_hash_table_lookup_extended(variants, row->texts[RUNS_VARIANT], NULL, &variant))
+        return "has a variant that result.json does not list";
+    return run_row(variant, row);
+}
+
+/* Reads runs.csv for the variants from number `first` on. A file that has lost rows would give other means. */
+static int runs_read(struct results *results, guint first, const char *directory, GHashTable *values,
+                     csv_reader *reader, void *context)
+{
+    g_autofree char *path = g_build_filename(directory, runs_layout.file, NULL);
+    int status = stored_csv_read(directory, stored_json_format(values), &runs_layout, reader, context);
+    double runs = json_number_at(values, "runs");
+    for (guint i = first; i < results->variants->len && status == EXIT_HELD && !isnan(runs); i++) {
+        const struct result_variant *variant = results->variants->pdata[i];
+        const char *last = json_value_at(values, "live.broker") != NULL ? "system.length_mean" : "cost.frames";
+        const GArray *list = g_hash_table_lookup(variant->measures, last); /* each run has it, near its end */
+        guint found = list != NULL ? list->len : 0;
+        if (found != runs)
+            status = stored_refuse(path, "it has %u of the %.0f runs of %s", found, runs, variant->name);
+    }
+    return status;
+}
+
+/* ---- result.json ---- */
+
+static struct result_variant *variant_new(struct results *results, const char *name, const char *directory,
+                                          GHashTable *values)
+{
+    struct result_variant *variant = g_new0(struct result_variant, 1);
+    variant->name = g_strdup(name);
+    variant->label = g_strdup(name);
+    variant->directory = g_strdup(directory);
+    variant->values = values;
+    variant->measures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_array_unref);
+    g_ptr_array_add(results->variants, variant);
+    return variant;
+}
+
+/* A single run has no runs.csv. Its numbers in result.json have the same paths. */
+static void run_measures(struct result_variant *variant)
+{
+    GHashTableIter iter;
+    gpointer path, text;
+    const char *seed = json_value_at(variant->values, "seed");
+    g_hash_table_iter_init(&iter, variant->values);
+    while (g_hash_table_iter_next(&iter, &path, &text)) {
+        double value = json_number_at(variant->values, "%s", (const char *)path);
+        if (!isnan(value))
+            measure_add(variant, path, seed != NULL ? g_ascii_strtoull(seed, NULL, 10) : 0, value);
+    }
+}
+
+static int run_read(struct results *results, const char *directory, GHashTable *values)
+{
+    g_autofree char *whole = g_canonicalize_filename(directory, NULL), *name = g_path_get_basename(whole);
+    g_autofree char *runs = g_build_filename(directory, "runs.csv", NULL);
+    struct result_variant *variant = variant_new(results, name, directory, values);
+    if (g_file_test(runs, G_FILE_TEST_EXISTS))
+        return runs_read(results, results->variants->len - 1, directory, values, run_row, variant);
+    run_measures(variant);
+    return EXIT_HELD;
+}
+
+static bool variant_wanted(const struct results *results, const char *name)
+{
+    return results->only == NULL || g_strv_contains((const char *const *)results->only, name);
+}
+
+static int comparison_read(struct results *results, const char *directory, GHashTable *values)
+{
+    const char *name;
+    int status = EXIT_HELD;
+    g_autoptr(GHashTable) variants = g_hash_table_new(g_str_hash, g_str_equal);
+    guint first = results->variants->len;
+    g_ptr_array_add(results->comparisons, values);
+    for (guint i = 0; (name = json_value_at(values, "variants.%u.name", i)) != NULL; i++) {
+        g_autofree char *own = g_build_filename(directory, name, NULL);
+        GHashTable *run = variant_wanted(results, name) ? stored_json_read(own, &status) : NULL;
+        if (status != EXIT_HELD)
+            return status;
+        g_hash_table_insert(variants, (char *)(guintptr)name,
+                            run != NULL ? variant_new(results, name, own, run) : NULL);
+    }
+    return runs_read(results, first, directory, values, comparison_row, variants);
+}
+
+/* ---- sweeps ---- */
+
+struct sweep_reading {
+    struct results *results;
+    GHashTable *values; /* of result.json */
+    GHashTable *points; /* varied fields of a row -> struct result_variant; NULL: not wanted */
+    GArray *columns;    /* guint: the position of each varied path */
+};
+
+/* Such as "round-robin, 500ms", and with the name of the variant if there is one. */
+static char *point_name(char **texts)
+{
+    return g_strjoinv(", ", strcmp(texts[0], "base") == 0 && texts[1] != NULL ? texts + 1 : texts);
+}
+
+/* runs.csv and result.json list the points in the same order. */
+static struct result_variant *point_new(struct sweep_reading *reading, char **fields)
+{
+    struct results *results = reading->results;
+    guint count = g_strv_length(results->varied), index = g_hash_table_size(reading->points);
+    if (!variant_wanted(results, fields[0]))
+        return NULL;
+    GStrv texts = g_new0(char *, count + 1), numbers = g_new0(char *, count + 1);
+    for (guint i = 0; i < count; i++) {
+        const char *text = json_value_at(reading->values, "points.%u.values.%s", index, results->varied[i]);
+        texts[i] = g_strdup(text != NULL ? text : fields[i]);
+        numbers[i] = g_strdup(fields[i]);
+    }
+    g_autofree char *name = point_name(texts);
+    struct result_variant *point = variant_new(results, name, NULL, g_hash_table_ref(reading->values));
+    point->texts = texts;
+    point->numbers = numbers;
+    return point;
+}
+
+/* The varied paths are the columns that result.json knows. */
+static void sweep_head(struct sweep_reading *reading, const GPtrArray *names)
+{
+    GStrv varied = reading->results->varied = g_new0(char *, names->len + 2);
+    *varied++ = g_strdup("variant");
+    for (guint i = 0; i < names->len; i++)
+        if (json_value_at(reading->values, "points.0.values.%s", (const char *)names->pdata[i]) != NULL) {
+            *varied++ = g_strdup(names->pdata[i]);
+            g_array_append_val(reading->columns, i);
+        }
+}
+
+/* A point gets its name from its position, so a file in another order must be refused. result.json has the values as
+ * YAML, where a text can have quotes and escapes. */
+static bool point_is_next(const struct sweep_reading *reading, char **fields)
+{
+    guint index = g_hash_table_size(reading->points);
+    for (guint i = 1; fields[i] != NULL; i++) {
+        const char *value = json_value_at(reading->values, "points.%u.values.%s", index, reading->results->varied[i]);
+        if (value == NULL)
+            return false;
+        g_autofree char *bare = g_strdup(value + (value[0] == '"'));
+        if (value[0] == '"')
+            g_strdelimit(bare, "\"", '\0');
+        if (strchr(value, '\\') == NULL && !vary_number_is_of(fields[i], bare))
+            return false;
+    }
+    return g_strcmp0(json_value_at(reading->values, "points.%u.variant", index), fields[0]) == 0;
+}
+
+static const char *sweep_row(void *context, const struct csv_row *row)
+{
+    struct sweep_reading *reading = context;
+    if (reading->results->varied == NULL)
+        sweep_head(reading, row->names);
+    g_autofree char **fields = g_new0(char *, reading->columns->len + 2);
+    fields[0] = (char *)(guintptr)row->texts[RUNS_VARIANT];
+    for (guint i = 0; i < reading->columns->len; i++)
+        fields[i + 1] = row->fields->pdata[g_array_index(reading->columns, guint, i)];
+    g_autofree char *key = g_strjoinv("\n", fields);
+    gpointer point;
+    if (!g_hash_table_lookup_extended(reading->points, key, NULL, &point)) {
+        if (!point_is_next(reading, fields))
+            return "is not the next combination of result.json";
+        point = point_new(reading, fields);
+        g_hash_table_insert(reading->points, g_steal_pointer(&key), point);
+    }
+    return run_row(point, row);
+}
+
+static int sweep_read(struct results *results, const char *directory, GHashTable *values)
+{
+    g_autofree char *runs = g_build_filename(directory, runs_layout.file, NULL);
+    g_autoptr(GHashTable) points = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GArray) columns = g_array_new(FALSE, FALSE, sizeof(guint));
+    struct sweep_reading reading = {.results = results, .values = values, .points = points, .columns = columns};
+    if (results->varied != NULL) {
+        fprintf(stderr, "crashq: a figure shows only one sweep\n");
+        return EXIT_USAGE;
+    }
+    int status = runs_read(results, results->variants->len, directory, values, sweep_row, &reading);
+    if (status == EXIT_HELD && json_value_at(values, "points.%u.variant", g_hash_table_size(points)) != NULL)
+        return stored_refuse(runs, "it has only %u of the combinations of result.json", g_hash_table_size(points));
+    return status;
+}
+
+/* ---- results ---- */
+
+static int result_read(struct results *results, const char *directory)
+{
+    int status = EXIT_HELD;
+    GHashTable *values = stored_json_read(directory, &status);
+    if (values == NULL)
+        return status;
+    guint64 format = stored_json_format(values);
+    g_array_append_val(results->formats, format);
+    if (json_value_at(values, "variants.0.name") != NULL)
+        return comparison_read(results, directory, values);
+    if (json_value_at(values, "messages.attempted") != NULL)
+        return run_read(results, directory, values);
+    if (json_value_at(values, "cells.0.queue") != NULL)
+        cli_say(stderr, "crashq: to draw a case of this audit, run it first: crashq run %s/CASE.yaml\n", directory);
+    bool swept = json_value_at(values, "points.0.variant") != NULL;
+    if (swept)
+        status = sweep_read(results, directory, values);
+    g_hash_table_unref(values);
+    if (swept)
+        return status;
+    cli_say(stderr,
+            "crashq: %s has no measures to draw. Give the results directory of 'crashq run' or 'crashq compare'\n",
+            directory);
+    return EXIT_USAGE;
+}
+
+static bool variant_is(const struct result_variant *variant, const char *name)
+{
+    return strcmp(variant->texts != NULL ? variant->texts[0] : variant->name, name) == 0;
+}
+
+/* An error for each name that no variant has. */
+static int only_check(const struct results *results)
+{
+    GStrv only = results->only;
+    int status = EXIT_HELD;
+    for (guint i = 0; only != NULL && only[i] != NULL; i++) {
+        struct nearest nearest = {.text = only[i]};
+        bool found = false;
+        for (guint at = 0; at < results->variants->len; at++)
+            found = found || variant_is(results->variants->pdata[at], only[i]);
+        for (guint at = 0; at < results->comparisons->len; at++) {
+            const char *name;
+            for (guint row = 0; (name = json_value_at(results->comparisons->pdata[at], "variants.%u.name", row)); row++)
+                nearest_offer(&nearest, name);
+        }
+        if (found)
+            continue;
+        cli_say(stderr, "crashq: --only: the results have no variant '%s'%s%s%s\n", only[i],
+                nearest.best != NULL ? ", did you mean '" : "", nearest.best != NULL ? nearest.best : "",
+                nearest.best != NULL ? "'?" : "");
+        status = EXIT_USAGE;
+    }
+    return status;
+}
+
+struct results *results_read(const GPtrArray *directories, const char *only, int *ret_status)
+{
+    struct results *results = g_new0(struct results, 1);
+    results->only = only != NULL ? g_strsplit(only, ",", -1) : NULL;
+    results->variants = g_ptr_array_new_with_free_func(variant_free);
+    results->comparisons = g_ptr_array_new_with_free_func((GDestroyNotify)g_hash_table_unref);
+    results->directories = g_ptr_array_new_with_free_func(g_free);
+    results->formats = g_array_new(FALSE, FALSE, sizeof(guint64));
+    *ret_status = EXIT_HELD;
+    for (guint i = 0; i < directories->len && *ret_status == EXIT_HELD; i++) {
+        g_ptr_array_add(results->directories, g_strdup(directories->pdata[i]));
+        *ret_status = result_read(results, directories->pdata[i]);
+    }
+    if (*ret_status == EXIT_HELD)
+        *ret_status = only_check(results);
+    results_label(results);
+    if (*ret_status == EXIT_HELD)
+        return results;
+    results_free(results);
+    return NULL;
+}
+
+/* ---- measures ---- */
+
+double *result_values(const struct result_variant *variant, const char *path, size_t *ret_count)
+{
+    const GArray *list = g_hash_table_lookup(variant->measures, path);
+    *ret_count = list != NULL ? list->len : 0;
+    double *values = g_new(double, *ret_count + 1);
+    for (size_t i = 0; i < *ret_count; i++)
+        values[i] = g_array_index(list, struct run_value, i).value;
+    return values;
+}
+
+struct interval result_interval(const struct result_variant *variant, const char *path)
+{
+    size_t count;
+    g_autofree double *values = result_values(variant, path, &count);
+    return interval_possible(measure_unit_at(path), comparison_interval_of(path, values, count));
+}
+
+bool results_differ(const struct results *results, const char *path)
+{
+    double first = NAN;
+    for (guint i = 0; i < results->variants->len; i++) {
+        double value = result_interval(results->variants->pdata[i], path).centre;
+        if (value < first || value > first)
+            return true;
+        first = isnan(first) ? value : first;
+    }
+    return false;
+}
+
+size_t results_seeds(const struct results *results)
+{
+    size_t seeds = 0;
+    for (guint i = 0; i < results->variants->len; i++) {
+        const struct result_variant *variant = results->variants->pdata[i];
+        const GArray *list = g_hash_table_lookup(variant->measures, "messages.attempted");
+        seeds = MAX(seeds, list != NULL ? list->len : 0);
+    }
+    return seeds;
+}

@@ -1,0 +1,229 @@
+/* Writes and reads program.json: the end of a guest, its queues and faults, and a checksum of inputs.bin. Numbers that
+ * are 0 are left out. */
+#include <string.h>
+
+#include <glib/gstdio.h>
+
+#include "analysis/result/json.h"
+#include "analysis/result/served.h"
+#include "analysis/result/stored.h"
+#include "analysis/result/stored_json.h"
+#include "sim/scenario/version.h"
+
+const char *const served_endings[GUEST_TOO_LONG + 1] = {
+    [GUEST_RUNS] = "",
+    [GUEST_EXITED] = "command",
+    [GUEST_DISMISSED] = "signal",
+    [GUEST_OUTLASTED] = "scenario",
+    [GUEST_INTERRUPTED] = "interrupt",
+    [GUEST_TOO_LONG] = "limit",
+};
+
+#define MEMBER(member) offsetof(struct served_queue, member), sizeof((struct served_queue *)0)->member
+#define RULE(member) #member, MEMBER(rules.member)
+
+static const struct setting {
+    const char *key;
+    size_t offset, bytes;
+    uint64_t most;
+} settings[] = {
+    {"node", MEMBER(node), NODES_MAX - 1},
+    {"quorum", MEMBER(quorum), 1},
+    {"durable", MEMBER(durable), 1},
+    {"replicas", MEMBER(replicas), UINT16_MAX},
+    {"delivery_limit", MEMBER(delivery_limit), DELIVERY_LIMIT_MAX},
+    {RULE(ttl_ns), INT64_MAX},
+    {RULE(max_length), UINT64_MAX},
+    {RULE(max_bytes), UINT64_MAX},
+    {RULE(dead_letter_retry_ns), INT64_MAX},
+    {RULE(consumer_timeout_ns), INT64_MAX},
+    {RULE(consumer_tick_ns), INT64_MAX},
+    {RULE(disconnected_timeout_ns), INT64_MAX},
+    {RULE(memory_bytes), UINT32_MAX},
+    {RULE(has_ttl), 1},
+    {RULE(has_max_length), 1},
+    {RULE(has_max_bytes), 1},
+    {RULE(message_ttls), 1},
+    {RULE(overflow), OVERFLOW_REJECT_DEAD_LETTER},
+    {RULE(dead_letters), DEAD_LETTERS_AT_LEAST_ONCE},
+    {RULE(timeout_redelivers), 1},
+    {RULE(counted_requeues), COUNTS_NONE},
+    {RULE(max_priority), UINT8_MAX},
+    {RULE(fair_priorities), 1},
+    {RULE(single_active), 1},
+    {RULE(consumer_priorities), 1},
+};
+static_assert(sizeof(struct queue_rules) == 72, "each rule has a row");
+
+/* The bytes of a number that a narrower member has. */
+static void *low_bytes(uint64_t *number, const struct setting *setting)
+{
+    return (char *)number + (G_BYTE_ORDER == G_BIG_ENDIAN) * (sizeof *number - setting->bytes);
+}
+
+static char *inputs_checksum(const GByteArray *inputs)
+{
+    char text[33];
+    digest_text(digest_bytes(inputs->len > 0 ? (const char *)inputs->data : "", inputs->len, 0), text);
+    return g_strdup(text);
+}
+
+/* ---- writing ---- */
+
+static void queue_write(struct json *json, const struct served_queue *queue)
+{
+    json_open(json, NULL, '{');
+    json_string(json, "name", queue->name);
+    for (const struct setting *setting = settings; setting < settings + G_N_ELEMENTS(settings); setting++) {
+        uint64_t number = 0;
+        memcpy(low_bytes(&number, setting), (const char *)queue + setting->offset, setting->bytes);
+        if (number != 0)
+            json_unsigned(json, setting->key, number);
+    }
+    json_close(json, '}');
+}
+
+char *served_json(const struct scenario *scenario)
+{
+    const struct served *served = served_of(scenario);
+    g_autofree char *checksum = inputs_checksum(served->inputs);
+    struct json json = {.text = g_string_new(NULL)};
+    json_open(&json, NULL, '{');
+    json_unsigned(&json, "schema", CRASHQ_FORMAT);
+    json_string(&json, "inputs_checksum", checksum);
+    json_string(&json, "ended_by", served_endings[served->guest.end.how]);
+    json_unsigned(&json, "end_ns", (guint64)served->guest.end.time_ns);
+    json_unsigned(&json, "status", served->guest.end.status);
+    json_unsigned(&json, "behind_ns", (guint64)served->guest.end.behind_ns);
+    json_open(&json, "queues", '[');
+    for (guint i = 0; i < served->queues->len; i++)
+        queue_write(&json, &g_array_index(served->queues, struct served_queue, i));
+    json_close(&json, ']');
+    json_open(&json, "faults", '[');
+    for (guint i = 0; i < served->faults->len; i++) {
+        json_open(&json, NULL, '{');
+        json_string(&json, "text", g_array_index(served->faults, struct served_fault, i).text);
+        json_unsigned(&json, "queues", g_array_index(served->faults, struct served_fault, i).queues);
+        json_close(&json, '}');
+    }
+    json_close(&json, ']');
+    json_close(&json, '}');
+    return g_string_free(json.text, FALSE);
+}
+
+/* ---- reading ---- */
+
+struct reading {
+    struct scenario *scenario;
+    GHashTable *values;
+    char place[32]; /* the beginning of the paths, such as "queues.3." */
+    char *problem;  /* the first one */
+};
+
+static uint64_t number_read(struct reading *reading, const char *key, uint64_t most)
+{
+    const char *text = json_value_at(reading->values, "%s%s", reading->place, key);
+    guint64 number = 0;
+    if (text != NULL && reading->problem == NULL && !g_ascii_string_to_unsigned(text, 10, 0, most, &number, NULL))
+        reading->problem =
+            g_strdup_printf("'%s%s' must be a whole number from 0 to %" G_GUINT64_FORMAT, reading->place, key, most);
+    return number;
+}
+
+/* Goes to an entry of a list, and returns its text `key`; NULL: there is none. */
+static const char *entry_enter(struct reading *reading, const char *list, guint index, const char *key)
+{
+    g_snprintf(reading->place, sizeof reading->place, "%s.%u.", list, index);
+    return reading->problem != NULL ? NULL : json_value_at(reading->values, "%s%s", reading->place, key);
+}
+
+static void queue_read(struct reading *reading, const char *text)
+{
+    g_autofree char *name = g_strdup(text);
+    struct served_queue queue = {.name = name};
+    number_read(reading, "node", reading->scenario->node_count - 1);
+    for (const struct setting *setting = settings; setting < settings + G_N_ELEMENTS(settings); setting++) {
+        uint64_t number = number_read(reading, setting->key, setting->most);
+        memcpy((char *)&queue + setting->offset, low_bytes(&number, setting), setting->bytes);
+    }
+    if (reading->problem == NULL && !served_add_queue(reading->scenario, &queue))
+        reading->problem = g_strdup_printf("there are more than %d queues", QUEUES_MAX);
+}
+
+static void fault_read(struct reading *reading, const char *text)
+{
+    uint32_t queues = (uint32_t)number_read(reading, "queues", reading->scenario->queue_count);
+    g_autofree char *problem = reading->problem == NULL ? served_add_fault(reading->scenario, text, queues) : NULL;
+    if (problem != NULL)
+        reading->problem = g_strdup_printf("'%stext' is no valid fault: %s", reading->place, problem);
+}
+
+static void end_read(struct reading *reading)
+{
+    struct guest_end *end = &reading->scenario->guest->end;
+    for (enum guest_ending how = GUEST_EXITED; how <= GUEST_TOO_LONG; how++)
+        if (g_strcmp0(json_value_at(reading->values, "ended_by"), served_endings[how]) == 0)
+            end->how = how;
+    end->time_ns = (int64_t)number_read(reading, "end_ns", (uint64_t)served_of(reading->scenario)->planned_ns);
+    end->status = (uint32_t)number_read(reading, "status", UINT8_MAX);
+    end->behind_ns = (int64_t)number_read(reading, "behind_ns", INT64_MAX);
+    if (reading->problem == NULL && end->how == GUEST_RUNS)
+        reading->problem = g_strdup("'ended_by' is missing or invalid");
+}
+
+static char *inputs_read(const struct reading *reading, const uint8_t *inputs, size_t bytes)
+{
+    struct served *served = served_of(reading->scenario);
+    g_byte_array_append(served->inputs, inputs, (guint)bytes);
+    served->guest.inputs = served->inputs->data;
+    served->guest.input_bytes = served->inputs->len;
+    g_autofree char *checksum = inputs_checksum(served->inputs);
+    if (g_strcmp0(json_value_at(reading->values, "inputs_checksum"), checksum) != 0)
+        return g_strdup(SERVED_INPUTS_FILE " has another checksum: it is damaged, or belongs to another run");
+    uint32_t valid = guest_inputs_valid(reading->scenario);
+    return valid == bytes ? NULL : g_strdup_printf("byte %u of " SERVED_INPUTS_FILE " does not suit this run", valid);
+}
+
+char *served_read(struct scenario *scenario, const char *json, const uint8_t *inputs, size_t input_bytes)
+{
+    struct reading reading = {.scenario = scenario};
+    g_autoptr(GHashTable) values = reading.values = stored_json_parse(json, &reading.problem);
+    const char *text = NULL;
+    if (values == NULL)
+        return reading.problem;
+    number_read(&reading, "schema", CRASHQ_FORMAT);
+    end_read(&reading);
+    for (guint i = 0; (text = entry_enter(&reading, "queues", i, "name")) != NULL; i++)
+        queue_read(&reading, text);
+    for (guint i = 0; (text = entry_enter(&reading, "faults", i, "text")) != NULL; i++)
+        fault_read(&reading, text);
+    if (reading.problem == NULL)
+        reading.problem = inputs_read(&reading, inputs, input_bytes);
+    if (reading.problem == NULL)
+        served_end(scenario);
+    return reading.problem;
+}
+
+bool served_load(struct scenario *scenario, const char *directory)
+{
+    g_autofree char *json_path = g_build_filename(directory, SERVED_PROGRAM_FILE, NULL);
+    g_autofree char *inputs_path = g_build_filename(directory, SERVED_INPUTS_FILE, NULL);
+    g_autofree char *inputs = NULL, *problem = served_begin(scenario);
+    gsize bytes = 0;
+    GStatBuf file;
+    int status = 0;
+    if (problem != NULL) {
+        stored_refuse(scenario->file, "%s", problem);
+        return false;
+    }
+    if (g_stat(inputs_path, &file) != 0 || !S_ISREG(file.st_mode) || file.st_size > INT32_MAX ||
+        !g_file_get_contents(inputs_path, &inputs, &bytes, NULL)) {
+        stored_refuse(inputs_path, "the inputs of the program are missing or unreadable: copy the whole result");
+        return false;
+    }
+    g_autofree char *json = stored_read(json_path, &status);
+    problem = json == NULL ? NULL : served_read(scenario, json, (const uint8_t *)inputs, bytes);
+    if (problem != NULL)
+        stored_refuse(json_path, "%s", problem);
+    return json != NULL && problem == NULL;
+}

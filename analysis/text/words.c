@@ -1,0 +1,178 @@
+#include "analysis/text/words.h"
+
+#include <math.h>
+
+static const struct {
+    const char *path, *name, *definition; /* NULL: that of the table of measures */
+} known[] = {
+    {"messages.acknowledged", NULL, "confirmed to their producer"},
+    {"messages.unanswered", NULL, "neither confirmed nor rejected"},
+    {"messages.delivered", NULL, "delivered to a consumer at least once"},
+    {"messages.consumed", NULL, "processed completely"},
+    {"messages.kept", NULL, "confirmed, not delivered, and still in a queue at the end"},
+    {"messages.recovered", NULL, "delivered, although their producer got no confirm"},
+    {"messages.reordered", NULL, "delivered after a later message of the same producer"},
+    {"messages.reordered_completion", NULL, "processed after a later message of the same producer"},
+    {"messages.lost", "lost messages", "confirmed, never delivered, not expired, and no longer in a queue"},
+    {"messages.expired", "expired messages", "confirmed, never delivered, and removed for good by a rule of the queue"},
+    {"messages.dead_lettered", "dead-lettered messages", NULL},
+    {"messages.dead_letters_kept", "waiting dead letters", "dead letters that are still in a queue at the end"},
+    {"messages.dead_letters_lost", "lost dead letters", "dead letters that vanished on their way or in a later queue"},
+    {"messages.timed_out", "consumer timeouts", NULL},
+    {"alarms.blocked", "time of alarms", NULL},
+    {"availability.fall_back.count", "fall-backs", NULL},
+    {"availability.fall_back.at_risk", "time at risk", "time from a fall-back until followers had caught up"},
+    {"messages.missing", "missing messages", "attempted and never delivered, with or without a confirm"},
+    {"messages.duplicated", "messages processed twice", "processed again by a consumer"},
+    {"messages.rejected", "rejected messages", "refused by the broker"},
+    {"availability.publish.requests", "publishes confirmed in time", "share confirmed within measures.deadline"},
+    {"availability.delivery.requests", "messages delivered in time", "share delivered within measures.deadline"},
+    {"availability.publish.max_outage", "longest outage of publishing",
+     "longest series of windows in which a queue confirmed too few publishes within measures.deadline"},
+    {"availability.delivery.max_outage", "longest outage of delivery",
+     "longest series of windows in which a queue delivered too few messages within measures.deadline"},
+    {"availability.publish.max_gap", "longest gap between confirms", "longest time between two confirms of one queue"},
+    {"availability.delivery.max_gap", "longest gap between deliveries",
+     "longest time between two first deliveries of one queue"},
+    {"availability.publish.connections_lost", "connections lost by producers", NULL},
+    {"availability.delivery.connections_lost", "connections lost by consumers", NULL},
+    {"cost.frames_per_message", "frames per message", "network frames, divided by the attempted messages"},
+    {"cost.heartbeat_share", "share of frames that are heartbeats", NULL},
+    {"detector.mistakes", "mistakes of the failure detectors", "peers suspected without a fault"},
+    {"detector.detection_time.mean", "mean detection time", NULL},
+};
+
+static const struct measure_row *row_at(const char *path)
+{
+    const struct measure_row *row = NULL;
+    g_autofree char *problem = NULL, *full = measure_find(path, &row, &problem);
+    return full != NULL ? row : NULL;
+}
+
+enum measure_unit measure_unit_at(const char *path)
+{
+    const struct measure_row *row = row_at(path);
+    return row != NULL ? row->unit : MEASURE_NUMBER;
+}
+
+char *measure_name(const char *path)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(known); i++)
+        if (known[i].name != NULL && g_str_equal(known[i].path, path))
+            return g_strdup(known[i].name);
+    g_auto(GStrv) parts = g_strsplit(path, ".", -1);
+    guint count = g_strv_length(parts);
+    if (count < 2 || count > 3 || !g_str_equal(parts[0], "latency"))
+        return g_strdup(path);
+    g_strdelimit(parts[1], "_", ' ');
+    if (count == 2)
+        return g_strdup_printf("%s latency", parts[1]);
+    return g_strdup_printf("%s latency, %s", parts[1], g_str_equal(parts[2], "p50") ? "median" : parts[2]);
+}
+
+char *measure_definition(const char *path)
+{
+    static const char *const latencies[][2] = {{"latency.confirm.", "its confirm"},
+                                               {"latency.delivery.", "its first delivery"},
+                                               {"latency.completion.", "the end of its processing"}};
+    const struct measure_row *row = row_at(path);
+    for (size_t i = 0; i < G_N_ELEMENTS(known); i++)
+        if (known[i].definition != NULL && g_str_equal(known[i].path, path))
+            return g_strdup(known[i].definition);
+    for (size_t i = 0; i < G_N_ELEMENTS(latencies); i++)
+        if (g_str_has_prefix(path, latencies[i][0]) && measure_unit_at(path) == MEASURE_SECONDS)
+            return g_strconcat("time from the moment at which a message was due until ", latencies[i][1], NULL);
+    return g_strdup(row != NULL ? row->line : "a measure that this release does not know");
+}
+
+struct notation {
+    double factor;
+    const char *unit;
+    int digits;
+    bool sign, share;
+};
+
+static struct notation notation_of(enum measure_unit unit, double size)
+{
+    struct notation notation = {.factor = 1, .unit = "", .digits = 4, .share = unit == MEASURE_SHARE};
+    if (unit == MEASURE_SHARE) {
+        notation.factor = 100;
+        notation.unit = " %";
+    } else if (unit == MEASURE_SECONDS) {
+        notation.factor = size == 0 || size >= 1 ? 1 : size >= 1e-3 ? 1e3 : 1e6;
+        notation.unit = notation.factor == 1 ? " s" : notation.factor == 1e3 ? " ms" : " µs";
+    }
+    return notation;
+}
+
+static void number_append(GString *text, const struct notation *notation, double value)
+{
+    double shown = value == 0 ? 0 : value * notation->factor;
+    int decimals = shown == 0 ? 0 : notation->digits - 1 - (int)floor(log10(fabs(shown)));
+    if (notation->share && shown > 99 && shown < 100)
+        decimals = MAX(decimals, 1 - (int)floor(log10(100 - shown)));
+    g_string_append_printf(text, notation->sign && shown != 0 ? "%+.*f" : "%.*f", CLAMP(decimals, 0, 12), shown);
+    while (decimals > 0 && text->str[text->len - 1] == '0')
+        g_string_truncate(text, text->len - 1);
+    if (text->str[text->len - 1] == '.')
+        g_string_truncate(text, text->len - 1);
+}
+
+char *value_words(enum measure_unit unit, double value)
+{
+    if (!isfinite(value))
+        return g_strdup("–");
+    GString *text = g_string_new(NULL);
+    struct notation notation = notation_of(unit, fabs(value));
+    number_append(text, &notation, value);
+    return g_string_free(g_string_append(text, notation.unit), FALSE);
+}
+
+struct interval interval_possible(enum measure_unit unit, struct interval interval)
+{
+    if (interval.centre >= 0 && interval.low < 0)
+        interval.low = 0;
+    if (unit == MEASURE_SHARE && interval.centre <= 1 && interval.high > 1)
+        interval.high = 1;
+    return interval;
+}
+
+char *interval_words(const char *path, struct interval interval, bool difference)
+{
+    enum measure_unit unit = measure_unit_at(path);
+    if (!isfinite(interval.centre))
+        return value_words(unit, NAN);
+    if (!difference)
+        interval = interval_possible(unit, interval);
+    GString *text = g_string_new(NULL);
+    double width = interval.high - interval.low, size = fmax(fabs(interval.centre), width / 4);
+    struct notation notation = notation_of(unit, size);
+    notation.sign = difference;
+    number_append(text, &notation, interval.centre);
+    g_string_append(text, notation.unit);
+    g_autoptr(GString) low = g_string_new(NULL), high = g_string_new(NULL);
+    if (isfinite(width)) {
+        notation.digits = width > 0.1 * size ? 3 : 4;
+        number_append(low, &notation, interval.low);
+        number_append(high, &notation, interval.high);
+    }
+    if (!g_string_equal(low, high))
+        g_string_append_printf(text, "\n%s to %s", low->str, high->str);
+    return g_string_free(text, FALSE);
+}
+
+char *list_words(const GPtrArray *names)
+{
+    enum { NAMES_MAX = 8 };
+    GString *text = g_string_new(NULL);
+    guint shown = names->len > NAMES_MAX ? NAMES_MAX - 1 : names->len;
+    for (guint i = 0; i < shown; i++)
+        g_string_append_printf(text, "%s%s",
+                               i == 0                ? ""
+                               : i + 1 == names->len ? " and "
+                                                     : ", ",
+                               (const char *)names->pdata[i]);
+    if (shown < names->len)
+        g_string_append_printf(text, " and %u more", names->len - shown);
+    return g_string_free(text, FALSE);
+}

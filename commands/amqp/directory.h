@@ -1,0 +1,80 @@
+/* The queues, exchanges and bindings of the cluster by their names. Each change is declared to the nodes, which do the
+ * routing. */
+#ifndef CRASHQ_AMQP_DIRECTORY_H
+#define CRASHQ_AMQP_DIRECTORY_H
+
+#include "commands/amqp/gateway.h"
+#include "commands/amqp/words.h"
+
+/* A queue or an exchange, as the end of bindings. */
+struct target {
+    char *name;
+    uint32_t number;
+    bool is_exchange;
+    bool of_scenario;
+    GQueue bindings; /* that lead to it */
+};
+
+struct named_exchange {
+    struct target target;
+    enum exchange_type type;
+    bool durable, auto_delete, internal;
+    char *alternate; /* or NULL */
+    uint32_t alternate_number;
+    GQueue leaving; /* bindings */
+};
+
+struct named_queue {
+    struct target target;
+    struct queue_wish wish;
+    bool auto_delete;
+    bool deserted; /* ... and its last consumers close their channels, so it makes no dead letters */
+    bool simulated_consumers;
+    bool one_consumer;              /* its consumer is exclusive */
+    const struct link *owner;       /* of an exclusive queue */
+    GBytes *arguments;              /* those that a second declaration must repeat, as the headers of properties */
+    char *dead_exchange, *dead_key; /* or NULL */
+    int64_t expires_ns;             /* x-expires; 0: never */
+    int64_t due_ns;                 /* when it expires; 0: not known yet */
+    GQueue consumers;
+};
+
+struct directory {
+    const struct gateway_hooks *hooks;
+    void *host;
+    amqp_pool_t *pool;
+    struct words words;
+    GHashTable *queues, *exchanges; /* by name */
+    GPtrArray *numbered;            /* queues; NULL: none has this number */
+    GHashTable *bindings;
+    uint32_t header_bindings;
+    uint64_t bytes;
+};
+
+void directory_init(struct directory *directory, const struct gateway_hooks *hooks, void *host, amqp_pool_t *pool);
+void directory_clear(struct directory *directory);
+
+/* NULL: there is none. */
+struct named_queue *directory_queue(const struct directory *directory, const char *name);
+struct named_queue *directory_queue_at(const struct directory *directory, uint32_t number);
+struct named_exchange *directory_exchange(const struct directory *directory, const char *name);
+
+/* These two copy the pattern with its texts. A queue of the scenario has its number already. NULL: there is no room. */
+struct named_queue *directory_add_queue(struct directory *directory, const struct named_queue *pattern);
+struct named_exchange *directory_add_exchange(struct directory *directory, const struct named_exchange *pattern);
+
+/* The `x-match` of the arguments as enum headers_match; -1: it is invalid. */
+int directory_match(const amqp_table_t *arguments);
+bool directory_binds(struct directory *directory, struct named_exchange *from, struct target *to, amqp_bytes_t key,
+                     const amqp_table_t *arguments);
+/* False: there is no room. */
+bool directory_bind(struct directory *directory, struct named_exchange *from, struct target *to, amqp_bytes_t key,
+                    const amqp_table_t *arguments);
+
+/* These three also delete exchanges with `auto_delete` that lose their last binding. */
+void directory_unbind(struct directory *directory, struct named_exchange *from, struct target *to, amqp_bytes_t key,
+                      const amqp_table_t *arguments);
+void directory_delete_queue(struct directory *directory, struct named_queue *queue);
+void directory_delete_exchange(struct directory *directory, struct named_exchange *exchange);
+
+#endif

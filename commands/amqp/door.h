@@ -1,0 +1,7 @@
+/* The public headers of this folder. */
+#ifndef CRASHQ_AMQP_DOOR_H
+#define CRASHQ_AMQP_DOOR_H
+
+#include "commands/amqp/gateway.h"
+
+#endif

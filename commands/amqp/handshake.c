@@ -1,0 +1,163 @@
+#include "commands/amqp/handshake.h"
+
+#include <string.h>
+
+#include "commands/amqp/link.h"
+#include "commands/amqp/replies.h"
+#include "sim/scenario/version.h"
+
+static amqp_table_t server_properties(amqp_pool_t *pool)
+{
+    static const char *const names[] = {
+        "publisher_confirms",           "exchange_exchange_bindings", "basic.nack",
+        "consumer_cancel_notify",       "connection.blocked",         "consumer_priorities",
+        "authentication_failure_close", "per_consumer_qos",           "direct_reply_to"};
+    amqp_table_t capabilities = {0}, properties = {0};
+    for (size_t i = 0; i < G_N_ELEMENTS(names); i++)
+        field_put(pool, &capabilities, names[i], field_of_bool(true));
+    field_put(pool, &properties, "capabilities", (amqp_field_value_t){AMQP_FIELD_KIND_TABLE, {.table = capabilities}});
+    /* Clients such as Celery choose their behaviour by these two, and must behave as they do in production. */
+    field_put(pool, &properties, "product", field_of_text("RabbitMQ"));
+    field_put(pool, &properties, "version", field_of_text("4.2.5"));
+    field_put(pool, &properties, "cluster_name", field_of_text("crashq"));
+    field_put(pool, &properties, "platform", field_of_text("crashq " CRASHQ_VERSION));
+    field_put(pool, &properties, "information", field_of_text("This is crashq, a test broker that imitates RabbitMQ."));
+    return properties;
+}
+
+size_t handshake_begin(struct link *link, const uint8_t *bytes, size_t count)
+{
+    static const uint8_t header[] = {'A', 'M', 'Q', 'P', 0, 0, 9, 1}, of_0_9[] = {'A', 'M', 'Q', 'P', 1, 1, 0, 9};
+    if (count < sizeof header)
+        return 0;
+    if (memcmp(bytes, header, sizeof header) != 0 && memcmp(bytes, of_0_9, sizeof of_0_9) != 0) {
+        g_byte_array_append(link->output.bytes, header, sizeof header);
+        link_hang_up(link, LINK_REFUSED, "the client does not speak AMQP 0-9-1 without TLS");
+        return count;
+    }
+    recycle_amqp_pool(&link->gateway->pool);
+    reply(link_channel(link, 0), AMQP_CONNECTION_START_METHOD,
+          &(amqp_connection_start_t){0, 9, server_properties(&link->gateway->pool),
+                                     amqp_cstring_bytes("PLAIN AMQPLAIN"), amqp_cstring_bytes("en_US")});
+    link->phase = AWAITS_START_OK;
+    return sizeof header;
+}
+
+/* Its time does not tell how many bytes are right. */
+static bool password_is(amqp_bytes_t given, const char *password)
+{
+    size_t length = strlen(password), difference = given.len ^ length;
+    for (size_t i = 0; i < given.len; i++)
+        difference |= ((const uint8_t *)given.bytes)[i] ^ (uint8_t)password[i % (length + 1)];
+    return difference == 0;
+}
+
+/* RFC 4616: an identity, the user and the password, with a NUL between them. */
+static bool plain_admits(const struct gateway *gateway, amqp_bytes_t response)
+{
+    char *start = response.bytes, *end = start + response.len;
+    char *user = memchr(start, '\0', response.len);
+    char *password = user == NULL ? NULL : memchr(user + 1, '\0', (size_t)(end - user - 1));
+    return password != NULL && strcmp(user + 1, gateway->user) == 0 &&
+           password_is((amqp_bytes_t){(size_t)(end - password - 1), password + 1}, gateway->password);
+}
+
+static bool amqplain_admits(struct gateway *gateway, amqp_bytes_t response)
+{
+    amqp_table_t fields;
+    if (!codec_read_fields(&gateway->pool, response, &fields))
+        return false;
+    const amqp_field_value_t *password = field_named(&fields, "PASSWORD");
+    return field_spells(field_named(&fields, "LOGIN"), gateway->user) && password != NULL &&
+           password->kind == AMQP_FIELD_KIND_UTF8 && password_is(password->value.bytes, gateway->password);
+}
+
+static bool client_can(const amqp_connection_start_ok_t *start, const char *capability)
+{
+    const amqp_field_value_t *all = field_named(&start->client_properties, "capabilities");
+    return all != NULL && all->kind == AMQP_FIELD_KIND_TABLE &&
+           field_is_true(field_named(&all->value.table, capability));
+}
+
+void on_connection_start_ok(struct channel *channel, const void *arguments)
+{
+    const amqp_connection_start_ok_t *start = arguments;
+    struct link *link = channel->link;
+    const amqp_field_value_t *name = field_named(&start->client_properties, "connection_name");
+    bool plain = bytes_spell(start->mechanism, "PLAIN");
+    if (!plain && !bytes_spell(start->mechanism, "AMQPLAIN")) {
+        link_hang_up(link, LINK_REFUSED, "the client logs in with neither PLAIN nor AMQPLAIN");
+    } else if (plain ? plain_admits(link->gateway, start->response) : amqplain_admits(link->gateway, start->response)) {
+        link->name = name != NULL && field_is_name(name) ? g_strdup(field_shown(pool_of(channel), name)) : NULL;
+        link->hears_cancels = client_can(start, "consumer_cancel_notify");
+        link->hears_blocks = client_can(start, "connection.blocked");
+        link->phase = AWAITS_TUNE_OK;
+        reply(channel, AMQP_CONNECTION_TUNE_METHOD,
+              &(amqp_connection_tune_t){CHANNELS_MAX, FRAME_BYTES_MAX, HEARTBEAT_S});
+    } else if (client_can(start, "authentication_failure_close")) {
+        channel->errand.method = 0;
+        refuse(channel, AMQP_ACCESS_REFUSED,
+               "Login was refused using authentication mechanism %s. For details see the broker logfile.",
+               plain ? "PLAIN" : "AMQPLAIN");
+    } else {
+        link_hang_up(link, LINK_REFUSED, "the user or the password is wrong");
+    }
+}
+
+static bool limit_agrees(struct channel *channel, const char *name, uint32_t value, uint32_t least, uint32_t most)
+{
+    if (value == 0 || value > most)
+        return refuse(channel, AMQP_NOT_ALLOWED, "negotiated %s = %u%s is higher than the maximum allowed value (%u)",
+                      name, value, value == 0 ? " (no limit)" : "", most);
+    return value >= least ||
+           refuse(channel, AMQP_NOT_ALLOWED, "negotiated %s = %u is lower than the minimum allowed value (%u)", name,
+                  value, least);
+}
+
+void on_connection_tune_ok(struct channel *channel, const void *arguments)
+{
+    const amqp_connection_tune_ok_t *tune = arguments;
+    struct link *link = channel->link;
+    if (!limit_agrees(channel, "frame_max", tune->frame_max, FRAME_BYTES_MIN, FRAME_BYTES_MAX) ||
+        !limit_agrees(channel, "channel_max", tune->channel_max, 1, CHANNELS_MAX))
+        return;
+    link->frame_bytes = tune->frame_max;
+    link->channels_max = tune->channel_max;
+    link->heartbeat_ns = tune->heartbeat * SECOND_NS;
+    link->phase = AWAITS_OPEN;
+}
+
+void on_connection_open(struct channel *channel, const void *arguments)
+{
+    const amqp_connection_open_t *open = arguments;
+    struct link *link = channel->link;
+    if (!bytes_spell(open->virtual_host, "/")) {
+        refuse(channel, AMQP_NOT_ALLOWED, "vhost %s not found", codec_text(pool_of(channel), open->virtual_host));
+        return;
+    }
+    link->phase = LINK_RUNS;
+    link->due_ns = 0;
+    link->gateway->hooks.opened(link->gateway->host, link->socket, link->name);
+    reply(channel, AMQP_CONNECTION_OPEN_OK_METHOD, &(amqp_connection_open_ok_t){amqp_cstring_bytes("")});
+}
+
+void on_connection_close(struct channel *channel, const void *arguments G_GNUC_UNUSED)
+{
+    link_leave(channel->link, LINK_CLOSED);
+}
+
+void on_connection_update_secret(struct channel *channel)
+{
+    uint8_t answer[] = {0, AMQP_CONNECTION_CLASS, 0, 71};
+    note_once(gateway_of(channel), channel->link, "connection.update-secret has no effect in crashq");
+    codec_write_packet(channel->link->output.bytes, (struct packet){AMQP_FRAME_METHOD, 0, {sizeof answer, answer}});
+}
+
+void handshake_force_close(struct link *link)
+{
+    link_channel(link, 0)->errand.method = 0;
+    if (link->phase >= LINK_RUNS)
+        refuse(link_channel(link, 0), AMQP_CONNECTION_FORCED, "%s", link->forced);
+    else
+        link_hang_up(link, LINK_REFUSED, link->forced);
+}

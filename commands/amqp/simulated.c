@@ -1,0 +1,152 @@
+#include "commands/amqp/simulated.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+static char *exchange_name(const struct scenario *scenario, uint32_t exchange)
+{
+    return exchange == SCENARIO_NO_EXCHANGE ? "" : scenario->exchanges[exchange].name;
+}
+
+/* A short string. */
+static char *text_cut(amqp_pool_t *pool, const char *text)
+{
+    return codec_printf(pool, "%.255s", text);
+}
+
+static amqp_table_t headers_table(amqp_pool_t *pool, const struct scenario_headers *headers)
+{
+    amqp_table_t table = {0};
+    for (uint32_t i = 0; i < headers->count; i++) {
+        const char *value = headers->list[i].value;
+        field_put(pool, &table, text_cut(pool, headers->list[i].name),
+                  value != NULL ? field_of_text(value) : (amqp_field_value_t){.kind = AMQP_FIELD_KIND_VOID});
+    }
+    return table;
+}
+
+/* ---- definitions ---- */
+
+static bool exchanges_define(struct directory *directory, const struct scenario *scenario)
+{
+    static const struct named_exchange standard[] = {
+        {.target.name = "", .type = EXCHANGE_DIRECT, .durable = true},
+        {.target.name = "amq.direct", .type = EXCHANGE_DIRECT, .durable = true},
+        {.target.name = "amq.fanout", .type = EXCHANGE_FANOUT, .durable = true},
+        {.target.name = "amq.topic", .type = EXCHANGE_TOPIC, .durable = true},
+        {.target.name = "amq.headers", .type = EXCHANGE_HEADERS, .durable = true},
+        {.target.name = "amq.match", .type = EXCHANGE_HEADERS, .durable = true},
+    };
+    for (uint32_t i = 0; i < scenario->exchange_count; i++) {
+        const struct scenario_exchange *exchange = &scenario->exchanges[i];
+        struct named_exchange pattern = {.target = {.name = exchange->name, .of_scenario = true},
+                                         .type = exchange->type};
+        if (exchange->alternate != SCENARIO_NO_EXCHANGE)
+            pattern.alternate = exchange_name(scenario, exchange->alternate);
+        if (directory_add_exchange(directory, &pattern) == NULL)
+            return false;
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(standard); i++)
+        if (!directory_exchange(directory, standard[i].target.name) && !directory_add_exchange(directory, &standard[i]))
+            return false;
+    return true;
+}
+
+static bool queue_define(struct directory *directory, const struct scenario *scenario, uint32_t number,
+                         const struct queue_config *config)
+{
+    const struct scenario_queue *queue = &scenario->queues[number];
+    struct named_queue pattern = {.target = {.number = number, .of_scenario = true},
+                                  .wish = {.name = queue->name,
+                                           .node = queue->first,
+                                           .quorum = queue->quorum,
+                                           .replicas = (uint16_t)__builtin_popcount(queue->replicas),
+                                           .config = *config}};
+    if (config->rules.dead_letters != DEAD_LETTERS_NONE) {
+        pattern.dead_exchange = text_cut(directory->pool, exchange_name(scenario, queue->dead_letter_exchange));
+        pattern.dead_key = queue->dead_letter_key == NULL ? NULL : text_cut(directory->pool, queue->dead_letter_key);
+    }
+    return directory_add_queue(directory, &pattern) != NULL;
+}
+
+static bool binding_define(struct directory *directory, const struct scenario *scenario,
+                           const struct scenario_binding *binding)
+{
+    recycle_amqp_pool(directory->pool);
+    struct named_exchange *from = directory_exchange(directory, exchange_name(scenario, binding->exchange));
+    struct target *to = binding->to_exchange
+                            ? &directory_exchange(directory, exchange_name(scenario, binding->to))->target
+                            : &directory_queue_at(directory, binding->to)->target;
+    amqp_table_t arguments = headers_table(directory->pool, &binding->arguments);
+    if (from->type == EXCHANGE_HEADERS)
+        field_put(directory->pool, &arguments, "x-match",
+                  field_of_text(codec_printf(directory->pool, "%s%s", binding->arguments.any ? "any" : "all",
+                                             binding->arguments.with_x ? "-with-x" : "")));
+    return directory_bind(directory, from, to, amqp_cstring_bytes(binding->routing_key), &arguments);
+}
+
+bool gateway_define_scenario(struct gateway *gateway, const struct scenario *scenario,
+                             const struct queue_config *queues)
+{
+    struct directory *directory = &gateway->directory;
+    bool fits = exchanges_define(directory, scenario);
+    gateway->scenario = scenario;
+    for (uint32_t i = 0; fits && i < scenario->queue_count; i++) {
+        recycle_amqp_pool(directory->pool);
+        fits = queue_define(directory, scenario, i, &queues[i]);
+    }
+    for (uint32_t i = 0; fits && i < scenario->binding_count; i++)
+        fits = binding_define(directory, scenario, &scenario->bindings[i]);
+    for (uint32_t i = 0; fits && i < scenario->consumer_count; i++)
+        directory_queue_at(directory, scenario->consumers[i].queue)->simulated_consumers = true;
+    return fits;
+}
+
+/* ---- messages ---- */
+
+/* Actors are nodes, then the members of each group of producers. The real program is the last group. */
+static const struct scenario_producer *producer_of(const struct scenario *scenario, uint32_t actor,
+                                                   uint32_t *ret_member)
+{
+    uint32_t member = actor - scenario->node_count;
+    for (uint32_t i = 0; i + (scenario->guest != NULL) < scenario->producer_count; i++) {
+        if (member < scenario->producers[i].count) {
+            *ret_member = member + 1;
+            return &scenario->producers[i];
+        }
+        member -= scenario->producers[i].count;
+    }
+    return NULL;
+}
+
+struct payload *simulated_payload(struct gateway *gateway, const struct message *message)
+{
+    const struct scenario *scenario = gateway->scenario;
+    amqp_pool_t *pool = &gateway->pool;
+    uint32_t member;
+    const struct scenario_producer *producer = producer_of(scenario, message->producer, &member);
+    if (producer == NULL || (message->flags & MESSAGE_DEAD_LETTER))
+        return NULL;
+    const char *key = producer->routing_key != NULL ? producer->routing_key : "";
+    if (producer->exchange == SCENARIO_NO_EXCHANGE && producer->queue < scenario->queue_count)
+        key = scenario->queues[producer->queue].name;
+    amqp_basic_properties_t properties = {
+        ._flags = AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_DELIVERY_MODE_FLAG |
+                  (producer->headers.count > 0 ? AMQP_BASIC_HEADERS_FLAG : 0) |
+                  (message->priority > 0 ? AMQP_BASIC_PRIORITY_FLAG : 0) |
+                  (producer->has_ttl ? AMQP_BASIC_EXPIRATION_FLAG : 0),
+        .message_id =
+            amqp_cstring_bytes(codec_printf(pool, "%.200s.%u/%" PRIu64, producer->name, member, message->sequence)),
+        .delivery_mode = message->flags & MESSAGE_PERSISTENT ? 2 : 1,
+        .headers = headers_table(pool, &producer->headers),
+        .priority = message->priority,
+        .expiration = amqp_cstring_bytes(codec_printf(pool, "%" PRId64, producer->ttl_ns / MILLISECOND_NS))};
+    struct payload *payload = payload_new(text_cut(pool, exchange_name(scenario, producer->exchange)),
+                                          text_cut(pool, key), codec_properties_bytes(pool, &properties));
+    payload->message = *message;
+    payload->message.size_bytes = MIN(message->size_bytes, BODY_BYTES_MAX);
+    char *body = g_strnfill(payload->message.size_bytes, ' ');
+    memcpy(body, properties.message_id.bytes, MIN(properties.message_id.len, message->size_bytes));
+    payload->body = g_bytes_new_take(body, payload->message.size_bytes);
+    return payload;
+}

@@ -1,0 +1,341 @@
+/* One row for each remedy. With a profile, a row applies only if the real broker has such a setting. */
+#include "commands/audit/remedies.h"
+
+#include "analysis/measures/measures.h"
+#include "commands/audit/edit.h"
+#include "commands/audit/failures.h"
+#include "commands/audit/harm.h"
+#include "models/base/units.h"
+#include "models/client/client.h"
+#include "sim/scenario/profile.h"
+#include "sim/scenario/yaml_tree.h"
+
+#define SHORT_TIMEOUT_NS (5 * NS_PER_S)
+
+static const struct scenario_queue *queue_of(const struct remedy_target *target)
+{
+    return &target->scenario->queues[target->queue];
+}
+
+static bool is_rabbitmq(const struct remedy_target *target)
+{
+    return target->scenario->profile != NULL && g_str_equal(target->scenario->profile->title, "RabbitMQ");
+}
+
+static bool is_passive(const struct remedy_target *target)
+{
+    return queue_of(target)->replication == REPLICATION_PASSIVE && !queue_of(target)->quorum;
+}
+
+static bool confirms_before_fsync(const struct remedy_target *target)
+{
+    return queue_of(target)->fsync == FSYNC_NEVER || queue_of(target)->fsync == FSYNC_BACKGROUND;
+}
+
+static bool has_few_replicas(const struct remedy_target *target)
+{
+    return __builtin_popcount(queue_of(target)->replicas) < 3;
+}
+
+static bool broker_has_quorum(const struct remedy_target *target)
+{
+    return target->scenario->profile == NULL || (target->scenario->profile->queues & FOR_QUORUM) != 0;
+}
+
+static bool lacks_quorum(const struct remedy_target *target)
+{
+    bool stream = is_rabbitmq(target) && confirms_before_fsync(target);
+    return broker_has_quorum(target) && (!queue_of(target)->quorum || has_few_replicas(target) || stream);
+}
+
+static bool lacks_followers(const struct remedy_target *target)
+{
+    return !broker_has_quorum(target) && has_few_replicas(target);
+}
+
+static void replication_sets(const struct remedy_target *target, GPtrArray *sets)
+{
+    const struct tree_node *own = tree_get(tree_get(target->tree, "queues"), queue_of(target)->name);
+    struct tree_node *queue = own->kind == TREE_MAP ? tree_copy(own) : edit_value("{}");
+    edit_remove(queue, "replicas confirm-after ship election recovery catch-up min-in-sync unavailable durable fsync");
+    edit_remove(queue, "fall-back-after deliver-after");
+    if (is_rabbitmq(target)) /* its quorum queues have their own */
+        edit_remove(queue, "priorities");
+    if (queue_of(target)->rules.overflow == OVERFLOW_REJECT_DEAD_LETTER)
+        tree_put(queue, "overflow", edit_value("reject"));
+    tree_put(queue, "replication", edit_value("%s", broker_has_quorum(target) ? "quorum" : "passive"));
+    g_autofree char *path = measures_subject("queues", queue_of(target)->name), *value = tree_inline(queue);
+    if (target->scenario->node_count < 3)
+        g_ptr_array_add(sets, g_strdup("cluster.nodes=3"));
+    g_ptr_array_add(sets, g_strconcat(path, "=", value, NULL));
+    tree_free(queue);
+}
+
+static bool lacks_all_confirms(const struct remedy_target *target)
+{
+    return is_passive(target) && queue_of(target)->confirm_after != CONFIRM_AFTER_ALL;
+}
+
+static bool lacks_catch_up(const struct remedy_target *target)
+{
+    return is_passive(target) && !queue_of(target)->catch_up;
+}
+
+static bool lacks_pause(const struct remedy_target *target)
+{
+    return is_passive(target) && target->scenario->partition_handling == PARTITION_IGNORE;
+}
+
+static bool lacks_durability(const struct remedy_target *target)
+{
+    return !queue_of(target)->durable;
+}
+
+static bool lacks_fsync(const struct remedy_target *target)
+{
+    const struct profile *profile = target->scenario->profile;
+    return confirms_before_fsync(target) && !is_rabbitmq(target) && profile != &profile_lavinmq;
+}
+
+static bool lacks_buffer(const struct remedy_target *target)
+{
+    return target->scenario->profile == NULL && queue_of(target)->unavailable != UNAVAILABLE_BUFFER;
+}
+
+static bool lacks_deliveries(const struct remedy_target *target)
+{
+    return queue_of(target)->delivery_limit > 0 && queue_of(target)->delivery_limit < 20;
+}
+
+static bool has_ttl(const struct remedy_target *target)
+{
+    return queue_of(target)->rules.has_ttl;
+}
+
+static bool has_limit(const struct remedy_target *target)
+{
+    return queue_of(target)->rules.has_max_length || queue_of(target)->rules.has_max_bytes;
+}
+
+static bool falls_back(const struct remedy_target *target)
+{
+    return queue_of(target)->fall_back_ns > 0;
+}
+
+static bool sends_letters_once(const struct remedy_target *target)
+{
+    return queue_of(target)->rules.dead_letters == DEAD_LETTERS_AT_MOST_ONCE &&
+           (target->scenario->profile == NULL || queue_of(target)->quorum);
+}
+
+static void set_add(GPtrArray *sets, const char *section, const char *name, const char *setting)
+{
+    g_autofree char *path = measures_subject(section, name);
+    g_ptr_array_add(sets, g_strconcat(path, ".", setting, NULL));
+}
+
+static void limit_sets(const struct remedy_target *target, GPtrArray *sets)
+{
+    if (queue_of(target)->rules.has_max_length)
+        set_add(sets, "queues", queue_of(target)->name, "max-length=unlimited");
+    if (queue_of(target)->rules.has_max_bytes)
+        set_add(sets, "queues", queue_of(target)->name, "max-bytes=unlimited");
+}
+
+/* RabbitMQ demands this overflow even without a limit. */
+static void letter_sets(const struct remedy_target *target, GPtrArray *sets)
+{
+    set_add(sets, "queues", queue_of(target)->name, "dead-letter.strategy=at-least-once");
+    if (has_limit(target) || is_rabbitmq(target))
+        set_add(sets, "queues", queue_of(target)->name, "overflow=reject");
+}
+
+static bool sets_ttl(const struct scenario_producer *producer)
+{
+    return producer->has_ttl;
+}
+
+static bool is_long(int64_t timeout_ns)
+{
+    return timeout_ns == 0 || timeout_ns > SHORT_TIMEOUT_NS;
+}
+
+/* A broker that checks once a minute cannot act so early. */
+static bool lacks_consumer_timeout(const struct remedy_target *target)
+{
+    const struct queue_rules *rules = &queue_of(target)->rules;
+    if (rules->consumer_timeout_ns == 0)
+        return target->scenario->profile == NULL;
+    return rules->consumer_timeout_ns > 10 * NS_PER_S && rules->consumer_tick_ns == 0;
+}
+
+static bool lacks_heartbeats(const struct remedy_target *target)
+{
+    const struct detector_config *detector = &target->scenario->client_detector;
+    bool amqp = target->scenario->profile == NULL || target->scenario->profile->exchanges;
+    return amqp && detector->kind == DETECTOR_HEARTBEAT && is_long(detector->timeout_ns);
+}
+
+static bool lacks_ticks(const struct remedy_target *target)
+{
+    return is_rabbitmq(target);
+}
+
+static bool lacks_own_heartbeats(const struct scenario_access *access)
+{
+    return access->has_detector && is_long(access->detector.timeout_ns);
+}
+
+static bool lacks_addresses(const struct scenario_access *access)
+{
+    return access->address_count == 1;
+}
+
+static bool lacks_return(const struct scenario_consumer *consumer)
+{
+    return consumer->after_disconnect == AFTER_DISCONNECT_GIVE_UP;
+}
+
+static bool lacks_persistence(const struct scenario_producer *producer)
+{
+    return !producer->persistent;
+}
+
+static bool lacks_confirms(const struct scenario_producer *producer)
+{
+    return !producer->confirms;
+}
+
+static bool lacks_attempts(const struct scenario_producer *producer)
+{
+    return producer->attempts_max > 0;
+}
+
+static bool lacks_patience(const struct scenario_producer *producer)
+{
+    return producer->deadline_ns > 0 && producer->deadline_ns != NS_NEVER;
+}
+
+static bool lacks_timeout(const struct scenario_producer *producer)
+{
+    return producer->confirms && is_long(producer->retry_timeout_ns);
+}
+
+static bool lacks_acks(const struct scenario_consumer *consumer)
+{
+    return consumer->auto_ack;
+}
+
+static bool lacks_peer(const struct scenario_consumer *consumer)
+{
+    return consumer->count == 1;
+}
+
+static bool lacks_small_prefetch(const struct scenario_consumer *consumer)
+{
+    return !consumer->auto_ack && consumer->ack_every == 1 && consumer->prefetch != 1;
+}
+
+static bool lacks_dedupe(const struct scenario_consumer *consumer)
+{
+    return consumer->dedupe_window < 100000;
+}
+
+enum {
+    LOST = 1 << HARM_LOST,
+    EXPIRED = 1 << HARM_EXPIRED,
+    REJECTED = 1 << HARM_REJECTED,
+    DUPLICATED = 1 << HARM_DUPLICATED,
+    STUCK = 1 << HARM_STUCK,
+    OUTAGES = 1 << HARM_PUBLISH_OUTAGE | 1 << HARM_DELIVERY_OUTAGE,
+    OF_NODES = NATURE_CRASH | NATURE_SILENCE,
+    OF_ALL = OF_NODES | NATURE_CONSUMER,
+};
+
+const struct remedy remedies[] = {
+    {"quorum", "use a quorum queue", LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_quorum,
+     .sets_add = replication_sets},
+    {"followers", "keep three replicas", LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_followers,
+     .sets_add = replication_sets},
+    {"ticktime", "set net_ticktime = 10", OUTAGES, NATURE_SPLIT, "detector.timeout=2500ms",
+     .cluster_lacks = lacks_ticks},
+    {"pause-minority", "pause the minority", LOST, NATURE_SILENCE, "partition-handling=pause-minority",
+     .cluster_lacks = lacks_pause},
+    {"fsync", "fsync before each confirm", LOST, NATURE_CRASH, "fsync=each", .queue_lacks = lacks_fsync},
+    {"confirm-all", "confirm after all replicas", LOST, OF_NODES, "confirm-after=all",
+     .queue_lacks = lacks_all_confirms},
+    {"catch-up", "synchronise returning replicas", LOST | REJECTED | OUTAGES, OF_NODES, "catch-up=true",
+     .queue_lacks = lacks_catch_up},
+    {"durable", "make the queue durable", LOST, NATURE_CRASH, "durable=true", .queue_lacks = lacks_durability},
+    {"buffer", "let publishes wait for the queue", LOST | REJECTED, OF_NODES, "unavailable=buffer",
+     .queue_lacks = lacks_buffer},
+    {"deliveries", "raise the delivery limit to 20", EXPIRED, OF_ALL, "delivery-limit=20",
+     .queue_lacks = lacks_deliveries},
+    {"no-fall-back", "always wait for the followers", LOST, OF_NODES, "fall-back-after=never",
+     .queue_lacks = falls_back},
+    {"letters", "send dead letters at least once", LOST, OF_NODES, .queue_lacks = sends_letters_once,
+     .sets_add = letter_sets},
+    {"no-limit", "lift the length limit", EXPIRED | REJECTED, OF_ALL | NATURE_ALARM, .queue_lacks = has_limit,
+     .sets_add = limit_sets},
+    {"no-ttl", "lift the TTL", EXPIRED, OF_ALL | NATURE_ALARM, "ttl=never", .queue_lacks = has_ttl,
+     .producer_lacks = sets_ttl},
+    {"persistent", "publish persistent messages", LOST, NATURE_CRASH, "persistent=true",
+     .producer_lacks = lacks_persistence},
+    {"confirms", "publish with confirms", LOST, OF_NODES, "confirms=true", .producer_lacks = lacks_confirms},
+    {"attempts", "resend without a limit", REJECTED, OF_NODES, "retry.attempts=unlimited",
+     .producer_lacks = lacks_attempts},
+    {"no-deadline", "never give a message up", REJECTED, OF_NODES | NATURE_ALARM, "deadline=never",
+     .producer_lacks = lacks_patience},
+    {"timeout", "reconnect after 5 s without a confirm", OUTAGES, NATURE_SILENCE, "retry.timeout=5s",
+     .producer_lacks = lacks_timeout},
+    {"heartbeat", "set the heartbeat to 5 s", OUTAGES, NATURE_SILENCE, "client-detector.timeout=5s",
+     .cluster_lacks = lacks_heartbeats},
+    {"client-heartbeat", "set the clients' heartbeat to 5 s", OUTAGES, NATURE_SILENCE, "heartbeat-timeout=5s",
+     .client_lacks = lacks_own_heartbeats},
+    {"balancer", "connect through a load balancer", OUTAGES, OF_NODES, "connect=balancer",
+     .client_lacks = lacks_addresses},
+    {"subscribe", "subscribe again after a failure", OUTAGES, OF_ALL, "after-disconnect=abandon",
+     .consumer_lacks = lacks_return},
+    {"acks", "acknowledge after processing", LOST | STUCK, OF_ALL, "ack=manual", .consumer_lacks = lacks_acks},
+    {"consumer-timeout", "take messages back after 10 s", OUTAGES, NATURE_CONSUMER, "consumer-timeout=10s",
+     .queue_lacks = lacks_consumer_timeout},
+    {"two-consumers", "run a second consumer", OUTAGES, NATURE_CONSUMER, "count=2", .consumer_lacks = lacks_peer},
+    {"prefetch", "lower the prefetch to 1", DUPLICATED | STUCK, OF_ALL, "prefetch=1",
+     .consumer_lacks = lacks_small_prefetch},
+    {"dedupe", "let consumers skip messages that they have processed", DUPLICATED, OF_ALL, "dedupe.window=100000",
+     .consumer_lacks = lacks_dedupe},
+    {.name = NULL},
+};
+
+G_STATIC_ASSERT(G_N_ELEMENTS(remedies) <= 32); /* a set of them is an unsigned */
+
+static bool client_lacks(const struct remedy *remedy, const struct scenario_access *access)
+{
+    return remedy->client_lacks != NULL && remedy->client_lacks(access);
+}
+
+void remedy_sets(const struct remedy *remedy, const struct remedy_target *target, GPtrArray *sets)
+{
+    const struct scenario *scenario = target->scenario;
+    bool queue_lacks = remedy->queue_lacks != NULL && remedy->queue_lacks(target);
+    if (queue_lacks && remedy->sets_add != NULL)
+        remedy->sets_add(target, sets);
+    else if (queue_lacks)
+        set_add(sets, "queues", queue_of(target)->name, remedy->setting);
+    if (remedy->cluster_lacks != NULL && remedy->cluster_lacks(target))
+        g_ptr_array_add(sets, g_strconcat("cluster.", remedy->setting, NULL));
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        bool lacks =
+            remedy->producer_lacks != NULL ? remedy->producer_lacks(producer) : client_lacks(remedy, &producer->access);
+        if (lacks && scenario_producer_enters(producer, target->queue))
+            set_add(sets, "producers", producer->name, remedy->setting);
+    }
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *consumer = &scenario->consumers[i];
+        bool lacks =
+            remedy->consumer_lacks != NULL ? remedy->consumer_lacks(consumer) : client_lacks(remedy, &consumer->access);
+        if (lacks && consumer->queue == target->queue)
+            set_add(sets, "consumers", consumer->name, remedy->setting);
+    }
+}

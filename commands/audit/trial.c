@@ -1,0 +1,278 @@
+#include "commands/audit/trial.h"
+
+#include <math.h>
+
+#include "commands/audit/edit.h"
+#include "commands/experiment/door.h"
+#include "models/base/check.h"
+#include "models/base/units.h"
+#include "sim/scenario/evidence.h"
+#include "sim/scenario/load.h"
+
+static bool hits_one_node(const struct standard_failure *failure)
+{
+    return failure->reach == REACH_NODE || failure->reach == REACH_SPLIT;
+}
+
+static bool queue_is_unsynced(const struct scenario *scenario, uint32_t queue)
+{
+    return scenario->queues[queue].fsync == FSYNC_NEVER || scenario->queues[queue].fsync == FSYNC_BACKGROUND;
+}
+
+/* The queues of a node share its log, so the fsync of one also saves the others. A real broker has separate files. */
+static bool fsync_hides_losses(const struct standard_failure *failure, const struct scenario *scenario)
+{
+    uint32_t unsynced = 0;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        unsynced += queue_is_unsynced(scenario, queue);
+    return g_str_equal(failure->action, "power-off") && unsynced > 0 && unsynced < scenario->queue_count;
+}
+
+static char *case_file(const struct audit_case *one)
+{
+    const struct trial *trial = one->trial;
+    GString *file = g_string_new(trial->failure->name);
+    if (hits_one_node(trial->failure))
+        g_string_append_printf(file, "-n%u", one->node + 1);
+    g_string_append(file, one->unsynced ? "-unsynced" : one->backlog ? "-backlog" : "");
+    for (unsigned rest = trial->setup->remedies; rest != 0; rest &= rest - 1)
+        g_string_append_printf(file, "+%s", remedies[__builtin_ctz(rest)].name);
+    return g_string_free(g_string_append(file, ".yaml"), FALSE);
+}
+
+struct trial *trial_new(const struct standard_failure *failure, const struct setup *setup)
+{
+    guint nodes = hits_one_node(failure) ? setup->scenario->node_count : 1;
+    CHECK(nodes > 0);
+    bool backlog = (failure->nature & (NATURE_CRASH | NATURE_SILENCE)) != 0;
+    guint kinds = fsync_hides_losses(failure, setup->scenario) ? 3 : backlog ? 2 : 1;
+    struct trial *trial = g_new(struct trial, 1);
+    *trial = (struct trial){.failure = failure, .setup = setup, .case_count = kinds * nodes, .sound = true};
+    trial->cases = g_new(struct audit_case, trial->case_count);
+    for (guint i = 0; i < trial->case_count; i++) {
+        trial->cases[i] =
+            (struct audit_case){.trial = trial, .node = i % nodes, .backlog = i >= nodes, .unsynced = i >= 2 * nodes};
+        trial->cases[i].file = case_file(&trial->cases[i]);
+    }
+    trial->cells = g_new(struct cell, setup->scenario->queue_count);
+    for (uint32_t queue = 0; queue < setup->scenario->queue_count; queue++)
+        for (enum harm harm = 0; harm < HARMS; harm++)
+            trial->cells[queue].figures[harm] = (struct audit_figure){.value = NAN};
+    return trial;
+}
+
+void trial_free(struct trial *trial)
+{
+    for (guint i = 0; i < trial->case_count; i++) {
+        g_free(trial->cases[i].file);
+        g_free(trial->cases[i].evidence);
+        g_free(trial->cases[i].problem);
+    }
+    g_free(trial->cases);
+    g_free(trial->cells);
+    g_free(trial);
+}
+
+struct tree_node *audit_case_tree(const struct audit_case *one)
+{
+    const struct setup *setup = one->trial->setup;
+    struct tree_node *tree = tree_copy(setup->tree);
+    g_autofree char *name = g_strndup(one->file, strcspn(one->file, "."));
+    tree_put(tree, "name", tree_text(name, (struct place){0}));
+    tree_put(tree, "description", tree_text(one->trial->failure->description, (struct place){0}));
+    standard_failure_put(one->trial->failure, tree, setup->scenario, one->node, one->backlog);
+    for (uint32_t queue = 0; one->unsynced && queue < setup->scenario->queue_count; queue++)
+        if (!queue_is_unsynced(setup->scenario, queue))
+            tree_put(edit_map(edit_map(tree, "queues"), setup->scenario->queues[queue].name), "fsync",
+                     edit_value("never"));
+    if (one->unsynced) /* the loss happens at once, at about 10 s */
+        tree_put(tree, "duration", edit_value("12s"));
+    return tree;
+}
+
+/* ---- the figures of one run ---- */
+
+struct reading {
+    struct audit_case *source;
+    const struct scenario *scenario;
+    const struct run_result *run;
+    uint32_t queue;
+};
+
+static double measure_of(const struct reading *reading, const char *name)
+{
+    g_autofree char *subject = measures_subject("queues", reading->scenario->queues[reading->queue].name);
+    g_autofree char *path = g_strconcat(subject, ".", name, NULL);
+    return measures_get(reading->run->measures, path).value;
+}
+
+static bool outage_lasts(const struct reading *reading, bool delivery)
+{
+    const GArray *outages = measures_outages(reading->run->measures, reading->queue, delivery);
+    return outages->len > 0 &&
+           g_array_index(outages, struct outage, outages->len - 1).end_ns > reading->scenario->duration_ns - NS_PER_S;
+}
+
+/* Of equal figures, the first case and seed stay, in whichever order the runs finish. */
+static void figure_offer(const struct reading *reading, enum harm harm, double value)
+{
+    struct audit_figure *worst = &reading->source->trial->cells[reading->queue].figures[harm];
+    if (isnan(value))
+        return;
+    worst->at_least |= harm_is_outage(harm) && outage_lasts(reading, harm == HARM_DELIVERY_OUTAGE);
+    if (value < worst->value)
+        return;
+    if (value == worst->value &&
+        (reading->source != worst->source ? reading->source > worst->source : reading->run->seed > worst->seed))
+        return;
+    *worst = (struct audit_figure){value, worst->at_least, reading->source, reading->run->seed};
+}
+
+static bool all_use_confirms(const struct scenario *scenario, uint32_t queue)
+{
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        if (!scenario->producers[i].confirms && scenario_producer_enters(&scenario->producers[i], queue))
+            return false;
+    return true;
+}
+
+static double removed_for_good(const struct reading *reading)
+{
+    return measure_of(reading, "messages.removed.ttl") + measure_of(reading, "messages.removed.max_length") -
+           measure_of(reading, "messages.dead_lettered");
+}
+
+/* Without confirms, a producer takes each message as accepted. The stopped consumers of a backlog are no outage. */
+static void figures_read(const struct reading *reading)
+{
+    double lost = measure_of(reading, "messages.lost"), rejected = measure_of(reading, "messages.rejected");
+    double expired = measure_of(reading, "messages.expired"), discarded = measure_of(reading, "messages.discarded");
+    if (all_use_confirms(reading->scenario, reading->queue)) {
+        rejected += measure_of(reading, "messages.unanswered");
+    } else {
+        expired = fmax(expired, removed_for_good(reading) - discarded);
+        lost = fmax(lost, measure_of(reading, "messages.missing") - measure_of(reading, "messages.kept") - rejected -
+                              expired);
+    }
+    figure_offer(reading, HARM_LOST, lost + measure_of(reading, "messages.unprocessed") - discarded);
+    if (reading->source->unsynced)
+        return;
+    figure_offer(reading, HARM_REJECTED, rejected);
+    figure_offer(reading, HARM_DUPLICATED, measure_of(reading, "messages.duplicated"));
+    figure_offer(reading, HARM_PUBLISH_OUTAGE, measure_of(reading, "availability.publish.max_outage"));
+    if (reading->source->backlog)
+        return;
+    figure_offer(reading, HARM_EXPIRED, expired + discarded);
+    figure_offer(reading, HARM_DELIVERY_OUTAGE, measure_of(reading, "availability.delivery.max_outage"));
+    figure_offer(reading, HARM_STUCK, measure_of(reading, "messages.stuck"));
+}
+
+/* Keeps the worst problem, and of equal ones that of the first seed. Takes ownership of `text`. */
+static void problem_offer(struct audit_case *one, guint64 seed, int status, char *text)
+{
+    g_autofree char *problem = text;
+    one->trial->sound = false;
+    if (status == one->status ? seed >= one->problem_seed : exit_worst(status, one->status) != status)
+        return;
+    g_free(one->problem);
+    one->problem = g_strdup_printf("%s, seed %" G_GUINT64_FORMAT ": %s", one->file, seed, problem);
+    one->problem_seed = seed;
+    one->status = status;
+}
+
+static void run_read(struct audit_case *one, const struct experiment *experiment, const struct run_result *run)
+{
+    const struct scenario *scenario = experiment->scenario;
+    if (run_violated(experiment, run) != 0)
+        problem_offer(one, run->seed, EXIT_VIOLATED,
+                      g_strdup_printf("the promised property '%s' was violated", run_broken_property(experiment, run)));
+    if (run->failure != NULL) {
+        problem_offer(one, run->seed, run->broken ? EXIT_INTERNAL : EXIT_VACUOUS,
+                      g_strdup_printf("the run stopped, so the table lacks it: %s", run->failure));
+        return;
+    }
+    if (scenario->fault_count > 0 && run->totals.fault_fired[0] == 0)
+        problem_offer(one, run->seed, EXIT_VACUOUS, g_strdup("the failure never struck"));
+    for (struct reading reading = {one, scenario, run, 0}; reading.queue < scenario->queue_count; reading.queue++) {
+        if (one->backlog && all_use_confirms(scenario, reading.queue) && measure_of(&reading, "messages.at_risk") == 0)
+            problem_offer(one, run->seed, EXIT_VACUOUS,
+                          g_strdup_printf("%s had no backlog at the failure", scenario->queues[reading.queue].name));
+        if (!one->unsynced || queue_is_unsynced(one->trial->setup->scenario, reading.queue))
+            figures_read(&reading);
+    }
+}
+
+/* ---- running ---- */
+
+struct batch {
+    GPtrArray *cases;
+    guint64 runs; /* of each case */
+    const char *title;
+    struct progress progress;
+    GMutex mutex; /* protects the trials */
+};
+
+static void batch_run_one(void *context, guint64 task)
+{
+    struct batch *batch = context;
+    struct audit_case *one = batch->cases->pdata[task / batch->runs];
+    const struct scenario *base = one->trial->setup->scenario;
+    guint64 seed = base->seed + task % batch->runs;
+    g_autoptr(GPtrArray) problems = NULL;
+    struct tree_node *tree = audit_case_tree(one);
+    struct scenario *scenario = scenario_load_tree(base->file, tree, NULL, &problems);
+    tree_free(tree);
+    if (scenario == NULL) {
+        g_mutex_lock(&batch->mutex);
+        problem_offer(one, seed, EXIT_VACUOUS, g_strdup(((struct scenario_problem *)problems->pdata[0])->message));
+        g_mutex_unlock(&batch->mutex);
+        return;
+    }
+    struct experiment experiment = {.scenario = scenario, .shape = shape_new(scenario, SHAPE_RUN)};
+    gint64 cut_ns;
+    struct run_result *run = run_one(experiment.shape, seed, TRUE, &cut_ns);
+    g_mutex_lock(&batch->mutex);
+    if (one->evidence == NULL)
+        one->evidence = evidence_text(scenario);
+    if (run != NULL)
+        run_read(one, &experiment, run);
+    g_mutex_unlock(&batch->mutex);
+    run_result_free(run);
+    shape_free(experiment.shape);
+    scenario_free(scenario);
+}
+
+static void batch_watch(void *context, guint64 done, gboolean interrupted)
+{
+    (void)interrupted;
+    struct batch *batch = context;
+    guint64 all = batch->cases->len * batch->runs;
+    g_autofree char *text =
+        g_strdup_printf("%s: %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs", batch->title, done, all);
+    progress_show(&batch->progress, done, all, text);
+}
+
+bool trials_run(const GPtrArray *trials, const struct options *options, const char *title)
+{
+    g_autoptr(GPtrArray) cases = g_ptr_array_new();
+    for (guint i = 0; i < trials->len; i++) {
+        struct trial *trial = trials->pdata[i];
+        for (guint one = 0; !trial->finished && one < trial->case_count; one++)
+            g_ptr_array_add(cases, &trial->cases[one]);
+    }
+    struct batch batch = {.cases = cases, .runs = options->runs, .title = title};
+    progress_begin(&batch.progress, options->quiet);
+    g_mutex_init(&batch.mutex);
+    parallel_run(&(struct parallel){.tasks = cases->len * batch.runs,
+                                    .jobs = options->jobs,
+                                    .run = batch_run_one,
+                                    .context = &batch,
+                                    .watch = batch_watch});
+    g_mutex_clear(&batch.mutex);
+    progress_end(&batch.progress);
+    if (cli_interrupted())
+        return false;
+    for (guint i = 0; i < trials->len; i++)
+        ((struct trial *)trials->pdata[i])->finished = true;
+    return true;
+}

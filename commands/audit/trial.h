@@ -1,0 +1,50 @@
+/* One failure against one setup. */
+#ifndef CRASHQ_AUDIT_TRIAL_H
+#define CRASHQ_AUDIT_TRIAL_H
+
+#include "commands/audit/failures.h"
+#include "commands/audit/harm.h"
+#include "commands/audit/setup.h"
+#include "commands/cli/door.h"
+
+struct audit_case {
+    struct trial *trial;
+    char *file; /* "pause-n2-backlog.yaml" */
+    uint32_t node;
+    bool backlog;
+    bool unsynced; /* no queue has an fsync; only the losses of those without one of their own count */
+    char *evidence;
+    int status;    /* enum exit_status of its worst run */
+    char *problem; /* why that is not EXIT_HELD */
+    guint64 problem_seed;
+};
+
+struct audit_figure {
+    double value;  /* NAN: not measured */
+    bool at_least; /* an outage lasted to the end of the load */
+    const struct audit_case *source;
+    guint64 seed;
+};
+
+struct cell {
+    struct audit_figure figures[HARMS];
+};
+
+struct trial {
+    const struct standard_failure *failure;
+    const struct setup *setup;
+    struct audit_case *cases;
+    guint case_count;
+    struct cell *cells; /* by queue */
+    bool finished;
+    bool sound; /* no case has a problem */
+};
+
+struct trial *trial_new(const struct standard_failure *failure, const struct setup *setup);
+void trial_free(struct trial *trial);
+/* The scenario of a case. The caller frees it. */
+struct tree_node *audit_case_tree(const struct audit_case *one);
+/* Runs the unfinished trials with --runs seeds. `title` is for the progress. False: interrupted. */
+bool trials_run(const GPtrArray *trials, const struct options *options, const char *title);
+
+#endif

@@ -1,0 +1,67 @@
+/* Functions that several commands share: loading a scenario, progress. */
+#include "commands/cli/cli.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "commands/cli/process.h"
+#include "sim/scenario/load.h"
+
+struct scenario *cli_load(const char *file, const struct options *options, int *ret_status)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    bool io_error = false;
+    struct scenario *scenario =
+        scenario_load_variant(file, options->only, (const char *const *)options->sets->pdata, &problems, &io_error);
+    cli_problems_print(problems);
+    *ret_status = scenario != NULL ? EXIT_HELD : io_error ? EXIT_IO : EXIT_USAGE;
+    return scenario;
+}
+
+int cli_finish(int status)
+{
+    errno = EIO; /* if only an earlier write has failed */
+    if ((fflush(stdout) == 0 && !ferror(stdout)) || process_reader_left())
+        return status;
+    fprintf(stderr, "crashq: cannot write to standard output: %s\n", g_strerror(errno));
+    return exit_worst(status, EXIT_IO);
+}
+
+#define BAR_WIDTH 24
+
+void progress_begin(struct progress *progress, gboolean quiet)
+{
+    *progress = (struct progress){.quiet = quiet, .terminal = isatty(STDERR_FILENO) != 0};
+    progress->began_us = progress->last_us = g_get_monotonic_time();
+    process_catch_interrupts();
+}
+
+void progress_show(struct progress *progress, guint64 done, guint64 whole, const char *text)
+{
+    gint64 now_us = g_get_monotonic_time();
+    if (progress->quiet || now_us - progress->last_us < (progress->terminal ? 100000 : 10000000))
+        return;
+    progress->last_us = now_us;
+    double elapsed = (double)(now_us - progress->began_us) / 1e6;
+    if (!progress->terminal) {
+        fprintf(stderr, "crashq: %.0f s: %s\n", elapsed, text);
+        return;
+    }
+    if (whole == 0) {
+        fprintf(stderr, "\r\033[K%5.1f s  %s", elapsed, text);
+    } else {
+        int filled = (int)(done * BAR_WIDTH / whole);
+        double left = done == 0 ? 0 : elapsed * (double)(whole - done) / (double)done;
+        fprintf(stderr, "\r\033[K[%.*s%*s] %3d %%  %.0f s left  %s", filled, "########################",
+                BAR_WIDTH - filled, "", (int)(done * 100 / whole), left, text);
+    }
+    fflush(stderr);
+}
+
+void progress_end(struct progress *progress)
+{
+    if (progress->terminal && !progress->quiet)
+        fprintf(stderr, "\r\033[K");
+}

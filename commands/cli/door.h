@@ -1,0 +1,10 @@
+/* The surroundings of a command: its options, exit status, messages, progress, signals and threads. */
+#ifndef CRASHQ_CLI_DOOR_H
+#define CRASHQ_CLI_DOOR_H
+
+#include "commands/cli/build_id.h"
+#include "commands/cli/cli.h"
+#include "commands/cli/parallel.h"
+#include "commands/cli/process.h"
+
+#endif

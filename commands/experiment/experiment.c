@@ -1,0 +1,289 @@
+/* Judges the runs of an experiment: violated, vacuous or held. */
+#include "commands/experiment/experiment.h"
+
+#include <string.h>
+
+#include "commands/experiment/conduct.h"
+#include "models/base/units.h"
+#include "sim/run/simulator.h"
+#include "sim/scenario/load.h"
+
+/* The recorder counts lost messages independently of the monitor. If a queue promises durability, a loss that either of
+ * them finds is a violation. */
+gboolean run_lost_promised(const struct experiment *experiment, const struct run_result *result)
+{
+    for (uint32_t queue = 0; queue < experiment->scenario->queue_count; queue++)
+        if ((experiment->shape->oracle_queue[queue].promised >> PROPERTY_DURABILITY & 1) != 0 &&
+            result->measures->lost_from[queue] > 0)
+            return TRUE;
+    return FALSE;
+}
+
+guint32 run_violated(const struct experiment *experiment, const struct run_result *result)
+{
+    guint32 lost = run_lost_promised(experiment, result) ? 1u << PROPERTY_DURABILITY : 0;
+    return result->totals.violated | lost;
+}
+
+guint32 run_findings(const struct experiment *experiment, const struct run_result *result)
+{
+    guint32 broken = 0;
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
+        if (result->totals.breaches[property] > 0)
+            broken |= 1u << property;
+    return broken & ~run_violated(experiment, result);
+}
+
+const char *run_broken_property(const struct experiment *experiment, const struct run_result *result)
+{
+    guint32 violated = run_violated(experiment, result);
+    guint32 broken = violated != 0 ? violated : run_findings(experiment, result);
+    return broken == 0 ? NULL : property_name((enum property)__builtin_ctz(broken));
+}
+
+const char *run_failed_expectation(const struct experiment *experiment, const struct run_result *result)
+{
+    const struct measures *runs[] = {result->measures};
+    g_autoptr(GArray) judged = expect_judge(experiment->scenario, runs, &result->seed, 1);
+    for (guint i = 0; i < judged->len; i++) {
+        const struct expectation_result *one = &g_array_index(judged, struct expectation_result, i);
+        if (one->verdict == EXPECTATION_FAILED)
+            return one->expectation->text;
+    }
+    return conduct_remark(result->conduct, REMARK_FAILED) != NULL ? CONDUCT_EXPECTATION : NULL;
+}
+
+const struct run_result *experiment_telling_run(const struct experiment *experiment)
+{
+    const struct run_result *finding = NULL;
+    for (guint i = 0; i < experiment->results->len; i++) /* a broken promise precedes a failed expectation */
+        if (run_violated(experiment, experiment->results->pdata[i]) != 0)
+            return experiment->results->pdata[i];
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = experiment->results->pdata[i];
+        if (run_failed_expectation(experiment, result) != NULL)
+            return result;
+        if (finding == NULL && run_findings(experiment, result) != 0)
+            finding = result;
+    }
+    return finding != NULL ? finding : experiment->results->pdata[0];
+}
+
+/* ---- vacuous: something was not tested. Each function returns the reason, or NULL; the caller frees it. ---- */
+
+static const struct run_result *result_at(const struct experiment *experiment, guint run)
+{
+    return experiment->results->pdata[run];
+}
+
+static guint64 messages_counted(const struct experiment *experiment, const char *path)
+{
+    guint64 count = 0;
+    for (guint i = 0; i < experiment->results->len; i++)
+        count += (guint64)measures_get(result_at(experiment, i)->measures, path).value;
+    return count;
+}
+
+/* A run reached a capacity of the simulated world, or a CHECK failed. */
+static char *vacuous_stop(const struct experiment *experiment)
+{
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = result_at(experiment, i);
+        if (result->failure != NULL)
+            return g_strdup_printf("seed %" G_GUINT64_FORMAT " stopped at %.3f s: %s", result->seed,
+                                   (double)result->totals.simulated_ns / (double)NS_PER_S, result->failure);
+    }
+    return NULL;
+}
+
+#define FIRED_MAX G_N_ELEMENTS(((struct history_totals *)0)->fault_fired)
+
+/* Why a fault had no effect in any run. */
+static char *skipped_text(const struct experiment *experiment, guint fault)
+{
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = result_at(experiment, i);
+        const struct skipped_fault *skipped = &result->skipped[fault];
+        const char *actor = experiment->shape->actors[skipped->actor].name;
+        const char *const reasons[] = {[SKIP_ACTIVE] = "it was still active",
+                                       [SKIP_DOWN] = "was already down",
+                                       [SKIP_DISCONNECTED] = "was already disconnected",
+                                       [SKIP_NO_LEADER] = "its queue had no leader",
+                                       [SKIP_NO_LINK] = "its targets had no connections to each other"};
+        gboolean of_actor = skipped->reason == SKIP_DOWN || skipped->reason == SKIP_DISCONNECTED;
+        if (skipped->reason != 0)
+            return g_strdup_printf("at %.3f s of seed %" G_GUINT64_FORMAT ", %s%s%s",
+                                   (double)skipped->time_ns / (double)NS_PER_S, result->seed, of_actor ? actor : "",
+                                   of_actor ? " " : "", reasons[skipped->reason]);
+    }
+    const struct scenario_trigger *when = &experiment->scenario->faults[fault].when;
+    return g_strdup_printf("its time%s%s%s did not come before the end of the %s", when->given ? " (" : "",
+                           when->given ? when->text : "", when->given ? ")" : "",
+                           experiment->scenario->heal ? "load phase" : "run");
+}
+
+/* How often a fault struck in all runs. The parts of a random fault count together. */
+static guint64 fault_fired(const struct experiment *experiment, guint fault)
+{
+    const struct scenario_fault *faults = experiment->scenario->faults;
+    guint64 fired = 0;
+    for (guint other = 0; other < MIN(experiment->scenario->fault_count, FIRED_MAX); other++)
+        for (guint i = 0; i < experiment->results->len; i++)
+            if (other == fault || (faults[fault].random != NULL && faults[other].entry == faults[fault].entry))
+                fired += result_at(experiment, i)->totals.fault_fired[other];
+    return fired;
+}
+
+static char *vacuous_fault(const struct experiment *experiment)
+{
+    const struct scenario *scenario = experiment->scenario;
+    for (guint fault = 0; fault < MIN(scenario->fault_count, FIRED_MAX); fault++) {
+        if (fault_fired(experiment, fault) > 0)
+            continue;
+        g_autofree char *reason = skipped_text(experiment, fault);
+        return g_strdup_printf("the fault '%s' never struck: %s", scenario->faults[fault].name, reason);
+    }
+    return NULL;
+}
+
+static guint64 property_judged(const struct experiment *experiment, enum property property)
+{
+    guint64 judged = 0;
+    for (guint i = 0; i < experiment->results->len; i++)
+        judged += result_at(experiment, i)->totals.exercised[property];
+    return judged;
+}
+
+/* When a run ended, a liveness property was neither met nor overdue. */
+static char *vacuous_pending(const struct experiment *experiment)
+{
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = result_at(experiment, i);
+        guint32 pending = result->totals.pending & experiment->shape->promised;
+        if (pending == 0)
+            continue;
+        double calm_s = (double)(result->totals.simulated_ns - result->totals.disturbed_ns) / (double)NS_PER_S;
+        const char *name = property_name((enum property)__builtin_ctz(pending));
+        int64_t recovery_ns = experiment->shape->recovery_ns;
+        if (recovery_ns == NS_NEVER)
+            return g_strdup_printf("seed %" G_GUINT64_FORMAT " ended before '%s' was decided. Without failure "
+                                   "detectors, recovery can take forever: set the timeout of the detectors",
+                                   result->seed, name);
+        return g_strdup_printf("seed %" G_GUINT64_FORMAT " ended %.3g s after the last fault, before '%s' was decided. "
+                               "Recovery can take %.3g s: increase drain.for",
+                               result->seed, calm_s, name, (double)recovery_ns / (double)NS_PER_S);
+    }
+    return NULL;
+}
+
+/* The reason, if it is known, as the beginning of a sentence. */
+static const char *nothing_happened(const struct experiment *experiment, enum property property)
+{
+    if (property == PROPERTY_DURABILITY && messages_counted(experiment, "messages.acknowledged") == 0)
+        return "nothing was acknowledged, so ";
+    if (property == PROPERTY_ONE_ANSWER || property == PROPERTY_ROUTING)
+        return "no publish was answered, so ";
+    if (property == PROPERTY_REPLICAS_AGREE)
+        return "the run ended before its queues were idle (increase drain.for), so ";
+    if (property == PROPERTY_LOG_MATCHING || property == PROPERTY_STATE_MACHINE)
+        return "no two replicas had the same entry, so ";
+    if (property == PROPERTY_LEADER_COMPLETENESS)
+        return "no leader was elected after a commit, so ";
+    bool consumers = experiment->scenario->consumer_count > 0;
+    return consumers && messages_counted(experiment, "messages.delivered") == 0 ? "nothing was delivered, so " : "";
+}
+
+/* After a violation, the oracle tests no other property. */
+static char *vacuous_promise(const struct experiment *experiment)
+{
+    for (guint i = 0; i < experiment->results->len; i++)
+        if (result_at(experiment, i)->totals.violated != 0)
+            return NULL;
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
+        if ((experiment->shape->promised >> property & 1) == 0 || property_judged(experiment, property) > 0)
+            continue;
+        return g_strdup_printf("%s'%s' was not tested", nothing_happened(experiment, (enum property)property),
+                               property_name(property));
+    }
+    return vacuous_pending(experiment);
+}
+
+/* The expectation is about something that was not measured, or about lost messages although none was acknowledged. */
+static char *vacuous_expectation(const struct experiment *experiment)
+{
+    bool acknowledged = messages_counted(experiment, "messages.acknowledged") > 0;
+    for (guint i = 0; i < experiment->expectations->len; i++) {
+        const struct expectation_result *result =
+            &g_array_index(experiment->expectations, struct expectation_result, i);
+        const char *text = result->expectation->text;
+        if (result->verdict == EXPECTATION_UNTESTED)
+            return g_strdup_printf("'%s' was not tested", text);
+        if (!acknowledged && g_str_equal(result->expectation->path, "messages.lost"))
+            return g_strdup_printf("nothing was acknowledged, so '%s' was not tested", text);
+    }
+    return NULL;
+}
+
+/* A run with a real program tests that program, so it need not publish, or exercise each promise of the broker. */
+static char *vacuous_guest(const struct experiment *experiment)
+{
+    const struct remark *undecided = conduct_remark(result_at(experiment, 0)->conduct, REMARK_UNDECIDED);
+    char *reason = vacuous_fault(experiment);
+    if (reason == NULL && undecided != NULL)
+        reason = g_strdup(undecided->text);
+    return reason != NULL ? reason : vacuous_expectation(experiment);
+}
+
+static char *experiment_vacuous(const struct experiment *experiment)
+{
+    char *reason = vacuous_stop(experiment);
+    if (reason == NULL && experiment->scenario->guest != NULL)
+        return vacuous_guest(experiment);
+    if (reason == NULL && messages_counted(experiment, "messages.attempted") == 0)
+        reason = g_strdup("nothing was published");
+    if (reason == NULL)
+        reason = vacuous_fault(experiment);
+    if (reason == NULL)
+        reason = vacuous_promise(experiment);
+    return reason != NULL ? reason : vacuous_expectation(experiment);
+}
+
+int experiment_status(const struct experiment *experiment, char **ret_vacuous)
+{
+    int status = EXIT_HELD;
+    *ret_vacuous = experiment_vacuous(experiment);
+    if (*ret_vacuous != NULL)
+        status = EXIT_VACUOUS;
+    for (guint i = 0; i < experiment->expectations->len; i++) {
+        const struct expectation_result *result =
+            &g_array_index(experiment->expectations, struct expectation_result, i);
+        if (result->verdict == EXPECTATION_FAILED)
+            status = exit_worst(status, EXIT_VIOLATED);
+    }
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = experiment->results->pdata[i];
+        if (run_violated(experiment, result) != 0 || conduct_remark(result->conduct, REMARK_FAILED) != NULL)
+            status = exit_worst(status, EXIT_VIOLATED);
+        if (result->broken && result->totals.violated == 0) /* otherwise the failed CHECK is a consequence */
+            status = exit_worst(status, EXIT_INTERNAL);
+    }
+    return status;
+}
+
+const char *status_verdict(int status)
+{
+    return status == EXIT_HELD       ? "held"
+           : status == EXIT_VACUOUS  ? "vacuous"
+           : status == EXIT_INTERNAL ? "bug"
+                                     : "violated";
+}
+
+const char *scenario_variant(const struct scenario *scenario)
+{
+    return scenario->variant != NULL ? scenario->variant : SCENARIO_BASE;
+}
+
+const char *experiment_variant(const struct experiment *experiment)
+{
+    return scenario_variant(experiment->scenario);
+}

@@ -1,0 +1,43 @@
+/* A word has one letter for the run, and then one for each queue. */
+#include "commands/experiment/risk.h"
+
+#include <math.h>
+
+enum { LOSS = 'L', NO_LOSS = 'N', SPARED = '-', EMPTY = 'e', WAITING = 'w' };
+
+struct risk *risk_new(const struct scenario *scenario)
+{
+    struct risk *risk = g_malloc0(sizeof *risk + scenario->queue_count * sizeof *risk->queues);
+    risk->queue_count = scenario->queue_count;
+    return risk;
+}
+
+static char queue_letter(const char *name, const struct measures *measures)
+{
+    g_autofree char *subject = measures_subject("queues", name);
+    g_autofree char *at_risk = g_strconcat(subject, ".messages.at_risk", NULL);
+    g_autofree char *confirmed = g_strconcat(subject, ".messages.acknowledged", NULL);
+    double waiting = measures_get(measures, at_risk).value;
+    if (isnan(waiting) || measures_get(measures, confirmed).value == 0)
+        return SPARED;
+    return waiting == 0 ? EMPTY : WAITING;
+}
+
+char *risk_word(const struct scenario *scenario, const struct run_result *result)
+{
+    char *word = g_malloc0(scenario->queue_count + 2);
+    word[0] = measures_get(result->measures, "messages.lost").value > 0 ? LOSS : NO_LOSS;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        word[queue + 1] = queue_letter(scenario->queues[queue].name, result->measures);
+    return word;
+}
+
+void risk_add(struct risk *risk, const char *word)
+{
+    risk->runs++;
+    risk->runs_with_loss += word[0] == LOSS;
+    for (uint32_t queue = 0; queue < risk->queue_count && word[queue] != '\0'; queue++) {
+        risk->queues[queue].struck += word[queue + 1] == EMPTY || word[queue + 1] == WAITING;
+        risk->queues[queue].empty += word[queue + 1] == EMPTY;
+    }
+}

@@ -1,0 +1,24 @@
+/* Counts the runs in which a queue had no confirmed message to lose when a fault struck. */
+#ifndef CRASHQ_EXPERIMENT_RISK_H
+#define CRASHQ_EXPERIMENT_RISK_H
+
+#include "commands/experiment/experiment.h"
+
+struct queue_risk {
+    guint64 struck; /* runs in which it confirmed messages and a fault hit one of its nodes */
+    guint64 empty;  /* those of them in which no confirmed message was waiting then */
+};
+
+struct risk {
+    guint64 runs, runs_with_loss;
+    uint32_t queue_count;
+    struct queue_risk queues[];
+};
+
+/* Free it with g_free(). */
+struct risk *risk_new(const struct scenario *scenario);
+/* One run as a word, which a journal can hold. Free it with g_free(). */
+char *risk_word(const struct scenario *scenario, const struct run_result *result);
+void risk_add(struct risk *risk, const char *word);
+
+#endif

@@ -1,0 +1,42 @@
+/* The journal of finished seeds, from which --resume continues a command that was interrupted or killed.
+ *
+ * The journal is a text file in the result directory. Each line begins with a checksum of its rest:
+ *
+ *     CHECKSUM crashq FORMAT VERSION BUILD IDENTITY      the first line
+ *     CHECKSUM SEED PART TEXT                            one for each finished run, in any order
+ *
+ * IDENTITY is a digest of everything that decides the outcome of a seed. PART numbers the runs of one seed, such as its
+ * variants. TEXT belongs to the command, and has the escapes of C. No record depends on another one: a damaged line
+ * costs one run, and journals with equal first lines can be joined. */
+#ifndef CRASHQ_SEED_JOURNAL_H
+#define CRASHQ_SEED_JOURNAL_H
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+
+struct seed_journal;
+
+/* Opens or creates the journal, after result_directory_usable(). `identity` is any text. With --resume, a journal of
+ * another identity or program is an error; without it, such a journal is replaced.
+ * NULL: an error was printed, and *ret_status is the exit status. */
+struct seed_journal *seed_journal_open(const char *directory, const char *identity, const struct options *options,
+                                       int *ret_status);
+/* With `complete`, the result is written, and the file is deleted unless it has later seeds than a resumed command
+ * asked for. A file without records is always deleted. */
+void seed_journal_close(struct seed_journal *journal, gboolean complete);
+
+/* The text that an earlier command has added; free it with g_free(). NULL: there is none, or --resume was not given.
+ * Any thread may call it. */
+char *seed_journal_find(struct seed_journal *journal, guint64 seed, guint part);
+/* Records a finished run; the text may be empty. Any thread may call it. A failure prints one warning and does not stop
+ * the command, which may still be able to write its result. */
+void seed_journal_add(struct seed_journal *journal, guint64 seed, guint part, const char *text);
+/* Whether an earlier command has added this run. */
+gboolean seed_journal_has(const struct seed_journal *journal, guint64 seed, guint part);
+
+/* Opens a finished journal of this build, only to read it. NULL: the caller frees *ret_problem. */
+struct seed_journal *seed_journal_load(const char *path, const char *identity, char **ret_problem);
+/* Takes over loaded journals. seed_journal_find() then returns their texts, also without --resume. */
+void seed_journal_adopt(struct seed_journal *journal, const GPtrArray *loaded);
+
+#endif

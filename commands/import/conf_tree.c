@@ -1,0 +1,74 @@
+#include "commands/import/conf_tree.h"
+
+#include <string.h>
+
+#include "sim/scenario/pasted.h"
+#include "sim/scenario/text_file.h"
+
+#define BLANKS " \t"
+#define KEY_CHARACTERS G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "_-.\\"
+
+/* A value ends at a comment, unless it is in quotes. */
+static char *value_new(const char *text)
+{
+    const char *closing = *text == '\'' || *text == '"' ? strchr(text + 1, *text) : NULL;
+    if (closing != NULL && strchr("#", closing[1 + strspn(closing + 1, BLANKS)]) != NULL)
+        return g_strndup(text + 1, (gsize)(closing - text - 1));
+    return g_strchomp(g_strndup(text, strcspn(text, "#")));
+}
+
+static void line_read(struct tree_node *map, const char *line, uint32_t number, struct problems *problems)
+{
+    const char *start = line + strspn(line, BLANKS), *end = start + strspn(start, KEY_CHARACTERS);
+    const char *sign = end + strspn(end, BLANKS);
+    struct place at = {.line = number, .column = (uint32_t)(start - line) + 1};
+    g_autofree char *key = g_ascii_strdown(start, end - start);
+    if (*start == '\0' || *start == '#')
+        return;
+    if (g_str_equal(key, "include") && *sign != '=') {
+        problem_note(problems, at, true, "an included file is not read: join all files into one");
+    } else if (strchr("[{%", *start) != NULL) {
+        problem_add(problems, at,
+                    "expected 'key = value' as in rabbitmq.conf: sections, JSON and Erlang terms are not read");
+    } else if (end == start || *sign != '=') {
+        problem_add(problems, at, "expected 'key = value', or a comment after '#'");
+    } else {
+        const char *text = sign + 1 + strspn(sign + 1, BLANKS);
+        g_autofree char *value = value_new(text), *shown = problem_shown(key);
+        if (tree_get(map, key) != NULL)
+            problem_note(problems, at, true, "'%s' is set again: the last value counts", shown);
+        at.column = (uint32_t)(text - line) + 1;
+        tree_put(map, key, tree_text(value, at));
+    }
+}
+
+/* NULL after a problem. Comments may be in any encoding. */
+static char *text_new(const char *bytes, gsize length, struct problems *problems)
+{
+    struct place at = {.line = 1, .column = 1};
+    g_autoptr(GError) error = NULL;
+    g_autofree char *decoded = text_decode(bytes, length, &length, &error);
+    if (decoded == NULL || strlen(decoded) != length) {
+        problem_add(problems, at, "%s", error != NULL ? error->message : "this is not a text file");
+        return NULL;
+    }
+    g_autofree char *text = g_utf8_make_valid(decoded, -1);
+    pasted_fence_blank(text);
+    char *repaired = pasted_repaired(text, strlen(text), &at);
+    return repaired != NULL ? repaired : g_steal_pointer(&text);
+}
+
+struct tree_node *conf_tree_read(const char *bytes, gsize length, struct problems *problems)
+{
+    struct tree_node *map = tree_collection(TREE_MAP, (struct place){0});
+    g_autofree char *text = text_new(bytes, length, problems);
+    const char *rest = text != NULL ? text : "";
+    for (uint32_t number = 1; *rest != '\0' && !problems_any(problems); number++) {
+        g_autofree char *line = g_strndup(rest, strcspn(rest, "\r\n"));
+        line_read(map, line, number, problems);
+        rest += strlen(line);
+        rest += *rest == '\r';
+        rest += *rest == '\n';
+    }
+    return map;
+}

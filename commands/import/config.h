@@ -1,0 +1,13 @@
+/* Applies the settings of rabbitmq.conf to an import. */
+#ifndef CRASHQ_IMPORT_CONFIG_H
+#define CRASHQ_IMPORT_CONFIG_H
+
+#include "commands/import/importing.h"
+
+/* Fills `cluster`, `defaults` and the number of nodes of an import that has its version. `config` is the result of
+ * conf_tree_read(), and lives as long as the import. */
+void config_apply(struct import *import, const struct tree_node *config, struct problems *problems);
+/* After the queues are read: removes the settings that only quorum queues use, if there is none. */
+void config_trim(struct import *import);
+
+#endif

@@ -1,0 +1,66 @@
+#include "commands/import/importing.h"
+
+#include "sim/scenario/yaml_tree.h"
+
+guint list_length(const struct tree_node *map, const char *key)
+{
+    const struct tree_node *list = tree_get(map, key);
+    return list != NULL && list->kind == TREE_LIST ? list->items->len : 0;
+}
+
+bool is_unset(const struct tree_node *node)
+{
+    return node->kind == TREE_TEXT ? tree_null(node) || g_str_equal(node->text, "false") : node->items->len == 0;
+}
+
+bool number_read(const struct tree_node *node, gint64 *ret_number)
+{
+    if (node->kind != TREE_TEXT)
+        return false;
+    char *end;
+    double number = g_ascii_strtod(node->text, &end);
+    if (end == node->text || *end != '\0' || !(ABS(number) < 0x1p63) || (double)(gint64)number != number)
+        return false;
+    *ret_number = (gint64)number;
+    return true;
+}
+
+enum queue_type queue_type_named(const char *name)
+{
+    static const char *const names[][2] = {
+        {"classic", "rabbit_classic_queue"}, {"quorum", "rabbit_quorum_queue"}, {"stream", "rabbit_stream_queue"}};
+    for (unsigned i = 0; i < G_N_ELEMENTS(names); i++)
+        if (g_str_equal(name, names[i][0]) || g_str_equal(name, names[i][1]))
+            return 1u << i;
+    return 0;
+}
+
+void import_note_setting(struct import *import, const char *kind, const char *name, const char *key, const char *fact,
+                         const struct tree_node *value)
+{
+    if (is_unset(value))
+        return;
+    g_autofree char *shown = problem_shown(key), *reason = g_strdup_printf("'%s' %s", shown, fact);
+    g_autofree char *text = value->kind == TREE_TEXT ? g_strdup(value->text) : tree_inline(value);
+    notes_add(import->notes, value->at, reason, kind, name, g_str_equal(text, "true") ? NULL : text);
+}
+
+void import_note_others(struct import *import, const char *kind, const char *name, const struct tree_node *map,
+                        const char *known)
+{
+    g_auto(GStrv) words = g_strsplit(known, "|", -1);
+    for (guint i = 0; map != NULL && map->kind == TREE_MAP && i < map->items->len; i += 2) {
+        const struct tree_node *key = g_ptr_array_index(map->items, i), *value = g_ptr_array_index(map->items, i + 1);
+        if (!g_strv_contains((const char *const *)words, key->text))
+            import_note_setting(import, kind, name, key->text, "is not simulated", value);
+    }
+}
+
+void import_declare(struct import *import, struct tree_node *section, const char *name, struct tree_node *value,
+                    struct place at)
+{
+    if (tree_get(section, name) != NULL)
+        problem_note(&import->problems, at, true, "'%s' is declared again: only the last declaration is imported",
+                     name);
+    tree_put(section, name, value);
+}

@@ -1,0 +1,326 @@
+#include "commands/live/client.h"
+
+#include <poll.h>
+#include <signal.h>
+#include <sys/ioctl.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+
+#include "models/base/draw.h"
+#include "models/base/host.h"
+#include "models/base/intmath.h"
+
+#define SLEEP_MAX_NS (50 * NS_PER_MS) /* the libraries send heartbeats only when they are called */
+#define STALL_POLL_NS (2 * NS_PER_MS)
+#define ROOM_BYTES 8192    /* a writable socket takes this much */
+#define FRAMING_BYTES 100  /* of a frame, roughly */
+#define TIMERS_IN_A_ROW 64 /* then the socket has its turn */
+#define BATCH_NS (2 * NS_PER_MS)
+#define BATCH_WINDOW_MIN 64
+#define BUSY_MESSAGES 100 /* within BUSY_NS */
+#define BUSY_NS (50 * NS_PER_MS)
+
+struct driver {
+    const struct live_broker *broker;
+    struct live_log *log;
+    const struct live_order *order;
+    const struct client_config *config;
+    struct client *client;
+    struct session wanted, *session; /* session NULL: not connected */
+    uint16_t slot;
+    bool opens, broken, blocked, continues;
+    bool behind;            /* the last batch has left work */
+    uint64_t written_bytes; /* since the socket was known to be writable */
+    int64_t timers_ns[CLIENT_TIMERS], polled_ns;
+    int64_t arrival_ns;
+    uint64_t arrivals;
+    uint64_t messages;               /* published or delivered */
+    int64_t counted_ns, batching_ns; /* when `messages` was last a multiple of BUSY_MESSAGES; the end of batching */
+    struct stream times, picks;
+    GArray *frames;
+};
+
+/* ---- arrivals and service times ---- */
+
+static int64_t arrival_next(struct driver *driver, int64_t now_ns, int64_t factor_ppm)
+{
+    const struct scenario_producer *producer = driver->wanted.producer;
+    uint64_t index = driver->arrivals++;
+    if (producer->arrivals == ARRIVALS_CLOSED_LOOP)
+        return now_ns;
+    if (producer->arrivals == ARRIVALS_TRACE)
+        return index < producer->trace_count ? producer->trace_ns[index] : NS_NEVER;
+    int64_t interval_ns = variate_at(&producer->interval, stream_next(&driver->times));
+    return ns_later(driver->arrival_ns, intmath_mul_div(interval_ns, LIVE_PPM, factor_ppm));
+}
+
+static int64_t timer_due(struct driver *driver, const struct broker_output *arm, int64_t now_ns)
+{
+    int64_t factor_ppm = driver->order->factor_ppm;
+    factor_ppm = factor_ppm != 0 ? factor_ppm : LIVE_PPM;
+    if (arm->timer == TIMER_SERVICE) {
+        int64_t service_ns = variate_at(&driver->wanted.consumer->service, stream_next(&driver->times));
+        return ns_later(now_ns, intmath_mul_div(service_ns, factor_ppm, LIVE_PPM));
+    }
+    if (arm->timer != TIMER_ARRIVAL)
+        return ns_later(now_ns, MAX(arm->u.arm.min_ns, 0));
+    driver->arrival_ns = arrival_next(driver, now_ns, factor_ppm);
+    return driver->arrival_ns <= driver->wanted.cluster->scenario->duration_ns ? driver->arrival_ns : NS_NEVER;
+}
+
+/* ---- steps ---- */
+
+static void driver_close(struct driver *driver)
+{
+    g_clear_pointer(&driver->session, driver->broker->close);
+    driver->opens = driver->broken = driver->blocked = false;
+}
+
+static void on_retry_timeout(G_GNUC_UNUSED int number, siginfo_t *timer, G_GNUC_UNUSED void *context)
+{
+    shutdown(timer->si_value.sival_int, SHUT_RDWR);
+}
+
+/* A library may wait until the socket has taken all of a large message. The retry timeout ends this wait. */
+static bool driver_send(struct driver *driver, const struct frame *frame)
+{
+    int64_t timeout_ns = driver->config->confirms ? driver->config->retry_timeout_ns : 0;
+    struct sigevent alarm = {
+        .sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGALRM, .sigev_value.sival_int = driver->session->socket};
+    timer_t timer;
+    driver->written_bytes += FRAMING_BYTES + frame->message.size_bytes;
+    if (timeout_ns == 0 || driver->written_bytes <= ROOM_BYTES || timer_create(CLOCK_MONOTONIC, &alarm, &timer) != 0)
+        return driver->broker->send(driver->session, frame);
+    timer_settime(timer, 0, &(struct itimerspec){.it_value = {timeout_ns / NS_PER_S, timeout_ns % NS_PER_S}}, NULL);
+    bool sent = driver->broker->send(driver->session, frame);
+    timer_delete(timer);
+    return sent;
+}
+
+static void output_perform(struct driver *driver, const struct broker_output *output, int64_t now_ns)
+{
+    switch (output->kind) {
+    case OUTPUT_SEND:
+        driver->broken = driver->broken || !driver_send(driver, &output->u.frame);
+        break;
+    case OUTPUT_OPEN:
+        driver->slot = output->connection;
+        driver->opens = true;
+        break;
+    case OUTPUT_CLOSE:
+        driver_close(driver);
+        break;
+    case OUTPUT_ARM:
+        driver->timers_ns[output->timer] = timer_due(driver, output, now_ns);
+        break;
+    case OUTPUT_CANCEL:
+        driver->timers_ns[output->timer] = NS_NEVER;
+        break;
+    default:
+        driver->continues |= output->kind == OUTPUT_CONTINUE;
+    }
+}
+
+static void message_count(struct driver *driver, int64_t now_ns)
+{
+    if (++driver->messages % BUSY_MESSAGES != 0)
+        return;
+    if (now_ns < driver->counted_ns + BUSY_NS)
+        driver->batching_ns = now_ns + BUSY_NS;
+    driver->counted_ns = now_ns;
+}
+
+static void driver_step_once(struct driver *driver, struct broker_input input)
+{
+    struct broker_output outputs[OUTPUTS_MAX];
+    struct tape tape = {0};
+    tape_draw(&tape, stream_next(&driver->picks));
+    input.tape = &tape;
+    input.connection = driver->slot;
+    input.now_ns = live_now_ns(driver->log);
+    int count = client_step(driver->client, &input, outputs);
+    for (int i = 0; i < count; i++) {
+        struct observation *seen = &outputs[i].u.observation;
+        if (outputs[i].kind != OUTPUT_OBSERVE)
+            continue;
+        int64_t late_ns = seen->kind == OBSERVE_ATTEMPTED ? input.now_ns - driver->arrival_ns : 0;
+        if (seen->kind == OBSERVE_SENT || seen->kind == OBSERVE_DELIVERED)
+            message_count(driver, input.now_ns);
+        seen->actor = driver->config->actor;
+        live_log_add(driver->log,
+                     &(struct history_event){.time_ns = input.now_ns, .late_ns = late_ns, .observation = seen});
+    }
+    for (int i = 0; i < count; i++)
+        output_perform(driver, &outputs[i], input.now_ns);
+}
+
+/* A library would wait for a full socket, and the client's timers with it. */
+static bool socket_has_filled(struct driver *driver)
+{
+    if (driver->session == NULL || driver->blocked || driver->written_bytes < ROOM_BYTES)
+        return false;
+    driver->written_bytes = 0;
+    driver->blocked = poll(&(struct pollfd){.fd = driver->session->socket, .events = POLLOUT}, 1, 0) == 0;
+    return driver->blocked;
+}
+
+static void driver_step(struct driver *driver, struct broker_input input)
+{
+    do {
+        driver->continues = false;
+        driver_step_once(driver, input);
+        if (socket_has_filled(driver))
+            driver_step_once(driver, (struct broker_input){.kind = INPUT_BLOCKED});
+        input = (struct broker_input){.kind = INPUT_CONTINUE};
+    } while (driver->continues);
+}
+
+/* ---- waiting ---- */
+
+static void driver_receive(struct driver *driver)
+{
+    driver->polled_ns = live_now_ns(driver->log);
+    driver->broken |= !driver->broker->poll(driver->session, g_array_set_size(driver->frames, 0));
+    for (guint i = 0; i < driver->frames->len && driver->session != NULL; i++)
+        driver_step(driver, (struct broker_input){.kind = INPUT_FRAME,
+                                                  .frame = g_array_index(driver->frames, struct frame, i)});
+}
+
+/* A consumer with a single thread calls the library only between two tasks. */
+static bool driver_is_busy(const struct driver *driver)
+{
+    return driver->config->shares_thread && driver->timers_ns[TIMER_SERVICE] != NS_NEVER;
+}
+
+/* Fires the timers that are due, and returns the time of the next one. */
+static int64_t timers_fire(struct driver *driver)
+{
+    const struct scenario_producer *producer = driver->wanted.producer;
+    for (int fired = 0;; fired++) {
+        int64_t now_ns = live_now_ns(driver->log);
+        uint16_t next = 0;
+        if (driver->order->stalled && driver->timers_ns[TIMER_SERVICE] <= now_ns)
+            driver->timers_ns[TIMER_SERVICE] = now_ns + STALL_POLL_NS;
+        for (uint16_t timer = 1; timer < (uint16_t)CLIENT_TIMERS; timer++)
+            next = driver->timers_ns[timer] < driver->timers_ns[next] ? timer : next;
+        if (driver->timers_ns[next] > now_ns || fired == TIMERS_IN_A_ROW)
+            return driver->timers_ns[next];
+        if (next == TIMER_RETRY && driver->session != NULL && !driver->broken &&
+            driver->polled_ns < driver->timers_ns[next]) {
+            driver_receive(driver); /* the confirm may have arrived during a long write */
+            continue;
+        }
+        bool sized = next == TIMER_ARRIVAL && producer != NULL && producer->trace_size != NULL;
+        driver->timers_ns[next] = NS_NEVER;
+        driver_step(driver, (struct broker_input){.kind = INPUT_TIMER,
+                                                  .timer = next,
+                                                  .value = sized ? producer->trace_size[driver->arrivals - 1] : 0});
+        if (next == TIMER_SERVICE && driver_is_busy(driver) && driver->session != NULL && !driver->broken)
+            driver_receive(driver);
+    }
+}
+
+static void driver_wait(struct driver *driver, int64_t until_ns)
+{
+    const struct session *session = driver_is_busy(driver) ? NULL : driver->session;
+    struct pollfd socket = {.fd = session != NULL ? session->socket : -1, .events = POLLIN};
+    int64_t now_ns = live_now_ns(driver->log);
+    if (session != NULL && (driver->blocked || session->unsent))
+        socket.events |= POLLOUT;
+    int64_t wait_ns = until_ns - now_ns;
+    ppoll(&socket, 1, &(struct timespec){.tv_nsec = CLAMP(wait_ns, 0, SLEEP_MAX_NS)}, NULL);
+    if (session != NULL && (socket.revents != 0 || now_ns >= driver->polled_ns + SLEEP_MAX_NS))
+        driver_receive(driver);
+    if (driver->blocked && (socket.revents & POLLOUT) != 0) {
+        driver->blocked = false;
+        driver_step(driver, (struct broker_input){.kind = INPUT_WRITABLE});
+    }
+}
+
+/* At a high rate, waking for each message costs more than the message. But batches would limit the rate of a small
+ * window, and stretch service times. */
+static bool driver_batches(const struct driver *driver)
+{
+    const struct session *session = driver->session;
+    if (session == NULL || driver->broken || driver->blocked || driver->timers_ns[TIMER_SERVICE] != NS_NEVER ||
+        (session->producer != NULL && session->producer->arrivals == ARRIVALS_CLOSED_LOOP))
+        return false;
+    uint32_t window = session->producer != NULL ? session->producer->in_flight_max : driver->config->prefetch;
+    return (window == 0 || window >= BATCH_WINDOW_MIN) && live_now_ns(driver->log) < driver->batching_ns;
+}
+
+/* Returns the time of the next timer. */
+static int64_t driver_batch(struct driver *driver)
+{
+    int64_t rest_ns = driver->polled_ns + BATCH_NS - live_now_ns(driver->log);
+    if (rest_ns > 0 && !driver->behind)
+        g_usleep((gulong)(rest_ns / NS_PER_US));
+    driver->broker->hold(driver->session, true);
+    driver_receive(driver);
+    int64_t until_ns = timers_fire(driver);
+    int unread_bytes = 0;
+    if (driver->session != NULL) {
+        ioctl(driver->session->socket, FIONREAD, &unread_bytes);
+        driver->broker->hold(driver->session, false);
+    }
+    driver->behind = until_ns < driver->polled_ns || unread_bytes > ROOM_BYTES;
+    return until_ns;
+}
+
+/* The drain also waits for a consumer that works or reconnects, because it may process a message again. */
+static bool driver_has_plans(const struct driver *driver)
+{
+    const int64_t *timers_ns = driver->timers_ns;
+    if (driver->wanted.producer != NULL)
+        return timers_ns[TIMER_ARRIVAL] != NS_NEVER;
+    return driver->opens || timers_ns[TIMER_SERVICE] != NS_NEVER || timers_ns[TIMER_RECONNECT] != NS_NEVER;
+}
+
+/* The libraries connect synchronously. Messages that come due meanwhile keep their intended times. */
+static void driver_turn(struct driver *driver)
+{
+    int64_t until_ns = driver_batches(driver) ? driver_batch(driver) : timers_fire(driver);
+    driver->log->attempts[driver->config->actor] = driver_has_plans(driver);
+    if (driver->opens) {
+        driver->opens = false;
+        driver->session = driver->broker->open(&driver->wanted, driver->slot / 2u, driver->config->connect_timeout_ns);
+        driver_step(driver, (struct broker_input){.kind = driver->session != NULL ? INPUT_OPENED : INPUT_LOST});
+    } else if (!driver->broken && !driver_batches(driver)) {
+        driver_wait(driver, until_ns);
+    }
+    if (driver->broken) {
+        driver_close(driver);
+        driver_step(driver, (struct broker_input){.kind = INPUT_LOST});
+    }
+}
+
+_Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor)
+{
+    const struct world_shape *shape = cluster->plan->shape;
+    const struct shape_actor *self = &shape->actors[actor];
+    struct driver driver = {.broker = cluster->plan->broker,
+                            .log = cluster->log,
+                            .order = &cluster->log->orders[actor],
+                            .config = &shape->client[actor - shape->node_count],
+                            .client = host_reserve(self->block_bytes),
+                            .wanted.cluster = cluster,
+                            .frames = g_array_new(FALSE, FALSE, sizeof(struct frame))};
+    if (self->kind == CLIENT_PRODUCER)
+        driver.wanted.producer = &cluster->scenario->producers[self->group];
+    else
+        driver.wanted.consumer = &cluster->scenario->consumers[self->group];
+    uint64_t identity = digest_bytes(self->name, strlen(self->name), 0).low; /* the arrivals of the simulated seed */
+    stream_seed(&driver.times, cluster->plan->seed, DRAW_ARRIVAL, identity);
+    stream_seed(&driver.picks, cluster->plan->seed, DRAW_PICK, identity);
+    for (int timer = 0; timer < CLIENT_TIMERS; timer++)
+        driver.timers_ns[timer] = NS_NEVER;
+    sigaction(SIGALRM, &(struct sigaction){.sa_sigaction = on_retry_timeout, .sa_flags = SA_SIGINFO}, NULL);
+    prctl(PR_SET_TIMERSLACK, 1); /* the default adds 50 us to each service time */
+    struct client_config config = *driver.config;
+    config.socket_bytes = 0;     /* the socket is real */
+    config.closes_on_cancel = 1; /* a subscription to a queue that is away would end the only channel */
+    client_init(driver.client, &config, self->block_bytes);
+    driver_step(&driver, (struct broker_input){.kind = INPUT_BOOT});
+    for (;;)
+        driver_turn(&driver);
+}

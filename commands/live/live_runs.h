@@ -1,0 +1,31 @@
+/* Real runs of a scenario, one after the other, as an experiment; and their report. */
+#ifndef CRASHQ_LIVE_RUNS_H
+#define CRASHQ_LIVE_RUNS_H
+
+#include "commands/live/prediction.h"
+
+struct live_runs {
+    struct live_plan plan;
+    struct experiment *experiment;
+    uint32_t promised; /* bits of enum property. The shape keeps only those that were tested */
+    GPtrArray *notes;  /* char* */
+    GArray *machines;  /* struct live_machine, by run */
+    GArray *files;     /* struct result_file, with owned names and texts */
+};
+
+/* The caller completes the plan. */
+void live_runs_init(struct live_runs *runs, const struct scenario *scenario);
+/* Replaces the scenario before the first run. */
+void live_runs_use(struct live_runs *runs, const struct scenario *scenario);
+void live_runs_clear(struct live_runs *runs);
+/* Takes ownership of both texts. */
+void live_runs_add_file(struct live_runs *runs, char *name, char *text);
+/* Runs until one fails or is interrupted, and judges the finished ones. False: an error was printed. */
+bool live_runs_perform(struct live_runs *runs, const struct options *options);
+
+/* live_report.c. At least one run has finished. */
+void live_report_print(const struct live_runs *runs, const struct prediction *prediction, const char *directory);
+/* The text of result.json, which the caller frees. */
+char *live_report_json(const struct live_runs *runs, const struct prediction *prediction);
+
+#endif

@@ -1,0 +1,342 @@
+#include "commands/live/prediction.h"
+
+#include <math.h>
+
+#include "analysis/result/door.h"
+#include "analysis/result/json.h"
+#include "analysis/text/text_value.h"
+#include "commands/terminal/door.h"
+#include "sim/scenario/profile.h"
+#include "sim/scenario/text_file.h"
+
+#define SEEDS 200
+#define TAIL 0.05
+#define MACHINE_MAX_S 1e5
+#define BUSY_SHARE 0.9
+#define BUSY_LATE_NS (100 * NS_PER_MS)
+
+/* One for each run. The caller frees them. */
+static double *queue_values(const struct experiment *experiment, uint32_t queue, const struct compared_measure *measure)
+{
+    g_autofree char *subject = measures_subject("queues", experiment->scenario->queues[queue].name);
+    g_autofree char *path = g_strconcat(subject, ".", measure->path, NULL);
+    double *values = g_new(double, experiment->results->len + 1);
+    for (guint run = 0; run < experiment->results->len; run++)
+        values[run] = result_value(experiment->results->pdata[run], path);
+    return values;
+}
+
+/* ---- measured.json ---- */
+
+static void machines_json(struct json *json, const GArray *machines)
+{
+    double boot_min_ns = NAN, boot_max_ns = NAN, latency_ns = 0, fsync_ns = 0, late_ns = 0, share = 0;
+    guint busy = 0;
+    for (guint run = 0; run < machines->len; run++) {
+        const struct live_machine *machine = &g_array_index(machines, struct live_machine, run);
+        if (machine->boot_max_ns > 0) {
+            boot_min_ns = fmin(boot_min_ns, (double)machine->boot_min_ns);
+            boot_max_ns = fmax(boot_max_ns, (double)machine->boot_max_ns);
+        }
+        latency_ns += (double)machine->latency_ns / machines->len;
+        fsync_ns += (double)machine->fsync_ns / machines->len;
+        late_ns = fmax(late_ns, (double)machine->late_max_ns);
+        share = fmax(share, machine->busy_share);
+        busy += machine->busy_share > BUSY_SHARE || machine->late_max_ns > BUSY_LATE_NS;
+    }
+    json_open(json, "machine", '{');
+    json_unsigned(json, "cores", g_get_num_processors());
+    json_number(json, "boot_min", boot_min_ns / 1e9);
+    json_number(json, "boot_max", boot_max_ns / 1e9);
+    json_number(json, "latency", latency_ns / 1e9);
+    json_number(json, "fsync", fsync_ns / 1e9);
+    json_number(json, "late_max", late_ns / 1e9);
+    json_number(json, "busy_share", share);
+    json_unsigned(json, "busy_runs", busy);
+    json_close(json, '}');
+}
+
+static size_t compared_count(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        if (rules_are_observed(&scenario->queues[i].rules))
+            return COMPARED_MEASURES;
+    return COMPARED_ALWAYS;
+}
+
+char *measurement_text(const struct live_plan *plan, const struct experiment *experiment, const GArray *machines)
+{
+    struct json json = {.text = g_string_new(NULL)};
+    json_open(&json, NULL, '{');
+    json_unsigned(&json, "schema", CRASHQ_FORMAT);
+    json_string(&json, "crashq", CRASHQ_VERSION);
+    json_string(&json, "scenario", experiment->scenario->name);
+    json_string(&json, "broker", plan->broker->title);
+    json_string(&json, "version", plan->installation.version);
+    json_unsigned(&json, "runs", experiment->results->len);
+    machines_json(&json, machines);
+    json_open(&json, "queues", '[');
+    for (uint32_t queue = 0; queue < experiment->scenario->queue_count; queue++) {
+        json_open(&json, NULL, '{');
+        json_string(&json, "name", experiment->scenario->queues[queue].name);
+        for (size_t i = 0; i < compared_count(experiment->scenario); i++) {
+            g_autofree double *values = queue_values(experiment, queue, &compared_measures[i]);
+            json_open(&json, compared_measures[i].key, '[');
+            json.one_line = TRUE;
+            for (guint run = 0; run < experiment->results->len; run++)
+                json_number(&json, NULL, round(values[run] * 1e6) / 1e6);
+            json_close(&json, ']');
+            json.one_line = FALSE;
+        }
+        json_close(&json, '}');
+    }
+    json_close(&json, ']');
+    json_close(&json, '}');
+    return g_string_free(json.text, FALSE);
+}
+
+static double machine_value(const struct prediction *prediction, const char *key)
+{
+    return json_number_at(prediction->measured, "machine.%s", key);
+}
+
+static bool machine_has_time(const struct prediction *prediction, const char *key)
+{
+    return machine_value(prediction, key) >= 0 && machine_value(prediction, key) <= MACHINE_MAX_S;
+}
+
+static bool machine_has_boots(const struct prediction *prediction)
+{
+    return machine_has_time(prediction, "boot_min") && machine_has_time(prediction, "boot_max") &&
+           machine_value(prediction, "boot_min") <= machine_value(prediction, "boot_max");
+}
+
+static void queue_read(struct prediction *prediction, uint32_t queue, guint runs)
+{
+    g_autofree double *values = g_new(double, runs);
+    for (size_t i = 0; i < COMPARED_MEASURES; i++) {
+        for (guint run = 0; run < runs; run++)
+            values[run] = json_number_at(prediction->measured, "queues.%u.%s.%u", queue, compared_measures[i].key, run);
+        struct prediction_row row = {queue, &compared_measures[i], spread_of(values, runs, 0), spread_of(NULL, 0, 0)};
+        if (!isnan(row.measured.median))
+            g_array_append_val(prediction->rows, row);
+    }
+}
+
+char *prediction_read(struct prediction *prediction, const struct scenario *scenario, const char *measurement)
+{
+    char *problem = NULL;
+    GHashTable *measured = stored_json_parse(measurement, &problem);
+    *prediction = (struct prediction){
+        .scenario = scenario, .measured = measured, .rows = g_array_new(FALSE, FALSE, sizeof(struct prediction_row))};
+    if (measured == NULL ||
+        (problem = stored_too_new(json_value_at(measured, "crashq"), stored_json_format(measured))) != NULL)
+        return problem;
+    double runs = json_number_at(measured, "runs");
+    const char *name = json_value_at(measured, "scenario");
+    if (!(runs >= 1 && runs <= g_hash_table_size(measured)) || name == NULL ||
+        json_value_at(measured, "broker") == NULL || json_value_at(measured, "version") == NULL ||
+        !machine_has_time(prediction, "latency") || !machine_has_time(prediction, "fsync"))
+        return g_strdup("it is no measurement. Give the " MEASURED_FILE " of a result of 'crashq live'");
+    if (!g_str_equal(name, scenario->name))
+        return g_strdup_printf("it measures '%s', not '%s'. Give that scenario, and its variant with --only", name,
+                               scenario->name);
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        if (g_strcmp0(json_value_at(measured, "queues.%u.name", queue), scenario->queues[queue].name) != 0)
+            return g_strdup_printf("its queue number %u is not '%s'. Measure the changed scenario again", queue + 1,
+                                   scenario->queues[queue].name);
+        queue_read(prediction, queue, (guint)runs);
+    }
+    return NULL;
+}
+
+void prediction_clear(struct prediction *prediction)
+{
+    g_clear_pointer(&prediction->measured, g_hash_table_unref);
+    g_clear_pointer(&prediction->rows, g_array_unref);
+}
+
+/* ---- the prediction ---- */
+
+static int64_t machine_ns(const struct prediction *prediction, const char *key)
+{
+    return MAX((int64_t)(machine_value(prediction, key) * 1e9), 1);
+}
+
+static struct prediction_row *row_at(const struct prediction *prediction, guint index)
+{
+    return &g_array_index(prediction->rows, struct prediction_row, index);
+}
+
+/* The real clients behave so, whichever library the scenario names. */
+static void clients_use_librabbitmq(struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        scenario->producers[i].access.idle_timers = true;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        scenario->consumers[i].access.idle_timers = scenario->consumers[i].closes_on_cancel = true;
+}
+
+void prediction_simulate(struct prediction *prediction, const struct options *options)
+{
+    struct scenario here = *prediction->scenario;
+    g_autofree void *producers = g_memdup2(here.producers, here.producer_count * sizeof *here.producers);
+    g_autofree void *consumers = g_memdup2(here.consumers, here.consumer_count * sizeof *here.consumers);
+    here.producers = producers;
+    here.consumers = consumers;
+    if (g_str_equal(json_value_at(prediction->measured, "broker"), live_rabbitmq.title))
+        clients_use_librabbitmq(&here);
+    here.latency = variate_constant(machine_ns(prediction, "latency"));
+    here.disk_fsync = variate_constant(machine_ns(prediction, "fsync"));
+    if (machine_has_boots(prediction))
+        here.boot_time = (struct variate){
+            .kind = VARIATE_UNIFORM, .a = machine_ns(prediction, "boot_min"), .b = machine_ns(prediction, "boot_max")};
+    struct experiment *experiment =
+        cli_interrupted() ? NULL : experiment_run(&here, 1, SEEDS, options->jobs, options->quiet);
+    if (experiment == NULL)
+        return;
+    prediction->seeds = experiment->results->len;
+    for (guint i = 0; i < prediction->seeds; i++)
+        prediction->stopped += ((const struct run_result *)experiment->results->pdata[i])->failure != NULL;
+    for (guint i = 0; i < prediction->rows->len; i++) {
+        struct prediction_row *row = row_at(prediction, i);
+        g_autofree double *values = queue_values(experiment, row->queue, row->measure);
+        row->predicted = spread_of(values, prediction->seeds, TAIL);
+    }
+    experiment_free(experiment);
+}
+
+static const char *row_verdict(const struct prediction_row *row)
+{
+    return isnan(row->predicted.median)                                                 ? "not predicted"
+           : agreement_holds(row->measure->unit, &row->predicted, row->measured.median) ? "agrees"
+                                                                                        : "differs";
+}
+
+static const char *profile_name(const struct prediction *prediction)
+{
+    return prediction->scenario->profile != NULL ? prediction->scenario->profile->name : PROFILE_NONE;
+}
+
+/* ---- text ---- */
+
+static void spread_print(const struct spread *spread, enum measure_unit unit)
+{
+    int digits = unit != MEASURE_SECONDS ? spread->median != round(spread->median)
+                 : spread->median < 1    ? 3
+                 : spread->median < 10   ? 2
+                                         : 1;
+    g_autoptr(GString) text = g_string_new("-");
+    if (!isnan(spread->median))
+        g_string_printf(text, "%.*f%s", digits, spread->median, unit == MEASURE_SECONDS ? " s" : "");
+    if (spread->high - spread->low >= pow(10, -digits))
+        g_string_append_printf(text, " (%.*f to %.*f)", digits, spread->low, digits, spread->high);
+    printf("%-26s ", text->str);
+}
+
+static void machine_print(const struct prediction *prediction)
+{
+    char latency[24], fsync[24];
+    text_seconds(machine_value(prediction, "latency"), latency);
+    text_seconds(machine_value(prediction, "fsync"), fsync);
+    printf("From the measured machine, the prediction takes only: network.latency %s, cluster.disk.fsync %s", latency,
+           fsync);
+    if (machine_has_boots(prediction))
+        printf(",\n  cluster.boot-time %.2f to %.2f s", machine_value(prediction, "boot_min"),
+               machine_value(prediction, "boot_max"));
+    printf(".\n");
+    if (machine_value(prediction, "busy_runs") > 0)
+        printf("WARNING: the machine was too busy for exact times in %.0f of %.0f runs (processors up to %.0f %% busy, "
+               "timers up to %.0f ms late).\n",
+               machine_value(prediction, "busy_runs"), json_number_at(prediction->measured, "runs"),
+               100 * machine_value(prediction, "busy_share"), 1000 * machine_value(prediction, "late_max"));
+}
+
+void prediction_print(const struct prediction *prediction)
+{
+    GHashTable *measured = prediction->measured;
+    double runs = json_number_at(measured, "runs");
+    g_autofree char *broker =
+        g_strdup_printf("%s %s", json_value_at(measured, "broker"), json_value_at(measured, "version"));
+    g_autofree char *shown = text_escaped(broker, "");
+    bool several = prediction->scenario->queue_count > 1;
+    printf("%s\nmedians of %u simulated seeds, and of %.0f run%s on %s\n\n%-33s %-26s measured%s\n",
+           prediction->scenario->name, prediction->seeds, runs, runs > 1 ? "s" : "", shown, "", "predicted (5 to 95 %)",
+           runs > 1 ? " (range)" : "");
+    for (guint i = 0, queue = G_MAXUINT; i < prediction->rows->len; i++) {
+        const struct prediction_row *row = row_at(prediction, i);
+        if (several && row->measured.high == 0 && row->predicted.high == 0)
+            continue;
+        if (row->queue != queue)
+            printf("%s\n", prediction->scenario->queues[row->queue].name);
+        queue = row->queue;
+        printf("  %-31s ", row->measure->title);
+        spread_print(&row->predicted, row->measure->unit);
+        spread_print(&row->measured, row->measure->unit);
+        printf("%s\n", row_verdict(row));
+    }
+    printf("\n%sAgrees: %s.\n", several ? "Counts that are 0 on both sides are left out.\n" : "", AGREEMENT_RULE);
+    printf("The prediction has 'profile: %s'.\n", profile_name(prediction));
+    machine_print(prediction);
+    if (prediction->stopped > 0)
+        printf("WARNING: %u simulated seeds stopped early; 'crashq run' tells why.\n", prediction->stopped);
+}
+
+/* ---- JSON ---- */
+
+static void spread_json(struct json *json, const char *key, const struct spread *spread)
+{
+    json_open(json, key, '{');
+    json_number(json, "median", spread->median);
+    json_number(json, "low", spread->low);
+    json_number(json, "high", spread->high);
+    json_close(json, '}');
+}
+
+static void comparison_json(const struct prediction *prediction, struct json *json)
+{
+    static const char *const machine[] = {"cores", "boot_min", "boot_max",   "latency",
+                                          "fsync", "late_max", "busy_share", "busy_runs"};
+    json_string(json, "broker", json_value_at(prediction->measured, "broker"));
+    json_string(json, "version", json_value_at(prediction->measured, "version"));
+    json_number(json, "runs", json_number_at(prediction->measured, "runs"));
+    json_string(json, "profile", profile_name(prediction));
+    json_unsigned(json, "seeds", prediction->seeds);
+    json_unsigned(json, "seeds_stopped", prediction->stopped);
+    json_bool(json, "replayable", FALSE);
+    json_open(json, "machine", '{');
+    for (size_t i = 0; i < G_N_ELEMENTS(machine); i++)
+        json_number(json, machine[i], machine_value(prediction, machine[i]));
+    json_close(json, '}');
+    json_open(json, "comparison", '[');
+    for (guint i = 0; i < prediction->rows->len; i++) {
+        const struct prediction_row *row = row_at(prediction, i);
+        json_open(json, NULL, '{');
+        json_string(json, "queue", prediction->scenario->queues[row->queue].name);
+        json_string(json, "measure", row->measure->path);
+        spread_json(json, "predicted", &row->predicted);
+        spread_json(json, "measured", &row->measured);
+        json_string(json, "verdict", row_verdict(row));
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+}
+
+char *prediction_json(const struct prediction *prediction, const GPtrArray *notes)
+{
+    struct json json = {.text = g_string_new(NULL)};
+    json_open(&json, NULL, '{');
+    json_unsigned(&json, "schema", CRASHQ_FORMAT);
+    json_string(&json, "crashq", CRASHQ_VERSION);
+    json_string(&json, "scenario", prediction->scenario->name);
+    json_open(&json, "live", '{');
+    json_string(&json, "variant", prediction->scenario->variant);
+    comparison_json(prediction, &json);
+    json_open(&json, "notes", '[');
+    for (guint i = 0; notes != NULL && i < notes->len; i++)
+        json_string(&json, NULL, notes->pdata[i]);
+    json_close(&json, ']');
+    json_close(&json, '}');
+    json_close(&json, '}');
+    return g_string_free(json.text, FALSE);
+}

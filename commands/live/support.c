@@ -1,0 +1,254 @@
+#include "commands/live/support.h"
+
+#include "commands/live/schedule.h"
+#include "sim/run/faults/kinds.h"
+#include "sim/scenario/text_file.h"
+#include "sim/scenario/tree.h"
+#include "sim/world/models.h"
+
+#define OF_BROKER "the broker keeps its own behaviour"
+#define OF_CLUSTER "cluster.client-detector applies to all clients"
+#define OF_LIBRARY "the client library has its own timers"
+#define OF_MACHINE "the run uses this machine as it is"
+
+static const char *const key_notes[] = {"cluster.boot-time",
+                                        OF_MACHINE,
+                                        "cluster.cpu",
+                                        OF_MACHINE,
+                                        "cluster.connect",
+                                        OF_MACHINE,
+                                        "cluster.disk.fsync",
+                                        OF_MACHINE,
+                                        "cluster.disk.append",
+                                        OF_MACHINE,
+                                        "cluster.disk.bandwidth",
+                                        OF_MACHINE,
+                                        "network.bandwidth",
+                                        OF_MACHINE,
+                                        "producers.*.socket-buffer",
+                                        OF_MACHINE,
+                                        "producers.*.heartbeat-timeout",
+                                        OF_CLUSTER,
+                                        "consumers.*.heartbeat-timeout",
+                                        OF_CLUSTER,
+                                        "producers.*.heartbeat-timers",
+                                        OF_LIBRARY,
+                                        "consumers.*.heartbeat-timers",
+                                        OF_LIBRARY,
+                                        "consumers.*.after-cancel",
+                                        "a cancelled consumer always reconnects",
+                                        "cluster.detector",
+                                        OF_BROKER,
+                                        "cluster.partition-handling",
+                                        OF_BROKER,
+                                        "cluster.routing",
+                                        OF_BROKER,
+                                        "cluster.sizes",
+                                        OF_BROKER,
+                                        "queues.*.election",
+                                        OF_BROKER,
+                                        "queues.*.fsync",
+                                        OF_BROKER,
+                                        "queues.*.unavailable",
+                                        OF_BROKER,
+                                        "queues.*.dispatch",
+                                        OF_BROKER,
+                                        "queues.*.catch-up",
+                                        OF_BROKER,
+                                        "queues.*.ship",
+                                        OF_BROKER,
+                                        "queues.*.recovery",
+                                        OF_BROKER,
+                                        "cluster.alarm-check",
+                                        OF_BROKER,
+                                        "queues.*.on-timeout",
+                                        OF_BROKER,
+                                        "queues.*.counted-requeues",
+                                        OF_BROKER,
+                                        "queues.*.disconnected-timeout",
+                                        OF_BROKER,
+                                        "queues.*.memory-per-message",
+                                        OF_BROKER,
+                                        "consumers.*.weight",
+                                        OF_BROKER,
+                                        "queues.*.durable",
+                                        "all queues are durable",
+                                        NULL};
+
+static G_GNUC_PRINTF(2, 3) void line_add(GPtrArray *lines, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *line = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    g_autofree char *shown = text_escaped(line, "");
+    if (!g_ptr_array_find_with_equal_func(lines, shown, g_str_equal, NULL))
+        g_ptr_array_add(lines, g_steal_pointer(&shown));
+}
+
+/* ---- obstacles ---- */
+
+static const char *fault_obstacle(const struct live_plan *plan, const struct scenario_fault *fault)
+{
+    static const struct fault_kind *const applied[] = {
+        &fault_kill,     &fault_power_off, &fault_stop,    &fault_pause,    &fault_disconnect,
+        &fault_cut,      &fault_partition, &fault_isolate, &fault_degrade,  &fault_stall,
+        &fault_overload, &fault_slow_cpu,  &fault_alarm,   &fault_full_disk};
+    if (fault->when.given)
+        return "a real fault cannot wait for an event. Replace 'when' by 'at'";
+    if (fault->latency.given && !plan->delays)
+        return "this kernel cannot delay packets. Load its module sch_netem, or use only 'loss'";
+    if (fault->kind == &fault_disconnect && !plan->resets)
+        return "this kernel cannot reset connections (CONFIG_INET_DIAG_DESTROY). Use 'kill' or 'isolate'";
+    if (fault->kind == &fault_slow_cpu && fault->target.kind != SELECT_CONSUMER)
+        return "only consumers can be slowed. Use 'pause' for a node";
+    for (size_t i = 0; i < G_N_ELEMENTS(applied); i++)
+        if (fault_applied(fault) == applied[i])
+            return NULL;
+    return "only the simulator has this kind of fault. Remove it, or use 'pause'";
+}
+
+static void producer_check(const struct live_broker *broker, const struct scenario_producer *producer, GPtrArray *lines)
+{
+    uint32_t size_bytes = producer->size_bytes;
+    for (uint64_t i = 0; producer->trace_size != NULL && i < producer->trace_count; i++)
+        size_bytes = MAX(size_bytes, producer->trace_size[i]);
+    if (size_bytes > broker->size_max_bytes)
+        line_add(lines, "producer '%s': messages to %s can have at most %u bytes. Lower 'size'", producer->name,
+                 broker->title, broker->size_max_bytes);
+    if (producer->exchange != SCENARIO_NO_EXCHANGE && !broker->exchanges)
+        line_add(lines, "producer '%s': %s has no exchanges. Publish to a 'queue'", producer->name, broker->title);
+}
+
+static void rules_check(const struct live_broker *broker, const struct scenario *scenario, GPtrArray *lines)
+{
+    if (scenario->has_alarms && broker->alarm == NULL)
+        line_add(lines, "%s has no alarms. Remove 'alarm', 'full-disk', cluster.memory and cluster.disk.capacity",
+                 broker->title);
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        const struct scenario_queue *queue = &scenario->queues[i];
+        if (rules_are_observed(&queue->rules) && !broker->rules)
+            line_add(
+                lines,
+                "queue '%s': its rules are those of RabbitMQ. Keep only 'consumer-timeout' and 'delivery-limit' for %s",
+                queue->name, broker->title);
+        else if (queue->rules.dead_letters == DEAD_LETTERS_AT_LEAST_ONCE && !queue->quorum)
+            line_add(lines, "queue '%s': dead letters 'at-least-once' need 'replication: quorum'", queue->name);
+    }
+    for (uint32_t i = 0; i < scenario->turn_count; i++) {
+        const struct scenario_queue *queue = &scenario->queues[scenario->turns[i].queue];
+        if (queue->rules.dead_letters == DEAD_LETTERS_AT_LEAST_ONCE && scenario->turns[i].target_count == 0)
+            line_add(lines,
+                     "queue '%s': a live run cannot count dead letters that wait for a target. Give each one a queue",
+                     queue->name);
+    }
+}
+
+GPtrArray *live_obstacles(const struct live_plan *plan)
+{
+    const struct scenario *scenario = plan->shape->scenario;
+    GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
+    if (!models[scenario->model].facts.real_brokers)
+        line_add(lines, "only 'model: broker' has a real counterpart. Use 'crashq run'");
+    if (scenario->point_count > 0)
+        line_add(lines, "a live run has no 'vary'. Choose one value of each path with --set PATH=VALUE");
+    if (plan->shape->client_count > LIVE_CLIENTS_MAX)
+        line_add(lines, "a live run has at most %d clients, not %u. Lower their 'count'", LIVE_CLIENTS_MAX,
+                 plan->shape->client_count);
+    if (scenario->client_detector.kind != DETECTOR_HEARTBEAT)
+        line_add(lines, "real clients use heartbeats. Set cluster.client-detector.kind to heartbeat");
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        if (scenario->queues[i].replication != REPLICATION_NONE && !scenario->queues[i].quorum)
+            line_add(lines,
+                     "queue '%s': a live run needs 'replication: quorum' or 'none'. Change it, or choose a variant "
+                     "with --only",
+                     scenario->queues[i].name);
+    rules_check(plan->broker, scenario, lines);
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        producer_check(plan->broker, &scenario->producers[i], lines);
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &scenario->faults[i];
+        const char *obstacle = fault_obstacle(plan, fault);
+        if (obstacle != NULL)
+            line_add(lines, "fault '%s': %s", fault->name, obstacle);
+    }
+    return lines;
+}
+
+/* ---- notes ---- */
+
+/* Adds the path of each value, with a dot at its end. */
+static void paths_collect(const struct tree_node *node, const char *path, GPtrArray *paths)
+{
+    if (node == NULL || node->kind != TREE_MAP) {
+        g_ptr_array_add(paths, g_strdelimit(g_strdup(path), "_", '-'));
+        return;
+    }
+    for (guint i = 0; i < node->items->len; i += 2) {
+        g_autofree char *longer = g_strconcat(path, ((const struct tree_node *)node->items->pdata[i])->text, ".", NULL);
+        paths_collect(node->items->pdata[i + 1], longer, paths);
+    }
+}
+
+static bool key_is_written(const GPtrArray *paths, const char *key)
+{
+    g_autofree char *pattern = g_strconcat(key, ".*", NULL);
+    for (guint i = 0; i < paths->len; i++)
+        if (g_pattern_match_simple(pattern, paths->pdata[i]))
+            return true;
+    return false;
+}
+
+/* One line for the keys that have the same reason. */
+static void keys_note(const GPtrArray *paths, const char *const *notes, const char *verdict, GPtrArray *lines)
+{
+    g_autoptr(GString) keys = g_string_new(NULL);
+    for (; notes[0] != NULL; notes += 2) {
+        if (key_is_written(paths, notes[0]))
+            g_string_append_printf(keys, "%s%s", keys->len > 0 ? ", " : "", notes[0]);
+        if (keys->len > 0 && (notes[2] == NULL || !g_str_equal(notes[1], notes[3]))) {
+            line_add(lines, "%s: %s (%s)", verdict, keys->str, notes[1]);
+            g_string_truncate(keys, 0);
+        }
+    }
+}
+
+static void fault_note(const struct scenario_fault *fault, GPtrArray *lines)
+{
+    if (fault_applied(fault) == &fault_power_off)
+        line_add(lines,
+                 "power-off is silence and a kill: data without fsync survives it here, unlike on a real machine");
+    if (fault->in_flight != IN_FLIGHT_DELIVERED)
+        line_add(lines, "not applied: in-flight (the kernel decides which packets of a killed process arrive)");
+    if (fault->wipe)
+        line_add(lines, "'disk: wipe' also deletes the definitions on that node, and no client declares them again");
+    if (fault->wait)
+        line_add(lines, "'wait: in-sync' waits only until all nodes accept connections");
+    if (fault->latency.given && fault->latency.by.kind != VARIATE_CONSTANT)
+        line_add(lines, "fault '%s' delays each packet by the median of its latency", fault->name);
+}
+
+GPtrArray *live_notes(const struct live_plan *plan)
+{
+    const struct scenario *scenario = plan->shape->scenario;
+    GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free);
+    paths_collect(scenario->source, "", paths);
+    if (scenario->variant != NULL)
+        paths_collect(tree_get(tree_get(scenario->source, "variants"), scenario->variant), "", paths);
+    keys_note(paths, key_notes, "not applied", lines);
+    keys_note(paths, plan->broker->notes, "applied in part", lines);
+    if (live_delay_ns(plan) > 0)
+        line_add(lines, "each packet is delayed by the median of network.latency");
+    else if (key_is_written(paths, "network.latency"))
+        line_add(lines, "not applied: network.latency (%s)",
+                 plan->delays ? "it is below 1 ms" : "this kernel has no netem");
+    if (scenario->client_detector.timeout_ns != live_heartbeat_s(scenario) * NS_PER_S)
+        line_add(lines, "cluster.client-detector.timeout is rounded to %d s", live_heartbeat_s(scenario));
+    for (uint32_t i = 0; i < plan->shape->client_count; i++)
+        if (plan->shape->client[i].balanced)
+            line_add(lines, "not applied: cluster.balancer (its clients try the nodes in turn)");
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        fault_note(&scenario->faults[i], lines);
+    return lines;
+}

@@ -1,0 +1,12 @@
+/* The parts of a scenario that a real run cannot follow. Both functions return an array that owns its texts. */
+#ifndef CRASHQ_LIVE_SUPPORT_H
+#define CRASHQ_LIVE_SUPPORT_H
+
+#include "commands/live/live.h"
+
+/* Faults and kinds of queues without which the run would answer another question. It must not begin. */
+GPtrArray *live_obstacles(const struct live_plan *plan);
+/* Settings of the file that are not applied, and faults that differ from their simulation. */
+GPtrArray *live_notes(const struct live_plan *plan);
+
+#endif

@@ -1,0 +1,31 @@
+# The tuned program. The hot rooms are compiled twice: first with counters, which commands/package/train fills, then across files and
+# by these counts. gcc finds the counts of a source by the name of its object, so both objects differ only in their suffix.
+HOT_SRC       := $(foreach room,$(HOT),$(call SRC,$(room)))
+COUNTING_OBJ  := $(HOT_SRC:%.c=$(BUILD)/tuned/%.counting)
+TUNED_OBJ     := $(HOT_SRC:%.c=$(BUILD)/tuned/%.o)
+COLD_ARCHIVES := $(filter-out $(foreach room,$(HOT),$(call LIB,$(room))),$(ARCHIVES))
+# Both compilations need the same flags, or the counts do not fit.
+TUNING        := -O3 --param inline-unit-growth=200 --param max-inline-insns-auto=100 --param large-function-growth=400
+# Functions that the training never calls are optimised as usual. The plain objects have all warnings, and two misfire across files.
+BY_PROFILE    := $(TUNING) -flto=auto -fprofile-use -fprofile-partial-training -Wno-missing-profile -Wno-maybe-uninitialized \
+	-Wno-stringop-overflow
+
+$(filter $(addprefix $(BUILD)/tuned/,$(HOSTED:%=%/%)),$(COUNTING_OBJ) $(TUNED_OBJ)): private ALL_CPPFLAGS += $(PKG_CFLAGS)
+
+$(COUNTING_OBJ): $(BUILD)/tuned/%.counting: %.c
+	@mkdir -p $(@D)
+	$(if $(filter 1,$(V)),,@echo "  CC    $< (with counters)"; )$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) $(TUNING) -g0 -fprofile-generate -MMD -MP -c $< -o $@
+
+$(BUILD)/tuned/crashq-counting: $(MAIN_OBJ) $(COUNTING_OBJ) $(COLD_ARCHIVES)
+	$(call LINK_PROGRAM,-fprofile-generate)
+
+$(BUILD)/tuned/trained: $(COUNTING_OBJ) commands/package/train | $(BUILD)/tuned/crashq-counting
+	@find $(@D) -name '*.gcda' -delete
+	$(if $(filter 1,$(V)),,@echo "  TRAIN $(@D)"; )commands/package/train $(@D)/crashq-counting
+	@touch $@
+
+$(TUNED_OBJ): $(BUILD)/tuned/%.o: %.c $(BUILD)/tuned/trained
+	$(if $(filter 1,$(V)),,@echo "  CC    $< (tuned)"; )$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) $(BY_PROFILE) -c $< -o $@
+
+$(BUILD)/crashq: $(MAIN_OBJ) $(TUNED_OBJ) $(COLD_ARCHIVES)
+	$(call LINK_PROGRAM,$(BY_PROFILE))

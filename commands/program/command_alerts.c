@@ -1,0 +1,98 @@
+/* crashq alerts: when would Prometheus have raised an alert in a stored run? */
+#include <math.h>
+
+#include "analysis/result/json.h"
+#include "analysis/text/shipped.h"
+#include "commands/program/commands.h"
+#include "commands/program/scraped.h"
+#include "models/base/units.h"
+
+static double seconds(int64_t ns)
+{
+    return (double)ns / (double)NS_PER_S;
+}
+
+/* The one that began last; NULL: none. */
+static const struct scraped_fault *fault_before(const GArray *faults, const struct alert *alert)
+{
+    for (guint i = faults->len; i-- > 0;)
+        if (g_array_index(faults, struct scraped_fault, i).began_ns <= alert->fired_ns)
+            return &g_array_index(faults, struct scraped_fault, i);
+    return NULL;
+}
+
+static void table_print(const struct scraped *scraped, const GArray *alerts)
+{
+    const struct alert *alert = (const void *)alerts->data;
+    int names = (int)strlen("alert"), subjects = (int)strlen("of");
+    for (guint i = 0; i < alerts->len; i++) {
+        names = MAX(names, (int)strlen(alert[i].name));
+        subjects = MAX(subjects, (int)strlen(alert[i].subject));
+    }
+    printf("%u alert%s fired within %.10g s, with a scrape and an evaluation every %.10g s.\n", alerts->len,
+           alerts->len == 1 ? "" : "s", seconds(scraped->series.every_ns * (scraped->series.scrapes - 1)),
+           seconds(scraped->series.every_ns));
+    if (alerts->len > 0)
+        printf("\n%-*s  %-*s %11s  since the latest fault\n", names, "alert", subjects, "of", "fires at");
+    for (guint i = 0; i < alerts->len; i++) {
+        const struct scraped_fault *fault = fault_before(scraped->faults, &alert[i]);
+        cli_say(stdout, "%-*s  %-*s %9.1f s  ", names, alert[i].name, subjects, alert[i].subject,
+                seconds(alert[i].fired_ns));
+        if (fault != NULL)
+            cli_say(stdout, "%.1f s after %s\n", seconds(alert[i].fired_ns - fault->began_ns), fault->name);
+        else
+            printf("no fault\n");
+    }
+}
+
+static void json_print(const struct scraped *scraped, const GArray *alerts)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    struct json json = {.text = text, .first = TRUE};
+    json_open(&json, NULL, '[');
+    for (guint i = 0; i < alerts->len; i++) {
+        const struct alert *alert = &g_array_index(alerts, struct alert, i);
+        const struct scraped_fault *fault = fault_before(scraped->faults, alert);
+        json_open(&json, NULL, '{');
+        json_string(&json, "alert", alert->name);
+        json_string(&json, "of", alert->subject);
+        json_number(&json, "at", seconds(alert->fired_ns));
+        json_string(&json, "fault", fault != NULL ? fault->name : NULL);
+        json_number(&json, "after", fault != NULL ? seconds(alert->fired_ns - fault->began_ns) : NAN);
+        json_close(&json, '}');
+    }
+    json_close(&json, ']');
+    puts(g_strchomp(text->str));
+}
+
+static int alerts_print(const struct options *options)
+{
+    g_autoptr(GPtrArray) rules = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 1; i < options->files->len; i++)
+        g_ptr_array_add(rules, g_strdup(options->files->pdata[i]));
+    if (rules->len == 0)
+        g_ptr_array_add(rules, shipped_path("plots/monitoring/alerts.yml"));
+    if (rules->pdata[0] == NULL)
+        return EXIT_IO;
+    struct scraped scraped;
+    int status = scraped_begin(&scraped, options, 15 * NS_PER_S);
+    g_autoptr(GArray) alerts = status == EXIT_HELD ? alerts_evaluate(&scraped.series, rules, &status) : NULL;
+    if (alerts != NULL)
+        (options->json ? json_print : table_print)(&scraped, alerts);
+    scraped_end(&scraped);
+    return status;
+}
+
+int command_alerts(int argc, char **argv)
+{
+    struct options options;
+    int status = EXIT_USAGE;
+    if (!options_parse(&options, "alerts", argc, argv))
+        return EXIT_USAGE;
+    if (options.files->len == 0)
+        cli_say(stderr, "crashq: alerts needs a result. Try: crashq alerts out/latest\n");
+    else
+        status = alerts_print(&options);
+    options_clear(&options);
+    return status;
+}

@@ -1,0 +1,202 @@
+/* crashq check: explores schedules with faults at every moment. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/folder/door.h"
+#include "commands/program/commands.h"
+#include "commands/replay/door.h"
+#include "commands/terminal/door.h"
+#include "models/base/units.h"
+#include "sim/scenario/load.h"
+
+/* The context of the callbacks of a check. */
+struct searching {
+    struct checked *checked;
+    const struct options *options;
+    struct progress progress;
+};
+
+static void check_progress(void *context, uint64_t states, uint64_t transitions, uint64_t frontier, uint32_t depth)
+{
+    struct searching *searching = context;
+    g_autofree char *text =
+        g_strdup_printf("%.2f million states, %.2f million transitions, depth %u, %.2f million to go",
+                        (double)states / 1e6, (double)transitions / 1e6, depth, (double)frontier / 1e6);
+    progress_show(&searching->progress, states, 0, text);
+}
+
+/* Fixed bounds have no time limit. */
+static const char *check_stop(void *context)
+{
+    const struct searching *searching = context;
+    const struct scenario_check *bounds = &searching->checked->scenario->check;
+    gint64 elapsed_us = g_get_monotonic_time() - searching->checked->began_us;
+    bool rounds = bounds->faults == CHECK_IN_ROUNDS || bounds->reorderings == CHECK_IN_ROUNDS;
+    if (cli_interrupted())
+        return "interruption";
+    return rounds && elapsed_us >= bounds->for_ns / 1000 ? "time" : NULL;
+}
+
+static void check_covered(void *context, const struct check_round *round)
+{
+    struct searching *searching = context;
+    if (searching->options->json)
+        return;
+    progress_end(&searching->progress);
+    checked_print_round(searching->checked, round);
+}
+
+static void check_found(void *context, const struct check_trace *trace)
+{
+    struct searching *searching = context;
+    if (searching->options->json)
+        return;
+    progress_end(&searching->progress);
+    checked_print_found(searching->checked, trace);
+}
+
+/* ---- results ---- */
+
+static char *trace_repro(const struct checked *checked, const struct check_trace *trace)
+{
+    char fingerprint[33];
+    digest_text(trace->fingerprints[trace->length - 1], fingerprint);
+    g_autoptr(GPtrArray) actions = trace_texts(checked->shape, trace);
+    struct repro repro = {.scheduler = REPRO_LISTED,
+                          .fingerprint = fingerprint,
+                          .step = trace->length,
+                          .actions = actions,
+                          .property = (char *)(guintptr)trace_name(trace),
+                          .scenario = scenario_explain(checked->scenario, checked->scenario->seed)};
+    char *text = repro_text(&repro);
+    g_free(repro.scenario);
+    return text;
+}
+
+static int check_status(const struct checked *checked)
+{
+    const struct check_result *result = &checked->result;
+    g_autofree char *vacuous = checked_vacuous(checked);
+    const struct check_trace *last = result->trace_count > 0 ? &result->traces[result->trace_count - 1] : NULL;
+    if (last != NULL && last->property == PROPERTY_COUNT)
+        return EXIT_INTERNAL;
+    if (result->verdict == CHECK_VIOLATION)
+        return EXIT_VIOLATED;
+    if (cli_interrupted())
+        return EXIT_INTERRUPTED;
+    return vacuous != NULL ? EXIT_VACUOUS : EXIT_HELD;
+}
+
+/* repro.yaml has the violation or, without one, the first finding. Further findings have files of their own. */
+static int check_publish(const struct checked *checked, const struct options *options, const char *directory)
+{
+    const struct scenario *scenario = checked->scenario;
+    const struct check_result *result = &checked->result;
+    g_autoptr(GPtrArray) recordings = recordings_new();
+    recordings_take(recordings, scenario, scenario->source);
+    recordings_take(recordings, scenario, scenario->tree);
+    g_autofree char *source = scenario_source(scenario, scenario->seed);
+    g_autofree char *json = checked_json(checked, FALSE);
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+    struct result_file files[2 + CHECK_TRACES_MAX] = {{.name = "result.json", .text = json},
+                                                      {.name = "scenario.yaml", .text = source}};
+    size_t count = 2;
+    uint32_t main = result->verdict == CHECK_VIOLATION ? result->trace_count - 1 : 0;
+    for (uint32_t i = 0; i < result->trace_count; i++) {
+        char *text = trace_repro(checked, &result->traces[i]);
+        char *name = i == main ? g_strdup("repro.yaml") : g_strdup_printf("%s.yaml", trace_name(&result->traces[i]));
+        g_ptr_array_add(texts, text);
+        g_ptr_array_add(texts, name);
+        files[count++] = (struct result_file){.name = name, .text = text};
+    }
+    if (!result_write(options, directory, files, count, recordings))
+        return EXIT_IO;
+    if (!options->json)
+        cli_say(stdout, "written     %s%s%s\n", directory,
+                result->trace_count > 0 ? "; repeat it with: crashq replay " : "",
+                result->trace_count > 0 ? directory : "");
+    return EXIT_HELD;
+}
+
+static void checked_run(struct checked *checked, const struct options *options)
+{
+    struct searching searching = {.checked = checked, .options = options};
+    progress_begin(&searching.progress, options->quiet);
+    struct check_options check = {
+        .start = checked->start,
+        .jobs = options->jobs != 0 ? options->jobs : g_get_num_processors(),
+        .memory_max_bytes = options->memory != 0 ? options->memory : check_memory_default(),
+        .expected = checked->expected,
+        .expected_without_faults = properties_without_faults(checked->scenario),
+        .progress = check_progress,
+        .stop = check_stop,
+        .covered = check_covered,
+        .found = check_found,
+        .context = &searching,
+    };
+    checked->began_us = g_get_monotonic_time();
+    check_run(checked->shape, &check, &checked->result);
+    checked->seconds = (double)(g_get_monotonic_time() - checked->began_us) / 1e6;
+    progress_end(&searching.progress);
+}
+
+static int check_scenario(struct scenario *scenario, const struct world_shape *shape, const struct options *options)
+{
+    g_autofree char *directory = result_directory(options, scenario->name, "check");
+    if (!result_directory_usable(directory))
+        return EXIT_IO;
+    struct checked checked = {.scenario = scenario, .shape = shape, .expected = properties_expected(scenario)};
+    if (!check_start(scenario, &checked.start))
+        return EXIT_VACUOUS;
+    if (!options->json)
+        checked_print_begin(&checked);
+    checked_run(&checked, options);
+    if (options->json) {
+        g_autofree char *json = checked_json(&checked, TRUE);
+        fputs(json, stdout);
+    } else {
+        checked_print_end(&checked);
+    }
+    int status = exit_worst(check_status(&checked), check_publish(&checked, options, directory));
+    check_result_clear(&checked.result);
+    if (checked.start != NULL)
+        world_snapshot_free(checked.start);
+    return status;
+}
+
+static int check_file(const char *file, const struct options *options)
+{
+    int status;
+    struct scenario *scenario = cli_load(file, options, &status);
+    if (scenario == NULL)
+        return status;
+    struct world_shape *shape = shape_new(scenario, SHAPE_CHECK);
+    if (shape_can_be_checked(shape)) {
+        status = check_scenario(scenario, shape, options);
+    } else {
+        cli_say(stderr,
+                "%s: too large to check: %u nodes, %u queues, %u clients. Reduce them, for example to 3, 1 and 2\n",
+                file, shape->node_count, scenario->queue_count, shape->client_count);
+        status = EXIT_USAGE;
+    }
+    shape_free(shape);
+    scenario_free(scenario);
+    return status;
+}
+
+int command_check(int argc, char **argv)
+{
+    struct options options;
+    if (!options_parse(&options, "check", argc, argv))
+        return EXIT_USAGE;
+    int status = EXIT_USAGE;
+    if (options.files->len != 1)
+        fprintf(stderr, "crashq: check takes one scenario. Try: crashq check scenarios/check/no-fsync.yaml\n");
+    else if (result_directory_available(&options))
+        status = check_file(options.files->pdata[0], &options);
+    options_clear(&options);
+    return status;
+}

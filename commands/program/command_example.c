@@ -1,0 +1,138 @@
+/* crashq example: lists and prints the shipped scenarios. An example's name is its path below scenarios/ without
+ * ".yaml". The folder can be left out. */
+#include <string.h>
+
+#include "analysis/text/shipped.h"
+#include "commands/cli/door.h"
+#include "commands/program/commands.h"
+#include "sim/scenario/keys.h"
+#include "sim/scenario/load.h"
+
+#define SUFFIX ".yaml"
+#define FIRST_FOLDER "start-here/"
+
+/* `folder` is empty or ends with a slash. */
+static void names_collect(const char *root, const char *folder, GPtrArray *names)
+{
+    g_autofree char *path = g_build_filename(root, folder, NULL);
+    g_autoptr(GDir) directory = g_dir_open(path, 0, NULL);
+    for (const char *entry; directory != NULL && (entry = g_dir_read_name(directory)) != NULL;) {
+        g_autofree char *inner = g_strconcat(folder, entry, "/", NULL);
+        if (g_str_has_suffix(entry, SUFFIX))
+            g_ptr_array_add(names, g_strndup(inner, strlen(inner) - strlen(SUFFIX "/")));
+        else
+            names_collect(root, inner, names);
+    }
+}
+
+static int name_rank(const char *name)
+{
+    return g_str_has_prefix(name, FIRST_FOLDER) ? 0 : strchr(name, '/') == NULL ? 1 : 2;
+}
+
+static int names_order(gconstpointer left, gconstpointer right)
+{
+    const char *a = *(const char *const *)left, *b = *(const char *const *)right;
+    return name_rank(a) != name_rank(b) ? name_rank(a) - name_rank(b) : strcmp(a, b);
+}
+
+static const char *name_short(const char *name)
+{
+    const char *slash = strrchr(name, '/');
+    return slash != NULL ? slash + 1 : name;
+}
+
+/* NULL: an error was printed. */
+static const char *name_find(const GPtrArray *names, const char *written)
+{
+    g_autofree char *wanted = g_strdup(written + (g_str_has_prefix(written, "scenarios/") ? strlen("scenarios/") : 0));
+    if (g_str_has_suffix(wanted, SUFFIX))
+        wanted[strlen(wanted) - strlen(SUFFIX)] = '\0';
+    struct nearest nearest = {.text = name_short(wanted)};
+    for (guint i = 0; i < names->len; i++) {
+        const char *name = names->pdata[i];
+        if (g_str_equal(name, wanted) || g_str_equal(name_short(name), wanted))
+            return name;
+        nearest_offer(&nearest, name_short(name));
+    }
+    g_autofree char *shown = g_strescape(written, NULL);
+    if (nearest.best != NULL)
+        cli_say(stderr, "crashq: there is no example '%s', did you mean '%s'?\n", shown, nearest.best);
+    else
+        cli_say(stderr, "crashq: there is no example '%s'; 'crashq example' lists them\n", shown);
+    return NULL;
+}
+
+static int examples_list(const char *root, const GPtrArray *names)
+{
+    int status = EXIT_HELD;
+    for (guint i = 0; i < names->len; i++) {
+        const char *name = names->pdata[i];
+        g_autofree char *file = g_strconcat(root, "/", name, SUFFIX, NULL);
+        g_autoptr(GPtrArray) problems = NULL;
+        bool unreadable = false;
+        struct scenario *scenario = scenario_load(file, NULL, &problems, &unreadable);
+        if (scenario == NULL) {
+            cli_problems_print(problems);
+            status = exit_worst(status, unreadable ? EXIT_IO : EXIT_USAGE);
+            continue;
+        }
+        printf("%-38s %s\n", name, scenario->name);
+        scenario_free(scenario);
+    }
+    return status;
+}
+
+static gboolean recording_locate(const GMatchInfo *match, GString *text, gpointer folder)
+{
+    g_autofree char *relative = g_match_info_fetch(match, 0);
+    g_autofree char *absolute = g_canonicalize_filename(relative, folder);
+    g_autofree char *quoted = scenario_quoted(absolute);
+    g_string_append(text, quoted);
+    return FALSE;
+}
+
+/* Keeps the comments of the file. Recorded traffic gets its absolute path, so that the text runs in any directory. */
+static int example_print(const char *root, const char *name)
+{
+    g_autofree char *file = g_strconcat(root, "/", name, SUFFIX, NULL);
+    g_autofree char *folder = g_path_get_dirname(file), *text = NULL, *located = NULL;
+    g_autoptr(GRegex) recording = g_regex_new("(?<=arrivals: )[\\w./-]+\\.csv", G_REGEX_RAW, 0, NULL);
+    g_autoptr(GError) error = NULL;
+    if (g_file_get_contents(file, &text, NULL, &error))
+        located = g_regex_replace_eval(recording, text, -1, 0, 0, recording_locate, folder, &error);
+    if (located == NULL) {
+        cli_say(stderr, "crashq: %s\n", error->message);
+        return EXIT_IO;
+    }
+    fputs(located, stdout);
+    return EXIT_HELD;
+}
+
+static int examples_show(const GPtrArray *asked)
+{
+    if (asked->len > 1) {
+        fprintf(stderr, "crashq: example takes one name; to save an example: crashq example NAME >FILE\n");
+        return EXIT_USAGE;
+    }
+    g_autofree char *root = shipped_path("scenarios");
+    if (root == NULL)
+        return EXIT_IO;
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    names_collect(root, "", names);
+    g_ptr_array_sort(names, names_order);
+    if (asked->len == 0)
+        return examples_list(root, names);
+    const char *name = name_find(names, asked->pdata[0]);
+    return name != NULL ? example_print(root, name) : EXIT_USAGE;
+}
+
+int command_example(int argc, char **argv)
+{
+    struct options options;
+    if (!options_parse(&options, "example", argc, argv))
+        return EXIT_USAGE;
+    int status = examples_show(options.files);
+    options_clear(&options);
+    return status;
+}

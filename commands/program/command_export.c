@@ -1,0 +1,77 @@
+/* crashq export: the metrics of a stored run, for Prometheus. */
+#include <stdlib.h>
+
+#include "analysis/figure/door.h"
+#include "commands/program/commands.h"
+#include "commands/program/scraped.h"
+#include "models/base/host.h"
+#include "models/base/units.h"
+
+/* False: an error was printed. */
+static bool epoch_read(const char *text, gint64 *ret_s)
+{
+    static const char *const omitted[] = {"", ":00", "T00:00:00"};
+    g_autoptr(GTimeZone) utc = g_time_zone_new_utc();
+    for (size_t i = 0; i < G_N_ELEMENTS(omitted); i++) {
+        int length = (int)strlen(text) - g_str_has_suffix(text, "Z");
+        g_autofree char *whole = g_strdup_printf("%.*s%s", length, text, omitted[i]);
+        g_autoptr(GDateTime) time = g_date_time_new_from_iso8601(whole, utc);
+        *ret_s = time != NULL ? g_date_time_to_unix(time) : -1;
+        if (*ret_s >= 0)
+            return true;
+    }
+    cli_say(stderr, "crashq: --epoch takes a time since 1970, such as 2026-01-01T12:00:00Z, not '%s'\n", text);
+    return false;
+}
+
+static int file_write(const struct series *series, const char *file, gint64 epoch_s)
+{
+    char *text;
+    size_t length;
+    FILE *memory = open_memstream(&text, &length);
+    if (memory == NULL)
+        host_out_of_memory();
+    series_write_open_metrics(series, memory, epoch_s);
+    if (ferror(memory) || fclose(memory) != 0)
+        host_out_of_memory();
+    bool written = figure_files_write(&(struct figure_file){file, text, length}, 1);
+    free(text);
+    if (written)
+        cli_say(stdout, "written  %s\n", file);
+    return written ? EXIT_HELD : EXIT_IO;
+}
+
+static int result_export(const struct options *options, const char *file)
+{
+    gint64 epoch_s;
+    if (!epoch_read(options->epoch != NULL ? options->epoch : "2026-01-01", &epoch_s) ||
+        (file != NULL && !figure_directory_exists(file)))
+        return EXIT_USAGE;
+    struct scraped scraped;
+    int status = scraped_begin(&scraped, options, NS_PER_S);
+    if (status == EXIT_HELD && file != NULL)
+        status = file_write(&scraped.series, file, epoch_s);
+    else if (status == EXIT_HELD)
+        series_write_open_metrics(&scraped.series, stdout, epoch_s);
+    scraped_end(&scraped);
+    return status;
+}
+
+int command_export(int argc, char **argv)
+{
+    struct options options;
+    int status = EXIT_USAGE;
+    if (!options_parse(&options, "export", argc, argv))
+        return EXIT_USAGE;
+    const char *file = g_strcmp0(options.figure, "-") != 0 ? options.figure : NULL;
+    if (options.files->len != 1)
+        cli_say(stderr, "crashq: export takes one result. Try: crashq export out/latest --as openmetrics\n");
+    else if (options.as != NULL && !g_str_equal(options.as, "openmetrics"))
+        cli_say(stderr, "crashq: --as takes openmetrics, not '%s'\n", options.as);
+    else if (file != NULL && figure_file_is_of_result(file))
+        cli_say(stderr, "crashq: the series would replace %s, a file of a result. Choose another name with -o\n", file);
+    else
+        status = result_export(&options, file);
+    options_clear(&options);
+    return status;
+}

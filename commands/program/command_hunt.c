@@ -1,0 +1,257 @@
+/* crashq hunt: searches seeds for failures (hunt.h), reduces one run of each cause, and prints the report. */
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/folder/door.h"
+#include "commands/program/commands.h"
+#include "commands/program/merged_commands.h"
+#include "commands/search/door.h"
+#include "commands/shards/door.h"
+#include "commands/terminal/door.h"
+#include "models/base/digest.h"
+#include "sim/scenario/evidence.h"
+#include "sim/scenario/yaml_tree.h"
+#include "sim/world/models.h"
+
+#define REPORT_COLUMNS 110
+
+/* ---- reduced scenarios ---- */
+
+/* The directory of the reduced scenario: "lost-0-failed-after-kill". */
+static char *group_directory(const struct hunt *hunt, const struct group *group)
+{
+    g_autofree char *name = hunt_cause_folder(group->cause, hunt->swarm != NULL);
+    return g_build_filename(hunt->directory, name, NULL);
+}
+
+static gboolean group_is_failure(const struct group *group)
+{
+    return !g_str_equal(group->cause, HUNT_LIMIT) && !g_str_equal(group->cause, HUNT_NOT_DRAWN);
+}
+
+static gboolean group_is_reduced(const struct hunt *hunt, const struct group *group)
+{
+    g_autofree char *directory = group_directory(hunt, group), *repro = g_build_filename(directory, "repro.yaml", NULL);
+    return g_file_test(repro, G_FILE_TEST_EXISTS);
+}
+
+static gboolean group_reduce(const struct hunt *hunt, const struct group *group, const struct options *options)
+{
+    if (!group_is_failure(group) || group_is_reduced(hunt, group))
+        return TRUE;
+    g_autofree char *directory = group_directory(hunt, group);
+    struct scenario *drawn = hunt->swarm != NULL ? swarm_draw(hunt->swarm, &group->recipe) : NULL;
+    const struct scenario *scenario = hunt->swarm != NULL ? drawn : hunt->shape->scenario;
+    if (scenario == NULL)
+        return TRUE;
+    struct shrunk *shrunk = drawn != NULL ? shrink_drawn(drawn, hunt->swarm->fixed, options->jobs, options->quiet)
+                                          : shrink_run(scenario, group->first, FALSE, options->jobs, options->quiet);
+    struct options inside = *options;
+    inside.out = directory;
+    gboolean wanted = shrunk != NULL && !cli_interrupted();
+    g_autofree char *text = wanted ? shrunk_write(shrunk, scenario->file, &inside, directory) : NULL;
+    shrunk_free(shrunk);
+    scenario_free(drawn);
+    return !wanted || text != NULL || cli_interrupted();
+}
+
+/* ---- the report ---- */
+
+static gboolean mark_applies(const struct hunt *hunt, guint mark)
+{
+    return hunt->swarm != NULL ||
+           (mark_rows[mark].area == MARK_AREA_JOURNAL) == models[hunt->shape->scenario->model].facts.journal_marks;
+}
+
+static void marks_print(const struct hunt *hunt)
+{
+    g_autoptr(GString) missed = g_string_new(NULL);
+    guint marks = 0, reached = 0;
+    gsize column = REPORT_COLUMNS;
+    for (guint mark = 0; mark < MARK_COUNT; mark++) {
+        marks += mark_applies(hunt, mark) ? 1 : 0;
+        reached += hunt->guide.now[mark].seeds > 0;
+        if (!mark_applies(hunt, mark) || hunt->guide.now[mark].seeds > 0)
+            continue;
+        gsize width = strlen(mark_rows[mark].name) + 2;
+        gboolean wraps = column + width > REPORT_COLUMNS;
+        g_string_append(missed, missed->len == 0 ? "; never reached (see 'crashq list marks'):" : ",");
+        g_string_append_printf(missed, "%s %s", wraps ? "\n " : "", mark_rows[mark].name);
+        column = (wraps ? 0 : column) + width;
+    }
+    printf("\nreached %u of %u marks%s\n", reached, marks, missed->str);
+}
+
+static void hunt_print(const struct hunt *hunt, const struct options *options, double runs_per_s)
+{
+    guint64 failures = hunt_failures(hunt), undecided = 0;
+    for (guint i = 0; hunt->swarm != NULL && i < hunt->groups->len; i++) {
+        const struct group *group = &g_array_index(hunt->groups, struct group, i);
+        undecided += group_is_failure(group) ? 0 : group->seeds;
+    }
+    guint jobs = options->jobs != 0 ? options->jobs : g_get_num_processors();
+    printf("%s\n\n%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds failed, from seed %" G_GUINT64_FORMAT "\n",
+           hunt->name, failures - undecided, hunt->runs, hunt->from);
+    if (undecided > 0)
+        printf("%" G_GUINT64_FORMAT " gave no verdict\n", undecided);
+    if (failures == 0 && hunt->runs > 0 && hunt->swarm == NULL) /* the seeds of a swarm are not independent */
+        printf("with 95 %% confidence, a seed fails with a probability below %.2g %%\n",
+               100 * (1 - pow(0.05, 1 / (double)hunt->runs)));
+    if (hunt->risk != NULL)
+        at_risk_print_counted(hunt->shape->scenario, hunt->risk);
+    if (hunt->groups->len > 0)
+        printf("\n%8s %10s  %s\n", "seeds", "first", "cause");
+    const struct group *reduced = NULL;
+    for (guint i = 0; i < hunt->groups->len; i++) {
+        const struct group *group = &g_array_index(hunt->groups, struct group, i);
+        printf("%8" G_GUINT64_FORMAT " %10" G_GUINT64_FORMAT "  %s\n", group->seeds, group->first, group->cause);
+        reduced = reduced == NULL && group_is_reduced(hunt, group) ? group : reduced;
+    }
+    marks_print(hunt);
+    printf("\n");
+    g_autofree char *evidence = hunt->swarm == NULL ? evidence_text(hunt->shape->scenario) : NULL;
+    if (evidence != NULL)
+        printf("evidence %s\n", evidence);
+    if (options->merged == NULL && !options->slurm)
+        printf("speed    %.1f runs per second and core\n", runs_per_s / jobs);
+    if (options->for_ns > 0)
+        printf("repeat   with --runs %" G_GUINT64_FORMAT " instead of --for\n", hunt->runs);
+    cli_say(stdout, "written  %s%s\n", hunt->directory,
+            reduced != NULL ? ", with a short scenario for each cause" : "");
+    g_autofree char *directory = reduced != NULL ? group_directory(hunt, reduced) : NULL;
+    if (directory != NULL)
+        cli_say(stdout, "next     crashq trace %s\n", directory);
+    else if (hunt->swarm != NULL && failures > 0)
+        cli_say(stdout, "next     crashq run %s/seed-%" G_GUINT64_FORMAT ".yaml\n", hunt->directory,
+               g_array_index(hunt->groups, struct group, 0).first);
+}
+
+static int hunt_status(const struct hunt *hunt)
+{
+    int status = EXIT_HELD;
+    for (guint i = 0; i < hunt->groups->len; i++)
+        status = exit_worst(status, group_is_failure(&g_array_index(hunt->groups, struct group, i)) ? EXIT_VIOLATED
+                                                                                                    : EXIT_VACUOUS);
+    return cli_interrupted() ? EXIT_INTERRUPTED : status;
+}
+
+/* ---- the command ---- */
+
+static int hunt_in_directory(struct hunt *hunt, const struct options *options)
+{
+    if (!result_directory_usable(hunt->directory))
+        return EXIT_IO;
+    int status;
+    if (options->resume && !hunt_read(hunt, &status))
+        return status;
+    guint64 began = hunt->runs;
+    gint64 began_us = g_get_monotonic_time();
+    status = hunt_search(hunt);
+    if (status != EXIT_HELD)
+        return status;
+    double runs_per_s = (double)(hunt->runs - began) * 1e6 / (double)MAX(g_get_monotonic_time() - began_us, 1);
+    for (guint i = 0; !options->first && i < hunt->groups->len && !cli_interrupted(); i++)
+        if (!group_reduce(hunt, &g_array_index(hunt->groups, struct group, i), options))
+            return EXIT_IO;
+    g_autofree char *json = hunt_json(hunt);
+    if (options->json)
+        fputs(json, stdout);
+    else
+        hunt_print(hunt, options, runs_per_s);
+    return hunt_status(hunt);
+}
+
+/* `subject` is a text that decides the outcome of each seed. */
+static int hunt_start(struct hunt *hunt, const char *subject)
+{
+    struct options naming = *hunt->options;
+    naming.runs = 1; /* a hunt can be continued with more runs */
+    gboolean around_file = hunt->swarm != NULL && naming.files->len > 0;
+    g_autofree char *suffix = g_strdup_printf("%shunt-%" G_GUINT64_FORMAT, around_file ? "swarm-" : "", hunt->from);
+    g_autofree char *directory = result_directory(&naming, hunt->name, suffix);
+    g_autoptr(GArray) groups = hunt_groups_new();
+    digest_text(digest_bytes(subject, strlen(subject), 0), hunt->digest);
+    hunt->directory = directory;
+    hunt->groups = groups;
+    return hunt->options->shard > 0 ? hunt_shard(hunt) : hunt_in_directory(hunt, hunt->options);
+}
+
+static int hunt_file(const struct options *options)
+{
+    int status;
+    struct scenario *scenario = cli_load(options->files->pdata[0], options, &status);
+    if (scenario == NULL)
+        return status;
+    struct world_shape *shape = failure_shape(scenario);
+    struct hunt hunt = {.options = options,
+                        .name = scenario->name,
+                        .shape = shape,
+                        .from = options->seed_given ? options->seed : scenario->seed};
+    g_autofree char *explained = scenario_explain(scenario, 0);
+    g_autoptr(GPtrArray) recordings = resume_recordings(scenario);
+    g_autofree char *subject = recordings->len > 0 ? resume_scenario_digest(scenario) : g_strdup(explained);
+    hunt.risk = risk_new(scenario);
+    status = hunt_start(&hunt, subject);
+    g_free(hunt.risk);
+    shape_free(shape);
+    scenario_free(scenario);
+    return status;
+}
+
+/* A first scenario shows whether the fixed keys are valid, and has their name and seed. Another release draws other
+ * scenarios, so it cannot continue this hunt. */
+static int hunt_swarm(const struct options *options, const struct swarm *swarm)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    struct scenario *sample = swarm_sample(swarm, &problems);
+    if (sample == NULL) {
+        cli_problems_print(problems);
+        return EXIT_USAGE;
+    }
+    g_autofree char *name =
+        options->only != NULL ? g_strdup_printf("%s (%s)", sample->name, options->only) : g_strdup(sample->name);
+    struct hunt hunt = {
+        .options = options, .name = name, .swarm = swarm, .from = options->seed_given ? options->seed : sample->seed};
+    g_autofree char *fixed = tree_inline(swarm->fixed), *drawn = scenario_explain(sample, 0);
+    g_autofree char *subject = g_strconcat("swarm " CRASHQ_VERSION " ", fixed, drawn, NULL);
+    scenario_free(sample);
+    return hunt_start(&hunt, subject);
+}
+
+static int hunt_fixed_keys(const struct options *options)
+{
+    const char *file = options->files->len > 0 ? options->files->pdata[0] : NULL;
+    const char *const *sets = (const char *const *)options->sets->pdata;
+    g_autoptr(GPtrArray) problems = NULL;
+    bool io_error = false;
+    struct tree_node *fixed = scenario_read_tree(file, options->only, sets, &problems, &io_error);
+    cli_problems_print(problems);
+    if (fixed == NULL)
+        return io_error ? EXIT_IO : EXIT_USAGE;
+    const struct swarm swarm = {.fixed = fixed, .file = file != NULL ? file : "swarm", .sets = sets};
+    int status = hunt_swarm(options, &swarm);
+    tree_free(fixed);
+    return status;
+}
+
+int command_hunt_with(const struct options *options)
+{
+    if (options->files->len > 1 || (options->files->len == 0 && !options->swarm))
+        fprintf(stderr, "crashq: hunt takes one scenario, or draws its own. Try: crashq hunt --swarm --for 60s\n");
+    else if (result_directory_available(options))
+        return options->swarm ? hunt_fixed_keys(options) : hunt_file(options);
+    return EXIT_USAGE;
+}
+
+int command_hunt(int argc, char **argv)
+{
+    struct options options;
+    if (!options_parse(&options, "hunt", argc, argv))
+        return EXIT_USAGE;
+    int status = study_options_valid(&options) ? command_hunt_with(&options) : EXIT_USAGE;
+    options_clear(&options);
+    return status;
+}

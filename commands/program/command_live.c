@@ -1,0 +1,218 @@
+/* crashq live: runs a scenario on a real broker, and prints the prediction beside the measurement. */
+#include "analysis/measures/timeline.h"
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/folder/door.h"
+#include "commands/live/door.h"
+#include "commands/program/commands.h"
+#include "commands/terminal/door.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/text_file.h"
+
+/* ---- before anything starts ---- */
+
+static const struct live_broker *broker_named(const char *name)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+    for (size_t i = 0; live_brokers[i] != NULL; i++) {
+        if (g_strcmp0(live_brokers[i]->name, name) == 0)
+            return live_brokers[i];
+        g_string_append_printf(names, "%s--broker %s", i > 0 ? " or " : "", live_brokers[i]->name);
+    }
+    cli_say(stderr, "crashq: live needs %s\n", names->str);
+    return NULL;
+}
+
+static bool plan_is_possible(const struct live_plan *plan, const char *file)
+{
+    g_autoptr(GPtrArray) obstacles = live_obstacles(plan);
+    for (guint i = 0; i < obstacles->len; i++)
+        cli_say(stderr, "%s: %s\n", file, (const char *)obstacles->pdata[i]);
+    return obstacles->len == 0;
+}
+
+static int plan_complete(struct live_plan *plan, const struct options *options)
+{
+    const char *directory = options->broker_dir;
+    plan->seed = options->seed_given ? options->seed : plan->shape->scenario->seed;
+    plan->broker = broker_named(options->broker);
+    plan->delays = plan->resets = true; /* first the obstacles that every machine has */
+    if (plan->broker == NULL || !plan_is_possible(plan, options->files->pdata[0]) ||
+        !result_directory_available(options))
+        return EXIT_USAGE;
+    if (!plan->broker->find(directory, &plan->installation)) {
+        fprintf(stderr, "crashq: found no %s %s %s. %s\n", plan->broker->title, directory != NULL ? "below" : "on",
+                directory != NULL ? directory : "PATH", plan->broker->remedy);
+        return EXIT_IO;
+    }
+    g_autofree char *problem = live_probe(plan);
+    if (problem != NULL) {
+        fprintf(stderr, "crashq: %s\n", problem);
+        return EXIT_IO;
+    }
+    return EXIT_HELD;
+}
+
+/* ---- the result ---- */
+
+static int runs_report(struct live_runs *runs, const struct options *options, const char *directory)
+{
+    const struct experiment *experiment = runs->experiment;
+    GString *timeline = g_string_new(TIMELINE_CSV_HEAD), *faults = g_string_new(FAULTS_CSV_HEAD);
+    char *measurement = measurement_text(&runs->plan, experiment, runs->machines);
+    struct prediction prediction;
+    g_autofree char *problem = prediction_read(&prediction, experiment->scenario, measurement), *vacuous = NULL;
+    g_assert(problem == NULL);
+    prediction_simulate(&prediction, options);
+    char *json = live_report_json(runs, &prediction);
+    if (options->json)
+        fputs(json, stdout);
+    else
+        live_report_print(runs, &prediction, directory);
+    prediction_clear(&prediction);
+    result_timeline_csv(timeline, experiment, experiment_telling_run(experiment));
+    result_faults_csv(faults, experiment, experiment_telling_run(experiment));
+    live_runs_add_file(runs, g_strdup("result.json"), json);
+    live_runs_add_file(runs, g_strdup(MEASURED_FILE), measurement);
+    live_runs_add_file(runs, g_strdup("timeline.csv"), g_string_free(timeline, FALSE));
+    live_runs_add_file(runs, g_strdup("faults.csv"), g_string_free(faults, FALSE));
+    return experiment_status(experiment, &vacuous);
+}
+
+static bool runs_write(struct live_runs *runs, const struct options *options, const char *directory)
+{
+    const struct scenario *scenario = runs->experiment->scenario;
+    g_autoptr(GPtrArray) recordings = recordings_new(), experiments = g_ptr_array_new();
+    struct result_file table = {.name = g_strdup("runs.csv"),
+                                .content = experiments,
+                                .write = runs->experiment->results->len > 1 ? result_runs_csv : NULL};
+    g_ptr_array_add(experiments, runs->experiment);
+    g_array_append_val(runs->files, table);
+    recordings_take(recordings, scenario, scenario->source);
+    live_runs_add_file(runs, g_strdup("scenario.yaml"), scenario_source(scenario, runs->plan.seed));
+    return result_write(options, directory, &g_array_index(runs->files, struct result_file, 0), runs->files->len,
+                        recordings);
+}
+
+/* A measurement cannot be repeated, so a new one gets a new directory. */
+static char *directory_unused(const struct live_plan *plan, const struct options *options)
+{
+    for (guint number = 1;; number++) {
+        g_autofree char *suffix = g_strdup_printf("live-%s-%u", plan->broker->name, number);
+        g_autofree char *directory = result_directory(options, plan->shape->scenario->name, suffix);
+        if (options->out != NULL || !g_file_test(directory, G_FILE_TEST_EXISTS))
+            return g_steal_pointer(&directory);
+    }
+}
+
+static int live_measure(struct live_runs *runs, const struct options *options)
+{
+    const struct live_plan *plan = &runs->plan;
+    int status = EXIT_HELD;
+    g_autofree char *directory = directory_unused(plan, options);
+    if (!result_directory_usable(directory))
+        return EXIT_IO;
+    runs->notes = live_notes(plan);
+    for (guint i = 0; i < runs->notes->len; i++)
+        cli_say(stderr, "crashq: note: %s\n", (const char *)runs->notes->pdata[i]);
+    if (!options->quiet)
+        cli_say(stderr, "crashq: starting a private cluster of %s %s (%s)\n", plan->broker->title,
+                plan->installation.version, plan->installation.server);
+    bool complete = live_runs_perform(runs, options), measured = runs->experiment->results->len > 0;
+    if (!measured && cli_interrupted())
+        return EXIT_INTERRUPTED;
+    if (measured)
+        status = runs_report(runs, options, directory);
+    if (!runs_write(runs, options, directory))
+        return EXIT_IO;
+    if (!complete)
+        cli_say(stderr, "crashq: the logs of the nodes are in %s\n", directory);
+    g_autofree char *quoted = text_shell_quoted(directory), *shown = text_escaped(directory, "");
+    if (measured && !options->json)
+        printf("written  %s\nfigure   crashq plot %s -o live.svg\n", shown, quoted);
+    return complete ? status : EXIT_IO;
+}
+
+static int live_start(const struct scenario *scenario, const struct options *options)
+{
+    struct live_runs runs;
+    struct scenario *profiled = NULL;
+    live_runs_init(&runs, scenario);
+    int status = plan_complete(&runs.plan, options);
+    if (status == EXIT_HELD &&
+        !live_profile_choose(scenario, runs.plan.broker->title, runs.plan.installation.version, &profiled))
+        status = EXIT_USAGE;
+    if (profiled != NULL)
+        live_runs_use(&runs, profiled);
+    if (status == EXIT_HELD)
+        status = plan_is_possible(&runs.plan, options->files->pdata[0]) ? live_measure(&runs, options) : EXIT_USAGE;
+    live_runs_clear(&runs);
+    scenario_free(profiled);
+    return status;
+}
+
+static void comparison_print_json(const struct prediction *prediction)
+{
+    g_autofree char *text = prediction_json(prediction, NULL);
+    fputs(text, stdout);
+}
+
+static int live_compare(const struct scenario *scenario, const struct options *options)
+{
+    int status = EXIT_HELD;
+    bool of_result = g_file_test(options->against, G_FILE_TEST_IS_DIR);
+    g_autofree char *file = g_build_filename(options->against, of_result ? MEASURED_FILE : NULL, NULL);
+    g_autofree char *measurement = stored_read(file, &status);
+    if (measurement == NULL)
+        return status;
+    struct prediction prediction;
+    g_autofree char *problem = prediction_read(&prediction, scenario, measurement);
+    struct scenario *profiled = NULL;
+    status = EXIT_USAGE;
+    if (problem != NULL) {
+        g_autofree char *shown = text_escaped(problem, "");
+        cli_say(stderr, "crashq: %s: %s\n", file, shown);
+    } else if (live_profile_choose(scenario, json_value_at(prediction.measured, "broker"),
+                                   json_value_at(prediction.measured, "version"), &profiled)) {
+        status = EXIT_HELD;
+        prediction.scenario = profiled != NULL ? profiled : scenario;
+        prediction_simulate(&prediction, options);
+        (options->json ? comparison_print_json : prediction_print)(&prediction);
+    }
+    prediction_clear(&prediction);
+    scenario_free(profiled);
+    return status;
+}
+
+static bool live_words_good(const struct options *options)
+{
+    if (options->files->len != 1)
+        fprintf(
+            stderr,
+            "crashq: live takes one scenario. Try: crashq example leader-killed | crashq live - --broker rabbitmq\n");
+    else if (options->against != NULL && (options->broker != NULL || options->broker_dir != NULL ||
+                                          options->out != NULL || options->runs_given || options->seed_given))
+        fprintf(stderr, "crashq: --against starts no broker and writes no result; remove --broker, --broker-dir, "
+                        "--runs, --seed and --out\n");
+    else
+        return true;
+    return false;
+}
+
+int command_live(int argc, char **argv)
+{
+    struct options options;
+    if (!options_parse(&options, "live", argc, argv))
+        return EXIT_USAGE;
+    int status = EXIT_USAGE;
+    struct scenario *scenario = live_words_good(&options) ? cli_load(options.files->pdata[0], &options, &status) : NULL;
+    if (scenario != NULL && options.against != NULL) {
+        status = live_compare(scenario, &options);
+    } else if (scenario != NULL) {
+        status = live_start(scenario, &options);
+    }
+    if (scenario != NULL)
+        scenario_free(scenario);
+    options_clear(&options);
+    return cli_interrupted() ? EXIT_INTERRUPTED : status;
+}

@@ -1,0 +1,207 @@
+/* crashq run: simulates scenarios, prints and writes their results. */
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/experiment/door.h"
+#include "commands/folder/door.h"
+#include "commands/program/commands.h"
+#include "commands/program/determinism.h"
+#include "commands/program/merged_commands.h"
+#include "commands/program/sweep_run.h"
+#include "commands/search/door.h"
+#include "commands/shards/door.h"
+#include "commands/terminal/door.h"
+#include "models/base/units.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/yaml_tree.h"
+
+static int run_write(const GPtrArray *experiments, const struct options *options, const char *directory,
+                     guint64 seed, const struct resume *resume)
+{
+    const struct experiment *experiment = experiments->pdata[0];
+    const struct scenario *scenario = experiment->scenario;
+    g_autoptr(GPtrArray) recordings = recordings_new();
+    recordings_take(recordings, scenario, scenario->source);
+    recordings_take(recordings, scenario, scenario->tree);
+    g_autoptr(GArray) files = result_files_of_run(experiment, experiment_telling_run(experiment));
+    struct result_file runs = {.name = "runs.csv", .content = experiments};
+    if (experiment->results->len > 1)
+        runs.write = result_runs_csv;
+    g_array_append_val(files, runs);
+    struct result_file whole = {.name = "scenario.yaml", .text = scenario_source(scenario, seed)};
+    g_array_append_val(files, whole);
+    struct result_file stamp = resume_stamp(resume);
+    stamp.text = g_strdup(stamp.text);
+    g_array_append_val(files, stamp);
+    if (!result_write(options, directory, (const struct result_file *)(void *)files->data, files->len, recordings))
+        return EXIT_IO;
+    if (!options->json)
+        cli_say(stdout, "written  %s\n", directory);
+    return EXIT_HELD;
+}
+
+static int run_experiment(const GPtrArray *scenarios, const char *file, const struct options *options, guint64 seed,
+                          struct resume *resume)
+{
+    const struct scenario *scenario = scenarios->pdata[0];
+    g_autofree char *suffix = g_strdup_printf("%" G_GUINT64_FORMAT, seed);
+    g_autofree char *directory = result_directory(options, scenario->name, suffix);
+    int status;
+    GPtrArray *experiments = resume_run(resume, scenarios, NULL, seed, options, directory, &status);
+    if (experiments == NULL)
+        return status;
+    const struct experiment *experiment = experiments->pdata[0];
+    g_autofree char *vacuous = NULL;
+    status = experiment_status(experiment, &vacuous);
+    if (options->json) {
+        g_autofree char *json = report_json(experiment, experiment_telling_run(experiment), TRUE);
+        fputs(json, stdout);
+    } else {
+        report_table(experiment, options, file);
+    }
+    status = exit_worst(status, run_write(experiments, options, directory, seed, resume));
+    g_ptr_array_unref(experiments);
+    return cli_interrupted() ? EXIT_INTERRUPTED : status;
+}
+
+static int run_judge(const GPtrArray *experiments)
+{
+    int status = EXIT_HELD;
+    for (guint i = 0; i < experiments->len; i++) {
+        g_autofree char *vacuous = NULL;
+        status = exit_worst(status, experiment_status(experiments->pdata[i], &vacuous));
+    }
+    return status;
+}
+
+static int run_sweep(const GPtrArray *scenarios, const char *file, const struct options *options, guint64 seed,
+                     struct resume *resume)
+{
+    const struct scenario *scenario = scenarios->pdata[0];
+    struct sweep sweep = {.command = "run",
+                          .file = file,
+                          .options = options,
+                          .resume = resume,
+                          .base = scenario,
+                          .seed = seed,
+                          .variants = scenarios,
+                          .judge = run_judge};
+    g_autofree char *suffix = g_strdup_printf("sweep-%" G_GUINT64_FORMAT, seed);
+    g_autofree char *directory = result_directory(options, scenario->name, suffix);
+    return sweep_run(&sweep, directory);
+}
+
+static int run_deterministic(const struct scenario *scenario, const char *file, const struct options *options,
+                             guint64 seed)
+{
+    int status = EXIT_HELD;
+    for (guint64 run = 0; run < options->runs; run++)
+        status = exit_worst(status, determinism_verify(scenario, file, options, seed + run));
+    return status;
+}
+
+static int run_show_faults(const struct scenario *scenario, guint64 seed)
+{
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    g_autoptr(GPtrArray) faults = explicit_faults(shape, seed, NS_NEVER);
+    struct tree_node *tree = tree_collection(TREE_MAP, (struct place){0}), *list = tree_collection(TREE_LIST, tree->at);
+    for (guint i = 0; i < faults->len; i++)
+        g_ptr_array_add(list->items, tree_copy(faults->pdata[i]));
+    tree_put(tree, "faults", list);
+    g_autofree char *text = tree_yaml_short(tree);
+    fputs(text, stdout);
+    tree_free(tree);
+    shape_free(shape);
+    return EXIT_HELD;
+}
+
+static int run_scenario(struct scenario *scenario, const char *file, const struct options *options,
+                        struct resume *resume)
+{
+    guint64 seed = options->seed_given ? options->seed : scenario->seed;
+    gboolean varies = scenario->point_count > 0;
+    if (options->explain) {
+        if (varies)
+            tree_put(scenario->tree, "vary", tree_copy(tree_get(scenario->source, "vary")));
+        g_autofree char *text = scenario_explain_origins(scenario, seed);
+        fputs(text, stdout);
+        return EXIT_HELD;
+    }
+    if (options->show_faults)
+        return run_show_faults(scenario, seed);
+    if (options->verify_determinism && varies) {
+        fprintf(stderr, "crashq: --verify-determinism runs one combination: choose the value of each path that the "
+                        "scenario varies, as in --set cluster.nodes=3\n");
+        return EXIT_USAGE;
+    }
+    if (options->verify_determinism)
+        return run_deterministic(scenario, file, options, seed);
+    g_autoptr(GPtrArray) scenarios = g_ptr_array_new();
+    g_ptr_array_add(scenarios, scenario);
+    if (options->precision > 0 && !estimate_possible(scenarios))
+        return EXIT_USAGE;
+    resume->base = scenario;
+    return (varies ? run_sweep : run_experiment)(scenarios, file, options, seed, resume);
+}
+
+static gboolean run_words_good(const struct options *options)
+{
+    if (options->files->len == 0)
+        fprintf(stderr, "crashq: run needs a scenario. Try: crashq run scenarios/one-node.yaml\n");
+    else if (options->out != NULL && options->files->len > 1)
+        fprintf(stderr, "crashq: --out works with one scenario only; run the others separately\n");
+    else if (options->verify_determinism &&
+             (options->out != NULL || options->force || options->json || options->resume))
+        cli_say(stderr, "crashq: --verify-determinism writes no result; remove %s\n",
+                options->out != NULL ? "--out"
+                : options->force     ? "--force"
+                : options->resume    ? "--resume"
+                                     : "--json");
+    else if (options->verify_determinism && g_ptr_array_find_with_equal_func(options->files, "-", g_str_equal, NULL))
+        fprintf(stderr, "crashq: --verify-determinism reads the scenario twice: give a file, not standard input\n");
+    else
+        return result_directory_available(options);
+    return FALSE;
+}
+
+static void scenario_unref(gpointer scenario)
+{
+    if (scenario != NULL)
+        scenario_free(scenario);
+}
+
+int command_run_with(const struct options *options)
+{
+    if (!run_words_good(options))
+        return EXIT_USAGE;
+    int status = EXIT_HELD;
+    g_autoptr(GPtrArray) scenarios = g_ptr_array_new_with_free_func(scenario_unref);
+    for (guint i = 0; i < options->files->len; i++) {
+        int loaded;
+        g_ptr_array_add(scenarios, cli_load(options->files->pdata[i], options, &loaded));
+        status = exit_worst(status, loaded);
+    }
+    struct resume resume = {.command = "run"};
+    gboolean good = status == EXIT_HELD; /* if one of several files has an error, nothing is run */
+    for (guint i = 0; good && i < scenarios->len && !cli_interrupted(); i++) {
+        if (i > 0 && !options->json)
+            printf("\n");
+        status = exit_worst(status, run_scenario(scenarios->pdata[i], options->files->pdata[i], options, &resume));
+    }
+    if (cli_interrupted())
+        status = EXIT_INTERRUPTED;
+    resume_end(&resume, status);
+    return status;
+}
+
+int command_run(int argc, char **argv)
+{
+    struct options options;
+    if (!options_parse(&options, "run", argc, argv))
+        return EXIT_USAGE;
+    int status = study_options_valid(&options) ? command_run_with(&options) : EXIT_USAGE;
+    options_clear(&options);
+    return status;
+}

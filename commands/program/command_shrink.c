@@ -1,0 +1,110 @@
+/* crashq shrink: reduces a failing run to a short scenario that fails for the same cause. */
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/folder/door.h"
+#include "commands/program/commands.h"
+#include "commands/replay/door.h"
+#include "commands/search/door.h"
+#include "commands/terminal/door.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/yaml_tree.h"
+
+char *shrunk_write(struct shrunk *shrunk, const char *file, const struct options *options, const char *directory)
+{
+    g_autofree char *yaml = tree_yaml(shrunk->tree);
+    g_autoptr(GPtrArray) problems = NULL, recordings = recordings_new();
+    struct scenario *scenario = scenario_load_bytes(file, yaml, strlen(yaml), NULL, &problems);
+    struct experiment *experiment = experiment_run(scenario, shrunk->seed, 1, 1, TRUE);
+    char *text = NULL;
+    if (experiment != NULL) {
+        recordings_take(recordings, scenario, scenario->tree);
+        recordings_take(recordings, scenario, shrunk->tree);
+        text = tree_yaml_short(shrunk->tree);
+        g_autoptr(GArray) files = result_files_of_run(experiment, experiment->results->pdata[0]);
+        struct result_file whole = {.name = "scenario.yaml", .text = g_strdup(text)};
+        g_array_append_val(files, whole);
+        const struct result_file *first = (const struct result_file *)(void *)files->data;
+        if (!result_write(options, directory, first, files->len, recordings))
+            g_clear_pointer(&text, g_free);
+        experiment_free(experiment);
+    }
+    scenario_free(scenario);
+    return text;
+}
+
+/* After an interrupt, the shortest scenario so far is printed, but not written. */
+static int shrink_scenario(const struct scenario *scenario, guint64 seed, const struct options *options,
+                           const char *directory)
+{
+    struct shrunk *shrunk = shrink_run(scenario, seed, TRUE, options->jobs, options->quiet);
+    if (shrunk == NULL && !cli_interrupted())
+        fprintf(stderr, "crashq: this run breaks neither a property nor an expectation: there is nothing to shrink\n");
+    if (shrunk == NULL)
+        return EXIT_USAGE;
+    g_autofree char *text =
+        cli_interrupted() ? tree_yaml_short(shrunk->tree) : shrunk_write(shrunk, scenario->file, options, directory);
+    if (text != NULL)
+        fputs(text, stdout);
+    if (text != NULL && !cli_interrupted() && !options->quiet)
+        cli_say(stderr, "written  %s. See also: crashq trace %s\n", directory, directory);
+    shrunk_free(shrunk);
+    return text != NULL ? EXIT_HELD : EXIT_IO;
+}
+
+/* The failure to reduce is that of today's simulation, which can differ from the stored one. */
+static int change_report(const struct repro *repro, const struct scenario *scenario, gboolean quiet)
+{
+    struct replay replay;
+    int status = replay_run(&replay, repro, scenario, quiet);
+    if (status == EXIT_HELD)
+        replay_print_change(&replay, stderr, "crashq: ");
+    replay_clear(&replay);
+    return status;
+}
+
+static int shrink_timed(const struct repro *repro, const struct options *options)
+{
+    struct scenario *scenario = repro_scenario(repro);
+    if (scenario == NULL)
+        return EXIT_USAGE;
+    g_autofree char *suffix = g_strdup_printf("shrink-%" G_GUINT64_FORMAT, repro->seed);
+    g_autofree char *directory = result_directory(options, scenario->name, suffix);
+    int status = result_directory_usable(directory) ? EXIT_HELD : EXIT_IO;
+    if (status == EXIT_HELD && repro_is_foreign(repro))
+        status = change_report(repro, scenario, options->quiet);
+    if (status == EXIT_HELD)
+        status = shrink_scenario(scenario, repro->seed, options, directory);
+    scenario_free(scenario);
+    return cli_interrupted() ? EXIT_INTERRUPTED : status;
+}
+
+int command_shrink(int argc, char **argv)
+{
+    struct options options;
+    if (!options_parse(&options, "shrink", argc, argv))
+        return EXIT_USAGE;
+    int status = EXIT_USAGE;
+    struct repro *repro = NULL;
+    if (options.files->len != 1)
+        fprintf(stderr, "crashq: shrink takes one result. Try: crashq shrink out/latest\n");
+    else if (result_directory_available(&options))
+        repro = repro_load(options.files->pdata[0], &status);
+    if (repro != NULL && repro->served) {
+        fprintf(stderr, "crashq: a result of 'crashq serve' cannot be shrunk, because the program would answer other "
+                        "faults differently. 'crashq trace' shows its events\n");
+        status = EXIT_USAGE;
+    } else if (repro != NULL && repro->scheduler == REPRO_TIMED) {
+        status = shrink_timed(repro, &options);
+    } else if (repro != NULL) {
+        fprintf(stderr, "crashq: a counterexample of 'crashq check' is already minimal: the check tries schedules with "
+                        "fewer faults first\n");
+        status = EXIT_USAGE;
+    }
+    if (repro != NULL)
+        repro_free(repro);
+    options_clear(&options);
+    return status;
+}

@@ -1,0 +1,155 @@
+/* crashq validate: checks scenario files without running them. */
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "analysis/result/json.h"
+#include "commands/cli/door.h"
+#include "commands/program/commands.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/problem.h"
+#include "sim/scenario/text_file.h"
+
+static void json_problem(struct json *json, const struct scenario_problem *problem)
+{
+    bool placed = problem->line > 0;
+    json_open(json, NULL, '{');
+    json_string(json, "file", problem->file);
+    if (placed)
+        json_unsigned(json, "line", problem->line);
+    else
+        json_string(json, "line", NULL);
+    if (placed)
+        json_unsigned(json, "column", problem->column);
+    else
+        json_string(json, "column", NULL);
+    json_string(json, "message", problem->message);
+    json_close(json, '}');
+}
+
+static void json_problems(struct json *json, const char *name, const GPtrArray *problems, bool are_notes)
+{
+    json_open(json, name, '[');
+    for (guint i = 0; i < problems->len; i++)
+        if (((const struct scenario_problem *)problems->pdata[i])->is_note == are_notes)
+            json_problem(json, problems->pdata[i]);
+    json_close(json, ']');
+}
+
+static void json_file(struct json *json, const char *file, const GPtrArray *problems, bool good)
+{
+    json_open(json, NULL, '{');
+    json_string(json, "file", file);
+    json_bool(json, "good", good);
+    json_problems(json, "problems", problems, false);
+    json_problems(json, "notes", problems, true);
+    json_close(json, '}');
+}
+
+static GPtrArray *one_problem(const char *file, const char *message, bool is_note)
+{
+    struct problems problems;
+    problems_init(&problems, file);
+    problem_add(&problems, (struct place){0}, "%s", message);
+    GPtrArray *list = problems_list(&problems);
+    ((struct scenario_problem *)list->pdata[0])->is_note = is_note;
+    problems_clear(&problems);
+    return list;
+}
+
+/* ---- files for `crashq serve` ---- */
+
+static bool lacks_producers(const struct tree_node *root)
+{
+    const struct tree_node *producers = tree_get(root, "producers");
+    return producers == NULL || tree_null(producers) || (producers->kind == TREE_MAP && producers->items->len == 0);
+}
+
+static bool names_guest(const GPtrArray *problems)
+{
+    for (guint i = 0; i < problems->len; i++)
+        if (strstr(((const struct scenario_problem *)problems->pdata[i])->message, "'" SERVED_GUEST "'") != NULL)
+            return true;
+    return false;
+}
+
+/* NULL: `crashq serve` takes it. */
+static GPtrArray *served_problems(const char *file, struct tree_node *root, const char *const *sets)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    g_autofree char *problem = served_prepare(root);
+    struct scenario *scenario = problem == NULL ? scenario_load_tree(file, root, sets, &problems) : NULL;
+    if (problem == NULL && scenario == NULL)
+        return g_steal_pointer(&problems);
+    if (scenario != NULL)
+        problem = served_begin(scenario);
+    scenario_free(scenario);
+    return problem == NULL ? NULL : one_problem(file, problem, false);
+}
+
+/* Judges an invalid file again if it has no producers, or names the real clients. Returns whether it is valid. */
+static bool served_validate(const char *file, GPtrArray *trees, const char *const *sets, GPtrArray **problems)
+{
+    bool idle = trees != NULL && lacks_producers(trees->pdata[0]);
+    if (trees == NULL || (!idle && !names_guest(*problems)))
+        return false;
+    GPtrArray *found = NULL;
+    for (guint i = 0; found == NULL && i < trees->len; i++)
+        found = served_problems(file, trees->pdata[i], sets);
+    const char *note = idle ? "only 'crashq serve' takes this file, because 'crashq run' needs a producer"
+                            : "only 'crashq serve' takes this file, because it names '" SERVED_GUEST "'";
+    g_ptr_array_unref(*problems);
+    *problems = found != NULL ? found : one_problem(file, note, true);
+    return found == NULL;
+}
+
+/* ---- all files ---- */
+
+static int file_judge(const char *path, const char *const *sets, GPtrArray **ret_problems)
+{
+    const char *file = g_str_equal(path, "-") ? "stdin" : path;
+    gsize length;
+    g_autoptr(GError) error = NULL;
+    g_autofree char *bytes = text_file_read(path, &length, &error);
+    if (bytes == NULL) {
+        *ret_problems = one_problem(file, error->message, false);
+        return g_error_matches(error, TEXT_FILE_ERROR, TEXT_FILE_UNREADABLE) ? EXIT_IO : EXIT_USAGE;
+    }
+    g_autoptr(GPtrArray) scenarios = scenario_load_all_bytes(file, bytes, length, sets, ret_problems);
+    g_autoptr(GPtrArray) trees = scenarios == NULL ? scenario_read_trees(bytes, length, sets) : NULL;
+    return scenarios != NULL || served_validate(file, trees, sets, ret_problems) ? EXIT_HELD : EXIT_USAGE;
+}
+
+static int validate_file(const char *file, const struct options *options, struct json *json)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    int status = file_judge(file, (const char *const *)options->sets->pdata, &problems);
+    if (options->json)
+        json_file(json, file, problems, status == EXIT_HELD);
+    else
+        cli_problems_print(problems);
+    g_autofree char *shown = text_escaped(file, "");
+    if (status == EXIT_HELD && !options->json && !options->quiet)
+        printf("%s: valid\n", shown);
+    return status;
+}
+
+int command_validate(int argc, char **argv)
+{
+    struct options options;
+    if (!options_parse(&options, "validate", argc, argv))
+        return EXIT_USAGE;
+    int status = options.files->len == 0 ? EXIT_USAGE : EXIT_HELD;
+    if (options.files->len == 0)
+        fprintf(stderr, "crashq: validate needs a scenario. Try: crashq validate scenarios/*.yaml\n");
+    struct json json = {.text = g_string_new(NULL)};
+    json_open(&json, NULL, '[');
+    for (guint i = 0; i < options.files->len; i++)
+        status = exit_worst(status, validate_file(options.files->pdata[i], &options, &json));
+    json_close(&json, ']');
+    g_autofree char *text = g_string_free(json.text, FALSE);
+    if (options.json && options.files->len > 0)
+        fputs(text, stdout);
+    options_clear(&options);
+    return status;
+}

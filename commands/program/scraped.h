@@ -1,0 +1,23 @@
+/* Repeats a stored run, and scrapes its nodes on the way. */
+#ifndef CRASHQ_PROGRAM_SCRAPED_H
+#define CRASHQ_PROGRAM_SCRAPED_H
+
+#include "commands/cli/door.h"
+#include "commands/monitor/door.h"
+
+struct scraped_fault {
+    char *name;
+    int64_t began_ns;
+};
+
+struct scraped {
+    struct series series;
+    GArray *faults; /* struct scraped_fault, in their order */
+};
+
+/* Of the first file in `options`, with --every. Without that option, a short run is scraped each `usual_ns`. It needs
+ * scraped_end() in any case. Unless it returns EXIT_HELD, an error was printed. */
+int scraped_begin(struct scraped *scraped, const struct options *options, int64_t usual_ns);
+void scraped_end(struct scraped *scraped);
+
+#endif

@@ -1,0 +1,315 @@
+#include "commands/replay/replay.h"
+
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "commands/experiment/door.h"
+#include "commands/replay/check_start.h"
+#include "commands/terminal/door.h"
+#include "models/base/host.h"
+
+static const char *breached_name(guint32 breached)
+{
+    return breached == 0 ? NULL : property_name((enum property)__builtin_ctz(breached));
+}
+
+static guint32 effects_breached(const struct world_effects *effects)
+{
+    guint32 breached = 0;
+    for (uint32_t i = 0; i < effects->observation_count; i++)
+        breached |= effects->verdicts[i].breached;
+    return breached;
+}
+
+static guint32 effects_violated(const struct world_effects *effects)
+{
+    guint32 violated = 0;
+    for (uint32_t i = 0; i < effects->observation_count; i++)
+        violated |= effects->verdicts[i].violated;
+    return violated;
+}
+
+/* Chooses the property to report: the recorded one if it was broken again, otherwise a promised one, otherwise any. */
+static guint32 breached_choose(const struct replay *replay, guint32 breached, guint32 promised)
+{
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
+        if (g_strcmp0(replay->recorded->property, property_name((enum property)property)) == 0 &&
+            (breached >> property & 1) != 0)
+            return UINT32_C(1) << property;
+    return (breached & promised) != 0 ? breached & promised : breached;
+}
+
+static gboolean actions_have_fault(const struct action *actions, guint count)
+{
+    for (guint i = 0; i < count; i++)
+        if (actions[i].kind == ACTION_CRASH || actions[i].kind == ACTION_BREAK || actions[i].kind == ACTION_GIVE_UP ||
+            actions[i].kind == ACTION_SUSPECT || actions[i].kind == ACTION_HANG_UP ||
+            actions[i].kind == ACTION_HAND_OVER || actions[i].cut != 0)
+            return TRUE;
+    return FALSE;
+}
+
+static void replay_actions(struct replay *replay, struct world *world, const struct action *actions)
+{
+    guint32 breached = 0;
+    /* The loop below adds the properties that were promised when they were broken. */
+    const struct scenario *scenario = world_shape(world)->scenario;
+    guint32 promised = properties_expected(scenario);
+    if (!actions_have_fault(actions, replay->texts->len))
+        promised |= properties_without_faults(scenario);
+    const struct world_effects *effects;
+    for (guint i = 0; i < replay->texts->len; i++) {
+        gboolean enabled = world_is_enabled(world, &actions[i]);
+        if (!enabled || !world_apply(world, &actions[i], 0, NULL, NULL, &effects)) {
+            replay->stopped =
+                g_strdup_printf("action %u is impossible: '%s' %s", i + 1, (const char *)replay->texts->pdata[i],
+                                enabled ? "exceeds a limit of the simulator" : "is not pending");
+            return;
+        }
+        breached |= effects_breached(effects);
+        promised |= effects_violated(effects);
+        replay->broke[i] = breached_name(effects_breached(effects));
+        replay->steps++;
+    }
+    digest_text(world_fingerprint(world), replay->fingerprint);
+    guint32 chosen = breached_choose(replay, breached, promised);
+    if (g_strcmp0(replay->recorded->property, breached_name(chosen)) != 0 && !world_has_suspicion(world)) {
+        world_judge_quiet(world, &effects); /* liveness properties are broken in the quiet state at the end */
+        promised |= effects_violated(effects);
+        chosen = breached_choose(replay, breached | effects_breached(effects), promised);
+    }
+    replay->property = breached_name(chosen);
+    replay->violated = (chosen & promised) != 0;
+}
+
+struct playing {
+    struct replay *replay;
+    struct world *world;
+};
+
+static void playing_run(void *context)
+{
+    const struct playing *playing = context;
+    replay_actions(playing->replay, playing->world, playing->replay->actions);
+}
+
+/* False: a name is unknown, and the replay has stopped. */
+static bool actions_parse(struct replay *replay, const struct world_shape *shape)
+{
+    for (guint i = 0; i < replay->texts->len; i++) {
+        const char *text = replay->texts->pdata[i];
+        size_t at = 0;
+        if (!action_parse(shape, text, &replay->actions[i], &at)) {
+            replay->stopped = g_strdup_printf("action %u is unknown: '%s'", i + 1, text);
+            return false;
+        }
+    }
+    return true;
+}
+
+/* An action of another release can make a choice that its step no longer offers, which fails a CHECK. */
+static void replay_texts(struct replay *replay, const struct world_shape *shape, const struct world_snapshot *start,
+                         const GPtrArray *texts)
+{
+    replay->texts = texts;
+    replay->actions = g_new0(struct action, texts->len);
+    replay->broke = g_new0(const char *, texts->len);
+    if (!actions_parse(replay, shape))
+        return;
+    struct playing playing = {.replay = replay, .world = world_new(shape)};
+    struct host_failure failure;
+    if (start != NULL)
+        world_restore(playing.world, start);
+    if (!repro_is_foreign(replay->recorded) || replay->outdated != NULL)
+        playing_run(&playing);
+    else if (!host_try(playing_run, &playing, &failure))
+        replay->stopped =
+            g_strdup_printf("action %" G_GUINT64_FORMAT " fails at '%s'", replay->steps + 1, failure.fact);
+    world_free(playing.world);
+}
+
+static int replay_search(struct replay *replay, const struct world_shape *shape, const struct world_snapshot *start,
+                         gboolean quiet)
+{
+    struct replay again = {.recorded = replay->recorded,
+                           .outdated = g_strdup(replay->stopped != NULL ? replay->stopped : "they end differently"),
+                           .search = search_again(shape, start, replay->recorded->property, quiet)};
+    replay_clear(replay);
+    *replay = again;
+    if (cli_interrupted()) {
+        fprintf(stderr, "crashq: the search for new actions was interrupted\n");
+        return EXIT_INTERRUPTED;
+    }
+    if (replay->search.actions != NULL)
+        replay_texts(replay, shape, start, replay->search.actions);
+    return EXIT_HELD;
+}
+
+static int replay_in_shape(struct replay *replay, const struct world_shape *shape, gboolean quiet)
+{
+    bool foreign = repro_is_foreign(replay->recorded);
+    g_autofree struct action *valid = foreign ? NULL : repro_actions(replay->recorded, shape);
+    struct world_snapshot *start = NULL;
+    if ((!foreign && valid == NULL) || !check_start(shape->scenario, &start))
+        return EXIT_USAGE;
+    replay_texts(replay, shape, start, replay->recorded->actions);
+    bool search = foreign && !replay_same(replay) && shape_can_be_checked(shape);
+    int status = search ? replay_search(replay, shape, start, quiet) : EXIT_HELD;
+    if (start != NULL)
+        world_snapshot_free(start);
+    return status;
+}
+
+/* Format 1 printed each value without a comparison as an equation: "availability = 100%". A web page
+ * may have put no-break spaces into the text. */
+static char *expectation_plain(const char *text, guint64 format)
+{
+    GString *plain = g_string_new(text);
+    g_string_replace(plain, "\u00a0", " ", 0);
+    if (format == 1) {
+        g_string_replace(plain, " at least ", " = ", 1);
+        g_string_replace(plain, " at most ", " = ", 1);
+    }
+    return g_string_free(plain, FALSE);
+}
+
+static bool expectation_is_recorded(const struct repro *recorded, const char *text)
+{
+    if (g_strcmp0(recorded->expectation, text) == 0)
+        return true;
+    if (recorded->expectation == NULL || text == NULL)
+        return false;
+    g_autofree char *before = expectation_plain(recorded->expectation, recorded->format);
+    g_autofree char *now = expectation_plain(text, recorded->format);
+    return g_str_equal(before, now);
+}
+
+/* A reproducer names only the first failure of each kind. In another release, a new one can come before it. */
+static void recorded_prefer(struct replay *replay, const struct experiment *experiment, const struct run_result *result)
+{
+    guint32 violated = run_violated(experiment, result);
+    replay->property = breached_name(breached_choose(replay, violated | run_findings(experiment, result), violated));
+    for (guint i = 0; i < experiment->expectations->len; i++) {
+        const struct expectation_result *one = &g_array_index(experiment->expectations, struct expectation_result, i);
+        if (one->verdict != EXPECTATION_FAILED || !expectation_is_recorded(replay->recorded, one->expectation->text))
+            continue;
+        g_free(replay->expectation);
+        replay->expectation = g_strdup(one->expectation->text);
+    }
+}
+
+static int replay_timed(struct replay *replay, const struct scenario *scenario, gboolean quiet)
+{
+    struct experiment *experiment = experiment_run(scenario, replay->recorded->seed, 1, 1, quiet);
+    if (experiment == NULL)
+        return EXIT_INTERRUPTED;
+    const struct run_result *result = experiment->results->pdata[0];
+    digest_text(result->totals.fingerprint, replay->fingerprint);
+    replay->property = run_broken_property(experiment, result);
+    replay->expectation = g_strdup(run_failed_expectation(experiment, result));
+    replay->violated = run_violated(experiment, result) != 0 || replay->expectation != NULL || result->broken;
+    replay->steps = result->totals.events;
+    replay->stopped = result->broken ? NULL : g_strdup(result->failure); /* a broken run stops again */
+    g_autofree char *breaches = report_breaches(experiment, result);
+    g_autofree char *conduct = result->conduct != NULL ? conduct_text(result->conduct, REMARK_NOTE) : NULL;
+    replay->first = g_strconcat(breaches, conduct, NULL);
+    if (repro_is_foreign(replay->recorded))
+        recorded_prefer(replay, experiment, result);
+    experiment_free(experiment);
+    return EXIT_HELD;
+}
+
+int replay_run(struct replay *replay, const struct repro *repro, const struct scenario *scenario, gboolean quiet)
+{
+    *replay = (struct replay){.recorded = repro};
+    if (repro->scheduler == REPRO_TIMED)
+        return replay_timed(replay, scenario, quiet);
+    struct world_shape *shape = shape_new(scenario, SHAPE_CHECK);
+    int status = replay_in_shape(replay, shape, quiet);
+    shape_free(shape);
+    return status;
+}
+
+void replay_clear(struct replay *replay)
+{
+    g_free(replay->expectation);
+    g_free(replay->stopped);
+    g_free(replay->first);
+    g_free(replay->actions);
+    g_free(replay->broke);
+    g_free(replay->outdated);
+    if (replay->search.actions != NULL)
+        g_ptr_array_unref(replay->search.actions);
+}
+
+char *violation_text(const char *property, const char *expectation)
+{
+    if (property == NULL && expectation == NULL)
+        return g_strdup("nothing broken");
+    if (expectation == NULL)
+        return g_strdup_printf("%s broken", property);
+    return g_strdup_printf("%s%sexpectation '%s' failed", property != NULL ? property : "",
+                           property != NULL ? " broken, " : "", expectation);
+}
+
+static bool repro_failed(const struct repro *repro)
+{
+    return repro->property != NULL || repro->expectation != NULL;
+}
+
+bool replay_same(const struct replay *replay)
+{
+    const struct repro *recorded = replay->recorded;
+    bool may_add = repro_is_foreign(recorded) && repro_failed(recorded); /* releases differ in their properties */
+    return replay->stopped == NULL &&
+           (g_strcmp0(recorded->property, replay->property) == 0 || (may_add && recorded->property == NULL)) &&
+           (expectation_is_recorded(recorded, replay->expectation) || (may_add && recorded->expectation == NULL));
+}
+
+bool replay_identical(const struct replay *replay)
+{
+    return replay->outdated == NULL && strcmp(replay->recorded->fingerprint, replay->fingerprint) == 0;
+}
+
+bool replay_changed(const struct replay *replay)
+{
+    return repro_is_foreign(replay->recorded) && !(replay_identical(replay) && replay_same(replay));
+}
+
+static char *change_verdict(const struct replay *replay)
+{
+    g_autofree char *before = violation_text(replay->recorded->property, replay->recorded->expectation);
+    g_autofree char *now = violation_text(replay->property, replay->expectation);
+    bool failed = repro_failed(replay->recorded);
+    if (replay_same(replay) && !failed)
+        return g_strdup("reproduced: nothing broken, as before");
+    if (replay_same(replay))
+        return g_strdup_printf("reproduced: %s%s; the same failure still occurs", now,
+                               replay->violated ? "" : " (a finding, because it is not promised)");
+    if (replay->stopped != NULL || !failed)
+        return g_strdup_printf("NOT reproduced: before: %s; now: %s", before,
+                               replay->stopped != NULL ? replay->stopped : now);
+    if (replay->search.stopped_by != NULL)
+        return g_strdup_printf("NOT reproduced: before: %s; now: %s. The search ended early (%s), so the same failure "
+                               "is not ruled out",
+                               before, now, replay->search.stopped_by);
+    return g_strdup_printf("NOT reproduced: before: %s; now: %s. The same failure no longer occurs %s", before, now,
+                           replay->outdated != NULL ? "within these bounds"
+                                                    : "with this seed; 'crashq hunt' tries others");
+}
+
+void replay_print_change(const struct replay *replay, FILE *to, const char *prefix)
+{
+    if (!replay_changed(replay))
+        return;
+    g_autofree char *writer = stored_writer(replay->recorded->version, replay->recorded->format);
+    g_autofree char *verdict = change_verdict(replay);
+    fprintf(to, "%swritten by %s; the simulation has changed, and this is that of %s\n", prefix, writer,
+            CRASHQ_VERSION);
+    if (replay->outdated != NULL)
+        fprintf(to,
+                "%sthe stored actions no longer apply (%s)\n%ssearched again within the stored bounds: "
+                "%" G_GUINT64_FORMAT " states\n",
+                prefix, replay->outdated, prefix, replay->search.states);
+    fprintf(to, "%s%s\n", prefix, verdict);
+}

@@ -1,0 +1,244 @@
+/* Ranges that depend on other settings. A rule is needed only where the loader's refusals are not enough: it keeps a
+ * run short, makes a useful combination common, or saves the time of frequent refusals. */
+#include "commands/search/drawing.h"
+#include "sim/scenario/loading.h"
+#include "sim/scenario/value.h"
+
+/* ---- keys of which a mapping has only one ---- */
+
+enum { RIVALS_MAX = 4 };
+
+static const struct rivals {
+    enum key_place place;
+    const char *keys[RIVALS_MAX + 1];
+    uint32_t weights[RIVALS_MAX];
+} rivals[] = {
+    {IN_PRODUCER, {"queue", "exchange", "routing-key"}, {40, 200, 1}},
+    {IN_PRODUCER, {"rate", "every", "closed-loop", "arrivals"}, {4, 4, 1, 0}},
+    {IN_BINDING, {"queue", "to-exchange"}, {4, 1}},
+    {IN_DEAD_LETTER, {"queue", "exchange", "routing-key"}, {1, 2, 0}},
+    {IN_SHIP, {"every", "delay"}, {1, 1}},
+    {IN_FSYNC, {"group", "background"}, {4, 1}},
+};
+
+static const char *rivals_winner(const struct drawing *drawing, const struct rivals *row, const struct tree_node *map,
+                                 uint64_t path)
+{
+    struct stream dice = drawing_dice(drawing, path_below(path, row->keys[0], 1));
+    const char *winner = row->keys[0];
+    for (uint32_t i = 0, sum = 0; row->keys[i] != NULL; i++) {
+        if (setting(map, row->keys[i]) != NULL)
+            return row->keys[i];
+        if (drawing_gave_up(drawing, path_below(path, row->keys[i], 0)) ||
+            (g_str_equal(row->keys[i], "exchange") && drawing_entries(drawing, "exchanges") == 0))
+            continue;
+        sum += row->weights[i];
+        if (dice_below(&dice, sum) < row->weights[i])
+            winner = row->keys[i];
+    }
+    return winner;
+}
+
+static bool key_loses(const struct drawing *drawing, const struct key *key, const struct tree_node *map, uint64_t path)
+{
+    if (g_str_equal(key->name, "routing-key") && setting(map, "exchange") != NULL)
+        return false;
+    for (size_t i = 0; i < G_N_ELEMENTS(rivals); i++)
+        if (rivals[i].place == key->place && g_strv_contains(rivals[i].keys, key->name))
+            return !g_str_equal(rivals_winner(drawing, &rivals[i], map, path), key->name);
+    return false;
+}
+
+/* ---- other ranges ---- */
+
+struct context {
+    const struct drawing *drawing;
+    const struct tree_node *map; /* that gets the key */
+};
+
+/* The current entry of a section. */
+static const struct tree_node *entry_of(const struct context *context, const char *section)
+{
+    return setting(context->drawing->root, section)->items->pdata[2 * context->drawing->entry + 1];
+}
+
+static bool is_journal(const struct context *context)
+{
+    return setting_is(context->drawing->root, "model", "journal");
+}
+
+/* A journal would ignore them. */
+static bool has_fixed_queues(const struct context *context)
+{
+    return setting(context->drawing->root, "queues") != NULL;
+}
+
+/* Their times are meant for the default duration. */
+static bool has_fixed_faults(const struct context *context)
+{
+    const struct tree_node *faults = setting(context->drawing->root, "faults");
+    return faults != NULL && faults->kind == TREE_LIST && faults->items->len > 0;
+}
+
+/* Many queues cost little there. */
+static bool has_one_node(const struct context *context)
+{
+    return drawing_nodes(context->drawing) == 1;
+}
+
+static bool has_no_exchange(const struct context *context)
+{
+    return drawing_entries(context->drawing, "exchanges") == 0;
+}
+
+static bool has_many_queues(const struct context *context)
+{
+    return drawing_entries(context->drawing, "queues") > 4;
+}
+
+static bool is_passive(const struct context *context)
+{
+    return setting_is(entry_of(context, "queues"), "replication", "passive");
+}
+
+static bool is_not_passive(const struct context *context)
+{
+    return !is_passive(context);
+}
+
+static bool is_closed_loop(const struct context *context)
+{
+    return setting(context->map, "closed-loop") != NULL;
+}
+
+/* A limit of messages would end them early. */
+static bool has_fixed_arrivals(const struct context *context)
+{
+    return value_is_fixed(setting(context->map, "rate")) || value_is_fixed(setting(context->map, "every")) ||
+           value_is_fixed(setting(context->map, "arrivals"));
+}
+
+/* Endless retries to a slow or waiting queue reach a limit of the simulator, which holds 16 copies of each message. */
+static bool has_timeout(const struct context *context)
+{
+    return !setting_is(context->map, "timeout", "never");
+}
+
+static bool acknowledges_nothing(const struct context *context)
+{
+    return setting_is(context->map, "ack", "auto");
+}
+
+static const struct tree_node *consumed_queue(const struct context *context)
+{
+    const struct tree_node *name = setting(entry_of(context, "consumers"), "queue");
+    bool named = name != NULL && name->kind == TREE_TEXT;
+    return named ? setting(setting(context->drawing->root, "queues"), name->text) : NULL;
+}
+
+static bool consumes_active_queue(const struct context *context)
+{
+    return setting_is(consumed_queue(context), "replication", "active");
+}
+
+/* A poison message then circles until the run ends, which takes as long as a hundred other runs. */
+static bool has_no_delivery_limit(const struct context *context)
+{
+    const struct tree_node *queue = consumed_queue(context);
+    if (setting(queue, "delivery-limit") == NULL)
+        return !setting_is(queue, "replication", "quorum");
+    return setting_is(queue, "delivery-limit", "unlimited");
+}
+
+static bool always(const struct context *context)
+{
+    (void)context;
+    return true;
+}
+
+static bool has_no_length_limit(const struct context *context)
+{
+    return setting(context->map, "max-length") == NULL && setting(context->map, "max-bytes") == NULL;
+}
+
+static bool has_no_consumer_timeout(const struct context *context)
+{
+    return setting(context->map, "consumer-timeout") == NULL;
+}
+
+/* An exchange multiplies dead letters, and each rejection lets them go round again. Their number must shrink. */
+static bool letters_multiply(const struct context *context)
+{
+    return setting_occurs(setting(context->drawing->root, "queues"), "exchange");
+}
+
+static bool must_not_spread_letters(const struct context *context)
+{
+    return !has_no_exchange(context) && (has_many_queues(context) || letters_multiply(context));
+}
+
+static bool rejects_into_letters(const struct context *context)
+{
+    return setting_is(context->map, "requeue", "false") && setting(consumed_queue(context), "dead-letter") != NULL;
+}
+
+/* The first rule that applies gives the range. A theme can replace it, unless the key is left out. */
+static const struct {
+    enum key_place place;
+    const char *key; /* NULL: all keys */
+    bool (*applies)(const struct context *context);
+    const char *range; /* NULL: the key is left out */
+} rules[] = {
+    {IN_SCENARIO, "model", has_fixed_queues, NULL},
+    {IN_SCENARIO, "duration", has_fixed_faults, NULL},
+    {IN_SCENARIO, "queues", is_journal, "4*1|2"},
+    {IN_SCENARIO, "exchanges", is_journal, NULL},
+    {IN_SCENARIO, "consumers", is_journal, NULL},
+    {IN_QUEUE, NULL, is_journal, NULL},
+    {IN_CLUSTER, "memory", is_journal, NULL},
+    {IN_DISK, "capacity", is_journal, NULL},
+    {IN_SCENARIO, "queues", has_one_node, "3*1|4*<2..4>|<5..24>"},
+    {IN_SCENARIO, "exchanges", has_one_node, "0|1|<2..4>"},
+    {IN_QUEUE, "replication", has_one_node, NULL},
+    {IN_SCENARIO, "bindings", has_no_exchange, NULL},
+    {IN_SCENARIO, "bindings", has_many_queues, "<8..48>"},
+    {IN_ELECTION, "timeout", is_passive, NULL},
+    {IN_ELECTION, "pre-vote", is_passive, NULL},
+    {IN_ELECTION, "kind", is_not_passive, NULL},
+    {IN_PRODUCER, "messages", is_closed_loop, "<messages>"},
+    {IN_PRODUCER, "messages", has_fixed_arrivals, NULL},
+    {IN_RETRY, "attempts", has_timeout, "<1..3>|4*<8..16>"},
+    {IN_CONSUMER, "reject", acknowledges_nothing, NULL},
+    {IN_CONSUMER, "dedupe", consumes_active_queue, "-|5*{}"},
+    {IN_QUEUE, "overflow", has_no_length_limit, NULL},
+    {IN_QUEUE, "on-timeout", has_no_consumer_timeout, NULL},
+    {IN_QUEUE, "timeout-check", has_no_consumer_timeout, NULL},
+    {IN_QUEUE, "dead-letter", must_not_spread_letters, NULL},
+    {IN_DEAD_LETTER, "queue", always, "<next-queue>"},
+    {IN_REJECT, "probability", letters_multiply, "<2..20>%"},
+    {IN_REJECT, "poison-every", rejects_into_letters, NULL},
+    {IN_REJECT, "poison-every", has_no_delivery_limit, "100*-|<20..200>"},
+};
+
+static bool detector_lacks(const struct key *key, const struct tree_node *map)
+{
+    const struct tree_node *word = setting(map, "kind");
+    uint8_t kind = DETECTOR_HEARTBEAT;
+    if (word != NULL && word->kind == TREE_TEXT)
+        g_free(value_word(word->text, key_find(key->place, "kind")->words, &kind));
+    return (key->kinds >> kind & 1) == 0;
+}
+
+char *rules_range(const struct drawing *drawing, const struct key *key, const struct tree_node *map, uint64_t path)
+{
+    const struct context context = {.drawing = drawing, .map = map};
+    if ((key->with != NULL && !key_belongs(key, map)) || (key->kinds != 0 && detector_lacks(key, map)) ||
+        key_loses(drawing, key, map, path))
+        return NULL;
+    g_autofree char *themed = theme_range(drawing, key);
+    for (size_t i = 0; i < G_N_ELEMENTS(rules); i++)
+        if (rules[i].place == key->place && (rules[i].key == NULL || g_str_equal(rules[i].key, key->name)) &&
+            (themed == NULL || rules[i].range == NULL) && rules[i].applies(&context))
+            return g_strdup(rules[i].range);
+    return themed != NULL ? g_steal_pointer(&themed) : range_of_key(key);
+}

@@ -1,0 +1,58 @@
+/* A hunt searches seeds for failures, and groups them by cause. Its seeds run one scenario, or with --swarm each draws
+ * its own.
+ *
+ * Only the number of seeds and the first seed of each cause are kept, so memory does not grow with the number of runs.
+ * Seeds count in their order, so a hunt that ends after N seeds, for any reason, equals one with --runs N. */
+#ifndef CRASHQ_HUNT_H
+#define CRASHQ_HUNT_H
+
+#include "commands/cli/door.h"
+#include "commands/experiment/door.h"
+#include "commands/search/guide.h"
+#include "commands/search/swarm.h"
+#include "sim/world/shape.h"
+
+/* Causes for which a seed proves nothing. */
+
+struct group {
+    char *cause;
+    guint64 seeds, first;
+    struct recipe recipe; /* --swarm: of the first seed */
+};
+
+struct hunt {
+    const struct options *options;
+    const char *name, *directory;
+    const struct world_shape *shape; /* NULL with --swarm */
+    const struct swarm *swarm;       /* NULL without it */
+    char digest[33];                 /* of the scenario, or of the fixed keys */
+    struct risk *risk;               /* NULL with --swarm */
+    guint64 from, runs;              /* first seed; finished runs */
+    GArray *groups;                  /* struct group */
+    struct guide guide;              /* counts the marks also without --swarm */
+};
+
+/* ---- hunt_state.c: result.json, from which --resume continues ---- */
+
+GArray *hunt_groups_new(void);
+/* Adds seeds to the group of their cause, which is copied. */
+void hunt_group_add(struct hunt *hunt, const struct group *seeds);
+guint64 hunt_failures(const struct hunt *hunt);
+/* Free it with g_free(). */
+char *hunt_json(const struct hunt *hunt);
+/* Reads the state of an earlier hunt, if there is one. False: an error was printed, and *ret_status is the exit
+ * status. */
+gboolean hunt_read(struct hunt *hunt, int *ret_status);
+/* False: an error was printed. */
+gboolean hunt_write(const struct hunt *hunt);
+/* Deletes the reduced scenarios of an earlier hunt, which a new one does not continue. */
+void hunt_forget(const struct hunt *hunt);
+
+/* ---- hunt_search.c ---- */
+
+/* Runs the seeds that are left, and writes the state. Returns EXIT_HELD, or the status of a printed error. */
+int hunt_search(struct hunt *hunt);
+/* Runs and writes only the shard that --shard names. Returns the exit status. */
+int hunt_shard(struct hunt *hunt);
+
+#endif

@@ -1,0 +1,246 @@
+/* Runs the seeds of a hunt, one round of its guide at a time. */
+#include <stdio.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/experiment/door.h"
+#include "commands/folder/door.h"
+#include "commands/search/hunt.h"
+#include "commands/search/shrink.h"
+#include "commands/shards/door.h"
+#include "models/base/units.h"
+
+#define WRITE_EVERY_US (30 * G_USEC_PER_SEC)
+
+struct outcome {
+    char *cause; /* "": the seed did not fail; NULL: it did not run */
+    char *risk;  /* see risk_word(); NULL: a drawn scenario */
+    struct mark_set marks;
+    guint64 events;
+    gboolean named; /* a property or an expectation failed */
+};
+
+struct search {
+    struct hunt *hunt;
+    struct seed_journal *journal;
+    struct progress progress;
+    guint64 wanted;
+    gint64 until_us;
+    gint found; /* --first: a task with a named failure; later ones need not run */
+    struct outcome outcomes[GUIDE_ROUND_SEEDS];
+};
+
+/* ---- one seed ---- */
+
+static struct outcome outcome_of_run(const struct world_shape *shape, guint64 seed, gboolean drawn)
+{
+    struct failure failure = {0};
+    struct run_result *result = run_one_bounded(shape, seed, drawn ? swarm_events_max(shape->scenario) : G_MAXUINT64);
+    struct outcome outcome = {.marks = {result->totals.marks, result->totals.rule_marks},
+                              .events = result->totals.events};
+    outcome.risk = drawn ? NULL : risk_word(shape->scenario, result);
+    gboolean limit = result->failure != NULL && !result->broken;
+    gboolean failed = failure_find(shape, result, FALSE, &failure);
+    /* A run that ends early has undelivered messages. Only a violation that the oracle saw counts then. */
+    if (limit && (!drawn || result->totals.violated == 0 || failure.property == NULL)) {
+        outcome.cause = g_strdup(HUNT_LIMIT);
+    } else {
+        outcome.cause = !failed ? g_strdup("") : drawn ? shrink_drawn_cause(&failure) : failure_text(&failure);
+        outcome.named = failed && failure.check == NULL;
+    }
+    failure_clear(&failure);
+    run_result_free(result);
+    return outcome;
+}
+
+static struct outcome outcome_of_seed(const struct hunt *hunt, guint64 seed)
+{
+    if (hunt->swarm == NULL)
+        return outcome_of_run(hunt->shape, seed, FALSE);
+    struct recipe recipe = guide_recipe(&hunt->guide, seed);
+    struct scenario *scenario = swarm_draw(hunt->swarm, &recipe);
+    if (scenario == NULL)
+        return (struct outcome){.cause = g_strdup(HUNT_NOT_DRAWN)};
+    struct world_shape *shape = failure_shape(scenario);
+    struct outcome outcome = outcome_of_run(shape, seed, TRUE);
+    shape_free(shape);
+    scenario_free(scenario);
+    return outcome;
+}
+
+static void outcome_clear(struct outcome *outcome)
+{
+    g_clear_pointer(&outcome->cause, g_free);
+    g_clear_pointer(&outcome->risk, g_free);
+}
+
+/* A record of the journal is "MARKS EVENTS NAMED RISK CAUSE". A comma separates the two words of MARKS. */
+static char *outcome_record(const struct outcome *outcome)
+{
+    return g_strdup_printf("%" G_GINT64_MODIFIER "x,%" G_GINT64_MODIFIER "x %" G_GUINT64_FORMAT " %d %s %s",
+                           outcome->marks.of_steps, outcome->marks.of_rules, outcome->events, outcome->named,
+                           outcome->risk != NULL ? outcome->risk : "", outcome->cause);
+}
+
+static struct mark_set marks_read(const char *text)
+{
+    char *rest = NULL;
+    struct mark_set marks = {.of_steps = g_ascii_strtoull(text, &rest, 16)};
+    marks.of_rules = *rest == ',' ? g_ascii_strtoull(rest + 1, NULL, 16) : 0;
+    return marks;
+}
+
+static struct outcome outcome_journaled(const struct search *search, guint64 seed)
+{
+    g_autofree char *earlier = seed_journal_find(search->journal, seed, 0);
+    g_auto(GStrv) words = g_strsplit(earlier != NULL ? earlier : "", " ", 5);
+    if (g_strv_length(words) == 5)
+        return (struct outcome){.marks = marks_read(words[0]),
+                                .events = g_ascii_strtoull(words[1], NULL, 10),
+                                .named = g_str_equal(words[2], "1"),
+                                .risk = g_strdup(words[3]),
+                                .cause = g_strdup(words[4])};
+    struct outcome outcome = outcome_of_seed(search->hunt, seed);
+    g_autofree char *record = outcome_record(&outcome);
+    seed_journal_add(search->journal, seed, 0, record);
+    return outcome;
+}
+
+/* ---- rounds ---- */
+
+/* The first seed of a round always runs, so no hunt is empty. */
+static void search_task(void *context, guint64 task)
+{
+    struct search *search = context;
+    if (task > 0 && (g_get_monotonic_time() >= search->until_us || (gint)task > g_atomic_int_get(&search->found)))
+        return;
+    search->outcomes[task] = outcome_journaled(search, search->hunt->from + search->hunt->runs + task);
+    if (search->hunt->options->first && search->outcomes[task].named)
+        g_atomic_int_set(&search->found, (gint)task);
+}
+
+static void search_watch(void *context, guint64 done, gboolean interrupted)
+{
+    struct search *search = context;
+    const struct hunt *hunt = search->hunt;
+    guint64 whole = search->wanted == G_MAXUINT64 ? 0 : search->wanted;
+    g_autofree char *of = whole > 0 ? g_strdup_printf(" of %" G_GUINT64_FORMAT, whole) : g_strdup("");
+    g_autofree char *text = g_strdup_printf("%" G_GUINT64_FORMAT "%s seeds, %" G_GUINT64_FORMAT " failed, causes: %u",
+                                            hunt->runs + done, of, hunt_failures(hunt), hunt->groups->len);
+    progress_show(&search->progress, hunt->runs + done, whole, text);
+    if (interrupted && !search->progress.quiet) {
+        progress_end(&search->progress);
+        fprintf(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
+    }
+}
+
+static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
+{
+    guint64 seed = hunt->from + hunt->runs++;
+    struct group one = {.cause = outcome->cause, .seeds = 1, .first = seed};
+    if (hunt->swarm != NULL)
+        one.recipe = guide_recipe(&hunt->guide, seed);
+    if (outcome->cause[0] != '\0')
+        hunt_group_add(hunt, &one);
+    if (hunt->risk != NULL)
+        risk_add(hunt->risk, outcome->risk);
+    guide_learn(&hunt->guide, &one.recipe, outcome->marks, outcome->events);
+}
+
+/* False: the search is over. */
+static gboolean search_round(struct search *search)
+{
+    struct hunt *hunt = search->hunt;
+    guint64 tasks = MIN(GUIDE_ROUND_SEEDS - hunt->runs % GUIDE_ROUND_SEEDS, search->wanted - hunt->runs);
+    parallel_run(&(struct parallel){
+        .tasks = tasks, .jobs = hunt->options->jobs, .run = search_task, .context = search, .watch = search_watch});
+    gboolean goes_on = TRUE;
+    for (guint64 task = 0; task < tasks; task++) {
+        struct outcome *outcome = &search->outcomes[task];
+        goes_on = goes_on && outcome->cause != NULL;
+        if (goes_on)
+            outcome_count(hunt, outcome);
+        goes_on = goes_on && !(hunt->options->first && outcome->named);
+        outcome_clear(outcome);
+    }
+    return goes_on && !cli_interrupted() && g_get_monotonic_time() < search->until_us;
+}
+
+/* ---- shards ---- */
+
+/* The seeds that are left. */
+static struct study hunt_study(const struct hunt *hunt)
+{
+    return (struct study){.command = "hunt",
+                          .options = hunt->options,
+                          .base = hunt->swarm == NULL ? hunt->shape->scenario : NULL,
+                          .identity = hunt->digest,
+                          .seed = hunt->from + hunt->runs,
+                          .seeds = MAX(hunt->options->runs, hunt->runs) - hunt->runs,
+                          .parts = 1};
+}
+
+static char *shard_simulate(void *hunt, guint64 seed, G_GNUC_UNUSED guint part)
+{
+    struct outcome outcome = outcome_of_seed(hunt, seed);
+    char *record = outcome_record(&outcome);
+    outcome_clear(&outcome);
+    return record;
+}
+
+int hunt_shard(struct hunt *hunt)
+{
+    struct study study = hunt_study(hunt);
+    return study_run_shard(&study, hunt->directory, shard_simulate, hunt);
+}
+
+/* ---- the search ---- */
+
+/* After a kill, --resume must not find the state of an earlier hunt. But a refused merge leaves that hunt whole. */
+static int search_begin(const struct search *search)
+{
+    const struct hunt *hunt = search->hunt;
+    struct study study = hunt_study(hunt);
+    int status = hunt->options->merged != NULL ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
+    if (status != EXIT_HELD)
+        return status;
+    if (!hunt->options->resume)
+        hunt_forget(hunt);
+    if (!hunt_write(hunt))
+        return EXIT_IO;
+    return hunt->options->slurm ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
+}
+
+int hunt_search(struct hunt *hunt)
+{
+    const struct options *options = hunt->options;
+    int status = EXIT_IO;
+    gint64 written_us = g_get_monotonic_time();
+    g_autofree char *identity = g_strdup_printf("hunt %s %" G_GUINT64_FORMAT, hunt->digest, hunt->from);
+    struct search search = {.hunt = hunt,
+                            .journal = seed_journal_open(hunt->directory, identity, options, &status),
+                            .wanted = options->for_ns > 0 && !options->runs_given ? G_MAXUINT64 : options->runs,
+                            .until_us = options->for_ns > 0 ? written_us + options->for_ns / NS_PER_US : G_MAXINT64,
+                            .found = G_MAXINT};
+    if (search.journal == NULL)
+        return status;
+    status = search_begin(&search);
+    if (status != EXIT_HELD) {
+        seed_journal_close(search.journal, FALSE);
+        return status;
+    }
+    gboolean good = TRUE;
+    progress_begin(&search.progress, options->quiet);
+    while (good && hunt->runs < search.wanted && search_round(&search))
+        if (!options->slurm && g_get_monotonic_time() - written_us >= WRITE_EVERY_US) {
+            good = hunt_write(hunt);
+            written_us = g_get_monotonic_time();
+        }
+    progress_end(&search.progress);
+    gboolean shards_stay = options->slurm && hunt->runs < search.wanted; /* they begin after the stored state */
+    good = good && (shards_stay || hunt_write(hunt));
+    seed_journal_close(search.journal, good && !cli_interrupted());
+    if (good && options->slurm && !shards_stay)
+        slurm_forget(hunt->directory);
+    return good ? EXIT_HELD : EXIT_IO;
+}

@@ -1,0 +1,286 @@
+/* The files of a hunt. result.json is its result and its whole state. */
+#include <stdio.h>
+
+#include "analysis/result/door.h"
+#include "analysis/result/json.h"
+#include "commands/cli/door.h"
+#include "commands/folder/door.h"
+#include "commands/search/hunt.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/yaml_tree.h"
+
+/* ---- groups ---- */
+
+static void group_clear(void *group)
+{
+    g_free(((struct group *)group)->cause);
+}
+
+GArray *hunt_groups_new(void)
+{
+    GArray *groups = g_array_new(FALSE, FALSE, sizeof(struct group));
+    g_array_set_clear_func(groups, group_clear);
+    return groups;
+}
+
+/* The most frequent cause first. */
+static gint groups_compare(gconstpointer a, gconstpointer b)
+{
+    const struct group *x = a, *y = b;
+    return x->seeds != y->seeds ? (x->seeds < y->seeds ? 1 : -1) : x->first < y->first ? -1 : x->first > y->first;
+}
+
+void hunt_group_add(struct hunt *hunt, const struct group *seeds)
+{
+    guint i = 0;
+    while (i < hunt->groups->len && !g_str_equal(g_array_index(hunt->groups, struct group, i).cause, seeds->cause))
+        i++;
+    if (i == hunt->groups->len) {
+        struct group group = {.cause = g_strdup(seeds->cause), .first = seeds->first, .recipe = seeds->recipe};
+        g_array_append_val(hunt->groups, group);
+    }
+    g_array_index(hunt->groups, struct group, i).seeds += seeds->seeds;
+    g_array_sort(hunt->groups, groups_compare);
+}
+
+guint64 hunt_failures(const struct hunt *hunt)
+{
+    guint64 failures = 0;
+    for (guint i = 0; i < hunt->groups->len; i++)
+        failures += g_array_index(hunt->groups, struct group, i).seeds;
+    return failures;
+}
+
+/* ---- writing ---- */
+
+static void json_recipe(struct json *json, const struct recipe *recipe)
+{
+    g_autofree char *text = recipe_text(recipe);
+    if (recipe->count > 0)
+        json_string(json, "recipe", text);
+}
+
+static void json_marks(struct json *json, const char *key, const struct guide_mark *marks)
+{
+    json_open(json, key, '{');
+    for (guint mark = 0; mark < MARK_COUNT; mark++) {
+        json_open(json, mark_rows[mark].name, '{');
+        json_unsigned(json, "seeds", marks[mark].seeds);
+        json_recipe(json, &marks[mark].recipe);
+        json_close(json, '}');
+    }
+    json_close(json, '}');
+}
+
+static void json_risk(struct json *json, const struct scenario *scenario, const struct risk *risk)
+{
+    json_open(json, "at_risk", '{');
+    json_unsigned(json, "runs", risk->runs);
+    json_unsigned(json, "runs_with_loss", risk->runs_with_loss);
+    json_open(json, "queues", '[');
+    for (uint32_t queue = 0; queue < risk->queue_count; queue++) {
+        json_open(json, NULL, '{');
+        json_string(json, "name", scenario->queues[queue].name);
+        json_unsigned(json, "struck", risk->queues[queue].struck);
+        json_unsigned(json, "empty", risk->queues[queue].empty);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+    json_close(json, '}');
+}
+
+char *hunt_json(const struct hunt *hunt)
+{
+    struct json json = {.text = g_string_new(NULL)};
+    json_open(&json, NULL, '{');
+    json_unsigned(&json, "schema", CRASHQ_FORMAT);
+    json_string(&json, "crashq", CRASHQ_VERSION);
+    json_string(&json, "scenario", hunt->name);
+    json_string(&json, "digest", hunt->digest);
+    json_unsigned(&json, "seed", hunt->from);
+    json_unsigned(&json, "runs", hunt->runs);
+    json_open(&json, "causes", '[');
+    for (guint i = 0; i < hunt->groups->len; i++) {
+        const struct group *group = &g_array_index(hunt->groups, struct group, i);
+        json_open(&json, NULL, '{');
+        json_string(&json, "cause", group->cause);
+        json_unsigned(&json, "seeds", group->seeds);
+        json_unsigned(&json, "first", group->first);
+        json_recipe(&json, &group->recipe);
+        json_close(&json, '}');
+    }
+    json_close(&json, ']');
+    if (hunt->risk != NULL)
+        json_risk(&json, hunt->shape->scenario, hunt->risk);
+    json_marks(&json, "marks", hunt->guide.now);
+    if (hunt->swarm != NULL)
+        json_marks(&json, "marks_before_round", hunt->guide.before);
+    json_close(&json, '}');
+    g_string_append_c(json.text, '\n');
+    return g_string_free(json.text, FALSE);
+}
+
+/* Adds the name and the text of a file with the whole scenario of a group's first seed. */
+static void drawn_add(const struct hunt *hunt, const struct group *group, GPtrArray *texts, GPtrArray *recordings)
+{
+    struct scenario *scenario = swarm_draw(hunt->swarm, &group->recipe);
+    if (scenario == NULL)
+        return;
+    recordings_take(recordings, scenario, scenario->source);
+    g_ptr_array_add(texts, g_strdup_printf("seed-%" G_GUINT64_FORMAT ".yaml", group->first));
+    g_ptr_array_add(texts, tree_yaml_short(scenario->source));
+    scenario_free(scenario);
+}
+
+/* recordings_take() renames the recordings in its tree, and a hunt writes several times. So it gets a copy. */
+static void scenario_add(const struct hunt *hunt, GPtrArray *texts, GPtrArray *recordings)
+{
+    struct scenario scenario = *hunt->shape->scenario;
+    scenario.source = tree_copy(scenario.source != NULL ? scenario.source : scenario.tree);
+    recordings_take(recordings, &scenario, scenario.source);
+    g_ptr_array_add(texts, g_strdup("scenario.yaml"));
+    g_ptr_array_add(texts, scenario_source(&scenario, hunt->from));
+    tree_free(scenario.source);
+}
+
+static void fixed_add(const struct hunt *hunt, GPtrArray *texts, GPtrArray *recordings)
+{
+    g_autofree char *file = g_strdup(hunt->swarm->file);
+    struct tree_node *fixed = tree_copy(hunt->swarm->fixed);
+    recordings_take(recordings, &(struct scenario){.file = file}, fixed);
+    tree_put(fixed, "name", tree_text(hunt->name, fixed->at));
+    g_ptr_array_add(texts, g_strdup("fixed.yaml"));
+    g_ptr_array_add(texts, tree_yaml_short(fixed));
+    tree_free(fixed);
+}
+
+gboolean hunt_write(const struct hunt *hunt)
+{
+    g_autoptr(GPtrArray) recordings = recordings_new();
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free); /* name, text, name, text, ... */
+    g_ptr_array_add(texts, g_strdup("result.json"));
+    g_ptr_array_add(texts, hunt_json(hunt));
+    if (hunt->swarm == NULL)
+        scenario_add(hunt, texts, recordings);
+    else
+        fixed_add(hunt, texts, recordings);
+    for (guint i = 0; hunt->swarm != NULL && i < hunt->groups->len; i++)
+        drawn_add(hunt, &g_array_index(hunt->groups, struct group, i), texts, recordings);
+    g_autofree struct result_file *files = g_new0(struct result_file, texts->len / 2);
+    for (guint i = 0; i < texts->len / 2; i++)
+        files[i] = (struct result_file){.name = texts->pdata[2 * i], .text = texts->pdata[2 * i + 1]};
+    return result_write(hunt->options, hunt->directory, files, texts->len / 2, recordings);
+}
+
+void hunt_forget(const struct hunt *hunt)
+{
+    g_autofree char *state = g_build_filename(hunt->directory, "result.json", NULL);
+    if (!hunt->options->quiet && g_file_test(state, G_FILE_TEST_EXISTS))
+        cli_say(stderr, "crashq: replacing the earlier hunt in %s; --resume would continue it\n", hunt->directory);
+    g_autoptr(GDir) directory = g_dir_open(hunt->directory, 0, NULL);
+    for (const char *name; directory != NULL && (name = g_dir_read_name(directory)) != NULL;) {
+        g_autofree char *inside = g_build_filename(hunt->directory, name, NULL);
+        g_autofree char *shard = g_build_filename(inside, RESULT_SHARD_FILE, NULL);
+        if (g_file_test(inside, G_FILE_TEST_IS_DIR) && !g_file_test(shard, G_FILE_TEST_EXISTS))
+            result_remove(inside);
+    }
+}
+
+/* ---- reading ---- */
+
+static gboolean number_read(const char *text, guint64 *ret)
+{
+    return text != NULL && g_ascii_string_to_unsigned(text, 10, 0, G_MAXUINT64, ret, NULL);
+}
+
+static gboolean groups_read(struct hunt *hunt, GHashTable *values)
+{
+    for (guint i = 0;; i++) {
+        g_autofree char *cause = g_strdup(json_value_at(values, "causes.%u.cause", i));
+        const char *recipe = json_value_at(values, "causes.%u.recipe", i);
+        struct group group = {.cause = cause};
+        if (cause == NULL)
+            return TRUE;
+        if (!number_read(json_value_at(values, "causes.%u.seeds", i), &group.seeds) ||
+            !number_read(json_value_at(values, "causes.%u.first", i), &group.first) ||
+            (recipe != NULL && !recipe_read(recipe, &group.recipe)) || (hunt->swarm != NULL && group.recipe.count == 0))
+            return FALSE;
+        hunt_group_add(hunt, &group);
+    }
+}
+
+/* Earlier releases wrote no marks. */
+static gboolean marks_read(const struct hunt *hunt, GHashTable *values, const char *key, struct guide_mark *ret)
+{
+    for (guint mark = 0; mark < MARK_COUNT; mark++) {
+        const char *seeds = json_value_at(values, "%s.%s.seeds", key, mark_rows[mark].name);
+        const char *recipe = json_value_at(values, "%s.%s.recipe", key, mark_rows[mark].name);
+        if ((seeds != NULL && !number_read(seeds, &ret[mark].seeds)) || ret[mark].seeds > hunt->runs ||
+            (recipe != NULL && !recipe_read(recipe, &ret[mark].recipe)) || ret[mark].recipe.count == RECIPE_SEEDS_MAX)
+            return FALSE;
+    }
+    return TRUE;
+}
+
+/* Earlier releases did not count these, so the counts have their own number of runs. */
+static gboolean risk_read(struct risk *risk, GHashTable *values)
+{
+    const char *runs = json_value_at(values, "at_risk.runs");
+    if (risk == NULL || runs == NULL)
+        return TRUE;
+    for (uint32_t queue = 0; queue < risk->queue_count; queue++)
+        if (!number_read(json_value_at(values, "at_risk.queues.%u.struck", queue), &risk->queues[queue].struck) ||
+            !number_read(json_value_at(values, "at_risk.queues.%u.empty", queue), &risk->queues[queue].empty))
+            return FALSE;
+    return number_read(runs, &risk->runs) &&
+           number_read(json_value_at(values, "at_risk.runs_with_loss"), &risk->runs_with_loss);
+}
+
+/* The digest covers all defaults, so each new key changes it. For another release, its scenario.yaml decides. */
+static gboolean other_release_continues(const struct hunt *hunt, GHashTable *values)
+{
+    const char *version = json_value_at(values, "crashq");
+    if (hunt->swarm != NULL || version == NULL || g_str_equal(version, CRASHQ_VERSION) ||
+        json_value_at(values, "digest") == NULL || g_strcmp0(json_value_at(values, "scenario"), hunt->name) != 0)
+        return FALSE;
+    g_autofree char *path = g_build_filename(hunt->directory, "scenario.yaml", NULL);
+    g_autoptr(GPtrArray) problems = NULL;
+    bool io_error;
+    struct scenario *stored = scenario_load_variant(path, hunt->options->only, NULL, &problems, &io_error);
+    if (stored == NULL)
+        return FALSE;
+    g_autofree char *theirs = resume_scenario_digest(stored), *ours = resume_scenario_digest(hunt->shape->scenario);
+    scenario_free(stored);
+    if (!g_str_equal(theirs, ours))
+        return FALSE;
+    cli_say(stderr, "crashq: crashq %s began this hunt. Its seeds still count, but may end differently today\n",
+            version);
+    return TRUE;
+}
+
+static gboolean state_take(struct hunt *hunt, GHashTable *values)
+{
+    if ((g_strcmp0(json_value_at(values, "digest"), hunt->digest) != 0 && !other_release_continues(hunt, values)) ||
+        !number_read(json_value_at(values, "seed"), &hunt->from) ||
+        !number_read(json_value_at(values, "runs"), &hunt->runs) || hunt->runs > G_MAXINT64)
+        return FALSE;
+    hunt->guide.runs = hunt->runs;
+    return groups_read(hunt, values) && risk_read(hunt->risk, values) &&
+           marks_read(hunt, values, "marks", hunt->guide.now) &&
+           marks_read(hunt, values, "marks_before_round", hunt->guide.before);
+}
+
+gboolean hunt_read(struct hunt *hunt, int *ret_status)
+{
+    g_autofree char *path = g_build_filename(hunt->directory, "result.json", NULL);
+    if (!g_file_test(path, G_FILE_TEST_EXISTS))
+        return TRUE; /* there is nothing to continue */
+    g_autoptr(GHashTable) values = stored_json_read(hunt->directory, ret_status);
+    if (values == NULL)
+        return FALSE;
+    if (state_take(hunt, values))
+        return TRUE;
+    cli_say(stderr, "crashq: %s is not a hunt of this scenario: start a new one without --resume\n", hunt->directory);
+    *ret_status = EXIT_USAGE;
+    return FALSE;
+}

@@ -1,0 +1,327 @@
+/* The loop of `crashq serve`. Each turn advances the simulator to the real time, serves the sockets, and then waits in
+ * GLib's main context for a socket or the next event. A simulator that is too slow advances in slices, so that clients
+ * are still served; its time then runs slower than the clock. */
+#include "commands/serve/server.h"
+
+#include <errno.h>
+#include <glib-unix.h>
+#include <string.h>
+#include <sys/timerfd.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/monitor/door.h"
+#include "commands/serve/child.h"
+#include "commands/serve/control.h"
+#include "commands/serve/port.h"
+#include "commands/serve/sockets.h"
+#include "commands/serve/strike.h"
+#include "models/base/units.h"
+
+#define LOOPBACK "127.0.0.1"
+#define SLICE_NS (20 * NS_PER_MS)
+#define WAIT_MAX_NS (100 * NS_PER_MS) /* signals and silent sockets are looked at this often */
+#define LAST_WORDS_NS NS_PER_S        /* for the bytes that a command has left in its sockets */
+
+struct server {
+    const struct server_options *options;
+    struct stage *stage;
+    struct sockets *sockets;
+    struct port ports[2 * NODES_MAX]; /* those of the nodes, then the same on ::1 */
+    uint32_t port_count;
+    struct control *control;
+    struct meter *meter;
+    struct metrics_ports *metrics;
+    struct strikes strikes;
+    struct child child;
+    int timer;
+    guint timer_watch;
+    gint64 began_us;
+    int64_t behind_ns;
+    int status;
+};
+
+static const char *address_of(const struct server_options *options)
+{
+    return options->address == NULL || g_str_equal(options->address, "localhost") ? LOOPBACK : options->address;
+}
+
+bool server_options_valid(const struct server_options *options, const struct scenario *scenario)
+{
+    union port_address address;
+    uint32_t most = UINT16_MAX + 1 - scenario->node_count;
+    if (!port_address_read(address_of(options), &address))
+        cli_say(stderr, "crashq: --listen takes a numeric address, such as 0.0.0.0, not '%s'\n", options->address);
+    else if (!port_address_is_loopback(&address) && options->password == NULL)
+        cli_say(stderr, "crashq: other machines can reach %s: set " SERVER_PASSWORD_VARIABLE " to your own password\n",
+                options->address);
+    else if (options->port > most || options->metrics_port > most)
+        fprintf(stderr, "crashq: each of the %u nodes needs a port: begin at %u or lower\n", scenario->node_count,
+                most);
+    else
+        return true;
+    return false;
+}
+
+/* ---- a turn ---- */
+
+static int64_t clock_ns(const struct server *server)
+{
+    return (g_get_monotonic_time() - server->began_us) * NS_PER_US;
+}
+
+static void server_recorded(void *context, const struct history_event *event)
+{
+    struct server *server = context;
+    sockets_recorded(server->sockets, event);
+    strikes_recorded(&server->strikes, event);
+    if (server->meter != NULL)
+        meter_recorded(server->meter, event);
+}
+
+static void server_advance(struct server *server)
+{
+    struct stage *stage = server->stage;
+    int64_t real_ns = clock_ns(server), due_ns = CLAMP(paced_next_ns(stage->sim), stage->now_ns, real_ns);
+    server->behind_ns = MAX(server->behind_ns, real_ns - due_ns);
+    stage_advance(stage, MIN(MIN(real_ns, due_ns + SLICE_NS), served_of(stage->scenario)->planned_ns));
+}
+
+static void ports_follow(struct server *server)
+{
+    for (struct port *port = server->ports; port < server->ports + server->port_count; port++) {
+        if (port_change(port, paced_reach(server->stage->sim, port->node)))
+            continue;
+        fprintf(stderr, "crashq: cannot open port %u again after a fault: %s\n", port->number, g_strerror(errno));
+        server->status = EXIT_IO;
+    }
+}
+
+/* Returns when the next one is due. */
+static int64_t server_turn(struct server *server)
+{
+    server_advance(server);
+    ports_follow(server);
+    int64_t due_ns = sockets_run(server->sockets);
+    strikes_print(&server->strikes);
+    return MIN(MIN(due_ns, paced_next_ns(server->stage->sim)), server->stage->now_ns + WAIT_MAX_NS);
+}
+
+static gboolean timer_expired(int timer, GIOCondition condition, gpointer context)
+{
+    (void)timer, (void)condition, (void)context;
+    return G_SOURCE_CONTINUE;
+}
+
+/* GLib's own timers count milliseconds, and a frame takes some microseconds. Setting the timer clears its expiry. */
+static void server_wait(const struct server *server, int64_t until_ns)
+{
+    int64_t wait_ns = until_ns - clock_ns(server);
+    if (wait_ns > 0)
+        timerfd_settime(server->timer, 0, &(struct itimerspec){.it_value.tv_nsec = wait_ns}, NULL);
+    g_main_context_iteration(NULL, wait_ns > 0);
+}
+
+/* The caller's earlier publishes come first, and the ports show the fault when it gets the answer. */
+static int server_answer(void *context, const char *request, GString *ret_line)
+{
+    struct server *server = context;
+    server_turn(server);
+    int status = strikes_inject(&server->strikes, request, ret_line);
+    ports_follow(server);
+    return status;
+}
+
+static enum guest_ending server_ending(const struct server *server)
+{
+    const struct stage *stage = server->stage;
+    if (cli_interrupted())
+        return server->options->command == NULL ? GUEST_DISMISSED : GUEST_INTERRUPTED;
+    if (server->child.ended)
+        return GUEST_EXITED;
+    if (server->status != EXIT_HELD || stage->status != SIMULATOR_RUNNING)
+        return GUEST_INTERRUPTED;
+    if (stage->scenario->guest->input_bytes > SERVED_INPUT_BYTES_MAX)
+        return GUEST_TOO_LONG;
+    return stage->now_ns >= served_of(stage->scenario)->planned_ns ? GUEST_OUTLASTED : GUEST_RUNS;
+}
+
+static void server_loop(struct server *server)
+{
+    struct guest_end *end = &server->stage->scenario->guest->end;
+    int64_t due_ns = 0;
+    while (end->how == GUEST_RUNS) {
+        server_wait(server, due_ns);
+        end->how = server_ending(server);
+        due_ns = server_turn(server);
+    }
+    for (int64_t until_ns = clock_ns(server) + LAST_WORDS_NS;
+         sockets_finishing(server->sockets) && clock_ns(server) < until_ns; due_ns = server_turn(server))
+        server_wait(server, due_ns);
+    child_dismiss(&server->child);
+    sockets_end(server->sockets);
+    end->time_ns = server->stage->now_ns;
+    end->status = end->how == GUEST_EXITED ? server->child.status : 0;
+    end->behind_ns = server->behind_ns;
+}
+
+/* ---- addresses ---- */
+
+/* A client on this machine reaches a wildcard address through loopback. */
+static char *host_text(const struct server *server)
+{
+    const char *address = address_of(server->options);
+    if (strchr(address, ':') != NULL)
+        return g_strdup_printf("[%s]", g_str_equal(address, "::") ? "::1" : address);
+    return g_strdup(g_str_equal(address, "0.0.0.0") ? LOOPBACK : address);
+}
+
+static char **amqp_urls(const struct server *server, const char *password)
+{
+    g_autofree char *host = host_text(server);
+    char **urls = g_new0(char *, NODES_MAX + 1);
+    for (uint32_t node = 0; node < server->stage->shape->node_count; node++)
+        urls[node] = g_strdup_printf("amqp://guest:%s@%s:%u/%%2F", password, host, server->ports[node].number);
+    return urls;
+}
+
+static char **metrics_urls(const struct server *server)
+{
+    g_autofree char *host = host_text(server);
+    char **urls = g_new0(char *, NODES_MAX + 1);
+    for (uint32_t node = 0; server->metrics != NULL && node < server->stage->shape->node_count; node++)
+        urls[node] = g_strdup_printf("http://%s:%u/metrics", host, metrics_ports_number(server->metrics, node));
+    return urls;
+}
+
+static void urls_print(const struct server *server, FILE *to)
+{
+    g_auto(GStrv) amqp = amqp_urls(server, server->options->password != NULL ? "$" SERVER_PASSWORD_VARIABLE : "guest");
+    g_auto(GStrv) metrics = metrics_urls(server);
+    for (uint32_t node = 0; amqp[node] != NULL; node++)
+        cli_say(to, "%s  %s%s%s\n", server->stage->shape->actors[node].name, amqp[node],
+                metrics[node] != NULL ? "  " : "", metrics[node] != NULL ? metrics[node] : "");
+    fputs("ready\n", to);
+    fflush(to);
+}
+
+static const char *password_of(const struct server_options *options)
+{
+    return options->password != NULL ? options->password : "guest";
+}
+
+static int command_start(struct server *server)
+{
+    g_autofree char *password = g_uri_escape_string(password_of(server->options), NULL, FALSE);
+    g_auto(GStrv) amqp = amqp_urls(server, password), metrics = metrics_urls(server), environment = g_get_environ();
+    g_autofree char *all_amqp = g_strjoinv(",", amqp), *all_metrics = g_strjoinv(",", metrics);
+    g_autofree char *port = g_strdup_printf("%u", server->ports[0].number);
+    environment = g_environ_setenv(environment, "AMQP_URL", amqp[0], TRUE);
+    environment = g_environ_setenv(environment, "AMQP_URLS", all_amqp, TRUE);
+    environment = g_environ_setenv(environment, SERVER_PORT_VARIABLE, port, TRUE);
+    if (server->metrics != NULL)
+        environment = g_environ_setenv(environment, "CRASHQ_METRICS_URLS", all_metrics, TRUE);
+    g_autoptr(GError) error = NULL;
+    if (child_start(&server->child, server->options->command, environment, server->options->json, &error))
+        return EXIT_HELD;
+    cli_say(stderr, "crashq: cannot start the command after '--': %s\n", error->message);
+    return EXIT_USAGE;
+}
+
+/* ---- life ---- */
+
+static bool port_add(struct server *server, const char *address, uint32_t node, uint32_t number)
+{
+    struct port *port = &server->ports[server->port_count];
+    *port = (struct port){
+        .number = (uint16_t)number, .node = (uint16_t)node, .accepted = sockets_accept, .context = server->sockets};
+    bool opened = port_address_read(address, &port->address) && port_open(port);
+    server->port_count += opened;
+    return opened;
+}
+
+static bool port_failed(const char *address, uint32_t number)
+{
+    cli_say(stderr, "crashq: cannot listen on port %u of %s: %s. %s\n", number, address, g_strerror(errno),
+            errno == EADDRNOTAVAIL ? "Give --listen an address of this machine"
+                                   : "Choose another port with --port, or free ones with --port 0");
+    return false;
+}
+
+/* Some clients take `localhost` for ::1. It is optional, but they must not find another broker there. */
+static bool ports_open(struct server *server)
+{
+    const char *address = address_of(server->options);
+    uint32_t nodes = server->stage->shape->node_count, first = server->options->port;
+    for (uint32_t node = 0; node < nodes; node++)
+        if (!port_add(server, address, node, first == 0 ? 0 : first + node))
+            return port_failed(address, first == 0 ? 0 : first + node);
+    for (uint32_t node = 0; node < nodes && server->options->address == NULL; node++)
+        if (!port_add(server, "::1", node, server->ports[node].number) && errno == EADDRINUSE && first != 0)
+            return port_failed("::1", first + node);
+    return true;
+}
+
+static bool server_open(struct server *server)
+{
+    const struct server_options *options = server->options;
+    server->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+    server->sockets = server->timer < 0 ? NULL : sockets_new(server->stage, password_of(options));
+    if (server->sockets == NULL) {
+        fprintf(stderr, "crashq: cannot start the cluster: %s\n", g_strerror(errno));
+        return false;
+    }
+    server->timer_watch = g_unix_fd_add(server->timer, G_IO_IN, timer_expired, NULL);
+    stage_advance(server->stage, 0);
+    if (!ports_open(server))
+        return false;
+    server->control = control_open(server->ports[0].number, server_answer, server);
+    if (server->control == NULL)
+        return port_failed("the socket for 'crashq fault'", server->ports[0].number);
+    g_autoptr(GError) error = NULL;
+    if (options->metrics)
+        server->metrics = metrics_ports_open(server->meter, address_of(options), options->metrics_port, &error);
+    if (error != NULL)
+        cli_say(stderr, "crashq: %s\n", error->message);
+    return error == NULL;
+}
+
+static void server_close(struct server *server)
+{
+    g_clear_pointer(&server->metrics, metrics_ports_close);
+    g_clear_pointer(&server->control, control_close);
+    for (uint32_t i = 0; i < server->port_count; i++)
+        port_close(&server->ports[i]);
+    g_clear_pointer(&server->sockets, sockets_free);
+    g_clear_handle_id(&server->timer_watch, g_source_remove);
+    if (server->timer >= 0)
+        close(server->timer);
+    g_clear_pointer(&server->meter, meter_free);
+    g_string_free(server->strikes.line, TRUE);
+    stage_free(server->stage);
+    child_finish(&server->child);
+}
+
+int server_run(struct scenario *scenario, const struct server_options *options)
+{
+    struct server server = {.options = options, .stage = stage_new(scenario)};
+    struct simulator_options listeners = {.seed = options->seed, .sink = server_recorded, .sink_context = &server};
+    if (options->metrics) {
+        listeners.applied = meter_applied;
+        listeners.applied_context = server.meter = meter_new(server.stage->shape);
+    }
+    server.stage->sim = simulator_new(server.stage->shape, &listeners);
+    server.strikes = (struct strikes){.stage = server.stage, .quiet = options->quiet, .line = g_string_new(NULL)};
+    process_catch_interrupts();
+    if (!server_open(&server))
+        server.status = EXIT_IO;
+    else if (options->command != NULL)
+        server.status = command_start(&server);
+    else
+        urls_print(&server, options->json ? stderr : stdout);
+    server.began_us = g_get_monotonic_time();
+    if (server.status == EXIT_HELD)
+        server_loop(&server);
+    server_close(&server);
+    return server.status;
+}

@@ -1,0 +1,450 @@
+/* One epoll descriptor stands for all sockets, and only those with news are visited, so idle ones cost nothing.
+ *
+ * While a node is silent, the gateway still reads from its clients, so that the verdict knows their publishes. Their
+ * frames wait in the wires, and the gateway's own output, such as heartbeats, waits here. */
+#include "commands/serve/sockets.h"
+
+#include <errno.h>
+#include <glib-unix.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/epoll.h>
+
+#include "commands/cli/door.h"
+#include "models/base/units.h"
+
+#define READ_BYTES 65536
+#define LAST_READS 256   /* at the end of a connection; more than the kernel's buffers hold */
+#define SENDING_MAX 4096 /* frames in a wire, before its client must wait */
+#define EVENTS_MAX 256
+#define LINGER_NS NS_PER_S /* for the last output of a link */
+#define HEARTBEATS_MISSED 2
+#define NOTES_MAX 100
+
+struct socket {
+    int descriptor;    /* -1: closed, but its node may not know */
+    struct link *link; /* until it is closed */
+    uint32_t wire, events, heartbeat_s;
+    uint16_t node;
+    bool listed; /* in sockets.news */
+    bool wired;  /* from GUEST_OPEN to GUEST_END */
+    bool over;   /* the client has closed it */
+    bool heard;  /* frames have arrived, and their bytes are not written yet */
+    bool silent, held, touched;
+    bool lost, dismissed; /* its wire; the client was told with a connection.close */
+    enum wire_loss loss;
+    int64_t unheard_ns, ended_ns; /* since when; 0: it is not */
+};
+
+struct sockets {
+    struct stage *stage;
+    struct gateway *gateway;
+    int poller;
+    guint watch;
+    GPtrArray *news, *visited; /* struct socket */
+    bool stirred;              /* the gateway has events since it ran */
+    bool disturbed;            /* any wire may have changed */
+    uint32_t next_wire, notes;
+    struct socket *by_wire[GUEST_WIRES];
+};
+
+static void socket_list(struct sockets *sockets, struct socket *socket)
+{
+    if (!socket->listed)
+        g_ptr_array_add(sockets->news, socket);
+    socket->listed = true;
+}
+
+static void sockets_note(struct sockets *sockets, const char *text)
+{
+    if (++sockets->notes <= NOTES_MAX)
+        cli_say(stderr, "crashq: %.3f s: %s%s\n", (double)sockets->stage->now_ns / NS_PER_S, text,
+                sockets->notes == NOTES_MAX ? " (further notes are not printed)" : "");
+}
+
+/* ---- hooks of the gateway ---- */
+
+static void hook_opened(void *host, void *context, const char *name)
+{
+    (void)name;
+    struct sockets *sockets = host;
+    struct socket *socket = context;
+    socket->wired = true;
+    socket->heartbeat_s = link_heartbeat_s(socket->link);
+    stage_input(sockets->stage, GUEST_OPEN, socket->wire, socket->node);
+}
+
+static void hook_send(void *host, void *socket, const struct frame *frame)
+{
+    stage_send(((struct sockets *)host)->stage, ((struct socket *)socket)->wire, frame);
+}
+
+static void hook_publish(void *host, void *socket, struct frame *frame, const struct publication *publication)
+{
+    uint32_t wire = socket == NULL ? 0 : ((struct socket *)socket)->wire;
+    stage_publish(((struct sockets *)host)->stage, wire, frame, publication);
+}
+
+static uint32_t hook_route(void *host, const struct address *address, uint16_t *ret_queues)
+{
+    return stage_route(((struct sockets *)host)->stage, address, ret_queues);
+}
+
+static void hook_queue_defaults(void *host, struct queue_wish *wish)
+{
+    stage_queue_defaults(((struct sockets *)host)->stage, wish);
+}
+
+static bool hook_queue_new(void *host, const struct queue_wish *wish, uint16_t *ret_queue)
+{
+    return stage_queue_new(((struct sockets *)host)->stage, wish, ret_queue);
+}
+
+static bool hook_declare(void *host, const struct declaration *declaration)
+{
+    return stage_declare(((struct sockets *)host)->stage, declaration);
+}
+
+static void hook_changed(void *host, void *socket)
+{
+    socket_list(host, socket);
+}
+
+static void hook_note(void *host, void *socket, const char *text)
+{
+    (void)socket;
+    sockets_note(host, text);
+}
+
+/* ---- listeners of the simulator ---- */
+
+static void wire_delivers(void *context, uint32_t wire, const struct frame *frame)
+{
+    struct sockets *sockets = context;
+    struct socket *socket = sockets->by_wire[wire];
+    if (socket == NULL || !socket->wired)
+        return;
+    link_receive_frame(socket->link, frame);
+    sockets->stirred = socket->heard = true;
+    socket_list(sockets, socket);
+}
+
+static void wire_is_lost(void *context, uint32_t wire, enum wire_loss loss)
+{
+    struct sockets *sockets = context;
+    struct socket *socket = sockets->by_wire[wire];
+    if (socket == NULL)
+        return;
+    sockets->stirred = socket->lost = true;
+    socket->loss = loss;
+    socket_list(sockets, socket);
+}
+
+void sockets_recorded(struct sockets *sockets, const struct history_event *event)
+{
+    sockets->disturbed |= event->kind == HISTORY_FAULT_BEGINS || event->kind == HISTORY_FAULT_ENDS;
+    if (event->kind != HISTORY_OBSERVED || !shape_is_node(sockets->stage->shape, event->observation->actor))
+        return;
+    sockets->disturbed |= event->observation->kind == OBSERVE_CRASHED;
+    sockets->stirred = true;
+    gateway_observe(sockets->gateway, event->observation);
+}
+
+/* ---- bytes ---- */
+
+/* False: there are no more bytes for now. */
+static bool socket_read(struct socket *socket)
+{
+    uint8_t bytes[READ_BYTES];
+    if (socket->over)
+        return false;
+    ssize_t count = recv(socket->descriptor, bytes, sizeof bytes, 0);
+    if (count > 0) {
+        link_receive_bytes(socket->link, bytes, (size_t)count);
+        socket->touched = true;
+    } else if (count == 0 || errno != EAGAIN) {
+        link_receive_end(socket->link);
+        socket->over = true;
+    }
+    return count > 0;
+}
+
+/* Returns whether output is left. After an error, the next read ends the link. */
+static bool socket_write(struct sockets *sockets, struct socket *socket)
+{
+    size_t count = 0;
+    const uint8_t *bytes = link_output(socket->link, &count);
+    ssize_t written = count == 0 ? 0 : send(socket->descriptor, bytes, count, MSG_NOSIGNAL);
+    if (written < 0)
+        written = errno == EAGAIN ? 0 : (ssize_t)count;
+    if (written > 0) {
+        link_written(socket->link, (size_t)written);
+        sockets->stirred = true;
+    }
+    socket->heard &= (size_t)written < count;
+    return (size_t)written < count;
+}
+
+/* The client takes the publishes in all buffers for sent. */
+static void socket_abandon(struct socket *socket)
+{
+    int reads = 0;
+    do
+        link_abandon(socket->link);
+    while (reads++ < LAST_READS && socket_read(socket));
+}
+
+static void socket_await(const struct sockets *sockets, struct socket *socket, uint32_t events)
+{
+    int change = socket->events == 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD;
+    struct epoll_event event = {.events = events, .data.ptr = socket};
+    if (events != socket->events &&
+        epoll_ctl(sockets->poller, events == 0 ? EPOLL_CTL_DEL : change, socket->descriptor, &event) == 0)
+        socket->events = events;
+}
+
+/* ---- the life of a socket ---- */
+
+static void descriptor_close(int descriptor, bool resets)
+{
+    setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &(struct linger){.l_onoff = resets}, sizeof(struct linger));
+    close(descriptor);
+}
+
+void sockets_accept(void *context, uint16_t node, int descriptor)
+{
+    struct sockets *sockets = context;
+    for (uint32_t tried = 0; tried < GUEST_WIRES; tried++) {
+        uint32_t wire = sockets->next_wire++ % GUEST_WIRES;
+        if (sockets->by_wire[wire] != NULL)
+            continue;
+        struct socket *socket = sockets->by_wire[wire] = g_new(struct socket, 1);
+        *socket = (struct socket){.descriptor = descriptor, .wire = wire, .node = node};
+        socket->link = link_new(sockets->gateway, node, socket);
+        setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+        socket_list(sockets, socket);
+        return;
+    }
+    g_autofree char *text = g_strdup_printf("a connection was refused, because %u are open", GUEST_WIRES);
+    sockets_note(sockets, text);
+    descriptor_close(descriptor, true);
+}
+
+static void socket_unwire(const struct sockets *sockets, struct socket *socket, enum wire_end end)
+{
+    if (socket->wired)
+        stage_input(sockets->stage, GUEST_END, socket->wire, end);
+    socket->wired = false;
+}
+
+static void socket_close(struct sockets *sockets, struct socket *socket, bool resets)
+{
+    socket_await(sockets, socket, 0);
+    descriptor_close(socket->descriptor, resets);
+    socket->descriptor = -1;
+    g_clear_pointer(&socket->link, link_free);
+    sockets->stirred = true;
+}
+
+static void socket_reset(struct sockets *sockets, struct socket *socket, enum wire_end end)
+{
+    if (socket->wired)
+        socket_abandon(socket);
+    socket_unwire(sockets, socket, end);
+    socket_close(sockets, socket, true);
+}
+
+static void socket_dismiss(struct sockets *sockets, struct socket *socket)
+{
+    link_force_close(socket->link, socket->loss == WIRE_SHUTDOWN
+                                       ? "broker forced connection closure with reason 'shutdown'"
+                                       : "this node no longer serves a queue of the connection");
+    sockets->stirred = socket->dismissed = true;
+}
+
+/* A close with unread bytes would be a reset, and a client that still writes would miss its last reply. */
+static bool socket_drained(const struct socket *socket)
+{
+    char bytes[READ_BYTES];
+    shutdown(socket->descriptor, SHUT_WR);
+    ssize_t count = recv(socket->descriptor, bytes, sizeof bytes, MSG_DONTWAIT);
+    return count == 0 || (count < 0 && errno != EAGAIN);
+}
+
+static void socket_finish(struct sockets *sockets, struct socket *socket, bool unwritten)
+{
+    enum link_end end = link_end(socket->link);
+    if (socket->ended_ns == 0)
+        socket->ended_ns = sockets->stage->now_ns;
+    if (socket->lost && socket->wired)
+        socket_abandon(socket);
+    if (end == LINK_SILENT)
+        socket_unwire(sockets, socket, WIRE_END_TIMED_OUT);
+    else
+        socket_unwire(sockets, socket, end == LINK_CLOSED && !socket->lost ? WIRE_END_ORDERLY : WIRE_END_ABRUPT);
+    if ((!unwritten && socket_drained(socket)) || sockets->stage->now_ns > socket->ended_ns + LINGER_NS)
+        socket_close(sockets, socket, false);
+}
+
+/* Tells the wire what has changed at the socket. */
+static void socket_report(const struct sockets *sockets, struct socket *socket, const struct wire_view *view)
+{
+    if (socket->touched && view->forgotten && view->sending == 0)
+        stage_input(sockets->stage, GUEST_TOUCH, socket->wire, 0);
+    if (socket->silent != view->silent)
+        stage_input(sockets->stage, GUEST_SILENCE, socket->wire, view->silent);
+    if (socket->held != link_is_full(socket->link))
+        stage_input(sockets->stage, GUEST_HOLD, socket->wire, !socket->held);
+    socket->touched = false;
+    socket->silent = view->silent;
+    socket->held = link_is_full(socket->link);
+}
+
+/* Returns whether it needs another visit without news. */
+static bool socket_serve(struct sockets *sockets, struct socket *socket, const struct wire_view *view)
+{
+    enum reach reach = paced_reach(sockets->stage->sim, socket->node);
+    bool silent = !socket->lost && (socket->wired ? view->silent : reach != REACH_SERVES);
+    bool resets = socket->lost ? socket->loss == WIRE_RESET : !socket->wired && reach == REACH_REFUSES;
+    bool unwritten = (!silent || socket->heard) && socket_write(sockets, socket);
+    bool lives = link_end(socket->link) == LINK_LIVES, throttled = view->sending > SENDING_MAX;
+    if (socket->wired)
+        socket_report(sockets, socket, view);
+    if (resets || (silent && socket->over))
+        socket_reset(sockets, socket, link_end(socket->link) == LINK_CLOSED ? WIRE_END_ORDERLY : WIRE_END_ABRUPT);
+    else if (!lives && !silent)
+        socket_finish(sockets, socket, unwritten);
+    else if (socket->lost && !socket->dismissed)
+        socket_dismiss(sockets, socket);
+    if (socket->link == NULL)
+        return true;
+    uint32_t reads = EPOLLRDHUP | (lives && !throttled && link_reads(socket->link) ? EPOLLIN : 0);
+    socket_await(sockets, socket, (socket->over ? 0 : reads) | (unwritten ? EPOLLOUT : 0));
+    return silent || throttled || !lives || view->unheard;
+}
+
+/* The gateway hears a client that is cut off, but the node would not. */
+static void socket_time_out(const struct sockets *sockets, struct socket *socket, bool unheard)
+{
+    int64_t now_ns = sockets->stage->now_ns;
+    if (!unheard || socket->unheard_ns == 0)
+        socket->unheard_ns = unheard ? now_ns : 0;
+    if (!unheard || socket->heartbeat_s == 0 ||
+        now_ns < socket->unheard_ns + HEARTBEATS_MISSED * NS_PER_S * socket->heartbeat_s)
+        return;
+    stage_input(sockets->stage, GUEST_GIVE_UP, socket->wire, 0);
+    socket->heartbeat_s = 0;
+}
+
+/* A closed socket keeps its number until the node has lost the wire, too. */
+static void socket_visit(struct sockets *sockets, struct socket *socket)
+{
+    struct wire_view view = paced_wire(sockets->stage->sim, socket->wire);
+    socket->listed = false;
+    socket_time_out(sockets, socket, view.unheard);
+    if (socket->link == NULL && !view.used) {
+        sockets->by_wire[socket->wire] = NULL;
+        g_free(socket);
+    } else if (socket->link == NULL || socket_serve(sockets, socket, &view)) {
+        socket_list(sockets, socket);
+    }
+}
+
+/* ---- all sockets ---- */
+
+static void sockets_read(struct sockets *sockets)
+{
+    struct epoll_event events[EVENTS_MAX];
+    int count = epoll_wait(sockets->poller, events, EVENTS_MAX, 0);
+    for (int i = 0; i < count; i++) {
+        struct socket *socket = events[i].data.ptr;
+        bool ends = (events[i].events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0;
+        for (bool more = events[i].events != EPOLLOUT; more;)
+            more = socket_read(socket) && ends;
+        socket_list(sockets, socket);
+    }
+}
+
+int64_t sockets_run(struct sockets *sockets)
+{
+    struct stage *stage = sockets->stage;
+    sockets_read(sockets);
+    sockets->stirred = false;
+    int64_t due_ns = gateway_run(sockets->gateway, stage->now_ns, g_get_real_time() / G_USEC_PER_SEC);
+    stage_advance(stage, stage->now_ns);
+    for (uint32_t wire = 0; sockets->disturbed && wire < GUEST_WIRES; wire++)
+        if (sockets->by_wire[wire] != NULL)
+            socket_list(sockets, sockets->by_wire[wire]);
+    sockets->disturbed = false;
+    GPtrArray *news = sockets->news;
+    sockets->news = sockets->visited;
+    sockets->visited = news;
+    for (guint i = 0; i < news->len; i++)
+        socket_visit(sockets, news->pdata[i]);
+    g_ptr_array_set_size(news, 0);
+    stage_advance(stage, stage->now_ns);
+    return sockets->stirred || sockets->disturbed ? stage->now_ns : due_ns;
+}
+
+bool sockets_finishing(const struct sockets *sockets)
+{
+    for (uint32_t wire = 0; wire < GUEST_WIRES; wire++)
+        if (sockets->by_wire[wire] != NULL && sockets->by_wire[wire]->over && sockets->by_wire[wire]->wired)
+            return true;
+    return false;
+}
+
+static gboolean sockets_are_ready(int poller, GIOCondition condition, gpointer context)
+{
+    (void)poller, (void)condition, (void)context;
+    return G_SOURCE_CONTINUE;
+}
+
+struct sockets *sockets_new(struct stage *stage, const char *password)
+{
+    static const struct gateway_hooks hooks = {.opened = hook_opened,
+                                               .send = hook_send,
+                                               .publish = hook_publish,
+                                               .route = hook_route,
+                                               .queue_defaults = hook_queue_defaults,
+                                               .queue_new = hook_queue_new,
+                                               .declare = hook_declare,
+                                               .changed = hook_changed,
+                                               .note = hook_note};
+    int poller = epoll_create1(EPOLL_CLOEXEC);
+    if (poller < 0)
+        return NULL;
+    struct sockets *sockets = g_new0(struct sockets, 1);
+    sockets->stage = stage;
+    sockets->poller = poller;
+    sockets->watch = g_unix_fd_add(poller, G_IO_IN, sockets_are_ready, NULL);
+    sockets->news = g_ptr_array_new();
+    sockets->visited = g_ptr_array_new();
+    sockets->gateway = gateway_new(&hooks, sockets, "guest", password);
+    paced_listen(stage->sim, &(struct wire_listener){.frame = wire_delivers, .lost = wire_is_lost, .context = sockets});
+    if (gateway_define_scenario(sockets->gateway, stage->scenario, stage->shape->queue))
+        return sockets;
+    sockets_free(sockets);
+    errno = ENOMEM;
+    return NULL;
+}
+
+void sockets_end(struct sockets *sockets)
+{
+    for (uint32_t wire = 0; wire < GUEST_WIRES; wire++)
+        if (sockets->by_wire[wire] != NULL && sockets->by_wire[wire]->link != NULL)
+            socket_reset(sockets, sockets->by_wire[wire], WIRE_END_OF_RUN);
+    stage_advance(sockets->stage, sockets->stage->now_ns);
+}
+
+void sockets_free(struct sockets *sockets)
+{
+    gateway_free(sockets->gateway);
+    for (uint32_t wire = 0; wire < GUEST_WIRES; wire++)
+        g_free(sockets->by_wire[wire]);
+    g_source_remove(sockets->watch);
+    close(sockets->poller);
+    g_ptr_array_unref(sockets->news);
+    g_ptr_array_unref(sockets->visited);
+    g_free(sockets);
+}

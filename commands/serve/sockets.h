@@ -1,0 +1,25 @@
+/* The sockets of the clients. Each joins a link of the gateway, which speaks AMQP, to a wire of the simulator. */
+#ifndef CRASHQ_SERVE_SOCKETS_H
+#define CRASHQ_SERVE_SOCKETS_H
+
+#include "commands/serve/stage.h"
+
+struct sockets;
+
+/* The stage must have its simulator. NULL: see errno. */
+struct sockets *sockets_new(struct stage *stage, const char *password);
+/* Ends all connections, with the last inputs for the stage. */
+void sockets_end(struct sockets *sockets);
+void sockets_free(struct sockets *sockets);
+
+void sockets_accept(void *context, uint16_t node, int descriptor);
+/* A listener of the simulator. */
+void sockets_recorded(struct sockets *sockets, const struct history_event *event);
+
+/* Reads, performs and writes as much as is possible at the time of the stage. Returns when it has work again. A socket
+ * that becomes ready before then ends the wait of GLib's default main context. */
+int64_t sockets_run(struct sockets *sockets);
+/* Whether a client has closed its socket, and its last commands are not performed yet. */
+bool sockets_finishing(const struct sockets *sockets);
+
+#endif

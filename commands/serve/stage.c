@@ -1,0 +1,187 @@
+#include "commands/serve/stage.h"
+
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "models/broker/exchange.h"
+
+#define TOPOLOGY_BYTES (64U << 20) /* committed when it is first used */
+
+struct topology {
+    struct arena arena;
+    struct exchanges exchanges;
+};
+
+struct stage *stage_new(struct scenario *scenario)
+{
+    struct stage *stage = g_new0(struct stage, 1);
+    stage->scenario = scenario;
+    stage->shape = shape_new(scenario, SHAPE_RUN);
+    stage->shape->oracle.actors = 0;
+    stage->topology = host_reserve(TOPOLOGY_BYTES);
+    arena_init(&stage->topology->arena, sizeof *stage->topology, TOPOLOGY_BYTES);
+    stage->first_alike = g_hash_table_new(NULL, NULL);
+    return stage;
+}
+
+void stage_free(struct stage *stage)
+{
+    simulator_free(stage->sim);
+    shape_free(stage->shape);
+    host_release(stage->topology, TOPOLOGY_BYTES);
+    g_hash_table_unref(stage->first_alike);
+    g_free(stage);
+}
+
+void stage_advance(struct stage *stage, int64_t now_ns)
+{
+    CHECK(now_ns >= stage->now_ns);
+    stage->now_ns = now_ns;
+    stage->status = simulator_run(stage->sim, now_ns, 0);
+}
+
+static void input_add(struct stage *stage, uint32_t wire)
+{
+    stage->input.wire = (uint16_t)wire;
+    stage->input.after_ns = stage->now_ns - stage->input_ns;
+    stage->input_ns = stage->now_ns;
+    served_add_input(stage->scenario, &stage->input);
+}
+
+void stage_input(struct stage *stage, enum guest_input_kind kind, uint32_t wire, uint32_t value)
+{
+    struct guest_input *input = guest_input_begin(&stage->input, kind);
+    if (kind == GUEST_OPEN)
+        input->node = (uint16_t)value;
+    else
+        input->value = value;
+    input_add(stage, wire);
+}
+
+void stage_send(struct stage *stage, uint32_t wire, const struct frame *frame)
+{
+    guest_input_begin(&stage->input, guest_input_kind_of(frame))->frame = *frame;
+    input_add(stage, wire);
+}
+
+/* ---- messages ---- */
+
+/* The digests stay in memory, because a short body could be guessed from one. */
+static uint64_t alike_find(struct stage *stage, const struct publication *publication)
+{
+    bool named = publication->id_bytes > 0;
+    uint64_t key = digest_bytes(publication->exchange, strlen(publication->exchange), named).low;
+    key = digest_bytes(publication->routing_key, strlen(publication->routing_key), key).low;
+    if (named)
+        key = digest_bytes(publication->id, publication->id_bytes, key).low;
+    else if (publication->body_bytes > 0)
+        key = digest_bytes(publication->body, publication->body_bytes, key).low;
+    uint64_t first = GPOINTER_TO_SIZE(g_hash_table_lookup(stage->first_alike, GSIZE_TO_POINTER(key)));
+    if (first == 0)
+        g_hash_table_insert(stage->first_alike, GSIZE_TO_POINTER(key), GSIZE_TO_POINTER(stage->messages));
+    return first;
+}
+
+uint32_t stage_route(const struct stage *stage, const struct address *address, uint16_t *ret_queues)
+{
+    return exchanges_route(&stage->topology->arena, &stage->topology->exchanges, address->exchange, address->words,
+                           address->count, ret_queues);
+}
+
+static void input_route(struct stage *stage, const struct address *address)
+{
+    uint16_t queues[QUEUES_MAX];
+    stage->input.queue_count = stage_route(stage, address, queues);
+    for (uint32_t i = 0; i < stage->input.queue_count; i++)
+        stage->input.queues[i] = queues[i];
+}
+
+/* Whether a dead letter would enter more queues without its exceptions, which cut cycles. */
+static bool letter_cycles(const struct stage *stage, const struct address *address)
+{
+    uint16_t queues[QUEUES_MAX];
+    uint32_t count = 0;
+    while (count < address->count && address->words[count] != WORD_EXCEPT)
+        count++;
+    return stage_route(stage, &(struct address){address->exchange, count, address->words}, queues) >
+           stage->input.queue_count;
+}
+
+void stage_publish(struct stage *stage, uint32_t wire, struct frame *frame, const struct publication *publication)
+{
+    struct message *message = &frame->message;
+    struct guest_input *input = guest_input_begin(&stage->input, publication->dead ? GUEST_DEAD_LETTER : GUEST_PUBLISH);
+    if (publication->dead) {
+        input->node = publication->node;
+    } else {
+        message->producer = stage->shape->guest;
+        message->epoch = 0;
+        message->sequence = ++stage->messages;
+        message->body = message_body(message->producer, 0, message->sequence, message->size_bytes);
+        input->value = (publication->confirms ? PUBLISH_CONFIRMS : 0) | (publication->id_bytes > 0 ? PUBLISH_NAMED : 0);
+        input->alike = alike_find(stage, publication);
+    }
+    input->frame = *frame;
+    input_route(stage, &publication->address);
+    if (publication->dead && letter_cycles(stage, &publication->address))
+        input->frame.flags |= FRAME_NEGATIVE;
+    input_add(stage, wire);
+}
+
+/* ---- definitions ---- */
+
+void stage_queue_defaults(const struct stage *stage, struct queue_wish *wish)
+{
+    const struct scenario *samples = served_of(stage->scenario)->samples;
+    if (samples->profile == NULL || wish->quorum >= samples->queue_count)
+        return;
+    const struct scenario_queue *sample = &samples->queues[wish->quorum];
+    bool fair = sample->priorities == UINT32_MAX;
+    wish->config.delivery_limit = (uint16_t)sample->delivery_limit;
+    wish->config.rules = sample->rules;
+    wish->config.rules.fair_priorities = fair;
+    wish->config.rules.max_priority = (uint8_t)(fair || sample->priorities == 0 ? 0 : sample->priorities - 1);
+}
+
+bool stage_queue_new(struct stage *stage, const struct queue_wish *wish, uint16_t *ret_queue)
+{
+    g_autofree char *name = g_strdup(wish->name);
+    struct served_queue queue = {.name = name,
+                                 .node = wish->node,
+                                 .replicas = wish->replicas,
+                                 .delivery_limit = wish->config.delivery_limit,
+                                 .quorum = wish->quorum,
+                                 .durable = wish->config.durable,
+                                 .rules = wish->config.rules};
+    if (!served_add_queue(stage->scenario, &queue))
+        return false;
+    *ret_queue = (uint16_t)(stage->scenario->queue_count - 1);
+    stage_input(stage, GUEST_DECLARE, 0, *ret_queue);
+    return true;
+}
+
+bool stage_declare(struct stage *stage, const struct declaration *declaration)
+{
+    struct arena *arena = &stage->topology->arena;
+    struct exchanges *exchanges = &stage->topology->exchanges;
+    bool to_exchange = declaration->kind == DECLARE_EXCHANGE_BINDING;
+    struct binding_config binding = {.exchange = declaration->address.exchange,
+                                     .to = to_exchange ? declaration->other : declaration->queue,
+                                     .to_exchange = to_exchange,
+                                     .count = declaration->address.count,
+                                     .words = declaration->address.words};
+    if (declaration->kind == DECLARE_QUEUE) {
+        CHECK(declaration->deletes);
+        exchanges_forget_queue(arena, exchanges, declaration->queue);
+        stage_input(stage, GUEST_DELETE, 0, declaration->queue);
+    } else if (declaration->kind == DECLARE_EXCHANGE && declaration->deletes) {
+        exchanges_delete(arena, exchanges, binding.exchange);
+    } else if (declaration->kind == DECLARE_EXCHANGE) {
+        return exchanges_declare(arena, exchanges, binding.exchange, declaration->type, declaration->other) == DECLARED;
+    } else if (declaration->deletes) {
+        exchanges_unbind(arena, exchanges, &binding);
+    } else {
+        return exchanges_bind(arena, exchanges, &binding) == DECLARED;
+    }
+    return true;
+}

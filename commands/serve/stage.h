@@ -1,0 +1,42 @@
+/* The stage: a running simulator, and the conversion of the guest's deeds into its inputs (sim/world/guest_input.h).
+ * An input gets the time of the last stage_advance(), and takes effect in the next one.
+ *
+ * The cluster has one table of exchanges and bindings. A message is routed when its client publishes it, so that the
+ * measures know its queues even if it never reaches a node. The stage has no oracle; the repetition of the run has. */
+#ifndef CRASHQ_SERVE_STAGE_H
+#define CRASHQ_SERVE_STAGE_H
+
+#include <glib.h>
+
+#include "commands/amqp/door.h"
+#include "sim/run/paced.h"
+
+struct stage {
+    struct scenario *scenario; /* borrowed; see analysis/result/served.h */
+    struct world_shape *shape;
+    struct simulator *sim; /* the owner makes it from `shape`, and stage_free() frees it */
+    enum simulator_status status;
+    int64_t now_ns, input_ns;
+    uint64_t messages;
+    struct topology *topology;
+    GHashTable *first_alike; /* digest of a publish -> sequence */
+    struct guest_input input;
+};
+
+struct stage *stage_new(struct scenario *scenario);
+void stage_free(struct stage *stage);
+
+void stage_advance(struct stage *stage, int64_t now_ns);
+
+/* An input without a frame. For GUEST_OPEN, `value` is the node. */
+void stage_input(struct stage *stage, enum guest_input_kind kind, uint32_t wire, uint32_t value);
+
+/* The hooks of the gateway. */
+void stage_send(struct stage *stage, uint32_t wire, const struct frame *frame);
+void stage_publish(struct stage *stage, uint32_t wire, struct frame *frame, const struct publication *publication);
+uint32_t stage_route(const struct stage *stage, const struct address *address, uint16_t *ret_queues);
+void stage_queue_defaults(const struct stage *stage, struct queue_wish *wish); /* those of the profile */
+bool stage_queue_new(struct stage *stage, const struct queue_wish *wish, uint16_t *ret_queue);
+bool stage_declare(struct stage *stage, const struct declaration *declaration);
+
+#endif

@@ -1,0 +1,23 @@
+/* Tells the user the faults of a running cluster, and performs the requests of `crashq fault`. */
+#ifndef CRASHQ_SERVE_STRIKE_H
+#define CRASHQ_SERVE_STRIKE_H
+
+#include "commands/serve/stage.h"
+
+/* The targets of a fault that begins or ends are collected into one line. */
+struct strikes {
+    struct stage *stage;
+    bool quiet;
+    GString *line; /* empty: there is none */
+    struct history_event first;
+    uint32_t targets;
+    GString *answer; /* about the fault that is being injected */
+    bool hit;
+};
+
+void strikes_recorded(struct strikes *strikes, const struct history_event *event);
+void strikes_print(struct strikes *strikes);
+/* Performs a fault, or `heal`, at the time of the stage. See control_answer. */
+int strikes_inject(struct strikes *strikes, const char *request, GString *ret_line);
+
+#endif

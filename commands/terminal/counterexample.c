@@ -1,0 +1,218 @@
+/* Prints a counterexample of a check: a line for each action, with its effects.
+ *
+ * The start of the cluster is one line, and so is an election that nothing disturbs. Such an election consists of
+ * actions of nodes without a fault, which concern no message, with one candidate. The last action is always a line of
+ * its own, and so are all actions of two elections in the same term, because their details are the counterexample.
+ * repro.yaml lists all actions. */
+#include <stdio.h>
+
+#include "analysis/story/door.h"
+#include "commands/terminal/checked.h"
+#include "commands/trace/door.h"
+
+#define NO_NODE UINT32_MAX
+
+struct effects { /* of one action */
+    GString *text;
+    gboolean calm;        /* it can be a part of an undisturbed election */
+    uint32_t candidate;   /* the node that asks for votes; NO_NODE: none */
+    struct event elected; /* actor NO_NODE: no node becomes the leader */
+};
+
+struct reader {
+    const struct world_shape *shape;
+    struct effects *effects; /* of the current action */
+};
+
+/* ---- the effects of an action ---- */
+
+static gboolean event_is_calm(const struct event *event)
+{
+    return event->kind == EVENT_CANDIDATE || event->kind == EVENT_ELECTED || event->kind == EVENT_FOLLOWS ||
+           event->kind == EVENT_LEADERLESS || event->kind == EVENT_IN_SYNC || event->kind == EVENT_CONNECTED;
+}
+
+static void effects_add(void *context, const struct event *event)
+{
+    const struct reader *reader = context;
+    struct effects *effects = reader->effects;
+    gboolean named =
+        event->actor < reader->shape->actor_count && event->kind != EVENT_LOST && event->kind != EVENT_BROKEN;
+    g_autofree char *text = event_text(reader->shape, event);
+    g_string_append_printf(effects->text, "%s%s%s%s", effects->text->len > 0 ? "; " : "",
+                           named ? reader->shape->actors[event->actor].name : "", named ? " " : "", text);
+    effects->calm = effects->calm && event_is_calm(event);
+    if (event->kind == EVENT_CANDIDATE)
+        effects->candidate = event->actor;
+    if (event->kind == EVENT_ELECTED)
+        effects->elected = *event;
+}
+
+/* Whether an action is one of nodes, and neither a fault nor a restart. */
+static gboolean action_is_calm(const struct world_shape *shape, const struct action *action)
+{
+    switch ((enum action_kind)action->kind) {
+    case ACTION_TIMER:
+    case ACTION_CONTINUE:
+    case ACTION_SYNCED:
+        return action->cut == 0 && shape_is_node(shape, action->actor);
+    case ACTION_DELIVER:
+    case ACTION_ACCEPT:
+    case ACTION_REFUSE:
+    case ACTION_ESTABLISHED:
+        return action->cut == 0 && shape_is_node(shape, shape_actor_at(shape, action->connection, 0)) &&
+               shape_is_node(shape, shape_actor_at(shape, action->connection, 1));
+    default:
+        return FALSE;
+    }
+}
+
+/* The frame that an action delivers, as text: "n2 asks for a vote". NULL: it delivers none. */
+static char *delivered_text(const struct world_shape *shape, const struct world *world, const struct action *action,
+                            gboolean *ret_has_message)
+{
+    if (action->kind != ACTION_DELIVER || !world_is_enabled(world, action))
+        return NULL;
+    const struct frame *frame = world_next_frame(world, action->connection, action->end);
+    g_autofree char *text = frame_text(shape, frame);
+    *ret_has_message = frame_message(frame) != NULL;
+    return g_strdup_printf("%s %s", shape->actors[shape_actor_at(shape, action->connection, 1u - action->end)].name,
+                           text);
+}
+
+static void effects_clear(void *effects)
+{
+    g_string_free(((struct effects *)effects)->text, TRUE);
+}
+
+/* The effects (struct effects) of the first actions of a counterexample. They are unknown from the action on at which
+ * the replay differs. Those of the last action include the properties that are broken in the quiet state after it. */
+static GArray *effects_of(const struct checked *checked, const struct check_trace *trace, guint count)
+{
+    const struct action *actions = trace->actions;
+    g_autofree char *stopped = NULL;
+    GArray *all = g_array_new(FALSE, FALSE, sizeof(struct effects));
+    g_array_set_clear_func(all, effects_clear);
+    struct reader reader = {.shape = checked->shape};
+    struct story *story = story_new(checked->shape, effects_add, &reader);
+    struct world *world = world_new(checked->shape);
+    if (checked->start != NULL)
+        world_restore(world, checked->start);
+    for (guint i = 0; i < count; i++) {
+        const struct world_effects *seen = NULL;
+        bool known = stopped == NULL && (trace->differs == 0 || i < trace->differs);
+        gboolean has_message = FALSE;
+        g_autofree char *content = known ? delivered_text(checked->shape, world, &actions[i], &has_message) : NULL;
+        struct effects effects = {.text = g_string_new(NULL),
+                                  .calm = action_is_calm(checked->shape, &actions[i]) && !has_message,
+                                  .candidate = NO_NODE,
+                                  .elected = event_new(EVENT_ELECTED, NO_NODE)};
+        reader.effects = &effects;
+        known = known && (stopped = listed_apply(world, &actions[i], i + 1, &seen)) == NULL;
+        if (known)
+            story_applied(story, i, &actions[i], world, seen);
+        if (known && i + 1 == trace->length && !listed_breaks(checked->shape, seen, trace_name(trace)) &&
+            (stopped = listed_apply(world, NULL, i + 1, &seen)) == NULL)
+            story_applied(story, i, &(struct action){0}, world, seen);
+        if (effects.text->len == 0 && content != NULL)
+            g_string_append(effects.text, content);
+        g_array_append_val(all, effects);
+    }
+    world_free(world);
+    story_free(story);
+    return all;
+}
+
+/* ---- elections ---- */
+
+static const struct effects *effects_at(const GArray *all, guint i)
+{
+    return &g_array_index(all, struct effects, i);
+}
+
+/* Whether this is the only election of its queue in its term. */
+static gboolean is_only_leader(const GArray *all, const struct event *elected)
+{
+    for (guint i = 0; i < all->len; i++) {
+        const struct event *other = &effects_at(all, i)->elected;
+        if (other->actor != NO_NODE && other->actor != elected->actor && other->queue == elected->queue &&
+            other->value == elected->value)
+            return FALSE;
+    }
+    return TRUE;
+}
+
+/* The end of the undisturbed election that begins with action `first`: the number of its last action. 0: none begins
+ * there. */
+static guint election_end(const GArray *all, guint first)
+{
+    uint32_t candidate = NO_NODE;
+    for (guint i = first; i + 1 < all->len && effects_at(all, i)->calm; i++) {
+        const struct effects *effects = effects_at(all, i);
+        if (effects->candidate != NO_NODE && candidate != NO_NODE && candidate != effects->candidate)
+            return 0;
+        candidate = effects->candidate != NO_NODE ? effects->candidate : candidate;
+        if (effects->elected.actor != NO_NODE)
+            return effects->elected.actor == candidate && is_only_leader(all, &effects->elected) ? i : 0;
+    }
+    return 0;
+}
+
+/* ---- printing ---- */
+
+/* A check can start in the middle of a run. */
+static void print_start(const struct checked *checked)
+{
+    const struct world_shape *shape = checked->shape;
+    g_autoptr(GString) down = g_string_new(NULL);
+    struct world *world = world_new(shape);
+    world_restore(world, checked->start);
+    for (uint32_t node = 0; node < shape->node_count; node++)
+        if (!world_actor_up(world, node))
+            g_string_append_printf(down, "%s%s", down->len > 0 ? ", " : ", without ", shape->actors[node].name);
+    printf("  start  the run at %g s%s\n", (double)checked->scenario->check.from_ns / 1e9, down->str);
+    world_free(world);
+}
+
+static void print_head(const struct checked *checked, const struct check_trace *trace)
+{
+    if (trace->property == PROPERTY_COUNT)
+        printf("\nthe check fails after %u actions:\n", trace->length);
+    else
+        printf("\n%s breaks after %u actions:\n", trace_name(trace), trace->length);
+    if (checked->start != NULL)
+        print_start(checked);
+    if (trace->settled > 0)
+        printf("    1-%-4u the nodes and clients start and connect\n", trace->settled);
+}
+
+static void print_line(const char *numbers, const char *action, const char *effects)
+{
+    if (effects[0] == '\0')
+        printf("  %5s  %s\n", numbers, action);
+    else
+        printf("  %5s  %-28s %s\n", numbers, action, effects);
+}
+
+void counterexample_print(const struct checked *checked, const struct check_trace *trace)
+{
+    gboolean failed = trace->property == PROPERTY_COUNT; /* the last action cannot be executed */
+    g_autoptr(GPtrArray) actions = trace_texts(checked->shape, trace);
+    g_autoptr(GArray) all = effects_of(checked, trace, trace->length - (failed ? 1 : 0));
+    print_head(checked, trace);
+    for (guint i = trace->settled; i < all->len; i++) {
+        guint last = election_end(all, i);
+        gboolean election = last > i;
+        g_autofree char *numbers = election ? g_strdup_printf("%u-%u", i + 1, last + 1) : g_strdup_printf("%u", i + 1);
+        i = election ? last : i;
+        print_line(numbers, election ? "an election" : actions->pdata[i], effects_at(all, i)->text->str);
+    }
+    g_autofree char *length = g_strdup_printf("%u", trace->length),
+                    *fact = g_strdup_printf("'%s' is false", trace->fact);
+    if (failed)
+        print_line(length, actions->pdata[trace->length - 1], fact);
+    if (trace->differs != 0)
+        printf("  A replay differs from the search at action %u: a step depends on state that its canonical form "
+               "lacks,\n  or it is not deterministic.\n",
+               trace->differs);
+}

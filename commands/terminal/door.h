@@ -1,0 +1,13 @@
+/* The tables and the result.json of runs, comparisons, sweeps and checks. */
+#ifndef CRASHQ_TERMINAL_DOOR_H
+#define CRASHQ_TERMINAL_DOOR_H
+
+#include "commands/terminal/answers.h"
+#include "commands/terminal/at_risk.h"
+#include "commands/terminal/checked.h"
+#include "commands/terminal/compare.h"
+#include "commands/terminal/report.h"
+#include "commands/terminal/sweep.h"
+#include "commands/terminal/violation.h"
+
+#endif

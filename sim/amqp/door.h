@@ -1,7 +1,0 @@
-/* The public headers of this folder. */
-#ifndef CRASHQ_AMQP_DOOR_H
-#define CRASHQ_AMQP_DOOR_H
-
-#include "sim/amqp/gateway.h"
-
-#endif

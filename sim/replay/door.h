@@ -1,8 +1,0 @@
-/* Repeats the run or the counterexample of a reproducer. */
-#ifndef CRASHQ_REPLAY_DOOR_H
-#define CRASHQ_REPLAY_DOOR_H
-
-#include "sim/replay/check_start.h"
-#include "sim/replay/replay.h"
-
-#endif

@@ -1,0 +1,262 @@
+/* Histories of clients in which a broker keeps or breaks each property. */
+#include "tests/sim_scenario/loaded.h"
+
+#include <math.h>
+
+#include "analysis/measures/agreement.h"
+#include "commands/live/broker.h"
+#include "commands/live/judge.h"
+#include "commands/live/tally.h"
+
+enum { NODE, PRODUCER, CONSUMER };
+
+static struct scenario *scenario;
+static struct world_shape *shape;
+static struct live_log *history;
+static struct live_judgement judged;
+
+static int begin(G_GNUC_UNUSED void **state)
+{
+    scenario = loaded_with("queues: {q: {delivery-limit: 1}, other: {}}\nproducers: {p: {queue: q, rate: 1/s}}\n"
+                           "consumers: {c: {queue: q, prefetch: 2, dedupe: {window: 1000}}}\n",
+                           NULL);
+    shape = shape_new(scenario, SHAPE_RUN);
+    history = live_log_new();
+    return 0;
+}
+
+static int end(G_GNUC_UNUSED void **state)
+{
+    measures_free(judged.measures);
+    g_array_unref(judged.events);
+    live_log_free(history);
+    shape_free(shape);
+    scenario_free(scenario);
+    return 0;
+}
+
+static void sees(uint16_t actor, uint8_t kind, uint64_t sequence, uint64_t tag, uint8_t flags)
+{
+    struct observation seen = {.kind = kind,
+                               .actor = actor,
+                               .tag = tag,
+                               .flags = flags,
+                               .message = {.producer = PRODUCER, .sequence = sequence}};
+    live_log_add(history,
+                 &(struct history_event){.time_ns = (int64_t)history->count * NS_PER_MS, .observation = &seen});
+}
+
+static void confirmed(uint64_t count)
+{
+    static const uint8_t kinds[] = {OBSERVE_ATTEMPTED, OBSERVE_SENT, OBSERVE_ANSWER, OBSERVE_ANSWERED};
+    for (uint64_t sequence = 1; sequence <= count; sequence++)
+        for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++)
+            sees(PRODUCER, kinds[i], sequence, sequence, 0);
+}
+
+static void consumed(uint64_t sequence, uint64_t tag, uint8_t flags)
+{
+    sees(CONSUMER, OBSERVE_DELIVERED, sequence, tag, flags);
+    sees(CONSUMER, OBSERVE_COMPLETED, sequence, tag, 0);
+    sees(CONSUMER, OBSERVE_ACKED, sequence, tag, 0);
+}
+
+/* Ends the run with the first `kept` messages in the queue. */
+static uint32_t violated(uint64_t kept)
+{
+    live_log_add(history, &(struct history_event){.time_ns = NS_PER_S, .kind = HISTORY_PHASE, .value = PHASE_END});
+    for (uint64_t sequence = 1; sequence <= kept; sequence++)
+        sees(NODE, OBSERVE_RECOVERED, sequence, 0, 0);
+    judged = live_judge(shape, history, 0);
+    return judged.totals.violated;
+}
+
+static double measure(const char *path)
+{
+    return measures_get(judged.measures, path).value;
+}
+
+static void a_correct_broker_is_judged_only_from_outside(G_GNUC_UNUSED void **state)
+{
+    confirmed(3);
+    history->count++; /* a killed writer */
+    for (uint64_t i = 1; i <= 3; i++)
+        consumed(i, i, 0);
+    assert_int_equal(violated(0), 0);
+    assert_int_equal(judged.totals.exercised[PROPERTY_DURABILITY], 3);
+    assert_int_equal(judged.totals.exercised[PROPERTY_DELIVERED], 1);
+    assert_int_equal(judged.totals.exercised[PROPERTY_RECOVERY], 0);
+    assert_true(measure("availability.publish.max_gap") == 0.004 && measure("availability.delivery.max_gap") == 0.013);
+    assert_true(isnan(measure("cost.fsyncs")) && isnan(measure("availability.service.up")));
+}
+
+static void a_message_is_lost_only_if_the_queue_has_not_kept_it(G_GNUC_UNUSED void **state)
+{
+    confirmed(3);
+    assert_int_equal(violated(2), 1u << PROPERTY_DURABILITY);
+    assert_true(measure("messages.lost") == 1 && measure("messages.kept") == 2);
+    assert_int_equal(judged.totals.exercised[PROPERTY_DELIVERED], 0);
+}
+
+static void losses_are_unknown_if_the_queue_could_not_be_read(G_GNUC_UNUSED void **state)
+{
+    confirmed(3);
+    history->uncounted = true;
+    assert_int_equal(violated(0), 0);
+    assert_true(isnan(measure("messages.lost")) && judged.measures->lost_from[0] == 0);
+}
+
+/* Of two confirmed messages, the witness has seen the first expire. */
+static void one_expires(const char *rules)
+{
+    g_autofree char *text =
+        g_strdup_printf("queues: {q: {%s}, other: {}}\nproducers: {p: {queue: q, rate: 1/s}}\n", rules);
+    shape_free(shape);
+    scenario_free(scenario);
+    scenario = loaded_with(text, NULL);
+    shape = shape_new(scenario, SHAPE_RUN);
+    confirmed(2);
+    sees(NODE, OBSERVE_DIED, 1, 0, REMOVAL_EXPIRED);
+}
+
+static bool doubtful(bool shaken)
+{
+    struct tally *tally = tally_new(shape);
+    for (uint64_t i = 0; i < history->count; i++)
+        tally_add(tally, &history->records[i].seen);
+    bool result = tally_is_doubtful(tally, shaken);
+    tally_free(tally);
+    return result;
+}
+
+static void a_message_that_the_witness_lacks_is_lost_or_after_a_fault_unknown(G_GNUC_UNUSED void **state)
+{
+    one_expires("ttl: 1ms");
+    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+    assert_true(measure("messages.expired") == 1 && measure("messages.lost") == 1);
+    assert_true(doubtful(true) && !doubtful(false));
+}
+
+static void a_dead_letter_that_its_target_lacks_is_lost(G_GNUC_UNUSED void **state)
+{
+    one_expires("ttl: 1ms, dead-letter: {queue: other, strategy: at-least-once}");
+    sees(NODE, OBSERVE_RECOVERED, 2, 0, 0);
+    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+    assert_true(measure("messages.dead_letters_lost") == 1 && !doubtful(true));
+}
+
+static void a_requeued_message_must_return(G_GNUC_UNUSED void **state)
+{
+    confirmed(1);
+    sees(CONSUMER, OBSERVE_DELIVERED, 1, 1, 0);
+    sees(CONSUMER, OBSERVE_ACKED, 1, 1, FRAME_NEGATIVE | FRAME_REQUEUE);
+    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+}
+
+static void refused_and_exhausted_messages_are_not_lost(G_GNUC_UNUSED void **state)
+{
+    confirmed(2);
+    sees(CONSUMER, OBSERVE_DELIVERED, 1, 1, 0);
+    sees(CONSUMER, OBSERVE_ACKED, 1, 1, FRAME_NEGATIVE);
+    sees(CONSUMER, OBSERVE_DELIVERED, 2, 2, 0);
+    sees(CONSUMER, OBSERVE_DELIVERED, 2, 3, FRAME_REDELIVERED);
+    assert_int_equal(violated(0), 0);
+    assert_true(measure("messages.exhausted") == 1 && judged.measures->lost_from[0] == 0);
+}
+
+static void a_poison_message_is_exhausted_although_a_stream_lists_it(G_GNUC_UNUSED void **state)
+{
+    confirmed(1);
+    for (uint64_t tag = 1; tag <= 2; tag++) {
+        sees(CONSUMER, OBSERVE_DELIVERED, 1, tag, FRAME_REDELIVERED);
+        sees(CONSUMER, OBSERVE_ACKED, 1, tag, FRAME_NEGATIVE | FRAME_REQUEUE);
+    }
+    assert_int_equal(violated(1), 0);
+    assert_true(measure("messages.exhausted") == 1);
+}
+
+static void a_message_that_was_never_published_is_a_phantom(G_GNUC_UNUSED void **state)
+{
+    confirmed(1);
+    consumed(2, 1, 0);
+    assert_int_equal(violated(1), 1u << PROPERTY_NO_PHANTOM);
+}
+
+static void overtaking_breaks_the_order(G_GNUC_UNUSED void **state)
+{
+    confirmed(2);
+    consumed(2, 1, 0);
+    consumed(1, 2, 0);
+    assert_int_equal(violated(0), 1u << PROPERTY_FIFO);
+}
+
+static void a_second_answer_is_one_too_many(G_GNUC_UNUSED void **state)
+{
+    confirmed(1);
+    sees(PRODUCER, OBSERVE_ANSWER, 0, 1, 0);
+    assert_int_equal(violated(1), 1u << PROPERTY_ONE_ANSWER);
+}
+
+static void the_third_held_message_exceeds_the_prefetch(G_GNUC_UNUSED void **state)
+{
+    confirmed(3);
+    for (uint64_t i = 1; i <= 3; i++)
+        sees(CONSUMER, OBSERVE_DELIVERED, i, i, 0);
+    assert_int_equal(violated(3), 1u << PROPERTY_PREFETCH);
+    assert_int_equal(judged.totals.breaches[PROPERTY_PREFETCH], 1);
+}
+
+static void each_publish_permits_one_delivery_without_the_flag(G_GNUC_UNUSED void **state)
+{
+    confirmed(1);
+    sees(PRODUCER, OBSERVE_SENT, 1, 2, 0);
+    for (uint64_t tag = 1; tag <= 3; tag++)
+        consumed(1, tag, 0);
+    assert_int_equal(violated(0), 1u << PROPERTY_REDELIVERED);
+    assert_int_equal(judged.totals.breaches[PROPERTY_NO_DUPLICATE], 2);
+    assert_int_equal(judged.totals.breaches[PROPERTY_REDELIVERED], 1);
+}
+
+static void a_changed_payload_names_no_message(G_GNUC_UNUSED void **state)
+{
+    struct message message = {.producer = 1, .sequence = 7, .size_bytes = 40, .body = message_body(1, 0, 7, 40)};
+    size_t bytes;
+    g_autofree uint8_t *body = live_body(&message, &bytes);
+    for (size_t length = 0; length <= bytes; length++)
+        assert_int_equal(live_body_read(body, length, 0).sequence, length == bytes ? 7 : 0);
+    body[39] ^= 1;
+    assert_int_equal(live_body_read(body, bytes, 0).sequence, 0);
+}
+
+static void a_prediction_agrees_within_its_range_or_near_the_measurement(G_GNUC_UNUSED void **state)
+{
+    const struct spread wide = {5, 1, 9}, ten = {10, 10, 10}, none = {0, 0, 0};
+    assert_true(agreement_holds(MEASURE_COUNT, &wide, 9) && !agreement_holds(MEASURE_COUNT, &wide, 10));
+    assert_true(agreement_holds(MEASURE_COUNT, &ten, 12) && !agreement_holds(MEASURE_COUNT, &ten, 13));
+    assert_true(agreement_holds(MEASURE_SECONDS, &none, 0.19) && !agreement_holds(MEASURE_SECONDS, &none, 0.21));
+    assert_false(agreement_holds(MEASURE_COUNT, &none, 0.19));
+}
+
+#define JUDGED(name) cmocka_unit_test_setup_teardown(name, begin, end)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        JUDGED(a_correct_broker_is_judged_only_from_outside),
+        JUDGED(a_message_is_lost_only_if_the_queue_has_not_kept_it),
+        JUDGED(losses_are_unknown_if_the_queue_could_not_be_read),
+        JUDGED(a_message_that_the_witness_lacks_is_lost_or_after_a_fault_unknown),
+        JUDGED(a_dead_letter_that_its_target_lacks_is_lost),
+        JUDGED(a_requeued_message_must_return),
+        JUDGED(refused_and_exhausted_messages_are_not_lost),
+        JUDGED(a_poison_message_is_exhausted_although_a_stream_lists_it),
+        JUDGED(a_message_that_was_never_published_is_a_phantom),
+        JUDGED(overtaking_breaks_the_order),
+        JUDGED(a_second_answer_is_one_too_many),
+        JUDGED(the_third_held_message_exceeds_the_prefetch),
+        JUDGED(each_publish_permits_one_delivery_without_the_flag),
+        cmocka_unit_test(a_changed_payload_names_no_message),
+        cmocka_unit_test(a_prediction_agrees_within_its_range_or_near_the_measurement),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
