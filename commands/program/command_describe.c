@@ -1,5 +1,5 @@
 /* crashq describe: prints one of the descriptions of describe.h. */
-#include "commands/program/commands.h"
+#include "commands/cli/door.h"
 #include "commands/program/describe.h"
 
 static const struct topic {

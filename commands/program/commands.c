@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "commands/cli/door.h"
-#include "commands/program/commands.h"
 #include "commands/program/describe.h"
 #include "sim/scenario/keys.h"
 

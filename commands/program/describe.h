@@ -4,7 +4,6 @@
 #define CRASHQ_DESCRIBE_H
 
 #include "commands/cli/door.h"
-#include "commands/program/commands.h"
 #include "sim/scenario/keys.h"
 
 /* Each writes to standard output. */
@@ -14,7 +13,6 @@ void describe_schema(void);
 
 /* The rows of the tables, counted from 0. NULL or false: there are no more. */
 const struct command *command_at(size_t index); /* without hidden commands */
-const char *list_topic_at(size_t index);
 const char *describe_topic_at(size_t index);
 struct option_text {
     const char *name;

@@ -1,6 +1,6 @@
 /* The completion for bash. Where it offers no words, bash completes the names of files. */
 #include "analysis/figure/door.h"
-#include "commands/program/commands.h"
+#include "commands/cli/door.h"
 #include "commands/program/describe.h"
 
 static void command_print(const struct command *command)

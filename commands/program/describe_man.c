@@ -1,5 +1,5 @@
 /* The page crashq(1), in the macros of man(7). */
-#include "commands/program/commands.h"
+#include "commands/cli/door.h"
 #include "commands/program/describe.h"
 
 /* Prints lines of text. Quotes and hyphens stay ASCII, so that readers can copy commands. */

@@ -5,7 +5,6 @@
 #include <gsl/gsl_errno.h>
 
 #include "commands/cli/door.h"
-#include "commands/program/commands.h"
 #include "commands/program/tables.h"
 
 #ifndef CRASHQ_COMMIT

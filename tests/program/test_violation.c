@@ -10,7 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "commands/program/commands.h"
+#include "commands/cli/door.h"
 #include "commands/terminal/checked.h"
 #include "commands/terminal/report.h"
 #include "commands/terminal/violation.h"

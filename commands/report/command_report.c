@@ -2,7 +2,7 @@
 
 #include "analysis/figure/door.h"
 #include "analysis/report/door.h"
-#include "commands/program/commands.h"
+#include "commands/cli/door.h"
 #include "commands/report/door.h"
 
 enum report_format { REPORT_HTML, REPORT_MARKDOWN, REPORT_JUNIT, REPORT_FORMATS };

@@ -5,8 +5,6 @@
 #include "analysis/figure/door.h"
 #include "analysis/story/door.h"
 #include "commands/cli/door.h"
-#include "commands/program/commands.h"
-#include "commands/program/describe.h"
 #include "models/base/marks.h"
 #include "models/oracle/oracle.h"
 #include "sim/scenario/distribution.h"

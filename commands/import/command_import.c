@@ -2,8 +2,7 @@
 #include <stdio.h>
 
 #include "commands/cli/door.h"
-#include "commands/program/commands.h"
-#include "commands/program/imported.h"
+#include "commands/import/imported.h"
 
 int command_import(int argc, char **argv)
 {

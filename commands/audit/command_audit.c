@@ -1,9 +1,9 @@
 /* crashq audit: runs the standard failures against a scenario, or against the definitions of a RabbitMQ broker. */
 #include "analysis/result/door.h"
 #include "commands/audit/door.h"
+#include "commands/cli/door.h"
 #include "commands/folder/door.h"
-#include "commands/program/commands.h"
-#include "commands/program/imported.h"
+#include "commands/import/door.h"
 #include "sim/scenario/load.h"
 
 static int audit_finish(struct audit *audit, const struct options *options, const char *directory)

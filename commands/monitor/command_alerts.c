@@ -3,8 +3,8 @@
 
 #include "analysis/result/json.h"
 #include "analysis/text/shipped.h"
-#include "commands/program/commands.h"
-#include "commands/program/scraped.h"
+#include "commands/cli/door.h"
+#include "commands/monitor/scraped.h"
 #include "models/base/units.h"
 
 static double seconds(int64_t ns)

@@ -6,7 +6,6 @@
 
 #include "analysis/figure/door.h"
 #include "commands/cli/door.h"
-#include "commands/program/commands.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/text_file.h"
 

@@ -3,8 +3,8 @@
 #include <math.h>
 
 #include "analysis/result/json.h"
+#include "commands/cli/door.h"
 #include "commands/monitor/door.h"
-#include "commands/program/commands.h"
 #include "models/base/units.h"
 
 #define TIMEOUT_NS (2 * NS_PER_S)

@@ -5,7 +5,6 @@
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
-#include "commands/program/commands.h"
 #include "commands/replay/door.h"
 #include "commands/search/door.h"
 #include "commands/terminal/door.h"

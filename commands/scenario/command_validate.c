@@ -5,7 +5,6 @@
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
 #include "commands/cli/door.h"
-#include "commands/program/commands.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/problem.h"
 #include "sim/scenario/text_file.h"

@@ -6,7 +6,6 @@
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
-#include "commands/program/commands.h"
 #include "commands/replay/door.h"
 #include "commands/terminal/door.h"
 #include "models/base/units.h"

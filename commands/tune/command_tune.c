@@ -1,6 +1,6 @@
 /* crashq tune: finds the best values of `vary` that meet `expect` (commands/tune/tune.h), and writes the result. */
+#include "commands/cli/door.h"
 #include "commands/folder/door.h"
-#include "commands/program/commands.h"
 #include "commands/terminal/door.h"
 #include "commands/tune/door.h"
 #include "sim/scenario/load.h"

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_PROGRAM_COMMANDS_H
 #define CRASHQ_PROGRAM_COMMANDS_H
 
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 
 struct command {
     const char *name;
@@ -47,5 +47,12 @@ int command_example(int argc, char **argv);
 int command_describe(int argc, char **argv);
 int command_list(int argc, char **argv);
 int command_stream(int argc, char **argv); /* hidden command, used by --verify-determinism */
+
+/* The commands that `crashq merge` continues. Each takes parsed options, and returns the exit status. */
+int command_run_with(const struct options *options);
+int command_compare_with(const struct options *options);
+int command_hunt_with(const struct options *options);
+
+const char *list_topic_at(size_t index);
 
 #endif

@@ -2,8 +2,8 @@
 #include <stdlib.h>
 
 #include "analysis/figure/door.h"
-#include "commands/program/commands.h"
-#include "commands/program/scraped.h"
+#include "commands/cli/door.h"
+#include "commands/monitor/scraped.h"
 #include "models/base/host.h"
 #include "models/base/units.h"
 

@@ -1,13 +1,13 @@
 /* Two child processes write their events (time, action, fingerprint so far) to pipes. The parent reads both pipes in
  * parallel and compares the events. */
-#include "commands/program/determinism.h"
+#include "commands/run/determinism.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "commands/program/commands.h"
+#include "commands/cli/door.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"

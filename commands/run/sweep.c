@@ -1,4 +1,4 @@
-#include "commands/program/sweep_run.h"
+#include "commands/run/sweep_run.h"
 
 #include <stdio.h>
 

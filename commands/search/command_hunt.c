@@ -6,8 +6,6 @@
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
-#include "commands/program/commands.h"
-#include "commands/program/merged_commands.h"
 #include "commands/search/door.h"
 #include "commands/shards/door.h"
 #include "commands/terminal/door.h"

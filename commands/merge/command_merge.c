@@ -1,6 +1,5 @@
 /* crashq merge: gives the runs of all shards to the command that they are a part of (commands/shards/shard.h). */
-#include "commands/program/commands.h"
-#include "commands/program/merged_commands.h"
+#include "commands/cli/door.h"
 #include "commands/shards/door.h"
 
 static int merge_shards(const struct options *given, const GPtrArray *shards)

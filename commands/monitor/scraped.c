@@ -1,4 +1,4 @@
-#include "commands/program/scraped.h"
+#include "commands/monitor/scraped.h"
 
 #include "analysis/result/door.h"
 #include "models/base/units.h"

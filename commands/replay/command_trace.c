@@ -4,7 +4,6 @@
 
 #include "analysis/story/door.h"
 #include "commands/cli/door.h"
-#include "commands/program/commands.h"
 #include "commands/replay/door.h"
 #include "commands/terminal/door.h"
 #include "commands/trace/door.h"

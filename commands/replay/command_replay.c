@@ -3,7 +3,6 @@
 
 #include "analysis/result/json.h"
 #include "commands/cli/door.h"
-#include "commands/program/commands.h"
 #include "commands/replay/door.h"
 #include "sim/scenario/load.h"
 

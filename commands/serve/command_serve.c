@@ -7,8 +7,8 @@
 
 #include "analysis/result/door.h"
 #include "analysis/story/door.h"
+#include "commands/cli/door.h"
 #include "commands/folder/door.h"
-#include "commands/program/commands.h"
 #include "commands/serve/door.h"
 #include "commands/terminal/door.h"
 #include "commands/trace/door.h"

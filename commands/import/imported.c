@@ -1,4 +1,4 @@
-#include "commands/program/imported.h"
+#include "commands/import/imported.h"
 
 #include "sim/scenario/text_file.h"
 

@@ -4,7 +4,6 @@
 
 #include "analysis/text/shipped.h"
 #include "commands/cli/door.h"
-#include "commands/program/commands.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 

@@ -4,7 +4,6 @@
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
 #include "commands/live/door.h"
-#include "commands/program/commands.h"
 #include "commands/terminal/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"

@@ -1,7 +1,7 @@
 /* crashq fault: injects a fault into the cluster of a running `crashq serve`. */
 #include <string.h>
 
-#include "commands/program/commands.h"
+#include "commands/cli/door.h"
 #include "commands/serve/door.h"
 
 static int fault_send(const struct options *options)
