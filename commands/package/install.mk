@@ -3,7 +3,7 @@ PREFIX ?= /usr/local
 ROOT    = $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
 
 DATA_FILES = $(sort $(shell find plots scenarios -type f))
-DOC_FILES  = README.md LICENSE $(wildcard docs/*.md models/README.md models/*/README.md)
+DOC_FILES  = README.md LICENSE $(wildcard docs/*.md docs/*/*.md models/README.md models/*/README.md)
 # The pages link to these folders.
 DOC_LINKS  = plots scenarios
 # TOPIC:FILE for `crashq describe TOPIC`

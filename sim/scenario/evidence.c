@@ -72,7 +72,7 @@ static void measured_append(GString *line, const struct scenario *scenario, cons
         scenario->profile->title, kind->version, kind->length_s, kind->fault, differing > 0 ? "DIFFERS" : "agrees",
         differing > 0 ? differing : cases, cases);
     if (differing > 0)
-        g_string_append(line, " (docs/fidelity.md)");
+        g_string_append(line, " (docs/reference/fidelity.md)");
     if ((fault_effects(scenario->faults) & FAULT_LOSES_POWER) != 0)
         g_string_append(line, "; the real disk lost nothing");
     g_autoptr(GPtrArray) clients = g_ptr_array_new();

@@ -1,4 +1,4 @@
-# The results of docs/fidelity.md, from the outputs of `crashq live --against FILE --json`.
+# The results of docs/reference/fidelity.md, from the outputs of `crashq live --against FILE --json`.
 def short: if . == null then "-" elif . >= 10 then (. * 10 | round) / 10 else (. * 100 | round) / 100 end;
 def row: "| \(map(tostring) | join(" | ")) |";
 def head: row, (map("---") | row);
