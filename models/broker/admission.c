@@ -2,12 +2,12 @@
  * has room again, RabbitMQ admits the channels that publish to it for the first time (register_enqueuer in
  * rabbit_fifo.erl). Only nodes for real clients, with `channel_errors`, tell channels apart like this.
  *
- * duties.crossings counts how often the queue has gone beyond its limits or back, so it is odd while it is beyond them.
+ * state.crossings counts how often the queue has gone beyond its limits or back, so it is odd while it is beyond them.
  * rulebook.admitted maps a channel and a queue to this number at their first publish.
  *
  * RabbitMQ sends all messages of a commit before it can hear that the queue is full. So a queue that has admitted one
  * of them admits the others, too. */
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 #define PRESENT (UINT32_C(1) << 31) /* a map has no value 0 */
 #define COMMITS (UINT32_C(1) << 30) /* the queue has admitted a message of the commit that goes on */
@@ -20,10 +20,10 @@ static uint64_t admission_key(const struct channel *channel, uint16_t queue)
 
 void admission_hear(struct node *node, const struct frame *full)
 {
-    struct duties *duties = duties_at(node, full->queue);
+    struct rule_state *state = rule_state_at(node, full->queue);
     session_at(node, full->queue)->full = full->count != FULL_NOT;
-    if (broker_of(node)->channel_errors && duties->crossings % 2 != (full->count == FULL_BEYOND))
-        duties->crossings++;
+    if (broker_of(node)->channel_errors && state->crossings % 2 != (full->count == FULL_BEYOND))
+        state->crossings++;
 }
 
 bool admission_refuses(struct node *node, const struct channel *channel, uint16_t queue, bool more)
@@ -33,7 +33,7 @@ bool admission_refuses(struct node *node, const struct channel *channel, uint16_
         rules_of(&node->pool, queue)->overflow == OVERFLOW_DROP_HEAD)
         return full;
     struct omap *admitted = &rulebook_of(node)->admitted;
-    uint32_t now = duties_at(node, queue)->crossings % COMMITS;
+    uint32_t now = rule_state_at(node, queue)->crossings % COMMITS;
     uint64_t key = admission_key(channel, queue);
     if (omap_get(&node->pool.arena, admitted, key) == 0 &&
         admitted->count < node->pool.messages_max / MESSAGES_PER_ADMISSION)

@@ -4,7 +4,7 @@
  * A connection is blocked by its first publish during the alarm. RabbitMQ 4.2 stops reading from the socket before the
  * body of that message (publish_received/1 in rabbit_reader.erl). Here, this publish and those behind it are parked,
  * and end with their connection. */
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 #define ALARM_BITS 2
 #define ALARM_MASK 3U
@@ -36,7 +36,7 @@ void alarms_of_peer(struct step *step, uint16_t peer, uint32_t alarms)
     if (changed == 0 || (all == broker->alarms && peer != node->node))
         return;
     broker->alarms = (uint8_t)all;
-    errand_observe(step,
+    observe_or_defer(step,
                    &(struct observation){.kind = OBSERVE_ALARM, .value = alarms_of(broker, node->node), .tag = all});
     for (uint16_t slot = 0; slot < broker->peer_slots; slot++)
         if (connection_at(node, slot)->alarms != 0 || connection_at(node, slot)->parked != 0)
@@ -117,7 +117,7 @@ bool alarms_hold(struct step *step, uint16_t slot, const struct frame *publish)
     if (parks && connection->parked == UINT16_MAX) {
         connection_close(step, slot);
     } else if (parks) {
-        letter_push(node, &broker->parked, publish)->node = slot;
+        buffered_push(node, &broker->parked, publish)->node = slot;
         connection->parked++;
     }
     return parks;
@@ -128,14 +128,14 @@ void alarms_release(struct step *step)
     struct node *node = step->node;
     if (!step_afford(step, PUBLISH_OUTPUTS))
         return;
-    struct letter letter = letter_pop(node, &broker_of(node)->parked);
-    connection_at(node, (uint16_t)letter.node)->parked--;
+    struct buffered item = buffered_pop(node, &broker_of(node)->parked);
+    connection_at(node, (uint16_t)item.node)->parked--;
     step->prepaid = true;
-    recv_publish(step, (uint16_t)letter.node, &letter.frame);
+    recv_publish(step, (uint16_t)item.node, &item.frame);
 }
 
 void alarms_forget(struct node *node, uint16_t slot)
 {
     if (connection_at(node, slot)->parked != 0)
-        letters_drop(node, &broker_of(node)->parked, slot);
+        buffered_drop(node, &broker_of(node)->parked, slot);
 }

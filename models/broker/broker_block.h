@@ -24,13 +24,13 @@ struct broker {
     struct node node;
     struct list answered; /* tickets whose confirm is due */
     uint64_t search;      /* SEARCH: the next position; REBUILD: the next place */
-    uint32_t connection_table, session_table, desk_table, account_table, route_table, flush_table;
+    uint32_t connection_table, session_table, leader_table, account_table, route_table, flush_table;
     uint32_t fixed; /* units before the first object */
     uint16_t routes;
     uint16_t sent_max; /* unanswered publishes in a session, see publish.c */
     uint32_t unconfirmed_max;
     uint32_t forwarded_many;                                     /* see struct core_sizes */
-    uint32_t letters, tickets, parcels, channels, subscriptions; /* numbers of objects */
+    uint32_t buffered, tickets, parcels, channels, subscriptions; /* numbers of objects */
     uint32_t entering;                                           /* publishes in inboxes */
     uint16_t connections, peer_slots;
     uint16_t flushing; /* connections with something to send now */
@@ -40,10 +40,10 @@ struct broker {
     uint8_t keeps_clients;
     uint8_t channel_errors;
     uint32_t topology_table; /* declare.c; 0: none */
-    uint32_t rulebook_table; /* duty.h; 0: none */
+    uint32_t rulebook_table; /* rulebook.h; 0: none */
     uint32_t node_alarms;    /* enum alarm, in two bits for each node */
-    struct list errands;     /* letters, see errand.c */
-    struct list parked;      /* letters: publishes of blocked connections */
+    struct list deferred;    /* struct buffered, see deferred.c */
+    struct list parked;      /* struct buffered: publishes of blocked connections */
     uint8_t alarms;          /* of all nodes together */
     uint8_t forced_alarms, measured_alarms; /* of this one */
     uint8_t reserved[5];
@@ -61,42 +61,42 @@ static inline void *object_at(const struct node *node, uint32_t at)
 }
 
 /* A frame that waits: for a send window, for the leader's attention, or until it is safe. */
-struct letter {
+struct buffered {
     uint32_t next;
     struct content_ref content; /* of a FORWARD in an inbox */
-    uint64_t node;              /* at a desk: the node of the session; parked: the slot; enum errand */
+    uint64_t node;              /* at a leader: the node of the session; parked: the slot; enum deferred_kind */
     struct safety safety;
     union {
         struct frame frame;
         struct observation observation;
     };
 };
-static_assert(sizeof(struct letter) == 96, "no padding in stored structs");
+static_assert(sizeof(struct buffered) == 96, "no padding in stored structs");
 
-static inline struct letter *letter_push(struct node *node, struct list *list, const struct frame *frame)
+static inline struct buffered *buffered_push(struct node *node, struct list *list, const struct frame *frame)
 {
-    uint32_t at = pool_take(&node->pool, UNITS_OF(struct letter));
-    struct letter *letter = object_at(node, at);
-    letter->frame = *frame;
+    uint32_t at = pool_take(&node->pool, UNITS_OF(struct buffered));
+    struct buffered *item = object_at(node, at);
+    item->frame = *frame;
     list_push(&node->pool.arena, list, at);
-    broker_of(node)->letters++;
-    return letter;
+    broker_of(node)->buffered++;
+    return item;
 }
 
 /* The caller takes over its content. */
-static inline struct letter letter_pop(struct node *node, struct list *list)
+static inline struct buffered buffered_pop(struct node *node, struct list *list)
 {
     uint32_t at = list_pop(&node->pool.arena, list);
-    struct letter letter = *(struct letter *)object_at(node, at);
-    arena_give(&node->pool.arena, at, UNITS_OF(struct letter));
-    broker_of(node)->letters--;
-    return letter;
+    struct buffered item = *(struct buffered *)object_at(node, at);
+    arena_give(&node->pool.arena, at, UNITS_OF(struct buffered));
+    broker_of(node)->buffered--;
+    return item;
 }
 
-/* errand.c */
-enum errand { ERRAND_DEAD_LETTER, ERRAND_OBSERVATION };
-void errand_observe(struct step *step, const struct observation *seen); /* needs no room in the step */
-void errands_run(struct step *step);
+/* deferred.c */
+enum deferred_kind { DEFERRED_DEAD_LETTER, DEFERRED_OBSERVATION };
+void observe_or_defer(struct step *step, const struct observation *seen); /* needs no room in the step */
+void deferred_run(struct step *step);
 
 /* node.c. A queue is declared or deleted while the node serves. */
 void broker_queue_begin(struct step *step, uint16_t queue, const struct broker_config *config);

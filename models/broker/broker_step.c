@@ -1,5 +1,5 @@
 /* One step: the input, then the work that is due, then the reports and requests at the end. */
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 #include "models/broker/declare.h"
 
 /* The most outputs at the end of a step, besides one for each touched queue: trim, fsync, its timer twice, continue. In
@@ -32,7 +32,7 @@ static bool recv_of_peer(struct step *step, uint16_t peer, const struct frame *f
     }
     switch (frame->kind) {
     case FRAME_FORWARD:
-        desk_receive(step, peer, frame, content_new(&node->pool, &frame->message));
+        leader_receive(step, peer, frame, content_new(&node->pool, &frame->message));
         return true;
     case FRAME_CONSUME:
     case FRAME_FLOW:
@@ -45,7 +45,7 @@ static bool recv_of_peer(struct step *step, uint16_t peer, const struct frame *f
     case FRAME_COUNT:
     case FRAME_PURGE:
     case FRAME_QOS:
-        desk_receive(step, peer, frame, (struct content_ref){0});
+        leader_receive(step, peer, frame, (struct content_ref){0});
         return true;
     case FRAME_COMMITTED:
     case FRAME_DELIVER:
@@ -90,7 +90,7 @@ static void recv_frame(struct step *step, uint16_t slot, const struct frame *fra
     if (connection_at(node, slot)->state == CONNECTION_CLOSING)
         return;
     bool fits =
-        broker->letters / 2 < (uint64_t)node->pool.messages_max + broker->connections + node->queues * node->nodes;
+        broker->buffered / 2 < (uint64_t)node->pool.messages_max + broker->connections + node->queues * node->nodes;
     node->full |= !fits;
     if (fits)
         fits = slot_is_of_peer(node, slot) ? recv_of_peer(step, peers_node_of(peers_at(node), slot), frame)
@@ -107,7 +107,7 @@ static void recv_timer(struct step *step, uint16_t timer)
     else if (timer == BROKER_TIMER_CONNECT || timer == BROKER_TIMER_ATTEMPT)
         peers_timer(peers_at(step->node), timer, &step->out);
     else if (timer == BROKER_TIMER_RULES)
-        duties_timer(step);
+        rules_timer(step);
     else if (timer == BROKER_TIMER_CONSUMER)
         timeouts_timer(step);
     else if (timer == BROKER_TIMER_ALARM)
@@ -147,7 +147,7 @@ static void recv_input(struct step *step, const struct broker_input *in)
     case INPUT_SYNCED:
         fsync_done(step, in->value);
         replication_synced(step->node);
-        desks_synced(step->node);
+        leaders_synced(step->node);
         return;
     case INPUT_CONTINUE:
         CHECK(broker->continues);
@@ -187,18 +187,18 @@ static bool work_next_kind(struct step *step)
         replication_review(step);
     else if (broker_of(node)->flushing > 0)
         connections_flush(step);
-    else if (broker_of(node)->errands.first != 0)
-        errands_run(step);
+    else if (broker_of(node)->deferred.first != 0)
+        deferred_run(step);
     else if (work_exists(node, WORK_SERVE))
-        desks_serve(step);
+        leaders_serve(step);
     else if (broker_of(node)->answered.first != 0)
         confirms_send(step);
     else if (work_exists(node, WORK_RELEASE))
-        desks_release(step);
+        leaders_release(step);
     else if (node->busy >> WORK_SEND & ~(uint32_t)node->blocked)
         replication_send(step);
     else if (work_exists(node, WORK_DELIVER))
-        desks_deliver(step);
+        leaders_deliver(step);
     else if (broker_of(node)->parked.first != 0 && broker_of(node)->alarms == 0)
         alarms_release(step);
     else
@@ -211,8 +211,8 @@ static void rules_finish(struct step *step)
     const struct node *node = step->node;
     struct rulebook *book = rulebook_of(node);
     if (!work_exists(node, WORK_TIMED))
-        book->duty_bell.wanted_ms = 0;
-    bell_arm(step, &book->duty_bell, BROKER_TIMER_RULES);
+        book->task_bell.wanted_ms = 0;
+    bell_arm(step, &book->task_bell, BROKER_TIMER_RULES);
     bell_arm(step, &book->consumer_bell, BROKER_TIMER_CONSUMER);
     bell_arm(step, &book->alarm_bell, BROKER_TIMER_ALARM);
     for (uint32_t i = 0; node->pool.generations && i < step->out.count; i++) {

@@ -2,7 +2,7 @@
  *
  * All objects are allocated anew in a fixed order (models/base/mover.h), and counters are lowered to their anchors.
  * Terms, indexes and places that other nodes know stay as they are. */
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 #include "models/broker/declare.h"
 
 /* ---- anchors: the lowest live value of each counter ---- */
@@ -25,7 +25,7 @@ static uint64_t lower_of(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
-static const struct letter *letter_at(const struct node *node, uint32_t at)
+static const struct buffered *buffered_at(const struct node *node, uint32_t at)
 {
     return object_at(node, at);
 }
@@ -47,14 +47,14 @@ static void tags_anchor(const struct node *node, uint16_t slot, struct anchors *
         for (uint32_t of = channel->first_ticket; of != 0; of = ticket_at(node, of)->after)
             publish = ticket_at(node, of)->tag != 0 ? lower_of(publish, ticket_at(node, of)->tag) : publish;
     }
-    for (uint32_t at = connection_at(node, slot)->unsent.first; at != 0; at = letter_at(node, at)->next) {
-        const struct frame *frame = &letter_at(node, at)->frame;
+    for (uint32_t at = connection_at(node, slot)->unsent.first; at != 0; at = buffered_at(node, at)->next) {
+        const struct frame *frame = &buffered_at(node, at)->frame;
         publish = frame->kind == FRAME_CONFIRM ? lower_of(publish, frame->tag) : publish;
         delivery = frame->kind == FRAME_DELIVER ? lower_of(delivery, frame->tag) : delivery;
     }
-    for (uint32_t at = broker_of(node)->parked.first; at != 0; at = letter_at(node, at)->next)
-        if (letter_at(node, at)->node == slot && letter_at(node, at)->frame.tag != 0)
-            publish = lower_of(publish, letter_at(node, at)->frame.tag);
+    for (uint32_t at = broker_of(node)->parked.first; at != 0; at = buffered_at(node, at)->next)
+        if (buffered_at(node, at)->node == slot && buffered_at(node, at)->frame.tag != 0)
+            publish = lower_of(publish, buffered_at(node, at)->frame.tag);
     anchor_add(anchors, ANCHOR_DELIVERY_TAG, slot, delivery);
     anchor_add(anchors, ANCHOR_PUBLISH_TAG, slot, publish);
 }
@@ -64,9 +64,9 @@ static uint64_t lowest_position(const struct node *node)
 {
     uint64_t lowest = node->log.start;
     for (uint16_t queue = 0; queue < node->queues; queue++)
-        for (uint32_t at = desk_at(node, queue)->outbox.first; at != 0; at = letter_at(node, at)->next)
-            if (letter_at(node, at)->safety.record > node->log.synced)
-                lowest = lower_of(lowest, letter_at(node, at)->safety.record - RECORD_MESSAGE_BYTES);
+        for (uint32_t at = leader_at(node, queue)->outbox.first; at != 0; at = buffered_at(node, at)->next)
+            if (buffered_at(node, at)->safety.record > node->log.synced)
+                lowest = lower_of(lowest, buffered_at(node, at)->safety.record - RECORD_MESSAGE_BYTES);
     return lowest;
 }
 
@@ -134,15 +134,15 @@ static void chain_move(struct canonical *canonical, uint32_t *first, uint32_t un
 
 static void withheld_moved(void *context, void *copy)
 {
-    struct frame *frame = &((struct letter *)copy)->frame;
+    struct frame *frame = &((struct buffered *)copy)->frame;
     frame->tag -= lowered_by(context, ANCHOR_PLACE, frame->queue);
 }
 
 static void parked_moved(void *context, void *copy)
 {
-    struct letter *letter = copy;
-    if (letter->frame.tag != 0)
-        letter->frame.tag -= lowered_by(context, ANCHOR_PUBLISH_TAG, (uint16_t)letter->node);
+    struct buffered *item = copy;
+    if (item->frame.tag != 0)
+        item->frame.tag -= lowered_by(context, ANCHOR_PUBLISH_TAG, (uint16_t)item->node);
 }
 
 static void channel_moved(void *context, void *copy)
@@ -162,14 +162,14 @@ static void channel_moved(void *context, void *copy)
         link = &ticket->after;
     }
     mover_follow(mover, &channel->last_ticket);
-    mover_list(mover, &channel->withheld, UNITS_OF(struct letter), withheld_moved, canonical);
+    mover_list(mover, &channel->withheld, UNITS_OF(struct buffered), withheld_moved, canonical);
     channel->watched = 0;
 }
 
 static void unsent_moved(void *context, void *copy)
 {
     const struct canonical *canonical = context;
-    struct frame *frame = &((struct letter *)copy)->frame;
+    struct frame *frame = &((struct buffered *)copy)->frame;
     if (frame->kind == FRAME_CONFIRM)
         frame->tag -= lowered_by(canonical, ANCHOR_PUBLISH_TAG, canonical->slot);
     else if (frame->kind == FRAME_DELIVER)
@@ -186,18 +186,18 @@ static void parcel_moved(void *context, void *copy)
 }
 
 /* log.synced and log.asked matter only for the replies that they cover. */
-static void desk_letter_moved(void *context, void *copy)
+static void session_item_moved(void *context, void *copy)
 {
     struct canonical *canonical = context;
-    struct letter *letter = copy;
+    struct buffered *item = copy;
     const struct log *log = &canonical->from->log;
-    uint64_t record = letter->safety.record;
-    content_move(&canonical->mover, &letter->content);
-    if (letter->frame.kind == FRAME_ACK)
-        letter->frame.tag -= lowered_by(canonical, ANCHOR_PLACE, letter->frame.queue);
-    letter->safety.record = record <= log->synced ? 0 : record - lowered_by(canonical, ANCHOR_LOG, 0);
-    if (record <= log->asked && canonical->to->log.asked < letter->safety.record)
-        canonical->to->log.asked = letter->safety.record;
+    uint64_t record = item->safety.record;
+    content_move(&canonical->mover, &item->content);
+    if (item->frame.kind == FRAME_ACK)
+        item->frame.tag -= lowered_by(canonical, ANCHOR_PLACE, item->frame.queue);
+    item->safety.record = record <= log->synced ? 0 : record - lowered_by(canonical, ANCHOR_LOG, 0);
+    if (record <= log->asked && canonical->to->log.asked < item->safety.record)
+        canonical->to->log.asked = item->safety.record;
 }
 
 static void queue_copy(struct canonical *canonical, uint16_t queue)
@@ -215,10 +215,10 @@ static void queue_copy(struct canonical *canonical, uint16_t queue)
     mover_list(mover, &session->unsent, UNITS_OF(struct parcel), parcel_moved, mover);
     mover_list(mover, &session->settled, UNITS_OF(struct delivery), NULL, NULL);
     mover_map(mover, &session->subscriptions, 0, UNITS_OF(struct subscription), NULL, NULL);
-    mover_list(mover, &desk_at(node, queue)->inbox, UNITS_OF(struct letter), desk_letter_moved, canonical);
-    mover_list(mover, &desk_at(node, queue)->outbox, UNITS_OF(struct letter), desk_letter_moved, canonical);
+    mover_list(mover, &leader_at(node, queue)->inbox, UNITS_OF(struct buffered), session_item_moved, canonical);
+    mover_list(mover, &leader_at(node, queue)->outbox, UNITS_OF(struct buffered), session_item_moved, canonical);
     if (queue_at(node, queue)->ruled)
-        mover_map(mover, &duties_at(node, queue)->absent, 0, 0, NULL, NULL);
+        mover_map(mover, &rule_state_at(node, queue)->absent, 0, 0, NULL, NULL);
 }
 
 void broker_canonical(const struct node *node, const struct anchor *anchors, int count, struct node *ret_node,
@@ -233,13 +233,13 @@ void broker_canonical(const struct node *node, const struct anchor *anchors, int
     for (; canonical.slot < broker_of(node)->connections; canonical.slot++) {
         struct connection *connection = connection_at(ret_node, canonical.slot);
         chain_move(&canonical, &connection->channels, UNITS_OF(struct channel), channel_moved);
-        mover_list(mover, &connection->unsent, UNITS_OF(struct letter), unsent_moved, &canonical);
+        mover_list(mover, &connection->unsent, UNITS_OF(struct buffered), unsent_moved, &canonical);
     }
     for (uint16_t queue = 0; queue < node->queues; queue++)
         queue_copy(&canonical, queue);
     mover_list(mover, &broker_of(ret_node)->answered, UNITS_OF(struct ticket), NULL, NULL);
-    mover_list(mover, &broker_of(ret_node)->errands, UNITS_OF(struct letter), NULL, NULL);
-    mover_list(mover, &broker_of(ret_node)->parked, UNITS_OF(struct letter), parked_moved, &canonical);
+    mover_list(mover, &broker_of(ret_node)->deferred, UNITS_OF(struct buffered), NULL, NULL);
+    mover_list(mover, &broker_of(ret_node)->parked, UNITS_OF(struct buffered), parked_moved, &canonical);
     if (broker_of(node)->rulebook_table != 0)
         mover_map(mover, &rulebook_of(ret_node)->admitted, 0, 0, NULL, NULL);
     log_move(mover, ret_node, lowered_by(&canonical, ANCHOR_LOG, 0), lowered_by(&canonical, ANCHOR_RECORD, 0));

@@ -1,6 +1,6 @@
 /* Channels (AMQP 0-9-1, 4.3). A channel begins with the first frame that names it, and ends with a CLOSE or with
  * its connection. */
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 uint32_t channel_find(struct node *node, uint16_t slot, uint16_t number)
 {
@@ -44,9 +44,9 @@ static void channel_empty(struct step *step, struct channel *channel)
         ticket_at(node, at)->tag = 0;
     }
     for (uint32_t at = broker_of(node)->parked.first; at != 0; at = *list_link(&node->pool.arena, at)) {
-        struct letter *letter = object_at(node, at);
-        if (letter->node == channel->slot && letter->frame.channel == channel->number)
-            letter->frame.tag = 0;
+        struct buffered *item = object_at(node, at);
+        if (item->node == channel->slot && item->frame.channel == channel->number)
+            item->frame.tag = 0;
     }
     tickets_orphan(node, channel);
     subscriptions_close(step, channel);

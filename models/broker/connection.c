@@ -2,7 +2,7 @@
  *
  * While the window of a connection is full, its frames wait in their order, and the consumers behind it take no
  * messages. */
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 static void connection_flushes(struct node *node, uint16_t slot, bool flushes)
 {
@@ -41,7 +41,7 @@ static void peer_forget(struct step *step, uint16_t slot, enum peer_event event)
     bit_set(&node->suspected, peer, false);
     replication_peer(node, peer, event);
     for (uint16_t queue = 0; queue < node->queues; queue++) {
-        desk_lose(node, queue, peer);
+        leader_lose_node(node, queue, peer);
         if (session_at(node, queue)->leader == 1 + peer)
             session_end(step, queue);
     }
@@ -81,7 +81,7 @@ static void connection_forget(struct step *step, uint16_t slot, enum peer_event 
     channels_close(step, slot);
     mark_if(&node->marks, MARK_WAITING_FRAMES_LOST, connection->unsent.first != 0);
     while (connection->unsent.first != 0)
-        letter_pop(node, &connection->unsent);
+        buffered_pop(node, &connection->unsent);
     alarms_forget(node, slot);
     connection_flushes(node, slot, false);
     *connection = (struct connection){0};
@@ -128,7 +128,7 @@ void connection_blocked(struct step *step, uint16_t slot, bool blocked)
     connection_flushes(node, slot, !blocked && connection->unsent_count > 0);
     if (slot_is_of_peer(node, slot)) {
         bit_set(&node->blocked, peers_node_of(peers_at(node), slot), blocked);
-        desks_pause(node, peers_node_of(peers_at(node), slot));
+        leaders_pause(node, peers_node_of(peers_at(node), slot));
     } else {
         subscriptions_pause(step, slot, blocked || connection->unsent_count > 0);
     }
@@ -144,7 +144,7 @@ void connection_send(struct step *step, uint16_t slot, const struct frame *frame
         return;
     }
     mark_if(&node->marks, MARK_FRAME_WAITS, connection->blocked);
-    letter_push(node, &connection->unsent, frame);
+    buffered_push(node, &connection->unsent, frame);
     connection->unsent_count++;
     connection_flushes(node, slot, !connection->blocked);
 }
@@ -154,9 +154,9 @@ void connections_forget_queue(struct node *node, uint16_t queue)
     for (uint16_t slot = broker_of(node)->peer_slots; slot < broker_of(node)->connections; slot++) {
         struct connection *connection = connection_at(node, slot);
         for (uint32_t left = connection->unsent_count; left > 0; left--) {
-            struct letter letter = letter_pop(node, &connection->unsent);
-            if (letter.frame.queue != queue || letter.frame.kind == FRAME_ALARM)
-                letter_push(node, &connection->unsent, &letter.frame);
+            struct buffered item = buffered_pop(node, &connection->unsent);
+            if (item.frame.queue != queue || item.frame.kind == FRAME_ALARM)
+                buffered_push(node, &connection->unsent, &item.frame);
             else if (--connection->unsent_count == 0)
                 connection_flushes(node, slot, false);
         }
@@ -174,8 +174,8 @@ void connections_flush(struct step *step)
             connection_close(step, slot);
             continue;
         }
-        struct letter letter = letter_pop(node, &connection->unsent);
-        step_send(step, slot, &letter.frame);
+        struct buffered item = buffered_pop(node, &connection->unsent);
+        step_send(step, slot, &item.frame);
         if (--connection->unsent_count > 0)
             continue;
         connection_flushes(node, slot, false);

@@ -5,7 +5,7 @@
  * NOT_ALLOWED), closes the connection. So does an unknown delivery tag, which was never delivered or is settled already
  * (406 PRECONDITION_FAILED, 1.8.3.13). As in RabbitMQ, the tag of a multiple acknowledgement must be outstanding; 0
  * covers all. models/contract/requests.h describes the channels whose errors leave their connection open. */
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 static struct delivery *delivery_at(const struct node *node, uint32_t at)
 {
@@ -316,7 +316,7 @@ void subscription_delivered(struct step *step, const struct frame *frame)
         return;
     struct channel *channel = channel_at(node, subscription->channel);
     if (channel->limited && !subscription->auto_ack && !subscription->asker)
-        letter_push(node, &channel->withheld, frame);
+        buffered_push(node, &channel->withheld, frame);
     else
         subscription_hand(step, taker, frame);
     if (channel->prefetch != 0)

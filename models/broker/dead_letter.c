@@ -5,7 +5,7 @@
  * names the place of the dead message, and its answer becomes a request to the same leader. After a change of the
  * leader that request is void, and the next one publishes the message again. */
 #include "models/broker/declare.h"
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 #define GENERATION_SHIFT 32
 
@@ -58,7 +58,7 @@ static void letter_observe(struct step *step, const struct frame *letter, enum r
                                .value = letter->tag,
                                .message = letter->message};
     seen.message.route = letter->queue;
-    errand_observe(step, &seen);
+    observe_or_defer(step, &seen);
 }
 
 static uint32_t letter_ticket(struct node *node, const struct frame *letter)
@@ -129,5 +129,5 @@ void dead_letter_answered(struct step *step, const struct ticket *ticket)
                           .tag = ticket->tag,
                           .term = ticket->term};
     if (generation_of(&step->node->pool, frame.queue) == ticket->generation)
-        desk_receive(step, step->node->node, &frame, (struct content_ref){0});
+        leader_receive(step, step->node->node, &frame, (struct content_ref){0});
 }

@@ -2,13 +2,13 @@
 #include <string.h>
 
 #include "models/broker/declare.h"
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 #define MAP_UNITS 2 /* for each key */
-/* A channel with a consumer at both ends of a session, and four letters: two that the node permits before it refuses
- * frames (broker_step.c), and two that one input can add. */
+/* A channel with a consumer at both ends of a session, and four buffered frames: two that the node permits before it
+ * refuses frames (broker_step.c), and two that one input can add. */
 #define CLIENT_UNITS                                                                                                   \
-    (UNITS_OF(struct channel) + 2 * UNITS_OF(struct subscription) + 3 * MAP_UNITS + 4 * UNITS_OF(struct letter))
+    (UNITS_OF(struct channel) + 2 * UNITS_OF(struct subscription) + 3 * MAP_UNITS + 4 * UNITS_OF(struct buffered))
 /* A message in a queue, in its index, in a copy and with its consumer; a publish on its way; two more in an inbox;
  * an overdue delivery. */
 #define MESSAGE_UNITS                                                                                                  \
@@ -83,7 +83,7 @@ static struct rulebook rulebook_lay_out(const struct broker_config *config, uint
 {
     const struct dead_routes *routes = &config->dead_routes;
     struct rulebook book = {.limits = config->alarms, .turns = routes->turns, .producers = routes->producers};
-    table_add(units, sizeof book + config->queues * sizeof(struct duties));
+    table_add(units, sizeof book + config->queues * sizeof(struct rule_state));
     book.turn_table = table_add(units, routes->turns * sizeof *routes->turn);
     book.trail_table = table_add(units, routes->producers * sizeof *routes->producer_trail);
     book.plot_table = table_add(units, config->exchange_bytes > 0 ? config->queues * sizeof(struct plot) : 0);
@@ -108,7 +108,7 @@ static uint32_t tables_lay_out(struct broker *broker, const struct broker_config
         node->peer_table = table_add(&units, peers_bytes(nodes_of(config)));
     }
     broker->session_table = table_add(&units, queues * sizeof(struct session));
-    broker->desk_table = table_add(&units, queues * sizeof(struct desk));
+    broker->leader_table = table_add(&units, queues * sizeof(struct leader));
     broker->account_table = table_add(&units, queues * nodes * sizeof(struct account));
     broker->connection_table = table_add(&units, config->connections * sizeof(struct connection));
     broker->flush_table = table_add(&units, bitset_words(config->connections) * sizeof(uint64_t));
@@ -329,7 +329,7 @@ void broker_queue_end(struct step *step, uint16_t queue)
     step_report(step, (enum observation_kind)OBSERVE_DELETED, queue);
     connections_forget_queue(step->node, queue);
     replication_end(step->node, queue);
-    desk_review(step->node, queue);
+    leader_review(step->node, queue);
     session->served = session->resumes = 0;
     session->unavailable = UNAVAILABLE_DROP;
     session_end(step, queue);

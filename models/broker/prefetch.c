@@ -23,9 +23,9 @@ void prefetch_review(struct step *step, struct channel *channel)
 {
     struct node *node = step->node;
     while (channel->withheld.first != 0 && channel_has_room(node, channel)) {
-        struct letter letter = letter_pop(node, &channel->withheld);
-        const struct omap *all = &session_at(node, letter.frame.queue)->subscriptions;
-        subscription_hand(step, omap_get(&node->pool.arena, all, letter.frame.hint), &letter.frame);
+        struct buffered item = buffered_pop(node, &channel->withheld);
+        const struct omap *all = &session_at(node, item.frame.queue)->subscriptions;
+        subscription_hand(step, omap_get(&node->pool.arena, all, item.frame.hint), &item.frame);
     }
     if (channel->limited != channel_has_room(node, channel))
         return;
@@ -50,14 +50,14 @@ void withheld_return(struct step *step, const struct subscription *subscription)
     struct node *node = step->node;
     struct list *withheld = &channel_at(node, subscription->channel)->withheld, kept = {0};
     while (withheld->first != 0) {
-        const struct frame *frame = &((const struct letter *)object_at(node, withheld->first))->frame;
+        const struct frame *frame = &((const struct buffered *)object_at(node, withheld->first))->frame;
         if (frame->queue != subscription->queue || frame->hint != subscription->name) {
             list_push(&node->pool.arena, &kept, list_pop(&node->pool.arena, withheld));
             continue;
         }
         struct frame answer = {.kind = FRAME_ACK,
                                .flags = FRAME_NEGATIVE | FRAME_REQUEUE | FRAME_MULTIPLE,
-                               .tag = letter_pop(node, withheld).frame.tag};
+                               .tag = buffered_pop(node, withheld).frame.tag};
         subscription_request(step, subscription, &answer);
     }
     *withheld = kept;

@@ -6,7 +6,7 @@
  * A message without a queue is confirmed at once, after its return if it is mandatory: a confirm is an answer and does
  * not prove storage. If a publisher has too many unconfirmed messages, or the memory of the node is full, the node
  * closes the connection, and the publisher sends its unconfirmed messages again. */
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 /* ---- parcels ---- */
 
@@ -205,7 +205,7 @@ void refusal_observe(struct step *step, uint16_t queue, struct message message)
     message_unstamp(&message);
     message.route = queue;
     message.failures = 0;
-    errand_observe(step, &(struct observation){.kind = OBSERVE_REFUSED, .queue = queue, .message = message});
+    observe_or_defer(step, &(struct observation){.kind = OBSERVE_REFUSED, .queue = queue, .message = message});
 }
 
 static void parcel_refuse(struct step *step, uint16_t queue, const struct message *message, uint32_t ticket)

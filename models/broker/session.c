@@ -4,7 +4,7 @@
  * `keeps_clients`, they stay and wait like the clients of any other node. */
 #include "models/broker/session.h"
 
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 void session_request(struct step *step, struct frame *frame, struct content_ref content)
 {
@@ -12,7 +12,7 @@ void session_request(struct step *step, struct frame *frame, struct content_ref 
     const struct session *session = session_at(node, frame->queue);
     frame->term = session->term;
     if (session->leader == 1 + node->node) {
-        desk_receive(step, node->node, frame, content);
+        leader_receive(step, node->node, frame, content);
         return;
     }
     if (content.at != 0)
@@ -41,7 +41,7 @@ void session_receive(struct step *step, uint16_t leader, const struct frame *fra
     else if (frame->kind == FRAME_SUBSCRIBED)
         subscription_at(node, omap_get(&node->pool.arena, &session->subscriptions, frame->hint))->known = 1;
     else if (frame->kind == FRAME_RETURN)
-        letter_push(node, &broker_of(node)->errands, frame)->node = ERRAND_DEAD_LETTER;
+        buffered_push(node, &broker_of(node)->deferred, frame)->node = DEFERRED_DEAD_LETTER;
     else
         subscription_free(step->node, frame->queue, frame->hint);
 }
@@ -106,7 +106,7 @@ void sessions_review(struct step *step)
     struct node *node = step->node;
     bool evicts = false;
     for (uint16_t queue = 0; (queue = work_next(node, WORK_LEADER, queue)) != QUEUE_NONE; queue++) {
-        desk_review(node, queue);
+        leader_review(node, queue);
         evicts |= queue_evicts(node, queue);
     }
     for (uint16_t slot = 0; evicts && slot < broker_of(node)->peer_slots; slot++)

@@ -18,7 +18,7 @@
  *   RESUME     how many publishes of this node have entered? FIRST: it has not known this since its boot
  *   CONFIRM    only the leader itself: the dead letter of the message at place `tag` has arrived, or not (NEGATIVE)
  *
- * The leader's desk (desk.c) performs them in their order, and replies:
+ * The leader's leader (leader.c) performs them in their order, and replies:
  *
  *   COMMITTED  `count` publishes are safe, or rejected (NEGATIVE). `tag` older ones stay unanswered
  *   DELIVER    `message` at place `tag` for the consumer `hint`. `count` more settlements of the node are committed
@@ -27,7 +27,7 @@
  *   DONE       the answer to the question of the consumer `hint`, or to its CANCEL with LAST
  *   SUBSCRIBED the replicas know the consumer `hint`
  *   FULL       reject publishes, or accept them again. count: enum fullness
- *   RETURN     only to the leader itself: a dead letter (duty.h)
+ *   RETURN     only to the leader itself: a dead letter (rulebook.h)
  *
  * A session lasts as long as the leader's term and the connection, so its frames need no numbers. A suspicion does not
  * end it. If the queue lends, it knows across sessions which node has published and holds each message. The next

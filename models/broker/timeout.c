@@ -3,7 +3,7 @@
  *
  * One timer serves all channels, and an answer leaves it alone. So consumers that answer in time cost one look at the
  * channels per timeout. */
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 #define TICK_MS_MAX INT64_C(86400000)
 static_assert(TIMEOUT_MS_MAX + TICK_MS_MAX < INT32_MAX, "a delivery keeps the low half of its time");
@@ -47,7 +47,7 @@ static bool delivery_time_out(struct step *step, struct channel *channel, uint64
     struct node *node = step->node;
     const struct subscription *subscription = subscription_at(node, delivery->subscription);
     bool room = rulebook_of(node)->overdue < node->pool.messages_max;
-    errand_observe(step, &(struct observation){.kind = OBSERVE_TIMED_OUT,
+    observe_or_defer(step, &(struct observation){.kind = OBSERVE_TIMED_OUT,
                                                .connection = channel->slot,
                                                .queue = subscription->queue,
                                                .tag = tag,

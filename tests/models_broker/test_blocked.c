@@ -116,9 +116,9 @@ static void unsent_frames_of_a_lost_connection_are_freed(void **state)
         host_block(host, 0);
         for (uint64_t tag = 1; tag <= 50; tag++)
             host_send(host, 0, (struct frame){.kind = FRAME_PUBLISH, .tag = tag, .message = host_message(9, tag)});
-        assert_int_equal(broker_of(host->node)->letters, 50);
+        assert_int_equal(broker_of(host->node)->buffered, 50);
         host_lose(host, 0);
-        assert_int_equal(broker_of(host->node)->letters, 0);
+        assert_int_equal(broker_of(host->node)->buffered, 0);
     }
     host_open(host, 0);
     host_expect_nothing(host, 0);

@@ -2,9 +2,9 @@
  * holder. So a leader of such a queue that is cut off from the others neither confirms nor delivers.
  *
  * A reply to this node can cause the next request at once, so each function replies last. */
-#include "models/broker/desk.h"
+#include "models/broker/leader.h"
 
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 #define COMMAND_OUTPUTS (RECORD_OUTPUTS + 1)
 #define DELIVERY_OUTPUTS (COMMAND_OUTPUTS + 3) /* with an automatic acknowledgement */
@@ -35,9 +35,9 @@ static void reply_now(struct step *step, uint16_t to, struct frame *frame, struc
 
 static void reply_later(struct node *node, uint16_t to, const struct frame *frame, struct safety safety)
 {
-    struct letter *letter = letter_push(node, &desk_at(node, frame->queue)->outbox, frame);
-    letter->node = to;
-    letter->safety = safety;
+    struct buffered *item = buffered_push(node, &leader_at(node, frame->queue)->outbox, frame);
+    item->node = to;
+    item->safety = safety;
     if (safety.record != 0)
         work_add(node, WORK_OWED, frame->queue);
     if (replication_is_safe(node, frame->queue, safety))
@@ -53,13 +53,13 @@ static void reply_in_order(struct step *step, uint16_t to, struct frame *frame, 
         reply_now(step, to, frame, (struct safety){0}); /* it does not wait, so it relies on nothing */
 }
 
-/* Publishes that wait only for the same fsync share a letter. */
+/* Publishes that wait only for the same fsync share a reply. */
 static void publish_answer(struct step *step, uint16_t queue, uint16_t to, uint8_t flags, struct safety safety)
 {
     struct node *node = step->node;
     struct account *account = account_at(node, queue, to);
-    uint32_t at = desk_at(node, queue)->outbox.last;
-    struct letter *last = at == 0 ? NULL : object_at(node, at);
+    uint32_t at = leader_at(node, queue)->outbox.last;
+    struct buffered *last = at == 0 ? NULL : object_at(node, at);
     struct frame frame = {.kind = FRAME_COMMITTED, .flags = flags, .queue = queue, .count = 1};
     if (safety.record == 0 && safety.index == 0) {
         frame.tag = account->unanswered;
@@ -75,31 +75,31 @@ static void publish_answer(struct step *step, uint16_t queue, uint16_t to, uint8
     last->safety = safety;
 }
 
-static const struct letter *outbox_due(const struct node *node, uint16_t queue)
+static const struct buffered *outbox_due(const struct node *node, uint16_t queue)
 {
-    uint32_t first = desk_at(node, queue)->outbox.first;
-    const struct letter *letter = first == 0 ? NULL : object_at(node, first);
-    return letter != NULL && replication_is_safe(node, queue, letter->safety) ? letter : NULL;
+    uint32_t first = leader_at(node, queue)->outbox.first;
+    const struct buffered *item = first == 0 ? NULL : object_at(node, first);
+    return item != NULL && replication_is_safe(node, queue, item->safety) ? item : NULL;
 }
 
 static void release_first(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
-    struct list *outbox = &desk_at(node, queue)->outbox;
-    struct letter letter = letter_pop(node, outbox);
-    if (letter.frame.kind == FRAME_COMMITTED) {
-        const struct letter *next;
-        while ((next = outbox_due(node, queue)) && next->frame.kind == FRAME_COMMITTED && next->node == letter.node) {
-            letter.frame.count += next->frame.count;
-            letter.safety = letter_pop(node, outbox).safety;
+    struct list *outbox = &leader_at(node, queue)->outbox;
+    struct buffered item = buffered_pop(node, outbox);
+    if (item.frame.kind == FRAME_COMMITTED) {
+        const struct buffered *next;
+        while ((next = outbox_due(node, queue)) && next->frame.kind == FRAME_COMMITTED && next->node == item.node) {
+            item.frame.count += next->frame.count;
+            item.safety = buffered_pop(node, outbox).safety;
         }
-        account_at(node, queue, (uint16_t)letter.node)->unanswered -= letter.frame.count;
-        step->work += letter.node == node->node; /* confirms_send() counts it */
+        account_at(node, queue, (uint16_t)item.node)->unanswered -= item.frame.count;
+        step->work += item.node == node->node; /* confirms_send() counts it */
     }
-    reply_now(step, (uint16_t)letter.node, &letter.frame, letter.safety);
+    reply_now(step, (uint16_t)item.node, &item.frame, item.safety);
 }
 
-void desks_release(struct step *step)
+void leaders_release(struct step *step)
 {
     struct node *node = step->node;
     for (uint16_t queue; (queue = work_next(node, WORK_RELEASE, 0)) != QUEUE_NONE;) {
@@ -107,12 +107,12 @@ void desks_release(struct step *step)
             if (!step_afford(step, DELIVERY_OUTPUTS))
                 return;
         work_done(node, WORK_RELEASE, queue);
-        if (desk_at(node, queue)->outbox.first == 0)
+        if (leader_at(node, queue)->outbox.first == 0)
             work_done(node, WORK_OWED, queue);
     }
 }
 
-void desks_synced(struct node *node)
+void leaders_synced(struct node *node)
 {
     for (uint16_t queue = 0; (queue = work_next(node, WORK_OWED, queue)) != QUEUE_NONE; queue++)
         work_add(node, WORK_RELEASE, queue);
@@ -120,7 +120,7 @@ void desks_synced(struct node *node)
 
 /* ---- commands ---- */
 
-static void desk_wake(struct node *node, const struct queue *queue)
+static void leader_wake(struct node *node, const struct queue *queue)
 {
     if (queue_must_return(queue))
         work_add(node, WORK_SERVE, queue->number);
@@ -133,11 +133,11 @@ static void node_apply(struct node *node, uint16_t queue, enum queue_command_kin
 {
     struct queue_command command = {.kind = (uint8_t)kind, .node = of, .pauses = node_pauses(node, of)};
     if (kind == QUEUE_NODE_DOWN && queue_at(node, queue)->ruled) {
-        duties_at(node, queue)->gone |= (uint16_t)(1U << of);
+        rule_state_at(node, queue)->gone |= (uint16_t)(1U << of);
         replication_node_down(node, queue, of);
     }
     queue_apply(&node->pool, queue_at(node, queue), &command);
-    desk_wake(node, queue_at(node, queue));
+    leader_wake(node, queue_at(node, queue));
 }
 
 static void delivery_reply(struct step *step, uint16_t queue, const struct queue_effect *effect, struct safety safety)
@@ -162,10 +162,10 @@ static struct safety perform(struct step *step, uint16_t queue, const struct que
 {
     struct node *node = step->node;
     struct queue_effect effect = queue_apply(&node->pool, queue_at(node, queue), command);
-    desk_wake(node, queue_at(node, queue));
+    leader_wake(node, queue_at(node, queue));
     struct safety safety = {0};
     if (queue_at(node, queue)->ruled) {
-        safety = duties_record(step, queue, command, &effect);
+        safety = rules_record(step, queue, command, &effect);
     } else if (effect.change != CHANGE_NONE) {
         step_touch(step, queue);
         safety = replication_record(step, queue, &effect, command->node);
@@ -183,9 +183,9 @@ static bool head_is_visible(const struct node *node, struct queue *queue)
     return hidden == 0 || entry_at(&node->pool, queue_head(&node->pool, queue))->place < hidden;
 }
 
-static bool has_duty(const struct step *step, uint16_t queue, const struct frame *next)
+static bool has_task(const struct step *step, uint16_t queue, const struct frame *next)
 {
-    return queue_at(step->node, queue)->ruled && duty_next(step, queue, next) != DUTY_NONE;
+    return queue_at(step->node, queue)->ruled && rule_task_next(step, queue, next) != TASK_NONE;
 }
 
 static bool can_deliver(const struct node *node, uint16_t number)
@@ -213,12 +213,12 @@ static void deliver(struct step *step, uint16_t queue)
 }
 
 /* Queues take turns, one message each. */
-void desks_deliver(struct step *step)
+void leaders_deliver(struct step *step)
 {
     struct node *node = step->node;
     struct broker *broker = broker_of(node);
     for (uint16_t queue; (queue = work_next_in_turn(node, WORK_DELIVER, broker->turn)) != QUEUE_NONE;) {
-        if (has_duty(step, queue, NULL)) {
+        if (has_task(step, queue, NULL)) {
             work_add(node, WORK_SERVE, queue);
             return;
         }
@@ -248,7 +248,7 @@ static void publish_perform(struct step *step, uint16_t from, const struct frame
     bool rejects = standing->rejects || pool_is_full(&node->pool);
     node->full |= pool_is_full(&node->pool);
     if (queue->ruled && !rejects)
-        rejects = !duties_admit(step, frame->queue, &command.content);
+        rejects = !rules_admit(step, frame->queue, &command.content);
     if ((queue->lends || queue->ruled) && queue->ready == 0 && standing->hidden == 0 && pick_afford(step, queue))
         command.tape = step->in->tape;
     if (rejects)
@@ -280,12 +280,12 @@ static uint8_t answer_of(uint8_t flags)
 
 static void deliveries_withdraw(struct step *step, uint16_t queue, uint64_t consumer)
 {
-    const struct letter *letter;
-    for (uint32_t at = desk_at(step->node, queue)->outbox.first; at != 0; at = letter->next) {
-        letter = object_at(step->node, at);
-        if (letter->frame.kind == FRAME_DELIVER && letter->frame.hint == consumer)
+    const struct buffered *item;
+    for (uint32_t at = leader_at(step->node, queue)->outbox.first; at != 0; at = item->next) {
+        item = object_at(step->node, at);
+        if (item->frame.kind == FRAME_DELIVER && item->frame.hint == consumer)
             perform(step, queue,
-                    &(struct queue_command){.kind = QUEUE_WITHDRAW, .consumer = consumer, .place = letter->frame.tag});
+                    &(struct queue_command){.kind = QUEUE_WITHDRAW, .consumer = consumer, .place = item->frame.tag});
     }
 }
 
@@ -357,7 +357,7 @@ static void consumer_perform(struct step *step, uint16_t from, const struct fram
         uint8_t kind = frame->flags & FRAME_LAST ? FRAME_DONE : FRAME_CANCELLED;
         reply_in_order(step, from, &(struct frame){.kind = kind, .queue = frame->queue, .hint = frame->hint}, safety);
     } else if (frame->kind == FRAME_REPORTED && queue_at(node, frame->queue)->ruled) {
-        duties_reported(step, frame->queue, from);
+        rules_reported(step, frame->queue, from);
     }
 }
 
@@ -366,25 +366,25 @@ static void question_perform(struct step *step, uint16_t number)
 {
     struct node *node = step->node;
     struct queue *queue = queue_at(node, number);
-    struct letter *first = object_at(node, desk_at(node, number)->inbox.first);
+    struct buffered *first = object_at(node, leader_at(node, number)->inbox.first);
     if (first->frame.kind == FRAME_PURGE && queue->ready > 0) {
         first->frame.count++;
         first->safety = perform(step, number, &(struct queue_command){.kind = QUEUE_DISCARD, .reason = REMOVAL_PURGED});
         return;
     }
-    struct letter letter = letter_pop(node, &desk_at(node, number)->inbox);
-    if (letter.frame.kind == FRAME_PURGE)
+    struct buffered item = buffered_pop(node, &leader_at(node, number)->inbox);
+    if (item.frame.kind == FRAME_PURGE)
         queue_purged(&node->pool, queue);
-    if (letter.frame.kind == FRAME_GET && queue->ready > 0 && head_is_visible(node, queue))
-        perform(step, number, &(struct queue_command){.kind = QUEUE_GET, .consumer = letter.frame.hint});
+    if (item.frame.kind == FRAME_GET && queue->ready > 0 && head_is_visible(node, queue))
+        perform(step, number, &(struct queue_command){.kind = QUEUE_GET, .consumer = item.frame.hint});
     struct frame done = {.kind = FRAME_DONE,
                          .queue = number,
-                         .count = letter.frame.kind == FRAME_PURGE ? letter.frame.count : queue->ready,
-                         .tag = letter.frame.kind == FRAME_COUNT ? queue_consumers(&node->pool, queue) : 0,
-                         .hint = letter.frame.hint};
-    if (letter.frame.kind == FRAME_COUNT && queue->lends)
+                         .count = item.frame.kind == FRAME_PURGE ? item.frame.count : queue->ready,
+                         .tag = item.frame.kind == FRAME_COUNT ? queue_consumers(&node->pool, queue) : 0,
+                         .hint = item.frame.hint};
+    if (item.frame.kind == FRAME_COUNT && queue->lends)
         done.tag += queue_holders(&node->pool, queue);
-    reply_in_order(step, (uint16_t)letter.node, &done, letter.safety);
+    reply_in_order(step, (uint16_t)item.node, &done, item.safety);
 }
 
 static void request_perform(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content)
@@ -418,38 +418,38 @@ static bool request_afford(struct step *step)
     return prepaid || step_afford(step, COMMAND_OUTPUTS);
 }
 
-void desk_receive(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content)
+void leader_receive(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content)
 {
     struct node *node = step->node;
-    struct desk *desk = desk_at(node, frame->queue);
+    struct leader *leader = leader_at(node, frame->queue);
     const struct standing *standing = standing_at(node, frame->queue);
-    if (frame->term != desk->term) { /* that session is over */
+    if (frame->term != leader->term) { /* that session is over */
         mark_if(&node->marks, MARK_FORWARD_REFUSED, frame->kind == FRAME_FORWARD);
         content_release(&node->pool, content);
-    } else if (desk->inbox.first == 0 && !queue_must_return(queue_at(node, frame->queue)) &&
+    } else if (leader->inbox.first == 0 && !queue_must_return(queue_at(node, frame->queue)) &&
                request_is_possible(standing, frame) && !frame_is_question(frame) &&
-               !has_duty(step, frame->queue, frame) && !lacks_pick(step, frame->queue) && request_afford(step)) {
+               !has_task(step, frame->queue, frame) && !lacks_pick(step, frame->queue) && request_afford(step)) {
         request_perform(step, from, frame, content);
     } else {
         mark_if(&node->marks, MARK_ROUTING_WAITS, frame->kind == FRAME_FORWARD);
-        mark_if(&node->marks, MARK_LOST_WHILE_SETTLING, frame->kind == FRAME_CANCEL && desk->inbox.first != 0);
-        struct letter *letter = letter_push(node, &desk->inbox, frame);
-        letter->node = from;
-        letter->content = content;
+        mark_if(&node->marks, MARK_LOST_WHILE_SETTLING, frame->kind == FRAME_CANCEL && leader->inbox.first != 0);
+        struct buffered *item = buffered_push(node, &leader->inbox, frame);
+        item->node = from;
+        item->content = content;
         broker_of(node)->entering += content.at != 0;
         work_add(node, WORK_SERVE, frame->queue);
     }
 }
 
 /* False: none precedes the next request. */
-static bool duty_serve(struct step *step, uint16_t queue, const struct frame *next)
+static bool task_serve(struct step *step, uint16_t queue, const struct frame *next)
 {
-    enum duty duty = duty_next(step, queue, next);
-    if (duty == DUTY_DELIVER)
+    enum rule_task task = rule_task_next(step, queue, next);
+    if (task == TASK_DELIVER)
         deliver(step, queue);
-    else if (duty != DUTY_NONE && step_afford(step, COMMAND_OUTPUTS))
-        duty_perform(step, queue, duty);
-    return duty != DUTY_NONE;
+    else if (task != TASK_NONE && step_afford(step, COMMAND_OUTPUTS))
+        rule_task_perform(step, queue, task);
+    return task != TASK_NONE;
 }
 
 /* Returning messages come first, because they precede the next deliveries. Where deliveries need room in the log, they
@@ -457,9 +457,9 @@ static bool duty_serve(struct step *step, uint16_t queue, const struct frame *ne
 static bool serve_next(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
-    struct desk *desk = desk_at(node, queue);
-    const struct letter *first = desk->inbox.first == 0 ? NULL : object_at(node, desk->inbox.first);
-    if (queue_at(node, queue)->ruled && duty_serve(step, queue, first == NULL ? NULL : &first->frame))
+    struct leader *leader = leader_at(node, queue);
+    const struct buffered *first = leader->inbox.first == 0 ? NULL : object_at(node, leader->inbox.first);
+    if (queue_at(node, queue)->ruled && task_serve(step, queue, first == NULL ? NULL : &first->frame))
         return true;
     if (standing_at(node, queue)->accepts && queue_must_return(queue_at(node, queue))) {
         if (step_afford(step, COMMAND_OUTPUTS))
@@ -475,14 +475,14 @@ static bool serve_next(struct step *step, uint16_t queue)
         if (step_afford(step, DELIVERY_OUTPUTS))
             question_perform(step, queue);
     } else if (step_afford(step, COMMAND_OUTPUTS)) {
-        struct letter letter = letter_pop(node, &desk->inbox);
-        broker_of(node)->entering -= letter.content.at != 0;
-        request_perform(step, (uint16_t)letter.node, &letter.frame, letter.content);
+        struct buffered item = buffered_pop(node, &leader->inbox);
+        broker_of(node)->entering -= item.content.at != 0;
+        request_perform(step, (uint16_t)item.node, &item.frame, item.content);
     }
     return true;
 }
 
-void desks_serve(struct step *step)
+void leaders_serve(struct step *step)
 {
     struct node *node = step->node;
     for (uint16_t queue; (queue = work_next(node, WORK_SERVE, 0)) != QUEUE_NONE;) {
@@ -490,86 +490,86 @@ void desks_serve(struct step *step)
             if (step->exhausted)
                 return;
         if (queue_at(node, queue)->ruled)
-            duties_schedule(step, queue);
-        desk_wake(node, queue_at(node, queue));
+            rules_schedule(step, queue);
+        leader_wake(node, queue_at(node, queue));
         work_done(node, WORK_SERVE, queue);
     }
 }
 
-/* ---- for duty.c ---- */
+/* ---- for rule_tasks.c ---- */
 
-struct safety desk_perform(struct step *step, uint16_t queue, const struct queue_command *command)
+struct safety leader_perform(struct step *step, uint16_t queue, const struct queue_command *command)
 {
     return perform(step, queue, command);
 }
 
-void desk_reply(struct step *step, uint16_t to, struct frame *frame, struct safety safety)
+void leader_reply(struct step *step, uint16_t to, struct frame *frame, struct safety safety)
 {
     reply_in_order(step, to, frame, safety);
 }
 
-bool desk_can_deliver(const struct node *node, uint16_t queue)
+bool leader_can_deliver(const struct node *node, uint16_t queue)
 {
     return can_deliver(node, queue);
 }
 
 /* ---- sessions end ---- */
 
-void letters_drop(struct node *node, struct list *list, uint16_t of)
+void buffered_drop(struct node *node, struct list *list, uint16_t of)
 {
     struct list kept = {0};
     while (list->first != 0) {
-        if (((const struct letter *)object_at(node, list->first))->node != of) {
+        if (((const struct buffered *)object_at(node, list->first))->node != of) {
             list_push(&node->pool.arena, &kept, list_pop(&node->pool.arena, list));
             continue;
         }
-        struct content_ref content = letter_pop(node, list).content;
+        struct content_ref content = buffered_pop(node, list).content;
         broker_of(node)->entering -= content.at != 0;
         content_release(&node->pool, content);
     }
     *list = kept;
 }
 
-void desk_lose(struct node *node, uint16_t queue, uint16_t peer)
+void leader_lose_node(struct node *node, uint16_t queue, uint16_t peer)
 {
-    struct desk *desk = desk_at(node, queue);
-    if (desk->term == 0)
+    struct leader *leader = leader_at(node, queue);
+    if (leader->term == 0)
         return;
-    letters_drop(node, &desk->inbox, peer);
-    letters_drop(node, &desk->outbox, peer);
+    buffered_drop(node, &leader->inbox, peer);
+    buffered_drop(node, &leader->outbox, peer);
     *account_at(node, queue, peer) = (struct account){0};
-    if (desk->leads)
+    if (leader->leads)
         node_apply(node, queue, QUEUE_NODE_DOWN, peer);
     work_add(node, WORK_SERVE, queue);
     work_add(node, WORK_RELEASE, queue);
 }
 
 /* A new leader leaves lent messages with every node that is connected, suspected or not, until that node reports. */
-void desk_review(struct node *node, uint16_t queue)
+void leader_review(struct node *node, uint16_t queue)
 {
     const struct standing *standing = standing_at(node, queue);
-    struct desk *desk = desk_at(node, queue);
+    struct leader *leader = leader_at(node, queue);
     uint32_t term = standing->office == OFFICE_NONE ? 0 : standing->term;
-    if (desk->term != term) {
-        desk->leads = 0;
+    if (leader->term != term) {
+        leader->leads = 0;
         for (uint16_t of = 0; of < node->nodes; of++)
-            desk_lose(node, queue, of);
+            leader_lose_node(node, queue, of);
         work_done(node, WORK_REMOTE, queue);
-        desk->term = term;
+        leader->term = term;
         if (queue_at(node, queue)->ruled)
-            duties_end(node, queue);
+            rules_end(node, queue);
     }
     if (standing->office < OFFICE_LEADS)
         return;
     uint32_t reporting = session_at(node, queue)->resumes ? node->open | 1U << node->node : 0;
-    for (uint16_t of = 0; of < node->nodes && !desk->leads; of++)
+    for (uint16_t of = 0; of < node->nodes && !leader->leads; of++)
         if (!(reporting >> of & 1))
             node_apply(node, queue, QUEUE_NODE_DOWN, of);
-    desk->leads = 1;
+    leader->leads = 1;
     work_add(node, WORK_SERVE, queue);
 }
 
-void desks_pause(struct node *node, uint16_t peer)
+void leaders_pause(struct node *node, uint16_t peer)
 {
     for (uint16_t queue = 0; (queue = work_next(node, WORK_REMOTE, queue)) != QUEUE_NONE; queue++)
         node_apply(node, queue, QUEUE_PAUSE_NODE, peer);

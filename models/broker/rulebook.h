@@ -1,10 +1,10 @@
-/* The rules of queues in a node: the duties of a leader (duty.c), dead letters (dead_letter.c) and alarms (alarm.c).
- * Private to this folder. */
-#ifndef CRASHQ_BROKER_DUTY_H
-#define CRASHQ_BROKER_DUTY_H
+/* The rules of queues in a node: the tasks of a leader (rule_tasks.c), dead letters (dead_letter.c) and alarms
+ * (alarm.c). Private to this folder. */
+#ifndef CRASHQ_BROKER_RULEBOOK_H
+#define CRASHQ_BROKER_RULEBOOK_H
 
 #include "models/broker/clock.h"
-#include "models/broker/desk.h"
+#include "models/broker/leader.h"
 #include "models/broker/session.h"
 #include "models/contract/declaration.h"
 
@@ -16,7 +16,7 @@ enum fullness {
 };
 
 /* Of the leader of a queue that is `ruled`, for its term. Times are 0 for none. */
-struct duties {
+struct rule_state {
     struct omap absent; /* time << 4 | node: when the messages that are lent to a disconnected node return */
     int64_t retry_ms;   /* of the dead letters that have failed */
     int64_t due_ms;     /* WORK_TIMED: the earliest of these times and the next expiry */
@@ -29,16 +29,16 @@ struct duties {
 
 /* Only in a node that has pool.ruling_table. */
 struct rulebook {
-    struct bell duty_bell, consumer_bell, alarm_bell;
+    struct bell task_bell, consumer_bell, alarm_bell;
     struct alarm_limits limits;
     uint32_t turn_table, trail_table; /* see struct dead_routes */
     uint32_t turns, producers;
     uint32_t plot_table;  /* node.c */
     uint32_t overdue;     /* deliveries that have timed out and still await their answer */
     struct omap admitted; /* admission.c */
-    struct duties duties[];
+    struct rule_state state[];
 };
-static_assert(sizeof(struct duties) == 48 && sizeof(struct rulebook) == 104, "no padding in stored structs");
+static_assert(sizeof(struct rule_state) == 48 && sizeof(struct rulebook) == 104, "no padding in stored structs");
 
 static inline struct rulebook *rulebook_of(const struct node *node)
 {
@@ -46,35 +46,35 @@ static inline struct rulebook *rulebook_of(const struct node *node)
     return node_table(node, broker_of(node)->rulebook_table);
 }
 
-static inline struct duties *duties_at(const struct node *node, uint16_t queue)
+static inline struct rule_state *rule_state_at(const struct node *node, uint16_t queue)
 {
-    return &rulebook_of(node)->duties[queue];
+    return &rulebook_of(node)->state[queue];
 }
 
-/* duty.c: only for queues that are `ruled` */
-enum duty {
-    DUTY_NONE,
-    DUTY_PART,     /* a node is gone */
-    DUTY_RECLAIM,  /* ... and has stayed away */
-    DUTY_ANNOUNCE, /* another consumer is the active one */
-    DUTY_EXPIRE,
-    DUTY_DELIVER, /* before a limit or the next request looks at the ready messages */
-    DUTY_SHORTEN,
-    DUTY_SIGNAL, /* it has become full, or has room again */
-    DUTY_RETRY,
-    DUTY_PASS, /* a dead letter is to be published */
+/* rule_tasks.c: only for queues that are `ruled` */
+enum rule_task {
+    TASK_NONE,
+    TASK_PART,     /* a node is gone */
+    TASK_RECLAIM,  /* ... and has stayed away */
+    TASK_ANNOUNCE, /* another consumer is the active one */
+    TASK_EXPIRE,
+    TASK_DELIVER, /* before a limit or the next request looks at the ready messages */
+    TASK_SHORTEN,
+    TASK_SIGNAL, /* it has become full, or has room again */
+    TASK_RETRY,
+    TASK_PASS, /* a dead letter is to be published */
 };
 /* What precedes the request `next`. NULL: ... a delivery. */
-enum duty duty_next(const struct step *step, uint16_t queue, const struct frame *next);
-void duty_perform(struct step *step, uint16_t queue, enum duty duty); /* except DELIVER */
-void duties_schedule(struct step *step, uint16_t queue);              /* none is left for now */
-void duties_timer(struct step *step);
-void duties_reported(struct step *step, uint16_t queue, uint16_t of); /* a session has begun */
-void duties_end(struct node *node, uint16_t queue);
+enum rule_task rule_task_next(const struct step *step, uint16_t queue, const struct frame *next);
+void rule_task_perform(struct step *step, uint16_t queue, enum rule_task task); /* except DELIVER */
+void rules_schedule(struct step *step, uint16_t queue);              /* none is left for now */
+void rules_timer(struct step *step);
+void rules_reported(struct step *step, uint16_t queue, uint16_t of); /* a session has begun */
+void rules_end(struct node *node, uint16_t queue);
 /* False: the queue is full. Otherwise it may exchange the content for one with its expiry. */
-bool duties_admit(struct step *step, uint16_t queue, struct content_ref *content);
+bool rules_admit(struct step *step, uint16_t queue, struct content_ref *content);
 /* Instead of replication_record(), and also for effects without a change. */
-struct safety duties_record(struct step *step, uint16_t queue, const struct queue_command *command,
+struct safety rules_record(struct step *step, uint16_t queue, const struct queue_command *command,
                             const struct queue_effect *effect);
 
 /* admission.c */

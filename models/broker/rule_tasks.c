@@ -1,12 +1,12 @@
-/* The duties of a leader: the commands that the rules of its queue demand, without a request.
+/* The tasks of a leader: the commands that the rules of its queue demand, without a request.
  *
- * A duty follows from the state of the queue and the time alone, so a new leader or a restarted node continues where
- * the last one stopped. Duties come before each request and each delivery, which therefore never meet an expired
+ * A task follows from the state of the queue and the time alone, so a new leader or a restarted node continues where
+ * the last one stopped. Tasks come before each request and each delivery, which therefore never meet an expired
  * message or a queue beyond its limit.
  *
  * The order is that of RabbitMQ 4.2: a classic queue drops returned messages before it delivers them again
  * (requeue_and_run/3 in rabbit_amqqueue_process.erl), and a quorum queue afterwards (checkout/5 in rabbit_fifo.erl). */
-#include "models/broker/duty.h"
+#include "models/broker/rulebook.h"
 
 #define ROOM_AGAIN_PERCENT 80 /* LOW_LIMIT in rabbit_fifo.hrl */
 #define ABSENT_SHIFT 4
@@ -29,54 +29,54 @@ static bool head_expires(const struct step *step, uint16_t queue, int64_t *ret_m
 }
 
 /* 0: no node is absent. */
-static uint64_t absent_first(const struct node *node, const struct duties *duties)
+static uint64_t absent_first(const struct node *node, const struct rule_state *state)
 {
     uint64_t key = 0;
     uint32_t present;
-    omap_ceiling(&node->pool.arena, &duties->absent, 0, &key, &present);
+    omap_ceiling(&node->pool.arena, &state->absent, 0, &key, &present);
     return key;
 }
 
-static bool has_come(const struct step *step, const struct duties *duties, int64_t at_ms)
+static bool has_come(const struct step *step, const struct rule_state *state, int64_t at_ms)
 {
-    return at_ms <= step_ms(step) || at_ms <= duties->rung_ms;
+    return at_ms <= step_ms(step) || at_ms <= state->rung_ms;
 }
 
 /* A leader that cannot act needs no timer: WORK_SERVE tells when it can again. */
-void duties_schedule(struct step *step, uint16_t queue)
+void rules_schedule(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
-    struct duties *duties = duties_at(node, queue);
-    duties->due_ms = duties->rung_ms = 0;
+    struct rule_state *state = rule_state_at(node, queue);
+    state->due_ms = state->rung_ms = 0;
     if (standing_at(node, queue)->office == OFFICE_SERVES && standing_at(node, queue)->accepts) {
-        head_expires(step, queue, &duties->due_ms);
-        duties->due_ms = ms_earlier(duties->due_ms, duties->retry_ms);
-        duties->due_ms = ms_earlier(duties->due_ms, (int64_t)(absent_first(node, duties) >> ABSENT_SHIFT));
+        head_expires(step, queue, &state->due_ms);
+        state->due_ms = ms_earlier(state->due_ms, state->retry_ms);
+        state->due_ms = ms_earlier(state->due_ms, (int64_t)(absent_first(node, state) >> ABSENT_SHIFT));
     }
-    work_change(node, WORK_TIMED, queue, duties->due_ms != 0);
-    bell_want(&rulebook_of(node)->duty_bell, duties->due_ms);
+    work_change(node, WORK_TIMED, queue, state->due_ms != 0);
+    bell_want(&rulebook_of(node)->task_bell, state->due_ms);
 }
 
-void duties_timer(struct step *step)
+void rules_timer(struct step *step)
 {
     struct node *node = step->node;
-    struct bell *bell = &rulebook_of(node)->duty_bell;
+    struct bell *bell = &rulebook_of(node)->task_bell;
     int64_t at_ms = bell_rung(step, bell);
     for (uint16_t queue = 0; (queue = work_next(node, WORK_TIMED, queue)) != QUEUE_NONE; queue++) {
-        struct duties *duties = duties_at(node, queue);
-        if (duties->due_ms > at_ms) {
-            bell_want(bell, duties->due_ms);
+        struct rule_state *state = rule_state_at(node, queue);
+        if (state->due_ms > at_ms) {
+            bell_want(bell, state->due_ms);
             continue;
         }
-        duties->rung_ms = at_ms;
+        state->rung_ms = at_ms;
         work_add(node, WORK_SERVE, queue);
     }
 }
 
-void duties_end(struct node *node, uint16_t queue)
+void rules_end(struct node *node, uint16_t queue)
 {
-    omap_clear(&node->pool.arena, &duties_at(node, queue)->absent);
-    *duties_at(node, queue) = (struct duties){.crossings = duties_at(node, queue)->crossings};
+    omap_clear(&node->pool.arena, &rule_state_at(node, queue)->absent);
+    *rule_state_at(node, queue) = (struct rule_state){.crossings = rule_state_at(node, queue)->crossings};
     work_done(node, WORK_TIMED, queue);
 }
 
@@ -88,7 +88,7 @@ static enum fullness fullness_of(const struct node *node, uint16_t queue)
 {
     if (queue_exceeds(&node->pool, queue_at(node, queue), 100, NULL))
         return FULL_BEYOND;
-    if (duties_at(node, queue)->full == FULL_NOT ||
+    if (rule_state_at(node, queue)->full == FULL_NOT ||
         !queue_exceeds(&node->pool, queue_at(node, queue), ROOM_AGAIN_PERCENT, NULL))
         return FULL_NOT;
     return broker_of(node)->channel_errors ? FULL_STILL : FULL_BEYOND;
@@ -97,19 +97,19 @@ static enum fullness fullness_of(const struct node *node, uint16_t queue)
 static bool must_signal(const struct node *node, uint16_t queue)
 {
     return queue_at(node, queue)->lends && rules_of(&node->pool, queue)->overflow != OVERFLOW_DROP_HEAD &&
-           fullness_of(node, queue) != duties_at(node, queue)->full;
+           fullness_of(node, queue) != rule_state_at(node, queue)->full;
 }
 
 static void signal_to(struct step *step, uint16_t queue, uint16_t to, struct safety safety)
 {
-    struct frame frame = {.kind = FRAME_FULL, .queue = queue, .count = duties_at(step->node, queue)->full};
-    desk_reply(step, to, &frame, safety);
+    struct frame frame = {.kind = FRAME_FULL, .queue = queue, .count = rule_state_at(step->node, queue)->full};
+    leader_reply(step, to, &frame, safety);
 }
 
 static void signal_all(struct step *step, uint16_t queue, struct safety safety)
 {
     const struct node *node = step->node;
-    duties_at(node, queue)->full = (uint16_t)fullness_of(node, queue);
+    rule_state_at(node, queue)->full = (uint16_t)fullness_of(node, queue);
     for (uint16_t to = 0; to < node->nodes; to++)
         if (to == node->node || (peer_is_open(node, to) && session_at(node, queue)->forwards))
             signal_to(step, queue, to, safety);
@@ -117,19 +117,19 @@ static void signal_all(struct step *step, uint16_t queue, struct safety safety)
 
 /* ---- nodes go and return ---- */
 
-static void absent_remove(struct node *node, struct duties *duties, uint16_t of)
+static void absent_remove(struct node *node, struct rule_state *state, uint16_t of)
 {
     uint32_t present;
-    for (uint64_t key = 0; omap_ceiling(&node->pool.arena, &duties->absent, key, &key, &present); key++)
+    for (uint64_t key = 0; omap_ceiling(&node->pool.arena, &state->absent, key, &key, &present); key++)
         if (key % NODES_MAX == of)
-            omap_remove(&node->pool.arena, &duties->absent, key);
+            omap_remove(&node->pool.arena, &state->absent, key);
 }
 
-void duties_reported(struct step *step, uint16_t queue, uint16_t of)
+void rules_reported(struct step *step, uint16_t queue, uint16_t of)
 {
-    absent_remove(step->node, duties_at(step->node, queue), of);
+    absent_remove(step->node, rule_state_at(step->node, queue), of);
     replication_reported(step->node, queue, of);
-    if (duties_at(step->node, queue)->full)
+    if (rule_state_at(step->node, queue)->full)
         signal_to(step, queue, of, (struct safety){0});
 }
 
@@ -141,35 +141,35 @@ static struct observation *consumer_observe(struct step *step, enum rule_observa
     return seen;
 }
 
-static void node_part(struct step *step, uint16_t queue, struct duties *duties)
+static void node_part(struct step *step, uint16_t queue, struct rule_state *state)
 {
     struct node *node = step->node;
     const struct ruling *ruling = ruling_at(&node->pool, queue);
     int64_t wait_ns = ruling->rules.disconnected_timeout_ns;
-    uint16_t of = (uint16_t)__builtin_ctz(duties->gone);
-    duties->gone &= (uint16_t)(duties->gone - 1);
+    uint16_t of = (uint16_t)__builtin_ctz(state->gone);
+    state->gone &= (uint16_t)(state->gone - 1);
     replication_reported(node, queue, of);
     if (ruling->observed)
         consumer_observe(step, OBSERVE_UNSUBSCRIBED, queue, consumer_name(of, 0, 0, 0))->flags = FRAME_MULTIPLE;
-    absent_remove(node, duties, of);
+    absent_remove(node, state, of);
     if (wait_ns != 0 && ms_rounded_up(wait_ns) <= TIMEOUT_MS_MAX && queue_at(node, queue)->lent > 0)
-        pool_put(&node->pool, &duties->absent, (uint64_t)step_ms_after(step, wait_ns) << ABSENT_SHIFT | of, 1);
+        pool_put(&node->pool, &state->absent, (uint64_t)step_ms_after(step, wait_ns) << ABSENT_SHIFT | of, 1);
 }
 
-static void node_reclaim(struct step *step, uint16_t queue, struct duties *duties)
+static void node_reclaim(struct step *step, uint16_t queue, struct rule_state *state)
 {
-    uint16_t of = (uint16_t)(absent_first(step->node, duties) % NODES_MAX);
-    absent_remove(step->node, duties, of);
-    desk_perform(step, queue, &(struct queue_command){.kind = QUEUE_RECLAIM, .node = of});
+    uint16_t of = (uint16_t)(absent_first(step->node, state) % NODES_MAX);
+    absent_remove(step->node, state, of);
+    leader_perform(step, queue, &(struct queue_command){.kind = QUEUE_RECLAIM, .node = of});
     replication_reported(step->node, queue, of);
 }
 
-/* ---- the next duty ---- */
+/* ---- the next task ---- */
 
 static bool must_announce(const struct node *node, uint16_t queue)
 {
     const struct ruling *ruling = ruling_at(&node->pool, queue);
-    return ruling->heir != duties_at(node, queue)->announced &&
+    return ruling->heir != rule_state_at(node, queue)->announced &&
            (ruling->heir == 0 || (ruling->active && standing_at(node, queue)->hidden != 1));
 }
 
@@ -178,45 +178,45 @@ static bool meets_ready_messages(const struct frame *request)
     return request != NULL && (request->kind == FRAME_FORWARD || frame_is_question(request));
 }
 
-static enum duty duty_of_length(const struct node *node, uint16_t queue, const struct frame *next)
+static enum rule_task task_of_length(const struct node *node, uint16_t queue, const struct frame *next)
 {
     const struct queue *messages = queue_at(node, queue);
     bool exceeds = queue_exceeds(&node->pool, messages, 100, NULL);
     bool drops = exceeds && rules_of(&node->pool, queue)->overflow == OVERFLOW_DROP_HEAD;
     if (drops && !messages->lends)
-        return DUTY_SHORTEN;
-    if ((drops || must_signal(node, queue) || meets_ready_messages(next)) && desk_can_deliver(node, queue))
-        return DUTY_DELIVER;
+        return TASK_SHORTEN;
+    if ((drops || must_signal(node, queue) || meets_ready_messages(next)) && leader_can_deliver(node, queue))
+        return TASK_DELIVER;
     if (drops)
-        return DUTY_SHORTEN;
-    return must_signal(node, queue) ? DUTY_SIGNAL : DUTY_NONE;
+        return TASK_SHORTEN;
+    return must_signal(node, queue) ? TASK_SIGNAL : TASK_NONE;
 }
 
-enum duty duty_next(const struct step *step, uint16_t queue, const struct frame *next)
+enum rule_task rule_task_next(const struct step *step, uint16_t queue, const struct frame *next)
 {
     const struct node *node = step->node;
-    const struct duties *duties = duties_at(node, queue);
+    const struct rule_state *state = rule_state_at(node, queue);
     int64_t expiry_ms;
-    if (duties->gone != 0)
-        return DUTY_PART;
+    if (state->gone != 0)
+        return TASK_PART;
     if (standing_at(node, queue)->office != OFFICE_SERVES || !standing_at(node, queue)->accepts ||
         queue_must_return(queue_at(node, queue)))
-        return DUTY_NONE;
-    if (duties->absent.count > 0 && has_come(step, duties, (int64_t)(absent_first(node, duties) >> ABSENT_SHIFT)))
-        return DUTY_RECLAIM;
+        return TASK_NONE;
+    if (state->absent.count > 0 && has_come(step, state, (int64_t)(absent_first(node, state) >> ABSENT_SHIFT)))
+        return TASK_RECLAIM;
     if (must_announce(node, queue))
-        return DUTY_ANNOUNCE;
-    if (head_expires(step, queue, &expiry_ms) && has_come(step, duties, expiry_ms))
-        return DUTY_EXPIRE;
-    if (duties->retry_ms != 0 && has_come(step, duties, duties->retry_ms))
-        return DUTY_RETRY;
-    return ruling_can_pass(ruling_at(&node->pool, queue)) ? DUTY_PASS : duty_of_length(node, queue, next);
+        return TASK_ANNOUNCE;
+    if (head_expires(step, queue, &expiry_ms) && has_come(step, state, expiry_ms))
+        return TASK_EXPIRE;
+    if (state->retry_ms != 0 && has_come(step, state, state->retry_ms))
+        return TASK_RETRY;
+    return ruling_can_pass(ruling_at(&node->pool, queue)) ? TASK_PASS : task_of_length(node, queue, next);
 }
 
 /* A quorum queue publishes a dead letter only when the death is committed. */
 static void dead_letter_post(struct step *step, struct frame *letter, struct safety safety)
 {
-    desk_reply(step, step->node->node, letter, safety);
+    leader_reply(step, step->node->node, letter, safety);
 }
 
 static void dead_pass(struct step *step, uint16_t queue)
@@ -232,43 +232,43 @@ static void dead_pass(struct step *step, uint16_t queue)
     dead_letter_post(step, &letter, safety);
 }
 
-void duty_perform(struct step *step, uint16_t queue, enum duty duty)
+void rule_task_perform(struct step *step, uint16_t queue, enum rule_task task)
 {
     struct node *node = step->node;
-    struct duties *duties = duties_at(node, queue);
-    switch (duty) {
-    case DUTY_PART:
-        node_part(step, queue, duties);
+    struct rule_state *state = rule_state_at(node, queue);
+    switch (task) {
+    case TASK_PART:
+        node_part(step, queue, state);
         return;
-    case DUTY_RECLAIM:
-        node_reclaim(step, queue, duties);
+    case TASK_RECLAIM:
+        node_reclaim(step, queue, state);
         return;
-    case DUTY_ANNOUNCE:
-        duties->announced = ruling_at(&node->pool, queue)->heir;
-        if (duties->announced != 0)
-            consumer_observe(step, OBSERVE_ACTIVATED, queue, duties->announced - 1);
+    case TASK_ANNOUNCE:
+        state->announced = ruling_at(&node->pool, queue)->heir;
+        if (state->announced != 0)
+            consumer_observe(step, OBSERVE_ACTIVATED, queue, state->announced - 1);
         return;
-    case DUTY_EXPIRE:
-        desk_perform(step, queue, &(struct queue_command){.kind = QUEUE_DISCARD, .reason = REMOVAL_EXPIRED});
+    case TASK_EXPIRE:
+        leader_perform(step, queue, &(struct queue_command){.kind = QUEUE_DISCARD, .reason = REMOVAL_EXPIRED});
         return;
-    case DUTY_SHORTEN:
-        desk_perform(step, queue, &(struct queue_command){.kind = QUEUE_DISCARD, .reason = REMOVAL_OVERFLOW});
+    case TASK_SHORTEN:
+        leader_perform(step, queue, &(struct queue_command){.kind = QUEUE_DISCARD, .reason = REMOVAL_OVERFLOW});
         return;
-    case DUTY_SIGNAL:
+    case TASK_SIGNAL:
         signal_all(step, queue, (struct safety){0});
         return;
-    case DUTY_RETRY:
-        duties->retry_ms = duties->rung_ms = 0;
+    case TASK_RETRY:
+        state->retry_ms = state->rung_ms = 0;
         queue_pass_again(&node->pool, queue_at(node, queue), PASSING_FAILED);
         return;
-    case DUTY_PASS:
+    case TASK_PASS:
         dead_pass(step, queue);
         return;
-    case DUTY_DELIVER:
-    case DUTY_NONE:
+    case TASK_DELIVER:
+    case TASK_NONE:
         break;
     }
-    check_failed(__FILE__, __LINE__, "a duty of this file");
+    check_failed(__FILE__, __LINE__, "a task of this file");
 }
 
 /* ---- messages enter ---- */
@@ -288,7 +288,7 @@ static void expiry_stamp(struct step *step, const struct queue_rules *rules, str
     *content = content_new(pool, &message);
 }
 
-bool duties_admit(struct step *step, uint16_t queue, struct content_ref *content)
+bool rules_admit(struct step *step, uint16_t queue, struct content_ref *content)
 {
     const struct node *node = step->node;
     const struct queue_rules *rules = rules_of(&node->pool, queue);
@@ -344,12 +344,12 @@ static struct safety change_record(struct step *step, uint16_t queue, uint16_t s
 static void retry_plan(const struct step *step, uint16_t queue)
 {
     int64_t retry_ns = rules_of(&step->node->pool, queue)->dead_letter_retry_ns;
-    struct duties *duties = duties_at(step->node, queue);
-    if (duties->retry_ms == 0 && ms_rounded_up(retry_ns) <= TIMEOUT_MS_MAX)
-        duties->retry_ms = step_ms_after(step, retry_ns != 0 ? retry_ns : 180 * NS_PER_S);
+    struct rule_state *state = rule_state_at(step->node, queue);
+    if (state->retry_ms == 0 && ms_rounded_up(retry_ns) <= TIMEOUT_MS_MAX)
+        state->retry_ms = step_ms_after(step, retry_ns != 0 ? retry_ns : 180 * NS_PER_S);
 }
 
-struct safety duties_record(struct step *step, uint16_t queue, const struct queue_command *command,
+struct safety rules_record(struct step *step, uint16_t queue, const struct queue_command *command,
                             const struct queue_effect *effect)
 {
     struct safety safety = {0};

@@ -1,0 +1,29 @@
+/* Observations and dead letters can arise in any number, deep inside other work. They wait in one list, so that a
+ * step keeps to its outputs and a chain of dead letters needs no recursion. */
+#include "models/broker/rulebook.h"
+
+#define DEFERRED_OUTPUTS 3
+
+void observe_or_defer(struct step *step, const struct observation *seen)
+{
+    struct node *node = step->node;
+    if (step_has_room(step, 1)) {
+        step_output(step, OUTPUT_OBSERVE)->u.observation = *seen;
+        return;
+    }
+    struct buffered *item = buffered_push(node, &broker_of(node)->deferred, &(struct frame){0});
+    item->node = DEFERRED_OBSERVATION;
+    item->observation = *seen;
+}
+
+void deferred_run(struct step *step)
+{
+    struct list *deferred = &broker_of(step->node)->deferred;
+    while (deferred->first != 0 && step_afford(step, DEFERRED_OUTPUTS)) {
+        struct buffered item = buffered_pop(step->node, deferred);
+        if (item.node == DEFERRED_OBSERVATION)
+            observe_or_defer(step, &item.observation);
+        else
+            dead_letter_publish(step, &item.frame);
+    }
+}
