@@ -8,7 +8,7 @@ void effect_log(struct step *step, const struct queue_effect *effect, uint64_t i
     uint8_t flags = index != 0 ? RECORD_OPERATION : 0;
     if (effect->change == CHANGE_ENTERED) {
         bool persistent = content_at(&node->pool, entry->content)->flags & MESSAGE_PERSISTENT;
-        if (!persistent || !standing_at(node, entry->queue)->durable)
+        if (!persistent || !leadership_at(node, entry->queue)->durable)
             return;
         log_append_entry(step, RECORD_MESSAGE, effect->entry, flags, index);
         fsync_want_data(&node->log);

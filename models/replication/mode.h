@@ -38,7 +38,7 @@ struct mode {
 extern const struct mode single_mode, passive_mode, quorum_mode;
 
 /* The only function that changes these members. A queue whose node stops leading loses its consumers. */
-void standing_set(struct node *node, uint16_t queue, enum office office, uint16_t leader, uint64_t term);
+void leadership_set(struct node *node, uint16_t queue, enum lead_stage stage, uint16_t leader, uint64_t term);
 
 /* Writes the record of an effect, if its message needs one, as operation `index` (0: none). */
 void effect_log(struct step *step, const struct queue_effect *effect, uint64_t index);

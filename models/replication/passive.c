@@ -63,7 +63,8 @@ static void passive_init(struct node *node, uint16_t queue, const struct broker_
     CHECK((settings->replicas >> settings->first & 1) != 0 && settings->replicas >> node->nodes == 0);
     CHECK(settings->min_in_sync <= node->nodes);
     bool falls_back = settings->fall_back_ns > 0 && settings->confirm_after != CONFIRM_AFTER_PRIMARY;
-    standing_at(node, queue)->state = node_reserve(node, replica_bytes(config) + falls_back * sizeof(struct fall_back));
+    leadership_at(node, queue)->state =
+        node_reserve(node, replica_bytes(config) + falls_back * sizeof(struct fall_back));
     struct replica *replica = replica_at(node, queue);
     replica->falls_back = falls_back;
     if (falls_back)
@@ -93,7 +94,7 @@ static enum refuse_reason passive_recover(struct node *node, const struct record
     if (record->kind != RECORD_VIEW) {
         if (record->flags & RECORD_OPERATION)
             replica->view.data_index += (uint32_t)(record->index - replica->view.data_index);
-        return standing_at(node, record->queue)->durable ? log_replay(node, record) : REFUSE_CORRUPT;
+        return leadership_at(node, record->queue)->durable ? log_replay(node, record) : REFUSE_CORRUPT;
     }
     if (record->index > node->nodes)
         return REFUSE_CORRUPT;
@@ -123,7 +124,7 @@ static void replica_boot_first(struct step *step, uint16_t queue)
         return;
     replica->committed = replica->view.in_sync;
     replica->had_primary = 1;
-    standing_at(step->node, queue)->next_place = 1;
+    leadership_at(step->node, queue)->next_place = 1;
     role_take(step, queue, ROLE_PRIMARY);
 }
 

@@ -155,7 +155,7 @@ static_assert(sizeof(struct replica) == 368, "no padding in stored structs");
 
 static inline struct replica *replica_at(const struct node *node, uint32_t queue)
 {
-    return node_table(node, standing_at(node, queue)->state);
+    return node_table(node, leadership_at(node, queue)->state);
 }
 
 static inline struct remote *remote_at(const struct node *node, uint32_t queue, uint16_t peer)

@@ -41,7 +41,7 @@ uint64_t fall_back_replicated(struct node *node, uint16_t queue, uint64_t replic
 uint64_t fall_back_relied(const struct node *node, uint16_t queue)
 {
     const struct fall_back *state = fall_back_at(node, queue);
-    return state->risk == RISK_NONE ? standing_at(node, queue)->relied : state->preserved;
+    return state->risk == RISK_NONE ? leadership_at(node, queue)->relied : state->preserved;
 }
 
 /* ---- the lag ---- */
@@ -77,10 +77,10 @@ static bool followers_are_close(const struct step *step, uint16_t queue)
 static int64_t next_deadline(const struct step *step, uint16_t queue)
 {
     const struct fall_back *state = fall_back_at(step->node, queue);
-    const struct standing *standing = standing_at(step->node, queue);
-    if (state->risk == RISK_GROWS || standing->rejects || replica_at(step->node, queue)->paused)
+    const struct leadership *leadership = leadership_at(step->node, queue);
+    if (state->risk == RISK_GROWS || leadership->rejects || replica_at(step->node, queue)->paused)
         return 0;
-    uint64_t answered = state->replicated > standing->relied ? state->replicated : standing->relied;
+    uint64_t answered = state->replicated > leadership->relied ? state->replicated : leadership->relied;
     return answered >= state->published ? 0 : publish_behind(step, queue, answered) + state->after_ns;
 }
 
@@ -91,8 +91,8 @@ static enum risk next_risk(const struct step *step, uint16_t queue)
     const struct fall_back *state = fall_back_at(step->node, queue);
     if (state->expired || (state->risk == RISK_GROWS && !followers_are_close(step, queue)))
         return RISK_GROWS;
-    return state->risk != RISK_NONE && state->replicated < standing_at(step->node, queue)->relied ? RISK_SHRINKS
-                                                                                                  : RISK_NONE;
+    return state->risk != RISK_NONE && state->replicated < leadership_at(step->node, queue)->relied ? RISK_SHRINKS
+                                                                                                    : RISK_NONE;
 }
 
 void fall_back_review(struct step *step, uint16_t queue)

@@ -11,7 +11,7 @@ struct fall_back {
     int64_t deadline_ns; /* of the oldest confirm that waits for followers; 0: none does */
     uint64_t published;  /* the last operation that added a message */
     uint64_t replicated; /* the followers that a confirm needs have the operations up to here */
-    uint64_t preserved;  /* standing.relied when the risk began */
+    uint64_t preserved;  /* leadership.relied when the risk began */
     uint8_t risk;        /* enum risk */
     uint8_t expired;     /* since the last review: the deadline has passed */
     uint8_t advanced;    /* ... `replicated` has risen */
@@ -25,7 +25,7 @@ static inline struct fall_back *fall_back_at(const struct node *node, uint16_t q
 }
 
 void fall_back_entered(struct step *step, uint16_t queue, struct operation *operation);
-/* Returns standing.committed. */
+/* Returns leadership.committed. */
 uint64_t fall_back_replicated(struct node *node, uint16_t queue, uint64_t replicated);
 /* The last confirmed operation that a change of the in-sync set must preserve. */
 uint64_t fall_back_relied(const struct node *node, uint16_t queue);

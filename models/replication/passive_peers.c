@@ -67,7 +67,7 @@ static void replica_doubted(struct node *node, uint16_t queue, uint16_t peer, bo
 void passive_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_event event)
 {
     struct replica *replica = replica_at(node, queue);
-    if ((event == PEER_GIVEN_UP || event == PEER_SUSPECTED) && standing_at(node, queue)->leader == 1 + peer)
+    if ((event == PEER_GIVEN_UP || event == PEER_SUSPECTED) && leadership_at(node, queue)->leader == 1 + peer)
         replica->suspects = suspicion_matters(replica);
     if (event == PEER_CONNECTED)
         replica_connected(node, queue, peer);

@@ -72,7 +72,7 @@ struct safety passive_record(struct step *step, uint16_t queue, const struct que
                                                     : OPERATION_FAIL,
                                    .content = content_share(&node->pool, entry->content),
                                    .failures = entry->failures});
-    standing_at(node, queue)->next_place += enters || replica->delivers_committed;
+    leadership_at(node, queue)->next_place += enters || replica->delivers_committed;
     if (leaves)
         log_forget(node, effect->entry);
     if (!enters)
@@ -90,7 +90,7 @@ void primary_begin(struct step *step, uint16_t queue)
     history_observe(step, queue, PLACED_BY_EPOCH);
     uint64_t place = replica_at(node, queue)->view.data_index + replica_at(node, queue)->delivers_committed;
     CHECK(replica_last_place(node, queue) < place);
-    standing_at(node, queue)->next_place = queue_at(node, queue)->doubted = place;
+    leadership_at(node, queue)->next_place = queue_at(node, queue)->doubted = place;
 }
 
 /* ---- replicas that ask to follow, and acknowledge ---- */

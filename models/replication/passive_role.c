@@ -56,13 +56,13 @@ void role_propose(struct step *step, uint16_t queue)
 void role_serve(struct node *node, uint16_t queue)
 {
     const struct replica *replica = replica_at(node, queue);
-    enum office office = replica->role == ROLE_ELECT ? OFFICE_ELECTED : OFFICE_NONE;
+    enum lead_stage stage = replica->role == ROLE_ELECT ? LEAD_ELECTED : LEAD_NONE;
     if (replica->role == ROLE_PRIMARY)
-        office = replica->paused || replica->leaves ? OFFICE_LEADS : OFFICE_SERVES;
-    bool led = office != OFFICE_NONE || replica_is_led(node, replica);
-    standing_set(node, queue, office, led ? (uint16_t)(1 + replica->view.primary) : 0, replica->view.epoch);
-    standing_at(node, queue)->accepts = office >= OFFICE_LEADS;
-    if (office >= OFFICE_LEADS)
+        stage = replica->paused || replica->leaves ? LEAD_ACTIVE : LEAD_SERVING;
+    bool led = stage != LEAD_NONE || replica_is_led(node, replica);
+    leadership_set(node, queue, stage, led ? (uint16_t)(1 + replica->view.primary) : 0, replica->view.epoch);
+    leadership_at(node, queue)->accepts = stage >= LEAD_ACTIVE;
+    if (stage >= LEAD_ACTIVE)
         view_replicated(node, queue);
 }
 

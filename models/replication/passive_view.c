@@ -241,40 +241,40 @@ static void commit_advance(struct node *node, uint16_t queue)
     struct replica *replica = replica_at(node, queue);
     uint32_t self = 1u << node->node, joining = joining_nodes(node, queue);
     uint32_t set = replica->committed | replica->view.in_sync;
-    struct standing *standing = standing_at(node, queue);
-    if (standing->office < OFFICE_LEADS)
+    struct leadership *leadership = leadership_at(node, queue);
+    if (leadership->stage < LEAD_ACTIVE)
         return;
     work_add(node, WORK_RELEASE, queue);
     if (replica->delivers_committed) {
-        standing->hidden = acked_by_all(node, queue, (set | joining) & ~self) + 1; /* 0 without a follower */
+        leadership->hidden = acked_by_all(node, queue, (set | joining) & ~self) + 1; /* 0 without a follower */
         work_add(node, WORK_DELIVER, queue);
     }
-    standing->rejects = !view_suffices(node, queue);
-    if (standing->rejects) {
+    leadership->rejects = !view_suffices(node, queue);
+    if (leadership->rejects) {
         mark_hit(&node->marks, MARK_TOO_FEW_IN_SYNC);
-        standing->committed = 0;
+        leadership->committed = 0;
         return;
     }
     if (replica->confirm_after == CONFIRM_AFTER_ALL) {
-        standing->committed = acked_by_all(node, queue, (set | joining) & ~self);
+        leadership->committed = acked_by_all(node, queue, (set | joining) & ~self);
         return;
     }
     uint64_t one = acked_by_one(node, queue, replica->committed & replica->view.in_sync & ~self);
     uint64_t all = acked_by_all(node, queue, joining & ~replica->view.in_sync & ~self);
-    standing->committed = one < all ? one : all;
+    leadership->committed = one < all ? one : all;
 }
 
 void view_replicated(struct node *node, uint16_t queue)
 {
-    struct standing *standing = standing_at(node, queue);
+    struct leadership *leadership = leadership_at(node, queue);
     commit_advance(node, queue);
-    if (replica_at(node, queue)->falls_back && standing->office >= OFFICE_LEADS && !standing->rejects)
-        standing->committed = fall_back_replicated(node, queue, standing->committed);
+    if (replica_at(node, queue)->falls_back && leadership->stage >= LEAD_ACTIVE && !leadership->rejects)
+        leadership->committed = fall_back_replicated(node, queue, leadership->committed);
 }
 
 static uint64_t view_relied(const struct node *node, uint16_t queue)
 {
-    return replica_at(node, queue)->falls_back ? fall_back_relied(node, queue) : standing_at(node, queue)->relied;
+    return replica_at(node, queue)->falls_back ? fall_back_relied(node, queue) : leadership_at(node, queue)->relied;
 }
 
 /* Whether the next set contains this node. */

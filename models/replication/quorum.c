@@ -1,4 +1,4 @@
-/* The host of a quorum queue's Raft group: it passes events to models/raft, and turns its role into a standing.
+/* The host of a quorum queue's Raft group: it passes events to models/raft, and reports its role to the broker.
  *
  * A new leader serves when its first entry is committed, because only then does it know all that its predecessors have
  * committed. A leader that has lost the connections to a majority pauses, and continues when they return. It steps down
@@ -39,7 +39,7 @@ static void quorum_init(struct node *node, uint16_t queue, const struct broker_c
     CHECK((settings->replicas >> settings->first & 1) != 0 && settings->replicas >> node->nodes == 0);
     struct raft_config raft = raft_config_of(config);
     bool has_roster = settings->rules.single_active != 0;
-    standing_at(node, queue)->state = node_reserve(node, quorum_bytes(config) + has_roster * sizeof(struct roster));
+    leadership_at(node, queue)->state = node_reserve(node, quorum_bytes(config) + has_roster * sizeof(struct roster));
     queue_at(node, queue)->lends = 1;
     struct quorum *quorum = quorum_at(node, queue);
     quorum->election = (struct wait){settings->election_min_ns, settings->election_max_ns};
@@ -109,7 +109,7 @@ static void lead_begin(struct step *step, uint16_t queue, uint64_t last)
     struct quorum *quorum = quorum_at(step->node, queue);
     quorum->entered = quorum->committed;
     queue_at(step->node, queue)->doubted = last;
-    standing_at(step->node, queue)->next_place = last + 1;
+    leadership_at(step->node, queue)->next_place = last + 1;
     step_touch(step, queue);
     if (quorum->has_roster)
         roster_lead_begin(step->node, queue);
@@ -120,28 +120,28 @@ static void lead_hand_over(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct quorum *quorum = quorum_at(node, queue);
-    struct standing *standing = standing_at(node, queue);
-    if (!standing->accepts && !quorum->unsure)
+    struct leadership *leadership = leadership_at(node, queue);
+    if (!leadership->accepts && !quorum->unsure)
         return;
-    if (standing->accepts && quorum->awaited + 1 < standing->next_place &&
-        standing->committed + 1 < standing->next_place)
+    if (leadership->accepts && quorum->awaited + 1 < leadership->next_place &&
+        leadership->committed + 1 < leadership->next_place)
         quorum_propose_nothing(step, queue);
     quorum->leaves = 0;
     if (!quorum->unsure && raft_hand_over(quorum_raft(node, quorum)))
-        standing->accepts = 0;
+        leadership->accepts = 0;
     work_add(node, WORK_REVIEW, queue);
 }
 
 static void lead_advance(struct node *node, uint16_t queue, const struct raft *raft, bool transfers)
 {
-    struct standing *standing = standing_at(node, queue);
+    struct leadership *leadership = leadership_at(node, queue);
     bool accepts = !raft_wants_room(raft) && !transfers;
-    if (accepts && !standing->accepts)
+    if (accepts && !leadership->accepts)
         work_add(node, WORK_SERVE, queue);
-    standing->accepts = accepts;
-    if (standing->committed == raft_applied(raft))
+    leadership->accepts = accepts;
+    if (leadership->committed == raft_applied(raft))
         return;
-    standing->committed = raft_applied(raft);
+    leadership->committed = raft_applied(raft);
     work_add(node, WORK_RELEASE, queue);
 }
 
@@ -149,7 +149,7 @@ static void lead_review(struct step *step, uint16_t queue, const struct raft_vie
 {
     struct node *node = step->node;
     struct quorum *quorum = quorum_at(node, queue);
-    bool begins = standing_at(node, queue)->office < OFFICE_LEADS;
+    bool begins = leadership_at(node, queue)->stage < LEAD_ACTIVE;
     if (begins) {
         lead_begin(step, queue, view->last);
         role_observe(step, queue, ROLE_PRIMARY, view->term);
@@ -158,7 +158,7 @@ static void lead_review(struct step *step, uint16_t queue, const struct raft_vie
     mark_if(&node->marks, MARK_LEADER_RESUMES, !quorum->unsure && quorum->role == ROLE_SEEKING);
     role_observe(step, queue, quorum->unsure ? ROLE_SEEKING : ROLE_PRIMARY, view->term);
     bool serves = !quorum->unsure && !view->leaves;
-    standing_set(node, queue, serves ? OFFICE_SERVES : OFFICE_LEADS, view->leader, view->term);
+    leadership_set(node, queue, serves ? LEAD_SERVING : LEAD_ACTIVE, view->leader, view->term);
     lead_advance(node, queue, quorum_raft(node, quorum), view->leaves);
     if (quorum->has_roster)
         roster_lead_review(step, queue);
@@ -199,8 +199,8 @@ static void boot(struct step *step, uint16_t queue, const struct raft_view *view
 static void lead_end(struct node *node, uint16_t queue)
 {
     struct quorum *quorum = quorum_at(node, queue);
-    mark_if(&node->marks, MARK_DEPOSED_BEFORE_SERVING, standing_at(node, queue)->office == OFFICE_ELECTED);
-    standing_set(node, queue, OFFICE_NONE, 0, 0);
+    mark_if(&node->marks, MARK_DEPOSED_BEFORE_SERVING, leadership_at(node, queue)->stage == LEAD_ELECTED);
+    leadership_set(node, queue, LEAD_NONE, 0, 0);
     quorum->entered = (struct senders){0};
     quorum->awaited = quorum->unsure = quorum->leaves = 0;
     if (quorum->has_roster)
@@ -215,7 +215,7 @@ static void quorum_review(struct step *step, uint16_t queue)
     struct raft_view view = raft_view(raft, &node->pool.arena);
     if (!quorum->booted)
         boot(step, queue, &view);
-    if (view.role != RAFT_LEADER && standing_at(node, queue)->office != OFFICE_NONE)
+    if (view.role != RAFT_LEADER && leadership_at(node, queue)->stage != LEAD_NONE)
         lead_end(node, queue);
     quorum_commit(step, queue);
     if (raft_must_undo(raft)) {
@@ -229,8 +229,8 @@ static void quorum_review(struct step *step, uint16_t queue)
         lead_review(step, queue, &view);
     } else {
         role_observe(step, queue, role, view.term);
-        standing_set(node, queue, role == ROLE_ELECT ? OFFICE_ELECTED : OFFICE_NONE, usable_leader(node, quorum, &view),
-                     view.term);
+        leadership_set(node, queue, role == ROLE_ELECT ? LEAD_ELECTED : LEAD_NONE, usable_leader(node, quorum, &view),
+                       view.term);
     }
     timer_review(node, queue, &view);
     node->marks |= raft_take_marks(raft);
@@ -243,12 +243,12 @@ static void quorum_peer(struct node *node, uint16_t queue, uint16_t peer, enum p
 {
     struct quorum *quorum = quorum_at(node, queue);
     struct raft *raft = quorum_raft(node, quorum);
-    if (event != PEER_CONNECTED && event != PEER_TRUSTED && standing_at(node, queue)->leader == 1 + peer) {
+    if (event != PEER_CONNECTED && event != PEER_TRUSTED && leadership_at(node, queue)->leader == 1 + peer) {
         /* Equal waits need no distinction, which would only multiply the states of a check. */
         quorum->suspects =
             event != PEER_CLOSED && memcmp(&quorum->election, &quorum->suspicion, sizeof(struct wait)) != 0;
         quorum->silent = (uint8_t)(1 + peer);
-        standing_set(node, queue, OFFICE_NONE, 0, 0);
+        leadership_set(node, queue, LEAD_NONE, 0, 0);
     }
     if (event == PEER_CONNECTED) {
         raft_connected(raft, peer);
@@ -264,13 +264,13 @@ static void quorum_peer(struct node *node, uint16_t queue, uint16_t peer, enum p
 /* Whether this message can only add or commit entries, as most do. It then needs no whole review. */
 static bool is_routine(const struct node *node, uint16_t queue, uint16_t peer, const struct raft_message *message)
 {
-    const struct standing *standing = standing_at(node, queue);
-    if (message->term != standing->term || message->flags != 0)
+    const struct leadership *leadership = leadership_at(node, queue);
+    if (message->term != leadership->term || message->flags != 0)
         return false;
     if (message->kind == RAFT_ENTRY)
-        return standing->leader == 1 + peer;
-    return message->kind == RAFT_APPENDED && standing->office == OFFICE_SERVES && !quorum_at(node, queue)->leaves &&
-           standing->hidden == 0;
+        return leadership->leader == 1 + peer;
+    return message->kind == RAFT_APPENDED && leadership->stage == LEAD_SERVING && !quorum_at(node, queue)->leaves &&
+           leadership->hidden == 0;
 }
 
 static void message_receive(struct step *step, uint16_t queue, uint16_t peer, const struct raft_message *message)
@@ -357,7 +357,7 @@ static void quorum_timeout(struct node *node, uint16_t queue)
     struct quorum *quorum = quorum_at(node, queue);
     quorum->suspects = 0;
     raft_timeout(quorum_raft(node, quorum), &node->pool.arena);
-    standing_at(node, queue)->accepts = 0; /* it may have stepped down */
+    leadership_at(node, queue)->accepts = 0; /* it may have stepped down */
     work_add(node, WORK_REVIEW, queue);
 }
 
@@ -399,7 +399,7 @@ static void quorum_move(struct mover *mover, struct node *node, uint16_t queue, 
     if (quorum->has_roster)
         roster_move(mover, roster_at(node, queue));
     quorum->checkpoint_at = position_lowered(quorum->checkpoint_at, by);
-    standing_at(node, queue)->relied = 0;
+    leadership_at(node, queue)->relied = 0;
 }
 
 const struct mode quorum_mode = {

@@ -88,7 +88,7 @@ static_assert(sizeof(struct quorum) == 192, "no padding in stored structs");
 
 static inline struct quorum *quorum_at(const struct node *node, uint16_t queue)
 {
-    return node_table(node, standing_at(node, queue)->state);
+    return node_table(node, leadership_at(node, queue)->state);
 }
 
 static inline struct raft *quorum_raft(const struct node *node, const struct quorum *quorum)

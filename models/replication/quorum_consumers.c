@@ -10,7 +10,7 @@ enum { LINE_AWAITED = 1, LINE_REPORTED };
 
 static bool leads_roster(const struct node *node, uint16_t queue)
 {
-    return standing_at(node, queue)->office >= OFFICE_LEADS && queue_at(node, queue)->lends &&
+    return leadership_at(node, queue)->stage >= LEAD_ACTIVE && queue_at(node, queue)->lends &&
            quorum_at(node, queue)->has_roster;
 }
 
@@ -21,7 +21,7 @@ static void deliveries_review(struct node *node, uint16_t queue)
     uint32_t first = 0;
     omap_ceiling(&node->pool.arena, &roster->line, 0, &rank, &first);
     bool awaits = first == LINE_AWAITED || (roster->awaited != 0 && queue_at(node, queue)->lent > 0);
-    standing_at(node, queue)->hidden = awaits || roster->gone.count > 0;
+    leadership_at(node, queue)->hidden = awaits || roster->gone.count > 0;
     work_add(node, roster->gone.count > 0 ? WORK_REVIEW : WORK_SERVE, queue);
 }
 
@@ -101,7 +101,7 @@ void roster_lead_begin(struct node *node, uint16_t queue)
     struct roster *roster = roster_at(node, queue);
     for (uint64_t name = 0, rank; (rank = roster_next(node, queue, &name)) != 0; name++) {
         roster->awaited |= UINT64_C(1) << consumer_node(name);
-        if ((rank & COUNTER_MASK) < standing_at(node, queue)->next_place)
+        if ((rank & COUNTER_MASK) < leadership_at(node, queue)->next_place)
             pool_put(&node->pool, &roster->line, rank, LINE_AWAITED);
         else
             pool_put(&node->pool, &roster->gone, name, 1);
@@ -114,7 +114,7 @@ void roster_lead_review(struct step *step, uint16_t queue)
     struct node *node = step->node;
     uint64_t name;
     uint32_t present;
-    if (!standing_at(node, queue)->accepts ||
+    if (!leadership_at(node, queue)->accepts ||
         !omap_ceiling(&node->pool.arena, &roster_at(node, queue)->gone, 0, &name, &present))
         return;
     consumer_propose(step, queue, QUORUM_CANCEL, name, 0);

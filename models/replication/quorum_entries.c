@@ -30,21 +30,21 @@ static uint64_t propose(struct step *step, uint16_t queue, const union quorum_en
     struct node *node = step->node;
     struct quorum *quorum = quorum_at(node, queue);
     struct raft *raft = quorum_raft(node, quorum);
-    struct standing *standing = standing_at(node, queue);
+    struct leadership *leadership = leadership_at(node, queue);
     struct raft_record record;
     uint64_t command[4];
     memcpy(command, entry, sizeof command);
     uint64_t index = raft_propose(raft, &node->pool.arena, command);
-    CHECK(index == standing->next_place);
+    CHECK(index == leadership->next_place);
     CHECK(raft_next_record(raft, &node->pool.arena, &record) && record.kind == RAFT_RECORD_ENTRY);
     quorum_append(step, queue, &record, 0);
-    standing->next_place++;
+    leadership->next_place++;
     if (entry_is_urgent(quorum, index, entry)) {
         quorum->awaited = index;
         quorum_want_sync(node, queue);
     }
-    standing->accepts = !raft_wants_room(raft);
-    if (!standing->accepts || quorum->replicas == 1U << node->node)
+    leadership->accepts = !raft_wants_room(raft);
+    if (!leadership->accepts || quorum->replicas == 1U << node->node)
         work_add(node, WORK_REVIEW, queue);
     log_pin_size(node, queue, quorum_pinned(node, queue));
     peers_send(node, queue);
@@ -54,7 +54,7 @@ static uint64_t propose(struct step *step, uint16_t queue, const union quorum_en
 uint64_t quorum_propose(struct step *step, uint16_t queue, const union quorum_entry *entry)
 {
     uint64_t index = propose(step, queue, entry);
-    quorum_observe_place(step, queue, PLACED_BY_ENTRY, standing_at(step->node, queue)->term, index);
+    quorum_observe_place(step, queue, PLACED_BY_ENTRY, leadership_at(step->node, queue)->term, index);
     return index;
 }
 
@@ -77,7 +77,7 @@ struct safety quorum_record(struct step *step, uint16_t queue, const struct queu
         quorum_at(node, queue)->entered.publishes[sender]++;
     }
     entry.change.status = queue_status(queue_at(node, queue), message);
-    uint64_t index = propose(step, queue, &entry), term = standing_at(node, queue)->term;
+    uint64_t index = propose(step, queue, &entry), term = leadership_at(node, queue)->term;
     if (entry.change.kind == QUORUM_ENTER)
         log_link(node, effect->entry);
     else if (entry.change.kind == QUORUM_LEAVE)

@@ -19,31 +19,31 @@ static uint8_t mode_number(const struct queue_config *queue)
 
 static const struct mode *mode_of(const struct node *node, uint16_t queue)
 {
-    return modes[standing_at(node, queue)->mode];
+    return modes[leadership_at(node, queue)->mode];
 }
 
-void standing_set(struct node *node, uint16_t queue, enum office office, uint16_t leader, uint64_t term)
+void leadership_set(struct node *node, uint16_t queue, enum lead_stage stage, uint16_t leader, uint64_t term)
 {
-    struct standing *standing = standing_at(node, queue);
+    struct leadership *leadership = leadership_at(node, queue);
     CHECK(term <= UINT32_MAX);
     term = leader == 0 ? 0 : term;
-    if (standing->office == office && standing->leader == leader && standing->term == term)
+    if (leadership->stage == stage && leadership->leader == leader && leadership->term == term)
         return;
-    if (standing->office >= OFFICE_LEADS && office < OFFICE_LEADS) {
+    if (leadership->stage >= LEAD_ACTIVE && stage < LEAD_ACTIVE) {
         queue_apply(&node->pool, queue_at(node, queue), &(struct queue_command){.kind = QUEUE_RESIGN});
-        standing->committed = standing->relied = standing->hidden = standing->next_place = 0;
-        standing->accepts = standing->rejects = 0;
+        leadership->committed = leadership->relied = leadership->hidden = leadership->next_place = 0;
+        leadership->accepts = leadership->rejects = 0;
     }
-    standing->office = (uint8_t)office;
-    standing->leader = leader;
-    standing->term = (uint32_t)term;
-    standing->had_leader |= leader != 0;
+    leadership->stage = (uint8_t)stage;
+    leadership->leader = leader;
+    leadership->term = (uint32_t)term;
+    leadership->had_leader |= leader != 0;
     work_add(node, WORK_LEADER, queue);
 }
 
 struct safety replication_record(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender)
 {
-    CHECK(standing_at(step->node, queue)->accepts);
+    CHECK(leadership_at(step->node, queue)->accepts);
     return mode_of(step->node, queue)->record(step, queue, effect, sender);
 }
 
@@ -78,7 +78,7 @@ void replication_init(struct node *node, uint16_t queue, const struct broker_con
                                             .dispatch = settings->dispatch,
                                             .delivery_limit = (uint8_t)settings->delivery_limit,
                                             .indexed = 1};
-    *standing_at(node, queue) = (struct standing){.mode = mode_number(settings), .durable = settings->durable};
+    *leadership_at(node, queue) = (struct leadership){.mode = mode_number(settings), .durable = settings->durable};
     mode_of(node, queue)->init(node, queue, config, settings);
 }
 
@@ -106,7 +106,7 @@ void replication_end(struct node *node, uint16_t queue)
     struct queue *messages = queue_at(node, queue);
     struct entry_ref ref;
     uint64_t place;
-    standing_set(node, queue, OFFICE_NONE, 0, 0);
+    leadership_set(node, queue, LEAD_NONE, 0, 0);
     while (omap_ceiling(&node->pool.arena, &messages->index, 0, &place, &ref.at) || messages->ready > 0) {
         if (!messages->indexed)
             ref = queue_head(&node->pool, messages);
@@ -120,7 +120,7 @@ void replication_end(struct node *node, uint16_t queue)
     }
     for (uint32_t work = 0; work < WORK_SEND + NODES_MAX; work++)
         work_done(node, work, queue);
-    *standing_at(node, queue) = (struct standing){0};
+    *leadership_at(node, queue) = (struct leadership){0};
 }
 
 /* ---- events ---- */
@@ -169,7 +169,7 @@ void replication_synced(struct node *node)
 void replication_hand_over(struct node *node)
 {
     for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++)
-        if (standing_at(node, queue)->office != OFFICE_NONE && mode_of(node, queue)->hand_over != NULL)
+        if (leadership_at(node, queue)->stage != LEAD_NONE && mode_of(node, queue)->hand_over != NULL)
             mode_of(node, queue)->hand_over(node, queue);
 }
 
@@ -258,9 +258,9 @@ void replication_finish(struct step *step)
 
 uint16_t replication_hint(const struct node *node, uint16_t queue)
 {
-    const struct standing *standing = standing_at(node, queue);
-    uint32_t hint = standing->mode == MODE_SINGLE ? 1 + standing->state : standing->leader;
-    return hint == 0 || standing->office != OFFICE_NONE || (node->suspected >> (hint - 1) & 1) ? 0 : (uint16_t)hint;
+    const struct leadership *leadership = leadership_at(node, queue);
+    uint32_t hint = leadership->mode == MODE_SINGLE ? 1 + leadership->state : leadership->leader;
+    return hint == 0 || leadership->stage != LEAD_NONE || (node->suspected >> (hint - 1) & 1) ? 0 : (uint16_t)hint;
 }
 
 struct queue_view replication_view(const struct node *node, uint16_t queue)

@@ -8,70 +8,81 @@
  * The leader applies a command to its queue at once, and passes the effect to replication_record(). The result says
  * when a client may learn of it. Followers repeat the effects, and undo those that a later leader lacks.
  *
- * Replication reports through the standing of a queue and through sets of work: WORK_LEADER if the standing has
+ * Replication reports through struct leadership and through sets of work: WORK_LEADER if the leader or the stage has
  * changed, WORK_RELEASE if more is committed, WORK_SERVE if it accepts effects again. */
 #ifndef CRASHQ_REPLICATION_H
 #define CRASHQ_REPLICATION_H
 
 #include "models/store/node.h"
 
-/* The part of this node in a queue. Each value includes the earlier ones. */
-enum office {
-    OFFICE_NONE,
-    OFFICE_ELECTED, /* it is the leader of `term` */
-    OFFICE_LEADS,   /* it applies commands */
-    OFFICE_SERVES,  /* ... also publishes and deliveries: it reaches a majority, and does not hand over */
+/* How far this node is the leader of a queue. Each stage includes the earlier ones. */
+enum lead_stage {
+    LEAD_NONE,
+    LEAD_ELECTED, /* it is the leader of `term` */
+    LEAD_ACTIVE,  /* it applies commands */
+    LEAD_SERVING, /* ... also publishes and deliveries: it reaches a majority, and does not hand over */
 };
 
-struct standing {
+/* The leader of a queue, as this node knows it. */
+struct leadership {
     uint64_t committed;  /* leader: see struct safety */
     uint64_t relied;     /* ... the highest index for which a reply has left. The caller raises it */
     uint64_t hidden;     /* ... consumers must not get the messages from this place on; 0: no limit */
     uint64_t next_place; /* ... for the next message */
-    uint32_t term;       /* of `leader`. A node never leads a term again after it has left its office */
+    uint32_t term;       /* of `leader`. A node never leads a term again after it has stepped down */
     uint32_t state;      /* of the mode */
     uint16_t leader;     /* 1 + this node or a connected one; 0: none */
-    uint8_t office;      /* enum office */
+    uint8_t stage;       /* enum lead_stage */
     uint8_t accepts;     /* leader: it can record an effect now */
     uint8_t rejects;     /* leader: too few replicas are in sync for publishes */
     uint8_t had_leader;  /* since the boot */
     uint8_t durable;
     uint8_t mode; /* 0: the queue does not exist */
 };
-static_assert(sizeof(struct standing) == 48, "no padding in stored structs");
+static_assert(sizeof(struct leadership) == 48, "no padding in stored structs");
 
-static inline struct standing *standing_at(const struct node *node, uint32_t queue)
+static inline struct leadership *leadership_at(const struct node *node, uint32_t queue)
 {
-    return (struct standing *)node_table(node, node->standing_table) + queue;
+    return (struct leadership *)node_table(node, node->leadership_table) + queue;
 }
+
+/* The names that models/broker uses. */
+#define standing leadership
+#define standing_at leadership_at
+#define standing_table leadership_table
+#define office stage
+#define OFFICE_NONE LEAD_NONE
+#define OFFICE_ELECTED LEAD_ELECTED
+#define OFFICE_LEADS LEAD_ACTIVE
+#define OFFICE_SERVES LEAD_SERVING
 
 static inline bool queue_exists(const struct node *node, uint32_t queue)
 {
-    return queue < node->queues && standing_at(node, queue)->mode != 0;
+    return queue < node->queues && leadership_at(node, queue)->mode != 0;
 }
 
 /* ---- the leader ---- */
 
-/* An effect is safe when the log is synced up to `record`, and standing.committed has reached `index`. */
+/* An effect is safe when the log is synced up to `record`, and leadership.committed has reached `index`. */
 struct safety {
     uint64_t record, index;
 };
 
 static inline bool replication_is_safe(const struct node *node, uint16_t queue, struct safety safety)
 {
-    return safety.record <= node->log.synced && safety.index <= standing_at(node, queue)->committed;
+    return safety.record <= node->log.synced && safety.index <= leadership_at(node, queue)->committed;
 }
 
 #define RECORD_OUTPUTS 4
-/* Needs standing.accepts. `sender`: the node whose client has published the message. Frees an entry that is GONE. */
+/* Needs leadership.accepts. `sender`: the node whose client has published the message. Frees an entry that is GONE. */
 struct safety replication_record(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender);
 /* Only queues that lend. How many publishes of a node have entered, modulo 2^16; no later leader knows another number
- * once the result is safe. `proves`: ... and no later leader was elected before this call. Needs standing.accepts. */
+ * once the result is safe. `proves`: ... and no later leader was elected before this call. Needs leadership.accepts. */
 struct safety replication_count(struct step *step, uint16_t queue, uint16_t sender, bool proves, uint16_t *ret_count);
 
 /* Consumers. These four have an effect only if the queue replicates them.
  *
- * Before QUEUE_SUBSCRIBE, which takes `ret_since`. Needs standing.accepts and two outputs. If the result has an index,
+ * Before QUEUE_SUBSCRIBE, which takes `ret_since`. Needs `accepts` and two outputs. If the result has an index,
  * the subscription is new, and its node must learn when it is safe. `again`: it learnt this in an earlier session. */
 struct safety replication_subscribe(struct step *step, uint16_t queue, uint64_t name, int16_t priority, bool again,
                                     uint64_t *ret_since);

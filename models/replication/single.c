@@ -1,4 +1,4 @@
-/* A queue on one node, which always leads term 1. standing.state is the number of that node. */
+/* A queue on one node, which always leads term 1. leadership.state is the number of that node. */
 #include "models/replication/mode.h"
 
 static uint64_t single_units(const struct broker_config *config)
@@ -10,24 +10,24 @@ static uint64_t single_units(const struct broker_config *config)
 static void single_init(struct node *node, uint16_t queue, const struct broker_config *config,
                         const struct queue_config *settings)
 {
-    struct standing *standing = standing_at(node, queue);
-    standing->next_place = 1;
+    struct leadership *leadership = leadership_at(node, queue);
+    leadership->next_place = 1;
     if (replication_is_here(config, settings))
-        standing->state = node->node;
+        leadership->state = node->node;
     else if (settings->replication == REPLICATION_ACTIVE)
-        standing->state = (uint32_t)__builtin_ctz(settings->replicas);
+        leadership->state = (uint32_t)__builtin_ctz(settings->replicas);
     else
-        standing->state = settings->first;
+        leadership->state = settings->first;
 }
 
 /* Places continue behind the highest one in the log, settled or not, so they are unique within a log. */
 static enum refuse_reason single_recover(struct node *node, const struct record *record)
 {
-    struct standing *standing = standing_at(node, record->queue);
-    if (!standing->durable || (record->flags & RECORD_OPERATION))
+    struct leadership *leadership = leadership_at(node, record->queue);
+    if (!leadership->durable || (record->flags & RECORD_OPERATION))
         return REFUSE_CORRUPT;
-    if (standing->next_place <= record->place)
-        standing->next_place = record->place + 1;
+    if (leadership->next_place <= record->place)
+        leadership->next_place = record->place + 1;
     return log_replay(node, record);
 }
 
@@ -35,13 +35,13 @@ static enum refuse_reason single_recover(struct node *node, const struct record 
 static void single_recovered(struct node *node, uint16_t queue, bool first)
 {
     (void)first;
-    struct standing *standing = standing_at(node, queue);
+    struct leadership *leadership = leadership_at(node, queue);
     queue_drop_index(&node->pool, queue_at(node, queue));
-    if (standing->state != node->node)
+    if (leadership->state != node->node)
         return;
-    queue_at(node, queue)->doubted = standing->next_place;
-    standing->accepts = 1;
-    standing_set(node, queue, OFFICE_SERVES, (uint16_t)(1 + node->node), 1);
+    queue_at(node, queue)->doubted = leadership->next_place;
+    leadership->accepts = 1;
+    leadership_set(node, queue, LEAD_SERVING, (uint16_t)(1 + node->node), 1);
 }
 
 static struct safety single_record(struct step *step, uint16_t queue, const struct queue_effect *effect,
@@ -58,7 +58,7 @@ static struct safety single_record(struct step *step, uint16_t queue, const stru
         log_forget(node, effect->entry);
     if (effect->change != CHANGE_ENTERED)
         return safety;
-    standing_at(node, queue)->next_place++;
+    leadership_at(node, queue)->next_place++;
     if (fsync_before_confirm(node->log.policy))
         safety.record = entry_at(&node->pool, effect->entry)->record;
     return safety;
@@ -68,13 +68,13 @@ static struct safety single_record(struct step *step, uint16_t queue, const stru
 static void single_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_event event)
 {
     (void)event;
-    if (standing_at(node, queue)->state == peer)
-        standing_set(node, queue, OFFICE_NONE, peer_is_open(node, peer) ? (uint16_t)(1 + peer) : 0, 1);
+    if (leadership_at(node, queue)->state == peer)
+        leadership_set(node, queue, LEAD_NONE, peer_is_open(node, peer) ? (uint16_t)(1 + peer) : 0, 1);
 }
 
 static void single_view(const struct node *node, uint16_t queue, struct queue_view *view)
 {
-    view->role = standing_at(node, queue)->state == node->node ? ROLE_ALONE : ROLE_NONE;
+    view->role = leadership_at(node, queue)->state == node->node ? ROLE_ALONE : ROLE_NONE;
 }
 
 const struct mode single_mode = {

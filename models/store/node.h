@@ -45,7 +45,7 @@ struct node {
     int64_t fall_back_armed_ns; /* the same for BROKER_TIMER_FALL_BACK */
     uint64_t marks;             /* of the running step; 0 between steps */
     uint32_t queues;
-    uint32_t queue_table, standing_table, work_table;
+    uint32_t queue_table, leadership_table, work_table;
     uint32_t pin_table, peer_table; /* 0 unless `clustered` */
     uint32_t busy;                  /* bit per set of work that is not empty */
     uint16_t work_words;            /* size of a set, in words of 64 bits */
