@@ -1,4 +1,4 @@
-# The results of docs/reference/fidelity.md, from the outputs of `crashq live --against FILE --json`.
+# The summary of all recordings, and then a section with the cases of each broker, from the outputs of `crashq live --against FILE --json`.
 def short: if . == null then "-" elif . >= 10 then (. * 10 | round) / 10 else (. * 100 | round) / 100 end;
 def row: "| \(map(tostring) | join(" | ")) |";
 def head: row, (map("---") | row);
@@ -17,7 +17,7 @@ map(.live + {set: ([.scenario | scan(", (?:drawn|rules|alarms)")][0] // "")} | i
 | group_by([.set == "", .broker, .version, .set]) | reverse
 | (["broker", "cases", "agree in all measures", "agree in the gap between confirms", "agree in lost messages"] | head),
   (.[] | [title, (cases | length, (map(select(agrees)) | length), (map(.values[0]) | agreeing), (map(.values[2]) | agreeing))] | row),
-  (.[] | (.[0].set == ", rules") as $rules | "", "### \(title)", "",
+  (.[] | (.[0].set == ", rules") as $rules | "", "## \(title)", "",
     "\(map(.runs) | min) runs of each fault on \(.[0].machine.cores) cores. Runs with the warning of a busy machine: \(map(.machine.busy_runs) | add) of \(map(.runs) | add).", "",
     (["fault", "queue", "confirm gap (s)", "delivery gap (s)", "lost", "rejected", "processed again", "producer disconnects",
       "consumer disconnects", ("measures of the rules" | select($rules)), "verdict"] | head),
