@@ -8,7 +8,7 @@
 #include <math.h>
 
 #include "analysis/statistics/statistics.h"
-#include "analysis/text/text_value.h"
+#include "analysis/text/numbers.h"
 #include "models/base/check.h"
 
 #define CONFIDENCE 0.999
@@ -87,15 +87,7 @@ static char *run_actual(const struct scenario_expectation *expectation, const st
 {
     return isnan(value)   ? g_strdup("nothing measured")
            : isinf(value) ? g_strdup("never")
-                          : text_value(value_unit(expectation, run), value);
-}
-
-/* Counts and plain numbers have no unit, so their digits depend only on their size. */
-static char *mean_actual(enum measure_unit unit, const struct interval *interval)
-{
-    if (unit == MEASURE_SECONDS || unit == MEASURE_SHARE || interval->low < 0)
-        return text_interval(unit, interval, false);
-    return g_strdup_printf("%.5g +- %.2g", interval->centre, interval->high - interval->centre);
+                          : value_words_precise(value_unit(expectation, run), value);
 }
 
 /* A broken run decides the result. Otherwise a run without a measured value does. */
@@ -128,7 +120,7 @@ static void judge_mean(struct expectation_result *result, const struct measures 
     }
     struct interval interval = statistics_mean(values, count, CONFIDENCE);
     enum measure_unit unit = value_unit(result->expectation, runs[0]);
-    g_autofree char *mean = count < 2 ? text_value(unit, interval.centre) : mean_actual(unit, &interval);
+    g_autofree char *mean = interval_phrase(unit, interval, false);
     if (count < 2) {
         judged(result, EXPECTATION_UNTESTED, interval.centre,
                g_strdup_printf("%s in a single run, too few for a mean: add --runs 30", mean));

@@ -105,7 +105,7 @@ static void cells_add(const struct subject *subject)
             cell_take(table, figure_words(cell, &harms[i]));
         row_mark(table, table->omitted == 0 && partner_find(subject, "risks", cell) != NULL);
     }
-    table = chapter_table(subject->chapter, "Definitions of the columns.", "k:column|t:definition");
+    table = chapter_table(subject->chapter, "Definitions of the columns.", "k:column|d:definition");
     for (size_t i = 0; i < G_N_ELEMENTS(harms); i++) {
         cell_add(table, harms[i].head);
         cell_add(table, harms[i].definition);
@@ -115,7 +115,7 @@ static void cells_add(const struct subject *subject)
 static void failures_add(const struct subject *subject)
 {
     struct json_object *failure;
-    struct page_table *table = chapter_table(subject->chapter, "The failures.", "k:failure|t:definition|k:simulated");
+    struct page_table *table = chapter_table(subject->chapter, "The failures.", "k:failure|d:definition|k:simulated");
     for (guint i = 0; (failure = field_item(subject->result, "failures", i)) != NULL; i++) {
         bool simulated = field_is(failure, "simulated", "true");
         cell_add(table, field_text(failure, "name"));

@@ -208,9 +208,9 @@ static void measures_add(const struct subject *subject)
     struct chapter *chapter = subject->chapter;
     struct json_object *run = subject->result;
     chapter_add(chapter, BLOCK_SECTION, "Measures of seed %s", field_text(run, "seed"));
-    group_fill(chapter_table(chapter, "Messages.", "k:messages|n:number|t:definition"), run, "messages", NULL);
+    group_fill(chapter_table(chapter, "Messages.", "k:messages|n:number|d:definition"), run, "messages", NULL);
     struct page_table *table =
-        chapter_table(chapter, "Availability, throughput and cost.", "k:measure|n:value|t:definition");
+        chapter_table(chapter, "Availability, throughput and cost.", "k:measure|n:value|d:definition");
     group_fill(table, run, "availability.publish", "requests time max_outage max_gap");
     group_fill(table, run, "availability.delivery", "requests time max_outage max_gap");
     group_fill(table, run, "throughput", "offered confirmed consumed");
@@ -264,7 +264,7 @@ static void intervals_add(const struct subject *subject)
     if (drawn)
         figure_add(subject, (struct figure_wish){.kind = "latency", .lead = "Confirm latency by percentile."});
     struct page_table *table =
-        chapter_table(subject->chapter, "Measures over all runs.", "k:measure|n:value|t:definition");
+        chapter_table(subject->chapter, "Measures over all runs.", "k:measure|n:value|d:definition");
     for (guint i = 0; i < paths->len; i++) {
         cell_take(table, measure_name(paths->pdata[i]));
         cell_take(table, interval_words(paths->pdata[i], field_interval(intervals, paths->pdata[i]), false));
@@ -337,8 +337,9 @@ void chapter_of_run(struct subject *subject)
     answers_add(subject);
     if (live != NULL) {
         prediction_add(subject, live);
-        subject->wishes.retell->live(subject);
-    } else {
+        if (subject->wishes.retell != NULL)
+            subject->wishes.retell->live(subject);
+    } else if (subject->wishes.retell != NULL) {
         subject->wishes.retell->run(subject, "");
     }
     outages_add(subject);

@@ -5,6 +5,7 @@
 #include <json-c/json.h>
 
 #include "analysis/result/door.h"
+#include "models/base/check.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -32,6 +33,8 @@ void subject_fail(const struct subject *subject, int status)
 
 bool subject_has(const struct subject *subject, const char *file)
 {
+    if (subject->directory == NULL)
+        return false;
     g_autofree char *path = g_build_filename(subject->directory, file, NULL);
     return g_file_test(path, G_FILE_TEST_EXISTS);
 }
@@ -144,10 +147,12 @@ void repeat_add(const struct subject *subject, GString *line)
 {
     enum { SOURCE_BYTES_MAX = 20000 };
     struct chapter *chapter = subject->chapter;
-    chapter_add(chapter, BLOCK_SECTION, "Repeat it");
+    chapter_add(chapter, BLOCK_SECTION, "Repeat it")->detail = true;
     chapter_add(chapter, BLOCK_TEXT,
                 "In the folder of the result, with crashq %s:", field_text(subject->result, "crashq"));
-    chapter_add(chapter, BLOCK_CODE, "%s", line->str);
+    if (subject->directory != NULL || subject->wishes.repeat != NULL)
+        chapter_labelled(chapter, BLOCK_CODE, "repeat", "%s",
+                         subject->wishes.repeat != NULL ? subject->wishes.repeat : line->str);
     g_string_free(line, TRUE);
     if (subject->source != NULL && strlen(subject->source) <= SOURCE_BYTES_MAX) {
         g_autofree char *compact = tree_yaml_short(subject->tree);
@@ -165,16 +170,23 @@ void answers_copy(const struct subject *subject, const char *path, const char *b
     }
 }
 
+void origin_add(const struct subject *subject, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *before = subject->chapter->origin, *text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    subject->chapter->origin = g_strconcat(before, " · ", text, NULL);
+}
+
 static void head_write(const struct subject *subject, const struct result_kind *kind)
 {
     struct chapter *chapter = subject->chapter;
     struct json_object *result = subject->result;
     double runs = field_number(result, "runs"), asked = field_number(result, "asked");
-    GString *origin = g_string_new(kind->name);
+    chapter->origin = g_strdup(kind->name);
     if (!isnan(runs))
-        g_string_append_printf(origin, " · %.0f run%s%s", runs, plural_ending(runs), kind->each);
-    g_string_append_printf(origin, " · crashq %s", field_text(result, "crashq"));
-    chapter->origin = g_string_free(origin, FALSE);
+        origin_add(subject, "%.0f run%s%s", runs, plural_ending(runs), kind->each);
     chapter->title = g_strdup(field_text(result, "scenario"));
     chapter->verdict = g_strdup(field_text(result, "verdict"));
     if (runs < asked) {
@@ -187,8 +199,10 @@ static void head_write(const struct subject *subject, const struct result_kind *
         chapter_add(chapter, BLOCK_ANSWER, "Not fully tested: %s.", field_text(result, "vacuous"));
     if (field(result, "stopped") != NULL)
         chapter_add(chapter, BLOCK_ANSWER, "The run stopped early: %s.", field_text(result, "stopped"));
+    if (field(result, "evidence") != NULL && field(result, "live") == NULL)
+        chapter_labelled(chapter, BLOCK_ANSWER, "evidence", "%s", field_text(result, "evidence"));
     if (*member_text(subject->tree, "description") != '\0') {
-        chapter_add(chapter, BLOCK_SECTION, "The scenario, in its author's words");
+        chapter_add(chapter, BLOCK_SECTION, "The scenario, in its author's words")->detail = true;
         chapter_add(chapter, BLOCK_TEXT, "%s", member_text(subject->tree, "description"));
     }
 }
@@ -197,6 +211,7 @@ static void head_write(const struct subject *subject, const struct result_kind *
 static void tail_write(const struct subject *subject)
 {
     struct chapter *chapter = subject->chapter;
+    origin_add(subject, "crashq %s", field_text(subject->result, "crashq"));
     chapter_case(chapter, verdict_outcome(chapter->verdict), chapter_headline(chapter), "verdict");
     /* A comparison is stored as held although a variant broke a promise. The page must not look green then. */
     for (guint i = 0; i < chapter->cases->len && g_str_equal(chapter->verdict, "held"); i++)
@@ -204,8 +219,6 @@ static void tail_write(const struct subject *subject)
             g_free(chapter->verdict);
             chapter->verdict = g_strdup("violated");
         }
-    if (field(subject->result, "evidence") != NULL && field(subject->result, "live") == NULL)
-        chapter_add(chapter, BLOCK_ANSWER, "Evidence: %s.", field_text(subject->result, "evidence"));
     if (!field_is(subject->result, "crashq", CRASHQ_VERSION))
         chapter_add(chapter, BLOCK_ANSWER, "These are the numbers that crashq %s stored. crashq %s may measure others.",
                     field_text(subject->result, "crashq"), CRASHQ_VERSION);
@@ -222,7 +235,8 @@ static void subject_write(struct subject *subject)
         return;
     }
     g_ptr_array_add(directories, subject->directory);
-    if (kind->seeds && (subject->results = results_read(directories, NULL, subject->status)) == NULL)
+    if (kind->seeds && subject->directory != NULL &&
+        (subject->results = results_read(directories, NULL, subject->status)) == NULL)
         return;
     head_write(subject, kind);
     kind->write(subject);
@@ -239,6 +253,18 @@ struct chapter *chapter_read(const char *directory, struct page_wishes wishes, i
         subject_write(&subject);
     if (*ret_status != EXIT_HELD)
         g_clear_pointer(&subject.chapter, chapter_free);
+    subject_close(&subject);
+    return subject.chapter;
+}
+
+struct chapter *chapter_of_json(const char *json, struct page_wishes wishes)
+{
+    int status = EXIT_HELD;
+    struct subject subject = {
+        .chapter = chapter_new(), .wishes = wishes, .result = json_tokener_parse(json), .status = &status};
+    CHECK(subject.result != NULL);
+    subject_write(&subject);
+    CHECK(status == EXIT_HELD);
     subject_close(&subject);
     return subject.chapter;
 }

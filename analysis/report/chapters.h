@@ -1,4 +1,7 @@
-/* From a results directory to its chapter. A kind of result is a row of `result_kinds` in chapters.c, and a function.
+/* From a result to its chapter. A kind of result is a row of `result_kinds` in chapters.c, and a function.
+ *
+ * The command that makes a result passes the text of its result.json, and `crashq report` passes its directory. So
+ * each fact that the terminal shows must be in result.json. Only figures and details may need the other files.
  *
  * Every number comes from the stored files. Only stories and the slider simulate again, and they appear only if the
  * fingerprint equals the stored one. A chapter never names its directory, so equal results give equal bytes. */
@@ -8,6 +11,7 @@
 #include "analysis/report/page.h"
 #include "analysis/result/door.h"
 
+struct scenario;
 struct subject;
 
 /* A result does not store the events of its runs, and analysis never simulates. The command repeats the runs. */
@@ -23,24 +27,33 @@ struct reteller {
 
 struct page_wishes {
     bool stories, slider, figures;
-    const struct reteller *retell;
+    const struct reteller *retell; /* NULL: no run is repeated */
+    /* Only the command that has just made the result knows these; otherwise they are NULL. */
+    const struct scenario *scenario; /* for the reteller */
+    const char *repeat;              /* the command line that repeats it */
+    const char *directory;           /* for commands that the reader may run next */
 };
 
 /* NULL: an error was printed, and *ret_status is the exit status. */
 struct chapter *chapter_read(const char *directory, struct page_wishes wishes, int *ret_status);
+/* The chapter of a result that this program has just made. The command can add lines, such as the elapsed time. */
+struct chapter *chapter_of_json(const char *json, struct page_wishes wishes);
 
 /* ---- for the kinds of results ---- */
 
 struct subject {
     struct chapter *chapter;
     struct page_wishes wishes;
-    char *directory;
+    char *directory; /* NULL: there is only `result` */
     struct json_object *result;
-    struct results *results; /* the values of each seed, of runs, comparisons and sweeps */
+    struct results *results; /* the values of each seed, of runs, comparisons and sweeps in a directory */
     char *source;            /* scenario.yaml; NULL: the result has none */
     struct tree_node *tree;  /* of the source */
     int *status;             /* of the whole chapter; see subject_fail() */
 };
+
+/* Continues the line below the title, such as with "seed 4". */
+void origin_add(const struct subject *subject, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
 void chapter_of_run(struct subject *subject); /* also of a live result */
 void chapter_of_comparison(struct subject *subject);
@@ -65,7 +78,8 @@ const char *subject_variant(const struct subject *subject);
 GString *command_begin(const struct subject *subject, const char *command, const char *only);
 /* Appends " OPTION VALUE", quoted for a shell. The option can be "". */
 void command_add(GString *line, const char *option, const char *value);
-/* The last sections: how to repeat the result, and its scenario. Frees `line`. */
+/* The last sections: how to repeat the result, and its scenario.
+ * `line` is for the folder of the result, and is freed. */
 void repeat_add(const struct subject *subject, GString *line);
 /* Adds each text of a list in result.json as a statement of the conclusion. */
 void answers_copy(const struct subject *subject, const char *path, const char *before);

@@ -57,6 +57,31 @@ struct page_block *chapter_add(struct chapter *chapter, enum block_kind kind, co
     return block;
 }
 
+struct page_block *chapter_labelled(struct chapter *chapter, enum block_kind kind, const char *label,
+                                    const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    struct page_block *block = chapter_add(chapter, kind, "%s", text);
+    block->label = label;
+    return block;
+}
+
+struct page_block *chapter_last(const struct chapter *chapter)
+{
+    return chapter->blocks->pdata[chapter->blocks->len - 1];
+}
+
+char *block_sentence(const struct page_block *block)
+{
+    if (block->label == NULL || block->kind == BLOCK_CODE)
+        return g_strdup(block->text);
+    return g_strdup_printf("%c%s: %s%s", g_ascii_toupper(block->label[0]), block->label + 1, block->text,
+                           g_str_has_suffix(block->text, ".") ? "" : ".");
+}
+
 void chapter_case(struct chapter *chapter, enum case_outcome outcome, const char *message, const char *format, ...)
 {
     struct page_case *test = g_new0(struct page_case, 1);
@@ -72,11 +97,24 @@ enum case_outcome verdict_outcome(const char *verdict)
     return g_str_equal(verdict, "held") ? CASE_PASSED : g_str_equal(verdict, "violated") ? CASE_FAILED : CASE_UNDECIDED;
 }
 
+char **chapter_conclusion(const struct chapter *chapter)
+{
+    GPtrArray *statements = g_ptr_array_new();
+    gint plain = 0;
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind == BLOCK_ANSWER)
+            g_ptr_array_insert(statements, block->label == NULL ? plain++ : -1, block_sentence(block));
+    }
+    g_ptr_array_add(statements, NULL);
+    return (char **)g_ptr_array_free(statements, FALSE);
+}
+
 const char *chapter_headline(const struct chapter *chapter)
 {
     for (guint i = 0; i < chapter->blocks->len; i++) {
         const struct page_block *block = chapter->blocks->pdata[i];
-        if (block->kind == BLOCK_ANSWER)
+        if (block->kind == BLOCK_ANSWER && block->label == NULL)
             return block->text;
     }
     return chapter->verdict;

@@ -1,5 +1,8 @@
 /* A report before it has a format. Each result becomes a chapter of blocks, with the test cases that CI sees.
  *
+ * The terminal is one of the formats. It leaves out headings, notes, figures, definitions and details, but it states
+ * the same conclusion. A new format is a file write_NAME.c and a row in formats.c.
+ *
  * All texts are plain and may come from users. Only the writers know markup, and they escape every text. A chapter
  * copies or takes its texts, and owns its blocks. */
 #ifndef CRASHQ_PAGE_H
@@ -24,14 +27,18 @@ enum { TABLE_ROWS_MAX = 200 };
 
 struct page_table {
     GPtrArray *cells; /* char*: row by row, the head first. A second line is a remark, such as an interval */
-    GString *aligns;  /* a letter for each column: t for text, n for numbers, k for short keys */
+    GString *aligns;  /* a letter for each column: t for text, n for numbers, k for short keys, d for definitions */
     GArray *marked;   /* guint: rows that show harm; the head is row 0 */
     guint64 omitted;  /* cells after TABLE_ROWS_MAX rows */
+    bool folds;       /* a name and a number in each row: the terminal puts several rows on a line */
 };
 
 struct page_block {
     enum block_kind kind;
     char *text; /* of a table or figure: the caption */
+    /* A word such as "repeat", for a statement, text or code of one line. The terminal ends with these lines. */
+    const char *label;
+    bool detail; /* the terminal leaves it out; of a heading: its whole section */
     union {
         struct page_table table;
         struct {
@@ -59,10 +66,15 @@ struct chapter *chapter_new(void);
 void chapter_free(void *chapter);
 struct page_block *chapter_add(struct chapter *chapter, enum block_kind kind, const char *format, ...)
     G_GNUC_PRINTF(3, 4);
+struct page_block *chapter_labelled(struct chapter *chapter, enum block_kind kind, const char *label,
+                                    const char *format, ...) G_GNUC_PRINTF(4, 5);
+struct page_block *chapter_last(const struct chapter *chapter);
 /* `format` gives the name. */
 void chapter_case(struct chapter *chapter, enum case_outcome outcome, const char *message, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
 enum case_outcome verdict_outcome(const char *verdict);
+/* The statements of the conclusion as sentences, those with a label last. The caller frees them. */
+char **chapter_conclusion(const struct chapter *chapter);
 /* The first statement of the conclusion. */
 const char *chapter_headline(const struct chapter *chapter);
 
@@ -77,8 +89,15 @@ guint page_table_rows(const struct page_table *table); /* with the head */
 
 /* Appends a text for an element or an attribute of HTML or XML. */
 void markup_append(GString *out, const char *text);
-void page_html(GString *out, const GPtrArray *chapters, const char *style, const char *script);
-void page_markdown(GString *out, const GPtrArray *chapters);
-void page_junit(GString *out, const GPtrArray *chapters);
+/* "Evidence: TEXT." for a block with a label, otherwise its text. The caller frees it. */
+char *block_sentence(const struct page_block *block);
+
+/* The writers append struct chapter to a text. False: an error was printed. */
+bool page_text(GString *out, const GPtrArray *chapters);
+bool page_html(GString *out, const GPtrArray *chapters);
+bool page_markdown(GString *out, const GPtrArray *chapters);
+bool page_junit(GString *out, const GPtrArray *chapters);
+/* Prints a chapter as page_text() writes it, and frees it. Title, origin and verdict can be NULL. */
+void chapter_print(struct chapter *chapter);
 
 #endif

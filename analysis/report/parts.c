@@ -85,7 +85,8 @@ char *measure_cell(const char *path)
 void definitions_add(const struct subject *subject, const GPtrArray *paths)
 {
     struct page_table *table =
-        chapter_table(subject->chapter, "Definitions of the measures.", "t:measure|t:definition");
+        chapter_table(subject->chapter, "Definitions of the measures.", "t:measure|d:definition");
+    chapter_last(subject->chapter)->detail = true;
     for (guint i = 0; i < paths->len; i++) {
         cell_take(table, measure_cell(paths->pdata[i]));
         cell_take(table, measure_definition(paths->pdata[i]));
@@ -217,7 +218,7 @@ void properties_add(const struct subject *subject)
         "Properties of the broker", field(subject->result, "seed") != NULL ? " in seed " : " in the visited states",
         field_text(subject->result, "seed"),
         ". A finding is a breach where the configuration does not promise the property.", NULL);
-    struct page_table *table = chapter_table(subject->chapter, caption, "k:property|k:outcome|n:tests|t:definition");
+    struct page_table *table = chapter_table(subject->chapter, caption, "k:property|k:outcome|n:tests|d:definition");
     struct json_object *property;
     for (guint i = 0; (property = field_item(subject->result, "properties", i)) != NULL; i++) {
         const char *name = field_text(property, "name");

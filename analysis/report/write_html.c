@@ -2,6 +2,7 @@
  * are images, so their identifiers and texts cannot reach the page. */
 #include <string.h>
 
+#include "analysis/figure/door.h"
 #include "analysis/report/page.h"
 
 struct html {
@@ -16,6 +17,12 @@ static void element(GString *out, const char *before, const char *text, const ch
     g_string_append(out, before);
     markup_append(out, text);
     g_string_append(out, after);
+}
+
+static void sentence(GString *out, const char *before, const struct page_block *block, const char *after)
+{
+    g_autofree char *text = block_sentence(block);
+    element(out, before, text, after);
 }
 
 static void heading(GString *out, guint level, const char *text)
@@ -47,7 +54,7 @@ static void row_write(GString *out, const struct page_table *table, guint row)
     for (gsize column = 0; column < table->aligns->len; column++) {
         g_auto(GStrv) lines = g_strsplit(table->cells->pdata[row * table->aligns->len + column], "\n", 2);
         g_string_append_printf(out, "<%s class=\"%c\">", row == 0 ? "th scope=\"col\"" : "td",
-                               table->aligns->str[column]);
+                               table->aligns->str[column] == 'd' ? 't' : table->aligns->str[column]);
         for (guint i = 0; lines[i] != NULL; i++) {
             g_string_append(out, i > 0 ? " <small>" : "");
             breakable(out, lines[i], row > 0 && table->aligns->str[column] == 'n');
@@ -120,7 +127,7 @@ static void film_write(GString *out, const char *json)
 static void block_write(struct html *html, const struct page_block *block)
 {
     if (block->kind == BLOCK_TEXT || block->kind == BLOCK_NOTE)
-        element(html->out, block->kind == BLOCK_NOTE ? "<p class=\"note\">" : "<p>", block->text, "</p>\n");
+        sentence(html->out, block->kind == BLOCK_NOTE ? "<p class=\"note\">" : "<p>", block, "</p>\n");
     else if (block->kind == BLOCK_CODE)
         element(html->out, "<pre><code>", block->text, "</code></pre>\n");
     else if (block->kind == BLOCK_TABLE)
@@ -147,11 +154,9 @@ static void conclusion_write(const struct html *html, const struct chapter *chap
     g_string_append(out, "<section class=\"conclusion\">");
     heading(out, html->level + 1, "Conclusion");
     g_string_append(out, "<ul>\n");
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
-        if (block->kind == BLOCK_ANSWER)
-            element(out, "<li>", block->text, "</li>\n");
-    }
+    g_auto(GStrv) statements = chapter_conclusion(chapter);
+    for (char **statement = statements; *statement != NULL; statement++)
+        element(out, "<li>", *statement, "</li>\n");
     g_string_append(out, "</ul>");
     if (verdict_outcome(chapter->verdict) == CASE_PASSED)
         g_string_append(out, "<p class=\"note\">'Held' means that no tested expectation or promise failed. "
@@ -219,8 +224,12 @@ static char *script_hash(const char *script)
     return g_base64_encode(digest, size);
 }
 
-void page_html(GString *out, const GPtrArray *chapters, const char *style, const char *script)
+bool page_html(GString *out, const GPtrArray *chapters)
 {
+    g_autofree char *style = figure_template("report/report.css");
+    g_autofree char *script = style != NULL ? figure_template("report/report.js") : NULL;
+    if (script == NULL)
+        return false;
     struct html html = {.out = out, .level = chapters->len > 1 ? 2 : 1};
     const struct chapter *first = chapters->pdata[0];
     g_autofree char *hash = script_hash(script);
@@ -240,4 +249,5 @@ void page_html(GString *out, const GPtrArray *chapters, const char *style, const
     for (guint i = 0; i < chapters->len; i++)
         chapter_write(&html, chapters->pdata[i]);
     g_string_append_printf(out, "</main>\n<script type=\"module\">%s</script></body></html>\n", script);
+    return true;
 }

@@ -42,18 +42,19 @@ static void case_write(GString *out, const struct chapter *chapter, const struct
 
 static void conclusion_write(GString *out, const struct chapter *chapter)
 {
+    g_auto(GStrv) statements = chapter_conclusion(chapter);
+    g_autofree char *conclusion = g_strjoinv("\n", statements);
     g_string_append(out, "    <system-out>");
+    markup_append(out, conclusion);
     for (guint i = 0; i < chapter->blocks->len; i++) {
         const struct page_block *block = chapter->blocks->pdata[i];
-        if (block->kind != BLOCK_ANSWER && !(block->kind == BLOCK_CODE && g_str_has_prefix(block->text, "crashq ")))
-            continue;
-        markup_append(out, block->text);
-        g_string_append_c(out, '\n');
+        if (block->kind == BLOCK_CODE && g_str_has_prefix(block->text, "crashq "))
+            markup_append(g_string_append_c(out, '\n'), block->text);
     }
-    g_string_append(out, "</system-out>\n");
+    g_string_append(out, "\n</system-out>\n");
 }
 
-void page_junit(GString *out, const GPtrArray *chapters)
+bool page_junit(GString *out, const GPtrArray *chapters)
 {
     g_string_append(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"crashq\"");
     counts_write(out, chapters->pdata, chapters->len);
@@ -68,4 +69,5 @@ void page_junit(GString *out, const GPtrArray *chapters)
         g_string_append(out, "  </testsuite>\n");
     }
     g_string_append(out, "</testsuites>\n");
+    return true;
 }

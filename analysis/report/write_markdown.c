@@ -84,11 +84,9 @@ static void chapter_write(GString *out, const struct chapter *chapter)
     text_write(out, "## ", chapter->title, "\n\n");
     text_write(out, "**", chapter->verdict, "** · ");
     text_write(out, "", chapter->origin, "\n\n");
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
-        if (block->kind == BLOCK_ANSWER)
-            text_write(out, "- ", block->text, "\n");
-    }
+    g_auto(GStrv) statements = chapter_conclusion(chapter);
+    for (char **statement = statements; *statement != NULL; statement++)
+        text_write(out, "- ", *statement, "\n");
     for (guint i = 0; i < chapter->blocks->len; i++) {
         const struct page_block *block = chapter->blocks->pdata[i];
         if (block->kind == BLOCK_SECTION || block->kind == BLOCK_FOLDED) {
@@ -96,7 +94,8 @@ static void chapter_write(GString *out, const struct chapter *chapter)
             summary_write(out, block->text);
             end = "</details>\n\n";
         } else if (block->kind == BLOCK_TEXT || block->kind == BLOCK_NOTE) {
-            text_write(out, "", block->text, "\n\n");
+            g_autofree char *sentence = block_sentence(block);
+            text_write(out, "", sentence, "\n\n");
         } else if (block->kind == BLOCK_CODE) {
             code_write(out, block->text);
         } else if (block->kind == BLOCK_TABLE) {
@@ -106,8 +105,9 @@ static void chapter_write(GString *out, const struct chapter *chapter)
     g_string_append(out, end);
 }
 
-void page_markdown(GString *out, const GPtrArray *chapters)
+bool page_markdown(GString *out, const GPtrArray *chapters)
 {
     for (guint i = 0; i < chapters->len; i++)
         chapter_write(out, chapters->pdata[i]);
+    return true;
 }

@@ -7,6 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#define REPORT_CONFIDENCE 0.95 /* of the intervals in results and reports */
+
 struct interval {
     double centre;    /* mean or median; NAN: no values */
     double low, high; /* NAN: too few values for this confidence */

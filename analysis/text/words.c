@@ -1,7 +1,5 @@
 #include "analysis/text/words.h"
 
-#include <math.h>
-
 static const struct {
     const char *path, *name, *definition; /* NULL: that of the table of measures */
 } known[] = {
@@ -85,80 +83,9 @@ char *measure_definition(const char *path)
     return g_strdup(row != NULL ? row->line : "a measure that this release does not know");
 }
 
-struct notation {
-    double factor;
-    const char *unit;
-    int digits;
-    bool sign, share;
-};
-
-static struct notation notation_of(enum measure_unit unit, double size)
-{
-    struct notation notation = {.factor = 1, .unit = "", .digits = 4, .share = unit == MEASURE_SHARE};
-    if (unit == MEASURE_SHARE) {
-        notation.factor = 100;
-        notation.unit = " %";
-    } else if (unit == MEASURE_SECONDS) {
-        notation.factor = size == 0 || size >= 1 ? 1 : size >= 1e-3 ? 1e3 : 1e6;
-        notation.unit = notation.factor == 1 ? " s" : notation.factor == 1e3 ? " ms" : " µs";
-    }
-    return notation;
-}
-
-static void number_append(GString *text, const struct notation *notation, double value)
-{
-    double shown = value == 0 ? 0 : value * notation->factor;
-    int decimals = shown == 0 ? 0 : notation->digits - 1 - (int)floor(log10(fabs(shown)));
-    if (notation->share && shown > 99 && shown < 100)
-        decimals = MAX(decimals, 1 - (int)floor(log10(100 - shown)));
-    g_string_append_printf(text, notation->sign && shown != 0 ? "%+.*f" : "%.*f", CLAMP(decimals, 0, 12), shown);
-    while (decimals > 0 && text->str[text->len - 1] == '0')
-        g_string_truncate(text, text->len - 1);
-    if (text->str[text->len - 1] == '.')
-        g_string_truncate(text, text->len - 1);
-}
-
-char *value_words(enum measure_unit unit, double value)
-{
-    if (!isfinite(value))
-        return g_strdup("–");
-    GString *text = g_string_new(NULL);
-    struct notation notation = notation_of(unit, fabs(value));
-    number_append(text, &notation, value);
-    return g_string_free(g_string_append(text, notation.unit), FALSE);
-}
-
-struct interval interval_possible(enum measure_unit unit, struct interval interval)
-{
-    if (interval.centre >= 0 && interval.low < 0)
-        interval.low = 0;
-    if (unit == MEASURE_SHARE && interval.centre <= 1 && interval.high > 1)
-        interval.high = 1;
-    return interval;
-}
-
 char *interval_words(const char *path, struct interval interval, bool difference)
 {
-    enum measure_unit unit = measure_unit_at(path);
-    if (!isfinite(interval.centre))
-        return value_words(unit, NAN);
-    if (!difference)
-        interval = interval_possible(unit, interval);
-    GString *text = g_string_new(NULL);
-    double width = interval.high - interval.low, size = fmax(fabs(interval.centre), width / 4);
-    struct notation notation = notation_of(unit, size);
-    notation.sign = difference;
-    number_append(text, &notation, interval.centre);
-    g_string_append(text, notation.unit);
-    g_autoptr(GString) low = g_string_new(NULL), high = g_string_new(NULL);
-    if (isfinite(width)) {
-        notation.digits = width > 0.1 * size ? 3 : 4;
-        number_append(low, &notation, interval.low);
-        number_append(high, &notation, interval.high);
-    }
-    if (!g_string_equal(low, high))
-        g_string_append_printf(text, "\n%s to %s", low->str, high->str);
-    return g_string_free(text, FALSE);
+    return interval_cell(measure_unit_at(path), interval, difference);
 }
 
 char *list_words(const GPtrArray *names)

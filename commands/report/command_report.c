@@ -5,25 +5,22 @@
 #include "commands/cli/door.h"
 #include "commands/report/door.h"
 
-enum report_format { REPORT_HTML, REPORT_MARKDOWN, REPORT_JUNIT, REPORT_FORMATS };
-
-static const struct {
-    const char *name, *ending;
-} formats[REPORT_FORMATS] = {{"html", ".html"}, {"markdown", ".md"}, {"junit", ".xml"}};
-
-/* REPORT_FORMATS: an error was printed. */
-static enum report_format format_choose(const struct options *options)
+/* NULL: an error was printed. */
+static const struct page_format *format_choose(const char *as, const char *file)
 {
-    for (enum report_format format = 0; format < REPORT_FORMATS; format++)
-        if (options->as != NULL ? g_str_equal(options->as, formats[format].name)
-                                : options->figure != NULL && g_str_has_suffix(options->figure, formats[format].ending))
+    g_autoptr(GString) names = g_string_new(NULL), files = g_string_new(NULL);
+    for (const struct page_format *format = page_formats; format->name != NULL; format++) {
+        if (as != NULL ? g_str_equal(as, format->name) : file != NULL && g_str_has_suffix(file, format->ending))
             return format;
-    if (options->as != NULL)
-        cli_say(stderr, "crashq: --as takes html, markdown or junit, not '%s'\n", options->as);
+        const char *between = format == page_formats ? "" : format[1].name != NULL ? ", " : " or ";
+        g_string_append_printf(names, "%s%s", between, format->name);
+        g_string_append_printf(files, "-o FILE%s, ", format->ending);
+    }
+    if (as != NULL)
+        cli_say(stderr, "crashq: --as takes %s, not '%s'\n", names->str, as);
     else
-        cli_say(stderr,
-                "crashq: report needs -o FILE.html, -o FILE.md, -o FILE.xml, or --as html, markdown or junit\n");
-    return REPORT_FORMATS;
+        cli_say(stderr, "crashq: report needs %sor --as %s\n", files->str, names->str);
+    return NULL;
 }
 
 /* False: an error was printed. */
@@ -54,12 +51,13 @@ static void titles_distinguish(const GPtrArray *chapters, const GPtrArray *direc
     }
 }
 
-static int chapters_read(GPtrArray *chapters, const GPtrArray *directories, enum report_format format)
+static int chapters_read(GPtrArray *chapters, const GPtrArray *directories, const struct page_format *format)
 {
     g_autofree char *gnuplot = g_find_program_in_path("gnuplot");
-    bool html = format == REPORT_HTML;
-    struct page_wishes wishes = {
-        .stories = format != REPORT_JUNIT, .slider = html, .figures = html && gnuplot != NULL, .retell = &reteller};
+    struct page_wishes wishes = {.stories = format->stories,
+                                 .slider = format->pictures,
+                                 .figures = format->pictures && gnuplot != NULL,
+                                 .retell = &reteller};
     for (guint i = 0; i < directories->len; i++) {
         int status;
         struct chapter *chapter = chapter_read(directories->pdata[i], wishes, &status);
@@ -68,38 +66,24 @@ static int chapters_read(GPtrArray *chapters, const GPtrArray *directories, enum
         if (chapter == NULL || cli_interrupted())
             return cli_interrupted() ? EXIT_INTERRUPTED : status;
     }
-    if (html && gnuplot == NULL)
+    if (format->pictures && gnuplot == NULL)
         cli_say(stderr, "crashq: the report has no figures, because gnuplot is missing: apt-get install gnuplot-nox\n");
     titles_distinguish(chapters, directories);
     return EXIT_HELD;
 }
 
-/* False: an error was printed. */
-static bool text_write(GString *text, const GPtrArray *chapters, enum report_format format)
-{
-    if (format != REPORT_HTML) {
-        (format == REPORT_MARKDOWN ? page_markdown : page_junit)(text, chapters);
-        return true;
-    }
-    g_autofree char *style = figure_template("report/report.css");
-    g_autofree char *script = style != NULL ? figure_template("report/report.js") : NULL;
-    if (script != NULL)
-        page_html(text, chapters, style, script);
-    return script != NULL;
-}
-
 static int report_write(const struct options *options)
 {
     const char *file = g_strcmp0(options->figure, "-") != 0 ? options->figure : NULL;
-    enum report_format format = format_choose(options);
-    if (format == REPORT_FORMATS || (file != NULL && !output_is_usable(file)))
+    const struct page_format *format = format_choose(options->as, options->figure);
+    if (format == NULL || (file != NULL && !output_is_usable(file)))
         return EXIT_USAGE;
     g_autoptr(GPtrArray) chapters = g_ptr_array_new_with_free_func(chapter_free);
     g_autoptr(GString) text = g_string_new(NULL);
     int status = chapters_read(chapters, options->files, format);
     if (status != EXIT_HELD)
         return status;
-    if (!text_write(text, chapters, format))
+    if (!format->write(text, chapters))
         return EXIT_IO;
     if (file == NULL)
         fputs(text->str, stdout);

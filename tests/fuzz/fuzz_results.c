@@ -58,7 +58,8 @@ static void report_try(const char *directory)
     g_autoptr(GPtrArray) chapters = g_ptr_array_new_with_free_func(chapter_free);
     g_autoptr(GString) text = g_string_new(NULL);
     g_ptr_array_add(chapters, chapter);
-    page_html(text, chapters, "", "");
+    page_text(text, chapters);
+    page_html(text, chapters);
     page_junit(text, chapters);
     CHECK(strstr(text->str, "<x") == NULL);
     page_markdown(text, chapters);

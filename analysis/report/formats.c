@@ -1,0 +1,9 @@
+#include "analysis/report/formats.h"
+
+const struct page_format page_formats[] = {
+    {"html", ".html", page_html, .stories = true, .pictures = true},
+    {"markdown", ".md", page_markdown, .stories = true},
+    {"junit", ".xml", page_junit, .stories = false},
+    {"text", ".txt", page_text, .stories = true},
+    {.name = NULL},
+};

@@ -1,0 +1,275 @@
+/* A report as plain text, for the terminal. A chapter has this order:
+ *
+ *   title and origin
+ *   the conclusion, a line for each statement
+ *   texts, code and tables of the sections that are no details
+ *   the lines with a label:  verdict  held
+ *                            repeat   crashq run ...
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/report/page.h"
+#include "sim/scenario/text_file.h"
+
+enum { LINE_WIDTH = 120, TABLE_WIDTH = 140, LABEL_WIDTH = 8, GAP = 2 };
+
+static gsize text_width(const char *text)
+{
+    gsize width = 0;
+    for (const char *at = text; *at != '\0'; at = g_utf8_next_char(at)) {
+        gunichar letter = g_utf8_get_char(at);
+        width += g_unichar_iszerowidth(letter) ? 0 : g_unichar_iswide(letter) ? 2 : 1;
+    }
+    return width;
+}
+
+static void spaces_write(GString *out, gsize count)
+{
+    g_string_append_printf(out, "%*s", (int)count, "");
+}
+
+static void line_end(GString *out)
+{
+    while (out->len > 0 && out->str[out->len - 1] == ' ')
+        g_string_truncate(out, out->len - 1);
+    g_string_append_c(out, '\n');
+}
+
+static void paragraph_begin(GString *out)
+{
+    if (out->len > 0 && !g_str_has_suffix(out->str, "\n\n"))
+        g_string_append_c(out, '\n');
+}
+
+/* Continues a line that has `column` characters. Further lines begin with `indent` spaces. */
+static void words_write(GString *out, const char *text, gsize column, gsize indent)
+{
+    g_autofree char *shown = text_escaped(text, "");
+    g_auto(GStrv) words = g_strsplit(shown, " ", -1);
+    for (guint i = 0; words[i] != NULL; i++) {
+        gsize width = text_width(words[i]);
+        if (i > 0 && column + 1 + width > LINE_WIDTH) {
+            line_end(out);
+            spaces_write(out, column = indent);
+        } else if (i > 0) {
+            g_string_append_c(out, ' ');
+            column++;
+        }
+        g_string_append(out, words[i]);
+        column += width;
+    }
+    line_end(out);
+}
+
+/* A command must stay on one line, so that the reader can copy it. */
+static void code_write(GString *out, const char *text, gsize first, gsize indent)
+{
+    g_autofree char *shown = g_strchomp(text_escaped(text, "\n"));
+    g_auto(GStrv) lines = g_strsplit(shown, "\n", -1);
+    for (guint i = 0; lines[i] != NULL; i++) {
+        spaces_write(out, i > 0 ? indent : first);
+        line_end(g_string_append(out, lines[i]));
+    }
+}
+
+/* ---- tables ---- */
+
+struct column {
+    char align;
+    GStrv cells; /* the head first */
+    gsize width;
+};
+
+static void column_clear(void *column)
+{
+    g_strfreev(((struct column *)column)->cells);
+}
+
+/* A cell's second line follows in brackets. In a column of numbers, the values end below each other. */
+static struct column column_new(const struct page_table *table, gsize index)
+{
+    guint rows = page_table_rows(table);
+    struct column column = {.align = table->aligns->str[index], .cells = g_new0(char *, rows + 1)};
+    g_auto(GStrv) values = g_new0(char *, rows + 1), remarks = g_new0(char *, rows + 1);
+    gsize values_width = 0;
+    for (guint row = 0; row < rows; row++) {
+        values[row] = text_escaped(table->cells->pdata[row * table->aligns->len + index], "\n");
+        char *second = strchr(values[row], '\n');
+        if (second != NULL)
+            *second++ = '\0';
+        remarks[row] = second != NULL ? g_strdup_printf(" (%s)", g_strdelimit(second, "\n", ' ')) : g_strdup("");
+        values_width = MAX(values_width, text_width(values[row]));
+    }
+    for (guint row = 0; row < rows; row++) {
+        int before = column.align == 'n' ? (int)(values_width - text_width(values[row])) : 0;
+        column.cells[row] = g_strdup_printf("%*s%s%s", before, "", values[row], remarks[row]);
+        column.width = MAX(column.width, text_width(column.cells[row]));
+    }
+    return column;
+}
+
+static void cell_write(GString *out, const struct column *column, guint row)
+{
+    spaces_write(out, GAP);
+    g_string_append(out, column->cells[row]);
+    spaces_write(out, column->width - text_width(column->cells[row]));
+}
+
+/* A long list of names and numbers continues to the right, without its head. */
+static void folded_write(GString *out, const struct column *columns, guint rows)
+{
+    gsize across = MAX(LINE_WIDTH / (columns[0].width + columns[1].width + 3 * (gsize)GAP), 1);
+    for (guint row = 1; row < rows; row++) {
+        cell_write(out, &columns[0], row);
+        cell_write(out, &columns[1], row);
+        spaces_write(out, GAP);
+        if (row % MIN(across, 4) == 0 || row + 1 == rows)
+            line_end(out);
+    }
+}
+
+/* Columns of numbers that do not fit follow below, again after the columns that name the rows. */
+static void columns_write(GString *out, const struct column *columns, guint count, guint rows)
+{
+    guint keys = 0;
+    gsize keys_width = 0;
+    while (keys < count && columns[keys].align != 'n')
+        keys_width += GAP + columns[keys++].width;
+    guint first = keys, end = keys;
+    do {
+        gsize width = keys_width;
+        while (end < count &&
+               (end == first || columns[end].align != 'n' || width + GAP + columns[end].width <= TABLE_WIDTH))
+            width += GAP + columns[end++].width;
+        g_string_append(out, first > keys ? "\n" : "");
+        for (guint row = 0; row < rows; row++) {
+            for (guint i = 0; i < end; i++)
+                if (i < keys || i >= first)
+                    cell_write(out, &columns[i], row);
+            line_end(out);
+        }
+        first = end;
+    } while (first < count);
+}
+
+static void table_write(GString *out, const struct page_block *block)
+{
+    const struct page_table *table = &block->table;
+    guint rows = page_table_rows(table);
+    if (rows < 2)
+        return;
+    g_autoptr(GArray) list = g_array_new(FALSE, FALSE, sizeof(struct column));
+    g_array_set_clear_func(list, column_clear);
+    for (gsize i = 0; i < table->aligns->len; i++)
+        if (table->aligns->str[i] != 'd')
+            g_array_append_vals(list, (struct column[]){column_new(table, i)}, 1);
+    const struct column *columns = (const struct column *)(void *)list->data;
+    paragraph_begin(out);
+    if (*block->text != '\0')
+        words_write(out, block->text, 0, 0);
+    if (table->folds && list->len == 2)
+        folded_write(out, columns, rows);
+    else
+        columns_write(out, columns, list->len, rows);
+    if (table->omitted > 0)
+        g_string_append_printf(out, "  and %" G_GUINT64_FORMAT " more\n", table->omitted / table->aligns->len);
+    paragraph_begin(out);
+}
+
+/* ---- chapters ---- */
+
+static void label_write(GString *out, const char *label, gsize width)
+{
+    g_string_append_printf(out, "%-*s ", (int)width, label);
+}
+
+static void labelled_write(GString *out, const struct chapter *chapter, const GPtrArray *shown)
+{
+    gsize width = LABEL_WIDTH;
+    bool has_verdict = chapter->verdict == NULL;
+    for (guint i = 0; i < shown->len; i++) {
+        const struct page_block *block = shown->pdata[i];
+        width = MAX(width, block->label != NULL ? strlen(block->label) : 0);
+        has_verdict = has_verdict || g_strcmp0(block->label, "verdict") == 0;
+    }
+    if (!has_verdict) {
+        bool held = verdict_outcome(chapter->verdict) == CASE_PASSED;
+        g_autofree char *verdict = held ? g_strdup(chapter->verdict) : g_ascii_strup(chapter->verdict, -1);
+        label_write(out, "verdict", width);
+        words_write(out, verdict, width + 1, width + 1);
+    }
+    for (guint i = 0; i < shown->len; i++) {
+        const struct page_block *block = shown->pdata[i];
+        if (block->label == NULL)
+            continue;
+        label_write(out, block->label, width);
+        if (block->kind == BLOCK_CODE)
+            code_write(out, block->text, 0, width + 1);
+        else
+            words_write(out, block->text, width + 1, width + 1);
+    }
+}
+
+/* The conclusion first. A statement or a labelled line belongs to no section, so no heading hides it. */
+static GPtrArray *blocks_shown(const struct chapter *chapter)
+{
+    GPtrArray *shown = g_ptr_array_new();
+    guint answers = 0;
+    bool hidden = false;
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind == BLOCK_SECTION || block->kind == BLOCK_FOLDED)
+            hidden = block->detail || block->kind == BLOCK_FOLDED;
+        if (block->kind == BLOCK_ANSWER && block->label == NULL)
+            g_ptr_array_insert(shown, (gint)answers++, block);
+        else if (!block->detail && (!hidden || block->label != NULL))
+            g_ptr_array_add(shown, block);
+    }
+    return shown;
+}
+
+static void chapter_write(GString *out, const struct chapter *chapter)
+{
+    g_autoptr(GPtrArray) shown = blocks_shown(chapter);
+    bool begins = true; /* a paragraph */
+    paragraph_begin(out);
+    if (chapter->title != NULL)
+        words_write(out, chapter->title, 0, 0);
+    if (chapter->origin != NULL)
+        words_write(out, chapter->origin, 0, 0);
+    for (guint i = 0; i < shown->len; i++) {
+        const struct page_block *block = shown->pdata[i];
+        if (block->label != NULL)
+            continue;
+        if (begins || block->kind == BLOCK_TEXT)
+            paragraph_begin(out);
+        begins = false;
+        if (block->kind == BLOCK_ANSWER || block->kind == BLOCK_TEXT)
+            words_write(out, block->text, 0, GAP);
+        else if (block->kind == BLOCK_CODE)
+            code_write(out, block->text, GAP, GAP);
+        else if (block->kind == BLOCK_TABLE)
+            table_write(out, block);
+    }
+    paragraph_begin(out);
+    labelled_write(out, chapter, shown);
+    if (g_str_has_suffix(out->str, "\n\n"))
+        g_string_truncate(out, out->len - 1);
+}
+
+bool page_text(GString *out, const GPtrArray *chapters)
+{
+    for (guint i = 0; i < chapters->len; i++)
+        chapter_write(out, chapters->pdata[i]);
+    return true;
+}
+
+void chapter_print(struct chapter *chapter)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    chapter_write(text, chapter);
+    fputs(text->str, stdout);
+    fflush(stdout);
+    chapter_free(chapter);
+}

@@ -1,0 +1,119 @@
+#include "analysis/text/numbers.h"
+
+#include <math.h>
+
+struct notation {
+    double factor;
+    const char *unit;
+    int digits;
+    bool sign, share;
+};
+
+static struct notation notation_of(enum measure_unit unit, double size)
+{
+    struct notation notation = {.factor = 1, .unit = "", .digits = 4, .share = unit == MEASURE_SHARE};
+    if (unit == MEASURE_SHARE) {
+        notation.factor = 100;
+        notation.unit = " %";
+    } else if (unit == MEASURE_SECONDS) {
+        notation.factor = size == 0 || size >= 1 ? 1 : size >= 1e-3 ? 1e3 : 1e6;
+        notation.unit = notation.factor == 1 ? " s" : notation.factor == 1e3 ? " ms" : " µs";
+    }
+    return notation;
+}
+
+static void number_append(GString *text, const struct notation *notation, double value)
+{
+    double shown = value == 0 ? 0 : value * notation->factor;
+    int decimals = shown == 0 ? 0 : notation->digits - 1 - (int)floor(log10(fabs(shown)));
+    if (notation->share && shown > 99 && shown < 100)
+        decimals = MAX(decimals, 1 - (int)floor(log10(100 - shown)));
+    g_string_append_printf(text, notation->sign && shown != 0 ? "%+.*f" : "%.*f", CLAMP(decimals, 0, 12), shown);
+    while (decimals > 0 && text->str[text->len - 1] == '0')
+        g_string_truncate(text, text->len - 1);
+    if (text->str[text->len - 1] == '.')
+        g_string_truncate(text, text->len - 1);
+}
+
+static char *digits_words(enum measure_unit unit, double value, int digits)
+{
+    if (!isfinite(value))
+        return g_strdup("–");
+    GString *text = g_string_new(NULL);
+    struct notation notation = notation_of(unit, fabs(value));
+    notation.digits = digits;
+    number_append(text, &notation, value);
+    return g_string_free(g_string_append(text, notation.unit), FALSE);
+}
+
+char *value_words(enum measure_unit unit, double value)
+{
+    return digits_words(unit, value, 4);
+}
+
+char *value_words_precise(enum measure_unit unit, double value)
+{
+    return digits_words(unit, value, 6);
+}
+
+struct interval interval_possible(enum measure_unit unit, struct interval interval)
+{
+    if (interval.centre >= 0 && interval.low < 0)
+        interval.low = 0;
+    if (unit == MEASURE_SHARE && interval.centre <= 1 && interval.high > 1)
+        interval.high = 1;
+    return interval;
+}
+
+static char *interval_write(enum measure_unit unit, struct interval interval, bool difference, bool cell)
+{
+    if (!isfinite(interval.centre))
+        return value_words(unit, NAN);
+    if (!difference)
+        interval = interval_possible(unit, interval);
+    GString *text = g_string_new(NULL);
+    double width = interval.high - interval.low, size = fmax(fabs(interval.centre), width / 4);
+    struct notation notation = notation_of(unit, size);
+    notation.sign = difference;
+    number_append(text, &notation, interval.centre);
+    g_string_append(text, notation.unit);
+    g_autoptr(GString) low = g_string_new(NULL), high = g_string_new(NULL);
+    if (isfinite(width)) {
+        notation.digits = width > 0.1 * size ? 3 : 4;
+        number_append(low, &notation, interval.low);
+        number_append(high, &notation, interval.high);
+    }
+    if (!g_string_equal(low, high))
+        g_string_append_printf(text, cell ? "\n%s to %s" : " (%s to %s)", low->str, high->str);
+    return g_string_free(text, FALSE);
+}
+
+char *interval_cell(enum measure_unit unit, struct interval interval, bool difference)
+{
+    return interval_write(unit, interval, difference, true);
+}
+
+char *interval_phrase(enum measure_unit unit, struct interval interval, bool difference)
+{
+    return interval_write(unit, interval, difference, false);
+}
+
+/* A bound is rounded away from the observed share, so that the statement stays true. */
+static char *bound_words(double bound, bool upper)
+{
+    if (bound <= 0 || bound >= 1)
+        return value_words(MEASURE_SHARE, bound);
+    double step = pow(10, floor(log10(fmin(bound, 1 - bound))) - 1), steps = bound / step;
+    return value_words_precise(MEASURE_SHARE, step * (upper ? ceil(steps - 1e-9) : floor(steps + 1e-9)));
+}
+
+char *chance_words(double hits, double runs)
+{
+    if (!(runs >= 1 && hits >= 0 && hits <= runs && runs < 1e15))
+        return g_strdup("not measured");
+    struct bounds bounds = statistics_clopper_pearson((uint64_t)hits, (uint64_t)runs, REPORT_CONFIDENCE);
+    g_autofree char *low = bound_words(bounds.low, false), *high = bound_words(bounds.high, true);
+    return hits == 0      ? g_strconcat("below ", high, NULL)
+           : hits == runs ? g_strconcat("above ", low, NULL)
+                          : g_strconcat(low, " to ", high, NULL);
+}

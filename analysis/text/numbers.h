@@ -1,0 +1,30 @@
+/* The formats of all numbers that people read, in terminals, pages and figures. The caller frees each char*. */
+#ifndef CRASHQ_NUMBERS_H
+#define CRASHQ_NUMBERS_H
+
+#include <glib.h>
+
+#include "analysis/statistics/statistics.h"
+#include "sim/scenario/measure.h"
+
+/* For printf(): seconds since the start of a run, of a fault or an outage, and of a single event. */
+#define MOMENT "%.3f s"
+#define EVENT_MOMENT "%.6f s"
+
+/* Whole numbers are exact, and others have four significant digits. A share below 1 never becomes 100 %. */
+char *value_words(enum measure_unit unit, double value);
+/* Six digits, for a value that stands beside a limit. */
+char *value_words_precise(enum measure_unit unit, double value);
+
+/* Student's interval can reach values that are impossible. This ends it at 0, and that of a share also at 1. */
+struct interval interval_possible(enum measure_unit unit, struct interval interval);
+/* For a table: the value, and "LOW to HIGH" on a second line if they differ. A difference has signs. */
+char *interval_cell(enum measure_unit unit, struct interval interval, bool difference);
+/* For a sentence: "2.31 ms (2.19 to 2.44)". */
+char *interval_phrase(enum measure_unit unit, struct interval interval, bool difference);
+
+/* The probability of an event that occurred in `hits` of `runs` independent runs, with REPORT_CONFIDENCE:
+ * "below 9.6 %", "above 54 %", "2.1 % to 27 %", or "not measured". */
+char *chance_words(double hits, double runs);
+
+#endif
