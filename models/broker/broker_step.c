@@ -175,7 +175,7 @@ static void recv_input(struct step *step, const struct broker_input *in)
 /* ---- the work ---- */
 
 /* Does the most urgent kind of work. False: none is due, or the step can do no more. Sessions always follow their
- * standing before the next input, and deliveries come last, behind all messages that return. */
+ * leadership before the next input, and deliveries come last, behind all messages that return. */
 static bool work_next_kind(struct step *step)
 {
     const struct node *node = step->node;
@@ -227,7 +227,7 @@ static void step_end(struct step *step)
     struct node *node = step->node;
     struct broker *broker = broker_of(node);
     for (uint32_t i = 0; i < step->touched_count; i++) {
-        if (standing_at(node, step->touched[i])->office < OFFICE_LEADS)
+        if (leadership_at(node, step->touched[i])->stage < LEAD_ACTIVE)
             continue;
         struct observation *seen = step_report(step, OBSERVE_QUEUE, step->touched[i]);
         seen->tag = queue_at(node, step->touched[i])->unacked;

@@ -85,7 +85,7 @@ int broker_anchors(const struct node *node, struct anchor ret_anchors[ANCHORS_MA
         if (queue_at(node, queue)->ruled || rules_of(&node->pool, queue)->timeout_redelivers)
             continue; /* dead letters and overdue deliveries name places, too */
         uint64_t lowest = queue_lowest_place(&node->pool, queue_at(node, queue));
-        anchor_add(&anchors, ANCHOR_PLACE, queue, lower_of(lowest, standing_at(node, queue)->next_place));
+        anchor_add(&anchors, ANCHOR_PLACE, queue, lower_of(lowest, leadership_at(node, queue)->next_place));
     }
     return anchors.count;
 }
@@ -207,9 +207,9 @@ static void queue_copy(struct canonical *canonical, uint16_t queue)
     struct session *session = session_at(node, queue);
     uint64_t by = lowered_by(canonical, ANCHOR_PLACE, queue);
     queue_move(mover, queue_at(node, queue), by);
-    standing_at(node, queue)->next_place -= by;
+    leadership_at(node, queue)->next_place -= by;
     if (session->unavailable == UNAVAILABLE_BUFFER)
-        standing_at(node, queue)->had_leader = 0;
+        leadership_at(node, queue)->had_leader = 0;
     replication_move(mover, node, queue, lowered_by(canonical, ANCHOR_LOG, 0));
     mover_list(mover, &session->sent, UNITS_OF(struct parcel), parcel_moved, mover);
     mover_list(mover, &session->unsent, UNITS_OF(struct parcel), parcel_moved, mover);

@@ -138,7 +138,7 @@ void recv_consume(struct step *step, uint16_t slot, const struct frame *frame)
         return;
     }
     uint32_t channel = queue_exists(node, frame->queue) ? channel_find(node, slot, frame->channel) : 0;
-    if (channel != 0 && standing_at(node, frame->queue)->office != OFFICE_SERVES &&
+    if (channel != 0 && leadership_at(node, frame->queue)->stage != LEAD_SERVING &&
         session_at(node, frame->queue)->redirects) {
         connection_refuse(step, slot, frame->queue, 0);
         return;
@@ -177,7 +177,7 @@ static void subscription_cancel(struct step *step, uint32_t at, bool more)
     struct subscription *subscription = subscription_at(node, at);
     struct channel *channel = channel_at(node, subscription->channel);
     uint32_t *link = &channel->subscriptions, held;
-    uint8_t flags = standing_at(node, subscription->queue)->office == OFFICE_LEADS ? FRAME_MULTIPLE : 0; /* evicted */
+    uint8_t flags = leadership_at(node, subscription->queue)->stage == LEAD_ACTIVE ? FRAME_MULTIPLE : 0; /* evicted */
     withheld_return(step, subscription);
     deliveries_give_back(step, at, flags);
     for (uint64_t tag = 0; subscription->holds > 0 && omap_ceiling(block, &channel->unacked, tag, &tag, &held); tag++) {

@@ -23,10 +23,10 @@ static uint8_t node_pauses(const struct node *node, uint16_t of)
 
 static void reply_now(struct step *step, uint16_t to, struct frame *frame, struct safety safety)
 {
-    struct standing *standing = standing_at(step->node, frame->queue);
-    frame->term = standing->term;
-    if (standing->relied < safety.index)
-        standing->relied = safety.index;
+    struct leadership *leadership = leadership_at(step->node, frame->queue);
+    frame->term = leadership->term;
+    if (leadership->relied < safety.index)
+        leadership->relied = safety.index;
     if (to == step->node->node)
         session_receive(step, to, frame);
     else
@@ -179,7 +179,7 @@ static struct safety perform(struct step *step, uint16_t queue, const struct que
 
 static bool head_is_visible(const struct node *node, struct queue *queue)
 {
-    uint64_t hidden = standing_at(node, queue->number)->hidden;
+    uint64_t hidden = leadership_at(node, queue->number)->hidden;
     return hidden == 0 || entry_at(&node->pool, queue_head(&node->pool, queue))->place < hidden;
 }
 
@@ -190,9 +190,9 @@ static bool has_task(const struct step *step, uint16_t queue, const struct frame
 
 static bool can_deliver(const struct node *node, uint16_t number)
 {
-    const struct standing *standing = standing_at(node, number);
+    const struct leadership *leadership = leadership_at(node, number);
     struct queue *queue = queue_at(node, number);
-    return queue_can_deliver(queue) && standing->office == OFFICE_SERVES && standing->accepts &&
+    return queue_can_deliver(queue) && leadership->stage == LEAD_SERVING && leadership->accepts &&
            head_is_visible(node, queue);
 }
 
@@ -240,16 +240,16 @@ void leaders_deliver(struct step *step)
 static void publish_perform(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content)
 {
     struct node *node = step->node;
-    const struct standing *standing = standing_at(node, frame->queue);
+    const struct leadership *leadership = leadership_at(node, frame->queue);
     const struct queue *queue = queue_at(node, frame->queue);
     struct queue_command command = {
-        .kind = QUEUE_ENQUEUE, .node = from, .content = content, .place = standing->next_place};
+        .kind = QUEUE_ENQUEUE, .node = from, .content = content, .place = leadership->next_place};
     struct safety safety = {0};
-    bool rejects = standing->rejects || pool_is_full(&node->pool);
+    bool rejects = leadership->rejects || pool_is_full(&node->pool);
     node->full |= pool_is_full(&node->pool);
     if (queue->ruled && !rejects)
         rejects = !rules_admit(step, frame->queue, &command.content);
-    if ((queue->lends || queue->ruled) && queue->ready == 0 && standing->hidden == 0 && pick_afford(step, queue))
+    if ((queue->lends || queue->ruled) && queue->ready == 0 && leadership->hidden == 0 && pick_afford(step, queue))
         command.tape = step->in->tape;
     if (rejects)
         content_release(&node->pool, content);
@@ -399,10 +399,10 @@ static void request_perform(struct step *step, uint16_t from, const struct frame
         consumer_perform(step, from, frame);
 }
 
-static bool request_is_possible(const struct standing *standing, const struct frame *frame)
+static bool request_is_possible(const struct leadership *leadership, const struct frame *frame)
 {
-    return standing->accepts &&
-           (standing->office == OFFICE_SERVES || (frame->kind != FRAME_FORWARD && !frame_is_question(frame)));
+    return leadership->accepts &&
+           (leadership->stage == LEAD_SERVING || (frame->kind != FRAME_FORWARD && !frame_is_question(frame)));
 }
 
 /* A queue with rules must offer a new message to its consumers, which can need a choice. */
@@ -422,12 +422,12 @@ void leader_receive(struct step *step, uint16_t from, const struct frame *frame,
 {
     struct node *node = step->node;
     struct leader *leader = leader_at(node, frame->queue);
-    const struct standing *standing = standing_at(node, frame->queue);
+    const struct leadership *leadership = leadership_at(node, frame->queue);
     if (frame->term != leader->term) { /* that session is over */
         mark_if(&node->marks, MARK_FORWARD_REFUSED, frame->kind == FRAME_FORWARD);
         content_release(&node->pool, content);
     } else if (leader->inbox.first == 0 && !queue_must_return(queue_at(node, frame->queue)) &&
-               request_is_possible(standing, frame) && !frame_is_question(frame) &&
+               request_is_possible(leadership, frame) && !frame_is_question(frame) &&
                !has_task(step, frame->queue, frame) && !lacks_pick(step, frame->queue) && request_afford(step)) {
         request_perform(step, from, frame, content);
     } else {
@@ -461,13 +461,13 @@ static bool serve_next(struct step *step, uint16_t queue)
     const struct buffered *first = leader->inbox.first == 0 ? NULL : object_at(node, leader->inbox.first);
     if (queue_at(node, queue)->ruled && task_serve(step, queue, first == NULL ? NULL : &first->frame))
         return true;
-    if (standing_at(node, queue)->accepts && queue_must_return(queue_at(node, queue))) {
+    if (leadership_at(node, queue)->accepts && queue_must_return(queue_at(node, queue))) {
         if (step_afford(step, COMMAND_OUTPUTS))
             perform(step, queue, &(struct queue_command){.kind = QUEUE_RETURN});
-    } else if (first == NULL || !request_is_possible(standing_at(node, queue), &first->frame)) {
+    } else if (first == NULL || !request_is_possible(leadership_at(node, queue), &first->frame)) {
         return false;
     } else if (first->frame.kind == FRAME_FORWARD && queue_at(node, queue)->lends &&
-               standing_at(node, queue)->next_place % 2 == 0 && can_deliver(node, queue)) {
+               leadership_at(node, queue)->next_place % 2 == 0 && can_deliver(node, queue)) {
         deliver(step, queue);
     } else if (lacks_pick(step, queue)) {
         step->exhausted = true;
@@ -547,9 +547,9 @@ void leader_lose_node(struct node *node, uint16_t queue, uint16_t peer)
 /* A new leader leaves lent messages with every node that is connected, suspected or not, until that node reports. */
 void leader_review(struct node *node, uint16_t queue)
 {
-    const struct standing *standing = standing_at(node, queue);
+    const struct leadership *leadership = leadership_at(node, queue);
     struct leader *leader = leader_at(node, queue);
-    uint32_t term = standing->office == OFFICE_NONE ? 0 : standing->term;
+    uint32_t term = leadership->stage == LEAD_NONE ? 0 : leadership->term;
     if (leader->term != term) {
         leader->leads = 0;
         for (uint16_t of = 0; of < node->nodes; of++)
@@ -559,7 +559,7 @@ void leader_review(struct node *node, uint16_t queue)
         if (queue_at(node, queue)->ruled)
             rules_end(node, queue);
     }
-    if (standing->office < OFFICE_LEADS)
+    if (leadership->stage < LEAD_ACTIVE)
         return;
     uint32_t reporting = session_at(node, queue)->resumes ? node->open | 1U << node->node : 0;
     for (uint16_t of = 0; of < node->nodes && !leader->leads; of++)

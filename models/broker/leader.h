@@ -25,7 +25,7 @@ static inline struct leader *leader_at(const struct node *node, uint16_t queue)
 
 /* Takes over the content of a FORWARD. */
 void leader_receive(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content);
-void leader_review(struct node *node, uint16_t queue);              /* the standing has changed */
+void leader_review(struct node *node, uint16_t queue);              /* the leadership has changed */
 void leader_lose_node(struct node *node, uint16_t queue, uint16_t peer); /* the connection has ended */
 void leaders_pause(struct node *node, uint16_t peer);               /* node.blocked has changed */
 void leaders_synced(struct node *node);

@@ -101,7 +101,7 @@ static uint32_t tables_lay_out(struct broker *broker, const struct broker_config
     node->clustered = is_clustered(config);
     node->work_words = (uint16_t)bitset_words(config->queues);
     node->queue_table = table_add(&units, queues * sizeof(struct queue));
-    node->standing_table = table_add(&units, queues * sizeof(struct standing));
+    node->leadership_table = table_add(&units, queues * sizeof(struct leadership));
     node->work_table = table_add(&units, (WORK_SEND + nodes) * node->work_words * sizeof(uint64_t));
     if (node->clustered) {
         node->pin_table = table_add(&units, queues * sizeof(struct pin));

@@ -167,13 +167,13 @@ enum way { WAY_HERE, WAY_FORWARD, WAY_REDIRECT, WAY_REJECT, WAY_DROP };
 /* A node that has not met a leader since its boot does not know whether the queue is unavailable. */
 static enum way way_to(const struct node *node, uint16_t queue)
 {
-    const struct standing *standing = standing_at(node, queue);
+    const struct leadership *leadership = leadership_at(node, queue);
     const struct session *session = session_at(node, queue);
-    if (standing->office == OFFICE_SERVES)
+    if (leadership->stage == LEAD_SERVING)
         return WAY_HERE;
     if (!queue_exists(node, queue))
         return WAY_DROP;
-    bool away = standing->had_leader && (standing->leader == 0 || standing->office != OFFICE_NONE);
+    bool away = leadership->had_leader && (leadership->leader == 0 || leadership->stage != LEAD_NONE);
     if (away && session->unavailable != UNAVAILABLE_BUFFER)
         return session->unavailable == UNAVAILABLE_REJECT ? WAY_REJECT : WAY_DROP;
     return session->redirects ? WAY_REDIRECT : WAY_FORWARD;

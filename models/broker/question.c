@@ -108,7 +108,7 @@ static bool queue_is_away(const struct node *node, uint16_t queue)
     if (!queue_exists(node, queue))
         return true;
     const struct session *session = session_at(node, queue);
-    bool gives_up = standing_at(node, queue)->had_leader && session->unavailable != UNAVAILABLE_BUFFER;
+    bool gives_up = leadership_at(node, queue)->had_leader && session->unavailable != UNAVAILABLE_BUFFER;
     return session->leader == 0 && !session->redirects && (gives_up || !queue_at(node, queue)->indexed);
 }
 
@@ -131,7 +131,7 @@ static void recv_question(struct step *step, uint16_t slot, uint32_t channel, co
         done_send(step, slot, frame, FRAME_NEGATIVE);
         return;
     }
-    if (standing_at(node, frame->queue)->office != OFFICE_SERVES && session_at(node, frame->queue)->redirects) {
+    if (leadership_at(node, frame->queue)->stage != LEAD_SERVING && session_at(node, frame->queue)->redirects) {
         connection_refuse(step, slot, frame->queue, 0);
         return;
     }

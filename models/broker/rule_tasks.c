@@ -48,7 +48,7 @@ void rules_schedule(struct step *step, uint16_t queue)
     struct node *node = step->node;
     struct rule_state *state = rule_state_at(node, queue);
     state->due_ms = state->rung_ms = 0;
-    if (standing_at(node, queue)->office == OFFICE_SERVES && standing_at(node, queue)->accepts) {
+    if (leadership_at(node, queue)->stage == LEAD_SERVING && leadership_at(node, queue)->accepts) {
         head_expires(step, queue, &state->due_ms);
         state->due_ms = ms_earlier(state->due_ms, state->retry_ms);
         state->due_ms = ms_earlier(state->due_ms, (int64_t)(absent_first(node, state) >> ABSENT_SHIFT));
@@ -170,7 +170,7 @@ static bool must_announce(const struct node *node, uint16_t queue)
 {
     const struct ruling *ruling = ruling_at(&node->pool, queue);
     return ruling->heir != rule_state_at(node, queue)->announced &&
-           (ruling->heir == 0 || (ruling->active && standing_at(node, queue)->hidden != 1));
+           (ruling->heir == 0 || (ruling->active && leadership_at(node, queue)->hidden != 1));
 }
 
 static bool meets_ready_messages(const struct frame *request)
@@ -199,7 +199,7 @@ enum rule_task rule_task_next(const struct step *step, uint16_t queue, const str
     int64_t expiry_ms;
     if (state->gone != 0)
         return TASK_PART;
-    if (standing_at(node, queue)->office != OFFICE_SERVES || !standing_at(node, queue)->accepts ||
+    if (leadership_at(node, queue)->stage != LEAD_SERVING || !leadership_at(node, queue)->accepts ||
         queue_must_return(queue_at(node, queue)))
         return TASK_NONE;
     if (state->absent.count > 0 && has_come(step, state, (int64_t)(absent_first(node, state) >> ABSENT_SHIFT)))

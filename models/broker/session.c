@@ -63,17 +63,17 @@ void session_end(struct step *step, uint16_t queue)
 static void session_review(struct step *step, uint16_t queue)
 {
     const struct node *node = step->node;
-    const struct standing *standing = standing_at(node, queue);
+    const struct leadership *leadership = leadership_at(node, queue);
     struct session *session = session_at(node, queue);
-    session->served = standing->office == OFFICE_SERVES;
-    if (session->leader == standing->leader && session->term == standing->term)
+    session->served = leadership->stage == LEAD_SERVING;
+    if (session->leader == leadership->leader && session->term == leadership->term)
         return;
-    if (session->leader != 0 && (standing->leader != 0 || session->leader == 1 + node->node))
+    if (session->leader != 0 && (leadership->leader != 0 || session->leader == 1 + node->node))
         session_end(step, queue);
-    if (standing->leader == 0 || (standing->office == OFFICE_NONE && !session->forwards))
+    if (leadership->leader == 0 || (leadership->stage == LEAD_NONE && !session->forwards))
         return;
-    session->leader = standing->leader;
-    session->term = standing->term;
+    session->leader = leadership->leader;
+    session->term = leadership->term;
     subscriptions_report(step, queue);
     parcels_send(step, queue);
 }
@@ -83,8 +83,8 @@ static void session_review(struct step *step, uint16_t queue)
 static bool queue_evicts(const struct node *node, uint16_t queue)
 {
     const struct session *session = session_at(node, queue);
-    const struct standing *standing = standing_at(node, queue);
-    return session->served && (standing->office != OFFICE_SERVES || standing->term != session->term) &&
+    const struct leadership *leadership = leadership_at(node, queue);
+    return session->served && (leadership->stage != LEAD_SERVING || leadership->term != session->term) &&
            (session->redirects || !broker_of(node)->keeps_clients);
 }
 

@@ -46,16 +46,6 @@ static inline struct leadership *leadership_at(const struct node *node, uint32_t
     return (struct leadership *)node_table(node, node->leadership_table) + queue;
 }
 
-/* The names that models/broker uses. */
-#define standing leadership
-#define standing_at leadership_at
-#define standing_table leadership_table
-#define office stage
-#define OFFICE_NONE LEAD_NONE
-#define OFFICE_ELECTED LEAD_ELECTED
-#define OFFICE_LEADS LEAD_ACTIVE
-#define OFFICE_SERVES LEAD_SERVING
-
 static inline bool queue_exists(const struct node *node, uint32_t queue)
 {
     return queue < node->queues && leadership_at(node, queue)->mode != 0;

@@ -130,7 +130,7 @@ static inline void ms_pass(struct lab *lab, unsigned ms)
 static inline bool is_led(const struct cluster *cluster, uint16_t queue)
 {
     for (uint16_t node = 0; node < RULE_NODES; node++)
-        if (cluster->node[node].up && standing_at(cluster->node[node].node, queue)->office == OFFICE_SERVES)
+        if (cluster->node[node].up && leadership_at(cluster->node[node].node, queue)->stage == LEAD_SERVING)
             return true;
     return false;
 }

@@ -53,7 +53,7 @@ static struct queue_rules rules_draw(struct game *game)
 static void observed(struct cluster *cluster, uint16_t node, const struct observation *seen)
 {
     struct game *game = cluster->judge;
-    bool leads = standing_at(cluster->node[node].node, seen->queue)->office >= OFFICE_LEADS;
+    bool leads = leadership_at(cluster->node[node].node, seen->queue)->stage >= LEAD_ACTIVE;
     if ((seen->kind == OBSERVE_SETTLED && leads) || seen->kind == OBSERVE_EXHAUSTED ||
         (seen->kind == OBSERVE_DROPPED && seen->reason != REMOVAL_PASSED_ON))
         game->explained[seen->message.sequence] = true;
