@@ -6,6 +6,7 @@
 #include "analysis/text/digits.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
+#include "sim/scenario/version.h"
 
 static void json_quote(struct json *json, const char *text)
 {
@@ -108,6 +109,24 @@ void json_bool(struct json *json, const char *key, gboolean value)
 {
     json_member(json, key);
     g_string_append(json->text, value ? "true" : "false");
+}
+
+struct json json_result(const char *scenario)
+{
+    struct json json = {.text = g_string_new(NULL)};
+    json_open(&json, NULL, '{');
+    json_unsigned(&json, "schema", CRASHQ_FORMAT);
+    json_string(&json, "crashq", CRASHQ_VERSION);
+    if (scenario != NULL)
+        json_string(&json, "scenario", scenario);
+    return json;
+}
+
+char *json_finish(struct json *json)
+{
+    CHECK(json->depth == 1);
+    json_close(json, '}');
+    return g_string_free(g_steal_pointer(&json->text), FALSE);
 }
 
 static double seconds(int64_t ns)

@@ -12,6 +12,10 @@ struct json {
     gboolean first; /* nothing written at this depth yet */
     gboolean one_line;
 };
+/* Begins a stored file: opens its object, and writes `schema`, `crashq` and, unless it is NULL, `scenario`. */
+struct json json_result(const char *scenario);
+/* Closes that object, and returns the text. Free it with g_free(). */
+char *json_finish(struct json *json);
 void json_open(struct json *json, const char *key, char bracket); /* key NULL inside an array; bracket '{' or '[' */
 void json_close(struct json *json, char bracket);                 /* '}' or ']' */
 void json_string(struct json *json, const char *key, const char *value); /* value NULL: null */
