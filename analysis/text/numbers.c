@@ -103,7 +103,7 @@ static char *bound_words(double bound, bool upper)
 {
     if (bound <= 0 || bound >= 1)
         return value_words(MEASURE_SHARE, bound);
-    double step = pow(10, floor(log10(fmin(bound, 1 - bound))) - 1), steps = bound / step;
+    double step = pow(10, floor(log10(fmin(bound, 1 - bound))) - 2), steps = bound / step;
     return value_words_precise(MEASURE_SHARE, step * (upper ? ceil(steps - 1e-9) : floor(steps + 1e-9)));
 }
 

@@ -24,7 +24,7 @@ char *interval_cell(enum measure_unit unit, struct interval interval, bool diffe
 char *interval_phrase(enum measure_unit unit, struct interval interval, bool difference);
 
 /* The probability of an event that occurred in `hits` of `runs` independent runs, with REPORT_CONFIDENCE:
- * "below 9.6 %", "above 54 %", "2.1 % to 27 %", or "not measured". */
+ * "below 9.51 %", "above 54.9 %", "2.11 % to 26.6 %", or "not measured". */
 char *chance_words(double hits, double runs);
 
 #endif
