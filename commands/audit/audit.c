@@ -45,13 +45,14 @@ static void limits_note(struct audit *audit, const GPtrArray *notes)
 }
 
 struct audit *audit_new(const struct scenario *scenario, const struct tree_node *tree, const GPtrArray *notes,
-                        const struct options *options)
+                        const struct request *request, bool all)
 {
     struct audit *audit = g_new(struct audit, 1);
-    *audit = (struct audit){.options = options,
+    *audit = (struct audit){.request = request,
+                            .all = all,
                             .scenario = scenario,
                             .tree = tree,
-                            .seed = options->seed_given ? options->seed : scenario->seed,
+                            .seed = request_seed(request, scenario),
                             .tolerated_s = tolerated_s(scenario),
                             .setups = g_ptr_array_new_with_free_func((GDestroyNotify)setup_free),
                             .trials = g_ptr_array_new_with_free_func((GDestroyNotify)trial_free),
@@ -234,12 +235,12 @@ bool audit_run(struct audit *audit)
         if (standard_failure_applies(failure, audit->scenario))
             trial_with(audit, failure, 0);
     audit->failures = audit->trials->len;
-    if (!trials_run(audit->trials, audit->options, "failures"))
+    if (!trials_run(audit->trials, audit->request, "failures"))
         return false;
     risks_list(audit);
     for (unsigned round = 1; !audit->interrupted && !remedies_search(audit); round++) {
         g_autofree char *title = g_strdup_printf("remedies, round %u", round);
-        audit->interrupted = !trials_run(audit->trials, audit->options, title);
+        audit->interrupted = !trials_run(audit->trials, audit->request, title);
     }
     if (audit->interrupted)
         g_ptr_array_insert(audit->notes, 0, g_strdup("INTERRUPTED: the search for remedies is not complete"));

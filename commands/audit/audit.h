@@ -13,7 +13,7 @@
 /* `tree` is that of `scenario`. The `notes` of an import (struct scenario_problem, or NULL) are repeated in the
  * results. Returns NULL after it has printed a problem. */
 struct audit *audit_new(const struct scenario *scenario, const struct tree_node *tree, const GPtrArray *notes,
-                        const struct options *options);
+                        const struct request *request, bool all);
 void audit_free(struct audit *audit);
 
 /* False: it was interrupted before the table was complete. */

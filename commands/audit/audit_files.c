@@ -109,7 +109,7 @@ char *audit_json(const struct audit *audit)
     json_string(&json, "scenario", audit->scenario->name);
     json_string(&json, "profile", audit->scenario->profile != NULL ? audit->scenario->profile->name : NULL);
     json_unsigned(&json, "seed", audit->seed);
-    json_unsigned(&json, "runs", audit->options->runs);
+    json_unsigned(&json, "runs", audit->request->seeds.runs);
     json_string(&json, "verdict", status_verdict(audit_status(audit)));
     json_number(&json, "tolerated_outage", audit->tolerated_s);
     json_failures(&json, audit);
@@ -155,5 +155,5 @@ bool audit_write(const struct audit *audit, const char *directory)
     g_ptr_array_add(texts, audit_json(audit));
     for (guint i = 0; i < texts->len; i++)
         files[i].text = texts->pdata[i];
-    return result_write(audit->options, directory, files, texts->len, recordings);
+    return result_write(&audit->request->output, directory, files, texts->len, recordings);
 }

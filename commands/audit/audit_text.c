@@ -48,7 +48,7 @@ static bool row_is_harmless(const struct audit_row *row)
 
 static void table_print(const struct audit *audit)
 {
-    bool detailed = audit->options->all || audit->scenario->queue_count <= DETAILED_QUEUES_MAX;
+    bool detailed = audit->all || audit->scenario->queue_count <= DETAILED_QUEUES_MAX;
     int width = (int)strlen("queue");
     for (uint32_t queue = 0; queue < audit->scenario->queue_count; queue++)
         width = MAX(width, (int)g_utf8_strlen(queue_name(audit, queue), -1));
@@ -189,7 +189,7 @@ static void members_print(const struct audit *audit, const GArray *members, guin
 {
     struct member all = g_array_index(members, struct member, first);
     g_autoptr(GString) names = g_string_new(NULL);
-    guint count = 0, shown = audit->options->all ? G_MAXUINT : NAMES_SHOWN_MAX;
+    guint count = 0, shown = audit->all ? G_MAXUINT : NAMES_SHOWN_MAX;
     for (guint i = 0; i < members->len; i++) {
         const struct member *member = &g_array_index(members, struct member, i);
         if (member->failures != all.failures || member->harms != all.harms)
@@ -248,7 +248,8 @@ static void head_print(const struct audit *audit)
     guint losing = 0;
     printf("audit: %s\n%s, %u node%s; each figure is the worst of all nodes and %" G_GUINT64_FORMAT " seed%s\n\n",
            scenario->name, scenario->profile != NULL ? scenario->profile->name : "no profile", scenario->node_count,
-           scenario->node_count == 1 ? "" : "s", audit->options->runs, audit->options->runs == 1 ? "" : "s");
+           scenario->node_count == 1 ? "" : "s", audit->request->seeds.runs,
+           audit->request->seeds.runs == 1 ? "" : "s");
     for (guint i = 0; i < cases->len; i++) {
         const struct audit_case *one = cases->pdata[i];
         if (one->problem != NULL)

@@ -14,7 +14,8 @@ struct audit_risk {
 };
 
 struct audit {
-    const struct options *options;
+    const struct request *request;
+    bool all; /* --all */
     const struct scenario *scenario; /* of the user */
     const struct tree_node *tree;
     guint64 seed;

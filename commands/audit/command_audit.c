@@ -6,7 +6,13 @@
 #include "commands/import/door.h"
 #include "sim/scenario/load.h"
 
-static int audit_finish(struct audit *audit, const struct options *options, const char *directory)
+struct audit_options {
+    struct request request;
+    const char *config;
+    bool all;
+};
+
+static int audit_finish(struct audit *audit, const struct request *request, const char *directory)
 {
     if (!result_directory_usable(directory))
         return EXIT_IO;
@@ -14,7 +20,7 @@ static int audit_finish(struct audit *audit, const struct options *options, cons
         fprintf(stderr, "crashq: interrupted before all failures were simulated: there is no result\n");
         return EXIT_INTERRUPTED;
     }
-    g_autofree char *json = options->json ? audit_json(audit) : NULL;
+    g_autofree char *json = request->output.json ? audit_json(audit) : NULL;
     if (json != NULL)
         fputs(json, stdout);
     else
@@ -26,28 +32,30 @@ static int audit_finish(struct audit *audit, const struct options *options, cons
     return cli_interrupted() ? EXIT_INTERRUPTED : audit_status(audit);
 }
 
-static int audit_scenario(const struct scenario *scenario, const GPtrArray *notes, const struct options *options)
+static int audit_scenario(const struct scenario *scenario, const GPtrArray *notes, const struct audit_options *options)
 {
+    const struct request *request = &options->request;
     if (scenario->model != MODEL_BROKER) {
         cli_say(stderr, "crashq: %s: audit tests the queues of a broker: remove 'model'\n", scenario->file);
         return EXIT_USAGE;
     }
     struct audit *audit =
-        audit_new(scenario, scenario->source != NULL ? scenario->source : scenario->tree, notes, options);
+        audit_new(scenario, scenario->source != NULL ? scenario->source : scenario->tree, notes, request, options->all);
     if (audit == NULL)
         return EXIT_USAGE;
     g_autofree char *suffix =
-        g_strdup_printf("audit-%" G_GUINT64_FORMAT, options->seed_given ? options->seed : scenario->seed);
-    g_autofree char *directory = result_directory(options, scenario->name, suffix);
-    int status = audit_finish(audit, options, directory);
+        g_strdup_printf("audit-%" G_GUINT64_FORMAT, request_seed(request, scenario));
+    g_autofree char *directory = result_directory(request, scenario->name, suffix);
+    int status = audit_finish(audit, request, directory);
     audit_free(audit);
     return status;
 }
 
 /* `notes`: of the import, which has applied --set; NULL: the file is a scenario. */
-static int audit_text(const struct import_file *file, const GPtrArray *notes, const struct options *options)
+static int audit_text(const struct import_file *file, const GPtrArray *notes, const struct audit_options *options)
 {
-    const char *const *sets = notes == NULL ? (const char *const *)options->sets->pdata : NULL;
+    const struct request *request = &options->request;
+    const char *const *sets = notes == NULL ? request->input.sets : NULL;
     g_autoptr(GPtrArray) problems = NULL;
     g_autoptr(GPtrArray) all = scenario_load_all_bytes(file->name, file->bytes, file->length, sets, &problems);
     if (all == NULL) {
@@ -56,23 +64,24 @@ static int audit_text(const struct import_file *file, const GPtrArray *notes, co
     }
     for (guint i = 0; i < all->len; i++) {
         const struct scenario *scenario = all->pdata[i];
-        if (options->only == NULL || g_str_equal(options->only, i == 0 ? SCENARIO_BASE : scenario->variant))
+        if (request->input.only == NULL || g_str_equal(request->input.only, i == 0 ? SCENARIO_BASE : scenario->variant))
             return audit_scenario(scenario, notes, options);
     }
-    cli_say(stderr, "crashq: %s has no variant '%s'\n", file->name, options->only);
+    cli_say(stderr, "crashq: %s has no variant '%s'\n", file->name, request->input.only);
     return EXIT_USAGE;
 }
 
-static int audit_file(const struct options *options)
+static int audit_file(const struct audit_options *options)
 {
+    const struct request *request = &options->request;
     int status = EXIT_USAGE;
     struct import_file file;
-    g_autofree char *bytes = imported_read(options->files->pdata[0], &file, &status);
+    g_autofree char *bytes = imported_read(request->input.files->pdata[0], &file, &status);
     if (bytes == NULL)
         return status;
     if (definitions_recognize(&file)) {
         g_autoptr(GPtrArray) notes = NULL;
-        g_autofree char *text = imported_scenario(&file, options, &notes, &status);
+        g_autofree char *text = imported_scenario(&file, &request->input, options->config, &notes, &status);
         return text != NULL ? audit_text(&(struct import_file){file.name, text, strlen(text)}, notes, options) : status;
     }
     if (options->config == NULL)
@@ -81,16 +90,41 @@ static int audit_file(const struct options *options)
     return EXIT_USAGE;
 }
 
-int command_audit(int argc, char **argv)
+static int audit_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "audit", argc, argv))
-        return EXIT_USAGE;
+    const struct audit_options *options = parsed;
+    const struct request *request = &options->request;
     int status = EXIT_USAGE;
-    if (options.files->len != 1)
+    if (request->input.files->len != 1)
         fprintf(stderr, "crashq: audit takes one scenario or definitions file. Try: crashq audit definitions.json\n");
-    else if (result_directory_available(&options))
-        status = audit_file(&options);
-    options_clear(&options);
+    else if (result_directory_available(request))
+        status = audit_file(options);
     return status;
 }
+
+static const char about[] =
+    "Runs standard failures against a scenario, or against the definitions of a RabbitMQ broker: a process dies, a\n"
+    "machine dies, a pause, a partition, a rolling restart, a power loss of all nodes, and a stuck consumer.\n"
+    "\n"
+    "Prints the losses, rejections, outages and duplicates of each queue, worst first. For each risk it simulates\n"
+    "other settings, and names those that help. The results have a scenario for each run. Risks do not change the\n"
+    "exit status.";
+
+#define OPTIONS struct audit_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE", request.input.files)},
+    OPTION_CONFIG(config),
+    {"all", NULL, "print a row for each queue and failure, also with many queues", FLAG(all)},
+    OPTIONS_SEEDS(request.seeds, "run each case with N seeds, starting at --seed"),
+    OPTIONS_INPUT(request.input),
+    OPTION_JOBS(request.jobs),
+    OPTIONS_OUTPUT(request.output),
+};
+
+const struct command command_audit = {
+    .name = "audit",
+    .line = "run standard failures against each queue, and name remedies",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = audit_main,
+};

@@ -252,7 +252,7 @@ static void batch_watch(void *context, guint64 done, gboolean interrupted)
     progress_show(&batch->progress, done, all, text);
 }
 
-bool trials_run(const GPtrArray *trials, const struct options *options, const char *title)
+bool trials_run(const GPtrArray *trials, const struct request *request, const char *title)
 {
     g_autoptr(GPtrArray) cases = g_ptr_array_new();
     for (guint i = 0; i < trials->len; i++) {
@@ -260,11 +260,11 @@ bool trials_run(const GPtrArray *trials, const struct options *options, const ch
         for (guint one = 0; !trial->finished && one < trial->case_count; one++)
             g_ptr_array_add(cases, &trial->cases[one]);
     }
-    struct batch batch = {.cases = cases, .runs = options->runs, .title = title};
-    progress_begin(&batch.progress, options->quiet);
+    struct batch batch = {.cases = cases, .runs = request->seeds.runs, .title = title};
+    progress_begin(&batch.progress, request->output.quiet);
     g_mutex_init(&batch.mutex);
     parallel_run(&(struct parallel){.tasks = cases->len * batch.runs,
-                                    .jobs = options->jobs,
+                                    .jobs = request->jobs,
                                     .run = batch_run_one,
                                     .context = &batch,
                                     .watch = batch_watch});

@@ -45,6 +45,6 @@ void trial_free(struct trial *trial);
 /* The scenario of a case. The caller frees it. */
 struct tree_node *audit_case_tree(const struct audit_case *one);
 /* Runs the unfinished trials with --runs seeds. `title` is for the progress. False: interrupted. */
-bool trials_run(const GPtrArray *trials, const struct options *options, const char *title);
+bool trials_run(const GPtrArray *trials, const struct request *request, const char *title);
 
 #endif

@@ -10,11 +10,17 @@
 #include "commands/terminal/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/value.h"
+
+struct check_command_options {
+    struct request request;
+    guint64 memory_bytes; /* 0: three quarters of the free memory */
+};
 
 /* The context of the callbacks of a check. */
 struct searching {
     struct checked *checked;
-    const struct options *options;
+    const struct request *request;
     struct progress progress;
 };
 
@@ -42,7 +48,7 @@ static const char *check_stop(void *context)
 static void check_covered(void *context, const struct check_round *round)
 {
     struct searching *searching = context;
-    if (searching->options->json)
+    if (searching->request->output.json)
         return;
     progress_end(&searching->progress);
     checked_print_round(searching->checked, round);
@@ -51,7 +57,7 @@ static void check_covered(void *context, const struct check_round *round)
 static void check_found(void *context, const struct check_trace *trace)
 {
     struct searching *searching = context;
-    if (searching->options->json)
+    if (searching->request->output.json)
         return;
     progress_end(&searching->progress);
     checked_print_found(searching->checked, trace);
@@ -90,7 +96,7 @@ static int check_status(const struct checked *checked)
 }
 
 /* repro.yaml has the violation or, without one, the first finding. Further findings have files of their own. */
-static int check_publish(const struct checked *checked, const struct options *options, const char *directory)
+static int check_publish(const struct checked *checked, const struct request *request, const char *directory)
 {
     const struct scenario *scenario = checked->scenario;
     const struct check_result *result = &checked->result;
@@ -111,23 +117,24 @@ static int check_publish(const struct checked *checked, const struct options *op
         g_ptr_array_add(texts, name);
         files[count++] = (struct result_file){.name = name, .text = text};
     }
-    if (!result_write(options, directory, files, count, recordings))
+    if (!result_write(&request->output, directory, files, count, recordings))
         return EXIT_IO;
-    if (!options->json)
+    if (!request->output.json)
         cli_say(stdout, "written     %s%s%s\n", directory,
                 result->trace_count > 0 ? "; repeat it with: crashq replay " : "",
                 result->trace_count > 0 ? directory : "");
     return EXIT_HELD;
 }
 
-static void checked_run(struct checked *checked, const struct options *options)
+static void checked_run(struct checked *checked, const struct check_command_options *options)
 {
-    struct searching searching = {.checked = checked, .options = options};
-    progress_begin(&searching.progress, options->quiet);
+    const struct request *request = &options->request;
+    struct searching searching = {.checked = checked, .request = request};
+    progress_begin(&searching.progress, request->output.quiet);
     struct check_options check = {
         .start = checked->start,
-        .jobs = options->jobs != 0 ? options->jobs : g_get_num_processors(),
-        .memory_max_bytes = options->memory != 0 ? options->memory : check_memory_default(),
+        .jobs = request->jobs != 0 ? request->jobs : g_get_num_processors(),
+        .memory_max_bytes = options->memory_bytes != 0 ? options->memory_bytes : check_memory_default(),
         .expected = checked->expected,
         .expected_without_faults = properties_without_faults(checked->scenario),
         .progress = check_progress,
@@ -142,34 +149,37 @@ static void checked_run(struct checked *checked, const struct options *options)
     progress_end(&searching.progress);
 }
 
-static int check_scenario(struct scenario *scenario, const struct world_shape *shape, const struct options *options)
+static int check_scenario(struct scenario *scenario, const struct world_shape *shape,
+                          const struct check_command_options *options)
 {
-    g_autofree char *directory = result_directory(options, scenario->name, "check");
+    const struct request *request = &options->request;
+    g_autofree char *directory = result_directory(request, scenario->name, "check");
     if (!result_directory_usable(directory))
         return EXIT_IO;
     struct checked checked = {.scenario = scenario, .shape = shape, .expected = properties_expected(scenario)};
     if (!check_start(scenario, &checked.start))
         return EXIT_VACUOUS;
-    if (!options->json)
+    if (!request->output.json)
         checked_print_begin(&checked);
     checked_run(&checked, options);
-    if (options->json) {
+    if (request->output.json) {
         g_autofree char *json = checked_json(&checked, TRUE);
         fputs(json, stdout);
     } else {
         checked_print_end(&checked);
     }
-    int status = exit_worst(check_status(&checked), check_publish(&checked, options, directory));
+    int status = exit_worst(check_status(&checked), check_publish(&checked, request, directory));
     check_result_clear(&checked.result);
     if (checked.start != NULL)
         world_snapshot_free(checked.start);
     return status;
 }
 
-static int check_file(const char *file, const struct options *options)
+static int check_file(const char *file, const struct check_command_options *options)
 {
+    const struct request *request = &options->request;
     int status;
-    struct scenario *scenario = cli_load(file, options, &status);
+    struct scenario *scenario = cli_load(file, &request->input, &status);
     if (scenario == NULL)
         return status;
     struct world_shape *shape = shape_new(scenario, SHAPE_CHECK);
@@ -186,16 +196,59 @@ static int check_file(const char *file, const struct options *options)
     return status;
 }
 
-int command_check(int argc, char **argv)
+static int check_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "check", argc, argv))
-        return EXIT_USAGE;
+    const struct check_command_options *options = parsed;
+    const struct request *request = &options->request;
     int status = EXIT_USAGE;
-    if (options.files->len != 1)
+    if (request->input.files->len != 1)
         fprintf(stderr, "crashq: check takes one scenario. Try: crashq check scenarios/check/no-fsync.yaml\n");
-    else if (result_directory_available(&options))
-        status = check_file(options.files->pdata[0], &options);
-    options_clear(&options);
+    else if (result_directory_available(request))
+        status = check_file(request->input.files->pdata[0], options);
     return status;
 }
+
+static bool memory_parse(const char *name, const char *text, void *member)
+{
+    guint64 *bytes = member;
+    g_autofree char *problem = value_size(text, bytes);
+    if (problem == NULL && *bytes > 0)
+        return true;
+    cli_say(stderr, "crashq: --%s takes a size above 0, such as 500MB or 4GB, not '%s'\n", name, text);
+    return false;
+}
+
+static bool states_parse(const char *name, const char *text, void *member)
+{
+    g_autofree char *set = g_strconcat("check.states=", text, NULL);
+    return option_number(name, text, G_MAXUINT64, &(guint64){0}) && option_append(name, set, member);
+}
+
+static const char about[] =
+    "Tries every moment for a fault, instead of the times that the scenario sets under 'faults:'. First there is\n"
+    "one fault, and everything else happens in its usual order. Then one action is out of order, then there are two\n"
+    "faults, and so on, for 60 seconds. Small scenarios are explored completely. 'check:' in the scenario changes\n"
+    "the bounds, see 'crashq list keys'.\n"
+    "\n"
+    "Prints the schedules that were covered, and a list of actions for each property that can break. The results are\n"
+    "written to out/NAME-check: result.json, and repro.yaml for 'crashq replay' if a property broke.";
+
+#define OPTIONS struct check_command_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE", request.input.files)},
+    OPTIONS_INPUT(request.input),
+    {"states", "N", "stop after N states; the same as --set check.states=N",
+     REPEATED(states_parse, request.input.sets)},
+    {"memory", "SIZE", "use at most this much memory, such as 4GB (default: three quarters of the free memory)",
+     PARSED(memory_parse, guint64, memory_bytes)},
+    OPTION_JOBS(request.jobs),
+    OPTIONS_OUTPUT(request.output),
+};
+
+const struct command command_check = {
+    .name = "check",
+    .line = "let faults strike at every moment, and look for broken promises",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = check_main,
+};

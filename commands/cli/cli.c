@@ -1,4 +1,4 @@
-/* Functions that several commands share: loading a scenario, progress. */
+/* Functions that several commands share: the end of a command, and progress. */
 #include "commands/cli/cli.h"
 
 #include <errno.h>
@@ -7,18 +7,6 @@
 #include <unistd.h>
 
 #include "commands/cli/process.h"
-#include "sim/scenario/load.h"
-
-struct scenario *cli_load(const char *file, const struct options *options, int *ret_status)
-{
-    g_autoptr(GPtrArray) problems = NULL;
-    bool io_error = false;
-    struct scenario *scenario =
-        scenario_load_variant(file, options->only, (const char *const *)options->sets->pdata, &problems, &io_error);
-    cli_problems_print(problems);
-    *ret_status = scenario != NULL ? EXIT_HELD : io_error ? EXIT_IO : EXIT_USAGE;
-    return scenario;
-}
 
 int cli_finish(int status)
 {

@@ -150,16 +150,16 @@ struct estimate_widest estimate_widest(const GPtrArray *experiments)
     return widest;
 }
 
-void estimate_precision(const GPtrArray *experiments, const struct options *options)
+void estimate_precision(const GPtrArray *experiments, const struct request *request)
 {
     struct estimate_widest widest = estimate_widest(experiments);
-    if (options->precision > 0 && widest.share <= options->precision)
-        printf("precision of %.4g %% reached\n", options->precision * 100);
-    else if (options->precision > 0 && isinf(widest.share))
+    if (request->seeds.precision > 0 && widest.share <= request->seeds.precision)
+        printf("precision of %.4g %% reached\n", request->seeds.precision * 100);
+    else if (request->seeds.precision > 0 && isinf(widest.share))
         printf("precision of %.4g %% NOT reached: %s has no interval, or one around 0. Increase --runs\n",
-               options->precision * 100, widest.path);
-    else if (options->precision > 0)
-        printf("precision of %.4g %% NOT reached: %s has %.3g %%. Increase --runs\n", options->precision * 100,
+               request->seeds.precision * 100, widest.path);
+    else if (request->seeds.precision > 0)
+        printf("precision of %.4g %% NOT reached: %s has %.3g %%. Increase --runs\n", request->seeds.precision * 100,
                widest.path, widest.share * 100);
     g_free(widest.path);
 }
@@ -173,7 +173,7 @@ static GPtrArray *only(const struct experiment *experiment)
     return experiments;
 }
 
-void estimate_table(const struct experiment *experiment, const struct options *options)
+void estimate_table(const struct experiment *experiment, const struct request *request)
 {
     guint runs = experiment->results->len, expected;
     if (runs < 2)
@@ -186,7 +186,7 @@ void estimate_table(const struct experiment *experiment, const struct options *o
         g_autofree char *text = text_interval(estimate_unit(experiments, *path), &interval, false);
         printf("  %-38s %s\n", *path, text);
     }
-    estimate_precision(experiments, options);
+    estimate_precision(experiments, request);
 }
 
 void estimate_json_all(struct json *json, const struct experiment *experiment)

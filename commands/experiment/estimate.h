@@ -17,7 +17,7 @@ enum measure_unit estimate_unit(const GPtrArray *experiments, const char *path);
 void estimate_legend(gboolean some_are_bare);
 void estimate_json(struct json *json, const char *key, const struct interval *interval);
 /* The intervals of one experiment with several runs. Nothing for a single run. */
-void estimate_table(const struct experiment *experiment, const struct options *options);
+void estimate_table(const struct experiment *experiment, const struct request *request);
 void estimate_json_all(struct json *json, const struct experiment *experiment);
 
 /* The half-width relative to the mean or median. INFINITY: too few runs for an interval, or the value is 0. */
@@ -33,6 +33,6 @@ struct estimate_widest {
 /* The widest interval of the measures in `expect`. */
 struct estimate_widest estimate_widest(const GPtrArray *experiments);
 /* Prints whether --precision was reached, if it was given. */
-void estimate_precision(const GPtrArray *experiments, const struct options *options);
+void estimate_precision(const GPtrArray *experiments, const struct request *request);
 
 #endif

@@ -69,7 +69,7 @@ GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 run
 /* The same with the --runs, --jobs and --quiet of a command. With --precision, it adds seeds until the intervals of the
  * measures in `expect` are narrow enough in all scenarios, or --runs is reached. It takes finished runs from the
  * journal, and adds the others to it. */
-GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct options *options,
+GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct request *request,
                                      struct seed_journal *journal);
 void experiment_free(struct experiment *experiment);
 

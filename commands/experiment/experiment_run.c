@@ -355,13 +355,13 @@ static void experiment_unref(gpointer experiment)
 
 /* Runs more seeds. Returns the number of seeds that were finished for all experiments. */
 static guint64 experiments_extend(const GPtrArray *experiments, guint64 seed, guint64 runs,
-                                  const struct options *options, struct seed_journal *journal)
+                                  const struct request *request, struct seed_journal *journal)
 {
     struct pool pool = {.experiments = experiments, .seed = seed, .runs = runs * experiments->len, .journal = journal};
     pool.results = g_new0(struct run_result *, pool.runs);
     if (journal != NULL)
         pool_recall(&pool);
-    pool_run(&pool, options->jobs, options->quiet);
+    pool_run(&pool, request->jobs, request->output.quiet);
     guint64 seeds = pool_collect_results(&pool);
     if (seeds == 0 && ((const struct experiment *)experiments->pdata[0])->results->len == 0)
         pool_report_no_result(&pool);
@@ -430,8 +430,8 @@ static void experiments_judge(const GPtrArray *experiments, guint64 asked, gint6
 
 GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 runs, guint jobs, gboolean quiet)
 {
-    struct options options = {.runs = runs, .jobs = jobs, .quiet = quiet};
-    return experiments_run_precisely(scenarios, seed, &options, NULL);
+    struct request request = {.seeds.runs = runs, .jobs = jobs, .output.quiet = quiet};
+    return experiments_run_precisely(scenarios, seed, &request, NULL);
 }
 
 /* ---- --precision ---- */
@@ -446,21 +446,22 @@ static guint64 seeds_wanted(guint64 seeds, double excess, guint64 most)
     return MIN(MAX((guint64)estimate, seeds + SEEDS_STEP), most);
 }
 
-GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct options *options,
+GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct request *request,
                                      struct seed_journal *journal)
 {
     g_autoptr(GPtrArray) experiments = experiments_new(scenarios);
     gint64 began_us = g_get_monotonic_time();
-    guint64 seeds = 0, wanted = options->precision > 0 ? MIN(SEEDS_STEP, options->runs) : options->runs;
+    guint64 seeds = 0,
+            wanted = request->seeds.precision > 0 ? MIN(SEEDS_STEP, request->seeds.runs) : request->seeds.runs;
     while (seeds < wanted) {
-        guint64 more = experiments_extend(experiments, seed + seeds, wanted - seeds, options, journal);
+        guint64 more = experiments_extend(experiments, seed + seeds, wanted - seeds, request, journal);
         gboolean cut = seeds + more < wanted;
         seeds += more;
-        if (cut || options->precision <= 0)
+        if (cut || request->seeds.precision <= 0)
             break;
         struct estimate_widest widest = estimate_widest(experiments);
-        if (widest.share > options->precision)
-            wanted = seeds_wanted(seeds, widest.share / options->precision, options->runs);
+        if (widest.share > request->seeds.precision)
+            wanted = seeds_wanted(seeds, widest.share / request->seeds.precision, request->seeds.runs);
         g_free(widest.path);
     }
     if (seeds == 0)

@@ -80,52 +80,54 @@ static gboolean stamp_is_covered(const char *directory, const char *identity, gu
 }
 
 /* False: --resume would replace another result, as only --force may; an error was printed. */
-static gboolean resume_is_safe(const char *directory, const char *identity, const struct options *options)
+static gboolean resume_is_safe(const char *directory, const char *identity, const struct request *request)
 {
     if (directory_has(directory, SEED_JOURNAL_FILE) ||
-        (options->slurm && directory_has(directory, RESULT_SLURM_FOLDER)) || !directory_has(directory, "result.json"))
+        (request->shards.slurm && directory_has(directory, RESULT_SLURM_FOLDER)) ||
+        !directory_has(directory, "result.json"))
         return TRUE;
-    if (options->out != NULL && !options->force && !stamp_is_covered(directory, identity, options->runs)) {
+    if (request->output.out != NULL && !request->output.force &&
+        !stamp_is_covered(directory, identity, request->seeds.runs)) {
         cli_say(stderr,
                 "crashq: cannot resume: %s holds the result of another scenario, other options or another version. "
                 "Choose another directory, or add --force to replace it\n",
                 directory);
         return FALSE;
     }
-    if (!options->quiet)
+    if (!request->output.quiet)
         cli_say(stderr, "crashq: the result in %s is finished, so all seeds run again\n", directory);
     return TRUE;
 }
 
-static struct seed_journal *journal_claim(const char *directory, const char *identity, const struct options *options,
+static struct seed_journal *journal_claim(const char *directory, const char *identity, const struct request *request,
                                           int *ret_status)
 {
     if (!result_directory_usable(directory))
         *ret_status = EXIT_IO;
-    else if (options->resume && !resume_is_safe(directory, identity, options))
+    else if (request->output.resume && !resume_is_safe(directory, identity, request))
         *ret_status = EXIT_USAGE;
     else
-        return seed_journal_open(directory, identity, options, ret_status);
+        return seed_journal_open(directory, identity, &request->output, ret_status);
     return NULL;
 }
 
-static struct seed_journal *identity_claim(struct resume *resume, const char *identity, const struct options *options,
+static struct seed_journal *identity_claim(struct resume *resume, const char *identity, const struct request *request,
                                            const char *directory, int *ret_status)
 {
-    struct seed_journal *journal = journal_claim(directory, identity, options, ret_status);
+    struct seed_journal *journal = journal_claim(directory, identity, request, ret_status);
     if (journal == NULL)
         return NULL;
     resume->journals = g_slist_prepend(resume->journals, journal);
     g_free(resume->stamp);
-    resume->stamp = g_strdup_printf("%s%" G_GUINT64_FORMAT "\n", identity, options->runs);
+    resume->stamp = g_strdup_printf("%s%" G_GUINT64_FORMAT "\n", identity, request->seeds.runs);
     return journal;
 }
 
 struct seed_journal *resume_claim(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept,
-                                  guint64 seed, const struct options *options, const char *directory, int *ret_status)
+                                  guint64 seed, const struct request *request, const char *directory, int *ret_status)
 {
     g_autofree char *identity = identity_new(resume, scenarios, swept, seed);
-    return identity_claim(resume, identity, options, directory, ret_status);
+    return identity_claim(resume, identity, request, directory, ret_status);
 }
 
 static char *shard_simulate(void *experiments, guint64 seed, guint part)
@@ -138,30 +140,30 @@ static char *shard_simulate(void *experiments, guint64 seed, guint part)
 }
 
 GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, guint64 seed,
-                      const struct options *options, const char *directory, int *ret_status)
+                      const struct request *request, const char *directory, int *ret_status)
 {
     g_autofree char *identity = identity_new(resume, scenarios, swept, seed);
     const struct study study = {.command = resume->command,
-                                .options = options,
+                                .request = request,
                                 .base = resume->base,
                                 .identity = identity,
                                 .seed = seed,
-                                .seeds = options->runs,
+                                .seeds = request->seeds.runs,
                                 .parts = scenarios->len};
-    if (options->shard > 0) {
+    if (request->shards.number > 0) {
         g_autoptr(GPtrArray) parts = experiments_new(scenarios);
         *ret_status = study_run_shard(&study, directory, shard_simulate, parts);
         return NULL;
     }
-    struct seed_journal *journal = identity_claim(resume, identity, options, directory, ret_status);
+    struct seed_journal *journal = identity_claim(resume, identity, request, directory, ret_status);
     if (journal != NULL)
         *ret_status = gather_runs(&study, directory, journal);
     if (*ret_status != EXIT_HELD)
         return NULL;
-    if (options->slurm)
+    if (request->shards.slurm)
         resume->slurm_directory = g_strdup(directory);
-    GPtrArray *experiments = experiments_run_precisely(scenarios, seed, options, journal);
-    if (cli_interrupted() && !options->quiet && (options->runs > 1 || scenarios->len > 1))
+    GPtrArray *experiments = experiments_run_precisely(scenarios, seed, request, journal);
+    if (cli_interrupted() && !request->output.quiet && (request->seeds.runs > 1 || scenarios->len > 1))
         fprintf(stderr, "crashq: to continue, repeat the command with --resume\n");
     if (experiments == NULL) {
         *ret_status = EXIT_INTERRUPTED;

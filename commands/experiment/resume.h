@@ -21,10 +21,10 @@ struct resume { /* one for each command; the caller sets the first two members, 
  * sweep, `swept` has its source; otherwise it is NULL. Returns NULL after --shard, or if an error was printed;
  * *ret_status is the exit status. */
 GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, guint64 seed,
-                      const struct options *options, const char *directory, int *ret_status);
+                      const struct request *request, const char *directory, int *ret_status);
 /* Only claims the directory, for a command that chooses its runs itself. `resume` owns the journal. */
 struct seed_journal *resume_claim(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept,
-                                  guint64 seed, const struct options *options, const char *directory, int *ret_status);
+                                  guint64 seed, const struct request *request, const char *directory, int *ret_status);
 /* The stamp of the last of these calls, which belongs into its result. `resume` owns the text. */
 struct result_file resume_stamp(const struct resume *resume);
 /* Deletes the journals if the exit status of the command shows that all results are complete. */

@@ -19,13 +19,13 @@
 
 /* Options that change the result are part of the name, so that different results have different directories:
  * "-runs-30-set-1f0c83d2". */
-static void name_add_words(GString *name, const struct options *options)
+static void name_add_words(GString *name, const struct request *request)
 {
-    if (options->runs > 1)
-        g_string_append_printf(name, "-runs-%" G_GUINT64_FORMAT, options->runs);
-    if (options->sets->len <= 1)
+    if (request->seeds.runs > 1)
+        g_string_append_printf(name, "-runs-%" G_GUINT64_FORMAT, request->seeds.runs);
+    if (request->input.sets == NULL || request->input.sets[0] == NULL)
         return;
-    g_autofree char *sets = g_strjoinv("\n", (char **)options->sets->pdata);
+    g_autofree char *sets = g_strjoinv("\n", (char **)(guintptr)request->input.sets);
     char digest[33];
     digest_text(digest_bytes(sets, strlen(sets), 0), digest);
     g_string_append_printf(name, "-set-%.8s", digest);
@@ -46,10 +46,10 @@ static char *latest_resolved(const char *directory)
 }
 
 /* The scenario "power loss of a node" has the directory "out/power-loss-of-a-node-1". */
-char *result_directory(const struct options *options, const char *scenario, const char *suffix)
+char *result_directory(const struct request *request, const char *scenario, const char *suffix)
 {
-    if (options->out != NULL) {
-        char *directory = latest_resolved(options->out);
+    if (request->output.out != NULL) {
+        char *directory = latest_resolved(request->output.out);
         for (gsize length = strlen(directory); length > 1 && directory[length - 1] == '/'; length--)
             directory[length - 1] = '\0';
         return directory;
@@ -68,11 +68,11 @@ char *result_directory(const struct options *options, const char *scenario, cons
     if (name->len == 0)
         g_string_append(name, "scenario");
     g_string_append_printf(name, "-%s", suffix);
-    name_add_words(name, options);
-    if (options->shard > 0)
-        g_string_append_printf(name, "-shard-%u-of-%u", options->shard, options->shard_count);
-    if (options->merged != NULL)
-        g_string_append_printf(name, "-merged-%.8s", options->merged_digest);
+    name_add_words(name, request);
+    if (request->shards.number > 0)
+        g_string_append_printf(name, "-shard-%u-of-%u", request->shards.number, request->shards.of);
+    if (request->shards.merged != NULL)
+        g_string_append_printf(name, "-merged-%.8s", request->shards.merged_digest);
     return g_strdup_printf("out/%s", name->str);
 }
 
@@ -97,19 +97,19 @@ static gboolean directory_is_foreign(const char *path)
     return FALSE;
 }
 
-gboolean result_directory_available(const struct options *options)
+gboolean result_directory_available(const struct request *request)
 {
-    const char *out = options->out;
+    const char *out = request->output.out;
     if (out == NULL || !g_file_test(out, G_FILE_TEST_EXISTS))
         return TRUE;
-    if (options->shard == 0 && directory_has(out, RESULT_SHARD_FILE)) {
+    if (request->shards.number == 0 && directory_has(out, RESULT_SHARD_FILE)) {
         cli_say(stderr, "crashq: %s holds a shard, which a result would replace: choose another directory\n", out);
         return FALSE;
     }
-    gboolean wanted = options->force || options->resume;
+    gboolean wanted = request->output.force || request->output.resume;
     gboolean unfinished = directory_has(out, SEED_JOURNAL_FILE) || directory_has(out, RESULT_SLURM_FOLDER);
     gboolean foreign = directory_is_foreign(out);
-    if (wanted && foreign && !(options->resume && unfinished)) {
+    if (wanted && foreign && !(request->output.resume && unfinished)) {
         cli_say(stderr, "crashq: %s contains files that are not results of crashq: choose another directory\n", out);
         return FALSE;
     }
@@ -327,7 +327,7 @@ static gboolean result_place(const char *directory, const struct result_file *fi
     return placed;
 }
 
-gboolean result_write(const struct options *options, const char *directory, const struct result_file *files,
+gboolean result_write(const struct output_options *output, const char *directory, const struct result_file *files,
                       size_t count, const GPtrArray *recordings)
 {
     g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof *files);
@@ -343,10 +343,10 @@ gboolean result_write(const struct options *options, const char *directory, cons
     struct result_file *first = (struct result_file *)(void *)all->data;
     g_autofree char *names = contents_text(first, all->len);
     first->text = names;
-    if (options->out == NULL && !options->quiet)
+    if (output->out == NULL && !output->quiet)
         earlier_result_report(directory, first, all->len);
     gboolean written = result_place(directory, first, all->len);
-    if (written && options->out == NULL)
+    if (written && output->out == NULL)
         latest_link(directory);
     return written;
 }

@@ -224,11 +224,11 @@ void seed_journal_adopt(struct seed_journal *journal, const GPtrArray *loaded)
     g_array_sort(journal->adopted, entries_compare);
 }
 
-struct seed_journal *seed_journal_open(const char *directory, const char *identity, const struct options *options,
+struct seed_journal *seed_journal_open(const char *directory, const char *identity, const struct output_options *output,
                                        int *ret_status)
 {
     g_autofree char *path = g_build_filename(directory, SEED_JOURNAL_FILE, NULL);
-    struct seed_journal *journal = journal_new(path, options->resume);
+    struct seed_journal *journal = journal_new(path, output->resume);
     g_autofree char *head = head_new(identity);
     off_t end;
     *ret_status = journal_read(journal, head, &end);
@@ -239,9 +239,9 @@ struct seed_journal *seed_journal_open(const char *directory, const char *identi
         return NULL;
     }
     guint runs = journal->entries->len;
-    if (runs > 0 && !options->quiet)
+    if (runs > 0 && !output->quiet)
         cli_say(stderr, "crashq: %s %u finished run%s in %s\n",
-                options->resume ? "resuming after" : "starting again; --resume would continue after", runs,
+                output->resume ? "resuming after" : "starting again; --resume would continue after", runs,
                 runs == 1 ? "" : "s", directory);
     return journal;
 }

@@ -19,7 +19,7 @@ struct seed_journal;
 /* Opens or creates the journal, after result_directory_usable(). `identity` is any text. With --resume, a journal of
  * another identity or program is an error; without it, such a journal is replaced.
  * NULL: an error was printed, and *ret_status is the exit status. */
-struct seed_journal *seed_journal_open(const char *directory, const char *identity, const struct options *options,
+struct seed_journal *seed_journal_open(const char *directory, const char *identity, const struct output_options *output,
                                        int *ret_status);
 /* With `complete`, the result is written, and the file is deleted unless it has later seeds than a resumed command
  * asked for. A file without records is always deleted. */

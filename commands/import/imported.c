@@ -16,18 +16,17 @@ char *imported_read(const char *path, struct import_file *ret_file, int *ret_sta
     return bytes;
 }
 
-char *imported_scenario(const struct import_file *definitions, const struct options *options, GPtrArray **ret_notes,
-                        int *ret_status)
+char *imported_scenario(const struct import_file *definitions, const struct input_options *input, const char *config,
+                        GPtrArray **ret_notes, int *ret_status)
 {
-    struct import_request request = {.definitions = *definitions, .sets = (const char *const *)options->sets->pdata};
-    if (g_strcmp0(options->config, "-") == 0 && g_str_equal(options->files->pdata[0], "-")) {
+    struct import_request request = {.definitions = *definitions, .sets = input->sets};
+    if (g_strcmp0(config, "-") == 0 && g_str_equal(input->files->pdata[0], "-")) {
         fprintf(stderr, "crashq: only one of the definitions and --config can come from standard input\n");
         *ret_status = EXIT_USAGE;
         return NULL;
     }
-    g_autofree char *config =
-        options->config != NULL ? imported_read(options->config, &request.config, ret_status) : NULL;
-    if (options->config != NULL && config == NULL)
+    g_autofree char *bytes = config != NULL ? imported_read(config, &request.config, ret_status) : NULL;
+    if (config != NULL && bytes == NULL)
         return NULL;
     char *text = definitions_import(&request, ret_notes);
     if (text == NULL) {

@@ -9,7 +9,9 @@
 /* Returns the bytes of *ret_file. */
 char *imported_read(const char *path, struct import_file *ret_file, int *ret_status);
 /* The definitions with --config and --set as a scenario; see definitions_import(). */
-char *imported_scenario(const struct import_file *definitions, const struct options *options, GPtrArray **ret_notes,
-                        int *ret_status);
+char *imported_scenario(const struct import_file *definitions, const struct input_options *input, const char *config,
+                        GPtrArray **ret_notes, int *ret_status);
+
+#define OPTION_CONFIG(member) {"config", "FILE", "also read the settings of this rabbitmq.conf", STRING(member)}
 
 #endif

@@ -8,6 +8,11 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 
+struct live_options {
+    struct request request;
+    const char *broker, *broker_dir, *against;
+};
+
 /* ---- before anything starts ---- */
 
 static const struct live_broker *broker_named(const char *name)
@@ -30,14 +35,15 @@ static bool plan_is_possible(const struct live_plan *plan, const char *file)
     return obstacles->len == 0;
 }
 
-static int plan_complete(struct live_plan *plan, const struct options *options)
+static int plan_complete(struct live_plan *plan, const struct live_options *options)
 {
+    const struct request *request = &options->request;
     const char *directory = options->broker_dir;
-    plan->seed = options->seed_given ? options->seed : plan->shape->scenario->seed;
+    plan->seed = request_seed(request, plan->shape->scenario);
     plan->broker = broker_named(options->broker);
     plan->delays = plan->resets = true; /* first the obstacles that every machine has */
-    if (plan->broker == NULL || !plan_is_possible(plan, options->files->pdata[0]) ||
-        !result_directory_available(options))
+    if (plan->broker == NULL || !plan_is_possible(plan, request->input.files->pdata[0]) ||
+        !result_directory_available(request))
         return EXIT_USAGE;
     if (!plan->broker->find(directory, &plan->installation)) {
         fprintf(stderr, "crashq: found no %s %s %s. %s\n", plan->broker->title, directory != NULL ? "below" : "on",
@@ -54,7 +60,7 @@ static int plan_complete(struct live_plan *plan, const struct options *options)
 
 /* ---- the result ---- */
 
-static int runs_report(struct live_runs *runs, const struct options *options, const char *directory)
+static int runs_report(struct live_runs *runs, const struct request *request, const char *directory)
 {
     const struct experiment *experiment = runs->experiment;
     GString *timeline = g_string_new(TIMELINE_CSV_HEAD), *faults = g_string_new(FAULTS_CSV_HEAD);
@@ -62,9 +68,9 @@ static int runs_report(struct live_runs *runs, const struct options *options, co
     struct prediction prediction;
     g_autofree char *problem = prediction_read(&prediction, experiment->scenario, measurement), *vacuous = NULL;
     g_assert(problem == NULL);
-    prediction_simulate(&prediction, options);
+    prediction_simulate(&prediction, request);
     char *json = live_report_json(runs, &prediction);
-    if (options->json)
+    if (request->output.json)
         fputs(json, stdout);
     else
         live_report_print(runs, &prediction, directory);
@@ -78,7 +84,7 @@ static int runs_report(struct live_runs *runs, const struct options *options, co
     return experiment_status(experiment, &vacuous);
 }
 
-static bool runs_write(struct live_runs *runs, const struct options *options, const char *directory)
+static bool runs_write(struct live_runs *runs, const struct request *request, const char *directory)
 {
     const struct scenario *scenario = runs->experiment->scenario;
     g_autoptr(GPtrArray) recordings = recordings_new(), experiments = g_ptr_array_new();
@@ -89,51 +95,52 @@ static bool runs_write(struct live_runs *runs, const struct options *options, co
     g_array_append_val(runs->files, table);
     recordings_take(recordings, scenario, scenario->source);
     live_runs_add_file(runs, g_strdup("scenario.yaml"), scenario_source(scenario, runs->plan.seed));
-    return result_write(options, directory, &g_array_index(runs->files, struct result_file, 0), runs->files->len,
-                        recordings);
+    return result_write(&request->output, directory, &g_array_index(runs->files, struct result_file, 0),
+                        runs->files->len, recordings);
 }
 
 /* A measurement cannot be repeated, so a new one gets a new directory. */
-static char *directory_unused(const struct live_plan *plan, const struct options *options)
+static char *directory_unused(const struct live_plan *plan, const struct request *request)
 {
     for (guint number = 1;; number++) {
         g_autofree char *suffix = g_strdup_printf("live-%s-%u", plan->broker->name, number);
-        g_autofree char *directory = result_directory(options, plan->shape->scenario->name, suffix);
-        if (options->out != NULL || !g_file_test(directory, G_FILE_TEST_EXISTS))
+        g_autofree char *directory = result_directory(request, plan->shape->scenario->name, suffix);
+        if (request->output.out != NULL || !g_file_test(directory, G_FILE_TEST_EXISTS))
             return g_steal_pointer(&directory);
     }
 }
 
-static int live_measure(struct live_runs *runs, const struct options *options)
+static int live_measure(struct live_runs *runs, const struct request *request)
 {
     const struct live_plan *plan = &runs->plan;
     int status = EXIT_HELD;
-    g_autofree char *directory = directory_unused(plan, options);
+    g_autofree char *directory = directory_unused(plan, request);
     if (!result_directory_usable(directory))
         return EXIT_IO;
     runs->notes = live_notes(plan);
     for (guint i = 0; i < runs->notes->len; i++)
         cli_say(stderr, "crashq: note: %s\n", (const char *)runs->notes->pdata[i]);
-    if (!options->quiet)
+    if (!request->output.quiet)
         cli_say(stderr, "crashq: starting a private cluster of %s %s (%s)\n", plan->broker->title,
                 plan->installation.version, plan->installation.server);
-    bool complete = live_runs_perform(runs, options), measured = runs->experiment->results->len > 0;
+    bool complete = live_runs_perform(runs, request), measured = runs->experiment->results->len > 0;
     if (!measured && cli_interrupted())
         return EXIT_INTERRUPTED;
     if (measured)
-        status = runs_report(runs, options, directory);
-    if (!runs_write(runs, options, directory))
+        status = runs_report(runs, request, directory);
+    if (!runs_write(runs, request, directory))
         return EXIT_IO;
     if (!complete)
         cli_say(stderr, "crashq: the logs of the nodes are in %s\n", directory);
     g_autofree char *quoted = text_shell_quoted(directory), *shown = text_escaped(directory, "");
-    if (measured && !options->json)
+    if (measured && !request->output.json)
         printf("written  %s\nfigure   crashq plot %s -o live.svg\n", shown, quoted);
     return complete ? status : EXIT_IO;
 }
 
-static int live_start(const struct scenario *scenario, const struct options *options)
+static int live_start(const struct scenario *scenario, const struct live_options *options)
 {
+    const struct request *request = &options->request;
     struct live_runs runs;
     struct scenario *profiled = NULL;
     live_runs_init(&runs, scenario);
@@ -144,7 +151,8 @@ static int live_start(const struct scenario *scenario, const struct options *opt
     if (profiled != NULL)
         live_runs_use(&runs, profiled);
     if (status == EXIT_HELD)
-        status = plan_is_possible(&runs.plan, options->files->pdata[0]) ? live_measure(&runs, options) : EXIT_USAGE;
+        status =
+            plan_is_possible(&runs.plan, request->input.files->pdata[0]) ? live_measure(&runs, request) : EXIT_USAGE;
     live_runs_clear(&runs);
     scenario_free(profiled);
     return status;
@@ -156,8 +164,9 @@ static void comparison_print_json(const struct prediction *prediction)
     fputs(text, stdout);
 }
 
-static int live_compare(const struct scenario *scenario, const struct options *options)
+static int live_compare(const struct scenario *scenario, const struct live_options *options)
 {
+    const struct request *request = &options->request;
     int status = EXIT_HELD;
     bool of_result = g_file_test(options->against, G_FILE_TEST_IS_DIR);
     g_autofree char *file = g_build_filename(options->against, of_result ? MEASURED_FILE : NULL, NULL);
@@ -175,22 +184,24 @@ static int live_compare(const struct scenario *scenario, const struct options *o
                                    json_value_at(prediction.measured, "version"), &profiled)) {
         status = EXIT_HELD;
         prediction.scenario = profiled != NULL ? profiled : scenario;
-        prediction_simulate(&prediction, options);
-        (options->json ? comparison_print_json : prediction_print)(&prediction);
+        prediction_simulate(&prediction, request);
+        (request->output.json ? comparison_print_json : prediction_print)(&prediction);
     }
     prediction_clear(&prediction);
     scenario_free(profiled);
     return status;
 }
 
-static bool live_words_good(const struct options *options)
+static bool live_words_good(const struct live_options *options)
 {
-    if (options->files->len != 1)
+    const struct request *request = &options->request;
+    if (request->input.files->len != 1)
         fprintf(
             stderr,
             "crashq: live takes one scenario. Try: crashq example leader-killed | crashq live - --broker rabbitmq\n");
-    else if (options->against != NULL && (options->broker != NULL || options->broker_dir != NULL ||
-                                          options->out != NULL || options->runs_given || options->seed_given))
+    else if (options->against != NULL &&
+             (options->broker != NULL || options->broker_dir != NULL || request->output.out != NULL ||
+              request->seeds.runs_given || request->seeds.seed_given))
         fprintf(stderr, "crashq: --against starts no broker and writes no result; remove --broker, --broker-dir, "
                         "--runs, --seed and --out\n");
     else
@@ -198,20 +209,49 @@ static bool live_words_good(const struct options *options)
     return false;
 }
 
-int command_live(int argc, char **argv)
+static int live_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "live", argc, argv))
-        return EXIT_USAGE;
+    const struct live_options *options = parsed;
+    const struct request *request = &options->request;
     int status = EXIT_USAGE;
-    struct scenario *scenario = live_words_good(&options) ? cli_load(options.files->pdata[0], &options, &status) : NULL;
-    if (scenario != NULL && options.against != NULL) {
-        status = live_compare(scenario, &options);
+    struct scenario *scenario =
+        live_words_good(options) ? cli_load(request->input.files->pdata[0], &request->input, &status) : NULL;
+    if (scenario != NULL && options->against != NULL) {
+        status = live_compare(scenario, options);
     } else if (scenario != NULL) {
-        status = live_start(scenario, &options);
+        status = live_start(scenario, options);
     }
     if (scenario != NULL)
         scenario_free(scenario);
-    options_clear(&options);
     return cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
+
+static const char about[] =
+    "Starts a private cluster of RabbitMQ or NATS, declares the scenario's queues, runs its clients and faults in\n"
+    "real time, and stops everything. It needs no root, and touches no other broker and no network of the host. Then\n"
+    "it simulates 200 seeds, and prints for each queue whether prediction and measurement agree.\n"
+    "\n"
+    "  crashq example leader-killed | crashq live - --broker rabbitmq\n"
+    "\n"
+    "The results are written to out/NAME-live-BROKER-NUMBER, with the logs of the nodes. 'crashq plot' and 'trace'\n"
+    "read them. The exit status judges the measurement by 'expect:' and the properties, not by the prediction.";
+
+#define OPTIONS struct live_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE", request.input.files)},
+    {"broker", "NAME", "rabbitmq or nats", STRING(broker)},
+    {"broker-dir", "DIR", "the broker is installed below DIR (default: on PATH)", STRING(broker_dir)},
+    {"against", "RESULT", "start no broker, and compare with an earlier result or its measured.json", STRING(against)},
+    OPTIONS_SEEDS(request.seeds, "measure N times, each with a new cluster and the next seed"),
+    OPTIONS_INPUT(request.input),
+    {"jobs", "N", "use N cores for the prediction (default: all)", PARSED(option_jobs, guint, request.jobs)},
+    OPTIONS_OUTPUT(request.output),
+};
+
+const struct command command_live = {
+    .name = "live",
+    .line = "run a scenario on a real broker, and print the prediction beside the measurement",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = live_main,
+};

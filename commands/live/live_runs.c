@@ -160,13 +160,13 @@ static void runs_judge(struct live_runs *runs)
     experiment->expectations = expect_judge(experiment->scenario, measures, seeds, count);
 }
 
-bool live_runs_perform(struct live_runs *runs, const struct options *options)
+bool live_runs_perform(struct live_runs *runs, const struct request *request)
 {
     struct progress progress;
     bool done = true;
-    runs->experiment->asked = options->runs;
-    progress_begin(&progress, options->quiet);
-    while (done && runs->experiment->results->len < options->runs)
+    runs->experiment->asked = request->seeds.runs;
+    progress_begin(&progress, request->output.quiet);
+    while (done && runs->experiment->results->len < request->seeds.runs)
         done = run_perform(runs, &progress);
     if (runs->experiment->results->len > 0)
         runs_judge(runs);

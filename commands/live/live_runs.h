@@ -21,7 +21,7 @@ void live_runs_clear(struct live_runs *runs);
 /* Takes ownership of both texts. */
 void live_runs_add_file(struct live_runs *runs, char *name, char *text);
 /* Runs until one fails or is interrupted, and judges the finished ones. False: an error was printed. */
-bool live_runs_perform(struct live_runs *runs, const struct options *options);
+bool live_runs_perform(struct live_runs *runs, const struct request *request);
 
 /* live_report.c. At least one run has finished. */
 void live_report_print(const struct live_runs *runs, const struct prediction *prediction, const char *directory);

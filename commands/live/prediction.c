@@ -177,7 +177,7 @@ static void clients_use_librabbitmq(struct scenario *scenario)
         scenario->consumers[i].access.idle_timers = scenario->consumers[i].closes_on_cancel = true;
 }
 
-void prediction_simulate(struct prediction *prediction, const struct options *options)
+void prediction_simulate(struct prediction *prediction, const struct request *request)
 {
     struct scenario here = *prediction->scenario;
     g_autofree void *producers = g_memdup2(here.producers, here.producer_count * sizeof *here.producers);
@@ -192,7 +192,7 @@ void prediction_simulate(struct prediction *prediction, const struct options *op
         here.boot_time = (struct variate){
             .kind = VARIATE_UNIFORM, .a = machine_ns(prediction, "boot_min"), .b = machine_ns(prediction, "boot_max")};
     struct experiment *experiment =
-        cli_interrupted() ? NULL : experiment_run(&here, 1, SEEDS, options->jobs, options->quiet);
+        cli_interrupted() ? NULL : experiment_run(&here, 1, SEEDS, request->jobs, request->output.quiet);
     if (experiment == NULL)
         return;
     prediction->seeds = experiment->results->len;

@@ -30,7 +30,7 @@ char *measurement_text(const struct live_plan *plan, const struct experiment *ex
  * both cases. */
 char *prediction_read(struct prediction *prediction, const struct scenario *scenario, const char *measurement);
 /* Simulates the scenario on the measured machine. After an interrupt, there are fewer seeds or none. */
-void prediction_simulate(struct prediction *prediction, const struct options *options);
+void prediction_simulate(struct prediction *prediction, const struct request *request);
 void prediction_clear(struct prediction *prediction);
 
 void prediction_print(const struct prediction *prediction);

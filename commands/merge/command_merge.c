@@ -1,39 +1,61 @@
 /* crashq merge: gives the runs of all shards to the command that they are a part of (commands/shards/shard.h). */
 #include "commands/cli/door.h"
+#include "commands/run/door.h"
+#include "commands/search/door.h"
 #include "commands/shards/door.h"
 
-static int merge_shards(const struct options *given, const GPtrArray *shards)
+static int merge_shards(const struct request *given, const GPtrArray *shards)
 {
     const struct shard *first = shards->pdata[0];
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
     g_ptr_array_add(files, g_build_filename(first->directory, "scenario.yaml", NULL));
-    struct options options = *given;
-    options.files = files;
-    options.seed = first->seed;
-    options.runs = first->runs;
-    options.seed_given = options.runs_given = TRUE;
-    options.only = first->only;
-    options.merged = shards;
-    options.merged_digest = first->digest;
+    struct request request = {
+        .input = {.files = files, .sets = (const char *[]){NULL}, .only = first->only},
+        .seeds = {.seed = first->seed, .runs = first->runs, .seed_given = true, .runs_given = true},
+        .jobs = given->jobs,
+        .shards = {.merged = shards, .merged_digest = first->digest},
+        .output = given->output,
+    };
     if (g_str_equal(first->command, "hunt"))
-        return command_hunt_with(&options);
-    return g_str_equal(first->command, "compare") ? command_compare_with(&options) : command_run_with(&options);
+        return hunt_request(&request);
+    return g_str_equal(first->command, "compare") ? compare_request(&request) : run_request(&request);
 }
 
-int command_merge(int argc, char **argv)
+static int merge_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "merge", argc, argv))
-        return EXIT_USAGE;
+    const struct request *request = parsed;
     int status = EXIT_USAGE;
     g_autoptr(GPtrArray) shards = NULL;
-    if (options.files->len == 0)
+    if (request->input.files->len == 0)
         fprintf(stderr,
                 "crashq: merge takes the directories that --shard wrote. Try: crashq merge shards/* --out result\n");
     else
-        shards = gather_shards(options.files, &status);
+        shards = gather_shards(request->input.files, &status);
     if (shards != NULL)
-        status = merge_shards(&options, shards);
-    options_clear(&options);
+        status = merge_shards(request, shards);
     return status;
 }
+
+static const char about[] =
+    "Joins the directories that 'run', 'compare' or 'hunt' wrote with --shard. The files and the exit status are\n"
+    "those of the same command without --shard. Missing, repeated, foreign and unfinished shards are named.\n"
+    "\n"
+    "  crashq compare mine.yaml --runs 1000 --shard 1/2 --out shards/1\n"
+    "  crashq compare mine.yaml --runs 1000 --shard 2/2 --out shards/2\n"
+    "  crashq merge shards/* --out result";
+
+#define OPTIONS struct request
+static const struct option_row rows[] = {
+    {ARGUMENTS("DIR...", input.files)},
+    OPTION_JOBS(jobs),
+    {"resume", NULL, "continue an interrupted merge", FLAG(output.resume)},
+    OPTIONS_OUTPUT(output),
+};
+
+const struct command command_merge = {
+    .name = "merge",
+    .line = "join the shards of a study into its result",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = merge_main,
+};

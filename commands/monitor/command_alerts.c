@@ -7,6 +7,12 @@
 #include "commands/monitor/scraped.h"
 #include "models/base/units.h"
 
+struct alerts_options {
+    GPtrArray *files;
+    gint64 every_ns;
+    bool json;
+};
+
 static double seconds(int64_t ns)
 {
     return (double)ns / (double)NS_PER_S;
@@ -65,7 +71,7 @@ static void json_print(const struct scraped *scraped, const GArray *alerts)
     puts(g_strchomp(text->str));
 }
 
-static int alerts_print(const struct options *options)
+static int alerts_print(const struct alerts_options *options)
 {
     g_autoptr(GPtrArray) rules = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 1; i < options->files->len; i++)
@@ -75,7 +81,7 @@ static int alerts_print(const struct options *options)
     if (rules->pdata[0] == NULL)
         return EXIT_IO;
     struct scraped scraped;
-    int status = scraped_begin(&scraped, options, 15 * NS_PER_S);
+    int status = scraped_begin(&scraped, options->files->pdata[0], options->every_ns, 15 * NS_PER_S);
     g_autoptr(GArray) alerts = status == EXIT_HELD ? alerts_evaluate(&scraped.series, rules, &status) : NULL;
     if (alerts != NULL)
         (options->json ? json_print : table_print)(&scraped, alerts);
@@ -83,16 +89,32 @@ static int alerts_print(const struct options *options)
     return status;
 }
 
-int command_alerts(int argc, char **argv)
+static int alerts_main(const void *parsed)
 {
-    struct options options;
+    const struct alerts_options *options = parsed;
     int status = EXIT_USAGE;
-    if (!options_parse(&options, "alerts", argc, argv))
-        return EXIT_USAGE;
-    if (options.files->len == 0)
+    if (options->files->len == 0)
         cli_say(stderr, "crashq: alerts needs a result. Try: crashq alerts out/latest\n");
     else
-        status = alerts_print(&options);
-    options_clear(&options);
+        status = alerts_print(options);
     return status;
 }
+
+static const char about[] =
+    "Repeats a run, lets promtool evaluate alert rules on the metrics of its nodes, and prints how long after a\n"
+    "fault each alert fires. RULES are rule files of Prometheus (default: the rules that ship with crashq).";
+
+#define OPTIONS struct alerts_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("RESULT [RULES...]", files)},
+    {"every", "TIME", "Prometheus's scrape_interval and evaluation_interval (default: 15s)", DURATION(every_ns)},
+    {"json", NULL, "print the alerts as a JSON array", FLAG(json)},
+};
+
+const struct command command_alerts = {
+    .name = "alerts",
+    .line = "show when alert rules of Prometheus fire in a run",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = alerts_main,
+};

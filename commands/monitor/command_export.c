@@ -7,6 +7,12 @@
 #include "models/base/host.h"
 #include "models/base/units.h"
 
+struct export_options {
+    GPtrArray *files;
+    const char *as, *output, *epoch;
+    gint64 every_ns;
+};
+
 /* False: an error was printed. */
 static bool epoch_read(const char *text, gint64 *ret_s)
 {
@@ -41,14 +47,13 @@ static int file_write(const struct series *series, const char *file, gint64 epoc
     return written ? EXIT_HELD : EXIT_IO;
 }
 
-static int result_export(const struct options *options, const char *file)
+static int result_export(const struct export_options *options, const char *file)
 {
     gint64 epoch_s;
-    if (!epoch_read(options->epoch != NULL ? options->epoch : "2026-01-01", &epoch_s) ||
-        (file != NULL && !figure_directory_exists(file)))
+    if (!epoch_read(options->epoch, &epoch_s) || (file != NULL && !figure_directory_exists(file)))
         return EXIT_USAGE;
     struct scraped scraped;
-    int status = scraped_begin(&scraped, options, NS_PER_S);
+    int status = scraped_begin(&scraped, options->files->pdata[0], options->every_ns, NS_PER_S);
     if (status == EXIT_HELD && file != NULL)
         status = file_write(&scraped.series, file, epoch_s);
     else if (status == EXIT_HELD)
@@ -57,21 +62,40 @@ static int result_export(const struct options *options, const char *file)
     return status;
 }
 
-int command_export(int argc, char **argv)
+static int export_main(const void *parsed)
 {
-    struct options options;
+    const struct export_options *options = parsed;
     int status = EXIT_USAGE;
-    if (!options_parse(&options, "export", argc, argv))
-        return EXIT_USAGE;
-    const char *file = g_strcmp0(options.figure, "-") != 0 ? options.figure : NULL;
-    if (options.files->len != 1)
+    const char *file = g_strcmp0(options->output, "-") != 0 ? options->output : NULL;
+    if (options->files->len != 1)
         cli_say(stderr, "crashq: export takes one result. Try: crashq export out/latest --as openmetrics\n");
-    else if (options.as != NULL && !g_str_equal(options.as, "openmetrics"))
-        cli_say(stderr, "crashq: --as takes openmetrics, not '%s'\n", options.as);
+    else if (options->as != NULL && !g_str_equal(options->as, "openmetrics"))
+        cli_say(stderr, "crashq: --as takes openmetrics, not '%s'\n", options->as);
     else if (file != NULL && figure_file_is_of_result(file))
         cli_say(stderr, "crashq: the series would replace %s, a file of a result. Choose another name with -o\n", file);
     else
-        status = result_export(&options, file);
-    options_clear(&options);
+        status = result_export(options, file);
     return status;
 }
+
+static const char about[] =
+    "Repeats a run, and writes the series that Prometheus would have scraped from its nodes, under RabbitMQ's names.\n"
+    "'promtool tsdb create-blocks-from openmetrics' reads them.";
+
+#define OPTIONS struct export_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("RESULT", files)},
+    {"output", "FILE", "the file to write (default: standard output)", STRING(output), .letter = 'o'},
+    {"as", "FORMAT", "openmetrics (default)", STRING(as)},
+    {"every", "TIME", "time between two samples (default: 1s, or more for a run of over an hour)", DURATION(every_ns)},
+    {"epoch", "DATE", "the run begins at this time (default: 2026-01-01T00:00:00Z)", STRING(epoch)},
+};
+
+const struct command command_export = {
+    .name = "export",
+    .line = "write the metrics of a run for Prometheus",
+    .about = about,
+    OPTION_TABLE(rows),
+    .defaults = &(const OPTIONS){.epoch = "2026-01-01"},
+    .run = export_main,
+};

@@ -7,7 +7,11 @@
 #include "commands/monitor/door.h"
 #include "models/base/units.h"
 
-#define TIMEOUT_NS (2 * NS_PER_S)
+struct probe_options {
+    GPtrArray *files;
+    const char *measure, *queue, *warning, *critical, *as;
+    gint64 timeout_ns, for_ns;
+};
 
 /* Nagios takes the text behind a bar for performance data. */
 static G_GNUC_PRINTF(3, 4) int status_print(enum probe_status status, const char *performance, const char *format, ...)
@@ -21,12 +25,12 @@ static G_GNUC_PRINTF(3, 4) int status_print(enum probe_status status, const char
     return (int)status;
 }
 
-static bool format_is(const struct options *options, const char *name)
+static bool format_is(const struct probe_options *options, const char *name)
 {
-    return g_str_equal(options->as != NULL ? options->as : "nagios", name);
+    return g_str_equal(options->as, name);
 }
 
-static GPtrArray *targets_of(const struct options *options)
+static GPtrArray *targets_of(const struct probe_options *options)
 {
     GPtrArray *targets = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < MAX(options->files->len, 1); i++) {
@@ -40,7 +44,7 @@ static GPtrArray *targets_of(const struct options *options)
 }
 
 /* Sets the measure and the queue. Returns the mistake of the command line, or NULL. */
-static char *request_read(const struct options *options, const GPtrArray *targets, struct probe *probe)
+static char *request_read(const struct probe_options *options, const GPtrArray *targets, struct probe *probe)
 {
     g_autoptr(GString) names = g_string_new(NULL);
     probe->queue = g_strcmp0(options->queue, "") > 0 ? options->queue : NULL;
@@ -90,7 +94,8 @@ static bool range_alerts(const char *range, double value)
 }
 
 /* Without thresholds, one silent node is a warning, and the loss of the majority is critical. */
-static int plugin_print(const struct options *options, const struct probe *probe, const char *number, const char *note)
+static int plugin_print(const struct probe_options *options, const struct probe *probe, const char *number,
+                        const char *note)
 {
     const struct probe_measure *measure = probe->measure;
     g_autofree char *minority = g_strdup_printf("%u", (probe->scrapes->len - 1) / 2);
@@ -111,7 +116,7 @@ static int plugin_print(const struct options *options, const struct probe *probe
                         probe->queue != NULL ? probe->queue : "", number, measure->unit, note);
 }
 
-static int probe_print(const struct options *options, const struct probe *probe)
+static int probe_print(const struct probe_options *options, const struct probe *probe)
 {
     double value;
     char number[G_ASCII_DTOSTR_BUF_SIZE];
@@ -131,31 +136,63 @@ static int probe_print(const struct options *options, const struct probe *probe)
     return PROBE_OK;
 }
 
-static int probe_run(const struct options *options)
+static int probe_main(const void *parsed)
 {
+    const struct probe_options *options = parsed;
     g_autoptr(GPtrArray) targets = targets_of(options);
     struct probe probe = {0};
     g_autofree char *mistake = request_read(options, targets, &probe);
     if (mistake != NULL)
         return status_print(PROBE_UNKNOWN, "", "%s", mistake);
-    gint64 timeout_ns = options->timeout_ns > 0 ? options->timeout_ns : TIMEOUT_NS;
-    gint64 again_us = g_get_monotonic_time() + (options->for_ns > 0 ? options->for_ns : NS_PER_S) / 1000;
-    g_autoptr(GArray) earlier = probe.measure->is_rate ? scrape_all(targets, timeout_ns) : NULL;
+    gint64 again_us = g_get_monotonic_time() + options->for_ns / 1000;
+    g_autoptr(GArray) earlier = probe.measure->is_rate ? scrape_all(targets, options->timeout_ns) : NULL;
     gint64 wait_us = again_us - g_get_monotonic_time();
     if (earlier != NULL && wait_us > 0)
         g_usleep((gulong)wait_us);
-    g_autoptr(GArray) scrapes = scrape_all(targets, timeout_ns);
+    g_autoptr(GArray) scrapes = scrape_all(targets, options->timeout_ns);
     probe.earlier = earlier;
     probe.scrapes = scrapes;
     return probe_print(options, &probe);
 }
 
-int command_probe(int argc, char **argv)
+static int probe_refuse(void)
 {
-    struct options options;
-    if (!options_parse(&options, "probe", argc, argv))
-        return status_print(PROBE_UNKNOWN, "", "the command line is wrong; see 'crashq probe --help'");
-    int status = probe_run(&options);
-    options_clear(&options);
-    return status;
+    return status_print(PROBE_UNKNOWN, "", "the command line is wrong; see 'crashq probe --help'");
 }
+
+/* Plugins of Nagios take seconds without a unit. */
+static bool timeout_parse(const char *name, const char *text, void *member)
+{
+    g_autofree char *whole = g_strconcat(text, text[strspn(text, G_CSET_DIGITS ".")] == '\0' ? "s" : "", NULL);
+    return option_duration(name, whole, member);
+}
+
+static const char about[] =
+    "Reads the metrics ports of 'crashq serve' (default: CRASHQ_METRICS_URLS), and prints one measure as a plugin of\n"
+    "Nagios. The exit status is 0 (OK), 1 (WARNING), 2 (CRITICAL) or 3 (UNKNOWN).\n"
+    "\n"
+    "Measures of nodes: down, alarms, connections, unconfirmed. Of queues: leaderless, ready, unacked, consumers.\n"
+    "Rates: published, confirmed, delivered (per second), errors (percent), latency (seconds).";
+
+#define OPTIONS struct probe_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("HOST:PORT...", files)},
+    {"measure", "NAME", "one of the measures above (default: down)", STRING(measure)},
+    {"queue", "NAME", "only this queue (default: the sum of all)", STRING(queue)},
+    {"warning", "RANGE", "warn outside this range, such as 10, 1: or 10:20", STRING(warning), .letter = 'w'},
+    {"critical", "RANGE", "the same for the status CRITICAL", STRING(critical), .letter = 'c'},
+    {"timeout", "TIME", "wait this long for an answer (default: 2s); a number means seconds",
+     PARSED(timeout_parse, gint64, timeout_ns), .letter = 't'},
+    {"for", "TIME", "measure a rate for this long (default: 1s)", DURATION(for_ns)},
+    {"as", "FORMAT", "nagios (default); for Zabbix: value (only the number) or discovery (the queues)", STRING(as)},
+};
+
+const struct command command_probe = {
+    .name = "probe",
+    .line = "check a running cluster, for Nagios and Zabbix",
+    .about = about,
+    OPTION_TABLE(rows),
+    .defaults = &(const OPTIONS){.as = "nagios", .timeout_ns = 2 * NS_PER_S, .for_ns = NS_PER_S},
+    .run = probe_main,
+    .refuse = probe_refuse,
+};

@@ -81,21 +81,21 @@ static int repro_scrape(struct scraped *scraped, const struct repro *repro, int6
     return status;
 }
 
-int scraped_begin(struct scraped *scraped, const struct options *options, int64_t usual_ns)
+int scraped_begin(struct scraped *scraped, const char *result, int64_t every_ns, int64_t usual_ns)
 {
     int status = EXIT_USAGE;
-    scraped->series = series_begin(options->every_ns);
+    scraped->series = series_begin(every_ns);
     scraped->faults = g_array_new(FALSE, FALSE, sizeof(struct scraped_fault));
     g_array_set_clear_func(scraped->faults, fault_clear);
-    if (options->every_ns % NS_PER_MS != 0) {
+    if (every_ns % NS_PER_MS != 0) {
         cli_say(stderr, "crashq: --every takes whole milliseconds, such as 500ms or 15s\n");
         return status;
     }
-    if (live_result_is(options->files->pdata[0])) {
+    if (live_result_is(result)) {
         cli_say(stderr, "crashq: a result of 'crashq live' has no metrics. Use the result of a simulated run\n");
         return status;
     }
-    struct repro *repro = repro_load(options->files->pdata[0], &status);
+    struct repro *repro = repro_load(result, &status);
     if (repro == NULL)
         return status;
     status = repro_scrape(scraped, repro, usual_ns);

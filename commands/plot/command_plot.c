@@ -9,6 +9,14 @@
 #include "sim/scenario/keys.h"
 #include "sim/scenario/text_file.h"
 
+struct plot_options {
+    GPtrArray *files;
+    const char *kind, *output, *measure, *only, *along, *panels, *against;
+    const char **wheres;
+    double width_in, font_in; /* 0: not given */
+    bool data, quiet;
+};
+
 /* The format of a figure, from the name of its file. NULL: none. */
 static const char *figure_format(const char *file)
 {
@@ -21,9 +29,10 @@ static const char *figure_format(const char *file)
 }
 
 /* With --data, FILE.csv gets the numbers, and FILE.gp a script that draws the figure without crashq. */
-static int figure_write(const struct drawing *drawing, const struct figure_kind *kind, const struct options *options)
+static int figure_write(const struct drawing *drawing, const struct figure_kind *kind,
+                        const struct plot_options *options)
 {
-    const char *file = options->figure, *format = figure_format(file);
+    const char *file = options->output, *format = figure_format(file);
     g_autofree char *stem = g_strndup(file, (gsize)(strrchr(file, '.') - file));
     g_autofree char *table = g_strconcat(stem, ".csv", NULL), *gp = g_strconcat(stem, ".gp", NULL);
     if (options->data && figure_file_is_of_result(table)) {
@@ -61,16 +70,16 @@ static void kind_unknown(const char *kind)
         cli_say(stderr, "crashq: unknown kind of figure '%s'. Kinds: %s\n", kind, known->str);
 }
 
-static gboolean plot_arguments_valid(const struct options *options)
+static gboolean plot_arguments_valid(const struct plot_options *options)
 {
     if (options->files->len == 0)
         fprintf(stderr, "crashq: plot needs a results directory. Try: crashq plot out/latest -o figure.svg\n");
     else if (options->kind != NULL && figure_kind_find(options->kind) == NULL)
         kind_unknown(options->kind);
-    else if (options->figure == NULL || figure_format(options->figure) == NULL)
+    else if (options->output == NULL || figure_format(options->output) == NULL)
         fprintf(stderr, "crashq: plot needs -o FILE.svg, -o FILE.png or -o FILE.pdf\n");
     else
-        return figure_directory_exists(options->figure);
+        return figure_directory_exists(options->output);
     return FALSE;
 }
 
@@ -106,10 +115,11 @@ static GStrv measures_parse(const char *written)
 }
 
 /* Applies --where. False: an error was printed. */
-static bool sweep_options_apply(struct results *results, const struct figure_kind *kind, const struct options *options)
+static bool sweep_options_apply(struct results *results, const struct figure_kind *kind,
+                                const struct plot_options *options)
 {
     bool arranged = options->along != NULL || options->panels != NULL || options->against != NULL;
-    if ((arranged || options->wheres->len > 0) && (results->varied == NULL || results->directories->len > 1)) {
+    if ((arranged || options->wheres[0] != NULL) && (results->varied == NULL || results->directories->len > 1)) {
         fprintf(stderr, "crashq: --where, --along, --panels and --against need the result of one sweep. Choose the "
                         "variants of a comparison with --only\n");
         return false;
@@ -119,13 +129,13 @@ static bool sweep_options_apply(struct results *results, const struct figure_kin
         fprintf(stderr, "crashq: --along and --panels need --kind sweep or compare; --against needs --kind compare\n");
         return false;
     }
-    for (guint i = 0; i < options->wheres->len; i++)
-        if (!results_keep_where(results, options->wheres->pdata[i]))
+    for (guint i = 0; options->wheres[i] != NULL; i++)
+        if (!results_keep_where(results, options->wheres[i]))
             return false;
     return true;
 }
 
-static int results_draw(struct drawing *drawing, struct results *results, const struct options *options)
+static int results_draw(struct drawing *drawing, struct results *results, const struct plot_options *options)
 {
     const char *name = options->kind == NULL && options->against != NULL ? "compare" : options->kind;
     const struct figure_kind *kind = name != NULL ? figure_kind_find(name) : figure_kind_fitting(results);
@@ -140,15 +150,15 @@ static int results_draw(struct drawing *drawing, struct results *results, const 
     int status = kind->draw(drawing, results);
     if (status == EXIT_HELD)
         status = figure_write(drawing, kind, options);
-    for (guint i = 0; i < options->wheres->len; i++)
-        g_string_append_printf(drawing->caption, " Only %s.", (const char *)options->wheres->pdata[i]);
+    for (guint i = 0; options->wheres[i] != NULL; i++)
+        g_string_append_printf(drawing->caption, " Only %s.", options->wheres[i]);
     g_autofree char *caption = text_escaped(drawing->caption->str, "");
     if (status == EXIT_HELD && !options->quiet && drawing->caption->len > 0)
         printf("caption  %s\n", caption);
     return status;
 }
 
-static int plot_results(const struct options *options)
+static int plot_results(const struct plot_options *options)
 {
     enum { PX_PER_INCH = 96 };
     int status = EXIT_USAGE;
@@ -172,12 +182,68 @@ static int plot_results(const struct options *options)
     return status;
 }
 
-int command_plot(int argc, char **argv)
+static int plot_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "plot", argc, argv))
-        return EXIT_USAGE;
-    int status = plot_arguments_valid(&options) ? plot_results(&options) : EXIT_USAGE;
-    options_clear(&options);
-    return status;
+    const struct plot_options *options = parsed;
+    return plot_arguments_valid(options) ? plot_results(options) : EXIT_USAGE;
 }
+
+static bool length_parse(const char *option, const char *text, void *inches)
+{
+    static const struct {
+        const char *name;
+        double per_inch, least, most;
+    } units[] = {{"mm", 25.4, 1, 1000}, {"cm", 2.54, 0.1, 100}, {"in", 1, 0.04, 40}, {"pt", 72, 3, 2880}};
+    char *end;
+    double length = g_ascii_strtod(text, &end);
+    for (size_t i = 0; i < G_N_ELEMENTS(units); i++)
+        if (end != text && strcmp(end, units[i].name) == 0 && length >= units[i].least && length <= units[i].most) {
+            *(double *)inches = length / units[i].per_inch;
+            return true;
+        }
+    cli_say(stderr, "crashq: --%s takes a length such as 88mm, 3.5in or 8pt, not '%s'\n", option, text);
+    return false;
+}
+
+static const char *kind_at(size_t index)
+{
+    return figure_kinds[index].name;
+}
+
+static const char about[] =
+    "Draws a figure of one or more results directories of 'crashq run' or 'crashq compare'. It needs gnuplot.\n"
+    "\n"
+    "'crashq list plots' explains the kinds. Without --kind, it draws the trade-off or the differences of a\n"
+    "comparison, the distribution over many seeds, or the timeline of one run. plots/README.md shows an example of\n"
+    "each kind, and the files in plots/ set colours and layout.\n"
+    "\n"
+    "The default width is a column of a two-column paper, 88 mm, with text of 8 pt. A timeline is wider.";
+
+#define OPTIONS struct plot_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("RESULT...", files)},
+    {"output", "FILE", "the figure to write: FILE.svg, FILE.png or FILE.pdf", STRING(output), .letter = 'o'},
+    {"kind", "KIND", "the kind of figure; 'crashq list plots' lists them (default: depends on the results)",
+     STRING(kind), .word_at = kind_at},
+    {"measure", "PATH,...", "draw these measures; 'crashq list measures' lists them", STRING(measure)},
+    {"only", "NAME,NAME,...", "draw only these variants", STRING(only)},
+    {"where", "PATH=VALUE,...", "of a sweep, draw only the combinations with these values; can be repeated",
+     REPEATED(option_append, wheres)},
+    {"along", "PATH", "the parameter of a sweep on the x axis (default: the one with the most values)", STRING(along)},
+    {"panels", "PATH,...", "a panel for each value of these parameters of a sweep; the others become lines",
+     STRING(panels)},
+    {"against", "PATH=VALUE", "draw the paired differences to this value of a sweep, or to a variant", STRING(against)},
+    {"width", "LENGTH", "width of the figure, such as 88mm or 3.5in", PARSED(length_parse, double, width_in)},
+    {"font", "LENGTH", "size of the text, such as 8pt; it does not depend on the width",
+     PARSED(length_parse, double, font_in)},
+    {"data", NULL, "also write the numbers to FILE.csv, and the gnuplot script to FILE.gp", FLAG(data)},
+    {"quiet", NULL, "print neither the names of the written files nor the caption", FLAG(quiet)},
+};
+
+const struct command command_plot = {
+    .name = "plot",
+    .line = "draw a figure of results as svg, png or pdf",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = plot_main,
+};

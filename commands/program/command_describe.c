@@ -2,12 +2,16 @@
 #include "commands/cli/door.h"
 #include "commands/program/describe.h"
 
+struct describe_options {
+    GPtrArray *files;
+};
+
 static const struct topic {
     const char *name;
     void (*print)(void);
 } topics[] = {{"man", describe_man}, {"completion", describe_completion}, {"schema", describe_schema}};
 
-const char *describe_topic_at(size_t index)
+static const char *topic_at(size_t index)
 {
     return index < G_N_ELEMENTS(topics) ? topics[index].name : NULL;
 }
@@ -28,16 +32,13 @@ GPtrArray *describe_keys(enum key_place place)
     return found;
 }
 
-int command_describe(int argc, char **argv)
+static int describe_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "describe", argc, argv))
-        return EXIT_USAGE;
+    const struct describe_options *options = parsed;
     const struct topic *topic = NULL;
-    for (size_t i = 0; options.files->len == 1 && i < G_N_ELEMENTS(topics); i++)
-        if (g_str_equal(options.files->pdata[0], topics[i].name))
+    for (size_t i = 0; options->files->len == 1 && i < G_N_ELEMENTS(topics); i++)
+        if (g_str_equal(options->files->pdata[0], topics[i].name))
             topic = &topics[i];
-    options_clear(&options);
     if (topic == NULL) {
         fprintf(stderr, "crashq: describe needs one topic: man, completion or schema\n");
         return EXIT_USAGE;
@@ -45,3 +46,20 @@ int command_describe(int argc, char **argv)
     topic->print();
     return EXIT_HELD;
 }
+
+static const char about[] =
+    "Prints a description of crashq for another program. Topics: man (the man page), completion (for bash), schema\n"
+    "(a JSON Schema of scenarios, for editors). 'make install' installs all three.";
+
+#define OPTIONS struct describe_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("TOPIC", files), .word_at = topic_at},
+};
+
+const struct command command_describe = {
+    .name = "describe",
+    .line = "print the man page, the bash completion or a JSON Schema of scenarios",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = describe_main,
+};

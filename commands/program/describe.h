@@ -3,23 +3,13 @@
 #ifndef CRASHQ_DESCRIBE_H
 #define CRASHQ_DESCRIBE_H
 
-#include "commands/cli/door.h"
+#include "commands/program/commands.h"
 #include "sim/scenario/keys.h"
 
 /* Each writes to standard output. */
 void describe_man(void);
 void describe_completion(void);
 void describe_schema(void);
-
-/* The rows of the tables, counted from 0. NULL or false: there are no more. */
-const struct command *command_at(size_t index); /* without hidden commands */
-const char *describe_topic_at(size_t index);
-struct option_text {
-    const char *name;
-    const char *value; /* "N"; NULL: it takes none */
-    const char *line;
-};
-bool option_at(const struct command *command, size_t index, struct option_text *ret_option);
 
 /* The keys of a place as `const struct key *`, with those of all kinds of faults, each name once. The caller frees the
  * array. */

@@ -1,17 +1,18 @@
 /* The completion for bash. Where it offers no words, bash completes the names of files. */
-#include "analysis/figure/door.h"
 #include "commands/cli/door.h"
 #include "commands/program/describe.h"
 
 static void command_print(const struct command *command)
 {
     g_autoptr(GString) all = g_string_new("--help");
-    g_autoptr(GString) with_value = g_string_new("-o");
-    struct option_text option;
-    for (size_t i = 0; option_at(command, i, &option); i++) {
-        g_string_append_printf(all, " --%s", option.name);
-        if (option.value != NULL)
-            g_string_append_printf(with_value, " --%s", option.name);
+    g_autoptr(GString) with_value = g_string_new(NULL);
+    for (const struct option_row *row = command->rows; row < command->rows + command->row_count; row++) {
+        if (row->name == NULL)
+            continue;
+        const char letter[] = {' ', '-', row->letter, '\0'};
+        g_autofree char *words = g_strconcat(" --", row->name, row->letter != 0 ? letter : NULL, NULL);
+        g_string_append(all, words);
+        g_string_append(with_value, row->value != NULL ? words : "");
     }
     printf("    %s) options='%s' with_value='%s' ;;\n", command->name, all->str, with_value->str);
 }
@@ -35,17 +36,21 @@ static const char *command_name_at(size_t index)
     return command_at(index) != NULL ? command_at(index)->name : NULL;
 }
 
-static const char *figure_name_at(size_t index)
-{
-    return figure_kinds[index].name;
-}
-
 static void case_print(const char *pattern, const char *(*word_at)(size_t index))
 {
     printf("    %s) words='", pattern);
     for (size_t i = 0; word_at(i) != NULL; i++)
         printf(" %s", word_at(i));
     printf("' ;;\n");
+}
+
+static void values_print(const struct command *command)
+{
+    for (const struct option_row *row = command->rows; row < command->rows + command->row_count; row++) {
+        g_autofree char *pattern = g_strconcat(command->name, row->name != NULL ? "--" : NULL, row->name, NULL);
+        if (row->word_at != NULL)
+            case_print(pattern, row->word_at);
+    }
 }
 
 void describe_completion(void)
@@ -60,15 +65,14 @@ void describe_completion(void)
     printf("    esac\n"
            "    place=$command\n"
            "    [[ $2 != -* ]] || place=option\n"
-           "    [[ \" $with_value \" != *\" $3 \"* ]] || place=$3\n"
+           "    [[ \" $with_value \" != *\" $3 \"* ]] || place=$command$3\n"
            "    case $place in\n"
            "    option) words=$options ;;\n"
            "    example) words=$(\"$1\" example 2>/dev/null | sed 's/ .*//; p; s|.*/||' | sort -u) ;;\n");
     case_print("help", command_name_at);
-    case_print("list", list_topic_at);
-    case_print("describe", describe_topic_at);
-    case_print("--kind", figure_name_at);
-    printf("    --set | --vary) compopt -o nospace 2>/dev/null; words='");
+    for (size_t i = 0; command_at(i) != NULL; i++)
+        values_print(command_at(i));
+    printf("    *--set | *--vary) compopt -o nospace 2>/dev/null; words='");
     paths_print(IN_SCENARIO, "");
     printf("' ;;\n"
            "    esac\n"

@@ -30,12 +30,16 @@ static void entry_print(const char *term, const char *text)
 
 static void command_print(const struct command *command)
 {
-    printf(".SS crashq %s [options] %s\n", command->name, command->takes);
+    if (command_heading(command) != NULL) {
+        g_autofree char *heading = g_ascii_strup(command_heading(command), -1);
+        printf(".SH COMMANDS: %s\n", heading);
+    }
+    printf(".SS crashq %s [options] %s\n", command->name, command->rows[0].value);
     text_print(command->about);
-    struct option_text option;
-    for (size_t i = 0; option_at(command, i, &option); i++) {
-        g_autofree char *term = g_strconcat("--", option.name, option.value != NULL ? " " : "", option.value, NULL);
-        entry_print(term, option.line);
+    for (const struct option_row *row = command->rows; row < command->rows + command->row_count; row++) {
+        g_autofree char *synopsis = row->name != NULL ? option_synopsis(row) : NULL;
+        if (synopsis != NULL)
+            entry_print(synopsis, row->help);
     }
 }
 
@@ -90,7 +94,7 @@ void describe_man(void)
     text_print("crashq example primary-crash >crash.yaml\n"
                "crashq compare crash.yaml --runs 30\n"
                "crashq plot out/latest -o figure.svg");
-    printf(".fi\n.SH COMMANDS\n");
+    printf(".fi\n");
     for (size_t i = 0; command_at(i) != NULL; i++)
         command_print(command_at(i));
     printf(".SH SCENARIOS\n");

@@ -5,6 +5,7 @@
 #include <gsl/gsl_errno.h>
 
 #include "commands/cli/door.h"
+#include "commands/program/commands.h"
 #include "commands/program/tables.h"
 
 #ifndef CRASHQ_COMMIT
@@ -23,7 +24,7 @@ static int command_named(int argc, char **argv)
         return EXIT_USAGE;
     }
     if (is_help(argv[1]) && argc > 2 && command_find(argv[2]) != NULL) {
-        options_help(command_find(argv[2]));
+        command_help(command_find(argv[2]));
         return EXIT_HELD;
     }
     if (is_help(argv[1])) {
@@ -40,12 +41,13 @@ static int command_named(int argc, char **argv)
         command_unknown(argv[1]);
         return EXIT_USAGE;
     }
-    return command->run(argc - 2, argv + 2);
+    return command_perform(command, argc - 2, argv + 2);
 }
 
 int main(int argc, char **argv)
 {
-    process_prepare(argc > 1 && strcmp(argv[1], "trace") == 0);
+    const struct command *command = argc > 1 ? command_find(argv[1]) : NULL;
+    process_prepare(command != NULL && command->only_prints);
     gsl_set_error_handler_off();
     tables_install();
     return cli_finish(command_named(argc, argv));

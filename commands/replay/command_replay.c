@@ -6,6 +6,11 @@
 #include "commands/replay/door.h"
 #include "sim/scenario/load.h"
 
+struct replay_options {
+    GPtrArray *files;
+    bool json, quiet;
+};
+
 static int replay_status(const struct replay *replay)
 {
     if (replay->violated)
@@ -92,7 +97,7 @@ static void replay_json(const struct replay *replay)
     g_string_free(json.text, TRUE);
 }
 
-static int replay_file(const char *file, const struct options *options)
+static int replay_file(const char *file, const struct replay_options *options)
 {
     int status;
     struct repro *repro = repro_load(file, &status);
@@ -115,18 +120,40 @@ static int replay_file(const char *file, const struct options *options)
     return status;
 }
 
-int command_replay(int argc, char **argv)
+static int replay_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "replay", argc, argv))
-        return EXIT_USAGE;
+    const struct replay_options *options = parsed;
     int status = EXIT_HELD;
-    if (options.files->len == 0) {
+    if (options->files->len == 0) {
         fprintf(stderr, "crashq: replay needs a results directory or its repro.yaml. Try: crashq replay out/latest\n");
         status = EXIT_USAGE;
     }
-    for (guint i = 0; i < options.files->len && !cli_interrupted(); i++)
-        status = exit_worst(status, replay_file(options.files->pdata[i], &options));
-    options_clear(&options);
+    for (guint i = 0; i < options->files->len && !cli_interrupted(); i++)
+        status = exit_worst(status, replay_file(options->files->pdata[i], options));
     return status;
 }
+
+static const char about[] =
+    "Repeats the repro.yaml that 'crashq run' or 'crashq check' wrote, and reports whether the same violation "
+    "occurs.\n"
+    "RESULT is that file or its directory. Of a comparison, give the directory of one variant.\n"
+    "A reproducer of another release is repeated with today's simulation. If its actions no longer apply, replay\n"
+    "searches again within its bounds.\n"
+    "\n"
+    "Exit status: 1 if a violation occurred, 0 if the outcome is the same and no violation, 3 if the outcome differs\n"
+    "and is no violation.";
+
+#define OPTIONS struct replay_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("RESULT...", files)},
+    {"json", NULL, "print both outcomes as JSON", FLAG(json)},
+    {"quiet", NULL, "print no progress", FLAG(quiet)},
+};
+
+const struct command command_replay = {
+    .name = "replay",
+    .line = "repeat a run or a counterexample, and compare the outcome",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = replay_main,
+};

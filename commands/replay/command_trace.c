@@ -15,8 +15,14 @@
 #define AROUND_NS (100 * NS_PER_MS)
 #define AROUND_ACTIONS 5
 
-struct request {
-    const struct options *options;
+struct trace_options {
+    GPtrArray *files;
+    const char *around, *only, *as;
+    bool all;
+};
+
+struct trace_request {
+    const struct trace_options *options;
     const struct repro *repro;
     const struct scenario *scenario;
     struct world_shape *shape;
@@ -44,7 +50,7 @@ static bool format_read(const char *name, enum trace_format *ret_format)
     return false;
 }
 
-static bool around_read(struct request *request, const char *text)
+static bool around_read(struct trace_request *request, const char *text)
 {
     guint64 action;
     int64_t time_ns;
@@ -96,7 +102,7 @@ static bool name_is_known(const struct world_shape *shape, const char *name)
     return false;
 }
 
-static bool only_read(struct request *request, const char *names)
+static bool only_read(struct trace_request *request, const char *names)
 {
     bool known = true;
     request->filter.only = g_strsplit(names, ",", -1);
@@ -105,7 +111,7 @@ static bool only_read(struct request *request, const char *names)
     return known;
 }
 
-static bool message_read(struct request *request, const char *name)
+static bool message_read(struct trace_request *request, const char *name)
 {
     const struct world_shape *shape = request->shape;
     if (message_parse(shape, name, &request->filter.message)) {
@@ -118,9 +124,9 @@ static bool message_read(struct request *request, const char *name)
 }
 
 /* False: an error was printed. */
-static bool request_read(struct request *request)
+static bool request_read(struct trace_request *request)
 {
-    const struct options *options = request->options;
+    const struct trace_options *options = request->options;
     request->filter.scope = options->all ? TRACE_ALL : request->listed ? TRACE_SETTLED : TRACE_CLUSTER;
     return (options->as == NULL || format_read(options->as, &request->format)) &&
            (options->files->len < 2 || message_read(request, options->files->pdata[1])) &&
@@ -148,7 +154,7 @@ static void printer_transfer(void *context, const struct transfer *transfer)
     trace_output_transfer(printer->output, transfer);
 }
 
-static int trace_source_print(const struct request *request, const struct trace_source *source)
+static int trace_source_print(const struct trace_request *request, const struct trace_source *source)
 {
     struct printer printer = {.output = trace_output_new(stdout, request->shape, request->format, request->listed, 0)};
     bool arrows = request->format == TRACE_SVG || request->format == TRACE_PERFETTO;
@@ -180,7 +186,7 @@ static void failure_note(void *context, const struct event *event)
         *message = event->message;
 }
 
-static int trace_counterexample(struct request *request, const struct action *actions, guint count,
+static int trace_counterexample(struct trace_request *request, const struct action *actions, guint count,
                                 const char *property)
 {
     struct world_snapshot *start = NULL;
@@ -197,7 +203,7 @@ static int trace_counterexample(struct request *request, const struct action *ac
     return status;
 }
 
-static int trace_stored(struct request *request)
+static int trace_stored(struct trace_request *request)
 {
     const struct repro *repro = request->repro;
     if (!request->listed)
@@ -207,7 +213,7 @@ static int trace_stored(struct request *request)
 }
 
 /* A trace is always simulated, so the reader must learn if it is not the run that another release has stored. */
-static int trace_foreign(struct request *request)
+static int trace_foreign(struct trace_request *request)
 {
     struct replay replay;
     int status = replay_run(&replay, request->repro, request->scenario, FALSE);
@@ -224,9 +230,9 @@ static int trace_foreign(struct request *request)
     return status;
 }
 
-static int trace_result(const struct options *options, const struct repro *repro, const struct scenario *scenario)
+static int trace_result(const struct trace_options *options, const struct repro *repro, const struct scenario *scenario)
 {
-    struct request request = {
+    struct trace_request request = {
         .options = options, .repro = repro, .scenario = scenario, .listed = repro->scheduler == REPRO_LISTED};
     request.shape = shape_new(scenario, request.listed ? SHAPE_CHECK : SHAPE_RUN);
     int status = EXIT_USAGE;
@@ -237,14 +243,14 @@ static int trace_result(const struct options *options, const struct repro *repro
     return status;
 }
 
-static int trace_live(const struct options *options)
+static int trace_live(const struct trace_options *options)
 {
     int status = EXIT_USAGE;
     g_autofree char *run = NULL;
     struct scenario *scenario = live_result_open(options->files->pdata[0], &run, &status);
     if (scenario == NULL)
         return status;
-    struct request request = {.options = options, .scenario = scenario, .shape = shape_new(scenario, SHAPE_RUN)};
+    struct trace_request request = {.options = options, .scenario = scenario, .shape = shape_new(scenario, SHAPE_RUN)};
     g_autoptr(GArray) events = g_array_new(FALSE, FALSE, sizeof(struct event));
     status = request_read(&request) ? live_history_read(run, request.shape, events) : EXIT_USAGE;
     if (status == EXIT_HELD)
@@ -255,28 +261,54 @@ static int trace_live(const struct options *options)
     return status;
 }
 
-int command_trace(int argc, char **argv)
+static int trace_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "trace", argc, argv))
-        return EXIT_USAGE;
+    const struct trace_options *options = parsed;
     int status = EXIT_USAGE;
     struct repro *repro = NULL;
-    if (options.files->len < 1 || options.files->len > 2)
+    if (options->files->len < 1 || options->files->len > 2)
         fprintf(stderr, "crashq: trace takes a result and at most one message. Try: crashq trace out/latest\n");
-    else if (live_result_is(options.files->pdata[0]))
-        status = trace_live(&options);
+    else if (live_result_is(options->files->pdata[0]))
+        status = trace_live(options);
     else
-        repro = repro_load(options.files->pdata[0], &status);
+        repro = repro_load(options->files->pdata[0], &status);
     struct scenario *scenario = repro != NULL ? repro_scenario(repro) : NULL;
     if (scenario != NULL) {
-        status = trace_result(&options, repro, scenario);
+        status = trace_result(options, repro, scenario);
         scenario_free(scenario);
     } else if (repro != NULL) {
         status = EXIT_USAGE;
     }
     if (repro != NULL)
         repro_free(repro);
-    options_clear(&options);
     return status;
 }
+
+static const char about[] =
+    "Repeats the run or counterexample of a result, and prints its faults, elections, lost messages and broken\n"
+    "properties. With the name of a message, such as web.1/1988, it prints the events of this message, and what\n"
+    "happened to the nodes meanwhile. 'crashq list events' explains the events. If a trace does not start at the\n"
+    "beginning, it first lists the leaders, the nodes that are down, and the faults that have not ended.\n"
+    "\n"
+    "--as svg draws a diagram in which time runs down: crashq trace out/latest web.1/1988 --as svg >story.svg\n"
+    "\n"
+    "In a counterexample of 'crashq check', times are numbers of actions, and --around 12 shows actions 7 to 17.";
+
+#define OPTIONS struct trace_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("RESULT [MESSAGE]", files)},
+    {"around", "TIME", "everything that happened within 100 ms of this time", STRING(around)},
+    {"only", "NAME,NAME,...", "only events of these nodes and clients", STRING(only)},
+    {"all", NULL, "every event, also those of all messages", FLAG(all)},
+    {"as", "FORMAT", "text (default), jsonl (an object per event), svg (a diagram) or perfetto (for ui.perfetto.dev)",
+     STRING(as)},
+};
+
+const struct command command_trace = {
+    .name = "trace",
+    .line = "print what happened in a run, or to one message",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = trace_main,
+    .only_prints = true,
+};

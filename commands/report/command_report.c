@@ -5,6 +5,12 @@
 #include "commands/cli/door.h"
 #include "commands/report/door.h"
 
+struct report_options {
+    GPtrArray *files;
+    const char *output, *as;
+    bool quiet;
+};
+
 /* NULL: an error was printed. */
 static const struct page_format *format_choose(const char *as, const char *file)
 {
@@ -72,10 +78,10 @@ static int chapters_read(GPtrArray *chapters, const GPtrArray *directories, cons
     return EXIT_HELD;
 }
 
-static int report_write(const struct options *options)
+static int report_write(const struct report_options *options)
 {
-    const char *file = g_strcmp0(options->figure, "-") != 0 ? options->figure : NULL;
-    const struct page_format *format = format_choose(options->as, options->figure);
+    const char *file = g_strcmp0(options->output, "-") != 0 ? options->output : NULL;
+    const struct page_format *format = format_choose(options->as, options->output);
     if (format == NULL || (file != NULL && !output_is_usable(file)))
         return EXIT_USAGE;
     g_autoptr(GPtrArray) chapters = g_ptr_array_new_with_free_func(chapter_free);
@@ -94,16 +100,37 @@ static int report_write(const struct options *options)
     return EXIT_HELD;
 }
 
-int command_report(int argc, char **argv)
+static int report_main(const void *parsed)
 {
-    struct options options;
+    const struct report_options *options = parsed;
     int status = EXIT_USAGE;
-    if (!options_parse(&options, "report", argc, argv))
-        return EXIT_USAGE;
-    if (options.files->len == 0)
+    if (options->files->len == 0)
         cli_say(stderr, "crashq: report needs a results directory. Try: crashq report out/latest -o report.html\n");
     else
-        status = report_write(&options);
-    options_clear(&options);
+        status = report_write(options);
     return status;
 }
+
+static const char about[] =
+    "Writes a report of results directories of any command and any release: the conclusion in words, figures,\n"
+    "outages with their causes, the story of the first lost message, tables, and the command that repeats it.\n"
+    "\n"
+    "HTML is one file that needs no network. For a run, it has a time slider that shows the cluster. Markdown is for\n"
+    "pull requests, and JUnit XML for CI. The exit status is 0 if the report was written, whatever the verdicts are.";
+
+#define OPTIONS struct report_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("RESULT...", files)},
+    {"output", "FILE", "FILE.html, FILE.md, FILE.xml or FILE.txt (default: standard output)",
+     STRING(output), .letter = 'o'},
+    {"as", "FORMAT", "html, markdown, junit or text (default: by the name of the file)", STRING(as)},
+    {"quiet", NULL, "do not print the name of the written file", FLAG(quiet)},
+};
+
+const struct command command_report = {
+    .name = "report",
+    .line = "write results as one page, as Markdown or as JUnit XML",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = report_main,
+};

@@ -8,6 +8,7 @@
 #include "commands/cli/door.h"
 #include "commands/experiment/door.h"
 #include "commands/folder/door.h"
+#include "commands/run/door.h"
 #include "commands/run/sweep_run.h"
 #include "commands/shards/door.h"
 #include "commands/terminal/door.h"
@@ -79,7 +80,7 @@ static void files_add_variant(GArray *files, const struct experiment *experiment
 
 /* Writes result.json and runs.csv of all runs, timeline.csv and faults.csv of the first seed, and a directory for each
  * variant. Returns the exit status. */
-static int compare_write(const struct comparing *comparing, const struct options *options, const char *directory,
+static int compare_write(const struct comparing *comparing, const struct request *request, const char *directory,
                          const char *json, struct result_file stamp)
 {
     GString *timeline = g_string_new(TIMELINE_CSV_HEAD),
@@ -102,9 +103,10 @@ static int compare_write(const struct comparing *comparing, const struct options
     g_autoptr(GPtrArray) recordings = recordings_new();
     recordings_take(recordings, comparing->base, comparing->base->source);
     files_add(files, g_strdup("scenario.yaml"), scenario_source(comparing->base, comparing->seed));
-    if (!result_write(options, directory, (const struct result_file *)(void *)files->data, files->len, recordings))
+    if (!result_write(&request->output, directory, (const struct result_file *)(void *)files->data, files->len,
+                      recordings))
         return EXIT_IO;
-    if (!options->json)
+    if (!request->output.json)
         cli_say(stdout, "written  %s\n", directory);
     return EXIT_HELD;
 }
@@ -167,97 +169,130 @@ static int compare_status(const GPtrArray *experiments)
 }
 
 /* out/NAME-compare-SEED, followed by the variants of --only */
-static char *compare_directory(const struct options *options, const char *name, guint64 seed)
+static char *compare_directory(const struct request *request, const char *name, guint64 seed)
 {
-    g_autofree char *only = options->only == NULL ? NULL : g_strdelimit(g_strdup(options->only), ", ", '-');
+    g_autofree char *only = request->input.only == NULL ? NULL : g_strdelimit(g_strdup(request->input.only), ", ", '-');
     g_autofree char *suffix = g_strdup_printf("compare-%" G_GUINT64_FORMAT "%s%s", seed, only != NULL ? "-" : "",
                                               only != NULL ? only : "");
-    return result_directory(options, name, suffix);
+    return result_directory(request, name, suffix);
 }
 
-static int compare_scenarios(const GPtrArray *chosen, const char *file, const struct options *options,
+static int compare_scenarios(const GPtrArray *chosen, const char *file, const struct request *request,
                              const struct scenario *base, guint64 seed, struct resume *resume)
 {
     struct comparing comparing = {.base = base, .seed = seed};
-    g_autofree char *directory = compare_directory(options, base->name, seed);
+    g_autofree char *directory = compare_directory(request, base->name, seed);
     int status;
-    comparing.experiments = resume_run(resume, chosen, NULL, seed, options, directory, &status);
+    comparing.experiments = resume_run(resume, chosen, NULL, seed, request, directory, &status);
     if (comparing.experiments == NULL)
         return status;
     compare_begin(&comparing);
     status = compare_status(comparing.experiments);
     g_autofree char *json = compare_json(&comparing, status);
-    if (options->json)
+    if (request->output.json)
         fputs(json, stdout);
     else
-        compare_table(&comparing, options, file);
-    status = exit_worst(status, compare_write(&comparing, options, directory, json, resume_stamp(resume)));
+        compare_table(&comparing, request, file);
+    status = exit_worst(status, compare_write(&comparing, request, directory, json, resume_stamp(resume)));
     compare_end(&comparing);
     g_ptr_array_unref(comparing.experiments);
     return cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
 
-static int compare_sweep(const GPtrArray *chosen, const char *file, const struct options *options,
+static int compare_sweep(const GPtrArray *chosen, const char *file, const struct request *request,
                          const struct scenario *base, guint64 seed, struct resume *resume)
 {
     struct sweep sweep = {.command = "compare",
                           .file = file,
-                          .options = options,
+                          .request = request,
                           .resume = resume,
                           .base = base,
                           .seed = seed,
                           .variants = chosen,
                           .judge = compare_status};
-    g_autofree char *directory = compare_directory(options, base->name, seed);
+    g_autofree char *directory = compare_directory(request, base->name, seed);
     return sweep_run(&sweep, directory);
 }
 
-static gboolean compare_arguments_valid(const struct options *options)
+static gboolean compare_arguments_valid(const struct request *request)
 {
-    if (options->files->len != 1)
+    if (request->input.files->len != 1)
         fprintf(stderr, "crashq: compare takes one scenario with variants. "
                         "Try: crashq compare scenarios/start-here/primary-crash.yaml --runs 30\n");
-    else if (options->runs < 2)
+    else if (request->seeds.runs < 2)
         fprintf(stderr, "crashq: compare needs at least 2 runs of each variant: add --runs 30\n");
     else
-        return result_directory_available(options);
+        return result_directory_available(request);
     return FALSE;
 }
 
-static int compare_file(const struct options *options)
+static int compare_file(const struct request *request)
 {
-    const char *file = options->files->pdata[0];
+    const char *file = request->input.files->pdata[0];
     g_autoptr(GPtrArray) problems = NULL;
     bool io_error = false;
-    GPtrArray *scenarios = scenario_load_all(file, (const char *const *)options->sets->pdata, &problems, &io_error);
+    GPtrArray *scenarios = scenario_load_all(file, request->input.sets, &problems, &io_error);
     cli_problems_print(problems);
     if (scenarios == NULL)
         return io_error ? EXIT_IO : EXIT_USAGE;
     const struct scenario *base = scenarios->pdata[0];
     g_autoptr(GPtrArray) chosen = g_ptr_array_new();
     int status = EXIT_USAGE;
-    guint64 seed = options->seed_given ? options->seed : base->seed;
+    guint64 seed = request_seed(request, base);
     struct resume resume = {.command = "compare", .base = base};
-    if (variants_choose(scenarios, options->only, chosen) &&
-        (options->precision <= 0 || estimate_possible(chosen)))
+    if (variants_choose(scenarios, request->input.only, chosen) &&
+        (request->seeds.precision <= 0 || estimate_possible(chosen)))
         status =
-            (base->point_count > 0 ? compare_sweep : compare_scenarios)(chosen, file, options, base, seed, &resume);
+            (base->point_count > 0 ? compare_sweep : compare_scenarios)(chosen, file, request, base, seed, &resume);
     resume_end(&resume, status);
     g_ptr_array_unref(scenarios);
     return status;
 }
 
-int command_compare_with(const struct options *options)
+int compare_request(const struct request *request)
 {
-    return compare_arguments_valid(options) ? compare_file(options) : EXIT_USAGE;
+    return compare_arguments_valid(request) ? compare_file(request) : EXIT_USAGE;
 }
 
-int command_compare(int argc, char **argv)
+static int compare_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "compare", argc, argv))
-        return EXIT_USAGE;
-    int status = study_options_valid(&options) ? command_compare_with(&options) : EXIT_USAGE;
-    options_clear(&options);
-    return status;
+    const struct request *request = parsed;
+    return study_options_valid(request, NULL) ? compare_request(request) : EXIT_USAGE;
 }
+
+static const char about[] =
+    "Runs each variant of the scenario with the same seeds, so all variants meet the same arrivals, latencies and\n"
+    "faults. Prints each measure with its 95 % confidence interval: the mean over the runs, or the median for\n"
+    "percentiles. Then it prints the differences to the first variant, and marks the significant ones.\n"
+    "\n"
+    "With --vary, or with 'vary:' in the scenario, it runs each variant with all combinations of the given values.\n"
+    "It then prints a table for each measure, and no differences.\n"
+    "\n"
+    "The results are written to out/NAME-compare-SEED: result.json, runs.csv, timeline.csv and faults.csv (both of\n"
+    "the first seed), and a directory for each variant with the files that 'crashq run' writes.\n"
+    "\n"
+    "The exit status is 1 only if a variant violates its own expectations. After Ctrl-C, the comparison covers the\n"
+    "seeds that all variants have finished.";
+
+#define OPTIONS struct request
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE", input.files)},
+    OPTIONS_SEEDS(seeds, "run each variant with N seeds (at least 2), starting at --seed"),
+    OPTION_PRECISION(seeds),
+    OPTION_SET(input),
+    {"only", "NAME,NAME,...", "compare these variants, in this order; 'base' is the scenario without a variant",
+     STRING(input.only)},
+    OPTION_VARY(input, "run with"),
+    OPTION_JOBS(jobs),
+    OPTIONS_SHARDS(shards),
+    OPTION_RESUME(output),
+    OPTIONS_OUTPUT(output),
+};
+
+const struct command command_compare = {
+    .name = "compare",
+    .line = "run the variants of a scenario with the same seeds, side by side",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = compare_main,
+};

@@ -7,6 +7,7 @@
 #include "commands/experiment/door.h"
 #include "commands/folder/door.h"
 #include "commands/run/determinism.h"
+#include "commands/run/door.h"
 #include "commands/run/sweep_run.h"
 #include "commands/search/door.h"
 #include "commands/shards/door.h"
@@ -15,7 +16,12 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 
-static int run_write(const GPtrArray *experiments, const struct options *options, const char *directory,
+struct run_options {
+    struct request request;
+    bool explain, show_faults, verify_determinism;
+};
+
+static int run_write(const GPtrArray *experiments, const struct request *request, const char *directory,
                      guint64 seed, const struct resume *resume)
 {
     const struct experiment *experiment = experiments->pdata[0];
@@ -33,33 +39,34 @@ static int run_write(const GPtrArray *experiments, const struct options *options
     struct result_file stamp = resume_stamp(resume);
     stamp.text = g_strdup(stamp.text);
     g_array_append_val(files, stamp);
-    if (!result_write(options, directory, (const struct result_file *)(void *)files->data, files->len, recordings))
+    if (!result_write(&request->output, directory, (const struct result_file *)(void *)files->data, files->len,
+                      recordings))
         return EXIT_IO;
-    if (!options->json)
+    if (!request->output.json)
         cli_say(stdout, "written  %s\n", directory);
     return EXIT_HELD;
 }
 
-static int run_experiment(const GPtrArray *scenarios, const char *file, const struct options *options, guint64 seed,
+static int run_experiment(const GPtrArray *scenarios, const char *file, const struct request *request, guint64 seed,
                           struct resume *resume)
 {
     const struct scenario *scenario = scenarios->pdata[0];
     g_autofree char *suffix = g_strdup_printf("%" G_GUINT64_FORMAT, seed);
-    g_autofree char *directory = result_directory(options, scenario->name, suffix);
+    g_autofree char *directory = result_directory(request, scenario->name, suffix);
     int status;
-    GPtrArray *experiments = resume_run(resume, scenarios, NULL, seed, options, directory, &status);
+    GPtrArray *experiments = resume_run(resume, scenarios, NULL, seed, request, directory, &status);
     if (experiments == NULL)
         return status;
     const struct experiment *experiment = experiments->pdata[0];
     g_autofree char *vacuous = NULL;
     status = experiment_status(experiment, &vacuous);
-    if (options->json) {
+    if (request->output.json) {
         g_autofree char *json = report_json(experiment, experiment_telling_run(experiment), TRUE);
         fputs(json, stdout);
     } else {
-        report_table(experiment, options, file);
+        report_table(experiment, request, file);
     }
-    status = exit_worst(status, run_write(experiments, options, directory, seed, resume));
+    status = exit_worst(status, run_write(experiments, request, directory, seed, resume));
     g_ptr_array_unref(experiments);
     return cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
@@ -74,29 +81,29 @@ static int run_judge(const GPtrArray *experiments)
     return status;
 }
 
-static int run_sweep(const GPtrArray *scenarios, const char *file, const struct options *options, guint64 seed,
+static int run_sweep(const GPtrArray *scenarios, const char *file, const struct request *request, guint64 seed,
                      struct resume *resume)
 {
     const struct scenario *scenario = scenarios->pdata[0];
     struct sweep sweep = {.command = "run",
                           .file = file,
-                          .options = options,
+                          .request = request,
                           .resume = resume,
                           .base = scenario,
                           .seed = seed,
                           .variants = scenarios,
                           .judge = run_judge};
     g_autofree char *suffix = g_strdup_printf("sweep-%" G_GUINT64_FORMAT, seed);
-    g_autofree char *directory = result_directory(options, scenario->name, suffix);
+    g_autofree char *directory = result_directory(request, scenario->name, suffix);
     return sweep_run(&sweep, directory);
 }
 
-static int run_deterministic(const struct scenario *scenario, const char *file, const struct options *options,
+static int run_deterministic(const struct scenario *scenario, const char *file, const struct request *request,
                              guint64 seed)
 {
     int status = EXIT_HELD;
-    for (guint64 run = 0; run < options->runs; run++)
-        status = exit_worst(status, determinism_verify(scenario, file, options, seed + run));
+    for (guint64 run = 0; run < request->seeds.runs; run++)
+        status = exit_worst(status, determinism_verify(scenario, file, &request->input, seed + run));
     return status;
 }
 
@@ -115,10 +122,11 @@ static int run_show_faults(const struct scenario *scenario, guint64 seed)
     return EXIT_HELD;
 }
 
-static int run_scenario(struct scenario *scenario, const char *file, const struct options *options,
+static int run_scenario(struct scenario *scenario, const char *file, const struct run_options *options,
                         struct resume *resume)
 {
-    guint64 seed = options->seed_given ? options->seed : scenario->seed;
+    const struct request *request = &options->request;
+    guint64 seed = request_seed(request, scenario);
     gboolean varies = scenario->point_count > 0;
     if (options->explain) {
         if (varies)
@@ -135,32 +143,34 @@ static int run_scenario(struct scenario *scenario, const char *file, const struc
         return EXIT_USAGE;
     }
     if (options->verify_determinism)
-        return run_deterministic(scenario, file, options, seed);
+        return run_deterministic(scenario, file, request, seed);
     g_autoptr(GPtrArray) scenarios = g_ptr_array_new();
     g_ptr_array_add(scenarios, scenario);
-    if (options->precision > 0 && !estimate_possible(scenarios))
+    if (request->seeds.precision > 0 && !estimate_possible(scenarios))
         return EXIT_USAGE;
     resume->base = scenario;
-    return (varies ? run_sweep : run_experiment)(scenarios, file, options, seed, resume);
+    return (varies ? run_sweep : run_experiment)(scenarios, file, request, seed, resume);
 }
 
-static gboolean run_words_good(const struct options *options)
+static gboolean run_words_good(const struct run_options *options)
 {
-    if (options->files->len == 0)
+    const struct request *request = &options->request;
+    if (request->input.files->len == 0)
         fprintf(stderr, "crashq: run needs a scenario. Try: crashq run scenarios/one-node.yaml\n");
-    else if (options->out != NULL && options->files->len > 1)
+    else if (request->output.out != NULL && request->input.files->len > 1)
         fprintf(stderr, "crashq: --out works with one scenario only; run the others separately\n");
     else if (options->verify_determinism &&
-             (options->out != NULL || options->force || options->json || options->resume))
+             (request->output.out != NULL || request->output.force || request->output.json || request->output.resume))
         cli_say(stderr, "crashq: --verify-determinism writes no result; remove %s\n",
-                options->out != NULL ? "--out"
-                : options->force     ? "--force"
-                : options->resume    ? "--resume"
+                request->output.out != NULL ? "--out"
+                : request->output.force     ? "--force"
+                : request->output.resume    ? "--resume"
                                      : "--json");
-    else if (options->verify_determinism && g_ptr_array_find_with_equal_func(options->files, "-", g_str_equal, NULL))
+    else if (options->verify_determinism &&
+             g_ptr_array_find_with_equal_func(request->input.files, "-", g_str_equal, NULL))
         fprintf(stderr, "crashq: --verify-determinism reads the scenario twice: give a file, not standard input\n");
     else
-        return result_directory_available(options);
+        return result_directory_available(request);
     return FALSE;
 }
 
@@ -170,23 +180,25 @@ static void scenario_unref(gpointer scenario)
         scenario_free(scenario);
 }
 
-int command_run_with(const struct options *options)
+static int run_files(const struct run_options *options)
 {
+    const struct request *request = &options->request;
     if (!run_words_good(options))
         return EXIT_USAGE;
     int status = EXIT_HELD;
     g_autoptr(GPtrArray) scenarios = g_ptr_array_new_with_free_func(scenario_unref);
-    for (guint i = 0; i < options->files->len; i++) {
+    for (guint i = 0; i < request->input.files->len; i++) {
         int loaded;
-        g_ptr_array_add(scenarios, cli_load(options->files->pdata[i], options, &loaded));
+        g_ptr_array_add(scenarios, cli_load(request->input.files->pdata[i], &request->input, &loaded));
         status = exit_worst(status, loaded);
     }
     struct resume resume = {.command = "run"};
     gboolean good = status == EXIT_HELD; /* if one of several files has an error, nothing is run */
     for (guint i = 0; good && i < scenarios->len && !cli_interrupted(); i++) {
-        if (i > 0 && !options->json)
+        if (i > 0 && !request->output.json)
             printf("\n");
-        status = exit_worst(status, run_scenario(scenarios->pdata[i], options->files->pdata[i], options, &resume));
+        status =
+            exit_worst(status, run_scenario(scenarios->pdata[i], request->input.files->pdata[i], options, &resume));
     }
     if (cli_interrupted())
         status = EXIT_INTERRUPTED;
@@ -194,12 +206,56 @@ int command_run_with(const struct options *options)
     return status;
 }
 
-int command_run(int argc, char **argv)
+int run_request(const struct request *request)
 {
-    struct options options;
-    if (!options_parse(&options, "run", argc, argv))
-        return EXIT_USAGE;
-    int status = study_options_valid(&options) ? command_run_with(&options) : EXIT_USAGE;
-    options_clear(&options);
-    return status;
+    return run_files(&(struct run_options){.request = *request});
 }
+
+static int run_main(const void *parsed)
+{
+    const struct run_options *options = parsed;
+    const char *conflict = options->explain || options->show_faults || options->verify_determinism
+                               ? "does not work with --explain, --show-faults or --verify-determinism: remove it"
+                               : NULL;
+    return study_options_valid(&options->request, conflict) ? run_files(options) : EXIT_USAGE;
+}
+
+static const char about[] =
+    "Simulates each scenario, and prints its measures and a verdict.\n"
+    "\n"
+    "The results are written to out/NAME-SEED, and out/latest is a link to the newest ones: result.json,\n"
+    "timeline.csv, faults.csv, repro.yaml for 'crashq replay', and runs.csv if there are several runs. With several\n"
+    "runs, repro.yaml repeats the first run that violated something, otherwise the first run. --runs and --set\n"
+    "become part of the directory's name, as in out/NAME-1-runs-30-set-1f0c83d2.\n"
+    "\n"
+    "With --vary, or with 'vary:' in the scenario, it runs all combinations of the given values with the same seeds,\n"
+    "and prints a table for each measure, those in 'expect:' first. runs.csv has a column for each varied path, with\n"
+    "durations in seconds. --set chooses one value of a path: crashq run FILE --set cluster.nodes=3\n"
+    "\n"
+    "Ctrl-C stops a single run without a result. Of several runs, the results of the finished ones are kept.";
+
+#define OPTIONS struct run_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE...", request.input.files)},
+    OPTIONS_SEEDS(request.seeds, "run N seeds, starting at --seed"),
+    OPTION_PRECISION(request.seeds),
+    OPTIONS_INPUT(request.input),
+    OPTION_VARY(request.input, "run with"),
+    OPTION_JOBS(request.jobs),
+    OPTIONS_SHARDS(request.shards),
+    OPTION_RESUME(request.output),
+    OPTIONS_OUTPUT(request.output),
+    {"explain", NULL, "print the scenario with all defaults, and run nothing", FLAG(explain)},
+    {"show-faults", NULL, "print the faults of this seed as a list with fixed times and targets, and write no result",
+     FLAG(show_faults)},
+    {"verify-determinism", NULL, "run twice in separate processes and compare all events; print and write no result",
+     FLAG(verify_determinism)},
+};
+
+const struct command command_run = {
+    .name = "run",
+    .line = "simulate scenarios, and print measures and a verdict",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = run_main,
+};

@@ -34,16 +34,16 @@ static void stream_applied(void *context, int64_t time_ns, const struct action *
         _exit(EXIT_IO);
 }
 
-static int stream_file(const char *file, const struct options *options)
+static int stream_file(const char *file, const struct request *request)
 {
     int status;
-    struct scenario *scenario = cli_load(file, options, &status);
+    struct scenario *scenario = cli_load(file, &request->input, &status);
     if (scenario == NULL)
         return status;
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
     struct stream_writer writer = {.to = stdout};
     struct simulator_options simulator_options = {
-        .seed = options->seed, .applied = stream_applied, .applied_context = &writer};
+        .seed = request->seeds.seed, .applied = stream_applied, .applied_context = &writer};
     struct simulator *sim = simulator_new(shape, &simulator_options);
     writer.sim = sim;
     simulator_run(sim, NS_NEVER, 0);
@@ -53,17 +53,13 @@ static int stream_file(const char *file, const struct options *options)
     return EXIT_HELD;
 }
 
-int command_stream(int argc, char **argv)
+static int stream_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "stream-events", argc, argv))
-        return EXIT_USAGE;
-    int status = options.files->len == 1 ? stream_file(options.files->pdata[0], &options) : EXIT_USAGE;
-    options_clear(&options);
-    return status;
+    const struct request *request = parsed;
+    return request->input.files->len == 1 ? stream_file(request->input.files->pdata[0], request) : EXIT_USAGE;
 }
 
-static FILE *stream_open(const char *file, const struct options *options, guint64 seed, GPid *ret_child)
+static FILE *stream_open(const char *file, const struct input_options *input, guint64 seed, GPid *ret_child)
 {
     g_autoptr(GPtrArray) words = g_ptr_array_new_with_free_func(g_free);
     g_autofree char *program = g_file_read_link("/proc/self/exe", NULL);
@@ -71,10 +67,10 @@ static FILE *stream_open(const char *file, const struct options *options, guint6
     g_ptr_array_add(words, g_strdup(program != NULL ? program : "crashq"));
     g_ptr_array_add(words, g_strdup("stream-events"));
     g_ptr_array_add(words, g_strdup_printf("--seed=%" G_GUINT64_FORMAT, seed));
-    if (options->only != NULL)
-        g_ptr_array_add(words, g_strdup_printf("--only=%s", options->only));
-    for (guint i = 0; i + 1 < options->sets->len; i++)
-        g_ptr_array_add(words, g_strdup_printf("--set=%s", (const char *)options->sets->pdata[i]));
+    if (input->only != NULL)
+        g_ptr_array_add(words, g_strdup_printf("--only=%s", input->only));
+    for (const char **set = input->sets; *set != NULL; set++)
+        g_ptr_array_add(words, g_strdup_printf("--set=%s", *set));
     g_ptr_array_add(words, g_strdup("--"));
     g_ptr_array_add(words, g_strdup(file));
     g_ptr_array_add(words, NULL);
@@ -100,12 +96,13 @@ static guint64 streams_compare(FILE *const streams[2], struct streamed_event eve
     }
 }
 
-int determinism_verify(const struct scenario *scenario, const char *file, const struct options *options, guint64 seed)
+int determinism_verify(const struct scenario *scenario, const char *file, const struct input_options *input,
+                       guint64 seed)
 {
     FILE *streams[2];
     GPid children[2];
     for (int i = 0; i < 2; i++) {
-        streams[i] = stream_open(file, options, seed, &children[i]);
+        streams[i] = stream_open(file, input, seed, &children[i]);
         if (streams[i] == NULL) {
             fprintf(stderr, "crashq: cannot start another process of crashq\n");
             return EXIT_IO;
@@ -141,3 +138,17 @@ int determinism_verify(const struct scenario *scenario, const char *file, const 
     shape_free(shape);
     return EXIT_INTERNAL;
 }
+
+#define OPTIONS struct request
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE", input.files)},
+    OPTION_SEED(seeds),
+    OPTIONS_INPUT(input),
+};
+
+const struct command command_stream = {
+    .name = "stream-events",
+    .about = "Writes the events that --verify-determinism compares.",
+    OPTION_TABLE(rows),
+    .run = stream_main,
+};

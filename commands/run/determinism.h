@@ -6,6 +6,7 @@
 #include "commands/cli/door.h"
 
 /* Prints the result. A difference is an internal error (exit status 70). */
-int determinism_verify(const struct scenario *scenario, const char *file, const struct options *options, guint64 seed);
+int determinism_verify(const struct scenario *scenario, const char *file, const struct input_options *input,
+                       guint64 seed);
 
 #endif

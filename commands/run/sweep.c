@@ -18,9 +18,9 @@ static int sweep_write(const struct sweep *sweep, const char *directory, const c
                                         {.name = "scenario.yaml", .text = source},
                                         resume_stamp(sweep->resume),
                                         {.name = "runs.csv", .write = result_runs_csv, .content = sweep->experiments}};
-    if (!result_write(sweep->options, directory, files, G_N_ELEMENTS(files), recordings))
+    if (!result_write(&sweep->request->output, directory, files, G_N_ELEMENTS(files), recordings))
         return EXIT_IO;
-    if (!sweep->options->json)
+    if (!sweep->request->output.json)
         cli_say(stdout, "written  %s\n", directory);
     return EXIT_HELD;
 }
@@ -35,13 +35,13 @@ int sweep_run(struct sweep *sweep, const char *directory)
     }
     int status;
     sweep->experiments =
-        resume_run(sweep->resume, points, sweep->base, sweep->seed, sweep->options, directory, &status);
+        resume_run(sweep->resume, points, sweep->base, sweep->seed, sweep->request, directory, &status);
     if (sweep->experiments == NULL)
         return status;
     sweep->paths = estimate_paths(sweep->experiments, &sweep->expected);
     status = sweep->judge(sweep->experiments);
     g_autofree char *json = sweep_json(sweep, status);
-    if (sweep->options->json)
+    if (sweep->request->output.json)
         fputs(json, stdout);
     else
         sweep_table(sweep);

@@ -10,6 +10,10 @@
 #define SUFFIX ".yaml"
 #define FIRST_FOLDER "start-here/"
 
+struct example_options {
+    GPtrArray *files;
+};
+
 /* `folder` is empty or ends with a slash. */
 static void names_collect(const char *root, const char *folder, GPtrArray *names)
 {
@@ -126,12 +130,27 @@ static int examples_show(const GPtrArray *asked)
     return name != NULL ? example_print(root, name) : EXIT_USAGE;
 }
 
-int command_example(int argc, char **argv)
+static int example_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "example", argc, argv))
-        return EXIT_USAGE;
-    int status = examples_show(options.files);
-    options_clear(&options);
-    return status;
+    const struct example_options *options = parsed;
+    return examples_show(options->files);
 }
+
+static const char about[] =
+    "Lists the scenarios that ship with crashq. With a name, with or without its folder, it prints that scenario:\n"
+    "\n"
+    "  crashq example primary-crash >crash.yaml\n"
+    "  crashq compare crash.yaml --runs 30";
+
+#define OPTIONS struct example_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("[NAME]", files)},
+};
+
+const struct command command_example = {
+    .name = "example",
+    .line = "list the shipped scenarios, or print one",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = example_main,
+};

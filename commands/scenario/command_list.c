@@ -13,6 +13,10 @@
 #include "sim/scenario/profile.h"
 #include "sim/scenario/value.h"
 
+struct list_options {
+    GPtrArray *files;
+};
+
 static void list_properties(void)
 {
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
@@ -185,7 +189,7 @@ static const struct list {
              {"profiles", list_profiles},
              {"keys", list_keys}};
 
-const char *list_topic_at(size_t index)
+static const char *topic_at(size_t index)
 {
     return index < G_N_ELEMENTS(lists) ? lists[index].name : NULL;
 }
@@ -210,22 +214,36 @@ static void list_unknown(const char *what)
             nearest.best != NULL ? nearest.best : "", nearest.best != NULL ? "'?" : "");
 }
 
-int command_list(int argc, char **argv)
+static int list_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "list", argc, argv))
-        return EXIT_USAGE;
-    int status = options.files->len > 0 ? EXIT_HELD : EXIT_USAGE;
-    if (options.files->len == 0)
+    const struct list_options *options = parsed;
+    int status = options->files->len > 0 ? EXIT_HELD : EXIT_USAGE;
+    if (options->files->len == 0)
         fprintf(stderr, "crashq: list needs a topic: keys, faults, measures, properties, events, marks, distributions, "
                         "profiles or plots\n");
-    for (guint i = 0; i < options.files->len; i++)
-        if (list_find(options.files->pdata[i]) == NULL) {
-            list_unknown(options.files->pdata[i]);
+    for (guint i = 0; i < options->files->len; i++)
+        if (list_find(options->files->pdata[i]) == NULL) {
+            list_unknown(options->files->pdata[i]);
             status = EXIT_USAGE;
         }
-    for (guint i = 0; status == EXIT_HELD && i < options.files->len; i++)
-        list_find(options.files->pdata[i])->print();
-    options_clear(&options);
+    for (guint i = 0; status == EXIT_HELD && i < options->files->len; i++)
+        list_find(options->files->pdata[i])->print();
     return status;
 }
+
+static const char about[] =
+    "Explains the entries of a topic, one per line. Topics: keys, faults, measures, properties, events,\n"
+    "marks (rare situations that a hunt looks for), distributions, plots, profiles (real brokers and clients).";
+
+#define OPTIONS struct list_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("TOPIC...", files), .word_at = topic_at},
+};
+
+const struct command command_list = {
+    .name = "list",
+    .line = "explain keys, faults, measures, properties, events, marks, distributions or plots",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = list_main,
+};

@@ -9,6 +9,11 @@
 #include "sim/scenario/problem.h"
 #include "sim/scenario/text_file.h"
 
+struct validate_options {
+    struct input_options input;
+    bool json, quiet;
+};
+
 static void json_problem(struct json *json, const struct scenario_problem *problem)
 {
     bool placed = problem->line > 0;
@@ -119,10 +124,10 @@ static int file_judge(const char *path, const char *const *sets, GPtrArray **ret
     return scenarios != NULL || served_validate(file, trees, sets, ret_problems) ? EXIT_HELD : EXIT_USAGE;
 }
 
-static int validate_file(const char *file, const struct options *options, struct json *json)
+static int validate_file(const char *file, const struct validate_options *options, struct json *json)
 {
     g_autoptr(GPtrArray) problems = NULL;
-    int status = file_judge(file, (const char *const *)options->sets->pdata, &problems);
+    int status = file_judge(file, options->input.sets, &problems);
     if (options->json)
         json_file(json, file, problems, status == EXIT_HELD);
     else
@@ -133,22 +138,35 @@ static int validate_file(const char *file, const struct options *options, struct
     return status;
 }
 
-int command_validate(int argc, char **argv)
+static int validate_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "validate", argc, argv))
-        return EXIT_USAGE;
-    int status = options.files->len == 0 ? EXIT_USAGE : EXIT_HELD;
-    if (options.files->len == 0)
+    const struct validate_options *options = parsed;
+    int status = options->input.files->len == 0 ? EXIT_USAGE : EXIT_HELD;
+    if (options->input.files->len == 0)
         fprintf(stderr, "crashq: validate needs a scenario. Try: crashq validate scenarios/*.yaml\n");
     struct json json = {.text = g_string_new(NULL)};
     json_open(&json, NULL, '[');
-    for (guint i = 0; i < options.files->len; i++)
-        status = exit_worst(status, validate_file(options.files->pdata[i], &options, &json));
+    for (guint i = 0; i < options->input.files->len; i++)
+        status = exit_worst(status, validate_file(options->input.files->pdata[i], options, &json));
     json_close(&json, ']');
     g_autofree char *text = g_string_free(json.text, FALSE);
-    if (options.json && options.files->len > 0)
+    if (options->json && options->input.files->len > 0)
         fputs(text, stdout);
-    options_clear(&options);
     return status;
 }
+
+#define OPTIONS struct validate_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE...", input.files)},
+    OPTION_SET(input),
+    {"json", NULL, "print the problems as a JSON array with one object per file", FLAG(json)},
+    {"quiet", NULL, "print only problems", FLAG(quiet)},
+};
+
+const struct command command_validate = {
+    .name = "validate",
+    .line = "check scenario files without running them",
+    .about = "Reads each scenario, and prints all problems of a file at once, as FILE:LINE:COLUMN: MESSAGE.",
+    OPTION_TABLE(rows),
+    .run = validate_main,
+};

@@ -16,6 +16,12 @@
 
 #define REPORT_COLUMNS 110
 
+struct hunt_options {
+    struct request request;
+    bool swarm, first;
+    gint64 for_ns;
+};
+
 /* ---- reduced scenarios ---- */
 
 /* The directory of the reduced scenario: "lost-0-failed-after-kill". */
@@ -36,7 +42,7 @@ static gboolean group_is_reduced(const struct hunt *hunt, const struct group *gr
     return g_file_test(repro, G_FILE_TEST_EXISTS);
 }
 
-static gboolean group_reduce(const struct hunt *hunt, const struct group *group, const struct options *options)
+static gboolean group_reduce(const struct hunt *hunt, const struct group *group, const struct request *request)
 {
     if (!group_is_failure(group) || group_is_reduced(hunt, group))
         return TRUE;
@@ -45,9 +51,10 @@ static gboolean group_reduce(const struct hunt *hunt, const struct group *group,
     const struct scenario *scenario = hunt->swarm != NULL ? drawn : hunt->shape->scenario;
     if (scenario == NULL)
         return TRUE;
-    struct shrunk *shrunk = drawn != NULL ? shrink_drawn(drawn, hunt->swarm->fixed, options->jobs, options->quiet)
-                                          : shrink_run(scenario, group->first, FALSE, options->jobs, options->quiet);
-    struct options inside = *options;
+    struct shrunk *shrunk = drawn != NULL
+                                ? shrink_drawn(drawn, hunt->swarm->fixed, request->jobs, request->output.quiet)
+                                : shrink_run(scenario, group->first, FALSE, request->jobs, request->output.quiet);
+    struct output_options inside = request->output;
     inside.out = directory;
     gboolean wanted = shrunk != NULL && !cli_interrupted();
     g_autofree char *text = wanted ? shrunk_write(shrunk, scenario->file, &inside, directory) : NULL;
@@ -83,14 +90,14 @@ static void marks_print(const struct hunt *hunt)
     printf("\nreached %u of %u marks%s\n", reached, marks, missed->str);
 }
 
-static void hunt_print(const struct hunt *hunt, const struct options *options, double runs_per_s)
+static void hunt_print(const struct hunt *hunt, const struct request *request, double runs_per_s)
 {
     guint64 failures = hunt_failures(hunt), undecided = 0;
     for (guint i = 0; hunt->swarm != NULL && i < hunt->groups->len; i++) {
         const struct group *group = &g_array_index(hunt->groups, struct group, i);
         undecided += group_is_failure(group) ? 0 : group->seeds;
     }
-    guint jobs = options->jobs != 0 ? options->jobs : g_get_num_processors();
+    guint jobs = request->jobs != 0 ? request->jobs : g_get_num_processors();
     printf("%s\n\n%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds failed, from seed %" G_GUINT64_FORMAT "\n",
            hunt->name, failures - undecided, hunt->runs, hunt->from);
     if (undecided > 0)
@@ -113,9 +120,9 @@ static void hunt_print(const struct hunt *hunt, const struct options *options, d
     g_autofree char *evidence = hunt->swarm == NULL ? evidence_text(hunt->shape->scenario) : NULL;
     if (evidence != NULL)
         printf("evidence %s\n", evidence);
-    if (options->merged == NULL && !options->slurm)
+    if (request->shards.merged == NULL && !request->shards.slurm)
         printf("speed    %.1f runs per second and core\n", runs_per_s / jobs);
-    if (options->for_ns > 0)
+    if (hunt->for_ns > 0)
         printf("repeat   with --runs %" G_GUINT64_FORMAT " instead of --for\n", hunt->runs);
     cli_say(stdout, "written  %s%s\n", hunt->directory,
             reduced != NULL ? ", with a short scenario for each cause" : "");
@@ -138,12 +145,12 @@ static int hunt_status(const struct hunt *hunt)
 
 /* ---- the command ---- */
 
-static int hunt_in_directory(struct hunt *hunt, const struct options *options)
+static int hunt_in_directory(struct hunt *hunt, const struct request *request)
 {
     if (!result_directory_usable(hunt->directory))
         return EXIT_IO;
     int status;
-    if (options->resume && !hunt_read(hunt, &status))
+    if (request->output.resume && !hunt_read(hunt, &status))
         return status;
     guint64 began = hunt->runs;
     gint64 began_us = g_get_monotonic_time();
@@ -151,43 +158,46 @@ static int hunt_in_directory(struct hunt *hunt, const struct options *options)
     if (status != EXIT_HELD)
         return status;
     double runs_per_s = (double)(hunt->runs - began) * 1e6 / (double)MAX(g_get_monotonic_time() - began_us, 1);
-    for (guint i = 0; !options->first && i < hunt->groups->len && !cli_interrupted(); i++)
-        if (!group_reduce(hunt, &g_array_index(hunt->groups, struct group, i), options))
+    for (guint i = 0; !hunt->first && i < hunt->groups->len && !cli_interrupted(); i++)
+        if (!group_reduce(hunt, &g_array_index(hunt->groups, struct group, i), request))
             return EXIT_IO;
     g_autofree char *json = hunt_json(hunt);
-    if (options->json)
+    if (request->output.json)
         fputs(json, stdout);
     else
-        hunt_print(hunt, options, runs_per_s);
+        hunt_print(hunt, request, runs_per_s);
     return hunt_status(hunt);
 }
 
 /* `subject` is a text that decides the outcome of each seed. */
 static int hunt_start(struct hunt *hunt, const char *subject)
 {
-    struct options naming = *hunt->options;
-    naming.runs = 1; /* a hunt can be continued with more runs */
-    gboolean around_file = hunt->swarm != NULL && naming.files->len > 0;
+    struct request naming = *hunt->request;
+    naming.seeds.runs = 1; /* a hunt can be continued with more runs */
+    gboolean around_file = hunt->swarm != NULL && naming.input.files->len > 0;
     g_autofree char *suffix = g_strdup_printf("%shunt-%" G_GUINT64_FORMAT, around_file ? "swarm-" : "", hunt->from);
     g_autofree char *directory = result_directory(&naming, hunt->name, suffix);
     g_autoptr(GArray) groups = hunt_groups_new();
     digest_text(digest_bytes(subject, strlen(subject), 0), hunt->digest);
     hunt->directory = directory;
     hunt->groups = groups;
-    return hunt->options->shard > 0 ? hunt_shard(hunt) : hunt_in_directory(hunt, hunt->options);
+    return hunt->request->shards.number > 0 ? hunt_shard(hunt) : hunt_in_directory(hunt, hunt->request);
 }
 
-static int hunt_file(const struct options *options)
+static int hunt_file(const struct hunt_options *options)
 {
+    const struct request *request = &options->request;
     int status;
-    struct scenario *scenario = cli_load(options->files->pdata[0], options, &status);
+    struct scenario *scenario = cli_load(request->input.files->pdata[0], &request->input, &status);
     if (scenario == NULL)
         return status;
     struct world_shape *shape = failure_shape(scenario);
-    struct hunt hunt = {.options = options,
+    struct hunt hunt = {.request = request,
+                        .first = options->first,
+                        .for_ns = options->for_ns,
                         .name = scenario->name,
                         .shape = shape,
-                        .from = options->seed_given ? options->seed : scenario->seed};
+                        .from = request_seed(request, scenario)};
     g_autofree char *explained = scenario_explain(scenario, 0);
     g_autoptr(GPtrArray) recordings = resume_recordings(scenario);
     g_autofree char *subject = recordings->len > 0 ? resume_scenario_digest(scenario) : g_strdup(explained);
@@ -201,31 +211,37 @@ static int hunt_file(const struct options *options)
 
 /* A first scenario shows whether the fixed keys are valid, and has their name and seed. Another release draws other
  * scenarios, so it cannot continue this hunt. */
-static int hunt_swarm(const struct options *options, const struct swarm *swarm)
+static int hunt_swarm(const struct hunt_options *options, const struct swarm *swarm)
 {
+    const struct request *request = &options->request;
     g_autoptr(GPtrArray) problems = NULL;
     struct scenario *sample = swarm_sample(swarm, &problems);
     if (sample == NULL) {
         cli_problems_print(problems);
         return EXIT_USAGE;
     }
-    g_autofree char *name =
-        options->only != NULL ? g_strdup_printf("%s (%s)", sample->name, options->only) : g_strdup(sample->name);
-    struct hunt hunt = {
-        .options = options, .name = name, .swarm = swarm, .from = options->seed_given ? options->seed : sample->seed};
+    g_autofree char *name = request->input.only != NULL ? g_strdup_printf("%s (%s)", sample->name, request->input.only)
+                                                        : g_strdup(sample->name);
+    struct hunt hunt = {.request = request,
+                        .first = options->first,
+                        .for_ns = options->for_ns,
+                        .name = name,
+                        .swarm = swarm,
+                        .from = request_seed(request, sample)};
     g_autofree char *fixed = tree_inline(swarm->fixed), *drawn = scenario_explain(sample, 0);
     g_autofree char *subject = g_strconcat("swarm " CRASHQ_VERSION " ", fixed, drawn, NULL);
     scenario_free(sample);
     return hunt_start(&hunt, subject);
 }
 
-static int hunt_fixed_keys(const struct options *options)
+static int hunt_fixed_keys(const struct hunt_options *options)
 {
-    const char *file = options->files->len > 0 ? options->files->pdata[0] : NULL;
-    const char *const *sets = (const char *const *)options->sets->pdata;
+    const struct request *request = &options->request;
+    const char *file = request->input.files->len > 0 ? request->input.files->pdata[0] : NULL;
+    const char *const *sets = request->input.sets;
     g_autoptr(GPtrArray) problems = NULL;
     bool io_error = false;
-    struct tree_node *fixed = scenario_read_tree(file, options->only, sets, &problems, &io_error);
+    struct tree_node *fixed = scenario_read_tree(file, request->input.only, sets, &problems, &io_error);
     cli_problems_print(problems);
     if (fixed == NULL)
         return io_error ? EXIT_IO : EXIT_USAGE;
@@ -235,21 +251,64 @@ static int hunt_fixed_keys(const struct options *options)
     return status;
 }
 
-int command_hunt_with(const struct options *options)
+static int hunt_perform(const struct hunt_options *options)
 {
-    if (options->files->len > 1 || (options->files->len == 0 && !options->swarm))
+    const struct request *request = &options->request;
+    if (request->input.files->len > 1 || (request->input.files->len == 0 && !options->swarm))
         fprintf(stderr, "crashq: hunt takes one scenario, or draws its own. Try: crashq hunt --swarm --for 60s\n");
-    else if (result_directory_available(options))
+    else if (result_directory_available(request))
         return options->swarm ? hunt_fixed_keys(options) : hunt_file(options);
     return EXIT_USAGE;
 }
 
-int command_hunt(int argc, char **argv)
+int hunt_request(const struct request *request)
 {
-    struct options options;
-    if (!options_parse(&options, "hunt", argc, argv))
-        return EXIT_USAGE;
-    int status = study_options_valid(&options) ? command_hunt_with(&options) : EXIT_USAGE;
-    options_clear(&options);
-    return status;
+    return hunt_perform(&(struct hunt_options){.request = *request});
 }
+
+static int hunt_main(const void *parsed)
+{
+    const struct hunt_options *options = parsed;
+    const char *conflict =
+        options->for_ns > 0 ? "needs a fixed number of seeds: replace --for with --runs"
+        : options->first    ? "needs a fixed number of seeds: remove --first"
+        : options->swarm    ? "cannot divide a swarm, whose seeds learn from earlier ones: "
+                              "give each machine its own --seed"
+                            : NULL;
+    return study_options_valid(&options->request, conflict) ? hunt_perform(options) : EXIT_USAGE;
+}
+
+static const char about[] =
+    "Runs the scenario with many seeds, and groups the failures by their cause: the broken property or the failed\n"
+    "expectation, and the action of the last fault before it. Prints how many seeds failed for each cause, and\n"
+    "reduces the first one to a short scenario, as 'crashq shrink' does. Random faults are useful here: 'faults:\n"
+    "[{chaos: {}}]'.\n"
+    "\n"
+    "With --swarm, each seed also draws the faults and all keys that FILE leaves out: crashq hunt --swarm --for 60s\n"
+    "\n"
+    "The results are written to out/NAME-hunt-SEED: result.json, and a directory for each cause. After Ctrl-C,\n"
+    "--resume continues the search.";
+
+#define OPTIONS struct hunt_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("[FILE]", request.input.files)},
+    OPTIONS_SEEDS(request.seeds, "search N seeds, starting at --seed (default: 1000)"),
+    {"for", "TIME", "search for this long, such as 60s, or until --runs seeds are done", DURATION(for_ns)},
+    {"first", NULL, "stop at the first seed that breaks a property or an expectation, and do not reduce it",
+     FLAG(first)},
+    {"swarm", NULL, "draw a whole scenario from each seed; FILE is optional, and its keys stay fixed", FLAG(swarm)},
+    OPTIONS_INPUT(request.input),
+    OPTION_JOBS(request.jobs),
+    OPTIONS_SHARDS(request.shards),
+    OPTION_RESUME(request.output),
+    OPTIONS_OUTPUT(request.output),
+};
+
+const struct command command_hunt = {
+    .name = "hunt",
+    .line = "search many seeds for failures, and reduce one of each cause",
+    .about = about,
+    OPTION_TABLE(rows),
+    .defaults = &(const OPTIONS){.request.seeds.runs = 1000},
+    .run = hunt_main,
+};

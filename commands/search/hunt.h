@@ -21,7 +21,9 @@ struct group {
 };
 
 struct hunt {
-    const struct options *options;
+    const struct request *request;
+    bool first;    /* --first */
+    gint64 for_ns; /* --for; 0: not given */
     const char *name, *directory;
     const struct world_shape *shape; /* NULL with --swarm */
     const struct swarm *swarm;       /* NULL without it */
@@ -31,6 +33,9 @@ struct hunt {
     GArray *groups;                  /* struct group */
     struct guide guide;              /* counts the marks also without --swarm */
 };
+
+/* Performs `crashq hunt`, and returns the exit status. `crashq merge` calls it with the runs of shards. */
+int hunt_request(const struct request *request);
 
 /* ---- hunt_state.c: result.json, from which --resume continues ---- */
 

@@ -115,7 +115,7 @@ static void search_task(void *context, guint64 task)
     if (task > 0 && (g_get_monotonic_time() >= search->until_us || (gint)task > g_atomic_int_get(&search->found)))
         return;
     search->outcomes[task] = outcome_journaled(search, search->hunt->from + search->hunt->runs + task);
-    if (search->hunt->options->first && search->outcomes[task].named)
+    if (search->hunt->first && search->outcomes[task].named)
         g_atomic_int_set(&search->found, (gint)task);
 }
 
@@ -153,14 +153,14 @@ static gboolean search_round(struct search *search)
     struct hunt *hunt = search->hunt;
     guint64 tasks = MIN(GUIDE_ROUND_SEEDS - hunt->runs % GUIDE_ROUND_SEEDS, search->wanted - hunt->runs);
     parallel_run(&(struct parallel){
-        .tasks = tasks, .jobs = hunt->options->jobs, .run = search_task, .context = search, .watch = search_watch});
+        .tasks = tasks, .jobs = hunt->request->jobs, .run = search_task, .context = search, .watch = search_watch});
     gboolean goes_on = TRUE;
     for (guint64 task = 0; task < tasks; task++) {
         struct outcome *outcome = &search->outcomes[task];
         goes_on = goes_on && outcome->cause != NULL;
         if (goes_on)
             outcome_count(hunt, outcome);
-        goes_on = goes_on && !(hunt->options->first && outcome->named);
+        goes_on = goes_on && !(hunt->first && outcome->named);
         outcome_clear(outcome);
     }
     return goes_on && !cli_interrupted() && g_get_monotonic_time() < search->until_us;
@@ -172,11 +172,11 @@ static gboolean search_round(struct search *search)
 static struct study hunt_study(const struct hunt *hunt)
 {
     return (struct study){.command = "hunt",
-                          .options = hunt->options,
+                          .request = hunt->request,
                           .base = hunt->swarm == NULL ? hunt->shape->scenario : NULL,
                           .identity = hunt->digest,
                           .seed = hunt->from + hunt->runs,
-                          .seeds = MAX(hunt->options->runs, hunt->runs) - hunt->runs,
+                          .seeds = MAX(hunt->request->seeds.runs, hunt->runs) - hunt->runs,
                           .parts = 1};
 }
 
@@ -201,26 +201,28 @@ static int search_begin(const struct search *search)
 {
     const struct hunt *hunt = search->hunt;
     struct study study = hunt_study(hunt);
-    int status = hunt->options->merged != NULL ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
+    int status =
+        hunt->request->shards.merged != NULL ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
     if (status != EXIT_HELD)
         return status;
-    if (!hunt->options->resume)
+    if (!hunt->request->output.resume)
         hunt_forget(hunt);
     if (!hunt_write(hunt))
         return EXIT_IO;
-    return hunt->options->slurm ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
+    return hunt->request->shards.slurm ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
 }
 
 int hunt_search(struct hunt *hunt)
 {
-    const struct options *options = hunt->options;
+    const struct request *request = hunt->request;
     int status = EXIT_IO;
     gint64 written_us = g_get_monotonic_time();
     g_autofree char *identity = g_strdup_printf("hunt %s %" G_GUINT64_FORMAT, hunt->digest, hunt->from);
     struct search search = {.hunt = hunt,
-                            .journal = seed_journal_open(hunt->directory, identity, options, &status),
-                            .wanted = options->for_ns > 0 && !options->runs_given ? G_MAXUINT64 : options->runs,
-                            .until_us = options->for_ns > 0 ? written_us + options->for_ns / NS_PER_US : G_MAXINT64,
+                            .journal = seed_journal_open(hunt->directory, identity, &request->output, &status),
+                            .wanted =
+                                hunt->for_ns > 0 && !request->seeds.runs_given ? G_MAXUINT64 : request->seeds.runs,
+                            .until_us = hunt->for_ns > 0 ? written_us + hunt->for_ns / NS_PER_US : G_MAXINT64,
                             .found = G_MAXINT};
     if (search.journal == NULL)
         return status;
@@ -230,17 +232,17 @@ int hunt_search(struct hunt *hunt)
         return status;
     }
     gboolean good = TRUE;
-    progress_begin(&search.progress, options->quiet);
+    progress_begin(&search.progress, request->output.quiet);
     while (good && hunt->runs < search.wanted && search_round(&search))
-        if (!options->slurm && g_get_monotonic_time() - written_us >= WRITE_EVERY_US) {
+        if (!request->shards.slurm && g_get_monotonic_time() - written_us >= WRITE_EVERY_US) {
             good = hunt_write(hunt);
             written_us = g_get_monotonic_time();
         }
     progress_end(&search.progress);
-    gboolean shards_stay = options->slurm && hunt->runs < search.wanted; /* they begin after the stored state */
+    gboolean shards_stay = request->shards.slurm && hunt->runs < search.wanted; /* they begin after the stored state */
     good = good && (shards_stay || hunt_write(hunt));
     seed_journal_close(search.journal, good && !cli_interrupted());
-    if (good && options->slurm && !shards_stay)
+    if (good && request->shards.slurm && !shards_stay)
         slurm_forget(hunt->directory);
     return good ? EXIT_HELD : EXIT_IO;
 }

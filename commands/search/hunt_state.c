@@ -169,13 +169,13 @@ gboolean hunt_write(const struct hunt *hunt)
     g_autofree struct result_file *files = g_new0(struct result_file, texts->len / 2);
     for (guint i = 0; i < texts->len / 2; i++)
         files[i] = (struct result_file){.name = texts->pdata[2 * i], .text = texts->pdata[2 * i + 1]};
-    return result_write(hunt->options, hunt->directory, files, texts->len / 2, recordings);
+    return result_write(&hunt->request->output, hunt->directory, files, texts->len / 2, recordings);
 }
 
 void hunt_forget(const struct hunt *hunt)
 {
     g_autofree char *state = g_build_filename(hunt->directory, "result.json", NULL);
-    if (!hunt->options->quiet && g_file_test(state, G_FILE_TEST_EXISTS))
+    if (!hunt->request->output.quiet && g_file_test(state, G_FILE_TEST_EXISTS))
         cli_say(stderr, "crashq: replacing the earlier hunt in %s; --resume would continue it\n", hunt->directory);
     g_autoptr(GDir) directory = g_dir_open(hunt->directory, 0, NULL);
     for (const char *name; directory != NULL && (name = g_dir_read_name(directory)) != NULL;) {
@@ -246,7 +246,7 @@ static gboolean other_release_continues(const struct hunt *hunt, GHashTable *val
     g_autofree char *path = g_build_filename(hunt->directory, "scenario.yaml", NULL);
     g_autoptr(GPtrArray) problems = NULL;
     bool io_error;
-    struct scenario *stored = scenario_load_variant(path, hunt->options->only, NULL, &problems, &io_error);
+    struct scenario *stored = scenario_load_variant(path, hunt->request->input.only, NULL, &problems, &io_error);
     if (stored == NULL)
         return FALSE;
     g_autofree char *theirs = resume_scenario_digest(stored), *ours = resume_scenario_digest(hunt->shape->scenario);

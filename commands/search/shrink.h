@@ -25,6 +25,6 @@ void shrunk_free(struct shrunk *shrunk);
 /* command_shrink.c: runs the short scenario, and writes its results. `file` is the file of the original scenario.
  * Returns its text, which names the copies of recorded traffic; free it with g_free(). NULL: an error was printed, or
  * the run was interrupted. */
-char *shrunk_write(struct shrunk *shrunk, const char *file, const struct options *options, const char *directory);
+char *shrunk_write(struct shrunk *shrunk, const char *file, const struct output_options *output, const char *directory);
 
 #endif

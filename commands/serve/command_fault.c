@@ -4,8 +4,15 @@
 #include "commands/cli/door.h"
 #include "commands/serve/door.h"
 
-static int fault_send(const struct options *options)
+struct fault_options {
+    GPtrArray *files;
+    const char *port;
+    bool quiet;
+};
+
+static int fault_main(const void *parsed)
 {
+    const struct fault_options *options = parsed;
     const char *request = options->files->len == 1 ? options->files->pdata[0] : "";
     const char *given = options->port != NULL ? options->port : g_getenv(SERVER_PORT_VARIABLE);
     guint64 port = SERVER_PORT;
@@ -28,12 +35,25 @@ static int fault_send(const struct options *options)
     return status;
 }
 
-int command_fault(int argc, char **argv)
-{
-    struct options options;
-    if (!options_parse(&options, "fault", argc, argv))
-        return EXIT_USAGE;
-    int status = fault_send(&options);
-    options_clear(&options);
-    return status;
-}
+static const char about[] =
+    "FAULT is an entry of 'faults:' without a time, or 'heal', which ends all faults:\n"
+    "\n"
+    "  crashq fault 'kill: leader of orders, restart: 2s'\n"
+    "\n"
+    "It has struck when the command returns. The exit status is 3 if it had no effect, and 4 if this user runs no\n"
+    "such server.";
+
+#define OPTIONS struct fault_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("FAULT", files)},
+    {"port", "N", "the first port of the server (default: the variable CRASHQ_SERVER, or 5672)", STRING(port)},
+    {"quiet", NULL, "print only errors", FLAG(quiet)},
+};
+
+const struct command command_fault = {
+    .name = "fault",
+    .line = "inject a fault into a running 'crashq serve'",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = fault_main,
+};

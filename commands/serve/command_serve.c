@@ -15,38 +15,12 @@
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
 
+struct serve_options {
+    struct request request;
+    struct server_options server;
+};
+
 /* ---- before the run ---- */
-
-static bool port_read(const char *option, const char *text, uint16_t *port)
-{
-    guint64 number = *port;
-    bool valid = text == NULL || g_ascii_string_to_unsigned(text, 10, 0, UINT16_MAX, &number, NULL);
-    if (!valid)
-        cli_say(stderr, "crashq: --%s takes a port from 1 to 65535, or 0 for free ones, not '%s'\n", option, text);
-    *port = (uint16_t)number;
-    return valid;
-}
-
-static bool words_read(const struct options *options, char **command, struct server_options *ret_server)
-{
-    const char *password = g_getenv(SERVER_PASSWORD_VARIABLE);
-    bool own = password != NULL && *password != '\0' && !g_str_equal(password, "guest");
-    *ret_server = (struct server_options){.address = options->listen,
-                                          .password = own ? password : NULL,
-                                          .port = SERVER_PORT,
-                                          .metrics = options->metrics_port != NULL,
-                                          .quiet = options->quiet,
-                                          .json = options->json,
-                                          .command = command};
-    if (options->files->len > 1 || (command != NULL && *command == NULL)) {
-        fprintf(stderr, "crashq: serve takes at most one scenario, and a command after '--'. Try: crashq serve "
-                        "leader-dies.yaml -- python3 worker.py\n");
-        return false;
-    }
-    return port_read("port", options->port, &ret_server->port) &&
-           port_read("metrics-port", options->metrics_port, &ret_server->metrics_port) &&
-           result_directory_available(options);
-}
 
 static void default_put(struct tree_node *root, const char *key, const char *text)
 {
@@ -71,13 +45,13 @@ static struct scenario *tree_load(const char *file, struct tree_node *root, cons
     return NULL;
 }
 
-static struct scenario *serve_load(const struct options *options, int *ret_status)
+static struct scenario *serve_load(const struct request *request, int *ret_status)
 {
-    const char *file = options->files->len > 0 ? options->files->pdata[0] : NULL;
-    const char *const *sets = (const char *const *)options->sets->pdata;
+    const char *file = request->input.files->len > 0 ? request->input.files->pdata[0] : NULL;
+    const char *const *sets = request->input.sets;
     g_autoptr(GPtrArray) problems = NULL;
     bool io_error = false;
-    struct tree_node *root = scenario_read_tree(file, options->only, sets, &problems, &io_error);
+    struct tree_node *root = scenario_read_tree(file, request->input.only, sets, &problems, &io_error);
     cli_problems_print(problems);
     *ret_status = io_error ? EXIT_IO : EXIT_USAGE;
     if (root == NULL)
@@ -93,12 +67,12 @@ static struct scenario *serve_load(const struct options *options, int *ret_statu
 }
 
 /* The same command does not give the same run again, so each one gets a new folder. Creating it reserves its number. */
-static char *directory_choose(const struct options *options, const struct scenario *scenario)
+static char *directory_choose(const struct request *request, const struct scenario *scenario)
 {
     for (guint number = 1;; number++) {
         g_autofree char *suffix = g_strdup_printf("serve-%u", number);
-        g_autofree char *directory = result_directory(options, scenario->name, suffix);
-        if (options->out != NULL || g_mkdir_with_parents("out", 0755) != 0 || g_mkdir(directory, 0755) == 0 ||
+        g_autofree char *directory = result_directory(request, scenario->name, suffix);
+        if (request->output.out != NULL || g_mkdir_with_parents("out", 0755) != 0 || g_mkdir(directory, 0755) == 0 ||
             errno != EEXIST)
             return g_steal_pointer(&directory);
     }
@@ -122,21 +96,21 @@ static void conduct_print(const struct experiment *experiment, const struct run_
     trace_free(trace);
 }
 
-static int result_print(const struct experiment *experiment, const struct options *options)
+static int result_print(const struct experiment *experiment, const struct request *request)
 {
     const struct run_result *result = experiment->results->pdata[0];
     g_autofree char *vacuous = NULL;
     int status = experiment_status(experiment, &vacuous);
-    if (options->json) {
+    if (request->output.json) {
         g_autofree char *json = report_json(experiment, result, FALSE);
         fputs(json, stdout);
-    } else if (!options->quiet || status != EXIT_HELD) {
+    } else if (!request->output.quiet || status != EXIT_HELD) {
         g_autofree char *failed = g_ascii_strup(status_verdict(status), -1);
         g_autofree char *evidence = evidence_text(experiment->scenario);
         if (result_value(result, "messages.attempted") > 0 || run_violated(experiment, result) != 0 ||
             experiment->expectations->len > 0) {
             putchar('\n');
-            report_table(experiment, options, NULL);
+            report_table(experiment, request, NULL);
         }
         conduct_print(experiment, result);
         bool reason = vacuous != NULL && status != EXIT_VIOLATED;
@@ -153,7 +127,7 @@ static void inputs_write(FILE *to, const void *content)
         fwrite(guest->inputs, 1, guest->input_bytes, to);
 }
 
-static bool result_store(const struct experiment *experiment, const struct options *options, const char *directory)
+static bool result_store(const struct experiment *experiment, const struct request *request, const char *directory)
 {
     const struct scenario *scenario = experiment->scenario;
     g_autoptr(GPtrArray) recordings = recordings_new();
@@ -162,10 +136,11 @@ static bool result_store(const struct experiment *experiment, const struct optio
     struct result_file own[] = {{.name = SERVED_PROGRAM_FILE, .text = served_json(scenario)},
                                 {.name = SERVED_INPUTS_FILE, .write = inputs_write, .content = scenario->guest}};
     g_array_append_vals(files, own, G_N_ELEMENTS(own));
-    return result_write(options, directory, &g_array_index(files, struct result_file, 0), files->len, recordings);
+    return result_write(&request->output, directory, &g_array_index(files, struct result_file, 0), files->len,
+                        recordings);
 }
 
-static int serve_judge(struct scenario *scenario, guint64 seed, const struct options *options, const char *directory)
+static int serve_judge(struct scenario *scenario, guint64 seed, const struct request *request, const char *directory)
 {
     struct digest served = scenario->guest->fingerprint;
     served_end(scenario);
@@ -178,45 +153,102 @@ static int serve_judge(struct scenario *scenario, guint64 seed, const struct opt
     g_ptr_array_add(experiment->results, result);
     experiment->asked = 1;
     experiment_judge(experiment);
-    int status = result_print(experiment, options);
-    if (!result_store(experiment, options, directory))
+    int status = result_print(experiment, request);
+    if (!result_store(experiment, request, directory))
         status = exit_worst(status, EXIT_IO);
-    else if (!options->json && (!options->quiet || status != EXIT_HELD))
+    else if (!request->output.json && (!request->output.quiet || status != EXIT_HELD))
         cli_say(stdout, "written  %s\n", directory);
     experiment_free(experiment);
     return scenario->guest->end.how == GUEST_INTERRUPTED && cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
 
-static int serve_scenario(struct scenario *scenario, const struct options *options, struct server_options *server)
+static int serve_scenario(struct scenario *scenario, const struct request *request, struct server_options *server)
 {
     if (!server_options_valid(server, scenario))
         return EXIT_USAGE;
-    g_autofree char *directory = directory_choose(options, scenario);
+    g_autofree char *directory = directory_choose(request, scenario);
     if (!result_directory_usable(directory))
         return EXIT_IO;
-    server->seed = options->seed_given ? options->seed : scenario->seed;
+    server->seed = request_seed(request, scenario);
     int status = server_run(scenario, server);
     if (scenario->guest->end.how != GUEST_RUNS)
-        return exit_worst(status, serve_judge(scenario, server->seed, options, directory));
-    if (options->out == NULL)
+        return exit_worst(status, serve_judge(scenario, server->seed, request, directory));
+    if (request->output.out == NULL)
         result_remove_tree(directory);
     return status;
 }
 
-int command_serve(int argc, char **argv)
+static int serve_main(const void *parsed)
 {
-    int own = 0, status = EXIT_USAGE;
-    while (own < argc && strcmp(argv[own], "--") != 0)
-        own++;
-    struct options options;
-    struct server_options server;
-    if (!options_parse(&options, "serve", own, argv))
+    const struct serve_options *options = parsed;
+    const struct request *request = &options->request;
+    const char *password = g_getenv(SERVER_PASSWORD_VARIABLE);
+    struct server_options server = options->server;
+    server.password = password != NULL && *password != '\0' && !g_str_equal(password, "guest") ? password : NULL;
+    server.quiet = request->output.quiet;
+    server.json = request->output.json;
+    if (request->input.files->len > 1 || (server.command != NULL && *server.command == NULL)) {
+        fprintf(stderr, "crashq: serve takes at most one scenario, and a command after '--'. Try: crashq serve "
+                        "leader-dies.yaml -- python3 worker.py\n");
         return EXIT_USAGE;
-    bool valid = words_read(&options, own < argc ? argv + own + 1 : NULL, &server);
-    struct scenario *scenario = valid ? serve_load(&options, &status) : NULL;
+    }
+    int status = EXIT_USAGE;
+    struct scenario *scenario = result_directory_available(request) ? serve_load(request, &status) : NULL;
     if (scenario != NULL)
-        status = serve_scenario(scenario, &options, &server);
+        status = serve_scenario(scenario, request, &server);
     scenario_free(scenario);
-    options_clear(&options);
     return status;
 }
+
+static bool port_parse(const char *name, const char *text, void *member)
+{
+    guint64 number = 0;
+    bool valid = g_ascii_string_to_unsigned(text, 10, 0, UINT16_MAX, &number, NULL);
+    if (!valid)
+        cli_say(stderr, "crashq: --%s takes a port from 1 to 65535, or 0 for free ones, not '%s'\n", name, text);
+    *(uint16_t *)member = (uint16_t)number;
+    return valid;
+}
+
+static bool metrics_port_parse(const char *name, const char *text, void *member)
+{
+    struct server_options *server = member;
+    server->metrics = true;
+    return port_parse(name, text, &server->metrics_port);
+}
+
+static const char about[] =
+    "Runs a scenario at the pace of the real clock, with an AMQP 0-9-1 port for each node. Its faults reach the\n"
+    "sockets. Without FILE there is one node. User and password are 'guest'. It stores no message.\n"
+    "\n"
+    "  crashq serve leader-dies.yaml -- python3 worker.py\n"
+    "\n"
+    "COMMAND finds the nodes in AMQP_URL and AMQP_URLS. The run ends with it, with the scenario, or with Ctrl-C.\n"
+    "crashq then says which messages the program lost, and why. The exit status is 1 if the program, the command or\n"
+    "an expectation failed. 'crashq replay', 'trace' and 'report' read the result without the program.";
+
+#define OPTIONS struct serve_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("[FILE] [-- COMMAND...]", request.input.files)},
+    {REST(server.command)},
+    {"port", "N", "the AMQP port of the first node (default: 5672); the others follow. 0: free ports",
+     PARSED(port_parse, uint16_t, server.port)},
+    {"metrics-port", "N", "serve /metrics for Prometheus on this port and the following ones. 0: free ports",
+     PARSED(metrics_port_parse, struct server_options, server)},
+    {"listen", "ADDRESS", "instead of loopback; needs your own password in the variable CRASHQ_PASSWORD",
+     STRING(server.address)},
+    OPTION_SEED(request.seeds),
+    OPTIONS_INPUT(request.input),
+    OPTIONS_FOLDER(request.output),
+    {"json", NULL, "print the result as JSON instead of the table", FLAG(request.output.json)},
+    {"quiet", NULL, "print no faults, and the result only if something failed", FLAG(request.output.quiet)},
+};
+
+const struct command command_serve = {
+    .name = "serve",
+    .line = "crash-test your own program: open the simulated cluster to AMQP clients",
+    .about = about,
+    OPTION_TABLE(rows),
+    .defaults = &(const OPTIONS){.server.port = SERVER_PORT},
+    .run = serve_main,
+};

@@ -135,12 +135,12 @@ static int merged_load(const struct study *study, const GPtrArray *shards, GPtrA
 
 int gather_runs(const struct study *study, const char *directory, struct seed_journal *journal)
 {
-    const struct options *options = study->options;
+    const struct request *request = study->request;
     g_autoptr(GPtrArray) journals = g_ptr_array_new();
     int status = EXIT_HELD;
-    if (options->merged != NULL)
-        status = merged_load(study, options->merged, journals);
-    else if (options->slurm && study->seeds > 0)
+    if (request->shards.merged != NULL)
+        status = merged_load(study, request->shards.merged, journals);
+    else if (request->shards.slurm && study->seeds > 0)
         status = slurm_run(study, directory, journals);
     seed_journal_adopt(journal, journals);
     return status;

@@ -114,7 +114,7 @@ static int array_clear(struct array *array, const char *directory)
 
 static guint array_cores(const struct array *array)
 {
-    return MAX(array->study->options->jobs, 1);
+    return MAX(array->study->request->jobs, 1);
 }
 
 static int script_write(struct array *array)
@@ -125,7 +125,7 @@ static int script_write(struct array *array)
     if (program == NULL)
         return array_failed(array, error);
     g_autofree char *quoted = g_shell_quote(program), *folder = g_shell_quote(array->folder);
-    g_autofree char *only = study->options->only != NULL ? g_shell_quote(study->options->only) : NULL;
+    g_autofree char *only = study->request->input.only != NULL ? g_shell_quote(study->request->input.only) : NULL;
     g_autofree char *path = g_build_filename(array->folder, SLURM_SCRIPT_FILE, NULL);
     g_autofree char *script =
         g_strdup_printf("#!/bin/sh\n"
@@ -139,8 +139,8 @@ static int script_write(struct array *array)
 
 static int array_prepare(struct array *array, const char *directory)
 {
-    const struct options *options = array->study->options;
-    gboolean continues = options->resume || (!options->force && study_is_in(array->study, array->folder));
+    const struct request *request = array->study->request;
+    gboolean continues = request->output.resume || (!request->output.force && study_is_in(array->study, array->folder));
     int status = continues ? EXIT_HELD : array_clear(array, directory);
     if (status == EXIT_HELD)
         status = study_write(array->study, array->folder);
@@ -281,14 +281,14 @@ int slurm_run(const struct study *study, const char *directory, GPtrArray *journ
     g_autofree char *folder = g_build_filename(absolute, RESULT_SLURM_FOLDER, NULL);
     g_autofree char *digest = g_compute_checksum_for_string(G_CHECKSUM_SHA256, folder, -1);
     g_autofree char *name = g_strdup_printf("crashq-%.16s", digest);
-    g_autofree struct task *tasks = g_new0(struct task, study->options->shards + 1);
+    g_autofree struct task *tasks = g_new0(struct task, study->request->shards.tasks + 1);
     struct array array = {.study = study,
                           .folder = folder,
                           .name = name,
-                          .count = study->options->shards,
+                          .count = study->request->shards.tasks,
                           .tasks = tasks,
                           .journals = journals};
-    progress_begin(&array.progress, study->options->quiet);
+    progress_begin(&array.progress, study->request->output.quiet);
     int status = array_prepare(&array, directory);
     return status == EXIT_HELD ? array_finish(&array) : status;
 }

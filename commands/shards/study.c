@@ -7,29 +7,24 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
 
-gboolean study_options_valid(const struct options *options)
+gboolean study_options_valid(const struct request *request, const char *conflict)
 {
     const struct {
         gboolean given;
         const char *problem;
     } conflicts[] = {
-        {options->precision > 0, "needs a fixed number of seeds: replace --precision with --runs"},
-        {options->for_ns > 0, "needs a fixed number of seeds: replace --for with --runs"},
-        {options->first, "needs a fixed number of seeds: remove --first"},
-        {options->swarm,
-         "cannot divide a swarm, whose seeds learn from earlier ones: give each machine its own --seed"},
-        {options->files->len > 1, "works with one scenario only; run the others separately"},
-        {options->explain || options->show_faults || options->verify_determinism,
-         "does not work with --explain, --show-faults or --verify-determinism: remove it"},
-        {options->shard > 0 && (options->slurm || options->shards > 0),
+        {request->seeds.precision > 0, "needs a fixed number of seeds: replace --precision with --runs"},
+        {conflict != NULL, conflict},
+        {request->input.files->len > 1, "works with one scenario only; run the others separately"},
+        {request->shards.number > 0 && (request->shards.slurm || request->shards.tasks > 0),
          "runs one shard here: remove it, or --on and --shards"},
-        {options->slurm && options->shards == 0, "needs the number of tasks: add for example --shards 20"},
-        {!options->slurm && options->shards > 0,
+        {request->shards.slurm && request->shards.tasks == 0, "needs the number of tasks: add for example --shards 20"},
+        {!request->shards.slurm && request->shards.tasks > 0,
          "needs --on slurm. To run one shard here, write for example --shard 1/4"},
     };
-    const char *option = options->shard > 0    ? "--shard"
-                         : options->slurm      ? "--on slurm"
-                         : options->shards > 0 ? "--shards"
+    const char *option = request->shards.number > 0    ? "--shard"
+                         : request->shards.slurm      ? "--on slurm"
+                         : request->shards.tasks > 0 ? "--shards"
                                                : NULL;
     for (size_t i = 0; option != NULL && i < G_N_ELEMENTS(conflicts); i++) {
         if (conflicts[i].given) {
@@ -83,7 +78,7 @@ static char *description_digest(const struct description *description)
 
 static struct description description_new(const struct study *study, guint number)
 {
-    const struct options *options = study->options;
+    const struct request *request = study->request;
     struct description description = {.recordings = recordings_new()};
     struct scenario copy = *study->base;
     copy.source = tree_copy(copy.source);
@@ -92,16 +87,18 @@ static struct description description_new(const struct study *study, guint numbe
     tree_free(copy.source);
     g_autofree char *build = build_id(), *digest = description_digest(&description),
                     *command = g_strdup(study->command);
-    description.json = shard_json(&(struct shard){.version = CRASHQ_VERSION,
-                                                  .build = build,
-                                                  .scenario = copy.name,
-                                                  .digest = digest,
-                                                  .command = command,
-                                                  .only = options->only,
-                                                  .seed = study->seed,
-                                                  .runs = study->seeds,
-                                                  .number = number,
-                                                  .count = options->slurm ? options->shards : options->shard_count});
+    g_autofree char *only = g_strdup(request->input.only);
+    description.json =
+        shard_json(&(struct shard){.version = CRASHQ_VERSION,
+                                   .build = build,
+                                   .scenario = copy.name,
+                                   .digest = digest,
+                                   .command = command,
+                                   .only = only,
+                                   .seed = study->seed,
+                                   .runs = study->seeds,
+                                   .number = number,
+                                   .count = request->shards.slurm ? request->shards.tasks : request->shards.of});
     return description;
 }
 
@@ -126,12 +123,12 @@ static void file_copy(FILE *to, const void *path)
 
 static int description_write(const struct description *description, const char *directory, gboolean finished)
 {
-    g_autofree char *out = g_strdup(directory), *journal = g_build_filename(directory, SEED_JOURNAL_FILE, NULL);
+    g_autofree char *journal = g_build_filename(directory, SEED_JOURNAL_FILE, NULL);
     const struct result_file files[] = {
         {.name = "scenario.yaml", .text = description->source},
         {.name = RESULT_SHARD_FILE, .text = description->json},
         {.name = SHARD_RUNS_FILE, .write = finished ? file_copy : NULL, .content = journal}};
-    struct options unlinked = {.out = out}; /* out/latest is for results */
+    struct output_options unlinked = {.out = directory}; /* out/latest is for results */
     return result_write(&unlinked, directory, files, G_N_ELEMENTS(files), description->recordings) ? EXIT_HELD
                                                                                                    : EXIT_IO;
 }
@@ -163,7 +160,7 @@ gboolean study_is_in(const struct study *study, const char *directory)
 int study_write(const struct study *study, const char *directory)
 {
     struct description description = description_new(study, 1);
-    gboolean refused = study->options->resume && !description_continues(&description, directory);
+    gboolean refused = study->request->output.resume && !description_continues(&description, directory);
     int status = refused ? EXIT_USAGE : description_write(&description, directory, FALSE);
     description_clear(&description);
     return status;
@@ -188,7 +185,7 @@ static void stretch_task(void *context, guint64 task)
     const struct study *study = stretch->study;
     guint64 run = stretch->first + task, seed = study->seed + run / study->parts;
     guint part = (guint)(run % study->parts);
-    if (study->options->resume && seed_journal_has(stretch->journal, seed, part))
+    if (study->request->output.resume && seed_journal_has(stretch->journal, seed, part))
         return;
     g_autofree char *record = stretch->simulate(stretch->context, seed, part);
     seed_journal_add(stretch->journal, seed, part, record);
@@ -209,28 +206,29 @@ static void stretch_watch(void *context, guint64 done, gboolean interrupted)
 /* With --resume, a finished shard becomes unfinished again, so that its damaged runs are repeated. */
 static int stretch_begin(struct stretch *stretch)
 {
-    const struct options *options = stretch->study->options;
+    const struct request *request = stretch->study->request;
     g_autofree char *runs = g_build_filename(stretch->directory, SHARD_RUNS_FILE, NULL);
     g_autofree char *journal = g_build_filename(stretch->directory, SEED_JOURNAL_FILE, NULL);
     if (!result_directory_usable(stretch->directory))
         return EXIT_IO;
-    if (options->resume && !description_continues(&stretch->description, stretch->directory))
+    if (request->output.resume && !description_continues(&stretch->description, stretch->directory))
         return EXIT_USAGE;
-    if (options->resume && !g_file_test(journal, G_FILE_TEST_EXISTS) && rename(runs, journal) != 0 && errno != ENOENT) {
+    if (request->output.resume && !g_file_test(journal, G_FILE_TEST_EXISTS) && rename(runs, journal) != 0 &&
+        errno != ENOENT) {
         cli_say(stderr, "crashq: cannot rename %s: %s\n", runs, g_strerror(errno));
         return EXIT_IO;
     }
     int status;
-    stretch->journal = seed_journal_open(stretch->directory, stretch->study->identity, options, &status);
+    stretch->journal = seed_journal_open(stretch->directory, stretch->study->identity, &request->output, &status);
     return stretch->journal == NULL ? status : description_write(&stretch->description, stretch->directory, FALSE);
 }
 
 static int stretch_finish(struct stretch *stretch)
 {
-    const struct options *options = stretch->study->options;
-    progress_begin(&stretch->progress, options->quiet);
+    const struct request *request = stretch->study->request;
+    progress_begin(&stretch->progress, request->output.quiet);
     parallel_run(&(struct parallel){.tasks = stretch->runs,
-                                    .jobs = options->jobs,
+                                    .jobs = request->jobs,
                                     .run = stretch_task,
                                     .context = stretch,
                                     .watch = stretch_watch});
@@ -241,7 +239,7 @@ static int stretch_finish(struct stretch *stretch)
         return EXIT_IO;
     g_autofree char *problem = NULL;
     struct seed_journal *written =
-        study_shard_runs(stretch->study, stretch->directory, options->shard, options->shard_count, &problem);
+        study_shard_runs(stretch->study, stretch->directory, request->shards.number, request->shards.of, &problem);
     if (written == NULL) {
         cli_say(stderr, "crashq: cannot write %s: %s. Repeat the command with --resume\n", stretch->directory, problem);
         return EXIT_IO;
@@ -253,26 +251,26 @@ static int stretch_finish(struct stretch *stretch)
 static void stretch_print(const struct stretch *stretch)
 {
     const struct study *study = stretch->study;
-    if (study->options->json) {
+    if (study->request->output.json) {
         fputs(stretch->description.json, stdout);
         return;
     }
     printf("%s\nshard %u/%u: %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs; 'crashq merge' gives the verdict\n",
-           study->base->name, study->options->shard, study->options->shard_count, stretch->runs,
+           study->base->name, study->request->shards.number, study->request->shards.of, stretch->runs,
            study->seeds * study->parts);
     cli_say(stdout, "written  %s\n", stretch->directory);
 }
 
 int study_run_shard(const struct study *study, const char *directory, study_simulate *simulate, void *context)
 {
-    const struct options *options = study->options;
+    const struct request *request = study->request;
     struct stretch stretch = {.study = study,
                               .directory = directory,
-                              .description = description_new(study, options->shard),
+                              .description = description_new(study, request->shards.number),
                               .simulate = simulate,
                               .context = context,
-                              .first = study_runs_until(study, options->shard - 1, options->shard_count)};
-    stretch.runs = study_runs_until(study, options->shard, options->shard_count) - stretch.first;
+                              .first = study_runs_until(study, request->shards.number - 1, request->shards.of)};
+    stretch.runs = study_runs_until(study, request->shards.number, request->shards.of) - stretch.first;
     int status = stretch_begin(&stretch);
     if (status == EXIT_HELD)
         status = stretch_finish(&stretch);

@@ -7,15 +7,16 @@
 
 struct study {
     const char *command;
-    const struct options *options;
+    const struct request *request;
     const struct scenario *base; /* has the source of the file */
     const char *identity;        /* for the journals of its shards */
     guint64 seed, seeds;
     guint parts;
 };
 
-/* Whether --shard, --on and --shards suit the other options. False: an error was printed. */
-gboolean study_options_valid(const struct options *options);
+/* Whether --shard, --on and --shards suit the other options. `conflict`: why one of the command's own options excludes
+ * them, or NULL. False: an error was printed. */
+gboolean study_options_valid(const struct request *request, const char *conflict);
 
 /* Simulates one run, and returns its text for the journal. Several threads call it. */
 typedef char *study_simulate(void *context, guint64 seed, guint part);

@@ -15,7 +15,7 @@ struct comparing {
     struct comparison *comparison;
 };
 
-void compare_table(const struct comparing *comparing, const struct options *options, const char *file);
+void compare_table(const struct comparing *comparing, const struct request *request, const char *file);
 char *compare_json(const struct comparing *comparing, int status); /* free it with g_free() */
 
 #endif

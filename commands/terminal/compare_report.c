@@ -182,7 +182,7 @@ static void table_verdicts(const struct comparing *comparing)
     }
 }
 
-void compare_table(const struct comparing *comparing, const struct options *options, const char *file)
+void compare_table(const struct comparing *comparing, const struct request *request, const char *file)
 {
     printf("%s\n%" G_GUINT64_FORMAT " seeds, %" G_GUINT64_FORMAT " to %" G_GUINT64_FORMAT
            ", the same for each variant\n",
@@ -190,7 +190,7 @@ void compare_table(const struct comparing *comparing, const struct options *opti
     if (comparing->seeds < comparing->asked)
         printf("INTERRUPTED after %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds: the results cover only these\n",
                comparing->seeds, comparing->asked);
-    estimate_precision(comparing->experiments, options);
+    estimate_precision(comparing->experiments, request);
     g_autofree char *json = compare_json(comparing, EXIT_HELD);
     conclusion_print(json);
     at_risk_print_all(comparing->experiments);
@@ -200,7 +200,7 @@ void compare_table(const struct comparing *comparing, const struct options *opti
     table_rarities(comparing);
     table_verdicts(comparing);
     conclusion_print_evidence(json);
-    g_autofree char *again = options_command_line("compare", options, file, comparing->seed);
+    g_autofree char *again = request_command_line("compare", request, file, comparing->seed);
     printf("\nrepeat   %s\n", again);
 }
 

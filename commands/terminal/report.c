@@ -317,9 +317,9 @@ static void table_failures(const struct experiment *experiment)
 /* ---- the last lines ---- */
 
 /* The command that repeats the first failing run, or else all runs. */
-static void table_repeat(const struct experiment *experiment, const struct options *options, const char *file)
+static void table_repeat(const struct experiment *experiment, const struct request *request, const char *file)
 {
-    struct options again = *options;
+    struct request again = *request;
     bool violated = violated_properties(experiment) != 0;
     guint64 seed = ((const struct run_result *)experiment->results->pdata[0])->seed;
     for (guint i = 0; i < experiment->results->len; i++) {
@@ -328,10 +328,10 @@ static void table_repeat(const struct experiment *experiment, const struct optio
             (violated || (run_failed_expectation(experiment, result) == NULL && result->failure == NULL)))
             continue;
         seed = result->seed;
-        again.runs = 1;
+        again.seeds.runs = 1;
         break;
     }
-    g_autofree char *line = options_command_line("run", &again, file, seed);
+    g_autofree char *line = request_command_line("run", &again, file, seed);
     printf("repeat   %s\n", line);
 }
 
@@ -369,7 +369,7 @@ static void table_head(const struct experiment *experiment)
                experiment->results->len, experiment->asked);
 }
 
-void report_table(const struct experiment *experiment, const struct options *options, const char *file)
+void report_table(const struct experiment *experiment, const struct request *request, const char *file)
 {
     g_autofree char *vacuous = NULL;
     int status = experiment_status(experiment, &vacuous);
@@ -388,7 +388,7 @@ void report_table(const struct experiment *experiment, const struct options *opt
     table_messages(experiment);
     table_availability(experiment);
     table_latency(experiment);
-    estimate_table(experiment, options);
+    estimate_table(experiment, request);
     queues_print(experiment);
     table_failovers(experiment);
     table_findings(experiment);
@@ -400,7 +400,7 @@ void report_table(const struct experiment *experiment, const struct options *opt
     printf("\nverdict  %s\n", status == EXIT_HELD ? "held" : failed);
     g_autofree char *evidence = evidence_text(experiment->scenario);
     printf("evidence %s\n", evidence);
-    table_repeat(experiment, options, file);
+    table_repeat(experiment, request, file);
     table_speed(experiment);
 }
 

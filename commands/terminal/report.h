@@ -6,7 +6,7 @@
 
 /* The report as text and as the text of result.json. `status` is that of experiment_status(). `wall` adds wall-clock
  * times, which are not written to files. */
-void report_table(const struct experiment *experiment, const struct options *options, const char *file);
+void report_table(const struct experiment *experiment, const struct request *request, const char *file);
 /* One line for each property that this run broke, with time and message of the first breach; empty if there is none.
  * Free it with g_free(). */
 char *report_breaches(const struct experiment *experiment, const struct run_result *result);

@@ -6,7 +6,7 @@
 
 struct sweep {
     const char *command, *file; /* as on the command line, for commands that repeat a run */
-    const struct options *options;
+    const struct request *request;
     struct resume *resume;
     const struct scenario *base; /* has the source of the file */
     guint64 seed;

@@ -353,17 +353,15 @@ static char *point_text(const struct sweep *sweep, const struct scenario *point)
 /* The command that runs one seed of this point. */
 static char *point_command(const struct sweep *sweep, const struct scenario *point, guint64 seed)
 {
-    struct options one = {.runs = 1, .only = point->variant};
-    one.sets = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; i + 1 < sweep->options->sets->len; i++)
-        if (!g_str_has_prefix(sweep->options->sets->pdata[i], SCENARIO_VARY))
-            g_ptr_array_add(one.sets, g_strdup(sweep->options->sets->pdata[i]));
+    g_autoptr(GPtrArray) sets = g_ptr_array_new_with_free_func(g_free);
+    for (const char **set = sweep->request->input.sets; *set != NULL; set++)
+        if (!g_str_has_prefix(*set, SCENARIO_VARY))
+            g_ptr_array_add(sets, g_strdup(*set));
     for (uint32_t i = 0; i < point->varied_count; i++)
-        g_ptr_array_add(one.sets, g_strdup_printf("%s=%s", point->varied[i].path, point->varied[i].value));
-    g_ptr_array_add(one.sets, NULL);
-    char *line = options_command_line("run", &one, sweep->file, seed);
-    g_ptr_array_unref(one.sets);
-    return line;
+        g_ptr_array_add(sets, g_strdup_printf("%s=%s", point->varied[i].path, point->varied[i].value));
+    g_ptr_array_add(sets, NULL);
+    struct request one = {.input = {.sets = (const char **)sets->pdata, .only = point->variant}};
+    return request_command_line("run", &one, sweep->file, seed);
 }
 
 /* Why a point did not hold, and the seed that shows it. */
@@ -416,7 +414,7 @@ void sweep_table(const struct sweep *sweep)
     if (seeds < first->asked)
         printf("INTERRUPTED after %u of %" G_GUINT64_FORMAT " seeds: the results cover only these\n", seeds,
                first->asked);
-    estimate_precision(sweep->experiments, sweep->options);
+    estimate_precision(sweep->experiments, sweep->request);
     g_autofree char *json = sweep_json(sweep, EXIT_HELD);
     conclusion_print(json);
     at_risk_print_all(sweep->experiments);
@@ -427,7 +425,7 @@ void sweep_table(const struct sweep *sweep)
     table_measures(sweep);
     table_verdicts(sweep);
     conclusion_print_evidence(json);
-    g_autofree char *again = options_command_line(sweep->command, sweep->options, sweep->file, sweep->seed);
+    g_autofree char *again = request_command_line(sweep->command, sweep->request, sweep->file, sweep->seed);
     printf("\nrepeat   %s\n", again);
 }
 

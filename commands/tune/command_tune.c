@@ -8,17 +8,22 @@
 #define RUNS_USUAL 30u
 #define RUNS_MIN 6u /* for the interval of a median */
 
+struct tune_options {
+    struct request request;
+    const char *minimize, *maximize;
+};
+
 static int tune_write(const struct tune *tune, const struct resume *resume, const char *directory)
 {
-    const struct options *options = tune->options;
+    const struct request *request = tune->request;
     g_autofree char *json = tune_json(tune);
-    if (options->json) {
+    if (request->output.json) {
         fputs(json, stdout);
     } else {
         tune_print_answer(tune);
         if (tune->winner != NULL)
             at_risk_print(tune->confirmed);
-        tune_print_details(tune, options->files->pdata[0]);
+        tune_print_details(tune, request->input.files->pdata[0]);
     }
     g_autoptr(GPtrArray) recordings = recordings_new();
     recordings_take(recordings, tune->scenario, tune->scenario->source);
@@ -27,9 +32,9 @@ static int tune_write(const struct tune *tune, const struct resume *resume, cons
                                         {.name = "scenario.yaml", .text = source},
                                         resume_stamp(resume),
                                         {.name = "runs.csv", .write = result_runs_csv, .content = tune->experiments}};
-    if (!result_write(options, directory, files, G_N_ELEMENTS(files), recordings))
+    if (!result_write(&request->output, directory, files, G_N_ELEMENTS(files), recordings))
         return EXIT_IO;
-    if (!options->json)
+    if (!request->output.json)
         cli_say(stdout, "written  %s\n", directory);
     return EXIT_HELD;
 }
@@ -40,13 +45,13 @@ static int tune_in_directory(struct tune *tune)
     g_autofree char *aim = g_strdup_printf("tune-%s-%s", tune->maximize ? "max" : "min", tune->path);
     g_autofree char *suffix = g_strdup_printf("%.80s-%" G_GUINT64_FORMAT, aim, tune->seed);
     g_strcanon(suffix, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS, '-');
-    g_autofree char *directory = result_directory(tune->options, scenario->name, suffix);
+    g_autofree char *directory = result_directory(tune->request, scenario->name, suffix);
     g_autoptr(GPtrArray) points = g_ptr_array_new();
     for (uint32_t i = 0; i < scenario->point_count; i++)
         g_ptr_array_add(points, scenario->points[i]);
     struct resume resume = {.command = aim, .base = scenario};
     int status;
-    tune->journal = resume_claim(&resume, points, scenario, tune->seed, tune->options, directory, &status);
+    tune->journal = resume_claim(&resume, points, scenario, tune->seed, tune->request, directory, &status);
     if (tune->journal == NULL)
         return status;
     if (tune_search(tune)) {
@@ -71,12 +76,13 @@ static gboolean scenario_has_measure(const struct scenario *scenario, const char
     return has;
 }
 
-static int tune_scenario(const struct scenario *scenario, const struct options *options)
+static int tune_scenario(const struct scenario *scenario, const struct tune_options *options)
 {
+    const struct request *request = &options->request;
     gboolean maximize = options->maximize != NULL;
     const char *option = maximize ? "--maximize" : "--minimize",
                *written = maximize ? options->maximize : options->minimize;
-    guint64 seed = options->seed_given ? options->seed : scenario->seed;
+    guint64 seed = request_seed(request, scenario);
     const struct measure_row *row = NULL;
     g_autofree char *problem = NULL, *path = measure_find(written, &row, &problem);
     if (scenario->point_count == 0)
@@ -90,47 +96,76 @@ static int tune_scenario(const struct scenario *scenario, const struct options *
     else if (!scenario_has_measure(scenario->points[0], path))
         cli_say(stderr, "crashq: %s: the scenario has no measure '%s': correct the name of the queue or consumer\n",
                 option, path);
-    else if (seed > G_MAXUINT64 - (2 * options->runs - 1))
+    else if (seed > G_MAXUINT64 - (2 * request->seeds.runs - 1))
         fprintf(stderr,
                 "crashq: tune uses twice --runs seeds, which exceeds the largest seed: choose a lower --seed\n");
     else
         return tune_in_directory(&(struct tune){.scenario = scenario,
-                                                .options = options,
+                                                .request = request,
                                                 .path = path,
                                                 .unit = row->unit,
                                                 .maximize = maximize,
                                                 .seed = seed,
-                                                .seeds = (guint)options->runs});
+                                                .seeds = (guint)request->seeds.runs});
     return EXIT_USAGE;
 }
 
-static gboolean tune_arguments_valid(const struct options *options)
+static gboolean tune_arguments_valid(const struct tune_options *options)
 {
-    if (options->files->len != 1)
+    const struct request *request = &options->request;
+    if (request->input.files->len != 1)
         fprintf(stderr, "crashq: tune takes one scenario; see 'crashq tune --help'\n");
     else if ((options->minimize == NULL) == (options->maximize == NULL))
         fprintf(stderr, "crashq: tune needs one goal, such as --minimize max-outage or --maximize availability. Limits "
                         "for other measures belong in 'expect'\n");
-    else if (options->runs < RUNS_MIN)
+    else if (request->seeds.runs < RUNS_MIN)
         fprintf(stderr, "crashq: tune needs at least %u runs to confirm a winner: raise --runs\n", RUNS_MIN);
     else
-        return result_directory_available(options);
+        return result_directory_available(request);
     return FALSE;
 }
 
-int command_tune(int argc, char **argv)
+static int tune_main(const void *parsed)
 {
-    struct options options;
-    if (!options_parse(&options, "tune", argc, argv))
-        return EXIT_USAGE;
-    if (!options.runs_given)
-        options.runs = RUNS_USUAL;
+    const struct tune_options *options = parsed;
+    const struct request *request = &options->request;
     int status = EXIT_USAGE;
     struct scenario *scenario =
-        tune_arguments_valid(&options) ? cli_load(options.files->pdata[0], &options, &status) : NULL;
+        tune_arguments_valid(options) ? cli_load(request->input.files->pdata[0], &request->input, &status) : NULL;
     if (scenario != NULL)
-        status = tune_scenario(scenario, &options);
+        status = tune_scenario(scenario, options);
     scenario_free(scenario);
-    options_clear(&options);
     return status;
 }
+
+static const char about[] =
+    "Searches the combinations of --vary for the best value of a measure, among those that meet 'expect:'. Poor\n"
+    "candidates are dropped after a few seeds, and the winner must hold again on fresh seeds. Prints the lines to\n"
+    "change, with the real broker's names if the scenario has a profile.\n"
+    "\n"
+    "  crashq tune mine.yaml --vary cluster.detector.timeout=500ms,1s,2s,5s --minimize max-outage\n"
+    "\n"
+    "The exit status is 1 if no candidate qualifies, or 3 if none could be tested.";
+
+#define OPTIONS struct tune_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE", request.input.files)},
+    {"minimize", "MEASURE", "find the lowest value of this measure; 'crashq list measures' lists them",
+     STRING(minimize)},
+    {"maximize", "MEASURE", "find the highest value of this measure", STRING(maximize)},
+    OPTION_VARY(request.input, "try"),
+    OPTIONS_SEEDS(request.seeds, "give the best candidates N seeds, and the winner N fresh ones (default: 30)"),
+    OPTIONS_INPUT(request.input),
+    OPTION_JOBS(request.jobs),
+    OPTION_RESUME(request.output),
+    OPTIONS_OUTPUT(request.output),
+};
+
+const struct command command_tune = {
+    .name = "tune",
+    .line = "find the best settings that meet the expectations",
+    .about = about,
+    OPTION_TABLE(rows),
+    .defaults = &(const OPTIONS){.request.seeds.runs = RUNS_USUAL},
+    .run = tune_main,
+};

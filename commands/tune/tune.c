@@ -56,7 +56,7 @@ static gboolean runs_finish(struct tune *tune, GArray *runs)
 {
     struct batch batch = {.tune = tune, .runs = runs};
     guint64 done = parallel_run(&(struct parallel){
-        .tasks = runs->len, .jobs = tune->options->jobs, .run = batch_task, .context = &batch, .watch = batch_watch});
+        .tasks = runs->len, .jobs = tune->request->jobs, .run = batch_task, .context = &batch, .watch = batch_watch});
     for (guint64 i = 0; i < done; i++) {
         const struct wanted_run *run = &g_array_index(runs, struct wanted_run, i);
         g_ptr_array_add(run->experiment->results, run->result);
@@ -181,7 +181,7 @@ static void tune_begin(struct tune *tune)
 gboolean tune_search(struct tune *tune)
 {
     tune_begin(tune);
-    progress_begin(&tune->progress, tune->options->quiet);
+    progress_begin(&tune->progress, tune->request->output.quiet);
     gboolean going = TRUE;
     while (going && tune->winner == NULL) {
         if (race_plan(tune->race))

@@ -26,7 +26,7 @@ struct contender { /* a combination of values */
 
 struct tune {
     const struct scenario *scenario; /* its points are the candidates */
-    const struct options *options;
+    const struct request *request;
     const char *path;
     enum measure_unit unit;
     gboolean maximize;

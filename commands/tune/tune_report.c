@@ -152,14 +152,15 @@ static void next_print(const struct tune *tune, const char *file)
 {
     const struct scenario *point = tune->confirmed->scenario;
     g_autoptr(GPtrArray) sets = g_ptr_array_new_with_free_func(g_free);
-    for (char **set = (char **)tune->options->sets->pdata; *set != NULL; set++)
+    for (const char **set = tune->request->input.sets; *set != NULL; set++)
         if (!g_str_has_prefix(*set, SCENARIO_VARY))
             g_ptr_array_add(sets, g_strdup(*set));
     for (uint32_t i = 0; i < point->varied_count; i++)
         g_ptr_array_add(sets, g_strdup_printf(SCENARIO_VARY "%s=%s", point->varied[i].path, point->varied[i].value));
     g_ptr_array_add(sets, NULL);
-    struct options options = {.runs = tune->seeds, .only = tune->options->only, .sets = sets};
-    g_autofree char *line = options_command_line("run", &options, file, tune->seed + tune->seeds);
+    struct request request = {.input = {.sets = (const char **)sets->pdata, .only = tune->request->input.only},
+                              .seeds.runs = tune->seeds};
+    g_autofree char *line = request_command_line("run", &request, file, tune->seed + tune->seeds);
     printf("winner   %s\n", line);
 }
 
@@ -177,7 +178,7 @@ void tune_print_details(const struct tune *tune, const char *file)
         changes_print(tune);
     contenders_print(tune);
     g_autofree char *evidence = evidence_text(tune->winner != NULL ? tune->confirmed->scenario : tune->scenario);
-    g_autofree char *line = options_command_line("tune", tune->options, file, tune->seed),
+    g_autofree char *line = request_command_line("tune", tune->request, file, tune->seed),
                     *measure = text_shell_quoted(tune->path);
     printf("\nevidence %s\n", evidence);
     printf("runs     %" G_GUINT64_FORMAT "; the full sweep has %" G_GUINT64_FORMAT "\n", tune->runs_used,

@@ -50,7 +50,7 @@ int main(int argc, char **argv)
     cli_problems_print(problems);
     CHECK(scenario != NULL);
     struct tune tune = {.scenario = scenario,
-                        .options = &(struct options){.quiet = TRUE},
+                        .request = &(struct request){.output.quiet = true},
                         .path = MEASURE,
                         .unit = MEASURE_SECONDS,
                         .seed = argc > 2 ? strtoull(argv[2], NULL, 10) : 1,

@@ -15,7 +15,7 @@ static void journal_try(const char *text, const uint8_t *data, size_t size)
 {
     g_autofree char *directory = g_dir_make_tmp(NULL, NULL);
     g_autofree char *path = g_build_filename(directory, SEED_JOURNAL_FILE, NULL);
-    struct options options = {.resume = TRUE, .quiet = TRUE};
+    struct output_options options = {.resume = TRUE, .quiet = TRUE};
     int status;
     struct seed_journal *writer = seed_journal_open(directory, "fuzz", &options, &status);
     guint64 seed = digest_bytes(data, size, 0).low; /* so that the input has no record of it */

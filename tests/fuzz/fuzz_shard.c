@@ -22,7 +22,8 @@ static char *shard_make(const char *json, const char *end)
     g_autofree char *seeds = g_build_filename(directory, SEED_JOURNAL_FILE, NULL);
     g_autofree char *runs = g_build_filename(directory, SHARD_RUNS_FILE, NULL);
     int status;
-    struct seed_journal *journal = seed_journal_open(directory, "fuzz", &(struct options){.quiet = TRUE}, &status);
+    struct seed_journal *journal =
+        seed_journal_open(directory, "fuzz", &(struct output_options){.quiet = TRUE}, &status);
     seed_journal_add(journal, 1, 0, "first");
     CHECK(rename(seeds, runs) == 0);
     seed_journal_close(journal, TRUE);

@@ -40,4 +40,12 @@ END
   [ $# -eq 0 ] || printf '%s\n' "$@" >>"$file"
 }
 
+# offers WORDS ARGUMENTS...: bash completes the last argument to these words. Evaluate 'crashq describe completion' first.
+completed() { # words after crashq
+  COMP_WORDS=("$crashq" "$@") COMP_CWORD=$#
+  _crashq "$crashq" "${COMP_WORDS[-1]}" "${COMP_WORDS[-2]}"
+  echo "${COMPREPLY[*]}"
+}
+offers() { [ "$(completed "${@:2}")" = "$1" ] || fail "'${*:2}' completes to '$(completed "${@:2}")', not '$1'"; }
+
 finish() { [ "$failures" -eq 0 ] || { echo "$failures failures"; exit 1; }; }

@@ -13,7 +13,7 @@
 #include "commands/folder/seed_journal.h"
 #include "sim/scenario/load.h"
 
-static const struct options resuming = {.resume = TRUE, .quiet = TRUE, .runs = 3, .jobs = 1};
+static const struct output_options resuming = {.resume = TRUE, .quiet = TRUE};
 
 struct fixture {
     char *directory, *path;
@@ -135,7 +135,8 @@ static void an_experiment_takes_a_recorded_run_and_repeats_an_unreadable_one(voi
     add(*state, 3, half);
 
     struct seed_journal *journal = opened(*state);
-    GPtrArray *experiments = experiments_run_precisely(scenarios, 1, &resuming, journal);
+    const struct request request = {.seeds.runs = 3, .jobs = 1, .output = resuming};
+    GPtrArray *experiments = experiments_run_precisely(scenarios, 1, &request, journal);
     seed_journal_close(journal, TRUE);
     const struct experiment *resumed = experiments->pdata[0];
     g_autofree char *again = run_record_text(resumed, resumed->results->pdata[1]);

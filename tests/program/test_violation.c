@@ -52,10 +52,7 @@ static void expect_text(const char *text, const char *pattern, bool present)
 
 static void table_print(const void *experiment)
 {
-    struct options options;
-    assert_true(options_parse(&options, "run", 0, (char *[]){NULL}));
-    report_table(experiment, &options, "violation.yaml");
-    options_clear(&options);
+    report_table(experiment, &(struct request){.input.sets = (const char *[]){NULL}}, "violation.yaml");
 }
 
 /* The report of one run in a shape that `spoil` has changed. */

@@ -197,7 +197,7 @@ static inline int play_end(struct play *play, enum guest_ending how)
     g_ptr_array_add(play->experiment->results, play->result);
     experiment_judge(play->experiment);
     if (play->result->failure != NULL || run_violated(play->experiment, play->result) != 0) {
-        report_table(play->experiment, &(struct options){0}, NULL);
+        report_table(play->experiment, &(struct request){0}, NULL);
         fail_msg("%s", play->yaml);
     }
     assert_true(digest_equal(live->guest->fingerprint, play->scenario->guest->fingerprint));

@@ -1,0 +1,151 @@
+#include "commands/cli/request.h"
+
+#include <string.h>
+
+#include "analysis/text/say.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/text_file.h"
+#include "sim/scenario/value.h"
+
+#define RUNS_FOR_PRECISION 1000u /* the default of --runs with --precision */
+#define JOBS_MAX 1024u
+
+struct scenario *cli_load(const char *file, const struct input_options *input, int *ret_status)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    bool io_error = false;
+    struct scenario *scenario = scenario_load_variant(file, input->only, input->sets, &problems, &io_error);
+    cli_problems_print(problems);
+    *ret_status = scenario != NULL ? EXIT_HELD : io_error ? EXIT_IO : EXIT_USAGE;
+    return scenario;
+}
+
+guint64 request_seed(const struct request *request, const struct scenario *scenario)
+{
+    return request->seeds.seed_given ? request->seeds.seed : scenario->seed;
+}
+
+char *request_command_line(const char *command, const struct request *request, const char *file, guint64 seed)
+{
+    GString *line = g_string_new("crashq ");
+    g_autofree char *quoted_file = text_shell_quoted(file);
+    gboolean plain =
+        strspn(file, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+") == strlen(file);
+    gboolean option_like = file[0] == '-' && file[1] != '\0';
+    g_string_append_printf(line, "%s %s%s --seed %" G_GUINT64_FORMAT, command, option_like ? "./" : "",
+                           plain ? file : quoted_file, seed);
+    if (request->seeds.runs > 1)
+        g_string_append_printf(line, " --runs %" G_GUINT64_FORMAT, request->seeds.runs);
+    if (request->input.only != NULL) /* needs no quotes, because it is the name of a variant */
+        g_string_append_printf(line, " --only %s", request->input.only);
+    if (request->seeds.precision > 0)
+        g_string_append_printf(line, " --precision %.7g%%", request->seeds.precision * 100);
+    for (const char **set = request->input.sets; *set != NULL; set++) {
+        gboolean vary = g_str_has_prefix(*set, SCENARIO_VARY);
+        g_autofree char *quoted = text_shell_quoted(*set + (vary ? strlen(SCENARIO_VARY) : 0));
+        g_string_append_printf(line, " --%s %s", vary ? "vary" : "set", quoted);
+    }
+    return g_string_free(line, FALSE);
+}
+
+/* ---- parsers ---- */
+
+bool option_vary(const char *name, const char *text, void *member)
+{
+    g_autofree char *set = g_strconcat(SCENARIO_VARY, text, NULL);
+    return option_append(name, set, member);
+}
+
+/* A commit hash counts with its first 7 digits, so that a short one is the same seed. Decimal digits are a number. */
+bool option_seed(const char *name, const char *text, void *member)
+{
+    enum { HASH_MIN = 7, HASH_MAX = 40 };
+    struct seed_options *seeds = member;
+    seeds->seed_given = true;
+    size_t length = strlen(text);
+    bool digits = length > 0 && strspn(text, G_CSET_DIGITS) == length;
+    if (!digits && length >= HASH_MIN && length <= HASH_MAX && strspn(text, G_CSET_DIGITS "abcdefABCDEF") == length) {
+        g_autofree char *head = g_strndup(text, HASH_MIN);
+        seeds->seed = g_ascii_strtoull(head, NULL, 16);
+        return true;
+    }
+    if (g_ascii_string_to_unsigned(text, 10, 0, G_MAXUINT64, &seeds->seed, NULL))
+        return true;
+    cli_say(stderr,
+            "crashq: --%s takes a whole number from 0 to %" G_GUINT64_FORMAT
+            " or a commit hash of %d to %d hexadecimal digits, not '%s'%s\n",
+            name, G_MAXUINT64, HASH_MIN, HASH_MAX, text, digits ? ", which is too large" : "");
+    return false;
+}
+
+bool option_runs(const char *name, const char *text, void *member)
+{
+    struct seed_options *seeds = member;
+    seeds->runs_given = true;
+    return option_number(name, text, RUNS_MAX, &seeds->runs);
+}
+
+bool option_precision(const char *name, const char *text, void *member)
+{
+    uint32_t ppm = 0;
+    g_autofree char *problem = value_share(text, &ppm);
+    *(double *)member = (double)ppm / 1e6;
+    if (problem == NULL && ppm > 0)
+        return true;
+    cli_say(stderr, "crashq: --%s takes a share above 0, such as 5%%, not '%s'\n", name, text);
+    return false;
+}
+
+bool seed_options_finish(void *member)
+{
+    struct seed_options *seeds = member;
+    if (seeds->runs == 0)
+        seeds->runs = seeds->precision > 0 ? RUNS_FOR_PRECISION : 1;
+    if (seeds->seed <= G_MAXUINT64 - (seeds->runs - 1))
+        return true;
+    cli_say(stderr, "crashq: --seed plus --runs exceeds the largest seed, %" G_GUINT64_FORMAT "\n", G_MAXUINT64);
+    return false;
+}
+
+static bool count_read(const char *name, const char *text, guint most, guint *ret_count)
+{
+    guint64 number;
+    if (!option_number(name, text, most, &number))
+        return false;
+    *ret_count = (guint)number;
+    return true;
+}
+
+bool option_jobs(const char *name, const char *text, void *member)
+{
+    return count_read(name, text, JOBS_MAX, member);
+}
+
+bool option_tasks(const char *name, const char *text, void *member)
+{
+    return count_read(name, text, SHARDS_MAX, member);
+}
+
+bool option_shard(const char *name, const char *text, void *member)
+{
+    struct shard_options *shards = member;
+    g_auto(GStrv) parts = g_strsplit(text, "/", 2);
+    guint64 number, count;
+    if (g_strv_length(parts) == 2 && g_ascii_string_to_unsigned(parts[1], 10, 1, SHARDS_MAX, &count, NULL) &&
+        g_ascii_string_to_unsigned(parts[0], 10, 1, count, &number, NULL)) {
+        shards->number = (guint)number;
+        shards->of = (guint)count;
+        return true;
+    }
+    cli_say(stderr, "crashq: --%s takes I/N with I from 1 to N and N up to %u, such as 1/4, not '%s'\n", name,
+            SHARDS_MAX, text);
+    return false;
+}
+
+bool option_scheduler(const char *name, const char *text, void *member)
+{
+    if (g_str_equal(text, "slurm"))
+        return option_flag(name, text, member);
+    cli_say(stderr, "crashq: --%s takes 'slurm', not '%s'. With other schedulers, use --shard\n", name, text);
+    return false;
+}

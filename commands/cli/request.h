@@ -1,0 +1,98 @@
+/* The groups of options that several commands share, with their rows for the table of a command (command.h). */
+#ifndef CRASHQ_CLI_REQUEST_H
+#define CRASHQ_CLI_REQUEST_H
+
+#include "commands/cli/command.h"
+#include "sim/scenario/scenario.h"
+
+#define RUNS_MAX 1000000u
+#define SHARDS_MAX 10000u
+
+struct input_options {
+    GPtrArray *files;  /* char* */
+    const char **sets; /* of --set and --vary, as in sim/scenario/load.h; NULL-terminated */
+    const char *only;  /* the name of a variant; NULL: the scenario itself */
+};
+
+struct seed_options {
+    guint64 seed, runs;
+    bool seed_given, runs_given;
+    double precision; /* the half-width of intervals relative to their centres; 0: not given */
+};
+
+struct output_options {
+    const char *out;
+    bool force, resume, json, quiet;
+};
+
+struct shard_options {
+    guint number, of;          /* --shard NUMBER/OF; 0: not given */
+    bool slurm;                /* --on slurm */
+    guint tasks;               /* --shards; 0: not given */
+    const GPtrArray *merged;   /* each struct shard that `crashq merge` joins; otherwise NULL */
+    const char *merged_digest; /* of their scenario */
+};
+
+/* A request to simulate a scenario and to store the result. */
+struct request {
+    struct input_options input;
+    struct seed_options seeds;
+    guint jobs; /* 0: all cores */
+    struct shard_options shards;
+    struct output_options output;
+};
+
+/* Loads a scenario and prints its problems. NULL: it was not loaded; *ret_status is the exit status. */
+struct scenario *cli_load(const char *file, const struct input_options *input, int *ret_status);
+/* Returns --seed, or else the seed of the scenario. */
+guint64 request_seed(const struct request *request, const struct scenario *scenario);
+/* The command line that repeats a request, quoted for a shell. Free it with g_free(). */
+char *request_command_line(const char *command, const struct request *request, const char *file, guint64 seed);
+
+/* ---- rows; the first parameter names the group in OPTIONS ---- */
+
+// clang-format off
+// NOLINTBEGIN(bugprone-macro-parentheses): the parameters are members
+#define OPTION_SET(input) \
+    {"set", "PATH=VALUE", "override a key, as in --set queues.orders.fsync=never; can be repeated", \
+     REPEATED(option_append, input.sets)}
+#define OPTIONS_INPUT(input) OPTION_SET(input), {"only", "NAME", "use this variant of the scenario", STRING(input.only)}
+#define OPTION_VARY(input, verb) \
+    {"vary", "PATH=A,B,...", verb " each of these values; several --vary give all combinations", \
+     REPEATED(option_vary, input.sets)}
+#define OPTION_SEED(seeds) \
+    {"seed", "N", "seed of all random values: a number, or a commit hash of 7 to 40 hexadecimal digits", \
+     PARSED(option_seed, struct seed_options, seeds), .finish = seed_options_finish}
+#define OPTIONS_SEEDS(seeds, help_of_runs) \
+    OPTION_SEED(seeds), {"runs", "N", help_of_runs, PARSED(option_runs, struct seed_options, seeds)}
+#define OPTION_PRECISION(seeds) \
+    {"precision", "SHARE", \
+     "add seeds, up to --runs (1000), until the intervals of measures in 'expect' are within 5%", \
+     PARSED(option_precision, double, seeds.precision)}
+#define OPTION_JOBS(jobs) \
+    {"jobs", "N", "use N cores (default: all); the results do not depend on it", PARSED(option_jobs, guint, jobs)}
+#define OPTIONS_SHARDS(shards) \
+    {"shard", "I/N", "run only part I of N, from 1/N to N/N; 'crashq merge' joins the parts", \
+     PARSED(option_shard, struct shard_options, shards)}, \
+    {"on", "slurm", "run the shards as a Slurm job array, each on --jobs cores (default: 1), and merge them", \
+     PARSED(option_scheduler, bool, shards.slurm)}, \
+    {"shards", "N", "with --on: divide the runs into N shards", PARSED(option_tasks, guint, shards.tasks)}
+#define OPTION_RESUME(output) \
+    {"resume", NULL, "continue from the seeds that this command has finished, up to --runs seeds in all", \
+     FLAG(output.resume)}
+#define OPTIONS_FOLDER(output) \
+    {"out", "DIR", "write the results to DIR, which must not exist unless --force is given", STRING(output.out)}, \
+    {"force", NULL, "replace the results in an existing directory", FLAG(output.force)}
+#define OPTIONS_OUTPUT(output) \
+    OPTIONS_FOLDER(output), \
+    {"json", NULL, "print the result as JSON instead of the table", FLAG(output.json)}, \
+    {"quiet", NULL, "print no progress", FLAG(output.quiet)}
+// NOLINTEND(bugprone-macro-parentheses)
+// clang-format on
+
+option_parser option_vary, option_seed, option_runs, option_precision, option_jobs, option_shard, option_scheduler,
+    option_tasks;
+/* Sets the default of --runs, unless the command has its own, and checks that the last seed exists. */
+bool seed_options_finish(void *member);
+
+#endif
