@@ -27,6 +27,7 @@ struct reteller {
 
 struct page_wishes {
     bool stories, slider, figures;
+    bool all;                      /* the terminal does not shorten its tables and lists */
     const struct reteller *retell; /* NULL: no run is repeated */
     /* Only the command that has just made the result knows these; otherwise they are NULL. */
     const struct scenario *scenario; /* for the reteller */
