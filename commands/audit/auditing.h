@@ -15,7 +15,7 @@ struct audit_risk {
 
 struct audit {
     const struct request *request;
-    bool all; /* --all */
+    bool all;                        /* --all */
     const struct scenario *scenario; /* of the user */
     const struct tree_node *tree;
     guint64 seed;

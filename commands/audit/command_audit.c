@@ -43,8 +43,7 @@ static int audit_scenario(const struct scenario *scenario, const GPtrArray *note
         audit_new(scenario, scenario->source != NULL ? scenario->source : scenario->tree, notes, request, options->all);
     if (audit == NULL)
         return EXIT_USAGE;
-    g_autofree char *suffix =
-        g_strdup_printf("audit-%" G_GUINT64_FORMAT, request_seed(request, scenario));
+    g_autofree char *suffix = g_strdup_printf("audit-%" G_GUINT64_FORMAT, request_seed(request, scenario));
     g_autofree char *directory = result_directory(request, scenario->name, suffix);
     int status = audit_finish(audit, request, directory);
     audit_free(audit);

@@ -12,6 +12,9 @@ char *imported_read(const char *path, struct import_file *ret_file, int *ret_sta
 char *imported_scenario(const struct import_file *definitions, const struct input_options *input, const char *config,
                         GPtrArray **ret_notes, int *ret_status);
 
-#define OPTION_CONFIG(member) {"config", "FILE", "also read the settings of this rabbitmq.conf", STRING(member)}
+#define OPTION_CONFIG(member)                                                                                          \
+    {                                                                                                                  \
+        "config", "FILE", "also read the settings of this rabbitmq.conf", STRING(member)                               \
+    }
 
 #endif

@@ -121,8 +121,8 @@ static const char about[] =
 #define OPTIONS struct report_options
 static const struct option_row rows[] = {
     {ARGUMENTS("RESULT...", files)},
-    {"output", "FILE", "FILE.html, FILE.md, FILE.xml or FILE.txt (default: standard output)",
-     STRING(output), .letter = 'o'},
+    {"output", "FILE", "FILE.html, FILE.md, FILE.xml or FILE.txt (default: standard output)", STRING(output),
+     .letter = 'o'},
     {"as", "FORMAT", "html, markdown, junit or text (default: by the name of the file)", STRING(as)},
     {"quiet", NULL, "do not print the name of the written file", FLAG(quiet)},
 };

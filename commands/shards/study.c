@@ -22,10 +22,10 @@ gboolean study_options_valid(const struct request *request, const char *conflict
         {!request->shards.slurm && request->shards.tasks > 0,
          "needs --on slurm. To run one shard here, write for example --shard 1/4"},
     };
-    const char *option = request->shards.number > 0    ? "--shard"
-                         : request->shards.slurm      ? "--on slurm"
+    const char *option = request->shards.number > 0  ? "--shard"
+                         : request->shards.slurm     ? "--on slurm"
                          : request->shards.tasks > 0 ? "--shards"
-                                               : NULL;
+                                                     : NULL;
     for (size_t i = 0; option != NULL && i < G_N_ELEMENTS(conflicts); i++) {
         if (conflicts[i].given) {
             fprintf(stderr, "crashq: %s %s\n", option, conflicts[i].problem);
