@@ -2,8 +2,8 @@
  * has room again, RabbitMQ admits the channels that publish to it for the first time (register_enqueuer in
  * rabbit_fifo.erl). Only nodes for real clients, with `channel_errors`, tell channels apart like this.
  *
- * state.crossings counts how often the queue has gone beyond its limits or back, so it is odd while it is beyond them.
- * rulebook.admitted maps a channel and a queue to this number at their first publish.
+ * rule_state.crossings counts how often the queue has gone beyond its limits or back, so it is odd while it is beyond
+ * them. rulebook.admitted maps a channel and a queue to this number at their first publish.
  *
  * RabbitMQ sends all messages of a commit before it can hear that the queue is full. So a queue that has admitted one
  * of them admits the others, too. */
@@ -18,11 +18,12 @@ static uint64_t admission_key(const struct channel *channel, uint16_t queue)
     return (uint64_t)channel->slot << 32 | (uint64_t)channel->number << 16 | queue;
 }
 
-void admission_hear(struct node *node, const struct frame *full)
+void admission_hear(struct node *node, const struct reply *reply)
 {
-    struct rule_state *state = rule_state_at(node, full->queue);
-    session_at(node, full->queue)->full = full->count != FULL_NOT;
-    if (broker_of(node)->channel_errors && state->crossings % 2 != (full->count == FULL_BEYOND))
+    CHECK(reply->kind == REPLY_FULL && reply->full.fullness <= FULL_STILL);
+    struct rule_state *state = rule_state_at(node, reply->queue);
+    session_at(node, reply->queue)->full = reply->full.fullness != FULL_NOT;
+    if (broker_of(node)->channel_errors && state->crossings % 2 != (reply->full.fullness == FULL_BEYOND))
         state->crossings++;
 }
 

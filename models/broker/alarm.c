@@ -117,7 +117,9 @@ bool alarms_hold(struct step *step, uint16_t slot, const struct frame *publish)
     if (parks && connection->parked == UINT16_MAX) {
         connection_close(step, slot);
     } else if (parks) {
-        buffered_push(node, &broker->parked, publish)->node = slot;
+        struct buffered *item = buffered_add(node, &broker->parked);
+        item->slot = slot;
+        item->frame = *publish;
         connection->parked++;
     }
     return parks;
@@ -129,9 +131,9 @@ void alarms_release(struct step *step)
     if (!step_afford(step, PUBLISH_OUTPUTS))
         return;
     struct buffered item = buffered_pop(node, &broker_of(node)->parked);
-    connection_at(node, (uint16_t)item.node)->parked--;
+    connection_at(node, (uint16_t)item.slot)->parked--;
     step->prepaid = true;
-    recv_publish(step, (uint16_t)item.node, &item.frame);
+    recv_publish(step, (uint16_t)item.slot, &item.frame);
 }
 
 void alarms_forget(struct node *node, uint16_t slot)

@@ -9,7 +9,7 @@
 #define CRASHQ_BROKER_BLOCK_H
 
 #include "models/broker/broker.h"
-#include "models/replication/replication.h"
+#include "models/broker/session_messages.h"
 
 enum node_phase {
     PHASE_DOWN,    /* initialised; the first input must be BOOT */
@@ -29,9 +29,9 @@ struct broker {
     uint16_t routes;
     uint16_t sent_max; /* unanswered publishes in a session, see publish.c */
     uint32_t unconfirmed_max;
-    uint32_t forwarded_many;                                     /* see struct core_sizes */
+    uint32_t forwarded_many;                                      /* see struct core_sizes */
     uint32_t buffered, tickets, parcels, channels, subscriptions; /* numbers of objects */
-    uint32_t entering;                                           /* publishes in inboxes */
+    uint32_t entering;                                            /* publishes in inboxes */
     uint16_t connections, peer_slots;
     uint16_t flushing; /* connections with something to send now */
     uint16_t turn;     /* the queue that delivers next; REBUILD: the next queue */
@@ -39,12 +39,12 @@ struct broker {
     uint8_t continues; /* an OUTPUT_CONTINUE is pending */
     uint8_t keeps_clients;
     uint8_t channel_errors;
-    uint32_t topology_table; /* declare.c; 0: none */
-    uint32_t rulebook_table; /* rulebook.h; 0: none */
-    uint32_t node_alarms;    /* enum alarm, in two bits for each node */
-    struct list deferred;    /* struct buffered, see deferred.c */
-    struct list parked;      /* struct buffered: publishes of blocked connections */
-    uint8_t alarms;          /* of all nodes together */
+    uint32_t topology_table;                /* declare.c; 0: none */
+    uint32_t rulebook_table;                /* rulebook.h; 0: none */
+    uint32_t node_alarms;                   /* enum alarm, in two bits for each node */
+    struct list deferred;                   /* struct buffered, see deferred.c */
+    struct list parked;                     /* struct buffered: PUBLISH frames of blocked connections */
+    uint8_t alarms;                         /* of all nodes together */
     uint8_t forced_alarms, measured_alarms; /* of this one */
     uint8_t reserved[5];
 };
@@ -60,30 +60,34 @@ static inline void *object_at(const struct node *node, uint32_t at)
     return arena_at(&node->pool.arena, at);
 }
 
-/* A frame that waits: for a send window, for the leader's attention, or until it is safe. */
+/* An element of a list of things that wait. Each list names the member of the union that it uses. */
 struct buffered {
     uint32_t next;
-    struct content_ref content; /* of a FORWARD in an inbox */
-    uint64_t node;              /* at a leader: the node of the session; parked: the slot; enum deferred_kind */
+    uint32_t purged; /* a PURGE in an inbox: the messages that it has removed so far */
+    union {
+        uint64_t node; /* in an inbox or outbox: the node of the session */
+        uint64_t slot; /* in broker.parked: the connection */
+        uint64_t kind; /* in broker.deferred: enum deferred_kind */
+    };
     struct safety safety;
     union {
         struct frame frame;
+        struct request request;
+        struct reply reply;
         struct observation observation;
     };
 };
 static_assert(sizeof(struct buffered) == 96, "no padding in stored structs");
 
-static inline struct buffered *buffered_push(struct node *node, struct list *list, const struct frame *frame)
+/* Appends a zeroed element. */
+static inline struct buffered *buffered_add(struct node *node, struct list *list)
 {
     uint32_t at = pool_take(&node->pool, UNITS_OF(struct buffered));
-    struct buffered *item = object_at(node, at);
-    item->frame = *frame;
     list_push(&node->pool.arena, list, at);
     broker_of(node)->buffered++;
-    return item;
+    return object_at(node, at);
 }
 
-/* The caller takes over its content. */
 static inline struct buffered buffered_pop(struct node *node, struct list *list)
 {
     uint32_t at = list_pop(&node->pool.arena, list);
@@ -93,8 +97,22 @@ static inline struct buffered buffered_pop(struct node *node, struct list *list)
     return item;
 }
 
+/* Removes the elements of one node or slot. */
+static inline void buffered_drop(struct node *node, struct list *list, uint16_t of)
+{
+    struct list kept = {0};
+    while (list->first != 0) {
+        if (((const struct buffered *)object_at(node, list->first))->node == of)
+            buffered_pop(node, list);
+        else
+            list_push(&node->pool.arena, &kept, list_pop(&node->pool.arena, list));
+    }
+    *list = kept;
+}
+
 /* deferred.c */
 enum deferred_kind { DEFERRED_DEAD_LETTER, DEFERRED_OBSERVATION };
+void dead_letter_defer(struct node *node, const struct reply *letter);
 void observe_or_defer(struct step *step, const struct observation *seen); /* needs no room in the step */
 void deferred_run(struct step *step);
 

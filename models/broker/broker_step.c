@@ -22,43 +22,23 @@ static bool recv_of_peer(struct step *step, uint16_t peer, const struct frame *f
     }
     if (!queue_exists(node, frame->queue))
         return frame->queue < node->queues;
+    if (frame->term >> GENERATION_SHIFT != generation_of(&node->pool, frame->queue))
+        return true;
     struct frame plain;
     if (node->pool.generations) {
-        if (frame->term >> GENERATION_SHIFT != generation_of(&node->pool, frame->queue))
-            return true;
         plain = *frame;
         plain.term = (uint32_t)plain.term;
         frame = &plain;
     }
-    switch (frame->kind) {
-    case FRAME_FORWARD:
-        leader_receive(step, peer, frame, content_new(&node->pool, &frame->message));
-        return true;
-    case FRAME_CONSUME:
-    case FRAME_FLOW:
-    case FRAME_ACK:
-    case FRAME_HELD:
-    case FRAME_CANCEL:
-    case FRAME_REPORTED:
-    case FRAME_RESUME:
-    case FRAME_GET:
-    case FRAME_COUNT:
-    case FRAME_PURGE:
-    case FRAME_QOS:
-        leader_receive(step, peer, frame, (struct content_ref){0});
-        return true;
-    case FRAME_COMMITTED:
-    case FRAME_DELIVER:
-    case FRAME_CANCELLED:
-    case FRAME_RESUMED:
-    case FRAME_SUBSCRIBED:
-    case FRAME_FULL:
-    case FRAME_DONE:
-        session_receive(step, peer, frame);
-        return true;
-    default:
+    struct request request;
+    struct reply reply;
+    if (request_decode(&node->pool, frame, &request))
+        leader_receive(step, peer, &request);
+    else if (reply_decode(frame, &reply))
+        session_receive(step, peer, &reply);
+    else
         return replication_receive(step, peer, frame);
-    }
+    return true;
 }
 
 static bool recv_of_client(struct step *step, uint16_t slot, const struct frame *frame)

@@ -53,7 +53,7 @@ static void tags_anchor(const struct node *node, uint16_t slot, struct anchors *
         delivery = frame->kind == FRAME_DELIVER ? lower_of(delivery, frame->tag) : delivery;
     }
     for (uint32_t at = broker_of(node)->parked.first; at != 0; at = buffered_at(node, at)->next)
-        if (buffered_at(node, at)->node == slot && buffered_at(node, at)->frame.tag != 0)
+        if (buffered_at(node, at)->slot == slot && buffered_at(node, at)->frame.tag != 0)
             publish = lower_of(publish, buffered_at(node, at)->frame.tag);
     anchor_add(anchors, ANCHOR_DELIVERY_TAG, slot, delivery);
     anchor_add(anchors, ANCHOR_PUBLISH_TAG, slot, publish);
@@ -134,15 +134,15 @@ static void chain_move(struct canonical *canonical, uint32_t *first, uint32_t un
 
 static void withheld_moved(void *context, void *copy)
 {
-    struct frame *frame = &((struct buffered *)copy)->frame;
-    frame->tag -= lowered_by(context, ANCHOR_PLACE, frame->queue);
+    struct reply *reply = &((struct buffered *)copy)->reply;
+    reply->deliver.place -= lowered_by(context, ANCHOR_PLACE, reply->queue);
 }
 
 static void parked_moved(void *context, void *copy)
 {
     struct buffered *item = copy;
     if (item->frame.tag != 0)
-        item->frame.tag -= lowered_by(context, ANCHOR_PUBLISH_TAG, (uint16_t)item->node);
+        item->frame.tag -= lowered_by(context, ANCHOR_PUBLISH_TAG, (uint16_t)item->slot);
 }
 
 static void channel_moved(void *context, void *copy)
@@ -186,18 +186,26 @@ static void parcel_moved(void *context, void *copy)
 }
 
 /* log.synced and log.asked matter only for the replies that they cover. */
-static void session_item_moved(void *context, void *copy)
+static void safety_moved(void *context, void *copy)
 {
     struct canonical *canonical = context;
     struct buffered *item = copy;
     const struct log *log = &canonical->from->log;
     uint64_t record = item->safety.record;
-    content_move(&canonical->mover, &item->content);
-    if (item->frame.kind == FRAME_ACK)
-        item->frame.tag -= lowered_by(canonical, ANCHOR_PLACE, item->frame.queue);
     item->safety.record = record <= log->synced ? 0 : record - lowered_by(canonical, ANCHOR_LOG, 0);
     if (record <= log->asked && canonical->to->log.asked < item->safety.record)
         canonical->to->log.asked = item->safety.record;
+}
+
+static void request_moved(void *context, void *copy)
+{
+    struct canonical *canonical = context;
+    struct request *request = &((struct buffered *)copy)->request;
+    if (request->kind == REQUEST_FORWARD)
+        content_move(&canonical->mover, &request->forward.content);
+    else if (request->kind == REQUEST_ACK)
+        request->ack.place -= lowered_by(canonical, ANCHOR_PLACE, request->queue);
+    safety_moved(context, copy);
 }
 
 static void queue_copy(struct canonical *canonical, uint16_t queue)
@@ -215,8 +223,8 @@ static void queue_copy(struct canonical *canonical, uint16_t queue)
     mover_list(mover, &session->unsent, UNITS_OF(struct parcel), parcel_moved, mover);
     mover_list(mover, &session->settled, UNITS_OF(struct delivery), NULL, NULL);
     mover_map(mover, &session->subscriptions, 0, UNITS_OF(struct subscription), NULL, NULL);
-    mover_list(mover, &leader_at(node, queue)->inbox, UNITS_OF(struct buffered), session_item_moved, canonical);
-    mover_list(mover, &leader_at(node, queue)->outbox, UNITS_OF(struct buffered), session_item_moved, canonical);
+    mover_list(mover, &leader_at(node, queue)->inbox, UNITS_OF(struct buffered), request_moved, canonical);
+    mover_list(mover, &leader_at(node, queue)->outbox, UNITS_OF(struct buffered), safety_moved, canonical);
     if (queue_at(node, queue)->ruled)
         mover_map(mover, &rule_state_at(node, queue)->absent, 0, 0, NULL, NULL);
 }

@@ -45,7 +45,7 @@ static void channel_empty(struct step *step, struct channel *channel)
     }
     for (uint32_t at = broker_of(node)->parked.first; at != 0; at = *list_link(&node->pool.arena, at)) {
         struct buffered *item = object_at(node, at);
-        if (item->node == channel->slot && item->frame.channel == channel->number)
+        if (item->slot == channel->slot && item->frame.channel == channel->number)
             item->frame.tag = 0;
     }
     tickets_orphan(node, channel);

@@ -144,7 +144,7 @@ void connection_send(struct step *step, uint16_t slot, const struct frame *frame
         return;
     }
     mark_if(&node->marks, MARK_FRAME_WAITS, connection->blocked);
-    buffered_push(node, &connection->unsent, frame);
+    buffered_add(node, &connection->unsent)->frame = *frame;
     connection->unsent_count++;
     connection_flushes(node, slot, !connection->blocked);
 }
@@ -156,7 +156,7 @@ void connections_forget_queue(struct node *node, uint16_t queue)
         for (uint32_t left = connection->unsent_count; left > 0; left--) {
             struct buffered item = buffered_pop(node, &connection->unsent);
             if (item.frame.queue != queue || item.frame.kind == FRAME_ALARM)
-                buffered_push(node, &connection->unsent, &item.frame);
+                buffered_add(node, &connection->unsent)->frame = item.frame;
             else if (--connection->unsent_count == 0)
                 connection_flushes(node, slot, false);
         }

@@ -35,7 +35,7 @@ struct channel {
     uint16_t slot, number;
     uint16_t published;   /* 1 + the last queue that it published to while this node served it; 0: none */
     uint16_t cancelled;   /* the node has cancelled a consumer, whose answers may still arrive */
-    struct list withheld; /* struct buffered: deliveries beyond `prefetch` */
+    struct list withheld; /* struct buffered: DELIVER replies beyond `prefetch` */
     uint64_t watched;     /* no delivery before this tag can time out any more */
     uint16_t prefetch;    /* of all its consumers together; 0: unlimited */
     uint8_t limited;      /* ... is reached */

@@ -17,16 +17,11 @@ static uint16_t subscription_number(const struct subscription *subscription)
     return (uint16_t)(subscription->name >> 16);
 }
 
-static void request(struct step *step, const struct subscription *subscription, struct frame *frame)
+void subscription_request(struct step *step, const struct subscription *subscription, struct request *request)
 {
-    frame->queue = subscription->queue;
-    frame->hint = subscription->name;
-    session_request(step, frame, (struct content_ref){0});
-}
-
-void subscription_request(struct step *step, const struct subscription *subscription, struct frame *frame)
-{
-    request(step, subscription, frame);
+    request->queue = subscription->queue;
+    request->consumer = subscription->name;
+    session_request(step, request);
 }
 
 static bool is_paused(const struct node *node, const struct subscription *subscription)
@@ -37,13 +32,21 @@ static bool is_paused(const struct node *node, const struct subscription *subscr
 
 static void subscribe(struct step *step, const struct subscription *subscription, bool paused)
 {
-    request(step, subscription,
-            &(struct frame){.kind = FRAME_CONSUME,
-                            .flags = (paused ? FRAME_NEGATIVE : 0) | (subscription->retired ? FRAME_LAST : 0) |
-                                     (subscription->known ? FRAME_FIRST : 0),
-                            .count = prefetch_of(channel_at(step->node, subscription->channel), subscription),
-                            .message.route = (uint16_t)subscription->priority,
-                            .tag = subscription->hint});
+    CHECK(subscription->channel != 0);
+    struct request_consume consume = {
+        .dispatch_hint = subscription->dispatch_hint,
+        .prefetch = prefetch_of(channel_at(step->node, subscription->channel), subscription),
+        .priority = subscription->priority,
+        .paused = paused,
+        .retired = subscription->retired,
+        .known = subscription->known,
+    };
+    subscription_request(step, subscription, &(struct request){.kind = REQUEST_CONSUME, .consume = consume});
+}
+
+static void flow_request(struct step *step, const struct subscription *subscription, bool paused)
+{
+    subscription_request(step, subscription, &(struct request){.kind = REQUEST_FLOW, .flow = {.paused = paused}});
 }
 
 /* ---- consumers come and go ---- */
@@ -78,7 +81,7 @@ static struct subscription *subscription_new(struct node *node, uint32_t channel
     *subscription_at(node, at) = (struct subscription){.next = *link,
                                                        .channel = channel,
                                                        .name = name,
-                                                       .hint = frame->hint,
+                                                       .dispatch_hint = frame->hint,
                                                        .prefetch = auto_ack ? 0 : frame->count,
                                                        .queue = frame->queue,
                                                        .auto_ack = auto_ack};
@@ -163,8 +166,9 @@ static bool delivery_leave(const struct node *node, struct delivery *delivery)
 {
     subscription_at(node, delivery->subscription)->holds--;
     delivery->due_ms = 0;
-    if (delivery->flags != DELIVERY_OVERDUE)
+    if (!delivery->overdue)
         return false;
+    delivery->overdue = 0;
     rulebook_of(node)->overdue--;
     return true;
 }
@@ -177,9 +181,10 @@ static void subscription_cancel(struct step *step, uint32_t at, bool more)
     struct subscription *subscription = subscription_at(node, at);
     struct channel *channel = channel_at(node, subscription->channel);
     uint32_t *link = &channel->subscriptions, held;
-    uint8_t flags = leadership_at(node, subscription->queue)->stage == LEAD_ACTIVE ? FRAME_MULTIPLE : 0; /* evicted */
+    bool evicted = leadership_at(node, subscription->queue)->stage == LEAD_ACTIVE;
+    struct request_cancel cancel = {.outcome = evicted ? QUEUE_REQUEUED : QUEUE_FAILED, .more = more};
     withheld_return(step, subscription);
-    deliveries_give_back(step, at, flags);
+    deliveries_give_back(step, at, cancel.outcome);
     for (uint64_t tag = 0; subscription->holds > 0 && omap_ceiling(block, &channel->unacked, tag, &tag, &held); tag++) {
         if (delivery_at(node, held)->subscription != at)
             continue;
@@ -193,7 +198,7 @@ static void subscription_cancel(struct step *step, uint32_t at, bool more)
     if (session_at(node, subscription->queue)->leader == 0)
         subscription_free(node, subscription->queue, subscription->name);
     else
-        request(step, subscription, &(struct frame){.kind = FRAME_CANCEL, .flags = flags | (more ? FRAME_MORE : 0)});
+        subscription_request(step, subscription, &(struct request){.kind = REQUEST_CANCEL, .cancel = cancel});
 }
 
 void subscription_tidy(struct step *step, uint32_t at)
@@ -222,8 +227,7 @@ void subscriptions_flow(struct step *step, const struct channel *channel)
 {
     const struct node *node = step->node;
     for (uint32_t of = channel->subscriptions; of != 0; of = subscription_at(node, of)->next)
-        request(step, subscription_at(node, of),
-                &(struct frame){.kind = FRAME_FLOW, .count = !is_paused(node, subscription_at(node, of))});
+        flow_request(step, subscription_at(node, of), is_paused(node, subscription_at(node, of)));
 }
 
 void subscriptions_pause(struct step *step, uint16_t slot, bool paused)
@@ -239,13 +243,20 @@ void subscriptions_pause(struct step *step, uint16_t slot, bool paused)
 
 /* ---- deliveries and answers ---- */
 
-/* A leader counts the requeues without MULTIPLE as failures. An overdue answer could not end a batch. */
-static uint8_t requeue_flags(const struct queue_rules *rules, uint8_t flags)
+/* Translates the flags of a client's ACK. An overdue answer could not end a batch, so a queue whose timeout redelivers
+ * has no batches. */
+static struct request_ack ack_of_client(const struct node *node, uint16_t queue, uint8_t flags)
 {
-    bool rejects = !(flags & (FRAME_MULTIPLE | FRAME_NACK));
+    bool multiple = (flags & FRAME_MULTIPLE) != 0, nack = (flags & FRAME_NACK) != 0;
+    if (!(flags & FRAME_NEGATIVE) || !(flags & FRAME_REQUEUE))
+        return (struct request_ack){.outcome = flags & FRAME_NEGATIVE ? QUEUE_REJECTED : QUEUE_ACKNOWLEDGED,
+                                    .by_multiple = multiple,
+                                    .by_nack = nack};
+    const struct queue_rules *rules = rules_of(&node->pool, queue);
+    bool rejects = !multiple && !nack;
     bool counts = rules->counted_requeues == COUNTS_ALL || (rules->counted_requeues == COUNTS_REJECTS && rejects);
-    uint8_t more = (flags & FRAME_NEGATIVE) && !(flags & FRAME_MULTIPLE) && !rules->timeout_redelivers ? FRAME_MORE : 0;
-    return (flags & (FRAME_NEGATIVE | FRAME_REQUEUE | more)) | (counts ? 0 : FRAME_MULTIPLE);
+    return (struct request_ack){.outcome = counts ? QUEUE_FAILED : QUEUE_REQUEUED,
+                                .more = (flags & FRAME_MORE) && !multiple && !rules->timeout_redelivers};
 }
 
 /* A settlement is kept until it is committed. A requeue need not be: the next leader returns all unreported
@@ -257,19 +268,19 @@ static void delivery_answer(struct step *step, uint32_t at, uint8_t flags)
     uint32_t holder = delivery->subscription;
     const struct subscription *subscription = subscription_at(node, delivery->subscription);
     struct session *session = session_at(node, subscription->queue);
-    struct frame frame = {.kind = FRAME_ACK, .flags = flags & (uint8_t)~FRAME_MORE, .tag = delivery->place};
-    if (flags & FRAME_REQUEUE)
-        frame.flags = requeue_flags(rules_of(&node->pool, subscription->queue), flags);
-    frame.flags |= delivery_leave(node, delivery) ? FRAME_FIRST : 0;
+    CHECK(holder != 0);
+    struct request request = {.kind = REQUEST_ACK, .ack = ack_of_client(node, subscription->queue, flags)};
+    request.ack.place = delivery->place;
+    request.ack.late = delivery_leave(node, delivery);
     mark_if(&node->marks, MARK_ANSWER_DURING_REPORT, session->leader == 0);
-    if (session->resumes && !((flags & FRAME_NEGATIVE) && (flags & FRAME_REQUEUE))) {
+    if (session->resumes && request.ack.outcome < QUEUE_REQUEUED) {
         delivery->subscription = 0;
-        delivery->flags = flags & FRAME_NEGATIVE;
+        delivery->outcome = request.ack.outcome;
         list_push(&node->pool.arena, &session->settled, at);
     } else {
         arena_give(&node->pool.arena, at, UNITS_OF(struct delivery));
     }
-    request(step, subscription, &frame);
+    subscription_request(step, subscription, &request);
     subscription_tidy(step, holder);
 }
 
@@ -303,43 +314,46 @@ static void settled_forget_first(struct node *node, struct session *session)
     arena_give(&node->pool.arena, list_pop(&node->pool.arena, &session->settled), UNITS_OF(struct delivery));
 }
 
-void subscription_delivered(struct step *step, const struct frame *frame)
+void subscription_delivered(struct step *step, const struct reply *reply)
 {
     struct node *node = step->node;
-    struct session *session = session_at(node, frame->queue);
-    uint32_t taker = omap_get(&node->pool.arena, &session->subscriptions, frame->hint);
+    struct session *session = session_at(node, reply->queue);
+    CHECK(reply->kind == REPLY_DELIVER);
+    uint32_t taker = subscription_find(node, reply->queue, reply->consumer);
     const struct subscription *subscription = subscription_at(node, taker);
-    for (uint32_t i = 0; i < frame->count; i++)
+    for (uint32_t i = 0; i < reply->deliver.settled; i++)
         settled_forget_first(node, session);
     mark_if(&node->marks, MARK_DELIVERY_AFTER_CANCEL, subscription->channel == 0);
     if (subscription->channel == 0)
         return;
     struct channel *channel = channel_at(node, subscription->channel);
     if (channel->limited && !subscription->auto_ack && !subscription->asker)
-        buffered_push(node, &channel->withheld, frame);
+        reply_store(&buffered_add(node, &channel->withheld)->reply, reply);
     else
-        subscription_hand(step, taker, frame);
+        subscription_hand(step, taker, &reply->deliver);
     if (channel->prefetch != 0)
         prefetch_review(step, channel);
 }
 
-void subscription_hand(struct step *step, uint32_t taker, const struct frame *frame)
+void subscription_hand(struct step *step, uint32_t taker, const struct reply_deliver *deliver)
 {
     struct node *node = step->node;
     struct subscription *subscription = subscription_at(node, taker);
     struct channel *channel = channel_at(node, subscription->channel);
+    CHECK(subscription->channel != 0);
     subscription->holds++;
     if (subscription->asker)
         subscription->got = 1;
     uint64_t tag = channel->next_tag++;
     uint32_t at = pool_take(&node->pool, UNITS_OF(struct delivery));
-    *delivery_at(node, at) = (struct delivery){.subscription = taker, .place = frame->tag & PLACE_MASK};
+    *delivery_at(node, at) = (struct delivery){.subscription = taker, .place = deliver->place & PLACE_MASK};
     connection_send(step, channel->slot,
                     &(struct frame){.kind = FRAME_DELIVER,
-                                    .flags = frame->flags | (subscription->asker ? FRAME_FIRST : 0),
-                                    .queue = frame->queue,
+                                    .flags = (deliver->redelivered ? FRAME_REDELIVERED : 0) |
+                                             (subscription->asker ? FRAME_FIRST : 0),
+                                    .queue = subscription->queue,
                                     .tag = tag,
-                                    .message = frame->message,
+                                    .message = deliver->message,
                                     .channel = channel->number,
                                     .consumer = subscription_number(subscription)});
     if (!subscription->auto_ack) {
@@ -348,11 +362,11 @@ void subscription_hand(struct step *step, uint32_t taker, const struct frame *fr
             timeout_begin(step, subscription, delivery_at(node, at));
         return;
     }
-    struct observation *seen = step_report(step, OBSERVE_DISPATCHED, frame->queue);
+    struct observation *seen = step_report(step, OBSERVE_DISPATCHED, subscription->queue);
     seen->connection = channel->slot;
     seen->tag = tag;
-    seen->value = frame->tag;
-    seen->message = frame->message;
+    seen->value = deliver->place;
+    seen->message = deliver->message;
     step->prepaid = true;
     delivery_answer(step, at, 0);
 }
@@ -369,10 +383,11 @@ static void subscription_report(struct step *step, uint32_t at)
     uint32_t held;
     subscribe(step, subscription, paused || holds);
     for (uint64_t tag = 0; omap_ceiling(&node->pool.arena, &channel->unacked, tag, &tag, &held); tag++)
-        if (delivery_at(node, held)->subscription == at && delivery_at(node, held)->flags != DELIVERY_OVERDUE)
-            request(step, subscription, &(struct frame){.kind = FRAME_HELD, .tag = delivery_at(node, held)->place});
+        if (delivery_at(node, held)->subscription == at && !delivery_at(node, held)->overdue)
+            subscription_request(step, subscription,
+                                 &(struct request){.kind = REQUEST_HELD, .held = {delivery_at(node, held)->place}});
     if (holds && !paused)
-        request(step, subscription, &(struct frame){.kind = FRAME_FLOW, .count = 1});
+        flow_request(step, subscription, false);
 }
 
 /* The leader of term 1 has made all deliveries itself, so it needs no REPORTED. */
@@ -381,19 +396,17 @@ void subscriptions_report(struct step *step, uint16_t queue)
     struct node *node = step->node;
     const struct session *session = session_at(node, queue);
     uint32_t at;
+    CHECK(session->leader != 0);
     mark_if(&node->marks, MARK_ANSWER_REPORTED, session->settled.first != 0);
     for (at = session->settled.first; at != 0; at = delivery_at(node, at)->next) {
         const struct delivery *delivery = delivery_at(node, at);
-        struct frame frame = {.kind = FRAME_ACK,
-                              .flags = (uint8_t)(delivery->flags | FRAME_FIRST),
-                              .queue = queue,
-                              .tag = delivery->place};
-        session_request(step, &frame, (struct content_ref){0});
+        struct request_ack ack = {.place = delivery->place, .outcome = delivery->outcome, .late = true};
+        session_request(step, &(struct request){.kind = REQUEST_ACK, .queue = queue, .ack = ack});
     }
     for (uint64_t name = 0; omap_ceiling(&node->pool.arena, &session->subscriptions, name, &name, &at); name++)
         subscription_report(step, at);
     if (session->resumes && (session->term > 1 || session->reports))
-        session_request(step, &(struct frame){.kind = FRAME_REPORTED, .queue = queue}, (struct content_ref){0});
+        session_request(step, &(struct request){.kind = REQUEST_REPORTED, .queue = queue});
 }
 
 static void subscription_interrupt(struct step *step, uint32_t at)
@@ -418,6 +431,7 @@ void subscriptions_interrupt(struct step *step, uint16_t queue)
     struct node *node = step->node;
     struct session *session = session_at(node, queue);
     uint32_t at;
+    CHECK(session->leader == 0);
     for (uint64_t name = 0; omap_ceiling(&node->pool.arena, &session->subscriptions, name, &name, &at); name++) {
         if (subscription_at(node, at)->channel == 0)
             subscription_free(node, queue, name);

@@ -9,15 +9,15 @@
 
 #define GENERATION_SHIFT 32
 
-struct frame dead_letter_of(const struct node *node, uint16_t queue, struct message message, uint8_t reason)
+struct reply dead_letter_of(const struct node *node, uint16_t queue, struct message message, uint8_t reason)
 {
+    CHECK(reason < REMOVAL_PURGED);
+    uint32_t generation = (uint32_t)generation_of(&node->pool, queue);
     message_unstamp(&message);
     message.route = queue;
-    return (struct frame){.kind = FRAME_RETURN,
+    return (struct reply){.kind = REPLY_DEAD_LETTER,
                           .queue = queue,
-                          .count = reason,
-                          .message = message,
-                          .hint = generation_of(&node->pool, queue)};
+                          .dead = {.message = message, .generation = generation, .reason = reason}};
 }
 
 /* ---- its way ---- */
@@ -28,16 +28,16 @@ static uint64_t turn_key(const struct dead_turn *turn)
 }
 
 /* NULL: the host must route it. */
-static const struct dead_turn *turn_find(const struct node *node, const struct frame *letter)
+static const struct dead_turn *turn_find(const struct node *node, const struct reply *letter)
 {
     const struct rulebook *book = rulebook_of(node);
     const struct dead_turn *turns = node_table(node, book->turn_table);
-    struct dead_turn wanted = {.queue = letter->queue, .rejected = letter->count == REMOVAL_REJECTED};
-    if (letter->message.flags & MESSAGE_DEAD_LETTER)
-        wanted.trail = letter->message.trail;
-    else if (letter->message.producer < book->producers)
-        wanted.trail = ((const uint16_t *)node_table(node, book->trail_table))[letter->message.producer];
-    for (uint32_t low = 0, high = letter->hint == 0 ? book->turns : 0; low < high;) {
+    struct dead_turn wanted = {.queue = letter->queue, .rejected = letter->dead.reason == REMOVAL_REJECTED};
+    if (letter->dead.message.flags & MESSAGE_DEAD_LETTER)
+        wanted.trail = letter->dead.message.trail;
+    else if (letter->dead.message.producer < book->producers)
+        wanted.trail = ((const uint16_t *)node_table(node, book->trail_table))[letter->dead.message.producer];
+    for (uint32_t low = 0, high = letter->dead.generation == 0 ? book->turns : 0; low < high;) {
         uint32_t middle = low + (high - low) / 2;
         if (turn_key(&turns[middle]) == turn_key(&wanted))
             return &turns[middle];
@@ -49,34 +49,34 @@ static const struct dead_turn *turn_find(const struct node *node, const struct f
     return NULL;
 }
 
-static void letter_observe(struct step *step, const struct frame *letter, enum rule_observation kind, uint64_t tag)
+static void letter_observe(struct step *step, const struct reply *letter, enum rule_observation kind, uint64_t tag)
 {
     struct observation seen = {.kind = (uint8_t)kind,
-                               .reason = (uint8_t)letter->count,
+                               .reason = letter->dead.reason,
                                .queue = letter->queue,
                                .tag = tag,
-                               .value = letter->tag,
-                               .message = letter->message};
+                               .value = letter->dead.place,
+                               .message = letter->dead.message};
     seen.message.route = letter->queue;
     observe_or_defer(step, &seen);
 }
 
-static uint32_t letter_ticket(struct node *node, const struct frame *letter)
+static uint32_t letter_ticket(struct node *node, const struct reply *letter)
 {
     uint32_t at = pool_take(&node->pool, UNITS_OF(struct ticket));
     struct ticket *ticket = ticket_at(node, at);
     broker_of(node)->tickets++;
     ticket->waits = 1;
-    if (letter->tag != 0) {
+    if (letter->dead.place != 0) {
         ticket->source = (uint16_t)(1 + letter->queue);
-        ticket->tag = letter->tag;
-        ticket->term = (uint32_t)letter->term;
-        ticket->generation = (uint32_t)letter->hint;
+        ticket->tag = letter->dead.place;
+        ticket->term = letter->term;
+        ticket->generation = letter->dead.generation;
     }
     return at;
 }
 
-static void letter_send(struct step *step, const struct frame *letter, const struct message *message,
+static void letter_send(struct step *step, const struct reply *letter, const struct message *message,
                         const uint16_t *queues, uint32_t count)
 {
     uint32_t ticket = letter_ticket(step->node, letter);
@@ -86,14 +86,15 @@ static void letter_send(struct step *step, const struct frame *letter, const str
     ticket_answer(step->node, ticket, !reaches || count == 0);
 }
 
-void dead_letter_publish(struct step *step, const struct frame *letter)
+void dead_letter_publish(struct step *step, const struct reply *letter)
 {
+    CHECK(letter->kind == REPLY_DEAD_LETTER);
     const struct dead_turn *turn = turn_find(step->node, letter);
     letter_observe(step, letter, OBSERVE_DEAD_LETTERED,
-                   turn == NULL ? letter->hint << GENERATION_SHIFT | letter->term : 0);
+                   turn == NULL ? (uint64_t)letter->dead.generation << GENERATION_SHIFT | letter->term : 0);
     if (turn == NULL)
         return;
-    struct message next = letter->message;
+    struct message next = letter->dead.message;
     next.deaths = (uint16_t)(message_deaths(&next) % UINT16_MAX + 1);
     next.trail = turn->next_trail;
     next.route = turn->route;
@@ -106,28 +107,33 @@ void dead_letter_publish(struct step *step, const struct frame *letter)
 }
 
 /* Not inlined, so that other inputs do not pay for the list of queues on the stack. */
-__attribute__((noinline)) void recv_dead_letter(struct step *step, const struct frame *letter)
+__attribute__((noinline)) void recv_dead_letter(struct step *step, const struct frame *frame)
 {
     uint16_t routed[QUEUES_MAX];
     const uint16_t *queues = routed;
-    struct frame routing = *letter;
-    CHECK(broker_of(step->node)->phase == PHASE_SERVING && letter->queue < step->node->queues);
-    routing.hint = letter->term >> GENERATION_SHIFT;
+    CHECK(broker_of(step->node)->phase == PHASE_SERVING && frame->queue < step->node->queues);
+    struct reply letter = {.kind = REPLY_DEAD_LETTER,
+                           .queue = frame->queue,
+                           .term = (uint32_t)frame->term,
+                           .dead = {.message = frame->message,
+                                    .place = frame->tag,
+                                    .generation = (uint32_t)(frame->term >> GENERATION_SHIFT),
+                                    .reason = (uint8_t)frame->count}};
     uint32_t count = step->in->flags & INPUT_ADDRESSED ? address_queues(step->node, step->in->address, routed)
-                                                       : route_queues(step->node, &letter->message.route, &queues);
-    bool cycles = (letter->flags & FRAME_NEGATIVE) != 0;
+                                                       : route_queues(step->node, &frame->message.route, &queues);
+    bool cycles = (frame->flags & FRAME_NEGATIVE) != 0;
     if (cycles || count == 0)
-        letter_observe(step, &routing, OBSERVE_DEAD_END, cycles ? DEAD_END_CYCLE : DEAD_END_NO_ROUTE);
-    letter_send(step, &routing, &letter->message, queues, count);
+        letter_observe(step, &letter, OBSERVE_DEAD_END, cycles ? DEAD_END_CYCLE : DEAD_END_NO_ROUTE);
+    letter_send(step, &letter, &frame->message, queues, count);
 }
 
 void dead_letter_answered(struct step *step, const struct ticket *ticket)
 {
-    struct frame frame = {.kind = FRAME_CONFIRM,
-                          .flags = ticket->rejected ? FRAME_NEGATIVE : 0,
-                          .queue = (uint16_t)(ticket->source - 1),
-                          .tag = ticket->tag,
-                          .term = ticket->term};
-    if (generation_of(&step->node->pool, frame.queue) == ticket->generation)
-        leader_receive(step, step->node->node, &frame, (struct content_ref){0});
+    CHECK(ticket->source != 0 && ticket->waits == 0);
+    struct request request = {.kind = REQUEST_PASSED,
+                              .queue = (uint16_t)(ticket->source - 1),
+                              .term = ticket->term,
+                              .passed = {.place = ticket->tag, .rejected = ticket->rejected}};
+    if (generation_of(&step->node->pool, request.queue) == ticket->generation)
+        leader_receive(step, step->node->node, &request);
 }

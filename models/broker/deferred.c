@@ -4,6 +4,14 @@
 
 #define DEFERRED_OUTPUTS 3
 
+void dead_letter_defer(struct node *node, const struct reply *letter)
+{
+    CHECK(letter->kind == REPLY_DEAD_LETTER);
+    struct buffered *item = buffered_add(node, &broker_of(node)->deferred);
+    item->kind = DEFERRED_DEAD_LETTER;
+    reply_store(&item->reply, letter);
+}
+
 void observe_or_defer(struct step *step, const struct observation *seen)
 {
     struct node *node = step->node;
@@ -11,8 +19,8 @@ void observe_or_defer(struct step *step, const struct observation *seen)
         step_output(step, OUTPUT_OBSERVE)->u.observation = *seen;
         return;
     }
-    struct buffered *item = buffered_push(node, &broker_of(node)->deferred, &(struct frame){0});
-    item->node = DEFERRED_OBSERVATION;
+    struct buffered *item = buffered_add(node, &broker_of(node)->deferred);
+    item->kind = DEFERRED_OBSERVATION;
     item->observation = *seen;
 }
 
@@ -21,9 +29,9 @@ void deferred_run(struct step *step)
     struct list *deferred = &broker_of(step->node)->deferred;
     while (deferred->first != 0 && step_afford(step, DEFERRED_OUTPUTS)) {
         struct buffered item = buffered_pop(step->node, deferred);
-        if (item.node == DEFERRED_OBSERVATION)
+        if (item.kind == DEFERRED_OBSERVATION)
             observe_or_defer(step, &item.observation);
         else
-            dead_letter_publish(step, &item.frame);
+            dead_letter_publish(step, &item.reply);
     }
 }

@@ -29,7 +29,7 @@ static bool places_ascend(const struct node *node, const struct omap *deliveries
     return true;
 }
 
-void deliveries_give_back(struct step *step, uint32_t holder, uint8_t flags)
+void deliveries_give_back(struct step *step, uint32_t holder, uint8_t outcome)
 {
     struct node *node = step->node;
     struct arena *block = &node->pool.arena;
@@ -37,6 +37,7 @@ void deliveries_give_back(struct step *step, uint32_t holder, uint8_t flags)
     const struct omap *unacked = &channel_at(node, subscription->channel)->unacked;
     struct omap own = {0};
     uint32_t at;
+    CHECK(outcome == QUEUE_REQUEUED || outcome == QUEUE_FAILED);
     if (subscription->holds < 2 || !queue_at(node, subscription->queue)->lends ||
         rules_of(&node->pool, subscription->queue)->timeout_redelivers)
         return;
@@ -44,10 +45,10 @@ void deliveries_give_back(struct step *step, uint32_t holder, uint8_t flags)
         if (((const struct delivery *)object_at(node, at))->subscription == holder)
             pool_put(&node->pool, &own, subscription->asker ? text_key(tag) : tag, at);
     bool names = !places_ascend(node, &own);
-    for (uint64_t key = 0; names && omap_ceiling(block, &own, key, &key, &at); key++)
-        subscription_request(step, subscription,
-                             &(struct frame){.kind = FRAME_ACK,
-                                             .flags = flags | FRAME_NEGATIVE | FRAME_REQUEUE | FRAME_MORE,
-                                             .tag = ((const struct delivery *)object_at(node, at))->place});
+    for (uint64_t key = 0; names && omap_ceiling(block, &own, key, &key, &at); key++) {
+        const struct delivery *delivery = object_at(node, at);
+        struct request_ack ack = {.place = delivery->place, .outcome = outcome, .more = true};
+        subscription_request(step, subscription, &(struct request){.kind = REQUEST_ACK, .ack = ack});
+    }
     omap_clear(block, &own);
 }

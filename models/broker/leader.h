@@ -5,6 +5,9 @@
 
 #include "models/broker/broker_block.h"
 
+#define COMMAND_OUTPUTS (RECORD_OUTPUTS + 1)
+#define DELIVERY_OUTPUTS (COMMAND_OUTPUTS + 3) /* with an automatic acknowledgement */
+
 struct leader {
     struct list inbox;  /* struct buffered: requests that it could not perform yet */
     struct list outbox; /* struct buffered: replies that are not safe yet */
@@ -12,7 +15,7 @@ struct leader {
     uint32_t leads;     /* it has begun to apply commands */
 };
 
-/* Of one session. */
+/* The leader's counters for the session of one node. */
 struct account {
     uint32_t unanswered; /* publishes in the outbox */
     uint32_t settled;    /* answers since the last delivery */
@@ -23,22 +26,29 @@ static inline struct leader *leader_at(const struct node *node, uint16_t queue)
     return (struct leader *)node_table(node, broker_of(node)->leader_table) + queue;
 }
 
-/* Takes over the content of a FORWARD. */
-void leader_receive(struct step *step, uint16_t from, const struct frame *frame, struct content_ref content);
-void leader_review(struct node *node, uint16_t queue);              /* the leadership has changed */
-void leader_lose_node(struct node *node, uint16_t queue, uint16_t peer); /* the connection has ended */
-void leaders_pause(struct node *node, uint16_t peer);               /* node.blocked has changed */
-void leaders_synced(struct node *node);
+static inline struct account *account_at(const struct node *node, uint16_t queue, uint16_t of)
+{
+    return (struct account *)node_table(node, broker_of(node)->account_table) + queue * node->nodes + of;
+}
 
-/* For the tasks of a leader. */
+/* leader.c */
+void leader_receive(struct step *step, uint16_t from, const struct request *request); /* takes over its content */
+void leader_review(struct node *node, uint16_t queue);                                /* the leadership has changed */
+void leader_lose_node(struct node *node, uint16_t queue, uint16_t peer);              /* the connection has ended */
+void leaders_pause(struct node *node, uint16_t peer);                                 /* node.blocked has changed */
+void leaders_serve(struct step *step);                                                /* WORK_SERVE */
+void leaders_deliver(struct step *step);                                              /* WORK_DELIVER */
+/* For rule_tasks.c. The result says when the effect of the command is safe. */
 struct safety leader_perform(struct step *step, uint16_t queue, const struct queue_command *command);
-void leader_reply(struct step *step, uint16_t to, struct frame *frame, struct safety safety); /* in order */
 bool leader_can_deliver(const struct node *node, uint16_t queue);
 
-void buffered_drop(struct node *node, struct list *list, uint16_t of); /* those with this `node` */
-
-void leaders_serve(struct step *step);   /* WORK_SERVE */
+/* outbox.c. A reply goes to the node `to`, which is this one or a connected one. */
+void publish_answer(struct step *step, uint16_t queue, uint16_t to, bool rejected, struct safety safety);
+/* Waits for `safety` and for all earlier replies. */
+void reply_later(struct node *node, uint16_t to, const struct reply *reply, struct safety safety);
+/* The same in a queue that lends; other queues send it at once. Either way, replies about consumers stay in order. */
+void reply_in_order(struct step *step, uint16_t to, struct reply *reply, struct safety safety);
+void leaders_synced(struct node *node);
 void leaders_release(struct step *step); /* WORK_RELEASE */
-void leaders_deliver(struct step *step); /* WORK_DELIVER */
 
 #endif

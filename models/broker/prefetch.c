@@ -23,9 +23,8 @@ void prefetch_review(struct step *step, struct channel *channel)
 {
     struct node *node = step->node;
     while (channel->withheld.first != 0 && channel_has_room(node, channel)) {
-        struct buffered item = buffered_pop(node, &channel->withheld);
-        const struct omap *all = &session_at(node, item.frame.queue)->subscriptions;
-        subscription_hand(step, omap_get(&node->pool.arena, all, item.frame.hint), &item.frame);
+        struct reply reply = buffered_pop(node, &channel->withheld).reply;
+        subscription_hand(step, subscription_find(node, reply.queue, reply.consumer), &reply.deliver);
     }
     if (channel->limited != channel_has_room(node, channel))
         return;
@@ -39,8 +38,8 @@ void prefetch_set(struct step *step, struct channel *channel, uint32_t count)
     channel->prefetch = count < UINT16_MAX ? (uint16_t)count : UINT16_MAX;
     for (uint32_t at = channel->subscriptions; at != 0; at = subscription_at(node, at)->next) {
         const struct subscription *subscription = subscription_at(node, at);
-        subscription_request(step, subscription,
-                             &(struct frame){.kind = FRAME_QOS, .count = prefetch_of(channel, subscription)});
+        struct request_qos qos = {.prefetch = prefetch_of(channel, subscription)};
+        subscription_request(step, subscription, &(struct request){.kind = REQUEST_QOS, .qos = qos});
     }
     prefetch_review(step, channel);
 }
@@ -50,15 +49,13 @@ void withheld_return(struct step *step, const struct subscription *subscription)
     struct node *node = step->node;
     struct list *withheld = &channel_at(node, subscription->channel)->withheld, kept = {0};
     while (withheld->first != 0) {
-        const struct frame *frame = &((const struct buffered *)object_at(node, withheld->first))->frame;
-        if (frame->queue != subscription->queue || frame->hint != subscription->name) {
+        const struct reply *reply = &((const struct buffered *)object_at(node, withheld->first))->reply;
+        if (reply->queue != subscription->queue || reply->consumer != subscription->name) {
             list_push(&node->pool.arena, &kept, list_pop(&node->pool.arena, withheld));
             continue;
         }
-        struct frame answer = {.kind = FRAME_ACK,
-                               .flags = FRAME_NEGATIVE | FRAME_REQUEUE | FRAME_MULTIPLE,
-                               .tag = buffered_pop(node, withheld).frame.tag};
-        subscription_request(step, subscription, &answer);
+        struct request_ack ack = {.place = buffered_pop(node, withheld).reply.deliver.place, .outcome = QUEUE_REQUEUED};
+        subscription_request(step, subscription, &(struct request){.kind = REQUEST_ACK, .ack = ack});
     }
     *withheld = kept;
 }

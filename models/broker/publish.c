@@ -71,7 +71,7 @@ static void parcel_send(struct step *step, uint16_t queue, uint32_t at)
     parcel->before = session->sent.last;
     list_push(&node->pool.arena, &session->sent, at);
     session->sent_count++;
-    session_request(step, &(struct frame){.kind = FRAME_FORWARD, .queue = queue}, content);
+    session_request(step, &(struct request){.kind = REQUEST_FORWARD, .queue = queue, .forward = {.content = content}});
 }
 
 void parcels_send(struct step *step, uint16_t queue)
@@ -81,8 +81,8 @@ void parcels_send(struct step *step, uint16_t queue)
     bool unknown = session->count == COUNT_UNKNOWN && session->unsent.first != 0;
     if (session->leader != 0 && !session->asked && (unknown || session->count == COUNT_DOUBTED)) {
         session->asked = 1;
-        session_request(step, &(struct frame){.kind = FRAME_RESUME, .flags = unknown ? FRAME_FIRST : 0, .queue = queue},
-                        (struct content_ref){0});
+        session_request(step,
+                        &(struct request){.kind = REQUEST_RESUME, .queue = queue, .resume = {.after_boot = unknown}});
     }
     uint32_t sent = 0;
     for (; session->unsent.first != 0 && session_takes(node, queue); sent++)
@@ -92,33 +92,35 @@ void parcels_send(struct step *step, uint16_t queue)
         questions_advance(step, queue, sent);
 }
 
-void parcels_answered(struct step *step, const struct frame *frame)
+void parcels_answered(struct step *step, const struct reply *reply)
 {
     struct node *node = step->node;
-    struct session *session = session_at(node, frame->queue);
-    bool rejected = (frame->flags & FRAME_NEGATIVE) != 0;
-    CHECK(frame->tag + frame->count <= session->sent_count);
-    uint32_t at = frame->tag == 0 ? session->sent.first : session->sent.last;
-    for (uint64_t older = session->sent_count - 1; frame->tag != 0 && older > frame->tag; older--)
+    struct session *session = session_at(node, reply->queue);
+    struct reply_committed answer = reply->committed;
+    CHECK(reply->kind == REPLY_COMMITTED);
+    CHECK((uint64_t)answer.skipped + answer.count <= session->sent_count);
+    uint32_t at = answer.skipped == 0 ? session->sent.first : session->sent.last;
+    for (uint32_t older = session->sent_count - 1; answer.skipped != 0 && older > answer.skipped; older--)
         at = parcel_at(node, at)->before;
-    for (uint32_t i = 0, next; i < frame->count; i++, at = next) {
+    for (uint32_t i = 0, next; i < answer.count; i++, at = next) {
         next = parcel_at(node, at)->next;
-        parcel_end(node, sent_remove(node, session, at), rejected);
+        parcel_end(node, sent_remove(node, session, at), answer.rejected);
     }
-    if (session->resumes && !rejected)
-        session->entered = (uint16_t)(session->entered + frame->count);
+    if (session->resumes && !answer.rejected)
+        session->entered = (uint16_t)(session->entered + answer.count);
     if (session->unsent.first != 0 || session->defers)
-        parcels_send(step, frame->queue);
+        parcels_send(step, reply->queue);
 }
 
 /* The publishes of a node enter in their order, so the count tells which ones did. It can only be out of range if the
  * queue has lost committed entries. */
-void parcels_resumed(struct step *step, const struct frame *frame)
+void parcels_resumed(struct step *step, const struct reply *reply)
 {
     struct node *node = step->node;
-    struct session *session = session_at(node, frame->queue);
+    struct session *session = session_at(node, reply->queue);
+    CHECK(reply->kind == REPLY_RESUMED && session->asked);
     struct list again = {0};
-    uint32_t entered = (uint16_t)(frame->count - session->entered);
+    uint32_t entered = (uint16_t)(reply->resumed.entered - session->entered);
     entered = entered <= session->sent_count ? entered : 0;
     mark_if(&node->marks, MARK_FORWARDER_ELECTED, entered > 0 && session->leader == 1 + node->node);
     mark_if(&node->marks, MARK_FORWARD_REPEATED, entered < session->sent_count);
@@ -129,11 +131,11 @@ void parcels_resumed(struct step *step, const struct frame *frame)
     while (session->unsent.first != 0)
         list_push(&node->pool.arena, &again, list_pop(&node->pool.arena, &session->unsent));
     session->unsent = again;
-    session->entered = (uint16_t)frame->count;
+    session->entered = reply->resumed.entered;
     session->count = COUNT_KNOWN;
     session->asked = 0;
-    unsent_forget(node, frame->queue);
-    parcels_send(step, frame->queue);
+    unsent_forget(node, reply->queue);
+    parcels_send(step, reply->queue);
 }
 
 /* With `unavailable: buffer`, the client must send them again, which it does on its next connection. */
@@ -185,7 +187,8 @@ static void parcel_post(struct step *step, uint16_t queue, struct content_ref co
     struct node *node = step->node;
     struct session *session = session_at(node, queue);
     if (ticket == 0) {
-        session_request(step, &(struct frame){.kind = FRAME_FORWARD, .flags = FRAME_AUTO_ACK, .queue = queue}, content);
+        struct request_forward forward = {.content = content, .no_reply = true};
+        session_request(step, &(struct request){.kind = REQUEST_FORWARD, .queue = queue, .forward = forward});
         return;
     }
     uint32_t at = pool_take(&node->pool, UNITS_OF(struct parcel));

@@ -19,13 +19,20 @@ static void done_send(struct step *step, uint16_t slot, const struct frame *requ
 /* ---- questions go to the leader ---- */
 
 /* A GET whose message has arrived in an earlier session lacks only the count. */
+static enum request_kind question_kind(const struct subscription *subscription)
+{
+    if (subscription->asks == FRAME_CANCEL)
+        return REQUEST_RETIRE;
+    if (subscription->asks == FRAME_COUNT || subscription->got)
+        return REQUEST_COUNT;
+    CHECK(subscription->asks == FRAME_GET || subscription->asks == FRAME_PURGE);
+    return subscription->asks == FRAME_GET ? REQUEST_GET : REQUEST_PURGE;
+}
+
 static void question_send(struct step *step, struct subscription *subscription)
 {
-    struct frame frame = {.kind = subscription->got ? FRAME_COUNT : subscription->asks};
-    if (subscription->asks == FRAME_CANCEL)
-        frame.flags = FRAME_LAST;
     subscription->behind = 0;
-    subscription_request(step, subscription, &frame);
+    subscription_request(step, subscription, &(struct request){.kind = (uint16_t)question_kind(subscription)});
 }
 
 static bool session_is_clear(const struct session *session)
@@ -64,15 +71,16 @@ void questions_advance(struct step *step, uint16_t queue, uint32_t sent)
 
 /* ---- answers ---- */
 
-static void question_end(struct step *step, struct subscription *subscription, const struct frame *answer)
+static void question_end(struct step *step, struct subscription *subscription, struct reply_done answer, bool failed)
 {
+    CHECK(subscription->asks != FRAME_NONE);
     const struct channel *channel = channel_at(step->node, subscription->channel);
     connection_send(step, channel->slot,
                     &(struct frame){.kind = FRAME_DONE,
-                                    .flags = subscription->asker && !subscription->got ? answer->flags : 0,
+                                    .flags = failed && subscription->asker && !subscription->got ? FRAME_NEGATIVE : 0,
                                     .queue = subscription->queue,
-                                    .count = answer->count,
-                                    .tag = answer->tag,
+                                    .count = answer.messages,
+                                    .tag = answer.consumers,
                                     .channel = channel->number,
                                     .consumer = subscription->asker ? 0 : (uint16_t)(subscription->name >> 16),
                                     .hint = subscription->asks});
@@ -81,15 +89,13 @@ static void question_end(struct step *step, struct subscription *subscription, c
     subscription->got = 0;
 }
 
-void question_answered(struct step *step, const struct frame *frame)
+void question_answered(struct step *step, uint32_t at, struct reply_done answer)
 {
-    const struct node *node = step->node;
-    uint32_t at = omap_get(&node->pool.arena, &session_at(node, frame->queue)->subscriptions, frame->hint);
-    struct subscription *subscription = subscription_at(node, at);
+    struct subscription *subscription = subscription_at(step->node, at);
     if (subscription->channel == 0)
         return;
     withheld_return(step, subscription);
-    question_end(step, subscription, frame);
+    question_end(step, subscription, answer, false);
     subscription_tidy(step, at);
 }
 
@@ -98,10 +104,10 @@ void question_interrupt(struct step *step, struct subscription *subscription)
     if (subscription->asker && session_at(step->node, subscription->queue)->resumes)
         question_defer(step->node, subscription);
     else
-        question_end(step, subscription, &(struct frame){.flags = FRAME_NEGATIVE});
+        question_end(step, subscription, (struct reply_done){0}, true);
 }
 
-/* ---- requests ---- */
+/* ---- requests of clients ---- */
 
 static bool queue_is_away(const struct node *node, uint16_t queue)
 {
@@ -160,7 +166,7 @@ static void recv_cancel(struct step *step, const struct channel *channel, const 
         if (session_at(node, subscription->queue)->leader != 0)
             question_send(step, subscription);
         else
-            question_answered(step, &(struct frame){.queue = subscription->queue, .hint = subscription->name});
+            question_answered(step, at, (struct reply_done){0});
         return;
     }
     done_send(step, channel->slot, frame, 0);
@@ -171,7 +177,7 @@ bool recv_request(struct step *step, uint16_t slot, const struct frame *frame)
     uint32_t channel = channel_find(step->node, slot, frame->channel);
     if (channel == 0)
         return false;
-    if (frame_is_question(frame)) {
+    if (frame->kind == FRAME_GET || frame->kind == FRAME_COUNT || frame->kind == FRAME_PURGE) {
         recv_question(step, slot, channel, frame);
     } else if (frame->kind == FRAME_CANCEL) {
         recv_cancel(step, channel_at(step->node, channel), frame);

@@ -102,8 +102,8 @@ static bool must_signal(const struct node *node, uint16_t queue)
 
 static void signal_to(struct step *step, uint16_t queue, uint16_t to, struct safety safety)
 {
-    struct frame frame = {.kind = FRAME_FULL, .queue = queue, .count = rule_state_at(step->node, queue)->full};
-    leader_reply(step, to, &frame, safety);
+    uint8_t fullness = (uint8_t)rule_state_at(step->node, queue)->full;
+    reply_in_order(step, to, &(struct reply){.kind = REPLY_FULL, .queue = queue, .full = {fullness}}, safety);
 }
 
 static void signal_all(struct step *step, uint16_t queue, struct safety safety)
@@ -173,12 +173,12 @@ static bool must_announce(const struct node *node, uint16_t queue)
            (ruling->heir == 0 || (ruling->active && leadership_at(node, queue)->hidden != 1));
 }
 
-static bool meets_ready_messages(const struct frame *request)
+static bool meets_ready_messages(const struct request *request)
 {
-    return request != NULL && (request->kind == FRAME_FORWARD || frame_is_question(request));
+    return request != NULL && (request->kind == REQUEST_FORWARD || request_is_question(request));
 }
 
-static enum rule_task task_of_length(const struct node *node, uint16_t queue, const struct frame *next)
+static enum rule_task task_of_length(const struct node *node, uint16_t queue, const struct request *next)
 {
     const struct queue *messages = queue_at(node, queue);
     bool exceeds = queue_exceeds(&node->pool, messages, 100, NULL);
@@ -192,7 +192,7 @@ static enum rule_task task_of_length(const struct node *node, uint16_t queue, co
     return must_signal(node, queue) ? TASK_SIGNAL : TASK_NONE;
 }
 
-enum rule_task rule_task_next(const struct step *step, uint16_t queue, const struct frame *next)
+enum rule_task rule_task_next(const struct step *step, uint16_t queue, const struct request *next)
 {
     const struct node *node = step->node;
     const struct rule_state *state = rule_state_at(node, queue);
@@ -214,21 +214,21 @@ enum rule_task rule_task_next(const struct step *step, uint16_t queue, const str
 }
 
 /* A quorum queue publishes a dead letter only when the death is committed. */
-static void dead_letter_post(struct step *step, struct frame *letter, struct safety safety)
+static void dead_letter_post(struct step *step, struct reply *letter, struct safety safety)
 {
-    leader_reply(step, step->node->node, letter, safety);
+    reply_in_order(step, step->node->node, letter, safety);
 }
 
 static void dead_pass(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     const struct entry *entry = entry_at(&node->pool, queue_pass_next(&node->pool, queue_at(node, queue)));
-    struct frame letter = dead_letter_of(node, queue, entry_copy(&node->pool, entry), entry->holder);
+    struct reply letter = dead_letter_of(node, queue, entry_copy(&node->pool, entry), entry->holder);
     struct safety safety = {0};
     uint16_t count;
     if (queue_at(node, queue)->lends)
         safety = replication_count(step, queue, node->node, false, &count);
-    letter.tag = entry->place;
+    letter.dead.place = entry->place;
     dead_letter_post(step, &letter, safety);
 }
 
@@ -236,6 +236,7 @@ void rule_task_perform(struct step *step, uint16_t queue, enum rule_task task)
 {
     struct node *node = step->node;
     struct rule_state *state = rule_state_at(node, queue);
+    CHECK(queue_at(node, queue)->ruled);
     switch (task) {
     case TASK_PART:
         node_part(step, queue, state);
@@ -300,7 +301,7 @@ bool rules_admit(struct step *step, uint16_t queue, struct content_ref *content)
     }
     refusal_observe(step, queue, message);
     if (rules->overflow == OVERFLOW_REJECT_DEAD_LETTER && rules->dead_letters != DEAD_LETTERS_NONE) {
-        struct frame letter = dead_letter_of(node, queue, message, REMOVAL_OVERFLOW);
+        struct reply letter = dead_letter_of(node, queue, message, REMOVAL_OVERFLOW);
         dead_letter_post(step, &letter, (struct safety){0});
     }
     return false;
@@ -333,7 +334,7 @@ static struct safety change_record(struct step *step, uint16_t queue, uint16_t s
     struct safety safety = replication_record(step, queue, effect, sender);
     if (effect->change > CHANGE_SETTLED && effect->reason < REMOVAL_PURGED &&
         rules_of(&node->pool, queue)->dead_letters != DEAD_LETTERS_NONE) {
-        struct frame letter = dead_letter_of(node, queue, message, effect->reason);
+        struct reply letter = dead_letter_of(node, queue, message, effect->reason);
         dead_letter_post(step, &letter, safety);
     }
     if (effect->change == CHANGE_ENTERED && must_signal(node, queue))

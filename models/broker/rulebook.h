@@ -8,13 +8,6 @@
 #include "models/broker/session.h"
 #include "models/contract/declaration.h"
 
-/* Of a quorum queue that rejects publishes. */
-enum fullness {
-    FULL_NOT,
-    FULL_BEYOND, /* a limit */
-    FULL_STILL,  /* it is within its limits again, but has no room yet. Only with broker_config.channel_errors */
-};
-
 /* Of the leader of a queue that is `ruled`, for its term. Times are 0 for none. */
 struct rule_state {
     struct omap absent; /* time << 4 | node: when the messages that are lent to a disconnected node return */
@@ -65,9 +58,9 @@ enum rule_task {
     TASK_PASS, /* a dead letter is to be published */
 };
 /* What precedes the request `next`. NULL: ... a delivery. */
-enum rule_task rule_task_next(const struct step *step, uint16_t queue, const struct frame *next);
+enum rule_task rule_task_next(const struct step *step, uint16_t queue, const struct request *next);
 void rule_task_perform(struct step *step, uint16_t queue, enum rule_task task); /* except DELIVER */
-void rules_schedule(struct step *step, uint16_t queue);              /* none is left for now */
+void rules_schedule(struct step *step, uint16_t queue);                         /* none is left for now */
 void rules_timer(struct step *step);
 void rules_reported(struct step *step, uint16_t queue, uint16_t of); /* a session has begun */
 void rules_end(struct node *node, uint16_t queue);
@@ -75,20 +68,19 @@ void rules_end(struct node *node, uint16_t queue);
 bool rules_admit(struct step *step, uint16_t queue, struct content_ref *content);
 /* Instead of replication_record(), and also for effects without a change. */
 struct safety rules_record(struct step *step, uint16_t queue, const struct queue_command *command,
-                            const struct queue_effect *effect);
+                           const struct queue_effect *effect);
 
 /* admission.c */
-void admission_hear(struct node *node, const struct frame *full);
+void admission_hear(struct node *node, const struct reply *reply);
 /* `more`: the publish has FRAME_MORE, so its commit goes on. */
 bool admission_refuses(struct node *node, const struct channel *channel, uint16_t queue, bool more);
 void admissions_end_commit(struct node *node, const struct channel *channel);
 void admissions_forget(struct node *node, const struct channel *channel);
 
-/* dead_letter.c. A dead letter waits as a RETURN. count: enum removal; tag: its place if it stays there;
- * term and hint: the term and the generation of its queue. */
-struct frame dead_letter_of(const struct node *node, uint16_t queue, struct message message, uint8_t reason);
-void dead_letter_publish(struct step *step, const struct frame *letter);
-void recv_dead_letter(struct step *step, const struct frame *letter);
+/* dead_letter.c. A dead letter waits as a REPLY_DEAD_LETTER. */
+struct reply dead_letter_of(const struct node *node, uint16_t queue, struct message message, uint8_t reason);
+void dead_letter_publish(struct step *step, const struct reply *letter);
+void recv_dead_letter(struct step *step, const struct frame *frame); /* INPUT_DEAD_LETTER */
 void dead_letter_answered(struct step *step, const struct ticket *ticket);
 
 /* alarm.c */

@@ -6,44 +6,55 @@
 
 #include "models/broker/rulebook.h"
 
-void session_request(struct step *step, struct frame *frame, struct content_ref content)
+void session_request(struct step *step, struct request *request)
 {
     struct node *node = step->node;
-    const struct session *session = session_at(node, frame->queue);
-    frame->term = session->term;
+    const struct session *session = session_at(node, request->queue);
+    request->term = session->term;
     if (session->leader == 1 + node->node) {
-        leader_receive(step, node->node, frame, content);
+        leader_receive(step, node->node, request);
         return;
     }
-    if (content.at != 0)
-        frame->message = content_message(&node->pool, content);
-    content_release(&node->pool, content);
+    struct frame frame = request_encode(&node->pool, request);
     if (session->leader != 0 && peer_is_open(node, (uint16_t)(session->leader - 1)))
-        connection_send(step, peer_slot(node, (uint16_t)(session->leader - 1)), frame);
+        connection_send(step, peer_slot(node, (uint16_t)(session->leader - 1)), &frame);
 }
 
-void session_receive(struct step *step, uint16_t leader, const struct frame *frame)
+void session_receive(struct step *step, uint16_t leader, const struct reply *reply)
 {
     struct node *node = step->node;
-    struct session *session = session_at(node, frame->queue);
-    if (session->leader != 1 + leader || session->term != frame->term)
+    const struct session *session = session_at(node, reply->queue);
+    if (session->leader != 1 + leader || session->term != reply->term)
+        return; /* that session is over */
+    switch ((enum reply_kind)reply->kind) {
+    case REPLY_COMMITTED:
+        parcels_answered(step, reply);
         return;
-    if (frame->kind == FRAME_DELIVER)
-        subscription_delivered(step, frame);
-    else if (frame->kind == FRAME_COMMITTED)
-        parcels_answered(step, frame);
-    else if (frame->kind == FRAME_RESUMED)
-        parcels_resumed(step, frame);
-    else if (frame->kind == FRAME_DONE)
-        question_answered(step, frame);
-    else if (frame->kind == FRAME_FULL)
-        admission_hear(node, frame);
-    else if (frame->kind == FRAME_SUBSCRIBED)
-        subscription_at(node, omap_get(&node->pool.arena, &session->subscriptions, frame->hint))->known = 1;
-    else if (frame->kind == FRAME_RETURN)
-        buffered_push(node, &broker_of(node)->deferred, frame)->node = DEFERRED_DEAD_LETTER;
-    else
-        subscription_free(step->node, frame->queue, frame->hint);
+    case REPLY_RESUMED:
+        parcels_resumed(step, reply);
+        return;
+    case REPLY_FULL:
+        admission_hear(node, reply);
+        return;
+    case REPLY_DELIVER:
+        subscription_delivered(step, reply);
+        return;
+    case REPLY_SUBSCRIBED:
+        subscription_at(node, subscription_find(node, reply->queue, reply->consumer))->known = 1;
+        return;
+    case REPLY_CANCELLED:
+        subscription_free(node, reply->queue, reply->consumer);
+        return;
+    case REPLY_DONE:
+        question_answered(step, subscription_find(node, reply->queue, reply->consumer), reply->done);
+        return;
+    case REPLY_DEAD_LETTER:
+        dead_letter_defer(node, reply);
+        return;
+    case REPLY_NONE:
+        break;
+    }
+    check_failed(__FILE__, __LINE__, "a kind of reply");
 }
 
 void session_end(struct step *step, uint16_t queue)

@@ -1,38 +1,37 @@
-/* A node uses a queue through a session with its leader. This is the only way, whichever mode the queue has, and also
- * if the node is the leader itself: the frames are then function calls. Private to this folder.
+/* A client can connect to any node, but only the leader of a queue changes that queue. So the client's node opens a
+ * session with the leader: it sends requests, and the leader performs them in their order and sends replies.
+ * session_messages.h defines both. Every queue is used this way, whatever its mode of replication. If the node is the
+ * leader itself, a request or reply is a function call. This header declares the end at the client's node, and leader.h
+ * declares the other end. Private to this folder.
  *
- * The node of the clients (session.c, publish.c, consume.c) sends requests:
+ * A session ends when the leader's term ends or the connection between the nodes closes; a suspicion does not end it.
+ * Within a session, nothing is lost or reordered, so requests need no numbers.
  *
- *   FORWARD    `message` is published. AUTO_ACK: it needs no answer
- *   CONSUME    the consumer `hint` subscribes. count: prefetch; tag: for dispatch; NEGATIVE: it is paused;
- *              LAST: for good; FIRST: it was SUBSCRIBED in an earlier session; message.route: its priority
- *   QOS        ... has the prefetch `count` now
- *   FLOW       ... continues (count 1) or pauses (0)
- *   ACK        ... answers the message at place `tag`, with the flags of its client. FIRST: in an earlier session,
- *              or after its timeout. MORE: see struct queue_command
- *   HELD       ... got the message at place `tag` in an earlier session
- *   CANCEL     ... is gone. MULTIPLE: through no fault of its client. LAST: it only takes no more messages.
- *              MORE: another consumer of its channel follows
- *   GET        ... asks, like COUNT and PURGE (question.c)
- *   REPORTED   the node's consumers have no other messages from earlier sessions
- *   RESUME     how many publishes of this node have entered? FIRST: it has not known this since its boot
- *   CONFIRM    only the leader itself: the dead letter of the message at place `tag` has arrived, or not (NEGATIVE)
+ * A quorum queue stores how many publishes of each node have entered it, and which node holds each delivered message
+ * (the queue "lends" its messages). So the next session can continue the last one, and clients notice only a delay.
+ * In this example, n1 leads the queue and crashes. It has replicated the message B, but not C:
  *
- * The leader's leader (leader.c) performs them in their order, and replies:
+ *   clients of n2         n2                           leader
+ *                         |                              |  n1, term 1
+ *   basic.consume ------> | -- CONSUME ----------------> |
+ *   publish A ----------> | -- FORWARD A --------------> |  A enters at place 1, and a majority stores it
+ *   A, delivery tag 1 <-- | <- DELIVER A, place 1 ------ |
+ *   confirm A <---------- | <- COMMITTED 1 ------------- |
+ *   publish B ----------> | -- FORWARD B --------------> |  B enters, and a majority stores it
+ *   publish C ----------> | -- FORWARD C --------------> X  n1 crashes
+ *                         |
+ *                         |                              |  n3, term 2
+ *                         | -- CONSUME, paused --------> |  n2 subscribes its consumer again,
+ *                         | -- HELD place 1 -----------> |  which still holds A
+ *                         | -- FLOW, not paused -------> |
+ *                         | -- REPORTED ---------------> |  other messages that were lent to n2 return to the queue
+ *                         | -- RESUME -----------------> |  n2 does not know whether B and C have entered
+ *   confirm B <---------- | <- RESUMED 2 --------------- |  A and B have
+ *                         | -- FORWARD C --------------> |  so n2 sends only C again
+ *   ack tag 1 ----------> | -- ACK place 1 ------------> |  A leaves the queue
  *
- *   COMMITTED  `count` publishes are safe, or rejected (NEGATIVE). `tag` older ones stay unanswered
- *   DELIVER    `message` at place `tag` for the consumer `hint`. `count` more settlements of the node are committed
- *   CANCELLED  no more deliveries for the consumer `hint` follow
- *   RESUMED    `count` publishes, modulo 2^16
- *   DONE       the answer to the question of the consumer `hint`, or to its CANCEL with LAST
- *   SUBSCRIBED the replicas know the consumer `hint`
- *   FULL       reject publishes, or accept them again. count: enum fullness
- *   RETURN     only to the leader itself: a dead letter (rulebook.h)
- *
- * A session lasts as long as the leader's term and the connection, so its frames need no numbers. A suspicion does not
- * end it. If the queue lends, it knows across sessions which node has published and holds each message. The next
- * session then continues, and clients notice only a delay. In other queues the fate of unanswered publishes is unknown:
- * `unavailable` decides their answer, and the consumers are cancelled. */
+ * Other queues cannot continue a session. When it ends, the node cancels its consumers, and the queue's setting
+ * `unavailable` decides how the node answers the open publishes. */
 #ifndef CRASHQ_BROKER_SESSION_H
 #define CRASHQ_BROKER_SESSION_H
 
@@ -70,7 +69,7 @@ struct subscription {
     uint32_t next;    /* of the same channel, by name */
     uint32_t channel; /* 0: it waits for CANCELLED */
     uint64_t name;    /* consumer_name() */
-    uint64_t hint;
+    uint64_t dispatch_hint;
     uint32_t prefetch;
     uint16_t queue;
     uint16_t auto_ack;
@@ -78,7 +77,7 @@ struct subscription {
     uint32_t phase_ms; /* of the ticks of its timeout */
     uint32_t behind;   /* its question waits until so many more publishes were sent, at most; 0: it does not wait */
     int16_t priority;
-    uint8_t asks;        /* the kind of its unanswered request; FRAME_NONE: it has none */
+    uint8_t asks;        /* the frame of its client's open request; FRAME_NONE: it has none */
     uint8_t retired : 1; /* it takes no messages by itself */
     uint8_t asker : 1;   /* ... and never did */
     uint8_t got : 1;     /* the message for its GET has arrived */
@@ -95,9 +94,9 @@ struct delivery {
     };
     uint32_t subscription; /* 0: it is settled */
     uint64_t place : 48;
-    uint64_t flags : 16; /* of the answer; before it 0 or DELIVERY_OVERDUE */
+    uint64_t outcome : 8; /* enum queue_answer, once it is settled */
+    uint64_t overdue : 8; /* it has timed out, so its message has returned */
 };
-#define DELIVERY_OVERDUE 0x100 /* its message has returned */
 
 enum session_count {
     COUNT_UNKNOWN, /* since the boot */
@@ -143,9 +142,18 @@ static inline struct subscription *subscription_at(const struct node *node, uint
     return object_at(node, at);
 }
 
-/* session.c. The reply to a request can arrive before session_request() returns. */
-void session_request(struct step *step, struct frame *frame, struct content_ref content); /* takes over the content */
-void session_receive(struct step *step, uint16_t leader, const struct frame *frame);
+/* The subscription that a reply names. It exists until the last reply about it has arrived. */
+static inline uint32_t subscription_find(const struct node *node, uint16_t queue, uint64_t name)
+{
+    uint32_t at = omap_get(&node->pool.arena, &session_at(node, queue)->subscriptions, name);
+    CHECK(at != 0);
+    return at;
+}
+
+/* session.c. The reply to a request can arrive before session_request() returns. Without a session, the request is
+ * dropped. Functions that take a frame, here and below, get it from a client. */
+void session_request(struct step *step, struct request *request); /* takes over its content */
+void session_receive(struct step *step, uint16_t leader, const struct reply *reply);
 void session_end(struct step *step, uint16_t queue);
 void sessions_review(struct step *step); /* WORK_LEADER */
 
@@ -158,8 +166,8 @@ bool publish_for(struct step *step, uint32_t ticket, const struct message *messa
 uint32_t route_queues(const struct node *node, const uint16_t *route, const uint16_t **ret_queues);
 void refusal_observe(struct step *step, uint16_t queue, struct message message);
 void parcels_send(struct step *step, uint16_t queue);
-void parcels_answered(struct step *step, const struct frame *frame); /* COMMITTED */
-void parcels_resumed(struct step *step, const struct frame *frame);  /* RESUMED */
+void parcels_answered(struct step *step, const struct reply *reply); /* COMMITTED */
+void parcels_resumed(struct step *step, const struct reply *reply);  /* RESUMED */
 void parcels_abandon(struct step *step, uint16_t queue);             /* no answer will come */
 void parcels_forget(struct node *node); /* the unsent ones that their clients will send again */
 
@@ -174,10 +182,10 @@ void confirms_send(struct step *step);
 /* consume.c */
 void recv_consume(struct step *step, uint16_t slot, const struct frame *frame);
 void recv_ack(struct step *step, uint16_t slot, const struct frame *frame);
-void subscription_delivered(struct step *step, const struct frame *frame);
+void subscription_delivered(struct step *step, const struct reply *reply); /* DELIVER */
 struct subscription *subscription_begin(struct step *step, uint32_t channel, const struct frame *frame, bool asker);
-void subscription_request(struct step *step, const struct subscription *subscription, struct frame *frame);
-void subscription_hand(struct step *step, uint32_t taker, const struct frame *frame); /* a DELIVER, to its client */
+void subscription_request(struct step *step, const struct subscription *subscription, struct request *request);
+void subscription_hand(struct step *step, uint32_t taker, const struct reply_deliver *deliver); /* to its client */
 void subscription_tidy(struct step *step, uint32_t at);                    /* ends it if it is retired and idle */
 void subscriptions_flow(struct step *step, const struct channel *channel); /* tells their leaders whether they pause */
 void subscription_free(struct node *node, uint16_t queue, uint64_t name);
@@ -186,19 +194,14 @@ void subscriptions_pause(struct step *step, uint16_t slot, bool paused);
 void subscriptions_report(struct step *step, uint16_t queue);    /* a session begins */
 void subscriptions_interrupt(struct step *step, uint16_t queue); /* ... has ended */
 
-/* give_back.c. Before the CANCEL of a subscription, with its flags. */
-void deliveries_give_back(struct step *step, uint32_t holder, uint8_t flags);
+/* give_back.c. Before the CANCEL of a subscription, with its outcome. */
+void deliveries_give_back(struct step *step, uint32_t holder, uint8_t outcome);
 
 /* question.c */
-static inline bool frame_is_question(const struct frame *frame)
-{
-    return frame->kind >= FRAME_GET && frame->kind <= FRAME_PURGE;
-}
-
-bool recv_request(struct step *step, uint16_t slot, const struct frame *frame); /* false: it does not fit */
-void question_answered(struct step *step, const struct frame *frame);           /* DONE */
-void question_interrupt(struct step *step, struct subscription *subscription);  /* its session has ended */
-void questions_advance(struct step *step, uint16_t queue, uint32_t sent);       /* ... has sent so many publishes */
+bool recv_request(struct step *step, uint16_t slot, const struct frame *frame);   /* false: it does not fit */
+void question_answered(struct step *step, uint32_t at, struct reply_done answer); /* DONE for a subscription */
+void question_interrupt(struct step *step, struct subscription *subscription);    /* its session has ended */
+void questions_advance(struct step *step, uint16_t queue, uint32_t sent);         /* ... has sent so many publishes */
 
 /* prefetch.c */
 uint32_t prefetch_of(const struct channel *channel, const struct subscription *subscription); /* for its leader */

@@ -59,10 +59,9 @@ static bool delivery_time_out(struct step *step, struct channel *channel, uint64
         return false;
     }
     rulebook_of(node)->overdue++;
-    delivery->flags = DELIVERY_OVERDUE;
-    subscription_request(
-        step, subscription,
-        &(struct frame){.kind = FRAME_ACK, .flags = FRAME_NEGATIVE | FRAME_REQUEUE, .tag = delivery->place});
+    delivery->overdue = 1;
+    struct request_ack ack = {.place = delivery->place, .outcome = QUEUE_FAILED};
+    subscription_request(step, subscription, &(struct request){.kind = REQUEST_ACK, .ack = ack});
     return true;
 }
 
@@ -74,7 +73,7 @@ static void channel_watch(struct step *step, struct channel *channel, int64_t at
          ++*tag) {
         struct delivery *delivery = object_at(node, at);
         const struct subscription *subscription = subscription_at(node, delivery->subscription);
-        if (!subscription->timed || delivery->flags == DELIVERY_OVERDUE)
+        if (!subscription->timed || delivery->overdue)
             continue;
         if (noticed_ms(step, subscription, delivery) > at_ms) {
             bell_want(&rulebook_of(node)->consumer_bell, noticed_ms(step, subscription, delivery));

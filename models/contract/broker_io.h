@@ -137,7 +137,7 @@ enum frame_kind {
     FRAME_RAFT_MISMATCH,
     FRAME_RAFT_TAKE_OVER,
     /* The session of a node with the leader of `queue` in `term`. It also uses CONSUME, DELIVER and ACK.
-     * models/broker/session.h describes the members */
+     * models/broker/session_codec.c describes the members */
     FRAME_FORWARD,   /* a client publishes this message */
     FRAME_COMMITTED, /* the answer to publishes */
     FRAME_CANCEL,    /* a consumer is gone. Also node -> client: its queue is gone (AMQP basic.cancel) */
