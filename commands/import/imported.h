@@ -1,7 +1,7 @@
 /* The input files of `import` and `audit`. Both functions print problems, and then return NULL and an exit status. The
  * caller frees the results. */
-#ifndef CRASHQ_PROGRAM_IMPORTED_H
-#define CRASHQ_PROGRAM_IMPORTED_H
+#ifndef CRASHQ_IMPORT_IMPORTED_H
+#define CRASHQ_IMPORT_IMPORTED_H
 
 #include "commands/cli/door.h"
 #include "commands/import/definitions.h"

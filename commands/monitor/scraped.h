@@ -1,6 +1,6 @@
 /* Repeats a stored run, and scrapes its nodes on the way. */
-#ifndef CRASHQ_PROGRAM_SCRAPED_H
-#define CRASHQ_PROGRAM_SCRAPED_H
+#ifndef CRASHQ_MONITOR_SCRAPED_H
+#define CRASHQ_MONITOR_SCRAPED_H
 
 #include "commands/cli/door.h"
 #include "commands/monitor/door.h"

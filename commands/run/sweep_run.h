@@ -1,6 +1,6 @@
 /* The sweeps of the commands run and compare. */
-#ifndef CRASHQ_PROGRAM_SWEEP_RUN_H
-#define CRASHQ_PROGRAM_SWEEP_RUN_H
+#ifndef CRASHQ_RUN_SWEEP_RUN_H
+#define CRASHQ_RUN_SWEEP_RUN_H
 
 #include "commands/terminal/door.h"
 
