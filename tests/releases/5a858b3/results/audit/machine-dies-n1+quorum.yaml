@@ -1,0 +1,14 @@
+name: machine-dies-n1+quorum
+seed: 1
+queues: {orders: {replication: quorum}}
+producers: {web: {queue: orders, every: uniform(50ms..150ms), connect: n1}}
+consumers: {worker: {queue: orders, connect: n1}}
+measures: {window: 100ms, deadline: 1s}
+cluster: {nodes: 3}
+description: the machine of a node loses power for 200 s
+duration: 240s
+warm-up: 5000ms
+drain: {for: 60s}
+faults:
+  - {at: 10057ms, power-off: n1, restart: 200s}
+schema: 3

@@ -1,0 +1,26 @@
+name: My broker confirms before fsync. What does a power cut of the whole rack cost?
+description: >
+  Confirmed messages that wait in the queue and are on no disk yet. Here 600 messages wait for a restart of the worker, and
+  260 of them are lost on average. If only one machine loses power, the other replicas still have them, and nothing is lost.
+  With an fsync before the confirm, nothing is lost in either case, and a confirm takes 1.4 ms instead of 0.2 ms.
+profile: kafka
+duration: 40s
+measures: {deadline: 50ms, window: 100ms}
+cluster: {nodes: 3}
+queues: {orders: {replication: passive}}
+producers: {web: {queue: orders, rate: 200/s}}
+consumers: {worker: {queue: orders, service: 2ms}}
+faults:
+  - {name: deployment, at: 17s, kill: consumer worker, restart: 5s}
+  - {name: power-cut, at: 20s, power-off: all, restart: 5s}
+expect: {lost: 1..800}
+variants:
+  whole-rack: {}
+  one-machine:
+    faults:
+      - {name: deployment, at: 17s, kill: consumer worker, restart: 5s}
+      - {name: power-cut, at: 20s, power-off: leader of orders, restart: 5s}
+    expect: {lost: 0}
+  whole-rack-fsync:
+    queues: {orders: {fsync: group}}
+    expect: {lost: 0, confirm.p50: 1ms..2ms}
