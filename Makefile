@@ -11,7 +11,7 @@
 ##   make lint          clang-format, clang-tidy, shellcheck, tsc and eslint
 ##   make fuzz          fuzz each parser for SECONDS_EACH (60) seconds
 ##   make mutants       test the tests: known bugs
-##   make bench         measure the speed, also beside the release 005aa41 and SPIN; `make benches` only builds the benchmarks
+##   make bench         measure the speed, also beside the release 5a858b3 and SPIN; `make benches` only builds the benchmarks
 ##   make bench-live    measure the clients of `crashq live` on real brokers
 ##   make answers       test the figures in the answers of scenarios/questions
 ##   make studies       repeat scenarios/studies, with their figures and numbers
