@@ -2,54 +2,174 @@
 #include "analysis/report/conclusion.h"
 #include "analysis/report/parts.h"
 
+enum { SHORT_TABLE_ROWS = 16, SHOWN_OF_EACH_OUTCOME = 4 /* in a longer table */ };
+
+#define SAY(subject, ...) chapter_add((subject)->chapter, BLOCK_ANSWER, __VA_ARGS__)
+
+/* ---- the conclusion ---- */
+
+static guint outcome_count(const struct subject *subject, const char *outcome)
+{
+    struct json_object *candidate;
+    guint count = 0;
+    for (guint i = 0; (candidate = field_item(subject->result, "candidates", i)) != NULL; i++)
+        count += field_is(candidate, "outcome", outcome);
+    return count;
+}
+
+static void winner_say(const struct subject *subject, struct json_object *winner, const char *path)
+{
+    double seeds = field_number(subject->result, "runs"), measured = field_number(winner, "confirmed.count");
+    g_autofree char *values = sweep_setting(winner, NULL), *chance = chance_words(0, seeds);
+    g_autofree char *figure = interval_phrase(measure_unit_at(path), field_interval(winner, "confirmed"), false);
+    SAY(subject, "The best candidate found is %s.", values);
+    SAY(subject, "On %.0f fresh seeds, its %s is %s.", seeds, path, figure);
+    if (measured < seeds)
+        SAY(subject, "Only %.0f of these runs have this measure.", measured);
+    if (field_number(winner, "expectations") > 0)
+        SAY(subject, "All expectations held. The probability that a run fails is %s, with 95 %% confidence.", chance);
+    else
+        SAY(subject, "The scenario has no 'expect', so the winner may be much worse in other measures.");
+}
+
+static void before_say(const struct subject *subject, struct json_object *winner, const char *path)
+{
+    struct interval difference = field_interval(winner, "difference");
+    g_autofree char *figure = interval_phrase(measure_unit_at(path), field_interval(winner, "before"), false);
+    bool rises = difference.low > 0, falls = 0 > difference.high;
+    if (field_number(winner, "before.count") == 0)
+        SAY(subject, "The present settings give no value of this measure.");
+    else if (field(winner, "before_failure") != NULL)
+        SAY(subject, "The present settings give %s, and fail: %s.", figure, field_text(winner, "before_failure"));
+    else if (field(winner, "before_vacuous") != NULL)
+        SAY(subject, "The present settings give %s, but %s.", figure, field_text(winner, "before_vacuous"));
+    else if (!rises && !falls)
+        SAY(subject, "The present settings give %s: these runs show no gain from a change.", figure);
+    else
+        SAY(subject, "The present settings give %s, which is %s.", figure,
+            rises == field_is(subject->result, "tune.goal", "maximize") ? "worse" : "better: keep them");
+}
+
+static void rivals_say(const struct subject *subject, struct json_object *winner, guint untested)
+{
+    double finalists = field_number(winner, "equal_finalists"), dropped = field_number(winner, "equal_dropped");
+    if (finalists > 0)
+        SAY(subject, "The search cannot tell the winner from %.0f other finalist%s.", finalists,
+            plural_ending(finalists));
+    if (dropped > 0)
+        SAY(subject,
+            "%.0f dropped candidate%s at least as good as the winner on the first seeds; a sweep would decide.",
+            dropped, dropped > 1 ? "s were" : " was");
+    if (untested > 0)
+        SAY(subject, "%u candidate%s could not be tested, and may be better.", untested, plural_ending(untested));
+}
+
+static void conclusion_add(const struct subject *subject, struct json_object *winner, const char *path)
+{
+    guint count = field_count(subject->result, "candidates"), untested = outcome_count(subject, "untested");
+    if (field_is(subject->result, "verdict", "bug"))
+        SAY(subject, "BUG: an internal check of crashq failed in an untested candidate. Please report it.");
+    if (winner != NULL) {
+        winner_say(subject, winner, path);
+        before_say(subject, winner, path);
+        rivals_say(subject, winner, untested);
+    } else if (untested > 0) {
+        SAY(subject, "No candidate qualifies: %u of %u failed, and %u could not be tested.", count - untested, count,
+            untested);
+    } else {
+        SAY(subject, "No candidate qualifies: %u of %u failed. Try other values, or expect less.", count, count);
+    }
+}
+
+/* ---- the rest ---- */
+
 static void winner_add(const struct subject *subject, struct json_object *winner, const char *path)
 {
+    struct chapter *chapter = subject->chapter;
     struct json_object *change;
-    chapter_add(subject->chapter, BLOCK_SECTION, "The best candidate");
-    struct page_table *table = chapter_table(subject->chapter, "Its settings.", "t:setting|k:before|k:candidate");
+    g_autoptr(GString) lines = g_string_new(NULL);
     for (guint i = 0; (change = field_item(winner, "changes", i)) != NULL; i++) {
-        cell_add(table, field_text(change, "path"));
-        cell_add(table, field(change, "from") != NULL ? field_text(change, "from") : "not set");
-        cell_add(table, field_text(change, "to"));
-        if (field(change, "broker") == NULL)
-            continue;
-        chapter_add(subject->chapter, BLOCK_TEXT, "%s in the real broker:", field_text(change, "path"));
-        chapter_add(subject->chapter, BLOCK_CODE, "%s", field_text(change, "broker"));
+        const char *from = field(change, "from") != NULL ? field_text(change, "from") : "not set";
+        bool same = field_is(change, "to", from);
+        g_string_append_printf(lines, "%s: %s  # %s%s\n", field_text(change, "path"), field_text(change, "to"),
+                               same ? "unchanged" : "now ", same ? "" : from);
+        if (field(change, "broker") != NULL)
+            g_string_append_printf(lines, "  # real broker: %s\n", field_text(change, "broker"));
     }
-    table = chapter_table(subject->chapter, "The winner on fresh seeds, with 95 % confidence intervals.",
-                          "t:measure|n:before|n:winner|n:difference");
+    chapter_add(chapter, BLOCK_SECTION, "The best candidate");
+    chapter_add(chapter, BLOCK_TEXT, "The lines to change for the winner:");
+    chapter_add(chapter, BLOCK_CODE, "%s", lines->str);
+    struct page_table *table = chapter_table(chapter, "The winner on fresh seeds, with 95 % confidence intervals.",
+                                             "t:measure|n:before|n:winner|n:difference");
+    chapter_last(chapter)->detail = true;
     cell_take(table, measure_name(path));
     cell_take(table, interval_words(path, field_interval(winner, "before"), false));
     cell_take(table, interval_words(path, field_interval(winner, "confirmed"), false));
     cell_take(table, interval_words(path, field_interval(winner, "difference"), true));
 }
 
+static struct page_table *candidates_table(struct chapter *chapter, const char *caption, const GPtrArray *keys)
+{
+    struct page_table *table = chapter_table(chapter, caption, "");
+    for (guint i = 0; i < keys->len; i++)
+        column_add(table, 't', keys->pdata[i]);
+    column_add(table, 'n', "runs");
+    column_add(table, 'n', "value");
+    column_add(table, 't', "outcome");
+    return table;
+}
+
+/* Candidates with the same outcome follow each other. */
 static void candidates_add(const struct subject *subject, const char *path)
 {
-    struct json_object *candidate;
+    struct chapter *chapter = subject->chapter;
+    struct json_object *candidate, *result = subject->result;
+    g_autoptr(GPtrArray) keys = field_keys(field_item(result, "candidates", 0), "values");
     g_autofree char *definition = measure_definition(path);
-    g_autofree char *caption = g_strdup_printf("Candidates, the best first. The value is %s: %s.", path, definition);
-    chapter_add(subject->chapter, BLOCK_SECTION, "Candidates");
-    struct page_table *table = chapter_table(subject->chapter, caption, "t:settings|t:outcome|n:runs|n:value");
-    for (guint i = 0; (candidate = field_item(subject->result, "candidates", i)) != NULL; i++) {
-        const char *reason = field_text(candidate, "reason");
-        cell_take(table, sweep_setting(candidate, NULL));
-        cell_take(table, g_strconcat(field_text(candidate, "outcome"), *reason != '\0' ? "\n" : "", reason, NULL));
+    g_autoptr(GString) more = g_string_new(NULL);
+    guint most = field_count(result, "candidates") <= SHORT_TABLE_ROWS ? SHORT_TABLE_ROWS : SHOWN_OF_EACH_OUTCOME;
+    chapter_add(chapter, BLOCK_SECTION, "Candidates");
+    struct page_table *best =
+        candidates_table(chapter, "Candidates on the seeds of the search, with 95 % confidence intervals.", keys);
+    chapter_add(chapter, BLOCK_NOTE, "The value is %s: %s.", path, definition);
+    struct page_table *others = candidates_table(chapter, "The other candidates.", keys);
+    chapter_last(chapter)->detail = true;
+    for (guint i = 0, alike = 0; (candidate = field_item(result, "candidates", i)) != NULL; i++) {
+        const char *outcome = field_text(candidate, "outcome"), *reason = field_text(candidate, "reason");
+        struct page_table *table = ++alike <= most ? best : others;
+        for (guint key = 0; key < keys->len; key++)
+            cell_add(table, field_text(field(candidate, "values"), keys->pdata[key]));
         cell_add(table, field_text(candidate, "runs"));
         cell_take(table, interval_words(path, field_interval(candidate, "interval"), false));
+        cell_take(table, g_strconcat(outcome, *reason != '\0' ? ": " : "", reason, NULL));
+        if (field_is(field_item(result, "candidates", i + 1), "outcome", outcome))
+            continue;
+        if (alike > most)
+            g_string_append_printf(more, "%s%u %s", more->len > 0 ? ", " : "", alike - most, outcome);
+        alike = 0;
     }
-    chapter_add(subject->chapter, BLOCK_NOTE, "The search used %s runs; a full sweep needs %s.",
-                field_text(subject->result, "tune.runs_used"), field_text(subject->result, "tune.runs_of_sweep"));
+    if (more->len > 0)
+        chapter_add(chapter, BLOCK_TEXT, "result.json also has the other candidates: %s.", more->str);
+    chapter_labelled(chapter, BLOCK_TEXT, "runs", "%s; the full sweep has %s", field_text(result, "tune.runs_used"),
+                     field_text(result, "tune.runs_of_sweep"));
 }
 
 void chapter_of_tuning(struct subject *subject)
 {
+    struct json_object *winner = field(subject->result, "winner");
     const char *path = field_text(subject->result, "tune.measure");
-    answers_copy(subject, "tune.conclusion", "");
-    if (field(subject->result, "winner") != NULL)
-        winner_add(subject, field(subject->result, "winner"), path);
+    guint count = field_count(subject->result, "candidates");
+    bool maximize = field_is(subject->result, "tune.goal", "maximize");
+    origin_add(subject, "%u candidate%s", count, plural_ending(count));
+    origin_add(subject, "%s %s", maximize ? "maximize" : "minimize", path);
+    if (winner != NULL && field(winner, "expectations") == NULL) /* an older result has only the sentences */
+        answers_copy(subject, "tune.conclusion", "");
+    else
+        conclusion_add(subject, winner, path);
+    if (winner != NULL)
+        winner_add(subject, winner, path);
     candidates_add(subject, path);
     GString *line = command_begin(subject, "tune", field_text(subject->result, "variant"));
-    command_add(line, field_is(subject->result, "tune.goal", "maximize") ? "--maximize" : "--minimize", path);
+    command_add(line, maximize ? "--maximize" : "--minimize", path);
     repeat_add(subject, line);
 }

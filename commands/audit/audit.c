@@ -45,11 +45,10 @@ static void limits_note(struct audit *audit, const GPtrArray *notes)
 }
 
 struct audit *audit_new(const struct scenario *scenario, const struct tree_node *tree, const GPtrArray *notes,
-                        const struct request *request, bool all)
+                        const struct request *request)
 {
     struct audit *audit = g_new(struct audit, 1);
     *audit = (struct audit){.request = request,
-                            .all = all,
                             .scenario = scenario,
                             .tree = tree,
                             .seed = request_seed(request, scenario),
@@ -119,7 +118,8 @@ bool audit_is_risk(const struct audit *audit, const struct trial *trial, uint32_
     return figure_is_risk(audit, figure_of(trial, queue, harm), harm);
 }
 
-struct cell audit_worst(const struct audit *audit, uint32_t queue)
+/* The worst figures of a queue in all failures. */
+static struct cell audit_worst(const struct audit *audit, uint32_t queue)
 {
     struct cell worst = ((const struct trial *)audit->trials->pdata[0])->cells[queue];
     for (guint i = 1; i < audit->failures; i++) {

@@ -13,7 +13,7 @@
 /* `tree` is that of `scenario`. The `notes` of an import (struct scenario_problem, or NULL) are repeated in the
  * results. Returns NULL after it has printed a problem. */
 struct audit *audit_new(const struct scenario *scenario, const struct tree_node *tree, const GPtrArray *notes,
-                        const struct request *request, bool all);
+                        const struct request *request);
 void audit_free(struct audit *audit);
 
 /* False: it was interrupted before the table was complete. */
@@ -21,10 +21,9 @@ bool audit_run(struct audit *audit);
 /* The exit status. Risks are findings, so they do not change it. */
 int audit_status(const struct audit *audit);
 
-void audit_print(const struct audit *audit, const char *directory);
 /* The text of result.json, which the caller frees. */
 char *audit_json(const struct audit *audit);
 /* False: an error was printed. */
-bool audit_write(const struct audit *audit, const char *directory);
+bool audit_write(const struct audit *audit, const char *json, const char *directory);
 
 #endif

@@ -6,6 +6,7 @@
 #include "commands/experiment/door.h"
 #include "commands/folder/door.h"
 #include "sim/scenario/profile.h"
+#include "sim/scenario/setting_names.h"
 #include "sim/scenario/yaml_tree.h"
 
 static const char *const harm_names[HARMS] = {"lost",       "expired", "rejected", "publish_outage", "delivery_outage",
@@ -63,6 +64,23 @@ static void json_cells(struct json *json, const struct audit *audit)
     json_close(json, ']');
 }
 
+/* The real broker's words for arguments of --set. */
+static void json_real_settings(struct json *json, const struct scenario *scenario, const GPtrArray *sets)
+{
+    g_autoptr(GHashTable) said = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    json_open(json, "broker", '[');
+    for (guint i = 0; i < sets->len; i++) {
+        const char *set = sets->pdata[i], *value = strrchr(set, '=') + 1;
+        g_autofree char *path = g_strndup(set, (gsize)(value - set - 1));
+        char *text = strstr(value, "replication: quorum") != NULL
+                         ? profile_setting_text(scenario, "queues.any.replication", "quorum")
+                         : profile_setting_text(scenario, path, value);
+        if (text != NULL && g_hash_table_add(said, text))
+            json_string(json, NULL, text);
+    }
+    json_close(json, ']');
+}
+
 static void json_remedy(struct json *json, const struct audit *audit, const struct audit_risk *risk)
 {
     if (risk->remedied == NULL) {
@@ -75,6 +93,7 @@ static void json_remedy(struct json *json, const struct audit *audit, const stru
     json_open(json, "remedy", '{');
     json_string(json, "text", advice);
     json_texts(json, "set", sets);
+    json_real_settings(json, audit->scenario, sets);
     json_bool(json, "removes", !audit_is_risk(audit, risk->remedied, risk->queue, risk->harm));
     json_open(json, "after", '{');
     json_figures(json, risk->remedied, risk->queue);
@@ -92,22 +111,38 @@ static void json_risks(struct json *json, const struct audit *audit)
         json_string(json, "failure", risk->trial->failure->name);
         json_string(json, "harm", harm_names[risk->harm]);
         json_number(json, "value", figure_of(risk->trial, risk->queue, risk->harm)->value);
+        json_bool(json, "searched", risk->searched);
         json_remedy(json, audit, risk);
         json_close(json, '}');
     }
     json_close(json, ']');
 }
 
+static void json_problems(struct json *json, const struct audit *audit)
+{
+    g_autoptr(GPtrArray) cases = audit_cases(audit), problems = g_ptr_array_new(), verdicts = g_ptr_array_new();
+    for (guint i = 0; i < cases->len; i++) {
+        const struct audit_case *one = cases->pdata[i];
+        if (one->problem != NULL) {
+            g_ptr_array_add(problems, one->problem);
+            g_ptr_array_add(verdicts, (char *)status_verdict(one->status));
+        }
+    }
+    json_texts(json, "problems", problems);
+    json_texts(json, "problem_verdicts", verdicts);
+}
+
 char *audit_json(const struct audit *audit)
 {
     struct json json = {.text = g_string_new(NULL)};
-    g_autoptr(GPtrArray) cases = audit_cases(audit);
     json_open(&json, NULL, '{');
     json_unsigned(&json, "schema", CRASHQ_FORMAT);
     json_string(&json, "crashq", CRASHQ_VERSION);
     json_string(&json, "command", "audit");
     json_string(&json, "scenario", audit->scenario->name);
     json_string(&json, "profile", audit->scenario->profile != NULL ? audit->scenario->profile->name : NULL);
+    json_string(&json, "broker", audit->scenario->profile != NULL ? audit->scenario->profile->title : NULL);
+    json_unsigned(&json, "nodes", audit->scenario->node_count);
     json_unsigned(&json, "seed", audit->seed);
     json_unsigned(&json, "runs", audit->request->seeds.runs);
     json_string(&json, "verdict", status_verdict(audit_status(audit)));
@@ -115,13 +150,7 @@ char *audit_json(const struct audit *audit)
     json_failures(&json, audit);
     json_cells(&json, audit);
     json_risks(&json, audit);
-    json_open(&json, "problems", '[');
-    for (guint i = 0; i < cases->len; i++) {
-        const struct audit_case *one = cases->pdata[i];
-        if (one->problem != NULL)
-            json_string(&json, NULL, one->problem);
-    }
-    json_close(&json, ']');
+    json_problems(&json, audit);
     json_texts(&json, "notes", audit->notes);
     json_close(&json, '}');
     return g_string_free(json.text, FALSE);
@@ -140,7 +169,7 @@ static char *stored_text(const struct audit *audit, struct tree_node *tree, GPtr
     return text;
 }
 
-bool audit_write(const struct audit *audit, const char *directory)
+bool audit_write(const struct audit *audit, const char *json, const char *directory)
 {
     g_autoptr(GPtrArray) cases = audit_cases(audit), recordings = recordings_new();
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
@@ -152,7 +181,7 @@ bool audit_write(const struct audit *audit, const char *directory)
     files[texts->len].name = "scenario.yaml";
     g_ptr_array_add(texts, stored_text(audit, tree_copy(audit->tree), recordings));
     files[texts->len].name = "result.json";
-    g_ptr_array_add(texts, audit_json(audit));
+    g_ptr_array_add(texts, g_strdup(json));
     for (guint i = 0; i < texts->len; i++)
         files[i].text = texts->pdata[i];
     return result_write(&audit->request->output, directory, files, texts->len, recordings);

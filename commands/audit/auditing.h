@@ -15,7 +15,6 @@ struct audit_risk {
 
 struct audit {
     const struct request *request;
-    bool all;                        /* --all */
     const struct scenario *scenario; /* of the user */
     const struct tree_node *tree;
     guint64 seed;
@@ -40,8 +39,6 @@ static inline const struct audit_figure *figure_of(const struct trial *trial, ui
 }
 
 bool audit_is_risk(const struct audit *audit, const struct trial *trial, uint32_t queue, enum harm harm);
-/* The worst figures of a queue in all failures. */
-struct cell audit_worst(const struct audit *audit, uint32_t queue);
 /* The cases (struct audit_case) of the table, of the chosen remedies, and with a problem. The caller frees it. */
 GPtrArray *audit_cases(const struct audit *audit);
 

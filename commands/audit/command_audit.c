@@ -1,4 +1,5 @@
 /* crashq audit: runs the standard failures against a scenario, or against the definitions of a RabbitMQ broker. */
+#include "analysis/report/door.h"
 #include "analysis/result/door.h"
 #include "commands/audit/door.h"
 #include "commands/cli/door.h"
@@ -12,7 +13,7 @@ struct audit_options {
     bool all;
 };
 
-static int audit_finish(struct audit *audit, const struct request *request, const char *directory)
+static int audit_finish(struct audit *audit, const struct audit_options *options, const char *directory)
 {
     if (!result_directory_usable(directory))
         return EXIT_IO;
@@ -20,15 +21,19 @@ static int audit_finish(struct audit *audit, const struct request *request, cons
         fprintf(stderr, "crashq: interrupted before all failures were simulated: there is no result\n");
         return EXIT_INTERRUPTED;
     }
-    g_autofree char *json = request->output.json ? audit_json(audit) : NULL;
-    if (json != NULL)
+    g_autofree char *json = audit_json(audit);
+    bool written = audit_write(audit, json, directory);
+    if (options->request.output.json) {
         fputs(json, stdout);
-    else
-        audit_print(audit, directory);
-    if (!audit_write(audit, directory))
+    } else {
+        struct chapter *chapter =
+            chapter_of_json(json, (struct page_wishes){.all = options->all, .directory = directory});
+        if (written)
+            chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
+        chapter_print(chapter);
+    }
+    if (!written)
         return EXIT_IO;
-    if (json == NULL)
-        cli_say(stdout, "written  %s\n", directory);
     return cli_interrupted() ? EXIT_INTERRUPTED : audit_status(audit);
 }
 
@@ -40,12 +45,12 @@ static int audit_scenario(const struct scenario *scenario, const GPtrArray *note
         return EXIT_USAGE;
     }
     struct audit *audit =
-        audit_new(scenario, scenario->source != NULL ? scenario->source : scenario->tree, notes, request, options->all);
+        audit_new(scenario, scenario->source != NULL ? scenario->source : scenario->tree, notes, request);
     if (audit == NULL)
         return EXIT_USAGE;
     g_autofree char *suffix = g_strdup_printf("audit-%" G_GUINT64_FORMAT, request_seed(request, scenario));
     g_autofree char *directory = result_directory(request, scenario->name, suffix);
-    int status = audit_finish(audit, request, directory);
+    int status = audit_finish(audit, options, directory);
     audit_free(audit);
     return status;
 }
@@ -103,7 +108,8 @@ static int audit_main(const void *parsed)
 
 static const char about[] =
     "Runs standard failures against a scenario, or against the definitions of a RabbitMQ broker: a process dies, a\n"
-    "machine dies, a pause, a partition, a rolling restart, a power loss of all nodes, and a stuck consumer.\n"
+    "machine dies, a pause, a partition, a rolling restart, a power loss of all nodes, a stuck consumer, and an "
+    "alarm.\n"
     "\n"
     "Prints the losses, rejections, outages and duplicates of each queue, worst first. For each risk it simulates\n"
     "other settings, and names those that help. The results have a scenario for each run. Risks do not change the\n"

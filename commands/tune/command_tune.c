@@ -1,4 +1,5 @@
 /* crashq tune: finds the best values of `vary` that meet `expect` (commands/tune/tune.h), and writes the result. */
+#include "analysis/report/door.h"
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
 #include "commands/terminal/door.h"
@@ -13,18 +14,45 @@ struct tune_options {
     const char *minimize, *maximize;
 };
 
+/* The command that runs the winner on its fresh seeds. --vary with one value changes the scenario exactly as in the
+ * search, and --set does not always. */
+static char *winner_command(const struct tune *tune, const char *file)
+{
+    const struct scenario *point = tune->confirmed->scenario;
+    g_autoptr(GPtrArray) sets = g_ptr_array_new_with_free_func(g_free);
+    for (const char **set = tune->request->input.sets; *set != NULL; set++)
+        if (!g_str_has_prefix(*set, SCENARIO_VARY))
+            g_ptr_array_add(sets, g_strdup(*set));
+    for (uint32_t i = 0; i < point->varied_count; i++)
+        g_ptr_array_add(sets, g_strdup_printf(SCENARIO_VARY "%s=%s", point->varied[i].path, point->varied[i].value));
+    g_ptr_array_add(sets, NULL);
+    struct request request = {.input = {.sets = (const char **)sets->pdata, .only = tune->request->input.only},
+                              .seeds.runs = tune->seeds};
+    return request_command_line("run", &request, file, tune->seed + tune->seeds);
+}
+
+/* `directory` NULL: nothing was written. */
+static void tune_print(const struct tune *tune, const char *json, const char *directory)
+{
+    const char *file = tune->request->input.files->pdata[0];
+    g_autofree char *line = request_command_line("tune", tune->request, file, tune->seed);
+    g_autofree char *winner = tune->winner != NULL ? winner_command(tune, file) : NULL;
+    g_autoptr(GString) repeat = g_string_new(line);
+    command_add(repeat, tune->maximize ? "--maximize" : "--minimize", tune->path);
+    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){.repeat = repeat->str});
+    if (winner != NULL)
+        chapter_labelled(chapter, BLOCK_CODE, "winner", "%s", winner);
+    if (directory != NULL)
+        chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
+    if (tune->winner != NULL)
+        at_risk_print(tune->confirmed);
+    chapter_print(chapter);
+}
+
 static int tune_write(const struct tune *tune, const struct resume *resume, const char *directory)
 {
     const struct request *request = tune->request;
     g_autofree char *json = tune_json(tune);
-    if (request->output.json) {
-        fputs(json, stdout);
-    } else {
-        tune_print_answer(tune);
-        if (tune->winner != NULL)
-            at_risk_print(tune->confirmed);
-        tune_print_details(tune, request->input.files->pdata[0]);
-    }
     g_autoptr(GPtrArray) recordings = recordings_new();
     recordings_take(recordings, tune->scenario, tune->scenario->source);
     g_autofree char *source = scenario_source(tune->scenario, tune->seed);
@@ -32,11 +60,12 @@ static int tune_write(const struct tune *tune, const struct resume *resume, cons
                                         {.name = "scenario.yaml", .text = source},
                                         resume_stamp(resume),
                                         {.name = "runs.csv", .write = result_runs_csv, .content = tune->experiments}};
-    if (!result_write(&request->output, directory, files, G_N_ELEMENTS(files), recordings))
-        return EXIT_IO;
-    if (!request->output.json)
-        cli_say(stdout, "written  %s\n", directory);
-    return EXIT_HELD;
+    bool written = result_write(&request->output, directory, files, G_N_ELEMENTS(files), recordings);
+    if (request->output.json)
+        fputs(json, stdout);
+    else
+        tune_print(tune, json, written ? directory : NULL);
+    return written ? EXIT_HELD : EXIT_IO;
 }
 
 static int tune_in_directory(struct tune *tune)

@@ -3,6 +3,5 @@
 #define CRASHQ_TUNE_DOOR_H
 
 #include "commands/tune/tune.h"
-#include "commands/tune/tune_report.h"
 
 #endif

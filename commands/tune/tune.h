@@ -50,5 +50,7 @@ void tune_clear(struct tune *tune);
 /* The first broken promise or failed expectation, with its seed; NULL: none. Means count only if the experiment is
  * `complete`. Free it with g_free(). */
 char *tune_failure(const struct experiment *experiment, gboolean complete);
+/* The text of result.json, after tune_search(). Free it with g_free(). */
+char *tune_json(const struct tune *tune);
 
 #endif
