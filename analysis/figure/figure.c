@@ -33,7 +33,7 @@ const struct figure_kind *figure_kind_fitting(const struct results *results)
     if (results->varied != NULL)
         return figure_kind_find("sweep");
     if (results->variants->len == 1 &&
-        g_hash_table_contains(((const struct result_variant *)results->variants->pdata[0])->values, "live.broker"))
+        field(((const struct result_variant *)results->variants->pdata[0])->result, "live.broker") != NULL)
         return figure_kind_find("live");
     if (results->variants->len > 1 &&
         (results_differ(results, "messages.lost") || results_differ(results, "availability.publish.max_outage")))

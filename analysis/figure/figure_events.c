@@ -5,7 +5,7 @@
 
 #include "analysis/figure/figure.h"
 #include "analysis/result/door.h"
-#include "analysis/text/text_value.h"
+#include "analysis/text/numbers.h"
 
 /* The rows that fit on a page. */
 enum { FAILOVERS_MAX = 50, LANES_MAX = 14 };
@@ -27,15 +27,16 @@ static const char *const phases[] = {"detected", "elected", "first_confirm", "re
 static void failovers_write(struct drawing *drawing, const struct result_variant *variant, bool named, GPtrArray *rows,
                             struct axis *axis)
 {
-    const char *fault;
-    for (guint i = 0; (fault = json_value_at(variant->values, "failover.%u.fault", i)) != NULL; i++) {
+    struct json_object *failover;
+    for (guint i = 0; (failover = field_item(variant->result, "failover", i)) != NULL; i++) {
+        const char *fault = field_text(failover, "fault");
         g_autofree char *row = named ? g_strdup_printf("%s: %s", variant->name, fault) : g_strdup(fault);
         table_text(drawing, variant->name);
         table_text(drawing, fault);
         table_position(drawing, text_index(rows, row) + 1);
-        table_number(drawing, json_number_at(variant->values, "failover.%u.at", i));
+        table_number(drawing, field_number(failover, "at"));
         for (size_t phase = 0; phase < G_N_ELEMENTS(phases); phase++) {
-            double seconds = json_number_at(variant->values, "failover.%u.%s", i, phases[phase]);
+            double seconds = field_number(failover, phases[phase]);
             table_number(drawing, seconds);
             axis_value(axis, seconds > 0 ? seconds : NAN);
         }
@@ -92,15 +93,13 @@ static void lane_bar(struct lanes *lanes, guint lane, const char *kind, const ch
     axis_value(&lanes->axis, end);
 }
 
-static void outages_write(struct lanes *lanes, GHashTable *values)
+static void outages_write(struct lanes *lanes, struct json_object *result)
 {
     for (guint side = 0; side < G_N_ELEMENTS(sides); side++) {
-        const char *cause;
-        for (guint i = 0; (cause = json_value_at(values, "availability.%s.outages.%u.cause", sides[side], i)) != NULL;
-             i++)
-            lane_bar(lanes, side + 1, sides[side], cause,
-                     json_number_at(values, "availability.%s.outages.%u.start", sides[side], i),
-                     json_number_at(values, "availability.%s.outages.%u.end", sides[side], i));
+        struct json_object *of_side = field(field(result, "availability"), sides[side]), *outage;
+        for (guint i = 0; (outage = field_item(of_side, "outages", i)) != NULL; i++)
+            lane_bar(lanes, side + 1, sides[side], field_text(outage, "cause"), field_number(outage, "start"),
+                     field_number(outage, "end"));
     }
 }
 
@@ -111,14 +110,12 @@ static const char *fault_row(void *context, const struct csv_row *row)
 }
 
 /* The share of requests that succeeded, as text next to each lane. */
-static void shares_write(GPtrArray *shares, GHashTable *values)
+static void shares_write(GPtrArray *shares, struct json_object *result)
 {
     g_ptr_array_add(shares, g_strdup(""));
     for (guint side = 0; side < G_N_ELEMENTS(sides); side++) {
-        char text[24];
-        double share = json_number_at(values, "availability.%s.requests", sides[side]);
-        text_share(share, text);
-        g_ptr_array_add(shares, g_strdup(share == 1 ? "100 %" : text));
+        struct json_object *of_side = field(field(result, "availability"), sides[side]);
+        g_ptr_array_add(shares, value_words(MEASURE_SHARE, field_number(of_side, "requests")));
     }
 }
 
@@ -134,11 +131,11 @@ int figure_availability(struct drawing *drawing, const struct results *results)
         lanes.variant = variant->name;
         lanes.first = i * LANES;
         g_ptr_array_add(names, variant->name);
-        shares_write(shares, variant->values);
-        status = stored_csv_read(variant->directory, stored_json_format(variant->values), &faults_layout, fault_row,
-                                 &lanes);
-        outages_write(&lanes, variant->values);
-        axis_value(&lanes.axis, json_number_at(variant->values, "time.load"));
+        shares_write(shares, variant->result);
+        status =
+            stored_csv_read(variant->directory, stored_json_format(variant->result), &faults_layout, fault_row, &lanes);
+        outages_write(&lanes, variant->result);
+        axis_value(&lanes.axis, field_number(variant->result, "time.load"));
     }
     table_end(drawing);
     script_strings(drawing->script, "row", names);

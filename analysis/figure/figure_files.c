@@ -56,7 +56,8 @@ static GString *gnuplot_run(const char *program, int script, int messages)
         return g_steal_pointer(&figure);
     g_autoptr(GString) text = g_string_new(NULL);
     bool told = lseek(messages, 0, SEEK_SET) == 0 && read_all(messages, text) && text->len > 0;
-    fprintf(stderr, "crashq: gnuplot failed: %s\n", told ? text->str : "it drew no complete figure");
+    cli_say(stderr, "crashq: gnuplot failed: %s\n",
+            told ? g_strstrip(g_strdelimit(text->str, "\n", ' ')) : "it drew no complete figure");
     return NULL;
 }
 
@@ -64,7 +65,7 @@ GString *gnuplot_draw(const char *script)
 {
     g_autofree char *program = g_find_program_in_path("gnuplot");
     if (program == NULL) {
-        fprintf(stderr, "crashq: plot needs gnuplot. Install it: apt-get install gnuplot-nox\n");
+        cli_say(stderr, "crashq: plot needs gnuplot. Install it: apt-get install gnuplot-nox\n");
         return NULL;
     }
     int input = memfd_create("script", MFD_CLOEXEC);

@@ -7,22 +7,23 @@
 
 #define ROWS_MAX 60
 
-static struct interval side_read(GHashTable *values, guint entry, const char *side)
+static struct interval side_read(struct json_object *side)
 {
-    return (struct interval){.centre = json_number_at(values, "live.comparison.%u.%s.median", entry, side),
-                             .low = json_number_at(values, "live.comparison.%u.%s.low", entry, side),
-                             .high = json_number_at(values, "live.comparison.%u.%s.high", entry, side)};
+    return (struct interval){
+        .centre = field_number(side, "median"), .low = field_number(side, "low"), .high = field_number(side, "high")};
 }
 
 /* Adds the name of each row that is not 0 on both sides. */
-static void panel_write(struct drawing *drawing, GHashTable *values, const char *path, guint panel, GPtrArray *rows,
-                        struct axis *axis)
+static void panel_write(struct drawing *drawing, struct json_object *result, const char *path, guint panel,
+                        GPtrArray *rows, struct axis *axis)
 {
-    const char *queue;
-    for (guint i = 0; (queue = json_value_at(values, "live.comparison.%u.queue", i)) != NULL; i++) {
-        struct interval predicted = side_read(values, i, "predicted"), measured = side_read(values, i, "measured");
-        if (g_strcmp0(json_value_at(values, "live.comparison.%u.measure", i), path) != 0 ||
-            isnan(predicted.centre + measured.centre) || (predicted.high == 0 && measured.high == 0))
+    struct json_object *entry;
+    for (guint i = 0; (entry = field_item(result, "live.comparison", i)) != NULL; i++) {
+        const char *queue = field_text(entry, "queue");
+        struct interval predicted = side_read(field(entry, "predicted")),
+                        measured = side_read(field(entry, "measured"));
+        if (!field_is(entry, "measure", path) || isnan(predicted.centre + measured.centre) ||
+            (predicted.high == 0 && measured.high == 0))
             continue;
         g_ptr_array_add(rows, (char *)queue);
         table_text(drawing, path);
@@ -31,7 +32,7 @@ static void panel_write(struct drawing *drawing, GHashTable *values, const char 
         table_position(drawing, rows->len);
         table_interval(drawing, &predicted);
         table_interval(drawing, &measured);
-        table_number(drawing, g_strcmp0(json_value_at(values, "live.comparison.%u.verdict", i), "agrees") == 0);
+        table_number(drawing, field_is(entry, "verdict", "agrees"));
         table_row_end(drawing);
         axis_interval(axis, &predicted);
         axis_interval(axis, &measured);
@@ -40,11 +41,11 @@ static void panel_write(struct drawing *drawing, GHashTable *values, const char 
 
 int figure_live(struct drawing *drawing, const struct results *results)
 {
-    GHashTable *values =
-        results->variants->len == 1 ? ((const struct result_variant *)results->variants->pdata[0])->values : NULL;
-    const char *broker = values != NULL ? json_value_at(values, "live.broker") : NULL;
-    const char *version = broker != NULL ? json_value_at(values, "live.version") : NULL;
-    if (version == NULL) {
+    struct json_object *result =
+        results->variants->len == 1 ? ((const struct result_variant *)results->variants->pdata[0])->result : NULL;
+    const char *broker = field_text_or_null(result, "live.broker");
+    const char *version = field_text_or_null(result, "live.version");
+    if (broker == NULL || version == NULL) {
         figure_refuse(drawing, "a figure of the kind live shows one result of 'crashq live'");
         return EXIT_USAGE;
     }
@@ -56,7 +57,7 @@ int figure_live(struct drawing *drawing, const struct results *results)
         const char *path = compared_measures[i].path;
         struct axis axis = {.unit = compared_measures[i].unit};
         if (drawing->measures == NULL || g_strv_contains((const char *const *)drawing->measures, path))
-            panel_write(drawing, values, path, captions->len + 1, rows, &axis);
+            panel_write(drawing, result, path, captions->len + 1, rows, &axis);
         if (!axis.values)
             continue;
         g_ptr_array_add(captions, measure_title(path, &axis));

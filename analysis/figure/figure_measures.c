@@ -168,31 +168,16 @@ struct difference {
     bool significant;
 };
 
-/* Format 1 has only a mean and the half-width of its interval. */
-static struct interval difference_interval(GHashTable *comparison, guint index)
+static struct difference difference_find(struct json_object *comparison, const char *path, const char *variant)
 {
-    if (json_value_at(comparison, "differences.%u.difference.statistic", index) != NULL)
-        return (struct interval){.centre = json_number_at(comparison, "differences.%u.difference.value", index),
-                                 .low = json_number_at(comparison, "differences.%u.difference.low", index),
-                                 .high = json_number_at(comparison, "differences.%u.difference.high", index)};
-    double mean = json_number_at(comparison, "differences.%u.difference.mean", index);
-    double half_width = json_number_at(comparison, "differences.%u.difference.half_width", index);
-    return (struct interval){.centre = mean, .low = mean - half_width, .high = mean + half_width};
-}
-
-static struct difference difference_find(GHashTable *comparison, const char *path, const char *variant)
-{
-    const char *measure;
-    for (guint i = 0; (measure = json_value_at(comparison, "differences.%u.measure", i)) != NULL; i++)
-        if (strcmp(measure, path) == 0 &&
-            g_strcmp0(json_value_at(comparison, "differences.%u.variant", i), variant) == 0)
-            return (struct difference){
-                .interval = difference_interval(comparison, i),
-                .significant = g_strcmp0(json_value_at(comparison, "differences.%u.real", i), "true") == 0};
+    struct json_object *entry;
+    for (guint i = 0; (entry = field_item(comparison, "differences", i)) != NULL; i++)
+        if (field_is(entry, "measure", path) && field_is(entry, "variant", variant))
+            return (struct difference){field_interval(entry, "difference"), field_is(entry, "real", "true")};
     return (struct difference){.interval = {.centre = NAN, .low = NAN, .high = NAN}};
 }
 
-static struct axis differences_axis(GHashTable *comparison, const char *path, const GPtrArray *names)
+static struct axis differences_axis(struct json_object *comparison, const char *path, const GPtrArray *names)
 {
     struct axis axis = {.unit = measure_unit_at(path), .ticks = 5};
     axis_value(&axis, 0);
@@ -207,7 +192,7 @@ static struct axis differences_axis(GHashTable *comparison, const char *path, co
 }
 
 /* Measures without any difference are omitted, unless --measure names them. */
-static GPtrArray *compare_choose(const struct drawing *drawing, GHashTable *comparison, const GPtrArray *names)
+static GPtrArray *compare_choose(const struct drawing *drawing, struct json_object *comparison, const GPtrArray *names)
 {
     GPtrArray *chosen = g_ptr_array_new();
     for (guint i = 0; drawing->measures != NULL && drawing->measures[i] != NULL; i++)
@@ -223,7 +208,8 @@ static GPtrArray *compare_choose(const struct drawing *drawing, GHashTable *comp
     return chosen;
 }
 
-static int compare_panel(struct drawing *drawing, GHashTable *comparison, const char *path, const GPtrArray *names)
+static int compare_panel(struct drawing *drawing, struct json_object *comparison, const char *path,
+                         const GPtrArray *names)
 {
     struct axis axis = differences_axis(comparison, path, names);
     if (!axis.values)
@@ -232,7 +218,7 @@ static int compare_panel(struct drawing *drawing, GHashTable *comparison, const 
         struct difference difference = difference_find(comparison, path, names->pdata[i]);
         table_text(drawing, path);
         table_text(drawing, names->pdata[i]);
-        table_text(drawing, json_value_at(comparison, "differences.0.to"));
+        table_text(drawing, field_text_or_null(field_item(comparison, "differences", 0), "to"));
         table_interval(drawing, &difference.interval);
         table_number(drawing, difference.significant);
         table_row_end(drawing);
@@ -248,8 +234,8 @@ int figure_compare(struct drawing *drawing, const struct results *results)
         figure_refuse(drawing, "a figure of the kind compare shows one result of 'crashq compare'");
         return EXIT_USAGE;
     }
-    GHashTable *comparison = results->comparisons->pdata[0];
-    const char *base = json_value_at(comparison, "differences.0.to");
+    struct json_object *comparison = results->comparisons->pdata[0];
+    const char *base = field_text_or_null(field_item(comparison, "differences", 0), "to");
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     for (guint i = 0; i < results->variants->len; i++)
         if (g_strcmp0(variant_at(results, i)->name, base) != 0)

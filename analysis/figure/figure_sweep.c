@@ -202,7 +202,7 @@ static int sweep_write(struct drawing *drawing, const struct swept *swept, const
         table_text(drawing, paths->pdata[i / points]);
         table_interval(drawing, &intervals[i]);
         if (paired)
-            table_number(drawing, p_values[i] < 1 - COMPARISON_CONFIDENCE);
+            table_number(drawing, p_values[i] < 1 - REPORT_CONFIDENCE);
         else
             table_position(drawing, 1);
         table_row_end(drawing);

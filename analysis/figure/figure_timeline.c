@@ -90,9 +90,9 @@ static const char *faults_row(void *context, const struct csv_row *row)
     return NULL;
 }
 
-static void title_add(GPtrArray *titles, GHashTable *values)
+static void title_add(GPtrArray *titles, struct json_object *result)
 {
-    char *title = g_strdup_printf("%s, seed %s", json_value_at(values, "scenario"), json_value_at(values, "seed"));
+    char *title = g_strdup_printf("%s, seed %s", field_text(result, "scenario"), field_text(result, "seed"));
     if (g_ptr_array_find_with_equal_func(titles, title, g_str_equal, NULL))
         g_free(title);
     else
@@ -108,7 +108,7 @@ static char *timeline_title(const struct results *results)
     for (guint i = 0; i < results->variants->len; i++) {
         const struct result_variant *variant = results->variants->pdata[i];
         if (g_ptr_array_find_with_equal_func(results->directories, variant->directory, g_str_equal, NULL))
-            title_add(titles, variant->values);
+            title_add(titles, variant->result);
     }
     g_ptr_array_add(titles, NULL);
     return g_strjoinv("; ", (char **)titles->pdata);

@@ -31,8 +31,8 @@ static bool path_is_a_percentile(const char *path)
 
 static struct interval interval_of(const char *path, const double *values, size_t count)
 {
-    return path_is_a_percentile(path) ? statistics_median(values, count, COMPARISON_CONFIDENCE)
-                                      : statistics_mean(values, count, COMPARISON_CONFIDENCE);
+    return path_is_a_percentile(path) ? statistics_median(values, count, REPORT_CONFIDENCE)
+                                      : statistics_mean(values, count, REPORT_CONFIDENCE);
 }
 
 struct interval comparison_interval(const char *path, const struct measures *const *runs, size_t seeds)
@@ -68,7 +68,7 @@ static void comparison_correct(struct comparison *comparison)
     statistics_holm(p_values, count);
     for (size_t i = 0; i < count; i++) {
         comparison->cells[i].p_corrected = p_values[i];
-        comparison->cells[i].real = p_values[i] < 1 - COMPARISON_CONFIDENCE;
+        comparison->cells[i].real = p_values[i] < 1 - REPORT_CONFIDENCE;
     }
 }
 
@@ -104,7 +104,7 @@ const struct compared *comparison_cell(const struct comparison *comparison, size
 size_t comparison_runs_enough(const struct comparison *comparison)
 {
     size_t runs = 1;
-    while (ldexp((double)comparison->tests, 1 - (int)runs) >= 1 - COMPARISON_CONFIDENCE)
+    while (ldexp((double)comparison->tests, 1 - (int)runs) >= 1 - REPORT_CONFIDENCE)
         runs++;
     return runs;
 }
@@ -117,7 +117,7 @@ struct rarity comparison_rarity(const char *path, const struct measures *const *
         rarity.runs += isnan(value) ? 0 : 1;
         rarity.hits += value > 0;
     }
-    rarity.bounds = statistics_clopper_pearson(rarity.hits, rarity.runs, COMPARISON_CONFIDENCE);
+    rarity.bounds = statistics_clopper_pearson(rarity.hits, rarity.runs, REPORT_CONFIDENCE);
     return rarity;
 }
 

@@ -20,11 +20,17 @@ struct json_object *field(struct json_object *object, const char *path)
     return found;
 }
 
-const char *field_text(struct json_object *object, const char *path)
+const char *field_text_or_null(struct json_object *object, const char *path)
 {
     struct json_object *value = field(object, path);
     bool nested = json_object_is_type(value, json_type_object) || json_object_is_type(value, json_type_array);
-    return value == NULL || nested ? "" : json_object_get_string(value);
+    return value == NULL || nested ? NULL : json_object_get_string(value);
+}
+
+const char *field_text(struct json_object *object, const char *path)
+{
+    const char *text = field_text_or_null(object, path);
+    return text != NULL ? text : "";
 }
 
 bool field_is(struct json_object *object, const char *path, const char *text)
@@ -39,6 +45,11 @@ double field_number(struct json_object *object, const char *path)
         return NAN;
     double number = json_object_get_double(value);
     return fabs(number) <= STORED_NUMBER_MAX ? number : NAN;
+}
+
+bool field_whole(struct json_object *object, const char *path, guint64 least, guint64 most, guint64 *ret_number)
+{
+    return g_ascii_string_to_unsigned(field_text(object, path), 10, least, most, ret_number, NULL);
 }
 
 /* Format 1 has only a mean and the half-width of its interval. */

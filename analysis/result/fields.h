@@ -11,8 +11,11 @@ struct json_object;
 
 struct json_object *field(struct json_object *object, const char *path);
 const char *field_text(struct json_object *object, const char *path); /* "": there is none */
+const char *field_text_or_null(struct json_object *object, const char *path);
 bool field_is(struct json_object *object, const char *path, const char *text);
 double field_number(struct json_object *object, const char *path); /* NAN: there is none */
+/* Exact also above 2^53, as seeds are. False: there is no whole number from `least` to `most`. */
+bool field_whole(struct json_object *object, const char *path, guint64 least, guint64 most, guint64 *ret_number);
 struct interval field_interval(struct json_object *object, const char *path);
 /* Entries of a list. NULL: after the last one. */
 struct json_object *field_item(struct json_object *object, const char *path, guint index);

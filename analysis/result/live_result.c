@@ -39,20 +39,19 @@ struct scenario *live_result_open(const char *directory, char **ret_run, int *re
     bool of_run = file_is_in(directory, LIVE_HISTORY_FILE), io_error = false;
     g_autofree char *result = g_build_filename(directory, of_run ? ".." : NULL, NULL);
     g_autofree char *file = g_build_filename(result, "scenario.yaml", NULL);
-    g_autoptr(GHashTable) values = stored_json_read(result, ret_status);
+    g_autoptr(json_object) tree = stored_json_tree(result, ret_status);
     g_autoptr(GPtrArray) problems = NULL;
-    if (values == NULL)
+    if (tree == NULL)
         return NULL;
     struct scenario *scenario =
-        scenario_load_variant(file, json_value_at(values, "live.variant"), NULL, &problems, &io_error);
+        scenario_load_variant(file, field_text_or_null(tree, "live.variant"), NULL, &problems, &io_error);
     if (scenario == NULL) {
         cli_problems_print(problems);
         *ret_status = io_error ? EXIT_IO : EXIT_USAGE;
         return NULL;
     }
-    const char *seed = json_value_at(values, "seed");
-    *ret_run = of_run ? g_strdup(directory)
-                      : g_strdup_printf("%s/" LIVE_RUN_DIRECTORY, directory,
-                                        g_ascii_strtoull(seed != NULL ? seed : "", NULL, 10));
+    guint64 seed = 0;
+    field_whole(tree, "seed", 0, G_MAXUINT64, &seed);
+    *ret_run = of_run ? g_strdup(directory) : g_strdup_printf("%s/" LIVE_RUN_DIRECTORY, directory, seed);
     return scenario;
 }

@@ -232,7 +232,7 @@ static gboolean directory_repeats(const char *directory)
     if (directory_has(directory, "repro.yaml") || !directory_has(directory, "result.json"))
         return TRUE;
     int status;
-    g_autoptr(GHashTable) result = stored_json_read(directory, &status); /* a newer format may have other files */
+    g_autoptr(json_object) result = stored_json_tree(directory, &status); /* a newer format may have other files */
     if (result == NULL)
         return FALSE;
     g_autofree char *variant = variant_with_repro(directory);

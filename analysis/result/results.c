@@ -22,7 +22,6 @@ static void variant_free(gpointer data)
     g_free(variant->directory);
     g_strfreev(variant->texts);
     g_strfreev(variant->numbers);
-    g_hash_table_unref(variant->values);
     g_hash_table_unref(variant->measures);
     g_free(variant);
 }
@@ -34,6 +33,7 @@ void results_free(struct results *results)
     g_ptr_array_unref(results->variants);
     g_ptr_array_unref(results->comparisons);
     g_ptr_array_unref(results->directories);
+    g_ptr_array_unref(results->trees);
     g_array_unref(results->formats);
     g_strfreev(results->only);
     g_strfreev(results->varied);
@@ -73,15 +73,15 @@ static const char *comparison_row(void *variants, const struct csv_row *row)
 }
 
 /* Reads runs.csv for the variants from number `first` on. A file that has lost rows would give other means. */
-static int runs_read(struct results *results, guint first, const char *directory, GHashTable *values,
+static int runs_read(struct results *results, guint first, const char *directory, struct json_object *tree,
                      csv_reader *reader, void *context)
 {
     g_autofree char *path = g_build_filename(directory, runs_layout.file, NULL);
-    int status = stored_csv_read(directory, stored_json_format(values), &runs_layout, reader, context);
-    double runs = json_number_at(values, "runs");
+    int status = stored_csv_read(directory, stored_json_format(tree), &runs_layout, reader, context);
+    double runs = field_number(tree, "runs");
     for (guint i = first; i < results->variants->len && status == EXIT_HELD && !isnan(runs); i++) {
         const struct result_variant *variant = results->variants->pdata[i];
-        const char *last = json_value_at(values, "live.broker") != NULL ? "system.length_mean" : "cost.frames";
+        const char *last = field(tree, "live.broker") != NULL ? "system.length_mean" : "cost.frames";
         const GArray *list = g_hash_table_lookup(variant->measures, last); /* each run has it, near its end */
         guint found = list != NULL ? list->len : 0;
         if (found != runs)
@@ -92,42 +92,65 @@ static int runs_read(struct results *results, guint first, const char *directory
 
 /* ---- result.json ---- */
 
+static struct json_object *tree_read(struct results *results, const char *directory, int *ret_status)
+{
+    struct json_object *tree = stored_json_tree(directory, ret_status);
+    g_ptr_array_add(results->trees, tree);
+    return tree;
+}
+
 static struct result_variant *variant_new(struct results *results, const char *name, const char *directory,
-                                          GHashTable *values)
+                                          struct json_object *tree)
 {
     struct result_variant *variant = g_new0(struct result_variant, 1);
     variant->name = g_strdup(name);
     variant->label = g_strdup(name);
     variant->directory = g_strdup(directory);
-    variant->values = values;
+    variant->result = tree;
     variant->measures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_array_unref);
     g_ptr_array_add(results->variants, variant);
     return variant;
 }
 
-/* A single run has no runs.csv. Its numbers in result.json have the same paths. */
-static void run_measures(struct result_variant *variant)
+/* A single run has no runs.csv. Its numbers in result.json have the same paths. json-c limits the depth. */
+static void run_measures(struct result_variant *variant, guint64 seed, const char *path, struct json_object *value)
 {
-    GHashTableIter iter;
-    gpointer path, text;
-    const char *seed = json_value_at(variant->values, "seed");
-    g_hash_table_iter_init(&iter, variant->values);
-    while (g_hash_table_iter_next(&iter, &path, &text)) {
-        double value = json_number_at(variant->values, "%s", (const char *)path);
-        if (!isnan(value))
-            measure_add(variant, path, seed != NULL ? g_ascii_strtoull(seed, NULL, 10) : 0, value);
+    if (!isnan(field_number(value, ""))) {
+        measure_add(variant, path, seed, field_number(value, ""));
+        return;
+    }
+    for (guint i = 0; i < field_count(value, ""); i++) {
+        g_autofree char *inner = g_strdup_printf("%s.%u", path, i);
+        run_measures(variant, seed, inner, field_item(value, "", i));
+    }
+    g_autoptr(GPtrArray) members = field_keys(value, "");
+    bool of_names = g_str_equal(path, "queues") || g_str_equal(path, "consumers");
+    for (guint i = 0; i < members->len; i++) {
+        const char *key = members->pdata[i];
+        g_autofree char *inner =
+            of_names ? measures_subject(path, key) : g_strconcat(path, *path != '\0' ? "." : "", key, NULL);
+        if (*key != '\0') /* field() takes it for the object itself */
+            run_measures(variant, seed, inner, field(value, key));
     }
 }
 
-static int run_read(struct results *results, const char *directory, GHashTable *values)
+static int run_read(struct results *results, const char *directory, struct json_object *tree)
 {
     g_autofree char *whole = g_canonicalize_filename(directory, NULL), *name = g_path_get_basename(whole);
     g_autofree char *runs = g_build_filename(directory, "runs.csv", NULL);
-    struct result_variant *variant = variant_new(results, name, directory, values);
+    struct result_variant *variant = variant_new(results, name, directory, tree);
     if (g_file_test(runs, G_FILE_TEST_EXISTS))
-        return runs_read(results, results->variants->len - 1, directory, values, run_row, variant);
-    run_measures(variant);
+        return runs_read(results, results->variants->len - 1, directory, tree, run_row, variant);
+    guint64 seed = 0;
+    field_whole(tree, "seed", 0, G_MAXUINT64, &seed);
+    run_measures(variant, seed, "", tree);
     return EXIT_HELD;
+}
+
+/* NULL: after the last one. */
+static const char *variant_name(struct json_object *comparison, guint index)
+{
+    return field_text_or_null(field_item(comparison, "variants", index), "name");
 }
 
 static bool variant_wanted(const struct results *results, const char *name)
@@ -135,32 +158,37 @@ static bool variant_wanted(const struct results *results, const char *name)
     return results->only == NULL || g_strv_contains((const char *const *)results->only, name);
 }
 
-static int comparison_read(struct results *results, const char *directory, GHashTable *values)
+static int comparison_read(struct results *results, const char *directory, struct json_object *tree)
 {
     const char *name;
     int status = EXIT_HELD;
     g_autoptr(GHashTable) variants = g_hash_table_new(g_str_hash, g_str_equal);
     guint first = results->variants->len;
-    g_ptr_array_add(results->comparisons, values);
-    for (guint i = 0; (name = json_value_at(values, "variants.%u.name", i)) != NULL; i++) {
+    g_ptr_array_add(results->comparisons, tree);
+    for (guint i = 0; (name = variant_name(tree, i)) != NULL; i++) {
         g_autofree char *own = g_build_filename(directory, name, NULL);
-        GHashTable *run = variant_wanted(results, name) ? stored_json_read(own, &status) : NULL;
+        struct json_object *run = variant_wanted(results, name) ? tree_read(results, own, &status) : NULL;
         if (status != EXIT_HELD)
             return status;
         g_hash_table_insert(variants, (char *)(guintptr)name,
                             run != NULL ? variant_new(results, name, own, run) : NULL);
     }
-    return runs_read(results, first, directory, values, comparison_row, variants);
+    return runs_read(results, first, directory, tree, comparison_row, variants);
 }
 
 /* ---- sweeps ---- */
 
 struct sweep_reading {
     struct results *results;
-    GHashTable *values; /* of result.json */
+    struct json_object *tree; /* of result.json */
     GHashTable *points; /* varied fields of a row -> struct result_variant; NULL: not wanted */
     GArray *columns;    /* guint: the position of each varied path */
 };
+
+static const char *point_value(const struct sweep_reading *reading, guint index, const char *path)
+{
+    return field_text_or_null(field(field_item(reading->tree, "points", index), "values"), path);
+}
 
 /* Such as "round-robin, 500ms", and with the name of the variant if there is one. */
 static char *point_name(char **texts)
@@ -177,12 +205,12 @@ static struct result_variant *point_new(struct sweep_reading *reading, char **fi
         return NULL;
     GStrv texts = g_new0(char *, count + 1), numbers = g_new0(char *, count + 1);
     for (guint i = 0; i < count; i++) {
-        const char *text = json_value_at(reading->values, "points.%u.values.%s", index, results->varied[i]);
+        const char *text = point_value(reading, index, results->varied[i]);
         texts[i] = g_strdup(text != NULL ? text : fields[i]);
         numbers[i] = g_strdup(fields[i]);
     }
     g_autofree char *name = point_name(texts);
-    struct result_variant *point = variant_new(results, name, NULL, g_hash_table_ref(reading->values));
+    struct result_variant *point = variant_new(results, name, NULL, reading->tree);
     point->texts = texts;
     point->numbers = numbers;
     return point;
@@ -194,7 +222,7 @@ static void sweep_head(struct sweep_reading *reading, const GPtrArray *names)
     GStrv varied = reading->results->varied = g_new0(char *, names->len + 2);
     *varied++ = g_strdup("variant");
     for (guint i = 0; i < names->len; i++)
-        if (json_value_at(reading->values, "points.0.values.%s", (const char *)names->pdata[i]) != NULL) {
+        if (point_value(reading, 0, names->pdata[i]) != NULL) {
             *varied++ = g_strdup(names->pdata[i]);
             g_array_append_val(reading->columns, i);
         }
@@ -206,7 +234,7 @@ static bool point_is_next(const struct sweep_reading *reading, char **fields)
 {
     guint index = g_hash_table_size(reading->points);
     for (guint i = 1; fields[i] != NULL; i++) {
-        const char *value = json_value_at(reading->values, "points.%u.values.%s", index, reading->results->varied[i]);
+        const char *value = point_value(reading, index, reading->results->varied[i]);
         if (value == NULL)
             return false;
         g_autofree char *bare = g_strdup(value + (value[0] == '"'));
@@ -215,7 +243,7 @@ static bool point_is_next(const struct sweep_reading *reading, char **fields)
         if (strchr(value, '\\') == NULL && !vary_number_is_of(fields[i], bare))
             return false;
     }
-    return g_strcmp0(json_value_at(reading->values, "points.%u.variant", index), fields[0]) == 0;
+    return field_is(field_item(reading->tree, "points", index), "variant", fields[0]);
 }
 
 static const char *sweep_row(void *context, const struct csv_row *row)
@@ -238,18 +266,18 @@ static const char *sweep_row(void *context, const struct csv_row *row)
     return run_row(point, row);
 }
 
-static int sweep_read(struct results *results, const char *directory, GHashTable *values)
+static int sweep_read(struct results *results, const char *directory, struct json_object *tree)
 {
     g_autofree char *runs = g_build_filename(directory, runs_layout.file, NULL);
     g_autoptr(GHashTable) points = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_autoptr(GArray) columns = g_array_new(FALSE, FALSE, sizeof(guint));
-    struct sweep_reading reading = {.results = results, .values = values, .points = points, .columns = columns};
+    struct sweep_reading reading = {.results = results, .tree = tree, .points = points, .columns = columns};
     if (results->varied != NULL) {
-        fprintf(stderr, "crashq: a figure shows only one sweep\n");
+        cli_say(stderr, "crashq: a figure shows only one sweep\n");
         return EXIT_USAGE;
     }
-    int status = runs_read(results, results->variants->len, directory, values, sweep_row, &reading);
-    if (status == EXIT_HELD && json_value_at(values, "points.%u.variant", g_hash_table_size(points)) != NULL)
+    int status = runs_read(results, results->variants->len, directory, tree, sweep_row, &reading);
+    if (status == EXIT_HELD && field_count(tree, "points") > g_hash_table_size(points))
         return stored_refuse(runs, "it has only %u of the combinations of result.json", g_hash_table_size(points));
     return status;
 }
@@ -259,23 +287,19 @@ static int sweep_read(struct results *results, const char *directory, GHashTable
 static int result_read(struct results *results, const char *directory)
 {
     int status = EXIT_HELD;
-    GHashTable *values = stored_json_read(directory, &status);
-    if (values == NULL)
+    struct json_object *tree = tree_read(results, directory, &status);
+    if (tree == NULL)
         return status;
-    guint64 format = stored_json_format(values);
+    guint64 format = stored_json_format(tree);
     g_array_append_val(results->formats, format);
-    if (json_value_at(values, "variants.0.name") != NULL)
-        return comparison_read(results, directory, values);
-    if (json_value_at(values, "messages.attempted") != NULL)
-        return run_read(results, directory, values);
-    if (json_value_at(values, "cells.0.queue") != NULL)
+    if (variant_name(tree, 0) != NULL)
+        return comparison_read(results, directory, tree);
+    if (field(tree, "messages.attempted") != NULL)
+        return run_read(results, directory, tree);
+    if (field_count(tree, "cells") > 0)
         cli_say(stderr, "crashq: to draw a case of this audit, run it first: crashq run %s/CASE.yaml\n", directory);
-    bool swept = json_value_at(values, "points.0.variant") != NULL;
-    if (swept)
-        status = sweep_read(results, directory, values);
-    g_hash_table_unref(values);
-    if (swept)
-        return status;
+    if (field(field_item(tree, "points", 0), "variant") != NULL)
+        return sweep_read(results, directory, tree);
     cli_say(stderr,
             "crashq: %s has no measures to draw. Give the results directory of 'crashq run' or 'crashq compare'\n",
             directory);
@@ -299,7 +323,7 @@ static int only_check(const struct results *results)
             found = found || variant_is(results->variants->pdata[at], only[i]);
         for (guint at = 0; at < results->comparisons->len; at++) {
             const char *name;
-            for (guint row = 0; (name = json_value_at(results->comparisons->pdata[at], "variants.%u.name", row)); row++)
+            for (guint row = 0; (name = variant_name(results->comparisons->pdata[at], row)); row++)
                 nearest_offer(&nearest, name);
         }
         if (found)
@@ -317,7 +341,8 @@ struct results *results_read(const GPtrArray *directories, const char *only, int
     struct results *results = g_new0(struct results, 1);
     results->only = only != NULL ? g_strsplit(only, ",", -1) : NULL;
     results->variants = g_ptr_array_new_with_free_func(variant_free);
-    results->comparisons = g_ptr_array_new_with_free_func((GDestroyNotify)g_hash_table_unref);
+    results->comparisons = g_ptr_array_new();
+    results->trees = g_ptr_array_new_with_free_func((GDestroyNotify)stored_json_free);
     results->directories = g_ptr_array_new_with_free_func(g_free);
     results->formats = g_array_new(FALSE, FALSE, sizeof(guint64));
     *ret_status = EXIT_HELD;

@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 
+#include "analysis/result/fields.h"
 #include "analysis/statistics/statistics.h"
 #include "analysis/text/csv.h"
 #include "analysis/text/say.h"
@@ -18,14 +19,15 @@ struct result_variant {   /* or a combination of values in a sweep */
     char *label;          /* for legends: the name; in a sweep, with the names of the parameters */
     char *directory;      /* has the result.json of one run; NULL in a sweep */
     GStrv texts, numbers; /* in a sweep: for each of `varied`, the value as written and as a number, if it is one */
-    GHashTable *values;   /* of this result.json, see stored_json.h */
+    struct json_object *result; /* this result.json, see fields.h */
     GHashTable *measures; /* path -> GArray of struct run_value: one for each seed that measured it */
 };
 
 struct results {
     GPtrArray *variants;    /* struct result_variant */
-    GPtrArray *comparisons; /* GHashTable: the values of each result.json that compares variants */
+    GPtrArray *comparisons; /* struct json_object: each result.json that compares variants */
     GPtrArray *directories; /* char*, as given */
+    GPtrArray *trees;       /* struct json_object: owns each result.json */
     GArray *formats;        /* guint64: of each directory */
     GStrv varied;           /* of a sweep: "variant" and the varied paths; NULL: there is no sweep */
     GStrv only;             /* names of the chosen variants; NULL: all */

@@ -115,16 +115,16 @@ char *served_json(const struct scenario *scenario)
 
 struct reading {
     struct scenario *scenario;
-    GHashTable *values;
-    char place[32]; /* the beginning of the paths, such as "queues.3." */
+    struct json_object *tree, *entry;
+    char place[32]; /* the path of the entry, such as "queues.3." */
     char *problem;  /* the first one */
 };
 
 static uint64_t number_read(struct reading *reading, const char *key, uint64_t most)
 {
-    const char *text = json_value_at(reading->values, "%s%s", reading->place, key);
     guint64 number = 0;
-    if (text != NULL && reading->problem == NULL && !g_ascii_string_to_unsigned(text, 10, 0, most, &number, NULL))
+    if (field(reading->entry, key) != NULL && reading->problem == NULL &&
+        !field_whole(reading->entry, key, 0, most, &number))
         reading->problem =
             g_strdup_printf("'%s%s' must be a whole number from 0 to %" G_GUINT64_FORMAT, reading->place, key, most);
     return number;
@@ -134,7 +134,8 @@ static uint64_t number_read(struct reading *reading, const char *key, uint64_t m
 static const char *entry_enter(struct reading *reading, const char *list, guint index, const char *key)
 {
     g_snprintf(reading->place, sizeof reading->place, "%s.%u.", list, index);
-    return reading->problem != NULL ? NULL : json_value_at(reading->values, "%s%s", reading->place, key);
+    reading->entry = field_item(reading->tree, list, index);
+    return reading->problem != NULL ? NULL : field_text_or_null(reading->entry, key);
 }
 
 static void queue_read(struct reading *reading, const char *text)
@@ -162,7 +163,7 @@ static void end_read(struct reading *reading)
 {
     struct guest_end *end = &reading->scenario->guest->end;
     for (enum guest_ending how = GUEST_EXITED; how <= GUEST_TOO_LONG; how++)
-        if (g_strcmp0(json_value_at(reading->values, "ended_by"), served_endings[how]) == 0)
+        if (field_is(reading->tree, "ended_by", served_endings[how]))
             end->how = how;
     end->time_ns = (int64_t)number_read(reading, "end_ns", (uint64_t)served_of(reading->scenario)->planned_ns);
     end->status = (uint32_t)number_read(reading, "status", UINT8_MAX);
@@ -178,7 +179,7 @@ static char *inputs_read(const struct reading *reading, const uint8_t *inputs, s
     served->guest.inputs = served->inputs->data;
     served->guest.input_bytes = served->inputs->len;
     g_autofree char *checksum = inputs_checksum(served->inputs);
-    if (g_strcmp0(json_value_at(reading->values, "inputs_checksum"), checksum) != 0)
+    if (!field_is(reading->tree, "inputs_checksum", checksum))
         return g_strdup(SERVED_INPUTS_FILE " has another checksum: it is damaged, or belongs to another run");
     uint32_t valid = guest_inputs_valid(reading->scenario);
     return valid == bytes ? NULL : g_strdup_printf("byte %u of " SERVED_INPUTS_FILE " does not suit this run", valid);
@@ -187,9 +188,9 @@ static char *inputs_read(const struct reading *reading, const uint8_t *inputs, s
 char *served_read(struct scenario *scenario, const char *json, const uint8_t *inputs, size_t input_bytes)
 {
     struct reading reading = {.scenario = scenario};
-    g_autoptr(GHashTable) values = reading.values = stored_json_parse(json, &reading.problem);
+    g_autoptr(json_object) tree = reading.entry = reading.tree = stored_json_parse(json, &reading.problem);
     const char *text = NULL;
-    if (values == NULL)
+    if (tree == NULL)
         return reading.problem;
     number_read(&reading, "schema", CRASHQ_FORMAT);
     end_read(&reading);

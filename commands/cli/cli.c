@@ -8,6 +8,20 @@
 
 #include "commands/cli/process.h"
 
+void cli_print(const char *text)
+{
+    fputs(text, stdout);
+}
+
+void cli_print_line(const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *line = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    cli_say(stdout, "%s\n", line);
+}
+
 int cli_finish(int status)
 {
     errno = EIO; /* if only an earlier write has failed */

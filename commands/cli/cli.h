@@ -10,6 +10,11 @@
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/version.h"
 
+/* Prints a text that has its own format, such as JSON or YAML, to standard output. Text for people is a chapter. */
+void cli_print(const char *text);
+/* The same for one line that may quote the user. It escapes control characters, and adds the newline. */
+void cli_print_line(const char *format, ...) G_GNUC_PRINTF(1, 2);
+
 /* Returns the exit status of the program: `status`, or EXIT_IO if standard output could not be written. A reader
  * that has left is no failure. */
 int cli_finish(int status);

@@ -180,8 +180,8 @@ static int live_compare(const struct scenario *scenario, const struct live_optio
     if (problem != NULL) {
         g_autofree char *shown = text_escaped(problem, "");
         cli_say(stderr, "crashq: %s: %s\n", file, shown);
-    } else if (live_profile_choose(scenario, json_value_at(prediction.measured, "broker"),
-                                   json_value_at(prediction.measured, "version"), &profiled)) {
+    } else if (live_profile_choose(scenario, field_text(prediction.measured, "broker"),
+                                   field_text(prediction.measured, "version"), &profiled)) {
         status = EXIT_HELD;
         prediction.scenario = profiled != NULL ? profiled : scenario;
         prediction_simulate(&prediction, request);

@@ -97,7 +97,7 @@ char *measurement_text(const struct live_plan *plan, const struct experiment *ex
 
 static double machine_value(const struct prediction *prediction, const char *key)
 {
-    return json_number_at(prediction->measured, "machine.%s", key);
+    return field_number(field(prediction->measured, "machine"), key);
 }
 
 static bool machine_has_time(const struct prediction *prediction, const char *key)
@@ -113,10 +113,11 @@ static bool machine_has_boots(const struct prediction *prediction)
 
 static void queue_read(struct prediction *prediction, uint32_t queue, guint runs)
 {
+    struct json_object *entry = field_item(prediction->measured, "queues", queue);
     g_autofree double *values = g_new(double, runs);
     for (size_t i = 0; i < COMPARED_MEASURES; i++) {
         for (guint run = 0; run < runs; run++)
-            values[run] = json_number_at(prediction->measured, "queues.%u.%s.%u", queue, compared_measures[i].key, run);
+            values[run] = field_number(field_item(entry, compared_measures[i].key, run), "");
         struct prediction_row row = {queue, &compared_measures[i], spread_of(values, runs, 0), spread_of(NULL, 0, 0)};
         if (!isnan(row.measured.median))
             g_array_append_val(prediction->rows, row);
@@ -126,23 +127,22 @@ static void queue_read(struct prediction *prediction, uint32_t queue, guint runs
 char *prediction_read(struct prediction *prediction, const struct scenario *scenario, const char *measurement)
 {
     char *problem = NULL;
-    GHashTable *measured = stored_json_parse(measurement, &problem);
+    struct json_object *measured = stored_json_parse(measurement, &problem);
     *prediction = (struct prediction){
         .scenario = scenario, .measured = measured, .rows = g_array_new(FALSE, FALSE, sizeof(struct prediction_row))};
-    if (measured == NULL ||
-        (problem = stored_too_new(json_value_at(measured, "crashq"), stored_json_format(measured))) != NULL)
+    if (measured == NULL || (problem = stored_json_too_new(measured)) != NULL)
         return problem;
-    double runs = json_number_at(measured, "runs");
-    const char *name = json_value_at(measured, "scenario");
-    if (!(runs >= 1 && runs <= g_hash_table_size(measured)) || name == NULL ||
-        json_value_at(measured, "broker") == NULL || json_value_at(measured, "version") == NULL ||
-        !machine_has_time(prediction, "latency") || !machine_has_time(prediction, "fsync"))
+    double runs = field_number(measured, "runs");
+    const char *name = field_text_or_null(measured, "scenario");
+    if (!(runs >= 1 && runs <= (double)strlen(measurement)) || name == NULL || field_is(measured, "broker", "") ||
+        field_is(measured, "version", "") || !machine_has_time(prediction, "latency") ||
+        !machine_has_time(prediction, "fsync"))
         return g_strdup("it is no measurement. Give the " MEASURED_FILE " of a result of 'crashq live'");
     if (!g_str_equal(name, scenario->name))
         return g_strdup_printf("it measures '%s', not '%s'. Give that scenario, and its variant with --only", name,
                                scenario->name);
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
-        if (g_strcmp0(json_value_at(measured, "queues.%u.name", queue), scenario->queues[queue].name) != 0)
+        if (!field_is(field_item(measured, "queues", queue), "name", scenario->queues[queue].name))
             return g_strdup_printf("its queue number %u is not '%s'. Measure the changed scenario again", queue + 1,
                                    scenario->queues[queue].name);
         queue_read(prediction, queue, (guint)runs);
@@ -152,7 +152,7 @@ char *prediction_read(struct prediction *prediction, const struct scenario *scen
 
 void prediction_clear(struct prediction *prediction)
 {
-    g_clear_pointer(&prediction->measured, g_hash_table_unref);
+    g_clear_pointer(&prediction->measured, stored_json_free);
     g_clear_pointer(&prediction->rows, g_array_unref);
 }
 
@@ -184,7 +184,7 @@ void prediction_simulate(struct prediction *prediction, const struct request *re
     g_autofree void *consumers = g_memdup2(here.consumers, here.consumer_count * sizeof *here.consumers);
     here.producers = producers;
     here.consumers = consumers;
-    if (g_str_equal(json_value_at(prediction->measured, "broker"), live_rabbitmq.title))
+    if (g_str_equal(field_text(prediction->measured, "broker"), live_rabbitmq.title))
         clients_use_librabbitmq(&here);
     here.latency = variate_constant(machine_ns(prediction, "latency"));
     here.disk_fsync = variate_constant(machine_ns(prediction, "fsync"));
@@ -248,16 +248,15 @@ static void machine_print(const struct prediction *prediction)
     if (machine_value(prediction, "busy_runs") > 0)
         printf("WARNING: the machine was too busy for exact times in %.0f of %.0f runs (processors up to %.0f %% busy, "
                "timers up to %.0f ms late).\n",
-               machine_value(prediction, "busy_runs"), json_number_at(prediction->measured, "runs"),
+               machine_value(prediction, "busy_runs"), field_number(prediction->measured, "runs"),
                100 * machine_value(prediction, "busy_share"), 1000 * machine_value(prediction, "late_max"));
 }
 
 void prediction_print(const struct prediction *prediction)
 {
-    GHashTable *measured = prediction->measured;
-    double runs = json_number_at(measured, "runs");
-    g_autofree char *broker =
-        g_strdup_printf("%s %s", json_value_at(measured, "broker"), json_value_at(measured, "version"));
+    struct json_object *measured = prediction->measured;
+    double runs = field_number(measured, "runs");
+    g_autofree char *broker = g_strdup_printf("%s %s", field_text(measured, "broker"), field_text(measured, "version"));
     g_autofree char *shown = text_escaped(broker, "");
     bool several = prediction->scenario->queue_count > 1;
     printf("%s\nmedians of %u simulated seeds, and of %.0f run%s on %s\n\n%-33s %-26s measured%s\n",
@@ -297,9 +296,9 @@ static void comparison_json(const struct prediction *prediction, struct json *js
 {
     static const char *const machine[] = {"cores", "boot_min", "boot_max",   "latency",
                                           "fsync", "late_max", "busy_share", "busy_runs"};
-    json_string(json, "broker", json_value_at(prediction->measured, "broker"));
-    json_string(json, "version", json_value_at(prediction->measured, "version"));
-    json_number(json, "runs", json_number_at(prediction->measured, "runs"));
+    json_string(json, "broker", field_text(prediction->measured, "broker"));
+    json_string(json, "version", field_text(prediction->measured, "version"));
+    json_number(json, "runs", field_number(prediction->measured, "runs"));
     json_string(json, "profile", profile_name(prediction));
     json_unsigned(json, "seeds", prediction->seeds);
     json_unsigned(json, "seeds_stopped", prediction->stopped);

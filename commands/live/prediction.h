@@ -18,9 +18,9 @@ struct prediction_row {
 
 struct prediction {
     const struct scenario *scenario;
-    GHashTable *measured; /* see stored_json.h */
-    guint seeds, stopped; /* simulated; of them, those that ended early */
-    GArray *rows;         /* struct prediction_row, for each measure that has a measured value */
+    struct json_object *measured; /* see fields.h */
+    guint seeds, stopped;         /* simulated; of them, those that ended early */
+    GArray *rows;                 /* struct prediction_row, for each measure that has a measured value */
 };
 
 /* `machines`: the struct live_machine of each run. The caller frees the text. */

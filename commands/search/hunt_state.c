@@ -188,34 +188,33 @@ void hunt_forget(const struct hunt *hunt)
 
 /* ---- reading ---- */
 
-static gboolean number_read(const char *text, guint64 *ret)
+static bool number_read(struct json_object *object, const char *path, guint64 *ret)
 {
-    return text != NULL && g_ascii_string_to_unsigned(text, 10, 0, G_MAXUINT64, ret, NULL);
+    return field_whole(object, path, 0, G_MAXUINT64, ret);
 }
 
-static gboolean groups_read(struct hunt *hunt, GHashTable *values)
+static gboolean groups_read(struct hunt *hunt, struct json_object *tree)
 {
-    for (guint i = 0;; i++) {
-        g_autofree char *cause = g_strdup(json_value_at(values, "causes.%u.cause", i));
-        const char *recipe = json_value_at(values, "causes.%u.recipe", i);
+    struct json_object *entry;
+    for (guint i = 0; (entry = field_item(tree, "causes", i)) != NULL; i++) {
+        g_autofree char *cause = g_strdup(field_text_or_null(entry, "cause"));
+        const char *recipe = field_text_or_null(entry, "recipe");
         struct group group = {.cause = cause};
-        if (cause == NULL)
-            return TRUE;
-        if (!number_read(json_value_at(values, "causes.%u.seeds", i), &group.seeds) ||
-            !number_read(json_value_at(values, "causes.%u.first", i), &group.first) ||
+        if (cause == NULL || !number_read(entry, "seeds", &group.seeds) || !number_read(entry, "first", &group.first) ||
             (recipe != NULL && !recipe_read(recipe, &group.recipe)) || (hunt->swarm != NULL && group.recipe.count == 0))
             return FALSE;
         hunt_group_add(hunt, &group);
     }
+    return TRUE;
 }
 
 /* Earlier releases wrote no marks. */
-static gboolean marks_read(const struct hunt *hunt, GHashTable *values, const char *key, struct guide_mark *ret)
+static gboolean marks_read(const struct hunt *hunt, struct json_object *tree, const char *key, struct guide_mark *ret)
 {
     for (guint mark = 0; mark < MARK_COUNT; mark++) {
-        const char *seeds = json_value_at(values, "%s.%s.seeds", key, mark_rows[mark].name);
-        const char *recipe = json_value_at(values, "%s.%s.recipe", key, mark_rows[mark].name);
-        if ((seeds != NULL && !number_read(seeds, &ret[mark].seeds)) || ret[mark].seeds > hunt->runs ||
+        struct json_object *entry = field(field(tree, key), mark_rows[mark].name);
+        const char *recipe = field_text_or_null(entry, "recipe");
+        if ((field(entry, "seeds") != NULL && !field_whole(entry, "seeds", 0, hunt->runs, &ret[mark].seeds)) ||
             (recipe != NULL && !recipe_read(recipe, &ret[mark].recipe)) || ret[mark].recipe.count == RECIPE_SEEDS_MAX)
             return FALSE;
     }
@@ -223,25 +222,25 @@ static gboolean marks_read(const struct hunt *hunt, GHashTable *values, const ch
 }
 
 /* Earlier releases did not count these, so the counts have their own number of runs. */
-static gboolean risk_read(struct risk *risk, GHashTable *values)
+static gboolean risk_read(struct risk *risk, struct json_object *tree)
 {
-    const char *runs = json_value_at(values, "at_risk.runs");
-    if (risk == NULL || runs == NULL)
+    if (risk == NULL || field(tree, "at_risk.runs") == NULL)
         return TRUE;
-    for (uint32_t queue = 0; queue < risk->queue_count; queue++)
-        if (!number_read(json_value_at(values, "at_risk.queues.%u.struck", queue), &risk->queues[queue].struck) ||
-            !number_read(json_value_at(values, "at_risk.queues.%u.empty", queue), &risk->queues[queue].empty))
+    for (uint32_t queue = 0; queue < risk->queue_count; queue++) {
+        struct json_object *entry = field_item(tree, "at_risk.queues", queue);
+        if (!number_read(entry, "struck", &risk->queues[queue].struck) ||
+            !number_read(entry, "empty", &risk->queues[queue].empty))
             return FALSE;
-    return number_read(runs, &risk->runs) &&
-           number_read(json_value_at(values, "at_risk.runs_with_loss"), &risk->runs_with_loss);
+    }
+    return number_read(tree, "at_risk.runs", &risk->runs) &&
+           number_read(tree, "at_risk.runs_with_loss", &risk->runs_with_loss);
 }
 
 /* The digest covers all defaults, so each new key changes it. For another release, its scenario.yaml decides. */
-static gboolean other_release_continues(const struct hunt *hunt, GHashTable *values)
+static gboolean other_release_continues(const struct hunt *hunt, struct json_object *tree)
 {
-    const char *version = json_value_at(values, "crashq");
-    if (hunt->swarm != NULL || version == NULL || g_str_equal(version, CRASHQ_VERSION) ||
-        json_value_at(values, "digest") == NULL || g_strcmp0(json_value_at(values, "scenario"), hunt->name) != 0)
+    if (hunt->swarm != NULL || field_is(tree, "crashq", CRASHQ_VERSION) || field(tree, "digest") == NULL ||
+        !field_is(tree, "scenario", hunt->name))
         return FALSE;
     g_autofree char *path = g_build_filename(hunt->directory, "scenario.yaml", NULL);
     g_autoptr(GPtrArray) problems = NULL;
@@ -251,23 +250,17 @@ static gboolean other_release_continues(const struct hunt *hunt, GHashTable *val
         return FALSE;
     g_autofree char *theirs = resume_scenario_digest(stored), *ours = resume_scenario_digest(hunt->shape->scenario);
     scenario_free(stored);
-    if (!g_str_equal(theirs, ours))
-        return FALSE;
-    cli_say(stderr, "crashq: crashq %s began this hunt. Its seeds still count, but may end differently today\n",
-            version);
-    return TRUE;
+    return g_str_equal(theirs, ours);
 }
 
-static gboolean state_take(struct hunt *hunt, GHashTable *values)
+static gboolean state_take(struct hunt *hunt, struct json_object *tree)
 {
-    if ((g_strcmp0(json_value_at(values, "digest"), hunt->digest) != 0 && !other_release_continues(hunt, values)) ||
-        !number_read(json_value_at(values, "seed"), &hunt->from) ||
-        !number_read(json_value_at(values, "runs"), &hunt->runs) || hunt->runs > G_MAXINT64)
+    if ((!field_is(tree, "digest", hunt->digest) && !other_release_continues(hunt, tree)) ||
+        !number_read(tree, "seed", &hunt->from) || !field_whole(tree, "runs", 0, G_MAXINT64, &hunt->runs))
         return FALSE;
     hunt->guide.runs = hunt->runs;
-    return groups_read(hunt, values) && risk_read(hunt->risk, values) &&
-           marks_read(hunt, values, "marks", hunt->guide.now) &&
-           marks_read(hunt, values, "marks_before_round", hunt->guide.before);
+    return groups_read(hunt, tree) && risk_read(hunt->risk, tree) && marks_read(hunt, tree, "marks", hunt->guide.now) &&
+           marks_read(hunt, tree, "marks_before_round", hunt->guide.before);
 }
 
 gboolean hunt_read(struct hunt *hunt, int *ret_status)
@@ -275,12 +268,24 @@ gboolean hunt_read(struct hunt *hunt, int *ret_status)
     g_autofree char *path = g_build_filename(hunt->directory, "result.json", NULL);
     if (!g_file_test(path, G_FILE_TEST_EXISTS))
         return TRUE; /* there is nothing to continue */
-    g_autoptr(GHashTable) values = stored_json_read(hunt->directory, ret_status);
-    if (values == NULL)
+    g_autoptr(json_object) tree = stored_json_tree(hunt->directory, ret_status);
+    if (tree == NULL)
         return FALSE;
-    if (state_take(hunt, values))
+    const char *version = field_text(tree, "crashq");
+    bool foreign = !g_str_equal(version, CRASHQ_VERSION), taken = state_take(hunt, tree);
+    if (taken && foreign)
+        cli_say(stderr, "crashq: crashq %s began this hunt. Its seeds still count, but may end differently today\n",
+                version);
+    if (taken)
         return TRUE;
-    cli_say(stderr, "crashq: %s is not a hunt of this scenario: start a new one without --resume\n", hunt->directory);
+    if (foreign && hunt->swarm != NULL)
+        cli_say(stderr,
+                "crashq: crashq %s wrote %s, and each release draws its own scenarios. Resume with that version, or "
+                "start a new hunt without --resume\n",
+                version, hunt->directory);
+    else
+        cli_say(stderr, "crashq: %s is not a hunt of this scenario: start a new one without --resume\n",
+                hunt->directory);
     *ret_status = EXIT_USAGE;
     return FALSE;
 }

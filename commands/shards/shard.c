@@ -39,14 +39,8 @@ char *shard_json(const struct shard *shard)
     return g_string_free(json.text, FALSE);
 }
 
-static gboolean number_take(GHashTable *values, const char *key, guint64 least, guint64 most, guint64 *ret_number)
-{
-    const char *text = g_hash_table_lookup(values, key);
-    return text != NULL && g_ascii_string_to_unsigned(text, 10, least, most, ret_number, NULL);
-}
-
 /* Returns the first field that is missing or invalid, or NULL. */
-static const char *fields_take(struct shard *shard, GHashTable *values)
+static const char *fields_take(struct shard *shard, struct json_object *tree)
 {
     static const char *const commands[] = {"run", "compare", "hunt", NULL};
     const struct {
@@ -58,39 +52,39 @@ static const char *fields_take(struct shard *shard, GHashTable *values)
                  {"digest", &shard->digest},
                  {"command", &shard->command}};
     for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
-        *texts[i].member = g_strdup(g_hash_table_lookup(values, texts[i].key));
+        *texts[i].member = g_strdup(field_text_or_null(tree, texts[i].key));
         if (*texts[i].member == NULL)
             return texts[i].key;
     }
-    shard->only = g_strdup(g_hash_table_lookup(values, "only"));
-    if (stored_json_format(values) == 0)
+    shard->only = g_strdup(field_text_or_null(tree, "only"));
+    if (stored_json_format(tree) == 0)
         return "schema";
     if (!g_strv_contains(commands, shard->command))
         return "command";
     if (shard->digest[strspn(shard->digest, G_CSET_DIGITS "abcdef")] != '\0')
         return "digest";
-    if (!number_take(values, "runs", 1, RUNS_MAX, &shard->runs))
+    if (!field_whole(tree, "runs", 1, RUNS_MAX, &shard->runs))
         return "runs";
-    if (!number_take(values, "seed", 0, G_MAXUINT64 - (shard->runs - 1), &shard->seed))
+    if (!field_whole(tree, "seed", 0, G_MAXUINT64 - (shard->runs - 1), &shard->seed))
         return "seed";
-    if (!number_take(values, "shards", 1, SHARDS_MAX, &shard->count))
+    if (!field_whole(tree, "shards", 1, SHARDS_MAX, &shard->count))
         return "shards";
-    return number_take(values, "shard", 1, shard->count, &shard->number) ? NULL : "shard";
+    return field_whole(tree, "shard", 1, shard->count, &shard->number) ? NULL : "shard";
 }
 
 static int shard_parse(struct shard *shard, const char *path, const char *text)
 {
     g_autofree char *problem = NULL;
-    g_autoptr(GHashTable) values = stored_json_parse(text, &problem);
-    if (values == NULL)
+    g_autoptr(json_object) tree = stored_json_parse(text, &problem);
+    if (tree == NULL)
         return stored_refuse(path, "%s", problem);
-    g_autofree char *too_new = stored_too_new(json_value_at(values, "crashq"), stored_json_format(values));
+    g_autofree char *too_new = stored_json_too_new(tree);
     if (too_new != NULL) {
         cli_say(stderr, "crashq: %s: %s\n", path, too_new);
         return EXIT_USAGE;
     }
-    const char *field = fields_take(shard, values);
-    return field == NULL ? EXIT_HELD : stored_refuse(path, "the field '%s' is missing or invalid", field);
+    const char *invalid = fields_take(shard, tree);
+    return invalid == NULL ? EXIT_HELD : stored_refuse(path, "the field '%s' is missing or invalid", invalid);
 }
 
 struct shard *shard_read(const char *directory, int *ret_status)

@@ -46,10 +46,10 @@ int main(void)
     double run_s = command_run(directory, (char *[]){crashq, "run", file, "--json", "--quiet", NULL}, &json);
     double report_s = command_run(directory, (char *[]){crashq, "report", "out/latest", "--as", "html", NULL}, &page);
     command_run(NULL, (char *[]){"rm", "-r", directory, NULL}, NULL);
-    g_autoptr(GHashTable) values = stored_json_parse(json, &problem);
+    g_autoptr(json_object) tree = stored_json_parse(json, &problem);
     CHECK(strstr(page, "<figure") != NULL);
     CHECK(strstr(page, "The story of message") != NULL);
     printf("report of %.1f million messages: %.2f MB (target: below 5 MB), in %.1f times the %.0f s of the run\n",
-           json_number_at(values, "messages.attempted") / 1e6, (double)strlen(page) / 1e6, report_s / run_s, run_s);
+           field_number(tree, "messages.attempted") / 1e6, (double)strlen(page) / 1e6, report_s / run_s, run_s);
     return 0;
 }
