@@ -102,7 +102,7 @@ enum frame_kind {
     /* node -> node. All of them are about `queue`, and contain the sender's epoch in `term` */
     /* the recorded view and the position of the messages: to every peer when a connection opens, and to the primary as
      * a request to follow it. term: the promised epoch; hint: the place of its last message, and the primary that the
-     * sender follows (join_place(), join_primary()). FRAME_FIRST: its messages correspond to no position;
+     * sender follows (see join_primary()). FRAME_FIRST: its messages correspond to no position;
      * FRAME_NEGATIVE: its disk was lost; FRAME_LAST: the sender hands over its leadership, and the receiver stands for
      * election */
     FRAME_JOIN,
@@ -149,7 +149,7 @@ enum frame_kind {
     FRAME_CANCELLED, /* the answer to a CANCEL */
     FRAME_RESUME,    /* how many publishes of this node have entered? */
     FRAME_RESUMED,   /* the answer */
-    /* The copy of a quorum queue, with COPY, KEEP and SHIP. models/replication/quorum_copy.c describes the members */
+    /* The copy of a quorum queue, with COPY, KEEP and SHIP. models/replication/messages.c describes the members */
     FRAME_COPY_OFFERED,
     FRAME_COPY_WANTED,
     FRAME_COPY_CONSUMER,

@@ -2,7 +2,12 @@
 #ifndef CRASHQ_REPLICATION_MODE_H
 #define CRASHQ_REPLICATION_MODE_H
 
+#include "models/replication/messages.h"
 #include "models/replication/replication.h"
+
+/* The model interface (enum broker_role) has other names for these two roles. */
+#define ROLE_FOLLOWER ROLE_BACKUP
+#define ROLE_LEADER ROLE_PRIMARY
 
 #define REVIEW_OUTPUTS 12
 #define CHECKPOINT_OUTPUTS 6
@@ -44,6 +49,14 @@ void leadership_set(struct node *node, uint16_t queue, enum lead_stage stage, ui
 void effect_log(struct step *step, const struct queue_effect *effect, uint64_t index);
 /* `operation`: see OBSERVE_APPENDED. */
 void effect_observe(struct step *step, const struct queue_effect *effect, uint64_t operation);
+
+/* Adds an output to a connected node, and returns its frame for an encoder of messages.h. */
+static inline struct frame *frame_for_peer(struct step *step, uint16_t peer)
+{
+    struct broker_output *output = step_output(step, OUTPUT_SEND);
+    output->connection = peer_slot(step->node, peer);
+    return &output->u.frame;
+}
 
 static inline void peers_send(struct node *node, uint16_t queue) /* there may be frames for all connected nodes */
 {

@@ -1,156 +1,241 @@
-/* Passive replication: a primary makes operations and ships them to its in-sync set, which a majority of all nodes
- * records (PacificA, Lin et al. 2008). Followers know the messages and their delivery counts, but no consumers. Private
- * to this folder. */
+/* Passive replication (PacificA, Lin et al. 2008). Private to this folder.
+ *
+ * The leader numbers each change of the queue as an operation, and sends the operations to its followers in order. It
+ * confirms a publish when the followers of its in-sync set have acknowledged the operation (or as `confirm-after`
+ * says). Followers know the messages and their delivery counts, but no consumers.
+ *
+ * A view names the leader of a term and its in-sync set. A view counts when a majority of all nodes has recorded it on
+ * disk, and only a member of the set can be elected. So each new leader has all confirmed messages.
+ *
+ * In this example, 1.3 stands for the position of operation 3, made in term 1. n1 leads term 1 with the in-sync set
+ * {n1 n2 n3}. All three nodes have the messages a and b, and n1 has confirmed them.
+ *
+ *                                                                   n1            n2            n3
+ *   n1 accepts the message c, and loses its connections             1.1 1.2 1.3   1.1 1.2       1.1 1.2
+ *   n2 <> n3   JOIN: both follow no leader
+ *   n2 -> n3   VOTE_REQUEST for term 2, at 1.2
+ *   n3 -> n2   VOTE_REPLY: granted. n2 is elected
+ *   n2 -> n3   VIEW_REQUEST: n2 leads term 2 with {n2 n3}
+ *   n3 -> n2   JOIN at 1.2; VIEW_REPLY. n2 serves clients           1.1 1.2 1.3   1.1 1.2 2.3   1.1 1.2
+ *   n2 -> n3   OPERATION 2.3: the term begins                       1.1 1.2 1.3   1.1 1.2 2.3   1.1 1.2 2.3
+ *   n1 connects again, learns of term 2, and steps down
+ *   n1 -> n2   JOIN at 1.3, which is not in the history of n2
+ *   n2 -> n1   REWIND to 1.2. n1 removes c, and joins again         1.1 1.2       1.1 1.2 2.3   1.1 1.2 2.3
+ *   n2 -> n1   OPERATION 2.3                                        1.1 1.2 2.3   1.1 1.2 2.3   1.1 1.2 2.3
+ *   n1 -> n2   ACK 2.3. n2 proposes the in-sync set {n1 n2 n3}
+ *
+ * The message c is lost, but its producer never got a confirm.
+ *
+ *   passive.c            configuration, recovery, and the review that makes all decisions about a queue
+ *   passive_role.c       the roles and their transitions
+ *   passive_elect.c      elections; passive_hand_over.c starts one on purpose
+ *   passive_view.c       terms, views and the in-sync set; passive_fall_back.c confirms without the followers
+ *   passive_history.c    operations and positions
+ *   passive_lead.c       the leader makes and sends operations
+ *   passive_follow.c     a follower performs and undoes them
+ *   passive_copy.c       a follower that has missed too many gets a copy of the queue
+ *   passive_peers.c      connections, and the messages that wait for them; passive_receive.c takes incoming ones */
 #ifndef CRASHQ_REPLICATION_PASSIVE_H
 #define CRASHQ_REPLICATION_PASSIVE_H
 
 #include "models/base/seqset.h"
 #include "models/replication/mode.h"
 
-enum operation_kind {
-    OPERATION_BEGIN, /* a primary begins its epoch */
-    OPERATION_ENTER, /* a message entered the queue */
-    OPERATION_LEAVE, /* a message left it */
-    OPERATION_FAIL,  /* the delivery of a message has failed */
-};
+/* ---- the history ---- */
 
-/* The history of a replicated queue consists of operations (passive_history.c). The primary makes them, and the
- * replicas perform them in the same order. */
 struct operation {
     uint64_t place : COUNTER_BITS;
     uint64_t kind : 16;         /* enum operation_kind */
-    int64_t due_ns;             /* primary: it may be shipped at this time; 0: at once */
-    uint32_t epoch;             /* of the primary that made it */
-    struct content_ref content; /* of the message, even if it has left: so the operation can be undone */
-    uint32_t failures;          /* ... and how often its delivery has failed */
-    uint32_t made_us;           /* primary that can fall back: the low half of the time at which it entered */
+    int64_t due_ns;             /* the leader may send it at this time; 0: at once */
+    uint32_t term;              /* of the leader that made it */
+    struct content_ref content; /* of the message, even if it has left, so that the operation can be undone */
+    uint32_t failures;          /* how often the delivery of the message has failed */
+    uint32_t made_us;           /* if the leader can fall back: the low half of the time at which the message entered */
 };
 
-/* Operation number `index`, made in `epoch`. Equal positions mean equal histories. */
-struct position {
-    uint64_t epoch, index;
-};
-#define EPOCHS_KNOWN 4
+#define TERMS_KNOWN 4
 
-/* The stream from the leader to a remote node. */
+struct history {
+    struct position last;               /* the messages correspond to this operation, unless replica.unplaced */
+    struct ring ring;                   /* the newest operations */
+    struct position older[TERMS_KNOWN]; /* the last operation of each term before the ring, newest first */
+    uint64_t known_from;                /* the terms of the operations behind this one are known */
+};
+
+/* ---- other nodes ---- */
+
+/* The data that a leader sends to another node. */
 enum remote_state {
-    REMOTE_WAITS,   /* nothing: it has not asked to follow on this connection */
+    REMOTE_WAITS,   /* none: the node has not asked to follow on this connection */
     REMOTE_FOLLOWS, /* operations in their order */
     REMOTE_COPIES,  /* a copy (passive_copy.c) */
-    REMOTE_REWINDS, /* the position that it must go back to, because its history differs */
-};
-enum remote_flag {
-    REMOTE_MET = 1,       /* it has sent a frame about the queue on this connection */
-    REMOTE_ACKED = 2,     /* `acked` is known */
-    REMOTE_GATES = 4,     /* it has caught up: confirms wait for it, and the next in-sync set contains it */
-    REMOTE_BEGUN = 8,     /* COPIES: the first frame was sent */
-    REMOTE_LED = 16,      /* it follows a primary */
-    REMOTE_SUCCEEDS = 32, /* the next JOIN asks it to stand for election (passive_hand_over.c) */
+    REMOTE_REWINDS, /* a REWIND, because its history differs */
 };
 
-/* Frames to another node. Each is composed when it is sent, from the state at that time, so a slow connection costs no
- * memory, and no node receives outdated information. */
+enum remote_flag {
+    REMOTE_HEARD = 1,      /* it has sent a message about the queue on this connection */
+    REMOTE_ACKED = 2,      /* `acked` is known */
+    REMOTE_CAUGHT_UP = 4,  /* confirms wait for it, and the next in-sync set contains it */
+    REMOTE_COPY_BEGUN = 8, /* COPY_BEGIN was sent */
+    REMOTE_HAS_LEADER = 16,
+    REMOTE_SUCCESSOR = 32, /* the next JOIN asks it to start an election (passive_hand_over.c) */
+};
+
+/* The messages that wait for a connection, in the order in which they are sent. */
 enum notice {
     NOTICE_JOIN = 1,
     NOTICE_FENCED = 2,
-    NOTICE_ASK = 4,  /* for a vote, when the candidacy is safe */
-    NOTICE_VOTE = 8, /* when the vote is safe */
-    NOTICE_REFUSAL = 16,
-    NOTICE_RECORD = 32,
-    NOTICE_RECORDED = 64, /* when the view is safe */
-    NOTICE_SHIPPED = 128,
+    NOTICE_VOTE_REQUEST = 4, /* when the candidate's own vote is on disk */
+    NOTICE_VOTE_GRANTED = 8, /* when the vote is on disk */
+    NOTICE_VOTE_REFUSED = 16,
+    NOTICE_VIEW_REQUEST = 32,
+    NOTICE_VIEW_REPLY = 64, /* when the view is on disk */
+    NOTICE_ACK = 128,
 };
 
-/* Another node, as seen by one replicated queue of this node. */
+/* Another node, as one queue of this node sees it. Only a leader uses the numbers and `state`. */
 struct remote {
-    uint64_t acked;  /* operations that are safe there */
-    uint64_t target; /* it has caught up when this operation is acked */
-    uint64_t next;   /* the next operation to send; REWINDS: the operation to go back to */
-    uint64_t copied; /* COPIES: places up to this one were sent; REWINDS: the epoch to go back to */
-    uint64_t known;  /* COPIES: it has the messages up to this place, except those that left since */
-    uint8_t notices; /* bits of enum notice: to be sent */
+    uint64_t acked;  /* the operations up to this one are safe there */
+    uint64_t target; /* it has caught up when it acknowledges this operation */
+    uint64_t next;   /* the next operation to send */
+    union {
+        struct {             /* REMOTE_COPIES */
+            uint64_t copied; /* the places up to this one were sent */
+            uint64_t known;  /* it has the messages up to this place, and perhaps some that have left since */
+        };
+        struct position rewind_to; /* REMOTE_REWINDS */
+    };
+    uint8_t notices; /* bits of enum notice */
     uint8_t state;   /* enum remote_state */
-    uint8_t flags;   /* enum remote_flag */
+    uint8_t flags;   /* bits of enum remote_flag */
     uint8_t reserved[5];
+};
+
+/* ---- the state of each role (passive_role.c) ---- */
+
+enum repair_phase {
+    REPAIR_NONE,
+    REPAIR_RECEIVES, /* a copy arrives */
+    REPAIR_REMOVES,  /* the copy is complete: the follower removes the messages that it does not contain */
+    REPAIR_FORGETS,  /* the copy was interrupted: the follower empties `kept` */
+    REPAIR_REWINDS,  /* the follower undoes its last operations */
+};
+
+/* A follower makes its messages match those of the leader. This takes several steps. */
+struct repair {
+    struct position target; /* REMOVES, REWINDS: the position when it is done; term 0: the repair has failed */
+    uint64_t cursor;        /* REMOVES: the next place to look at */
+    struct seqset kept;     /* the places that the copy contains */
+    uint64_t phase;         /* enum repair_phase */
+};
+
+/* A request for a vote that waits until this node has lost its leader. */
+struct deferred_vote {
+    struct passive_vote_request request;
+    uint64_t term;      /* 0: none waits */
+    uint64_t candidate; /* node */
+};
+
+struct follower_state {
+    uint64_t acked;   /* the operations up to this one are safe here */
+    uint64_t syncing; /* 1 + the last operation that the running fsync covers; 0: none */
+    struct repair repair;
+    struct deferred_vote deferred;
+    uint16_t reported;      /* while replica.disk_lost: bit per node that has reported its term */
+    uint16_t reported_data; /* ... and has a history */
+    uint8_t has_leader;     /* view.leader leads, and its connection is open */
+    uint8_t joined;         /* JOIN was sent to the leader */
+    uint8_t owes_ack;       /* an ACK waits for an fsync */
+    uint8_t reserved;
+};
+
+/* Each member has a bit per node. */
+struct candidate_state {
+    uint16_t granted;     /* the nodes that have voted for it */
+    uint16_t with_data;   /* ... and have a history */
+    uint16_t as_complete; /* ... that is not behind the candidate's */
+};
+
+/* Confirms that stop waiting for lagging followers (passive_fall_back.c). All zero without settings.fall_back_ns. */
+struct fall_back {
+    int64_t deadline_ns; /* of the oldest confirm that waits for followers; 0: none does */
+    uint64_t published;  /* the last operation that added a message */
+    uint64_t replicated; /* the followers that a confirm needs have the operations up to here */
+    uint64_t preserved;  /* leadership.relied when the risk began */
+    uint8_t risk;        /* the last value of OBSERVE_AT_RISK */
+    uint8_t expired;     /* since the last review: the deadline has passed */
+    uint8_t advanced;    /* ... `replicated` has risen */
+    uint8_t reserved[5];
+};
+
+struct leader_state {
+    uint64_t released; /* the operations up to this one may be sent */
+    int64_t due_ns;    /* when the first delayed operation may be sent; 0: none is delayed */
+    struct fall_back fall_back;
+    uint16_t committed;      /* bit per node: the in-sync set that a majority has recorded */
+    uint16_t recorded;       /* ... that has recorded replica.view */
+    uint16_t absent;         /* ... whose connection was lost */
+    uint8_t proposes;        /* no majority has recorded view.in_sync yet */
+    uint8_t lost_connection; /* since it last reached a majority */
+    uint8_t paused;          /* it reaches no majority */
+    uint8_t hands_over;
+    uint8_t reserved[6];
+};
+
+/* ---- a replica ---- */
+
+/* See struct queue_config. */
+struct passive_settings {
+    int64_t ship_every_ns, ship_delay_ns;
+    int64_t fall_back_ns; /* 0: confirms never fall back */
+    struct wait election, suspicion;
+    uint16_t replicas, first;
+    uint8_t confirm_after, min_in_sync, catch_up, delivers_committed, unclean;
+    uint8_t reserved[7];
 };
 
 enum candidacy {
     CANDIDACY_NONE,
-    CANDIDACY_IN_TURN, /* it stands for election if it is the next in turn */
-    CANDIDACY_NOW,     /* it stands if a majority has no primary */
+    CANDIDACY_IN_TURN, /* the node starts an election if it is the next member in turn */
+    CANDIDACY_NOW,     /* it starts one as soon as a majority has no leader */
 };
 
-/* Work on the messages of a replica that takes several steps. */
-enum sweep {
-    SWEEP_NONE,
-    SWEEP_RECEIVES, /* a copy arrives */
-    SWEEP_REMOVES,  /* the copy is complete: messages that it does not contain are removed */
-    SWEEP_FORGETS,  /* the copy was interrupted */
-    SWEEP_REWINDS,  /* the last operations are undone */
+/* When this node starts an election. */
+struct election {
+    uint8_t candidacy;  /* enum candidacy */
+    uint8_t retried;    /* it has repeated an election at once; the next one waits for the timer */
+    uint8_t suspects;   /* a failure detector gave the last leader up, and the wait after this is not over */
+    uint8_t had_leader; /* since the boot, including itself */
 };
 
-/* A replicated queue on this node, as a voter, a follower or the primary. */
+/* A passive queue on this node. A node without a copy of the messages has this state too, because it votes. */
 struct replica {
-    struct view view;                    /* as recorded, and the position of the history here, unless `unplaced` */
-    struct view asked;                   /* a candidate whose request waits until this node has no primary */
-    uint64_t asked_epoch;                /* ... 0: none */
-    uint64_t promised;                   /* the node records and follows nothing of a lower epoch */
-    uint64_t seen;                       /* the highest epoch that a frame contained */
-    uint64_t view_unsafe;                /* log position that must be safe before promise and view are; 0: they are */
-    uint64_t data_unsafe;                /* ... before the messages are */
-    struct position older[EPOCHS_KNOWN]; /* last operations of the epochs before the ring, newest first */
-    uint64_t known_from;                 /* the epochs of operations behind this one are known */
-    uint64_t released;                   /* primary: operations up to this one may be shipped */
-    uint64_t writing;                    /* follower: 1 + the last operation that the running fsync covers; 0: none */
-    uint64_t shipped;                    /* follower: operations that are safe here */
-    uint64_t sweep;                      /* the next place to sweep */
-    struct position target; /* REMOVES: of the copy and the operations since; REWINDS: the one to go back to */
-    int64_t due_ns;         /* primary: when the first delayed operation may be shipped; 0: none is delayed */
-    int64_t ship_every_ns, ship_delay_ns;
-    int64_t election_min_ns, election_max_ns;
-    int64_t suspicion_min_ns, suspicion_max_ns;
-    struct ring ring;     /* the newest operations */
-    struct seqset kept;   /* places that a copy contains */
-    uint16_t voted;       /* 1 + the node that has the vote for the promised epoch; 0: none */
-    uint16_t committed;   /* primary: the in-sync set that a majority has recorded */
-    uint16_t recorded;    /* primary, elect: nodes that have recorded view.version */
-    uint16_t granted;     /* candidate: nodes that voted for it */
-    uint16_t with_data;   /* ... and have a position */
-    uint16_t as_complete; /* ... that is not behind its own */
-    uint16_t reported;    /* lost: nodes that have reported their epoch since the boot */
-    uint16_t asked_node;
-    uint16_t absent;   /* primary, elect: nodes whose connection was lost */
-    uint16_t replicas; /* bit per node */
-    uint16_t first;
-    uint8_t role; /* enum broker_role */
-    uint8_t booted;
-    uint8_t has_primary; /* view.primary leads, and its connection is open */
-    uint8_t had_primary; /* since the boot, or it was the primary itself */
-    uint8_t joined;      /* JOIN was sent to the primary */
-    uint8_t paused;      /* primary: it reaches no majority */
-    uint8_t unsure;      /* primary: it has lost a connection since it last reached a majority */
-    uint8_t proposes;    /* primary: no majority has recorded view.in_sync yet */
-    uint8_t unplaced;  /* the messages correspond to no position, because a copy is incomplete or a restart lost some */
+    struct passive_settings settings;
+    uint64_t term;      /* the current term: the node refuses views and operations of lower ones */
+    uint64_t term_seen; /* the highest term in any message */
+    struct passive_view view;
+    struct history history;
+    uint64_t view_unsafe; /* term, vote and view are on disk when the log is synced up to here; 0: they are */
+    uint64_t data_unsafe; /* the same for the messages */
+    struct election election;
+    uint16_t voted;    /* 1 + the node that has the vote in `term`; 0: none */
+    uint8_t booted;    /* the first review is over */
+    uint8_t is_new;    /* until the first review: the queue never existed before */
+    uint8_t unplaced;  /* the messages do not match history.last: a repair is incomplete, or a restart lost some */
     uint8_t unlogged;  /* some messages are not in the log, so a restart will lose them */
-    uint8_t lost;      /* the disk was lost, so the node can neither vote nor be elected yet */
-    uint8_t sweeping;  /* enum sweep */
-    uint8_t candidacy; /* enum candidacy */
-    uint8_t retried;   /* it has repeated its candidacy at once; the next one waits for the timer */
-    uint8_t acks;      /* `shipped` is known */
-    uint8_t confirm_after; /* enum confirm_after */
-    uint8_t catch_up;
-    uint8_t min_in_sync; /* see struct queue_config */
-    uint8_t suspects;    /* the failure detector gave the last primary up, and the wait for this is not over */
-    uint8_t leaves;      /* primary: it hands over its leadership */
-    uint8_t owes;        /* follower: an acknowledgement waits for an fsync */
-    uint8_t founds;      /* until the first review: the queue is new */
-    uint8_t delivers_committed, unclean; /* see struct queue_config */
-    uint8_t falls_back;                  /* a struct fall_back follows `remote` */
-    uint8_t reserved;
+    uint8_t disk_lost; /* the node can neither vote nor be elected yet */
+    uint8_t role;      /* enum broker_role. It selects the member of `as`, and only role_change() sets it */
+    uint8_t reserved[4];
+    union role_state {                    /* the bytes outside the selected member are 0 */
+        struct follower_state follower;   /* ROLE_NONE, ROLE_SEEKING, ROLE_FOLLOWER */
+        struct candidate_state candidate; /* ROLE_CANDIDATE */
+        struct leader_state leader;       /* ROLE_ELECT, ROLE_LEADER */
+    } as;
     struct remote remote[]; /* by node */
 };
 
 static_assert(sizeof(struct operation) == 32 && sizeof(struct remote) == 48, "no padding in stored structs");
+static_assert(sizeof(struct follower_state) == 112 && sizeof(struct leader_state) == 72, "no padding");
 static_assert(sizeof(struct replica) == 368, "no padding in stored structs");
 
 static inline struct replica *replica_at(const struct node *node, uint32_t queue)
@@ -163,128 +248,187 @@ static inline struct remote *remote_at(const struct node *node, uint32_t queue, 
     return &replica_at(node, queue)->remote[peer];
 }
 
-/* Whether a replica that has lost the primary waits for the election timer. Otherwise, the next member in turn stands
- * for election at once. */
-static inline bool replica_waits_to_stand(const struct replica *replica)
+static inline bool role_follows(const struct replica *replica)
 {
-    return (replica->suspects ? replica->suspicion_max_ns : replica->election_max_ns) > 0;
+    return replica->role < ROLE_CANDIDATE;
 }
 
-/* This node, and those that are connected and not suspected. */
+static inline bool role_leads(const struct replica *replica)
+{
+    return replica->role > ROLE_CANDIDATE;
+}
+
+/* These three functions are the only way to the state of a role, and they assert the role. */
+static inline struct follower_state *as_follower(const struct replica *replica)
+{
+    CHECK(role_follows(replica));
+    return (struct follower_state *)&replica->as.follower;
+}
+
+static inline struct candidate_state *as_candidate(const struct replica *replica)
+{
+    CHECK(replica->role == ROLE_CANDIDATE);
+    return (struct candidate_state *)&replica->as.candidate;
+}
+
+static inline struct leader_state *as_leader(const struct replica *replica)
+{
+    CHECK(role_leads(replica));
+    return (struct leader_state *)&replica->as.leader;
+}
+
+/* ---- questions that a replica in any role can answer ---- */
+
+static inline bool replica_has_leader(const struct replica *replica)
+{
+    return role_follows(replica) && as_follower(replica)->has_leader;
+}
+
+static inline bool replica_follows(const struct replica *replica, uint16_t peer)
+{
+    return replica_has_leader(replica) && replica->view.leader == peer;
+}
+
+/* A node that suspects its leader still follows it, until it starts an election or votes. */
+static inline bool replica_trusts_leader(const struct node *node, const struct replica *replica)
+{
+    return replica_has_leader(replica) && !(node->suspected >> replica->view.leader & 1);
+}
+
+static inline enum repair_phase replica_repair_phase(const struct replica *replica)
+{
+    return role_follows(replica) ? (enum repair_phase)as_follower(replica)->repair.phase : REPAIR_NONE;
+}
+
+/* Whether a replica that has lost its leader waits for a timer. Otherwise the next member in turn starts an election at
+ * once. */
+static inline bool replica_delays_election(const struct replica *replica)
+{
+    return (replica->election.suspects ? replica->settings.suspicion : replica->settings.election).max_ns > 0;
+}
+
+static inline struct replica_report replica_report(const struct replica *replica)
+{
+    return (struct replica_report){.view = replica->view, .last = replica->history.last};
+}
+
+/* This node, and the nodes that are connected and not suspected. */
 static inline uint16_t nodes_present(const struct node *node)
 {
     return (uint16_t)((node->open & ~(uint32_t)node->suspected) | 1U << node->node);
 }
 
-/* A node that suspects its primary still follows it, until it stands for election or votes. */
-static inline bool replica_is_led(const struct node *node, const struct replica *replica)
-{
-    return replica->has_primary && !(node->suspected >> replica->view.primary & 1);
-}
-
-#define JOIN_PLACE_SHIFT 16 /* see FRAME_JOIN */
-
-/* passive.c: decisions about one queue */
-void replica_boot(struct step *step, uint16_t queue);                 /* unless it was done */
+/* passive.c */
+void replica_boot(struct step *step, uint16_t queue);                 /* has no effect after the first call */
 uint64_t replica_last_place(const struct node *node, uint16_t queue); /* of its messages */
-void replica_changed(struct node *node, uint16_t queue);              /* it must be reviewed */
+void replica_changed(struct node *node, uint16_t queue);              /* requests a review */
 void remote_notify(struct node *node, uint16_t queue, uint16_t peer, enum notice notice);
 void remotes_notify(struct node *node, uint16_t queue, enum notice notice);
 
-/* passive_peers.c, passive_receive.c */
+/* passive_peers.c, passive_receive.c: see struct mode */
 void passive_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_event event);
 bool passive_send(struct step *step, uint16_t queue, uint16_t peer);
 bool passive_receive(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame);
 
 /* passive_role.c */
-void role_take(struct step *step, uint16_t queue, enum broker_role role); /* the only function that changes a role */
+void role_change(struct step *step, uint16_t queue, enum broker_role role);
+void role_step_down(struct step *step, uint16_t queue); /* a candidate or a leader becomes ROLE_SEEKING */
 void role_observe(struct step *step, uint16_t queue);
-void role_propose(struct step *step, uint16_t queue); /* reports a proposed in-sync set */
-bool role_leads(const struct replica *replica);       /* PRIMARY or ELECT */
-void role_step_down(struct step *step, uint16_t queue);
-void role_serve(struct node *node, uint16_t queue); /* the role, the primary, `paused` or `leaves` has changed */
+/* Updates struct leadership after a change of the role, the leader, `paused` or `hands_over`. */
+void role_update_leadership(struct node *node, uint16_t queue);
 
-/* passive_view.c: promises, views, in-sync sets */
-bool view_older(const struct view *a, const struct view *b);
-bool position_behind(const struct view *a, const struct view *b);
-/* Whether these nodes are a majority of all nodes. */
-bool voters_suffice(const struct node *node, uint32_t mask);
-void view_initial(struct node *node, uint16_t queue); /* as configured */
-void view_append(struct step *step, uint16_t queue);
-void view_omit_message(struct step *step, uint16_t queue);      /* one has entered without a record */
-void view_store(struct step *step, uint16_t queue);             /* the promise or view has changed */
-bool view_is_recorded(const struct node *node, uint16_t queue); /* by a majority */
-void view_promise(struct node *node, uint16_t queue, uint64_t epoch, uint16_t voted);
-void view_learn(struct step *step, uint16_t queue, const struct view *view); /* another node has recorded it */
-/* After a lost disk: a node reported its epochs and its position. */
-void view_reported(struct step *step, uint16_t queue, uint16_t peer, const struct view *view);
-void view_received(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame); /* RECORD */
-void view_recorded(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame); /* RECORDED */
-void view_settle(struct step *step, uint16_t queue);         /* a primary: commits or proposes an in-sync set */
-bool view_suffices(const struct node *node, uint16_t queue); /* ... enough replicas are in sync for publishes */
-void view_replicated(struct node *node, uint16_t queue);     /* ... computes the operations that confirms can rely on */
+/* passive_view.c */
+bool view_older(const struct passive_view *a, const struct passive_view *b);
+bool position_behind(const struct position *a, const struct position *b);
+bool is_majority(const struct node *node, uint32_t nodes); /* of all nodes */
+void view_initial(struct node *node, uint16_t queue);      /* sets term 1 with the configured leader */
+void view_append(struct step *step, uint16_t queue);       /* writes term, vote, view and position to the log */
+void view_store(struct step *step, uint16_t queue);        /* ... and starts an fsync */
+void view_omit_message(struct step *step, uint16_t queue); /* a message has entered without a record */
+void term_raise(struct node *node, uint16_t queue, uint64_t term, uint16_t voted);
+void view_learn(struct step *step, uint16_t queue, const struct passive_view *view); /* another node has recorded it */
+/* A node has reported its term and its last operation. This matters only after a lost disk. */
+void view_reported(struct step *step, uint16_t queue, uint16_t peer, const struct position *last);
+void view_requested(struct step *step, uint16_t queue, uint16_t peer, const struct passive_view *view);
+void view_replied(struct step *step, uint16_t queue, uint16_t peer, uint64_t term,
+                  const struct passive_view_reply *reply);
+bool view_is_recorded(const struct node *node, uint16_t queue); /* a leader: by a majority */
+void view_review(struct step *step, uint16_t queue);            /* a leader commits or proposes an in-sync set */
+void commit_update(struct node *node, uint16_t queue);          /* a leader computes leadership.committed */
 
 /* passive_elect.c */
-bool elect_is_possible(const struct node *node, uint16_t queue); /* this node can become the primary */
-void elect_stand(struct step *step, uint16_t queue);             /* becomes a candidate if it may */
-void elect_asked(struct step *step, uint16_t queue, uint16_t peer, uint64_t epoch, const struct view *view);
-void elect_answered(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame);
-void elect_count(struct step *step, uint16_t queue);  /* a candidate: asks for votes, or wins */
-void elect_finish(struct step *step, uint16_t queue); /* an elected node: becomes the primary when all is ready */
+bool elect_is_possible(const struct node *node, uint16_t queue); /* this node can become the leader */
+void elect_start(struct step *step, uint16_t queue);             /* it becomes a candidate if it may */
+void elect_requested(struct step *step, uint16_t queue, uint16_t peer, uint64_t term,
+                     const struct passive_vote_request *request);
+void elect_replied(struct step *step, uint16_t queue, uint16_t peer, uint64_t term,
+                   const struct passive_vote_reply *reply);
+void elect_count(struct step *step, uint16_t queue);  /* a candidate asks for votes, or wins */
+void elect_finish(struct step *step, uint16_t queue); /* ROLE_ELECT becomes ROLE_LEADER when its view is recorded */
 
 /* passive_hand_over.c */
 void passive_hand_over(struct node *node, uint16_t queue);
-void hand_over(struct step *step, uint16_t queue); /* a primary that leaves: if a replica can take over */
+void hand_over_review(struct step *step, uint16_t queue); /* the leader steps down if a follower can take over */
 
-/* passive_history.c: the operations of a replicated queue */
+/* passive_history.c */
 const struct operation *operation_at(const struct node *node, uint16_t queue, uint64_t index); /* in the ring */
 uint64_t history_first(const struct node *node, uint16_t queue); /* the oldest operation in the ring */
 void history_append(struct node *node, uint16_t queue, const struct operation *operation);
-struct operation history_remove_last(struct node *node, uint16_t queue); /* with its reference to the content */
-void history_reset(struct node *node, uint16_t queue, uint64_t epoch, uint64_t index); /* only this position is known */
-uint64_t history_epoch(const struct node *node, uint16_t queue, uint64_t index);       /* of an operation; 0: unknown */
-/* The last position that a history with an operation (epoch, index) at its end can share with this one. epoch 0: none
- * is known. */
-struct position history_common(const struct node *node, uint16_t queue, uint64_t epoch, uint64_t index);
+struct operation history_remove_last(struct node *node, uint16_t queue);        /* with its reference to the content */
+void history_reset(struct node *node, uint16_t queue, struct position last);    /* forgets all but this position */
+uint64_t history_term(const struct node *node, uint16_t queue, uint64_t index); /* of an operation; 0: unknown */
+/* The last position that this history can share with one that ends at `other`. Term 0: none is known. */
+struct position history_common(const struct node *node, uint16_t queue, struct position other);
 /* The name of an operation in observations, see OBSERVE_APPENDED. 0: `index` is 0. */
 uint64_t operation_name(const struct node *node, uint16_t queue, uint64_t index);
-void history_observe(struct step *step, uint16_t queue, enum placed_by why); /* the position of the messages now */
+void history_observe(struct step *step, uint16_t queue, enum placed_by why); /* reports the present position */
 
-/* passive_primary.c: the primary makes operations and ships them */
+/* passive_lead.c */
 struct safety passive_record(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender);
-void primary_begin(struct step *step, uint16_t queue); /* its epoch */
-void primary_joined(struct node *node, uint16_t queue, uint16_t peer, const struct frame *frame);
-void primary_acknowledged(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame);
-void primary_gate(struct node *node, uint16_t queue, uint16_t peer);        /* REMOTE_GATES, if it has caught up */
-bool primary_sends(const struct node *node, uint16_t queue, uint16_t peer); /* there is data for this node */
-void primary_send(struct step *step, uint16_t queue, uint16_t peer, uint16_t slot);
-struct frame operation_frame(const struct node *node, uint16_t queue, uint64_t index);
-void primary_timer(struct step *step);
-void primary_arm(struct step *step);
+void lead_begin(struct step *step, uint16_t queue); /* makes the first operation of the term */
+void lead_joined(struct node *node, uint16_t queue, uint16_t peer, const struct passive_join *join);
+void lead_acknowledged(struct node *node, uint16_t queue, uint16_t peer, uint64_t term, const struct passive_ack *ack);
+void lead_note_caught_up(struct node *node, uint16_t queue, uint16_t peer); /* sets REMOTE_CAUGHT_UP if it is true */
+bool lead_has_data(const struct node *node, uint16_t queue, uint16_t peer); /* in any role: for this node */
+/* Needs lead_has_data(), and sets all but the term. False: the copy has advanced without a message. */
+bool lead_next_message(struct node *node, uint16_t queue, uint16_t peer, struct passive_message *ret_message);
+void operation_message(const struct node *node, uint16_t queue, uint64_t index, struct passive_message *ret_message);
+void ship_timer(struct step *step); /* BROKER_TIMER_SHIP, which all queues share */
+void ship_arm(struct step *step);
 
-/* passive_follow.c: a replica follows the primary. False: the frame does not fit. */
-void follow_begin(struct step *step, uint16_t queue);    /* it has a primary */
-void follow_lost(struct node *node, uint16_t queue);     /* it has none any more */
-void follow_withdraw(struct node *node, uint16_t queue); /* its acknowledgements are void */
-void follow_joined(struct step *step, uint16_t queue);   /* JOIN was sent to the primary */
-bool follow_shipped(struct step *step, uint16_t queue, const struct frame *frame);
-bool follow_rewind(struct step *step, uint16_t queue, const struct frame *frame);
-/* Takes over the reference to the content. `index`: the number of the operation; 0: it is none. */
-bool follow_enter(struct step *step, uint16_t queue, struct content_ref content, uint64_t place, uint64_t index);
-/* ... a message that was in a queue before */
-bool follow_again(struct step *step, uint16_t queue, struct content_ref content, uint64_t place, uint32_t failures);
+/* passive_fall_back.c. The first four need a leader with settings.fall_back_ns. */
+void fall_back_entered(struct step *step, uint16_t queue, struct operation *operation);
+uint64_t fall_back_committed(struct node *node, uint16_t queue, uint64_t replicated); /* for leadership.committed */
+/* The last confirmed operation that a change of the in-sync set must preserve. */
+uint64_t fall_back_relied(const struct node *node, uint16_t queue);
+void fall_back_review(struct step *step, uint16_t queue);
+void fall_back_end(struct step *step, uint16_t queue, bool was_at_risk); /* the leader has stepped down */
+bool replica_is_timed(const struct node *node, uint16_t queue);          /* the queue belongs in WORK_DELAY */
+void fall_back_timer(struct node *node);                                 /* BROKER_TIMER_FALL_BACK */
+void fall_back_arm(struct step *step);
+
+/* passive_follow.c. A result of false means that a message does not fit the state of the follower. */
+void follow_begin(struct step *step, uint16_t queue);    /* view.leader has become its leader */
+void follow_end(struct node *node, uint16_t queue);      /* in any role: it has no leader from now on */
+void follow_withdraw(struct node *node, uint16_t queue); /* it takes back the ACKs that are not sent yet */
+void follow_joined(struct step *step, uint16_t queue);   /* JOIN was sent to the leader */
+bool follow_operation(struct step *step, uint16_t queue, const struct passive_operation *shipped);
+bool follow_rewind(struct step *step, uint16_t queue, const struct passive_rewind *rewind);
+/* Adds a message that was in a queue before, and takes over the reference to the content. */
+bool follow_restore(struct step *step, uint16_t queue, struct content_ref content, uint64_t place, uint32_t failures);
+/* `index`: the number of the operation; 0: the change belongs to a repair. */
 void follow_leave(struct step *step, uint16_t queue, struct entry_ref ref, uint64_t index, enum observation_kind why);
 void follow_failures(struct step *step, uint16_t queue, uint64_t place, uint32_t failures, uint64_t index);
 void follow_synced(struct node *node, uint16_t queue);
-void follow_sweep(struct step *step, uint16_t queue); /* as far as the step permits */
+void follow_repair(struct step *step, uint16_t queue); /* as far as the step permits */
 
 /* passive_copy.c */
-/* This operation leaves the memory. Copies that do not need it go on; the others will begin again. */
+/* The leader forgets this operation. Copies that do not need it go on; the others will begin again. */
 void copies_pass(struct node *node, uint16_t queue, uint64_t index);
-/* The next frame of a copy. False: nothing to send now. */
-bool copy_next(const struct node *node, uint16_t queue, struct remote *remote, struct frame *ret_frame);
-bool copy_received(struct step *step, uint16_t queue, const struct frame *frame); /* false: the frame does not fit */
-bool copy_keep(struct node *node, uint16_t queue, uint64_t first, uint64_t last); /* these places exist */
-bool copy_sweep(struct step *step, uint16_t queue);                               /* false: this step can do no more */
+/* See lead_next_message(). */
+bool copy_next(const struct node *node, uint16_t queue, struct remote *remote, struct passive_message *ret_message);
+bool copy_received(struct step *step, uint16_t queue, const struct passive_message *message); /* false: does not fit */
+bool copy_keep(struct node *node, uint16_t queue, uint64_t first, uint64_t last); /* the copy contains these places */
+bool copy_clean_up(struct step *step, uint16_t queue); /* REMOVES, FORGETS. False: this step can do no more */
 
 #endif

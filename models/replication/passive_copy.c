@@ -1,36 +1,29 @@
-/* A copy of a replicated queue for a replica that cannot continue with single operations. It contains the messages that
+/* A follower that cannot continue with single operations gets a copy of the queue. The copy contains the messages that
  * exist now, so it is never larger than the queue, and usually much smaller:
  *
- *   COPY with FIRST   the copy begins
- *   KEEP              the messages at these consecutive places still exist, and none of their deliveries has failed.
- *                     Only for places that the replica knows: its history is a part of the primary's, so it has the
- *                     same messages there, and maybe some that have left since
- *   COPY              another message
- *   SHIP              a message that was copied has left meanwhile (SETTLE), or its delivery has failed (REQUEUE)
- *   COPY with LAST    the copy is complete and corresponds to this position
+ *   COPY_BEGIN     the copy begins, or begins again
+ *   COPY_KEEP      the messages at these consecutive places still exist, and none of their deliveries has failed. The
+ *                  leader sends this only for places that the follower knows: the follower's history is a part of the
+ *                  leader's, so it has the same messages there, and perhaps some that have left since
+ *   COPY_MESSAGE   any other message
+ *   OPERATION      a message that was copied has left meanwhile, or its delivery has failed
+ *   COPY_END       the copy is complete and corresponds to this operation
  *
- * The replica may be a member of the in-sync set, and the last one that is left. So it forgets nothing before the copy
+ * The follower may be a member of the in-sync set, and the last one that is left. So it forgets nothing before the copy
  * is complete: it adds new messages to its own and collects the places that exist. Then it removes all messages at
  * other places, a few in each step. Until that is done, its messages correspond to no position. It can still vote and
  * be elected with the last position that it had, but after an interruption it needs a whole copy.
  *
- * If the primary forgets a change before it could send it, the copy begins again. The replica then knows the places
- * that were copied, so KEEP stands for them and the copy still advances.
+ * If the leader forgets a change before it could send it, the copy begins again. The follower then knows the places
+ * that were copied, so COPY_KEEP replaces their messages and the copy still advances.
  *
- * The set of places has one element for each run of consecutive places, so a queue with millions of messages needs only
- * little memory, and a few frames if no messages left out of order. */
+ * The set of places has one element for each run of consecutive places. So a queue with millions of messages needs
+ * little memory, and only a few COPY_KEEPs if no messages have left out of order. */
 #include "models/replication/passive.h"
 
-/* ---- at the primary ---- */
+/* ---- at the leader ---- */
 
-static struct frame copy_frame(const struct node *node, uint16_t queue, enum frame_kind kind, uint8_t flags)
-{
-    struct frame frame = {.kind = (uint8_t)kind, .flags = flags, .queue = queue};
-    frame.term = replica_at(node, queue)->promised;
-    return frame;
-}
-
-/* Only changes of messages that were copied are news. */
+/* The follower needs only the changes of messages that were already copied. */
 static bool copy_needs(const struct remote *remote, const struct operation *operation)
 {
     bool changes = operation->kind == OPERATION_LEAVE || operation->kind == OPERATION_FAIL;
@@ -47,13 +40,14 @@ void copies_pass(struct node *node, uint16_t queue, uint64_t index)
     }
 }
 
-/* False: the next operation is no news. */
-static bool copy_change(const struct node *node, uint16_t queue, struct remote *remote, struct frame *ret_frame)
+/* False: the follower does not need the next operation. */
+static bool copy_change(const struct node *node, uint16_t queue, struct remote *remote,
+                        struct passive_message *ret_message)
 {
     const struct operation *operation = operation_at(node, queue, remote->next++);
     if (!copy_needs(remote, operation))
         return false;
-    *ret_frame = operation_frame(node, queue, remote->next - 1);
+    operation_message(node, queue, remote->next - 1, ret_message);
     return true;
 }
 
@@ -70,7 +64,8 @@ static uint64_t failures_run_end(const struct node *node, uint16_t queue, uint64
     return next;
 }
 
-static bool copy_message(const struct node *node, uint16_t queue, struct remote *remote, struct frame *ret_frame)
+static bool copy_message(const struct node *node, uint16_t queue, struct remote *remote,
+                         struct passive_message *ret_message)
 {
     const struct omap *index = &queue_at(node, queue)->index;
     uint64_t place;
@@ -78,109 +73,112 @@ static bool copy_message(const struct node *node, uint16_t queue, struct remote 
     if (!omap_ceiling(&node->pool.arena, index, remote->copied + 1, &place, &ref.at))
         return false;
     if (place <= remote->known && entry_at(&node->pool, ref)->failures == 0) {
-        *ret_frame = copy_frame(node, queue, FRAME_KEEP, 0);
         remote->copied = failures_run_end(node, queue, place, remote->known);
-        ret_frame->tag = remote->copied;
+        ret_message->kind = PASSIVE_COPY_KEEP;
+        ret_message->copy_keep = (struct copy_keep){.first_place = place, .last_place = remote->copied};
     } else {
-        *ret_frame = copy_frame(node, queue, FRAME_COPY, 0);
         remote->copied = place;
-        ret_frame->message = entry_copy(&node->pool, entry_at(&node->pool, ref));
+        ret_message->kind = PASSIVE_COPY_MESSAGE;
+        ret_message->copy_message.place = place;
+        ret_message->copy_message.message = entry_copy(&node->pool, entry_at(&node->pool, ref));
     }
-    ret_frame->hint = place;
     return true;
 }
 
-bool copy_next(const struct node *node, uint16_t queue, struct remote *remote, struct frame *ret_frame)
+bool copy_next(const struct node *node, uint16_t queue, struct remote *remote, struct passive_message *ret_message)
 {
     const struct replica *replica = replica_at(node, queue);
-    if (remote->next < history_first(node, queue)) { /* departures were missed: it begins again */
-        remote->next = replica->view.data_index + 1;
+    CHECK(replica->role == ROLE_LEADER && remote->state == REMOTE_COPIES);
+    if (remote->next < history_first(node, queue)) { /* changes were forgotten, so the copy begins again */
+        remote->next = replica->history.last.index + 1;
         remote->known = remote->copied > remote->known ? remote->copied : remote->known;
-        remote->flags &= (uint8_t)~REMOTE_BEGUN;
+        remote->flags &= (uint8_t)~REMOTE_COPY_BEGUN;
     }
-    if (!(remote->flags & REMOTE_BEGUN)) {
-        remote->flags |= REMOTE_BEGUN;
+    if (!(remote->flags & REMOTE_COPY_BEGUN)) {
+        remote->flags |= REMOTE_COPY_BEGUN;
         remote->copied = 0;
-        *ret_frame = copy_frame(node, queue, FRAME_COPY, FRAME_FIRST);
+        ret_message->kind = PASSIVE_COPY_BEGIN;
         return true;
     }
-    if (remote->next <= replica->view.data_index)
-        return copy_change(node, queue, remote, ret_frame);
-    if (copy_message(node, queue, remote, ret_frame))
+    if (remote->next <= replica->history.last.index)
+        return copy_change(node, queue, remote, ret_message);
+    if (copy_message(node, queue, remote, ret_message))
         return true;
-    *ret_frame = copy_frame(node, queue, FRAME_COPY, FRAME_LAST);
-    ret_frame->tag = remote->target = replica->view.data_index;
+    ret_message->kind = PASSIVE_COPY_END;
+    ret_message->copy_end.index = remote->target = replica->history.last.index;
     remote->state = REMOTE_FOLLOWS;
-    remote->flags &= (uint8_t)~REMOTE_BEGUN;
+    remote->flags &= (uint8_t)~REMOTE_COPY_BEGUN;
     remote->copied = remote->known = 0;
     return true;
 }
 
-/* ---- at the replica ---- */
+/* ---- at the follower ---- */
 
-static void copy_begin(struct step *step, uint16_t queue)
+static bool copy_begin(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
+    struct repair *repair = &as_follower(replica)->repair;
+    if (repair->phase == REPAIR_RECEIVES) {
+        mark_hit(&node->marks, MARK_COPY_OVERTAKEN);
+        seqset_clear(&node->pool.arena, &repair->kept);
+        return true;
+    }
+    if (repair->phase != REPAIR_NONE)
+        return false;
     mark_hit(&node->marks, MARK_COPY_BEGINS);
-    replica->sweeping = SWEEP_RECEIVES;
+    repair->phase = REPAIR_RECEIVES;
     follow_withdraw(node, queue);
-    if (replica->unplaced)
-        return;
-    replica->unplaced = 1;
-    view_append(step, queue);
+    if (!replica->unplaced) {
+        replica->unplaced = 1;
+        view_append(step, queue);
+    }
+    return true;
 }
 
 bool copy_keep(struct node *node, uint16_t queue, uint64_t first, uint64_t last)
 {
-    struct seqset *kept = &replica_at(node, queue)->kept;
+    struct seqset *kept = &as_follower(replica_at(node, queue))->repair.kept;
     uint64_t end = 0;
     seqset_max(&node->pool.arena, kept, &end);
     return first > end && first <= last && last <= COUNTER_MASK && seqset_append(&node->pool.arena, kept, first, last);
 }
 
-static bool copy_enter(struct step *step, uint16_t queue, const struct frame *frame)
+static bool copy_enter(struct step *step, uint16_t queue, const struct passive_copy_message *copied)
 {
     struct node *node = step->node;
-    struct entry_ref ref = {omap_get(&node->pool.arena, &queue_at(node, queue)->index, frame->hint)};
-    if (!copy_keep(node, queue, frame->hint, frame->hint))
+    struct entry_ref ref = {omap_get(&node->pool.arena, &queue_at(node, queue)->index, copied->place)};
+    if (!copy_keep(node, queue, copied->place, copied->place))
         return false;
-    if (ref.at != 0 && message_same(content_at(&node->pool, entry_at(&node->pool, ref)->content), &frame->message)) {
-        if (entry_at(&node->pool, ref)->failures != frame->message.failures)
-            follow_failures(step, queue, frame->hint, frame->message.failures, 0);
+    if (ref.at != 0 && message_same(content_at(&node->pool, entry_at(&node->pool, ref)->content), &copied->message)) {
+        if (entry_at(&node->pool, ref)->failures != copied->message.failures)
+            follow_failures(step, queue, copied->place, copied->message.failures, 0);
         return true;
     }
     mark_if(&node->marks, MARK_COPY_REPLACES, ref.at != 0);
     if (ref.at != 0)
         follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
-    return follow_again(step, queue, content_new(&node->pool, &frame->message), frame->hint, frame->message.failures);
+    return follow_restore(step, queue, content_new(&node->pool, &copied->message), copied->place,
+                          copied->message.failures);
 }
 
-bool copy_received(struct step *step, uint16_t queue, const struct frame *frame)
+bool copy_received(struct step *step, uint16_t queue, const struct passive_message *message)
 {
     struct node *node = step->node;
-    struct replica *replica = replica_at(node, queue);
-    if (frame->flags & FRAME_FIRST) {
-        if (replica->sweeping == SWEEP_RECEIVES) {
-            mark_hit(&node->marks, MARK_COPY_OVERTAKEN);
-            seqset_clear(&node->pool.arena, &replica->kept);
-            return true;
-        }
-        if (replica->sweeping != SWEEP_NONE)
-            return false;
-        copy_begin(step, queue);
-        return true;
-    }
-    if (replica->sweeping != SWEEP_RECEIVES)
+    struct repair *repair = &as_follower(replica_at(node, queue))->repair;
+    if (message->kind == PASSIVE_COPY_BEGIN)
+        return copy_begin(step, queue);
+    if (repair->phase != REPAIR_RECEIVES)
         return false;
-    mark_if(&node->marks, MARK_COPY_KEEPS, frame->kind == FRAME_KEEP);
-    if (frame->kind == FRAME_KEEP)
-        return copy_keep(node, queue, frame->hint, frame->tag);
-    if (!(frame->flags & FRAME_LAST))
-        return copy_enter(step, queue, frame);
-    replica->sweeping = SWEEP_REMOVES;
-    replica->sweep = 0;
-    replica->target = (struct position){.epoch = frame->term, .index = frame->tag};
+    mark_if(&node->marks, MARK_COPY_KEEPS, message->kind == PASSIVE_COPY_KEEP);
+    if (message->kind == PASSIVE_COPY_KEEP)
+        return copy_keep(node, queue, message->copy_keep.first_place, message->copy_keep.last_place);
+    if (message->kind == PASSIVE_COPY_MESSAGE)
+        return copy_enter(step, queue, &message->copy_message);
+    CHECK(message->kind == PASSIVE_COPY_END);
+    repair->phase = REPAIR_REMOVES;
+    repair->cursor = 0;
+    repair->target = (struct position){.term = message->term, .index = message->copy_end.index};
     replica_changed(node, queue);
     return true;
 }
@@ -189,31 +187,32 @@ bool copy_received(struct step *step, uint16_t queue, const struct frame *frame)
 static bool copy_remove(struct step *step, uint16_t queue, uint64_t end)
 {
     struct node *node = step->node;
-    struct replica *replica = replica_at(node, queue);
+    struct repair *repair = &as_follower(replica_at(node, queue))->repair;
     uint64_t place;
     struct entry_ref ref;
-    while (omap_ceiling(&node->pool.arena, &queue_at(node, queue)->index, replica->sweep, &place, &ref.at) &&
+    while (omap_ceiling(&node->pool.arena, &queue_at(node, queue)->index, repair->cursor, &place, &ref.at) &&
            place < end) {
         if (!step_afford(step, 2))
             return false;
-        replica->sweep = place + 1;
+        repair->cursor = place + 1;
         follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
     }
     return true;
 }
 
-bool copy_sweep(struct step *step, uint16_t queue)
+bool copy_clean_up(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
-    struct replica *replica = replica_at(node, queue);
-    bool removes = replica->sweeping == SWEEP_REMOVES;
+    struct repair *repair = &as_follower(replica_at(node, queue))->repair;
+    CHECK(repair->phase == REPAIR_REMOVES || repair->phase == REPAIR_FORGETS);
+    bool removes = repair->phase == REPAIR_REMOVES;
     uint64_t first;
     uint32_t length;
-    while (omap_ceiling(&node->pool.arena, &replica->kept.runs, 0, &first, &length)) {
+    while (omap_ceiling(&node->pool.arena, &repair->kept.runs, 0, &first, &length)) {
         if ((removes && !copy_remove(step, queue, first)) || !step_afford(step, 0))
             return false;
-        omap_remove(&node->pool.arena, &replica->kept.runs, first);
-        replica->sweep = first + length;
+        omap_remove(&node->pool.arena, &repair->kept.runs, first);
+        repair->cursor = first + length;
     }
     return !removes || copy_remove(step, queue, UINT64_MAX);
 }

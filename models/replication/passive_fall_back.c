@@ -1,19 +1,30 @@
 /* Semi-synchronous replication with a time-out, after the idea of MySQL's rpl_semi_sync_source_timeout.
  *
- *   NONE     confirms wait for followers    -> GROWS    one has waited for `after_ns`
- *   GROWS    they wait only for the disk    -> SHRINKS  the followers lag by less than half of `after_ns`
+ *   NONE     confirms wait for followers    -> GROWS    one has waited for the time-out
+ *   GROWS    they wait only for the disk    -> SHRINKS  the followers lag by less than half of the time-out
  *   SHRINKS  they wait for followers again  -> NONE     the followers have all that was confirmed; or GROWS
  *
  * A leader that waited for a moment without any lag would never return under a steady load. Half of the time-out leaves
  * a margin, so that it does not fall back again at once.
  *
  * The in-sync set and the elections keep their rules. So a failover loses only messages of the current risk. */
-#include "models/replication/passive_fall_back.h"
+#include "models/replication/passive.h"
 
 #include "models/base/units.h"
 
 /* The values of OBSERVE_AT_RISK. */
 enum risk { RISK_NONE, RISK_GROWS, RISK_SHRINKS };
+
+static struct fall_back *fall_back_at(const struct node *node, uint16_t queue)
+{
+    CHECK(replica_at(node, queue)->settings.fall_back_ns > 0);
+    return &as_leader(replica_at(node, queue))->fall_back;
+}
+
+static int64_t timeout_ns(const struct node *node, uint16_t queue)
+{
+    return replica_at(node, queue)->settings.fall_back_ns;
+}
 
 static int64_t now_us(const struct step *step)
 {
@@ -23,11 +34,11 @@ static int64_t now_us(const struct step *step)
 void fall_back_entered(struct step *step, uint16_t queue, struct operation *operation)
 {
     operation->made_us = (uint32_t)now_us(step);
-    fall_back_at(step->node, queue)->published = replica_at(step->node, queue)->view.data_index + 1;
+    fall_back_at(step->node, queue)->published = replica_at(step->node, queue)->history.last.index + 1;
     replica_changed(step->node, queue);
 }
 
-uint64_t fall_back_replicated(struct node *node, uint16_t queue, uint64_t replicated)
+uint64_t fall_back_committed(struct node *node, uint16_t queue, uint64_t replicated)
 {
     struct fall_back *state = fall_back_at(node, queue);
     if (state->replicated != replicated)
@@ -47,18 +58,18 @@ uint64_t fall_back_relied(const struct node *node, uint16_t queue)
 /* ---- the lag ---- */
 
 /* When the first publish behind an operation entered. If the history has forgotten it, the last deadline stays; without
- * one, the oldest known publish stands for it. */
+ * one, the oldest known publish is used. */
 static int64_t publish_behind(const struct step *step, uint16_t queue, uint64_t index)
 {
     const struct node *node = step->node;
     const struct fall_back *state = fall_back_at(node, queue);
     uint64_t first = history_first(node, queue);
     if (index + 1 < first && state->deadline_ns != 0)
-        return state->deadline_ns - state->after_ns;
+        return state->deadline_ns - timeout_ns(node, queue);
     index = index + 1 < first ? first : index + 1;
     for (; index <= state->published; index++) {
         const struct operation *operation = operation_at(node, queue, index);
-        if (operation->kind == OPERATION_ENTER && operation->epoch == replica_at(node, queue)->promised)
+        if (operation->kind == OPERATION_ENTER && operation->term == replica_at(node, queue)->term)
             return (now_us(step) - (uint32_t)((uint32_t)now_us(step) - operation->made_us)) * NS_PER_US;
     }
     return step->in->now_ns;
@@ -70,7 +81,7 @@ static bool followers_are_close(const struct step *step, uint16_t queue)
     if (state->replicated >= state->published)
         return true;
     return state->advanced && state->replicated + 1 >= history_first(step->node, queue) &&
-           step->in->now_ns - publish_behind(step, queue, state->replicated) < state->after_ns / 2;
+           step->in->now_ns - publish_behind(step, queue, state->replicated) < timeout_ns(step->node, queue) / 2;
 }
 
 /* A leader without a majority, or below `min_in_sync`, does not fall back. */
@@ -78,10 +89,10 @@ static int64_t next_deadline(const struct step *step, uint16_t queue)
 {
     const struct fall_back *state = fall_back_at(step->node, queue);
     const struct leadership *leadership = leadership_at(step->node, queue);
-    if (state->risk == RISK_GROWS || leadership->rejects || replica_at(step->node, queue)->paused)
+    if (state->risk == RISK_GROWS || leadership->rejects || as_leader(replica_at(step->node, queue))->paused)
         return 0;
     uint64_t answered = state->replicated > leadership->relied ? state->replicated : leadership->relied;
-    return answered >= state->published ? 0 : publish_behind(step, queue, answered) + state->after_ns;
+    return answered >= state->published ? 0 : publish_behind(step, queue, answered) + timeout_ns(step->node, queue);
 }
 
 /* ---- decisions ---- */
@@ -99,32 +110,39 @@ void fall_back_review(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct fall_back *state = fall_back_at(node, queue);
-    bool leads = replica_at(node, queue)->role == ROLE_PRIMARY;
-    enum risk risk = leads ? next_risk(step, queue) : RISK_NONE;
+    CHECK(replica_at(node, queue)->role == ROLE_LEADER);
+    enum risk risk = next_risk(step, queue);
     state->expired = state->advanced = 0;
     if (risk != state->risk) {
         state->preserved = risk == RISK_NONE ? 0 : fall_back_relied(node, queue);
         state->risk = (uint8_t)risk;
         step_report(step, (enum observation_kind)OBSERVE_AT_RISK, queue)->value = risk;
-        view_replicated(node, queue);
+        commit_update(node, queue);
     }
-    if (leads)
-        state->deadline_ns = next_deadline(step, queue);
-    else
-        *state = (struct fall_back){.after_ns = state->after_ns};
+    state->deadline_ns = next_deadline(step, queue);
     work_change(node, WORK_DELAY, queue, replica_is_timed(node, queue));
+}
+
+void fall_back_end(struct step *step, uint16_t queue, bool was_at_risk)
+{
+    CHECK(!role_leads(replica_at(step->node, queue)));
+    if (was_at_risk)
+        step_report(step, (enum observation_kind)OBSERVE_AT_RISK, queue)->value = RISK_NONE;
+    work_done(step->node, WORK_DELAY, queue);
 }
 
 /* ---- the timer, which all queues share ---- */
 
 static int64_t deadline_of(const struct node *node, uint16_t queue)
 {
-    return replica_at(node, queue)->falls_back ? fall_back_at(node, queue)->deadline_ns : 0;
+    const struct replica *replica = replica_at(node, queue);
+    return role_leads(replica) ? as_leader(replica)->fall_back.deadline_ns : 0;
 }
 
 bool replica_is_timed(const struct node *node, uint16_t queue)
 {
-    return replica_at(node, queue)->due_ns != 0 || deadline_of(node, queue) != 0;
+    const struct replica *replica = replica_at(node, queue);
+    return role_leads(replica) && (as_leader(replica)->due_ns != 0 || deadline_of(node, queue) != 0);
 }
 
 void fall_back_timer(struct node *node)

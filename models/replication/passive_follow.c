@@ -1,46 +1,44 @@
-/* A replica that follows a primary: it performs the operations in their order, and acknowledges them when they are
- * safe.
+/* A follower performs the leader's operations in their order, and acknowledges them when they are safe.
  *
- * It follows the node that recorded a view here and is connected. It reports its position (FRAME_JOIN) as soon as no
- * work from its past is left (enum sweep), and performs the operations that arrive on this connection. A frame
- * that does not fit is a mistake of the primary, and closes the connection.
+ * A node follows the leader whose view it has recorded, for as long as their connection is open. It reports its
+ * position (JOIN) as soon as no repair is in progress, and performs the operations that arrive on this connection. A
+ * message that does not fit is a mistake of the leader, and closes the connection.
  *
- * If its history differs from that of the primary, it undoes its last operations: messages that entered are removed,
- * messages that left return, and failed deliveries do not count. No node relies on these operations, because a majority
- * elected the primary without them. While it does so, and in the log until it is done, its messages correspond to no
- * position.
+ * If its history differs from the leader's, the follower undoes its last operations: it removes the messages that had
+ * entered, restores the messages that had left, and takes back failed deliveries. No node relies on these operations,
+ * because a majority has elected the leader without them. Until the follower is done, its messages correspond to no
+ * position, and its log says so.
  *
- * An acknowledgement covers all messages up to its operation. The last settlements need not be safe, because a lost one
- * only causes a redelivery. */
+ * An ACK covers all messages up to its operation. The last settlements need not be safe, because a lost one only causes
+ * a redelivery. */
 #include "models/replication/passive.h"
 
-/* ---- the primary comes and goes ---- */
+/* ---- the leader comes and goes ---- */
 
 /* Takes back the acknowledgements that were not sent yet: the operations with their numbers will be other ones. */
 void follow_withdraw(struct node *node, uint16_t queue)
 {
-    struct replica *replica = replica_at(node, queue);
-    replica->acks = 0;
-    replica->shipped = 0;
-    replica->writing = replica->owes = 0;
+    struct follower_state *follower = as_follower(replica_at(node, queue));
+    follower->acked = follower->syncing = 0;
+    follower->owes_ack = 0;
     for (uint16_t peer = 0; peer < node->nodes; peer++)
-        remote_at(node, queue, peer)->notices &= (uint8_t)~NOTICE_SHIPPED;
+        remote_at(node, queue, peer)->notices &= (uint8_t)~NOTICE_ACK;
 }
 
-void follow_lost(struct node *node, uint16_t queue)
+void follow_end(struct node *node, uint16_t queue)
 {
     struct replica *replica = replica_at(node, queue);
-    if (!replica->has_primary)
+    if (!replica_has_leader(replica))
         return;
-    replica->has_primary = replica->joined = 0;
-    role_serve(node, queue);
+    struct follower_state *follower = as_follower(replica);
+    follower->has_leader = follower->joined = 0;
+    role_update_leadership(node, queue);
     follow_withdraw(node, queue);
-    if (replica->candidacy == CANDIDACY_NONE)
-        replica->candidacy = CANDIDACY_IN_TURN;
-    if (replica->sweeping == SWEEP_RECEIVES) {
+    if (replica->election.candidacy == CANDIDACY_NONE)
+        replica->election.candidacy = CANDIDACY_IN_TURN;
+    if (follower->repair.phase == REPAIR_RECEIVES) {
         mark_hit(&node->marks, MARK_COPY_INTERRUPTED);
-        replica->sweeping = SWEEP_FORGETS;
-        replica_changed(node, queue);
+        follower->repair.phase = REPAIR_FORGETS;
     }
     remotes_notify(node, queue, NOTICE_JOIN);
     replica_changed(node, queue);
@@ -50,20 +48,20 @@ void follow_begin(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
-    CHECK(!replica->has_primary);
-    replica->has_primary = replica->had_primary = 1;
-    replica->candidacy = CANDIDACY_NONE;
-    replica->retried = replica->suspects = 0;
+    CHECK(!as_follower(replica)->has_leader);
+    as_follower(replica)->has_leader = replica->election.had_leader = 1;
+    replica->election.candidacy = CANDIDACY_NONE;
+    replica->election.retried = replica->election.suspects = 0;
     if (replica->role == ROLE_SEEKING)
-        role_take(step, queue, ROLE_BACKUP);
-    role_serve(node, queue);
+        role_change(step, queue, ROLE_FOLLOWER);
+    role_update_leadership(node, queue);
     remotes_notify(node, queue, NOTICE_JOIN);
     replica_changed(node, queue);
 }
 
 /* ---- positions ---- */
 
-/* The messages correspond to the position of the view again. */
+/* The messages correspond to history.last again. */
 static void follow_placed(struct step *step, uint16_t queue, enum placed_by why)
 {
     struct node *node = step->node;
@@ -81,36 +79,39 @@ static void follow_placed(struct step *step, uint16_t queue, enum placed_by why)
 static void acknowledge(struct node *node, uint16_t queue, uint64_t index)
 {
     struct replica *replica = replica_at(node, queue);
-    replica->shipped = index;
-    replica->acks = 1;
-    remote_notify(node, queue, replica->view.primary, NOTICE_SHIPPED);
+    CHECK(as_follower(replica)->has_leader);
+    as_follower(replica)->acked = index;
+    remote_notify(node, queue, replica->view.leader, NOTICE_ACK);
 }
 
 static void follow_acknowledge(struct step *step, uint16_t queue)
 {
     struct replica *replica = replica_at(step->node, queue);
-    if (!replica->joined || replica->unplaced)
+    struct follower_state *follower = as_follower(replica);
+    if (!follower->joined || replica->unplaced)
         return;
-    replica->owes = replica->data_unsafe != 0;
-    if (!replica->owes)
-        acknowledge(step->node, queue, replica->view.data_index);
+    follower->owes_ack = replica->data_unsafe != 0;
+    if (!follower->owes_ack)
+        acknowledge(step->node, queue, replica->history.last.index);
 }
 
 void follow_synced(struct node *node, uint16_t queue)
 {
     struct replica *replica = replica_at(node, queue);
-    if (replica->owes && replica->data_unsafe == 0)
-        acknowledge(node, queue, replica->view.data_index);
-    else if (replica->writing != 0)
-        acknowledge(node, queue, replica->writing - 1);
-    replica->owes = replica->owes && replica->data_unsafe != 0;
-    replica->writing = 0;
+    struct follower_state *follower = as_follower(replica);
+    if (follower->owes_ack && replica->data_unsafe == 0)
+        acknowledge(node, queue, replica->history.last.index);
+    else if (follower->syncing != 0)
+        acknowledge(node, queue, follower->syncing - 1);
+    follower->owes_ack = follower->owes_ack && replica->data_unsafe != 0;
+    follower->syncing = 0;
 }
 
 void follow_joined(struct step *step, uint16_t queue)
 {
-    struct replica *replica = replica_at(step->node, queue);
-    replica->joined = 1;
+    struct follower_state *follower = as_follower(replica_at(step->node, queue));
+    CHECK(follower->has_leader && follower->repair.phase == REPAIR_NONE);
+    follower->joined = 1;
     follow_withdraw(step->node, queue);
     follow_acknowledge(step, queue);
 }
@@ -133,7 +134,8 @@ static void follow_log(struct step *step, uint16_t queue, struct entry_ref ref, 
     work_add(node, WORK_SYNC, queue);
 }
 
-bool follow_enter(struct step *step, uint16_t queue, struct content_ref content, uint64_t place, uint64_t index)
+/* Takes over the reference to the content. False: the place is taken or invalid, or the memory is full. */
+static bool follow_enter(struct step *step, uint16_t queue, struct content_ref content, uint64_t place, uint64_t index)
 {
     struct node *node = step->node;
     bool full = pool_is_full(&node->pool);
@@ -161,7 +163,7 @@ void follow_failures(struct step *step, uint16_t queue, uint64_t place, uint32_t
     step_observe(step, OBSERVE_FAILED, entry_at(&node->pool, ref))->tag = operation_name(node, queue, index);
 }
 
-bool follow_again(struct step *step, uint16_t queue, struct content_ref content, uint64_t place, uint32_t failures)
+bool follow_restore(struct step *step, uint16_t queue, struct content_ref content, uint64_t place, uint32_t failures)
 {
     if (!follow_enter(step, queue, content, place, 0))
         return false;
@@ -181,103 +183,96 @@ void follow_leave(struct step *step, uint16_t queue, struct entry_ref ref, uint6
 
 /* ---- operations ---- */
 
-static enum operation_kind frame_operation(const struct frame *frame)
-{
-    if (frame->flags & FRAME_FIRST)
-        return OPERATION_BEGIN;
-    if (frame->flags & FRAME_REQUEUE)
-        return OPERATION_FAIL;
-    return frame->flags & FRAME_SETTLE ? OPERATION_LEAVE : OPERATION_ENTER;
-}
-
-/* A message has left. Its content is needed to undo this. */
-static struct content_ref follow_settled(struct step *step, uint16_t queue, const struct frame *frame, uint64_t index)
+/* A message leaves. Returns its content, which an undo needs. */
+static struct content_ref follow_settled(struct step *step, uint16_t queue, const struct passive_operation *shipped)
 {
     struct node *node = step->node;
-    struct entry_ref ref = follow_find(node, queue, frame->hint);
+    struct entry_ref ref = follow_find(node, queue, shipped->place);
     if (ref.at == 0) /* it was not persistent, and a restart has lost it */
-        return content_new(&node->pool, &frame->message);
+        return content_new(&node->pool, &shipped->message);
     struct content_ref content = content_share(&node->pool, entry_at(&node->pool, ref)->content);
-    follow_leave(step, queue, ref, index, OBSERVE_SETTLED);
+    follow_leave(step, queue, ref, shipped->position.index, OBSERVE_SETTLED);
     return content;
 }
 
 /* The next operation of the history. */
-static bool follow_in_order(struct step *step, uint16_t queue, const struct frame *frame)
+static bool follow_in_order(struct step *step, uint16_t queue, const struct passive_operation *shipped)
 {
     struct node *node = step->node;
     const struct replica *replica = replica_at(node, queue);
-    uint64_t epoch = frame->term - frame->count;
-    enum operation_kind kind = frame_operation(frame);
-    uint64_t place = frame->hint;
-    if (replica->unplaced || frame->tag != replica->view.data_index + 1 || epoch < replica->view.data_epoch ||
-        epoch > UINT32_MAX || (epoch > replica->view.data_epoch && kind != OPERATION_BEGIN))
+    struct position last = replica->history.last, next = shipped->position;
+    if (replica->unplaced || next.index != last.index + 1 || next.term < last.term || next.term > UINT32_MAX ||
+        (next.term > last.term && shipped->kind != OPERATION_BEGIN))
         return false;
-    struct operation operation = {
-        .place = place & COUNTER_MASK, .kind = kind, .epoch = (uint32_t)epoch, .failures = frame->message.failures};
-    if (kind == OPERATION_ENTER) {
-        if (!follow_enter(step, queue, content_new(&node->pool, &frame->message), place, frame->tag))
+    struct operation operation = {.place = shipped->place & COUNTER_MASK,
+                                  .kind = (uint16_t)shipped->kind,
+                                  .term = (uint32_t)next.term,
+                                  .failures = shipped->message.failures};
+    if (shipped->kind == OPERATION_ENTER) {
+        if (!follow_enter(step, queue, content_new(&node->pool, &shipped->message), shipped->place, next.index))
             return false;
-        const struct entry *entry = entry_at(&node->pool, follow_find(node, queue, place));
+        const struct entry *entry = entry_at(&node->pool, follow_find(node, queue, shipped->place));
         operation.content = content_share(&node->pool, entry->content);
-    } else if (kind == OPERATION_LEAVE) {
-        operation.content = follow_settled(step, queue, frame, frame->tag);
-    } else if (kind == OPERATION_FAIL) {
-        follow_failures(step, queue, place, operation.failures, frame->tag);
+    } else if (shipped->kind == OPERATION_LEAVE) {
+        operation.content = follow_settled(step, queue, shipped);
+    } else if (shipped->kind == OPERATION_FAIL) {
+        follow_failures(step, queue, shipped->place, operation.failures, next.index);
     }
     history_append(node, queue, &operation);
-    if (kind == OPERATION_BEGIN) /* the view record tells a recovery the epoch of the next operations */
+    if (shipped->kind == OPERATION_BEGIN) /* the view record tells a recovery the term of the next operations */
         follow_placed(step, queue, PLACED_BY_EPOCH);
     follow_acknowledge(step, queue);
     return true;
 }
 
-/* An operation that follows a complete copy, while messages outside the copy are still being removed. */
-static bool follow_after_copy(struct step *step, uint16_t queue, const struct frame *frame)
+/* An operation that follows a complete copy, while the follower still removes the messages outside the copy. */
+static bool follow_after_copy(struct step *step, uint16_t queue, const struct passive_operation *shipped)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
-    enum operation_kind kind = frame_operation(frame);
-    uint64_t place = frame->hint;
-    struct entry_ref ref = follow_find(node, queue, place);
-    if (frame->count != 0 || frame->tag != replica->target.index + 1 || kind == OPERATION_BEGIN)
+    struct position *target = &as_follower(replica)->repair.target;
+    if (shipped->position.term != replica->term || shipped->position.index != target->index + 1 ||
+        shipped->kind == OPERATION_BEGIN)
         return false;
-    replica->target.index++;
-    if (kind == OPERATION_FAIL) {
-        follow_failures(step, queue, place, frame->message.failures, 0);
+    target->index++;
+    if (shipped->kind == OPERATION_FAIL) {
+        follow_failures(step, queue, shipped->place, shipped->message.failures, 0);
         return true;
     }
+    bool leaves = shipped->kind == OPERATION_LEAVE;
+    struct entry_ref ref = follow_find(node, queue, shipped->place);
     if (ref.at != 0)
-        follow_leave(step, queue, ref, 0, kind == OPERATION_LEAVE ? OBSERVE_SETTLED : OBSERVE_DISCARDED);
-    return kind == OPERATION_LEAVE || (copy_keep(node, queue, place, place) &&
-                                       follow_enter(step, queue, content_new(&node->pool, &frame->message), place, 0));
+        follow_leave(step, queue, ref, 0, leaves ? OBSERVE_SETTLED : OBSERVE_DISCARDED);
+    return leaves || (copy_keep(node, queue, shipped->place, shipped->place) &&
+                      follow_enter(step, queue, content_new(&node->pool, &shipped->message), shipped->place, 0));
 }
 
 /* During a copy, only changes of copied messages arrive. */
-static bool follow_during_copy(struct step *step, uint16_t queue, const struct frame *frame)
+static bool follow_during_copy(struct step *step, uint16_t queue, const struct passive_operation *shipped)
 {
-    struct entry_ref ref = follow_find(step->node, queue, frame->hint);
-    enum operation_kind kind = frame_operation(frame);
-    if (kind == OPERATION_FAIL)
-        follow_failures(step, queue, frame->hint, frame->message.failures, 0);
-    else if (kind == OPERATION_LEAVE && ref.at != 0)
+    struct entry_ref ref = follow_find(step->node, queue, shipped->place);
+    if (shipped->kind == OPERATION_FAIL)
+        follow_failures(step, queue, shipped->place, shipped->message.failures, 0);
+    else if (shipped->kind == OPERATION_LEAVE && ref.at != 0)
         follow_leave(step, queue, ref, 0, OBSERVE_SETTLED);
-    return kind == OPERATION_LEAVE || kind == OPERATION_FAIL;
+    return shipped->kind == OPERATION_LEAVE || shipped->kind == OPERATION_FAIL;
 }
 
-bool follow_shipped(struct step *step, uint16_t queue, const struct frame *frame)
+bool follow_operation(struct step *step, uint16_t queue, const struct passive_operation *shipped)
 {
-    switch ((enum sweep)replica_at(step->node, queue)->sweeping) {
-    case SWEEP_NONE:
-        return follow_in_order(step, queue, frame);
-    case SWEEP_RECEIVES:
+    const struct follower_state *follower = as_follower(replica_at(step->node, queue));
+    CHECK(follower->joined);
+    switch ((enum repair_phase)follower->repair.phase) {
+    case REPAIR_NONE:
+        return follow_in_order(step, queue, shipped);
+    case REPAIR_RECEIVES:
         mark_hit(&step->node->marks, MARK_CHANGE_DURING_COPY);
-        return follow_during_copy(step, queue, frame);
-    case SWEEP_REMOVES:
+        return follow_during_copy(step, queue, shipped);
+    case REPAIR_REMOVES:
         mark_hit(&step->node->marks, MARK_CHANGE_AFTER_COPY);
-        return follow_after_copy(step, queue, frame);
-    case SWEEP_FORGETS:
-    case SWEEP_REWINDS:
+        return follow_after_copy(step, queue, shipped);
+    case REPAIR_FORGETS:
+    case REPAIR_REWINDS:
         break;
     }
     return false;
@@ -285,20 +280,27 @@ bool follow_shipped(struct step *step, uint16_t queue, const struct frame *frame
 
 /* ---- undoing operations ---- */
 
-bool follow_rewind(struct step *step, uint16_t queue, const struct frame *frame)
+/* Whether the history has operations that a rewind to `target` must undo. */
+static bool history_exceeds(const struct replica *replica, struct position target)
+{
+    return replica->history.last.index > target.index || replica->history.last.term > target.term;
+}
+
+bool follow_rewind(struct step *step, uint16_t queue, const struct passive_rewind *rewind)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
-    if ((replica->sweeping != SWEEP_NONE && replica->sweeping != SWEEP_REMOVES) || frame->hint == 0)
+    struct follower_state *follower = as_follower(replica);
+    bool copied = follower->repair.phase == REPAIR_REMOVES;
+    CHECK(follower->joined);
+    if ((follower->repair.phase != REPAIR_NONE && !copied) || rewind->target.term == 0)
         return false;
-    replica->joined = 0;
-    remote_notify(node, queue, replica->view.primary, NOTICE_JOIN);
-    if (replica->sweeping == SWEEP_REMOVES) /* it has nothing to undo, and joins again when the copy is in place */
+    follower->joined = 0;
+    remote_notify(node, queue, replica->view.leader, NOTICE_JOIN);
+    if (copied || !history_exceeds(replica, rewind->target)) /* it has nothing to undo, and only joins again */
         return true;
-    replica->target = (struct position){.epoch = frame->hint, .index = frame->tag};
-    if (replica->view.data_index <= frame->tag && replica->view.data_epoch <= frame->hint)
-        return true;
-    replica->sweeping = SWEEP_REWINDS;
+    follower->repair.phase = REPAIR_REWINDS;
+    follower->repair.target = rewind->target;
     follow_withdraw(node, queue);
     replica_changed(node, queue);
     replica->unplaced = 1;
@@ -311,8 +313,8 @@ static bool operation_undo(struct step *step, uint16_t queue, const struct opera
 {
     struct node *node = step->node;
     if (operation->kind == OPERATION_LEAVE)
-        return follow_again(step, queue, content_share(&node->pool, operation->content), operation->place,
-                            operation->failures);
+        return follow_restore(step, queue, content_share(&node->pool, operation->content), operation->place,
+                              operation->failures);
     if (operation->kind == OPERATION_FAIL)
         follow_failures(step, queue, operation->place, operation->failures - 1, 0);
     if (operation->kind == OPERATION_ENTER)
@@ -321,17 +323,18 @@ static bool operation_undo(struct step *step, uint16_t queue, const struct opera
 }
 
 /* False: this step can do no more. */
-static bool rewind_sweep(struct step *step, uint16_t queue)
+static bool rewind_continue(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
-    while (replica->view.data_index > replica->target.index || replica->view.data_epoch > replica->target.epoch) {
-        if (replica->ring.count == 0) { /* too long ago: it needs a copy */
+    struct position *target = &as_follower(replica)->repair.target;
+    while (history_exceeds(replica, *target)) {
+        if (replica->history.ring.count == 0) { /* too long ago: it needs a copy */
             mark_hit(&node->marks, MARK_UNDO_TOO_LONG);
-            replica->target.epoch = 0;
+            target->term = 0;
             return true;
         }
-        const struct operation *next = operation_at(node, queue, replica->view.data_index);
+        const struct operation *next = operation_at(node, queue, replica->history.last.index);
         if (!step_afford(step, next->failures > 0 ? 4 : 2))
             return false;
         struct operation last = history_remove_last(node, queue);
@@ -339,40 +342,38 @@ static bool rewind_sweep(struct step *step, uint16_t queue)
         mark_if(&node->marks, MARK_SETTLEMENT_UNDONE, last.kind == OPERATION_LEAVE);
         mark_if(&node->marks, MARK_FAILURE_UNDONE, last.kind == OPERATION_FAIL);
         if (!operation_undo(step, queue, &last))
-            replica->target.epoch = 0;
+            target->term = 0;
         if (last.content.at != 0)
             content_release(&node->pool, last.content);
-        if (replica->target.epoch == 0)
+        if (target->term == 0)
             return true;
     }
     return true;
 }
 
-/* ---- work of several steps ---- */
+/* ---- repairs ---- */
 
-static void sweep_end(struct step *step, uint16_t queue)
+static void repair_end(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
-    struct replica *replica = replica_at(node, queue);
-    enum sweep sweep = (enum sweep)replica->sweeping;
-    struct position target = replica->target;
-    replica->sweeping = SWEEP_NONE;
-    replica->sweep = 0;
-    replica->target = (struct position){0};
+    struct follower_state *follower = as_follower(replica_at(node, queue));
+    struct repair done = follower->repair;
+    CHECK(done.kept.runs.count == 0);
+    follower->repair = (struct repair){0};
     replica_changed(node, queue);
-    if (sweep == SWEEP_REMOVES)
-        history_reset(node, queue, target.epoch, target.index);
-    if (sweep == SWEEP_FORGETS || target.epoch == 0)
+    if (done.phase == REPAIR_REMOVES)
+        history_reset(node, queue, done.target);
+    if (done.phase == REPAIR_FORGETS || done.target.term == 0)
         return;
     follow_placed(step, queue, PLACED_BY_COPY);
     follow_acknowledge(step, queue);
 }
 
-void follow_sweep(struct step *step, uint16_t queue)
+void follow_repair(struct step *step, uint16_t queue)
 {
-    bool rewinds = replica_at(step->node, queue)->sweeping == SWEEP_REWINDS;
-    if ((rewinds ? rewind_sweep(step, queue) : copy_sweep(step, queue)) && step_afford(step, 3))
-        sweep_end(step, queue);
+    bool rewinds = replica_repair_phase(replica_at(step->node, queue)) == REPAIR_REWINDS;
+    if ((rewinds ? rewind_continue(step, queue) : copy_clean_up(step, queue)) && step_afford(step, 3))
+        repair_end(step, queue);
     else
         replica_changed(step->node, queue);
 }

@@ -1,7 +1,8 @@
-/* The other nodes, and the frames that wait for them. models/node/peers.h describes the connections to them.
+/* The connections to other nodes (models/node/peers.h), and the messages that wait for them.
  *
- * Frames between nodes are not queued. A node only notes which kinds it must send (enum notice) and which operation is
- * next, and composes each frame when the connection has room. */
+ * Messages between nodes are not queued. A node only notes which kinds it must send (enum notice) and which operation
+ * is next, and composes each message from its present state when the connection has room. So a slow connection costs no
+ * memory, and no node receives outdated information. */
 #include "models/replication/passive.h"
 
 /* ---- connections ---- */
@@ -9,10 +10,11 @@
 static void replica_connected(struct node *node, uint16_t queue, uint16_t peer)
 {
     struct replica *replica = replica_at(node, queue);
-    replica->absent &= (uint16_t) ~(1u << peer);
-    remote_notify(node, queue, peer, role_leads(replica) ? NOTICE_RECORD : NOTICE_JOIN);
+    if (role_leads(replica))
+        as_leader(replica)->absent &= (uint16_t) ~(1u << peer);
+    remote_notify(node, queue, peer, role_leads(replica) ? NOTICE_VIEW_REQUEST : NOTICE_JOIN);
     if (replica->role == ROLE_CANDIDATE)
-        remote_notify(node, queue, peer, NOTICE_ASK);
+        remote_notify(node, queue, peer, NOTICE_VOTE_REQUEST);
     replica_changed(node, queue);
 }
 
@@ -22,16 +24,14 @@ static void replica_disconnected(struct node *node, uint16_t queue, uint16_t pee
     struct remote *remote = remote_at(node, queue, peer);
     /* operations that are safe there stay safe */
     *remote = (struct remote){.acked = remote->acked, .flags = remote->flags & REMOTE_ACKED};
-    if (replica->has_primary && replica->view.primary == peer)
-        follow_lost(node, queue);
-    if (replica->asked_epoch != 0 && replica->asked_node == peer) {
-        replica->asked_epoch = replica->asked_node = 0;
-        replica->asked = (struct view){0};
-    }
+    if (replica_follows(replica, peer))
+        follow_end(node, queue);
+    if (role_follows(replica) && as_follower(replica)->deferred.candidate == peer)
+        as_follower(replica)->deferred = (struct deferred_vote){0};
     if (role_leads(replica)) {
-        replica->absent |= (uint16_t)(1u << peer);
-        replica->unsure = 1;
-        view_replicated(node, queue);
+        as_leader(replica)->absent |= (uint16_t)(1u << peer);
+        as_leader(replica)->lost_connection = 1;
+        commit_update(node, queue);
     }
     replica_changed(node, queue);
 }
@@ -39,28 +39,30 @@ static void replica_disconnected(struct node *node, uint16_t queue, uint16_t pee
 /* Equal waits need no distinction, which would only multiply the states of a check. */
 static bool suspicion_matters(const struct replica *replica)
 {
-    return replica->suspicion_min_ns != replica->election_min_ns ||
-           replica->suspicion_max_ns != replica->election_max_ns;
+    return replica->settings.suspicion.min_ns != replica->settings.election.min_ns ||
+           replica->settings.suspicion.max_ns != replica->settings.election.max_ns;
 }
 
-/* The other nodes learn whether this one suspects its primary. A suspected follower leaves the in-sync set. */
-static void replica_doubted(struct node *node, uint16_t queue, uint16_t peer, bool suspected)
+/* The other nodes learn whether this one suspects its leader. A suspected follower leaves the in-sync set. */
+static void replica_suspected(struct node *node, uint16_t queue, uint16_t peer, bool suspected)
 {
     struct replica *replica = replica_at(node, queue);
-    if (replica->has_primary && replica->view.primary == peer) {
-        replica->candidacy = suspected ? CANDIDACY_IN_TURN : CANDIDACY_NONE;
-        replica->suspects = suspected && replica->suspects;
-        role_serve(node, queue);
+    if (replica_follows(replica, peer)) {
+        replica->election.candidacy = suspected ? CANDIDACY_IN_TURN : CANDIDACY_NONE;
+        replica->election.suspects = suspected && replica->election.suspects;
+        role_update_leadership(node, queue);
         for (uint16_t other = 0; other < node->nodes; other++)
             if (other != peer)
                 remote_notify(node, queue, other, NOTICE_JOIN);
     }
-    if (role_leads(replica))
-        replica->absent = (uint16_t)(suspected ? replica->absent | 1u << peer : replica->absent & ~(1u << peer));
+    if (role_leads(replica)) {
+        uint16_t *absent = &as_leader(replica)->absent;
+        *absent = (uint16_t)(suspected ? *absent | 1u << peer : *absent & ~(1u << peer));
+    }
     if (suspected)
-        remote_at(node, queue, peer)->flags &= (uint8_t)~REMOTE_GATES;
+        remote_at(node, queue, peer)->flags &= (uint8_t)~REMOTE_CAUGHT_UP;
     else
-        primary_gate(node, queue, peer);
+        lead_note_caught_up(node, queue, peer);
     replica_changed(node, queue);
 }
 
@@ -68,13 +70,13 @@ void passive_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_ev
 {
     struct replica *replica = replica_at(node, queue);
     if ((event == PEER_GIVEN_UP || event == PEER_SUSPECTED) && leadership_at(node, queue)->leader == 1 + peer)
-        replica->suspects = suspicion_matters(replica);
+        replica->election.suspects = suspicion_matters(replica);
     if (event == PEER_CONNECTED)
         replica_connected(node, queue, peer);
     else if (event == PEER_CLOSED || event == PEER_GIVEN_UP)
         replica_disconnected(node, queue, peer);
     else
-        replica_doubted(node, queue, peer, event == PEER_SUSPECTED);
+        replica_suspected(node, queue, peer, event == PEER_SUSPECTED);
 }
 
 /* ---- notices ---- */
@@ -84,82 +86,96 @@ static uint8_t notices_due(const struct node *node, uint16_t queue, uint16_t pee
 {
     const struct replica *replica = replica_at(node, queue);
     uint32_t notices = remote_at(node, queue, peer)->notices;
-    bool primary = replica->has_primary && replica->view.primary == peer;
     if (replica->view_unsafe != 0)
-        notices &= ~(uint32_t)(NOTICE_ASK | NOTICE_VOTE | NOTICE_RECORDED);
+        notices &= ~(uint32_t)(NOTICE_VOTE_REQUEST | NOTICE_VOTE_GRANTED | NOTICE_VIEW_REPLY);
     if (replica->view_unsafe != 0 && node->ignores) /* no majority records it */
-        notices &= ~(uint32_t)NOTICE_RECORD;
-    if (replica->lost)
-        notices &= ~(uint32_t)(NOTICE_RECORDED | NOTICE_SHIPPED);
-    if (primary && replica->sweeping != SWEEP_NONE)
+        notices &= ~(uint32_t)NOTICE_VIEW_REQUEST;
+    if (replica->disk_lost)
+        notices &= ~(uint32_t)(NOTICE_VIEW_REPLY | NOTICE_ACK);
+    if (replica_follows(replica, peer) && replica_repair_phase(replica) != REPAIR_NONE)
         notices &= ~(uint32_t)NOTICE_JOIN;
     return (uint8_t)notices;
 }
 
-static void join_compose(const struct node *node, uint16_t queue, uint16_t peer, struct frame *frame)
+static struct passive_join join_compose(const struct node *node, uint16_t queue, uint16_t peer)
 {
     const struct replica *replica = replica_at(node, queue);
-    bool unplaced = replica->unplaced || replica->view.data_epoch == 0;
-    bool led = peer == replica->view.primary ? replica->has_primary : replica_is_led(node, replica);
-    frame->kind = FRAME_JOIN;
-    frame->flags = (uint8_t)((replica->lost ? FRAME_NEGATIVE : 0) | (unplaced ? FRAME_FIRST : 0));
-    frame->hint = replica_last_place(node, queue) << JOIN_PLACE_SHIFT | (led ? replica->view.primary + 1u : 0);
+    /* Only the leader itself does not learn that it is suspected. */
+    bool follows = replica_follows(replica, peer) || replica_trusts_leader(node, replica);
+    return (struct passive_join){.sender = replica_report(replica),
+                                 .last_place = replica_last_place(node, queue),
+                                 .follows = follows ? (uint16_t)(1 + replica->view.leader) : 0,
+                                 .unplaced = replica->unplaced || replica->history.last.term == 0,
+                                 .disk_lost = replica->disk_lost,
+                                 .hands_over = (remote_at(node, queue, peer)->flags & REMOTE_SUCCESSOR) != 0};
 }
 
-static struct frame notice_frame(const struct node *node, uint16_t queue, uint16_t peer, enum notice notice)
+/* Sets all but the term. */
+static void notice_compose(const struct node *node, uint16_t queue, uint16_t peer, enum notice notice,
+                           struct passive_message *ret_message)
 {
     const struct replica *replica = replica_at(node, queue);
-    struct frame frame = {.queue = queue, .view = replica->view};
-    frame.term = replica->promised;
     switch (notice) {
     case NOTICE_JOIN:
-        join_compose(node, queue, peer, &frame);
+        ret_message->kind = PASSIVE_JOIN;
+        ret_message->join = join_compose(node, queue, peer);
         break;
     case NOTICE_FENCED:
-        frame.kind = FRAME_FENCED;
-        frame.hint = replica->promised;
+        ret_message->kind = PASSIVE_FENCED;
+        ret_message->fenced.sender = replica_report(replica);
         break;
-    case NOTICE_ASK:
-        frame.kind = FRAME_ASK_VOTE;
+    case NOTICE_VOTE_REQUEST:
+        CHECK(replica->role == ROLE_CANDIDATE);
+        ret_message->kind = PASSIVE_VOTE_REQUEST;
+        ret_message->vote_request.candidate = replica_report(replica);
         break;
-    case NOTICE_VOTE:
-        frame.kind = FRAME_VOTE;
+    case NOTICE_VOTE_GRANTED:
+    case NOTICE_VOTE_REFUSED:
+        ret_message->kind = PASSIVE_VOTE_REPLY;
+        ret_message->vote_reply.voter = replica_report(replica);
+        ret_message->vote_reply.granted = notice == NOTICE_VOTE_GRANTED;
         break;
-    case NOTICE_REFUSAL:
-        frame.kind = FRAME_VOTE;
-        frame.flags = FRAME_NEGATIVE;
-        frame.hint = replica->promised;
+    case NOTICE_VIEW_REQUEST:
+        CHECK(role_leads(replica));
+        ret_message->kind = PASSIVE_VIEW_REQUEST;
+        ret_message->view_request.leader = replica_report(replica);
         break;
-    case NOTICE_RECORD:
-        frame.kind = FRAME_RECORD;
+    case NOTICE_VIEW_REPLY:
+        ret_message->kind = PASSIVE_VIEW_REPLY;
+        ret_message->view_reply.sender = replica_report(replica);
         break;
-    case NOTICE_RECORDED:
-        frame.kind = FRAME_RECORDED;
-        frame.count = replica->view.version;
-        break;
-    case NOTICE_SHIPPED:
-        frame.kind = FRAME_SHIPPED;
-        frame.tag = replica->shipped;
-        frame.hint = history_epoch(node, queue, replica->shipped);
+    case NOTICE_ACK:
+        ret_message->kind = PASSIVE_ACK;
+        ret_message->ack.sender = replica_report(replica);
+        ret_message->ack.safe.index = as_follower(replica)->acked;
+        ret_message->ack.safe.term = history_term(node, queue, ret_message->ack.safe.index);
         break;
     }
-    return frame;
 }
 
-static void notice_send(struct step *step, uint16_t queue, uint16_t peer, uint16_t slot, enum notice notice)
+static void notice_send(struct step *step, uint16_t queue, uint16_t peer, enum notice notice)
 {
     struct node *node = step->node;
     const struct replica *replica = replica_at(node, queue);
-    struct frame frame = notice_frame(node, queue, peer, notice);
     struct remote *remote = remote_at(node, queue, peer);
-    if (notice == NOTICE_JOIN && (remote->flags & REMOTE_SUCCEEDS) != 0) {
-        frame.flags |= FRAME_LAST;
-        remote->flags &= (uint8_t)~REMOTE_SUCCEEDS;
-    }
+    struct passive_message message;
+    message.term = replica->term;
+    notice_compose(node, queue, peer, notice, &message);
+    passive_encode(&message, queue, frame_for_peer(step, peer));
     remote->notices &= (uint8_t)~notice;
-    step_send(step, slot, &frame);
-    if (notice == NOTICE_JOIN && replica->has_primary && replica->view.primary == peer)
+    if (notice != NOTICE_JOIN)
+        return;
+    remote->flags &= (uint8_t)~REMOTE_SUCCESSOR;
+    if (replica_follows(replica, peer))
         follow_joined(step, queue);
+}
+
+static void data_send(struct step *step, uint16_t queue, uint16_t peer)
+{
+    struct passive_message message;
+    message.term = replica_at(step->node, queue)->term;
+    if (lead_next_message(step->node, queue, peer, &message))
+        passive_encode(&message, queue, frame_for_peer(step, peer));
 }
 
 bool passive_send(struct step *step, uint16_t queue, uint16_t peer)
@@ -167,9 +183,9 @@ bool passive_send(struct step *step, uint16_t queue, uint16_t peer)
     struct node *node = step->node;
     uint8_t notices = remote_at(node, queue, peer)->notices == 0 ? 0 : notices_due(node, queue, peer);
     if (notices != 0)
-        notice_send(step, queue, peer, peer_slot(node, peer), (enum notice)(notices & -notices));
-    else if (primary_sends(node, queue, peer))
-        primary_send(step, queue, peer, peer_slot(node, peer));
+        notice_send(step, queue, peer, (enum notice)(notices & -notices));
+    else if (lead_has_data(node, queue, peer))
+        data_send(step, queue, peer);
     else
         return false;
     return true;

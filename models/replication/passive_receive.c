@@ -1,132 +1,138 @@
-/* Frames between nodes. Each of them is about one replicated queue.
+/* A passive queue receives a message from another node.
  *
- * The first frame about a queue on a connection describes the state of its sender: RECORD if it leads the queue,
- * otherwise JOIN, with the primary that it follows. A primary that learns of a higher epoch steps down. A frame that
- * makes no sense closes the connection, and with it everything that was agreed on it ends. */
+ * The first message about a queue on a connection describes its sender: a leader sends VIEW_REQUEST, and any other node
+ * sends JOIN. A leader that learns of a higher term steps down. A message that does not fit the state of the receiver
+ * closes the connection, so both nodes begin again. */
 #include "models/replication/passive.h"
 
-static void epoch_seen(struct replica *replica, uint64_t epoch)
+static void term_note(struct replica *replica, uint64_t term)
 {
-    if (replica->seen < epoch)
-        replica->seen = epoch;
+    if (replica->term_seen < term)
+        replica->term_seen = term;
 }
 
-/* The promise of a node that only follows a higher epoch. */
-static void recv_promise(struct step *step, uint16_t queue, uint64_t epoch)
+/* Another node has this term. A leader of a lower one steps down. */
+static void term_compare(struct step *step, uint16_t queue, uint64_t term)
 {
     struct replica *replica = replica_at(step->node, queue);
-    epoch_seen(replica, epoch);
-    mark_if(&step->node->marks, MARK_LEADER_FENCED, role_leads(replica) && epoch > replica->promised);
-    if (role_leads(replica) && epoch > replica->promised)
+    term_note(replica, term);
+    mark_if(&step->node->marks, MARK_LEADER_FENCED, role_leads(replica) && term > replica->term);
+    if (role_leads(replica) && term > replica->term)
         role_step_down(step, queue);
 }
 
-static void recv_join(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame)
+static void receive_join(struct step *step, uint16_t queue, uint16_t peer, uint64_t term,
+                         const struct passive_join *join)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
     struct remote *remote = remote_at(node, queue, peer);
-    uint16_t primary = join_primary(frame);
-    remote->flags = (uint8_t)(primary != 0 ? remote->flags | REMOTE_LED : remote->flags & ~REMOTE_LED);
-    recv_promise(step, queue, frame->term);
-    if (replica->has_primary && replica->view.primary == peer)
-        follow_lost(node, queue);
-    if ((frame->flags & FRAME_LAST) && !replica->has_primary)
-        replica->candidacy = CANDIDACY_NOW;
-    if (!(frame->flags & FRAME_NEGATIVE))
-        view_learn(step, queue, &frame->view);
-    view_reported(step, queue, peer, &frame->view);
+    remote->flags =
+        (uint8_t)(join->follows != 0 ? remote->flags | REMOTE_HAS_LEADER : remote->flags & ~REMOTE_HAS_LEADER);
+    term_compare(step, queue, term);
+    if (replica_follows(replica, peer))
+        follow_end(node, queue);
+    if (join->hands_over && !replica_has_leader(replica))
+        replica->election.candidacy = CANDIDACY_NOW;
+    if (!join->disk_lost)
+        view_learn(step, queue, &join->sender.view);
+    view_reported(step, queue, peer, &join->sender.last);
     replica_changed(node, queue);
     if (!role_leads(replica))
         return;
-    if (frame->term == replica->promised && primary == node->node + 1u) {
-        primary_joined(node, queue, peer, frame);
-        return;
-    }
-    remote_notify(node, queue, peer, NOTICE_RECORD);
+    if (term == replica->term && join->follows == 1 + node->node)
+        lead_joined(node, queue, peer, join);
+    else
+        remote_notify(node, queue, peer, NOTICE_VIEW_REQUEST);
 }
 
-static void recv_fenced(struct step *step, uint16_t queue, const struct frame *frame)
+static void receive_fenced(struct step *step, uint16_t queue, uint64_t term)
 {
     struct replica *replica = replica_at(step->node, queue);
-    recv_promise(step, queue, frame->hint);
-    if (replica->role == ROLE_CANDIDATE && frame->hint > replica->promised)
+    term_compare(step, queue, term);
+    if (replica->role == ROLE_CANDIDATE && term > replica->term)
         role_step_down(step, queue);
     replica_changed(step->node, queue);
 }
 
-static bool recv_record(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame)
+static bool receive_view(struct step *step, uint16_t queue, uint16_t peer, uint64_t term,
+                         const struct passive_view_request *request)
 {
     struct replica *replica = replica_at(step->node, queue);
-    if (frame->view.epoch != frame->term || frame->view.primary != peer)
+    if (request->leader.view.term != term || request->leader.view.leader != peer)
         return false;
-    if (frame->term == replica->promised && role_leads(replica)) /* an epoch cannot have two primaries */
+    if (term == replica->term && role_leads(replica)) /* a term cannot have two leaders */
         return false;
-    remote_at(step->node, queue, peer)->flags &= (uint8_t)~REMOTE_LED;
-    epoch_seen(replica, frame->term);
-    view_reported(step, queue, peer, &frame->view);
-    view_received(step, queue, peer, frame);
+    remote_at(step->node, queue, peer)->flags &= (uint8_t)~REMOTE_HAS_LEADER;
+    term_note(replica, term);
+    view_reported(step, queue, peer, &request->leader.last);
+    view_requested(step, queue, peer, &request->leader.view);
     return true;
 }
 
-/* Data from the primary that this replica follows, on the connection on which it asked to follow. */
-static bool recv_data(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame)
+/* A follower accepts data only from its leader, and only on the connection on which it has joined. */
+static bool receive_data(struct step *step, uint16_t queue, uint16_t peer, const struct passive_message *message)
 {
-    struct node *node = step->node;
-    const struct replica *replica = replica_at(node, queue);
-    if (frame->term < replica->promised) {
-        remote_notify(node, queue, peer, NOTICE_FENCED);
+    const struct replica *replica = replica_at(step->node, queue);
+    if (message->term < replica->term) {
+        remote_notify(step->node, queue, peer, NOTICE_FENCED);
         return true;
     }
-    if (!replica->has_primary || !replica->joined || replica->view.primary != peer || frame->term != replica->promised)
-        return true; /* it was sent before the primary knew the position of this replica */
-    if (frame->kind == FRAME_SHIP)
-        return follow_shipped(step, queue, frame);
-    return frame->kind == FRAME_REWIND ? follow_rewind(step, queue, frame) : copy_received(step, queue, frame);
+    if (!replica_follows(replica, peer) || !as_follower(replica)->joined || message->term != replica->term)
+        return true; /* it was sent before the leader knew the position of this replica */
+    if (message->kind == PASSIVE_OPERATION)
+        return follow_operation(step, queue, &message->operation);
+    if (message->kind == PASSIVE_REWIND)
+        return follow_rewind(step, queue, &message->rewind);
+    return copy_received(step, queue, message);
 }
 
-static bool recv_about(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame)
+static bool receive_message(struct step *step, uint16_t queue, uint16_t peer, const struct passive_message *message)
 {
-    switch ((enum frame_kind)frame->kind) {
-    case FRAME_JOIN:
-        recv_join(step, queue, peer, frame);
-        return true;
-    case FRAME_ASK_VOTE:
-        epoch_seen(replica_at(step->node, queue), frame->term);
-        elect_asked(step, queue, peer, frame->term, &frame->view);
-        return true;
-    case FRAME_VOTE:
-        epoch_seen(replica_at(step->node, queue), frame->hint);
-        elect_answered(step, queue, peer, frame);
-        return true;
-    case FRAME_RECORD:
-        return recv_record(step, queue, peer, frame);
-    case FRAME_RECORDED:
-        view_recorded(step, queue, peer, frame);
-        return true;
-    case FRAME_SHIPPED:
-        primary_acknowledged(step, queue, peer, frame);
-        return true;
-    case FRAME_SHIP:
-    case FRAME_COPY:
-    case FRAME_KEEP:
-    case FRAME_REWIND:
-        return recv_data(step, queue, peer, frame);
-    case FRAME_FENCED:
-        recv_fenced(step, queue, frame);
-        return true;
-    default:
-        return false;
+    switch (message->kind) {
+    case PASSIVE_JOIN:
+        receive_join(step, queue, peer, message->term, &message->join);
+        break;
+    case PASSIVE_VOTE_REQUEST:
+        term_note(replica_at(step->node, queue), message->term);
+        elect_requested(step, queue, peer, message->term, &message->vote_request);
+        break;
+    case PASSIVE_VOTE_REPLY:
+        if (!message->vote_reply.granted)
+            term_note(replica_at(step->node, queue), message->term);
+        elect_replied(step, queue, peer, message->term, &message->vote_reply);
+        break;
+    case PASSIVE_VIEW_REQUEST:
+        return receive_view(step, queue, peer, message->term, &message->view_request);
+    case PASSIVE_VIEW_REPLY:
+        view_replied(step, queue, peer, message->term, &message->view_reply);
+        break;
+    case PASSIVE_FENCED:
+        receive_fenced(step, queue, message->term);
+        break;
+    case PASSIVE_ACK:
+        lead_acknowledged(step->node, queue, peer, message->term, &message->ack);
+        break;
+    case PASSIVE_OPERATION:
+    case PASSIVE_REWIND:
+    case PASSIVE_COPY_BEGIN:
+    case PASSIVE_COPY_KEEP:
+    case PASSIVE_COPY_MESSAGE:
+    case PASSIVE_COPY_END:
+        return receive_data(step, queue, peer, message);
     }
+    return true;
 }
 
 bool passive_receive(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame)
 {
+    CHECK(peer < step->node->nodes && peer != step->node->node);
     replica_boot(step, queue);
     struct remote *remote = remote_at(step->node, queue, peer);
-    if (!(remote->flags & REMOTE_MET)) {
-        remote->flags |= REMOTE_MET;
+    if (!(remote->flags & REMOTE_HEARD)) {
+        remote->flags |= REMOTE_HEARD;
         replica_changed(step->node, queue);
     }
-    return recv_about(step, queue, peer, frame);
+    struct passive_message message;
+    return passive_decode(frame, &message) && receive_message(step, queue, peer, &message);
 }

@@ -1,114 +1,105 @@
-/* The role of this node in a replicated queue, and the changes that follow from a new role.
+/* The role of this node in a passive queue.
  *
- *   NONE       has no replica
- *   SEEKING    knows no living primary             -> BACKUP, CANDIDATE, ELECT (ignore), PRIMARY (first boot)
- *   BACKUP     follows a primary                   -> SEEKING, CANDIDATE, ELECT
- *   CANDIDATE  asks for votes                      -> SEEKING, BACKUP, ELECT
- *   ELECT      was elected. Its view is being recorded -> PRIMARY, SEEKING
- *   PRIMARY    makes operations and serves clients -> SEEKING */
-#include "models/replication/passive_fall_back.h"
+ *   role        state       meaning
+ *   NONE        follower    The node keeps no messages of the queue, but it votes and records views.
+ *   SEEKING     follower    The replica has no leader, or it suspects its leader.
+ *   FOLLOWER    follower    It follows a leader.
+ *   CANDIDATE   candidate   It asks for votes.
+ *   ELECT       leader      It was elected, and waits until a majority has recorded its view.
+ *   LEADER      leader      It makes operations and serves clients.
+ *
+ * The checker compares replicas as bytes. So a change to a role with another state clears the old state. */
+#include "models/replication/passive.h"
 
-bool role_leads(const struct replica *replica)
-{
-    return replica->role == ROLE_PRIMARY || replica->role == ROLE_ELECT;
-}
+#include <string.h>
 
-static bool role_may_follow(enum broker_role from, enum broker_role to)
-{
-    switch (from) {
-    case ROLE_NONE:
-        return to == ROLE_NONE || to == ROLE_SEEKING;
-    case ROLE_SEEKING:
-        return to != ROLE_NONE && to != ROLE_ALONE;
-    case ROLE_BACKUP:
-        return to == ROLE_SEEKING || to == ROLE_CANDIDATE || to == ROLE_ELECT;
-    case ROLE_CANDIDATE:
-        return to == ROLE_SEEKING || to == ROLE_BACKUP || to == ROLE_ELECT;
-    case ROLE_ELECT:
-        return to == ROLE_PRIMARY || to == ROLE_SEEKING;
-    case ROLE_PRIMARY:
-        return to == ROLE_SEEKING;
-    case ROLE_ALONE:
-        break;
-    }
-    return false;
-}
+static_assert(ROLE_NONE < ROLE_CANDIDATE && ROLE_SEEKING < ROLE_CANDIDATE && ROLE_FOLLOWER < ROLE_CANDIDATE &&
+                  ROLE_ELECT > ROLE_CANDIDATE && ROLE_LEADER > ROLE_CANDIDATE,
+              "role_follows() and role_leads() compare roles");
+
+static const bool transitions[ROLE_LEADER + 1][ROLE_LEADER + 1] = {
+    [ROLE_NONE] = {[ROLE_NONE] = true, [ROLE_SEEKING] = true}, /* at a boot */
+    [ROLE_SEEKING] = {[ROLE_FOLLOWER] = true,
+                      [ROLE_CANDIDATE] = true,
+                      [ROLE_ELECT] = true,   /* PARTITION_IGNORE needs no votes */
+                      [ROLE_LEADER] = true}, /* the configured leader of a new queue */
+    [ROLE_FOLLOWER] = {[ROLE_SEEKING] = true},
+    [ROLE_CANDIDATE] = {[ROLE_SEEKING] = true, [ROLE_ELECT] = true},
+    [ROLE_ELECT] = {[ROLE_SEEKING] = true, [ROLE_LEADER] = true},
+    [ROLE_LEADER] = {[ROLE_SEEKING] = true},
+};
 
 void role_observe(struct step *step, uint16_t queue)
 {
     const struct replica *replica = replica_at(step->node, queue);
-    step_output(step, OUTPUT_OBSERVE)->u.observation = (struct observation){
-        .kind = OBSERVE_ROLE,
-        .queue = queue,
-        .tag = replica->promised,
-        .position = replica->role == ROLE_PRIMARY ? replica->committed : replica->view.in_sync,
-        .value = replica->paused && replica->role == ROLE_PRIMARY ? ROLE_SEEKING : replica->role,
-    };
+    bool serves = replica->role == ROLE_LEADER;
+    struct observation *seen = step_report(step, OBSERVE_ROLE, queue);
+    seen->tag = replica->term;
+    seen->position = serves ? as_leader(replica)->committed : replica->view.in_sync;
+    seen->value = serves && as_leader(replica)->paused ? ROLE_SEEKING : replica->role;
 }
 
-void role_propose(struct step *step, uint16_t queue)
-{
-    const struct replica *replica = replica_at(step->node, queue);
-    step_output(step, OUTPUT_OBSERVE)->u.observation = (struct observation){
-        .kind = OBSERVE_PROPOSED, .queue = queue, .tag = replica->promised, .position = replica->view.in_sync};
-}
-
-void role_serve(struct node *node, uint16_t queue)
+void role_update_leadership(struct node *node, uint16_t queue)
 {
     const struct replica *replica = replica_at(node, queue);
     enum lead_stage stage = replica->role == ROLE_ELECT ? LEAD_ELECTED : LEAD_NONE;
-    if (replica->role == ROLE_PRIMARY)
-        stage = replica->paused || replica->leaves ? LEAD_ACTIVE : LEAD_SERVING;
-    bool led = stage != LEAD_NONE || replica_is_led(node, replica);
-    leadership_set(node, queue, stage, led ? (uint16_t)(1 + replica->view.primary) : 0, replica->view.epoch);
+    if (replica->role == ROLE_LEADER)
+        stage = as_leader(replica)->paused || as_leader(replica)->hands_over ? LEAD_ACTIVE : LEAD_SERVING;
+    bool known = stage != LEAD_NONE || replica_trusts_leader(node, replica);
+    leadership_set(node, queue, stage, known ? (uint16_t)(1 + replica->view.leader) : 0, replica->view.term);
     leadership_at(node, queue)->accepts = stage >= LEAD_ACTIVE;
     if (stage >= LEAD_ACTIVE)
-        view_replicated(node, queue);
+        commit_update(node, queue);
 }
 
-void role_take(struct step *step, uint16_t queue, enum broker_role role)
+/* A follower may drop its state only if that state owns no memory and the node owes no work. */
+static void follower_check_idle(const struct replica *replica)
+{
+    const struct follower_state *follower = as_follower(replica);
+    CHECK(!follower->has_leader);
+    CHECK(follower->repair.phase == REPAIR_NONE);
+    CHECK(follower->repair.kept.runs.count == 0);
+    CHECK(follower->deferred.term == 0);
+    CHECK(!replica->disk_lost);
+}
+
+void role_change(struct step *step, uint16_t queue, enum broker_role role)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
-    CHECK(role_may_follow((enum broker_role)replica->role, role));
+    CHECK(role <= ROLE_LEADER && transitions[replica->role][role]);
+    bool followed = role_follows(replica), led = role_leads(replica);
+    if (followed && role >= ROLE_CANDIDATE)
+        follower_check_idle(replica);
     replica->role = (uint8_t)role;
-    if (role == ROLE_PRIMARY)
-        replica->paused = 0;
-    role_serve(node, queue);
-    if (role == ROLE_PRIMARY)
+    if (followed != role_follows(replica) || led != role_leads(replica))
+        memset(&replica->as, 0, sizeof replica->as);
+    if (role == ROLE_LEADER)
+        as_leader(replica)->committed = replica->view.in_sync;
+    role_update_leadership(node, queue);
+    if (role == ROLE_LEADER)
         step_touch(step, queue);
     role_observe(step, queue);
     replica_changed(node, queue);
-}
-
-/* Forgets the state that only a primary has. */
-static void primary_end(struct node *node, uint16_t queue)
-{
-    struct replica *replica = replica_at(node, queue);
-    mark_if(&node->marks, MARK_DEPOSED_BEFORE_SERVING, replica->role == ROLE_ELECT);
-    mark_if(&node->marks, MARK_DEPOSED_WHILE_PROPOSING, replica->proposes);
-    replica->paused = replica->leaves = replica->proposes = 0;
-    replica->due_ns = 0;
-    replica->released = 0;
-    replica->committed = replica->recorded = replica->absent = 0;
 }
 
 void role_step_down(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
-    if (role_leads(replica))
-        primary_end(node, queue);
-    replica->granted = replica->with_data = replica->as_complete = 0;
+    CHECK(!role_follows(replica));
+    bool at_risk = role_leads(replica) && as_leader(replica)->fall_back.risk != 0;
+    mark_if(&node->marks, MARK_DEPOSED_BEFORE_SERVING, replica->role == ROLE_ELECT);
+    mark_if(&node->marks, MARK_DEPOSED_WHILE_PROPOSING, role_leads(replica) && as_leader(replica)->proposes);
     for (uint16_t peer = 0; peer < node->nodes; peer++) {
         struct remote *remote = remote_at(node, queue, peer);
-        uint8_t notices = remote->notices & (uint8_t) ~(NOTICE_ASK | NOTICE_RECORD);
-        *remote = (struct remote){.notices = notices, .flags = remote->flags & (REMOTE_MET | REMOTE_LED)};
+        uint8_t notices = remote->notices & (uint8_t) ~(NOTICE_VOTE_REQUEST | NOTICE_VIEW_REQUEST);
+        *remote = (struct remote){.notices = notices, .flags = remote->flags & (REMOTE_HEARD | REMOTE_HAS_LEADER)};
     }
-    if (replica->candidacy == CANDIDACY_NONE)
-        replica->candidacy = CANDIDACY_IN_TURN;
-    role_take(step, queue, ROLE_SEEKING);
-    if (replica->falls_back)
-        fall_back_review(step, queue);
+    if (replica->election.candidacy == CANDIDACY_NONE)
+        replica->election.candidacy = CANDIDACY_IN_TURN;
+    role_change(step, queue, ROLE_SEEKING);
+    if (replica->settings.fall_back_ns != 0)
+        fall_back_end(step, queue, at_risk);
     remotes_notify(node, queue, NOTICE_JOIN);
 }

@@ -1,51 +1,51 @@
-/* Promises, views and in-sync sets. They ensure that an epoch has one primary, and that no confirmed message is
- * forgotten.
+/* Terms, views and in-sync sets. They ensure that a term has one leader, and that no confirmed message is forgotten.
  *
- * Each node, with or without a replica, stores two facts about a replicated queue in its log, as in Paxos (Lamport,
- * "Paxos Made Simple", 2.2): the epoch that it promised, with its vote in it, and the view that it recorded, ordered by
- * (epoch, version). A promise refuses everything of lower epochs. A vote promises an epoch and does not change the
- * recorded view, because the set of a candidate that fails must not replace the set that a majority has.
+ * Each node, with or without a replica, stores two facts about a passive queue in its log, as in Paxos (Lamport, "Paxos
+ * Made Simple", 2.2): its current term with its vote in that term, and the newest view that it has recorded. It refuses
+ * all requests of lower terms. A vote raises the term and does not change the recorded view, because the in-sync set of
+ * a candidate that fails must not replace the set that a majority has recorded.
  *
- * An in-sync set is committed when a majority of the nodes has recorded it. A primary has at most one set that is not
+ * An in-sync set is committed when a majority of the nodes has recorded it. A leader has at most one set that is not
  * committed, and meanwhile confirms wait for the members of both (PacificA, Lin et al. 2008, section 2; there a
  * configuration manager records the sets, here the nodes do). So every member of a view that a majority of voters knows
- * has all confirmed messages. A member can be removed when its connection is lost. A node that returns is added when it
- * has caught up: from then on confirms wait for it, and when it has everything that was confirmed before, the primary
- * proposes a set with it.
+ * has all confirmed messages. The leader can remove a member whose connection is lost. It adds a node that returns in
+ * two steps: when the node has caught up, confirms begin to wait for it; when the node also has all messages that were
+ * confirmed before, the leader proposes a set with it.
  *
- * A node may learn a view that another node has recorded, which only makes it stricter. The primary does not count this
+ * A node may learn a view that another node has recorded, which only makes it stricter. The leader does not count this
  * as recording.
  *
- * A node that lost its disk has forgotten its promises. It follows, but neither votes nor records until every other
- * node has reported its epochs, because the node that received its vote remembers the epoch. */
-#include "models/replication/passive_fall_back.h"
+ * A node that lost its disk has forgotten its term and its vote. It follows, but it neither votes nor records until
+ * every other node has reported its term, because the node that received its last vote remembers that term. */
+#include "models/replication/passive.h"
 
-bool view_older(const struct view *a, const struct view *b)
+bool view_older(const struct passive_view *a, const struct passive_view *b)
 {
-    return a->epoch < b->epoch || (a->epoch == b->epoch && a->version < b->version);
+    return a->term < b->term || (a->term == b->term && a->version < b->version);
 }
 
-bool position_behind(const struct view *a, const struct view *b)
+bool position_behind(const struct position *a, const struct position *b)
 {
-    return a->data_epoch < b->data_epoch || (a->data_epoch == b->data_epoch && a->data_index < b->data_index);
+    return a->term < b->term || (a->term == b->term && a->index < b->index);
 }
 
-bool voters_suffice(const struct node *node, uint32_t mask)
+bool is_majority(const struct node *node, uint32_t nodes)
 {
-    return 2 * bits_count(mask) > node->nodes;
+    return 2 * bits_count(nodes) > node->nodes;
 }
 
 void view_append(struct step *step, uint16_t queue)
 {
     struct replica *replica = replica_at(step->node, queue);
     bool copying = replica->unplaced || replica->unlogged;
+    struct replica_report report = replica_report(replica);
     struct record record = {
         .kind = RECORD_VIEW,
-        .flags = (uint8_t)((copying ? RECORD_COPYING : 0) | (replica->lost ? RECORD_LOST : 0)),
+        .flags = (uint8_t)((copying ? RECORD_COPYING : 0) | (replica->disk_lost ? RECORD_LOST : 0)),
         .queue = queue,
         .index = replica->voted,
-        .place = replica->promised,
-        .view = replica->view,
+        .place = replica->term,
+        .view = replica_report_encode(&report),
     };
     log_append(step, &record);
     log_pin(step->node, queue, step->node->log.end - record.length);
@@ -64,11 +64,12 @@ void view_omit_message(struct step *step, uint16_t queue)
 void view_initial(struct node *node, uint16_t queue)
 {
     struct replica *replica = replica_at(node, queue);
-    bool member = (replica->replicas >> node->node & 1) != 0;
-    replica->promised = 1;
-    replica->voted = (uint16_t)(1 + replica->first);
-    replica->view = (struct view){.epoch = 1, .primary = replica->first, .in_sync = replica->replicas};
-    history_reset(node, queue, member ? 1 : 0, 0);
+    bool member = (replica->settings.replicas >> node->node & 1) != 0;
+    replica->term = 1;
+    replica->voted = (uint16_t)(1 + replica->settings.first);
+    replica->view =
+        (struct passive_view){.term = 1, .leader = replica->settings.first, .in_sync = replica->settings.replicas};
+    history_reset(node, queue, (struct position){.term = member ? 1 : 0});
 }
 
 void view_store(struct step *step, uint16_t queue)
@@ -80,70 +81,61 @@ void view_store(struct step *step, uint16_t queue)
     fsync_hurry(step);
 }
 
-void view_promise(struct node *node, uint16_t queue, uint64_t epoch, uint16_t voted)
+void term_raise(struct node *node, uint16_t queue, uint64_t term, uint16_t voted)
 {
     struct replica *replica = replica_at(node, queue);
-    CHECK(epoch > replica->promised);
-    replica->promised = epoch;
+    CHECK(term > replica->term);
+    CHECK(voted <= node->nodes);
+    replica->term = term;
     replica->voted = voted;
-    if (replica->seen < epoch)
-        replica->seen = epoch;
+    if (replica->term_seen < term)
+        replica->term_seen = term;
     for (uint16_t peer = 0; peer < node->nodes; peer++)
-        remote_at(node, queue, peer)->notices &= (uint8_t) ~(NOTICE_VOTE | NOTICE_RECORDED | NOTICE_SHIPPED);
-    if (replica->asked_epoch <= epoch) {
-        replica->asked_epoch = 0;
-        replica->asked = (struct view){0};
-    }
+        remote_at(node, queue, peer)->notices &= (uint8_t) ~(NOTICE_VOTE_GRANTED | NOTICE_VIEW_REPLY | NOTICE_ACK);
+    if (role_follows(replica) && as_follower(replica)->deferred.term <= term)
+        as_follower(replica)->deferred = (struct deferred_vote){0};
 }
 
-/* Takes over the view, but not the position of the other node. */
-static void view_adopt(struct replica *replica, const struct view *view)
-{
-    replica->view.epoch = view->epoch;
-    replica->view.version = view->version;
-    replica->view.primary = view->primary;
-    replica->view.in_sync = view->in_sync;
-}
-
-void view_learn(struct step *step, uint16_t queue, const struct view *view)
+void view_learn(struct step *step, uint16_t queue, const struct passive_view *view)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
     if (!view_older(&replica->view, view))
         return;
-    if (view->epoch > replica->promised) {
-        if (role_leads(replica) || replica->role == ROLE_CANDIDATE)
+    if (view->term > replica->term) {
+        if (!role_follows(replica))
             role_step_down(step, queue);
-        follow_lost(node, queue);
-        view_promise(node, queue, view->epoch, (uint16_t)(1 + view->primary));
+        follow_end(node, queue);
+        term_raise(node, queue, view->term, (uint16_t)(1 + view->leader));
     }
     if (role_leads(replica))
         return;
-    view_adopt(replica, view);
+    replica->view = *view;
     view_store(step, queue);
     replica_changed(node, queue);
 }
 
-void view_reported(struct step *step, uint16_t queue, uint16_t peer, const struct view *view)
+void view_reported(struct step *step, uint16_t queue, uint16_t peer, const struct position *last)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
-    if (!replica->lost)
+    if (!replica->disk_lost)
         return;
-    replica->reported |= (uint16_t)(1u << peer);
-    replica->with_data |= (uint16_t)((view->data_epoch != 0) << peer);
-    if (bits_count(replica->reported) < node->nodes)
+    struct follower_state *follower = as_follower(replica);
+    follower->reported |= (uint16_t)(1u << peer);
+    follower->reported_data |= (uint16_t)((last->term != 0) << peer);
+    if (bits_count(follower->reported) < node->nodes)
         return;
     /* A node without a replica can know the first view, although all replicas lost their first record. */
-    bool blank = replica->seen <= 1 && replica->view.version == 0 && replica->with_data == 0;
-    replica->lost = 0;
-    replica->reported = replica->with_data = 0;
+    bool blank = replica->term_seen <= 1 && replica->view.version == 0 && follower->reported_data == 0;
+    replica->disk_lost = 0;
+    follower->reported = follower->reported_data = 0;
     if (blank) { /* no node has any data */
         view_initial(node, queue);
-        replica->seen = 1;
-    } else if (replica->seen > replica->promised) {
-        follow_lost(node, queue);
-        view_promise(node, queue, replica->seen, 0);
+        replica->term_seen = 1;
+    } else if (replica->term_seen > replica->term) {
+        follow_end(node, queue);
+        term_raise(node, queue, replica->term_seen, 0);
     }
     view_store(step, queue);
     replica_changed(node, queue);
@@ -151,38 +143,40 @@ void view_reported(struct step *step, uint16_t queue, uint16_t peer, const struc
 
 /* ---- recording ---- */
 
-void view_received(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame)
+void view_requested(struct step *step, uint16_t queue, uint16_t peer, const struct passive_view *view)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
-    if (frame->term < replica->promised) {
+    CHECK(view->leader == peer);
+    if (view->term < replica->term) {
         remote_notify(node, queue, peer, NOTICE_FENCED);
         return;
     }
-    if (role_leads(replica) || replica->role == ROLE_CANDIDATE)
+    if (!role_follows(replica))
         role_step_down(step, queue);
-    bool raised = frame->term > replica->promised, newer = view_older(&replica->view, &frame->view);
-    bool changes = raised || !replica->has_primary || replica->view.primary != peer;
+    bool raised = view->term > replica->term, newer = view_older(&replica->view, view);
+    bool changes = raised || !replica_follows(replica, peer);
     if (changes)
-        follow_lost(node, queue);
+        follow_end(node, queue);
     if (raised)
-        view_promise(node, queue, frame->term, (uint16_t)(1 + peer));
+        term_raise(node, queue, view->term, (uint16_t)(1 + peer));
     if (newer)
-        view_adopt(replica, &frame->view);
+        replica->view = *view;
     if (raised || newer)
         view_store(step, queue);
-    remote_notify(node, queue, peer, NOTICE_RECORDED);
+    remote_notify(node, queue, peer, NOTICE_VIEW_REPLY);
     if (changes)
         follow_begin(step, queue);
 }
 
-void view_recorded(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame)
+void view_replied(struct step *step, uint16_t queue, uint16_t peer, uint64_t term,
+                  const struct passive_view_reply *reply)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
-    if (!role_leads(replica) || frame->term != replica->promised || frame->count != replica->view.version)
+    if (!role_leads(replica) || term != replica->term || reply->sender.view.version != replica->view.version)
         return;
-    replica->recorded |= (uint16_t)(1u << peer);
+    as_leader(replica)->recorded |= (uint16_t)(1u << peer);
     replica_changed(node, queue);
 }
 
@@ -191,17 +185,17 @@ bool view_is_recorded(const struct node *node, uint16_t queue)
     const struct replica *replica = replica_at(node, queue);
     if (replica->view_unsafe != 0)
         return false;
-    return node->ignores || voters_suffice(node, replica->recorded | 1u << node->node);
+    return node->ignores || is_majority(node, as_leader(replica)->recorded | 1u << node->node);
 }
 
-/* ---- the in-sync set of a primary ---- */
+/* ---- the in-sync set of a leader ---- */
 
 /* Nodes that have caught up and are not in the set yet. */
 static uint16_t joining_nodes(const struct node *node, uint16_t queue)
 {
     uint32_t mask = 0;
     for (uint16_t peer = 0; peer < node->nodes; peer++)
-        mask |= (uint32_t)((remote_at(node, queue, peer)->flags & REMOTE_GATES) != 0) << peer;
+        mask |= (uint32_t)((remote_at(node, queue, peer)->flags & REMOTE_CAUGHT_UP) != 0) << peer;
     return (uint16_t)mask;
 }
 
@@ -228,53 +222,54 @@ static uint64_t acked_by_one(const struct node *node, uint16_t queue, uint32_t m
 }
 
 /* A set counts only when a majority has recorded it. While a smaller one is being recorded, that one counts. */
-bool view_suffices(const struct node *node, uint16_t queue)
+static bool enough_in_sync(const struct node *node, uint16_t queue)
 {
     const struct replica *replica = replica_at(node, queue);
-    uint32_t committed = bits_count(replica->committed), proposed = bits_count(replica->view.in_sync);
-    return (committed < proposed ? committed : proposed) >= replica->min_in_sync;
+    uint32_t committed = bits_count(as_leader(replica)->committed), proposed = bits_count(replica->view.in_sync);
+    return (committed < proposed ? committed : proposed) >= replica->settings.min_in_sync;
 }
 
-/* With CONFIRM_AFTER_ONE, the backup must be in both sets. Otherwise the next election could succeed without it. */
+/* With CONFIRM_AFTER_ONE, the follower must be in both sets. Otherwise the next election could succeed without it. */
 static void commit_advance(struct node *node, uint16_t queue)
 {
     struct replica *replica = replica_at(node, queue);
     uint32_t self = 1u << node->node, joining = joining_nodes(node, queue);
-    uint32_t set = replica->committed | replica->view.in_sync;
+    uint32_t set = as_leader(replica)->committed | replica->view.in_sync;
     struct leadership *leadership = leadership_at(node, queue);
-    if (leadership->stage < LEAD_ACTIVE)
-        return;
     work_add(node, WORK_RELEASE, queue);
-    if (replica->delivers_committed) {
+    if (replica->settings.delivers_committed) {
         leadership->hidden = acked_by_all(node, queue, (set | joining) & ~self) + 1; /* 0 without a follower */
         work_add(node, WORK_DELIVER, queue);
     }
-    leadership->rejects = !view_suffices(node, queue);
+    leadership->rejects = !enough_in_sync(node, queue);
     if (leadership->rejects) {
         mark_hit(&node->marks, MARK_TOO_FEW_IN_SYNC);
         leadership->committed = 0;
         return;
     }
-    if (replica->confirm_after == CONFIRM_AFTER_ALL) {
+    if (replica->settings.confirm_after == CONFIRM_AFTER_ALL) {
         leadership->committed = acked_by_all(node, queue, (set | joining) & ~self);
         return;
     }
-    uint64_t one = acked_by_one(node, queue, replica->committed & replica->view.in_sync & ~self);
+    uint64_t one = acked_by_one(node, queue, as_leader(replica)->committed & replica->view.in_sync & ~self);
     uint64_t all = acked_by_all(node, queue, joining & ~replica->view.in_sync & ~self);
     leadership->committed = one < all ? one : all;
 }
 
-void view_replicated(struct node *node, uint16_t queue)
+void commit_update(struct node *node, uint16_t queue)
 {
     struct leadership *leadership = leadership_at(node, queue);
+    if (leadership->stage < LEAD_ACTIVE)
+        return;
     commit_advance(node, queue);
-    if (replica_at(node, queue)->falls_back && leadership->stage >= LEAD_ACTIVE && !leadership->rejects)
-        leadership->committed = fall_back_replicated(node, queue, leadership->committed);
+    if (replica_at(node, queue)->settings.fall_back_ns != 0 && !leadership->rejects)
+        leadership->committed = fall_back_committed(node, queue, leadership->committed);
 }
 
 static uint64_t view_relied(const struct node *node, uint16_t queue)
 {
-    return replica_at(node, queue)->falls_back ? fall_back_relied(node, queue) : leadership_at(node, queue)->relied;
+    return replica_at(node, queue)->settings.fall_back_ns != 0 ? fall_back_relied(node, queue)
+                                                               : leadership_at(node, queue)->relied;
 }
 
 /* Whether the next set contains this node. */
@@ -285,79 +280,83 @@ static bool belongs_in_sync(const struct node *node, uint16_t queue, uint16_t pe
     if (peer == node->node)
         return true;
     if (replica->view.in_sync >> peer & 1)
-        return (nodes_present(node) >> peer & 1) || !(replica->absent >> peer & 1);
-    if (!(remote->flags & REMOTE_GATES))
+        return (nodes_present(node) >> peer & 1) || !(as_leader(replica)->absent >> peer & 1);
+    if (!(remote->flags & REMOTE_CAUGHT_UP))
         return false;
-    return replica->confirm_after == CONFIRM_AFTER_PRIMARY || remote->acked >= view_relied(node, queue);
+    return replica->settings.confirm_after == CONFIRM_AFTER_PRIMARY || remote->acked >= view_relied(node, queue);
 }
 
 static void view_propose(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
-    uint32_t set = 0, backups;
+    CHECK(!as_leader(replica)->proposes); /* at most one set is not committed */
+    uint32_t set = 0;
     for (uint16_t peer = 0; peer < node->nodes; peer++)
-        set |= (uint32_t)((replica->replicas >> peer & 1) != 0 && belongs_in_sync(node, queue, peer)) << peer;
+        set |= (uint32_t)((replica->settings.replicas >> peer & 1) != 0 && belongs_in_sync(node, queue, peer)) << peer;
     if (set == replica->view.in_sync)
         return;
-    backups = set & ~(1u << node->node);
-    if (replica->confirm_after == CONFIRM_AFTER_ONE && backups != 0 &&
-        acked_by_one(node, queue, backups) < view_relied(node, queue))
+    uint32_t followers = set & ~(1u << node->node);
+    if (replica->settings.confirm_after == CONFIRM_AFTER_ONE && followers != 0 &&
+        acked_by_one(node, queue, followers) < view_relied(node, queue))
         return; /* one of the remaining members must have all confirmed messages; its acknowledgement will come */
     replica->view.in_sync = (uint16_t)set;
     replica->view.version++;
-    replica->recorded = 0;
-    replica->proposes = 1;
-    role_propose(step, queue);
+    as_leader(replica)->recorded = 0;
+    as_leader(replica)->proposes = 1;
+    struct observation *seen = step_report(step, OBSERVE_PROPOSED, queue);
+    seen->tag = replica->term;
+    seen->position = set;
     view_store(step, queue);
-    remotes_notify(node, queue, NOTICE_RECORD);
+    remotes_notify(node, queue, NOTICE_VIEW_REQUEST);
     replica_changed(node, queue);
 }
 
-static uint32_t nodes_met(const struct node *node, uint16_t queue)
+static uint32_t nodes_heard(const struct node *node, uint16_t queue)
 {
     uint32_t mask = 1u << node->node;
     for (uint16_t peer = 0; peer < node->nodes; peer++)
-        mask |= (uint32_t)((remote_at(node, queue, peer)->flags & REMOTE_MET) != 0) << peer;
+        mask |= (uint32_t)((remote_at(node, queue, peer)->flags & REMOTE_HEARD) != 0) << peer;
     return mask;
 }
 
-/* A primary pauses when it has lost connections and reaches no majority any more. */
+/* A leader pauses when it has lost connections and reaches no majority any more. */
 static void view_pause(struct step *step, uint16_t queue, bool minority)
 {
     struct node *node = step->node;
-    struct replica *replica = replica_at(node, queue);
+    struct leader_state *leader = as_leader(replica_at(node, queue));
     if (!minority)
-        replica->unsure = 0;
-    bool pauses = minority && (replica->unsure || replica->paused);
-    if (pauses == replica->paused)
+        leader->lost_connection = 0;
+    bool pauses = minority && (leader->lost_connection || leader->paused);
+    if (pauses == leader->paused)
         return;
     mark_if(&node->marks, MARK_LEADER_PAUSES, pauses);
     mark_if(&node->marks, MARK_LEADER_RESUMES, !pauses);
-    replica->paused = pauses;
-    role_serve(node, queue);
-    if (replica->role == ROLE_PRIMARY)
-        role_observe(step, queue);
+    leader->paused = pauses;
+    role_update_leadership(node, queue);
+    role_observe(step, queue);
 }
 
-void view_settle(struct step *step, uint16_t queue)
+void view_review(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
-    bool minority = !node->ignores && !voters_suffice(node, nodes_met(node, queue));
+    CHECK(replica->role == ROLE_LEADER);
+    struct leader_state *leader = as_leader(replica);
+    bool minority = !node->ignores && !is_majority(node, nodes_heard(node, queue));
     view_pause(step, queue, minority);
-    if (replica->proposes && !replica->paused && view_is_recorded(node, queue)) {
-        replica->proposes = 0;
-        replica->committed = replica->view.in_sync;
+    if (leader->proposes && !leader->paused && view_is_recorded(node, queue)) {
+        leader->proposes = 0;
+        leader->committed = replica->view.in_sync;
         for (uint16_t peer = 0; peer < node->nodes; peer++)
-            if (replica->committed >> peer & 1)
-                remote_at(node, queue, peer)->flags &= (uint8_t)~REMOTE_GATES;
+            if (leader->committed >> peer & 1)
+                remote_at(node, queue, peer)->flags &= (uint8_t)~REMOTE_CAUGHT_UP;
         role_observe(step, queue);
     }
-    /* After its first boot, a primary can still lose its own record. Then no node could be elected from a set without
+    /* After its first boot, a leader can still lose its own record. Then no node could be elected from a set without
      * the others. */
-    if (!replica->proposes && !minority && replica->view_unsafe == 0 &&
-        (node->ignores || voters_suffice(node, nodes_present(node))))
+    if (!leader->proposes && !minority && replica->view_unsafe == 0 &&
+        (node->ignores || is_majority(node, nodes_present(node))))
         view_propose(step, queue);
-    view_replicated(node, queue);
+    commit_update(node, queue);
 }

@@ -81,12 +81,12 @@ static bool has_begun(const struct node *node, const struct raft *raft, const st
 static enum broker_role role_of(const struct node *node, const struct quorum *quorum, const struct raft_view *view)
 {
     if (view->role == RAFT_LEADER)
-        return has_begun(node, quorum_raft(node, quorum), view) ? ROLE_PRIMARY : ROLE_ELECT;
+        return has_begun(node, quorum_raft(node, quorum), view) ? ROLE_LEADER : ROLE_ELECT;
     if (!(quorum->replicas >> node->node & 1))
         return ROLE_NONE;
     if (view->role == RAFT_CANDIDATE)
         return ROLE_CANDIDATE;
-    return trusted_leader(node, view) != 0 ? ROLE_BACKUP : ROLE_SEEKING;
+    return trusted_leader(node, view) != 0 ? ROLE_FOLLOWER : ROLE_SEEKING;
 }
 
 static void role_observe(struct step *step, uint16_t queue, enum broker_role role, uint64_t term)
@@ -107,6 +107,7 @@ static void role_observe(struct step *step, uint16_t queue, enum broker_role rol
 static void lead_begin(struct step *step, uint16_t queue, uint64_t last)
 {
     struct quorum *quorum = quorum_at(step->node, queue);
+    CHECK(leadership_at(step->node, queue)->stage < LEAD_ACTIVE);
     quorum->entered = quorum->committed;
     queue_at(step->node, queue)->doubted = last;
     leadership_at(step->node, queue)->next_place = last + 1;
@@ -121,13 +122,13 @@ static void lead_hand_over(struct step *step, uint16_t queue)
     struct node *node = step->node;
     struct quorum *quorum = quorum_at(node, queue);
     struct leadership *leadership = leadership_at(node, queue);
-    if (!leadership->accepts && !quorum->unsure)
+    if (!leadership->accepts && !quorum->lost_connection)
         return;
     if (leadership->accepts && quorum->awaited + 1 < leadership->next_place &&
         leadership->committed + 1 < leadership->next_place)
         quorum_propose_nothing(step, queue);
-    quorum->leaves = 0;
-    if (!quorum->unsure && raft_hand_over(quorum_raft(node, quorum)))
+    quorum->hands_over = 0;
+    if (!quorum->lost_connection && raft_hand_over(quorum_raft(node, quorum)))
         leadership->accepts = 0;
     work_add(node, WORK_REVIEW, queue);
 }
@@ -149,20 +150,21 @@ static void lead_review(struct step *step, uint16_t queue, const struct raft_vie
 {
     struct node *node = step->node;
     struct quorum *quorum = quorum_at(node, queue);
+    CHECK(view->role == RAFT_LEADER && view->leader == 1 + node->node);
     bool begins = leadership_at(node, queue)->stage < LEAD_ACTIVE;
     if (begins) {
         lead_begin(step, queue, view->last);
-        role_observe(step, queue, ROLE_PRIMARY, view->term);
+        role_observe(step, queue, ROLE_LEADER, view->term);
     }
-    mark_if(&node->marks, MARK_LEADER_PAUSES, quorum->unsure);
-    mark_if(&node->marks, MARK_LEADER_RESUMES, !quorum->unsure && quorum->role == ROLE_SEEKING);
-    role_observe(step, queue, quorum->unsure ? ROLE_SEEKING : ROLE_PRIMARY, view->term);
-    bool serves = !quorum->unsure && !view->leaves;
+    mark_if(&node->marks, MARK_LEADER_PAUSES, quorum->lost_connection);
+    mark_if(&node->marks, MARK_LEADER_RESUMES, !quorum->lost_connection && quorum->role == ROLE_SEEKING);
+    role_observe(step, queue, quorum->lost_connection ? ROLE_SEEKING : ROLE_LEADER, view->term);
+    bool serves = !quorum->lost_connection && !view->leaves;
     leadership_set(node, queue, serves ? LEAD_SERVING : LEAD_ACTIVE, view->leader, view->term);
     lead_advance(node, queue, quorum_raft(node, quorum), view->leaves);
     if (quorum->has_roster)
         roster_lead_review(step, queue);
-    if (quorum->leaves)
+    if (quorum->hands_over)
         lead_hand_over(step, queue);
 }
 
@@ -171,7 +173,7 @@ static void timer_review(struct node *node, uint16_t queue, const struct raft_vi
     struct quorum *quorum = quorum_at(node, queue);
     bool anew, wants = raft_wants_timer(quorum_raft(node, quorum), &anew);
     if (view->role == RAFT_LEADER && !view->leaves)
-        wants = quorum->unsure && (node->open & quorum->replicas) != 0;
+        wants = quorum->lost_connection && (node->open & quorum->replicas) != 0;
     if (trusted_leader(node, view) != 0)
         quorum->suspects = 0;
     node->election_anew |= anew;
@@ -202,7 +204,7 @@ static void lead_end(struct node *node, uint16_t queue)
     mark_if(&node->marks, MARK_DEPOSED_BEFORE_SERVING, leadership_at(node, queue)->stage == LEAD_ELECTED);
     leadership_set(node, queue, LEAD_NONE, 0, 0);
     quorum->entered = (struct senders){0};
-    quorum->awaited = quorum->unsure = quorum->leaves = 0;
+    quorum->awaited = quorum->lost_connection = quorum->hands_over = 0;
     if (quorum->has_roster)
         roster_lead_end(node, queue);
 }
@@ -223,9 +225,9 @@ static void quorum_review(struct step *step, uint16_t queue)
         work_add(node, WORK_REVIEW, queue);
     }
     quorum_copy_review(step, queue);
-    quorum->unsure = quorum->unsure && view.role == RAFT_LEADER && !raft_reaches_majority(raft);
+    quorum->lost_connection = quorum->lost_connection && view.role == RAFT_LEADER && !raft_reaches_majority(raft);
     enum broker_role role = role_of(node, quorum, &view);
-    if (role == ROLE_PRIMARY) {
+    if (role == ROLE_LEADER) {
         lead_review(step, queue, &view);
     } else {
         role_observe(step, queue, role, view.term);
@@ -256,7 +258,7 @@ static void quorum_peer(struct node *node, uint16_t queue, uint16_t peer, enum p
         raft_suspect(raft, peer, event == PEER_SUSPECTED);
     } else {
         raft_disconnected(raft, peer);
-        quorum->unsure = 1;
+        quorum->lost_connection = 1;
     }
     work_add(node, WORK_REVIEW, queue);
 }
@@ -269,11 +271,11 @@ static bool is_routine(const struct node *node, uint16_t queue, uint16_t peer, c
         return false;
     if (message->kind == RAFT_ENTRY)
         return leadership->leader == 1 + peer;
-    return message->kind == RAFT_APPENDED && leadership->stage == LEAD_SERVING && !quorum_at(node, queue)->leaves &&
+    return message->kind == RAFT_APPENDED && leadership->stage == LEAD_SERVING && !quorum_at(node, queue)->hands_over &&
            leadership->hidden == 0;
 }
 
-static void message_receive(struct step *step, uint16_t queue, uint16_t peer, const struct raft_message *message)
+static void raft_message_receive(struct step *step, uint16_t queue, uint16_t peer, const struct raft_message *message)
 {
     struct node *node = step->node;
     struct raft *raft = quorum_raft(node, quorum_at(node, queue));
@@ -293,38 +295,48 @@ static void message_receive(struct step *step, uint16_t queue, uint16_t peer, co
     peers_send(node, queue);
 }
 
+/* Whether a node with a full memory refuses this message. A copy cannot succeed there, so it does not begin either. */
+static bool needs_memory(const struct quorum_message *message)
+{
+    if (message->kind == QUORUM_RAFT)
+        return message->raft.kind == RAFT_ENTRY && quorum_entry_of(&message->raft.entry).change.kind == QUORUM_ENTER;
+    return message->kind == QUORUM_COPY_BEGIN || message->kind == QUORUM_COPY_MESSAGE ||
+           message->kind == QUORUM_COPY_END;
+}
+
 static bool quorum_receive(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame)
 {
     struct node *node = step->node;
-    struct raft_message message;
-    if (pool_is_full(&node->pool) && (frame->kind == FRAME_COPY || frame_has_message(frame))) {
+    struct quorum_message message;
+    CHECK(peer < node->nodes && peer != node->node);
+    if (!quorum_decode(frame, &message))
+        return false;
+    if (pool_is_full(&node->pool) && needs_memory(&message)) {
         node->full = 1;
         return false;
     }
     if (bitset_has(work_set(node, WORK_REVIEW), queue))
         quorum_review(step, queue);
-    if (raft_frame_is(frame)) {
-        raft_frame_read(frame, &message);
-        message_receive(step, queue, peer, &message);
-        return true;
+    if (message.kind == QUORUM_RAFT) {
+        raft_message_receive(step, queue, peer, &message.raft);
+    } else {
+        quorum_copy_receive(step, queue, peer, &message);
+        quorum_review(step, queue);
     }
-    bool fits = quorum_copy_receive(step, queue, peer, frame);
-    quorum_review(step, queue);
-    return fits;
+    return true;
 }
 
 static bool quorum_send(struct step *step, uint16_t queue, uint16_t peer)
 {
     struct node *node = step->node;
     struct raft *raft = quorum_raft(node, quorum_at(node, queue));
-    struct raft_message message;
-    if (!raft_next_message(raft, &node->pool.arena, peer, &message)) {
+    struct quorum_message message;
+    if (!raft_next_message(raft, &node->pool.arena, peer, &message.raft)) {
         node->marks |= raft_take_marks(raft);
         return quorum_copy_send(step, queue, peer);
     }
-    struct broker_output *output = step_output(step, OUTPUT_SEND);
-    output->connection = peer_slot(node, peer);
-    raft_frame_write(&message, queue, &output->u.frame);
+    message.kind = QUORUM_RAFT;
+    quorum_encode(&message, queue, frame_for_peer(step, peer));
     return true;
 }
 
@@ -340,7 +352,7 @@ static void quorum_synced(struct node *node, uint16_t queue)
     raft_synced(raft, &node->pool.arena);
     if (!raft_wants_sync(raft))
         work_done(node, WORK_SYNC, queue);
-    if (quorum->role == ROLE_BACKUP)
+    if (quorum->role == ROLE_FOLLOWER)
         peers_send(node, queue);
     else
         work_add(node, WORK_REVIEW, queue);
@@ -363,7 +375,7 @@ static void quorum_timeout(struct node *node, uint16_t queue)
 
 static void quorum_hand_over(struct node *node, uint16_t queue)
 {
-    quorum_at(node, queue)->leaves = 1;
+    quorum_at(node, queue)->hands_over = 1;
     work_add(node, WORK_REVIEW, queue);
 }
 
@@ -375,11 +387,11 @@ static void quorum_view(const struct node *node, uint16_t queue, struct queue_vi
     struct raft_view raft = raft_view(quorum_raft(node, quorum), &node->pool.arena);
     view->role = quorum->booted ? (uint8_t)role_of(node, quorum, &raft) : ROLE_NONE;
     view->epoch = raft.term;
-    view->in_sync = view->role == ROLE_PRIMARY ? quorum->replicas : 0;
-    view->paused = view->role == ROLE_PRIMARY && quorum->unsure;
-    view->leaves = quorum->leaves || raft.leaves;
+    view->in_sync = view->role == ROLE_LEADER ? quorum->replicas : 0;
+    view->paused = view->role == ROLE_LEADER && quorum->lost_connection;
+    view->leaves = quorum->hands_over || raft.leaves;
     view->pending = quorum_pinned(node, queue);
-    view->crowded = view->role == ROLE_PRIMARY && raft_wants_room(quorum_raft(node, quorum));
+    view->crowded = view->role == ROLE_LEADER && raft_wants_room(quorum_raft(node, quorum));
 }
 
 static void quorum_end(struct node *node, uint16_t queue)

@@ -1,25 +1,45 @@
-/* A quorum queue is a Raft group (models/raft) whose entries are the effects of the leader's commands. Its replicated
- * state consists of the messages, their delivery counts, the node whose consumer holds each of them, the number of
- * publishes of each node, and the consumers (quorum_roster.h). Private to this folder.
+/* A quorum queue is a Raft group (models/raft). Private to this folder.
  *
- * Each replica performs an entry when it writes it. Confirms and deliveries wait until their entry is committed. A
- * removed message stays as GONE until then, so that each entry can be undone. The place of a message is the index of
- * the entry that added it.
+ * The leader applies a command to its queue, and appends the effect to Raft's log as an entry (union quorum_entry). The
+ * replicated state consists of the messages, their delivery counts, the node whose consumer holds each message, the
+ * number of publishes of each node, and the consumers (quorum_roster.h). The place of a message is the index of the
+ * entry that added it.
+ *
+ * Unlike in the Raft paper, a replica performs an entry when it writes it, and does not wait for the commit. Only
+ * confirms and deliveries wait. So a replica must be able to undo each uncommitted entry, and it keeps a removed
+ * message as GONE until the removal is committed.
+ *
+ * In this example, 1.3 stands for entry 3 of term 1, and (a) for a message that is GONE. n1 leads term 1, and n3
+ * behaves like n2.
+ *
+ *                                                         log of n1     messages   log of n2     messages
+ *   a is published: 1.1 is ENTER a                        1.1           a
+ *   n2 writes 1.1. It is committed, and a is confirmed    1.1           a          1.1           a
+ *   a is delivered: 1.2 is STATUS of place 1              1.1 1.2       a          1.1 1.2       a
+ *   n1 loses its connections to n2 and n3, and
+ *   the consumer acknowledges a: 1.3 is LEAVE place 1     1.1 1.2 1.3   (a)        1.1 1.2       a
+ *   n2 is elected, and begins term 2 with 2.3             1.1 1.2 1.3   (a)        1.1 1.2 2.3   a
+ *   n1 connects again, and undoes 1.3                     1.1 1.2       a          1.1 1.2 2.3   a
+ *   n1 writes 2.3                                         1.1 1.2 2.3   a          1.1 1.2 2.3   a
+ *
+ * The acknowledgement is lost, so a consumer gets the message a again.
  *
  * The snapshot is not a file. It consists of the records of the node's log that are still needed:
  *
- *   RAFT_ENTRY                an entry. If it adds a message, it is the record of that message
- *   MESSAGE, FAILURE, SETTLE  see models/store/log.h: a moved message, a part of a copy, or an undo (RECORD_UNDO)
+ *   RAFT_ENTRY                an entry. If it adds a message, it is also the record of that message
+ *   MESSAGE, FAILURE, SETTLE  a moved message, a part of a copy, or an undo (RECORD_UNDO); see models/store/log.h
  *   RAFT_VOTE                 term and vote
- *   SENDERS, RAFT_START       Raft's log begins behind this entry, with these numbers of publishes (in `message`)
+ *   SENDERS, RAFT_START       Raft's log begins behind this entry, with these numbers of publishes
  *
- * Each record sets a message to a state, so a recovery can repeat them from any point of the log. To move its pin, a
- * queue writes VOTE, SENDERS, START, its uncommitted entries (RECORD_REPEATED) and its roster again.
+ * Each record sets a message to a state, so a recovery can repeat the records from any point of the log. Before the
+ * node trims its log, the queue writes a checkpoint: it repeats VOTE, SENDERS, START, its uncommitted entries
+ * (RECORD_REPEATED) and its roster.
  *
- *   quorum.c          roles, events and frames
- *   quorum_entries.c  entries are proposed, performed, committed and undone
- *   quorum_disk.c     checkpoints and recovery
- *   quorum_copy.c     the snapshot travels to a follower */
+ *   quorum.c            roles, events and messages
+ *   quorum_entries.c    entries are proposed, performed, committed and undone
+ *   quorum_disk.c       checkpoints and recovery
+ *   quorum_copy.c       a follower that has missed too many entries gets a copy of the snapshot
+ *   quorum_roster.c     the replicated consumers; quorum_consumers.c is the leader's side */
 #ifndef CRASHQ_REPLICATION_QUORUM_H
 #define CRASHQ_REPLICATION_QUORUM_H
 
@@ -27,18 +47,12 @@
 
 #include "models/base/seqset.h"
 #include "models/contract/quorum_entry.h"
-#include "models/node/raft_io.h"
 #include "models/replication/mode.h"
-
-struct senders {
-    uint16_t publishes[NODES_MAX]; /* by node, modulo 2^16 */
-};
-static_assert(sizeof(struct senders) == sizeof(struct message), "it takes the place of a message");
 
 enum copy_phase {
     COPY_NONE,
     COPY_OFFERED, /* follower: it must answer */
-    COPY_WANTED,  /* the first frame is next */
+    COPY_WANTED,  /* QUORUM_COPY_BEGIN is next */
     COPY_FLOWS,
     COPY_SWEEPS, /* follower: it removes the messages that the copy does not contain */
 };
@@ -70,17 +84,17 @@ struct quorum {
     uint32_t raft;
     uint32_t term; /* of `role` */
     uint16_t replicas, founder;
-    uint16_t copies;    /* leader: bit per follower with an outgoing copy */
-    uint8_t role;       /* enum broker_role, as last observed */
-    uint8_t stride;     /* removals get no fsync of their own, unless their index is a multiple of this power of two */
-    uint8_t found;      /* a recovery has read a vote */
-    uint8_t booted;     /* the first review is over */
-    uint8_t suspects;   /* a failure detector took its leader, and the wait for this is not over */
-    uint8_t unsure;     /* leader: it has lost a connection since it last reached a majority */
-    uint8_t leaves;     /* leader: it will hand over as soon as it can */
-    uint8_t has_roster; /* a struct roster follows `outgoing` */
-    uint8_t silent;     /* 1 + its leader, if a suspicion began while it followed this one */
-    uint8_t forgetful;  /* it commits entries before their fsync, so a new leader can lack them */
+    uint16_t copies;  /* leader: bit per follower with an outgoing copy */
+    uint8_t role;     /* enum broker_role, as last observed */
+    uint8_t stride;   /* removals get no fsync of their own, unless their index is a multiple of this power of two */
+    uint8_t found;    /* a recovery has read a vote */
+    uint8_t booted;   /* the first review is over */
+    uint8_t suspects; /* a failure detector took its leader, and the wait for this is not over */
+    uint8_t lost_connection; /* leader: since it last reached a majority */
+    uint8_t hands_over;      /* leader: it will hand over as soon as it can */
+    uint8_t has_roster;      /* a struct roster follows `outgoing` */
+    uint8_t silent;          /* 1 + its leader, if a suspicion began while it followed this one */
+    uint8_t forgetful;       /* it commits entries before their fsync, so a new leader can lack them */
     uint8_t reserved[8];
     struct outgoing_copy outgoing[]; /* by node */
 };
@@ -128,7 +142,7 @@ void quorum_recovered(struct node *node, uint16_t queue, bool first);
 /* quorum_copy.c */
 void quorum_copies_pass(struct quorum *quorum, uint64_t index, const union quorum_entry *entry); /* it is committed */
 bool quorum_copy_send(struct step *step, uint16_t queue, uint16_t peer);
-bool quorum_copy_receive(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame);
+void quorum_copy_receive(struct step *step, uint16_t queue, uint16_t peer, const struct quorum_message *message);
 void quorum_copy_review(struct step *step, uint16_t queue);
 
 #endif

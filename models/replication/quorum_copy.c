@@ -1,17 +1,17 @@
-/* The snapshot of a quorum queue travels to a follower that needs entries which the leader has forgotten. It contains
- * the committed state, as a difference to that of the follower:
+/* A follower that needs entries which the leader has forgotten gets a copy of the snapshot. The copy contains the
+ * committed state, as a difference to the state of the follower. messages.h describes the members of these messages:
  *
- *   COPY_OFFERED      the leader's log starts behind entry `tag` of term `hint`
- *   COPY_WANTED       the follower has undone its uncommitted entries, and knows the places up to `tag`
- *   COPY with FIRST   the copy begins, or begins again
- *   KEEP              the known messages from place `hint` to place `tag` still exist and were never delivered
- *   COPY              the message at place `hint`, with the status `count`
- *   SHIP              the copied message at place `hint` has the status `count` now, or has left (SETTLE)
- *   COPY_CONSUMER     the consumer `hint` has the rank `tag` now; 0: it is gone
- *   COPY with LAST    the copy corresponds to entry `tag` of term `count`. message: struct senders
+ *   leader -> follower   COPY_OFFER      the leader's log starts behind this entry
+ *   follower -> leader   COPY_REQUEST    the follower has undone its uncommitted entries, and knows these places
+ *   leader -> follower   COPY_BEGIN      the copy begins, or begins again
+ *                        COPY_KEEP       the known messages at these places still exist and were never delivered
+ *                        COPY_MESSAGE    any other message, with its status
+ *                        COPY_CHANGE     a message that was copied has another status now, or has left
+ *                        COPY_CONSUMER   a consumer has this rank now, or is gone
+ *                        COPY_END        the copy corresponds to this entry
  *
- * The queue goes on meanwhile. If the leader forgets a change before it could send it, the copy begins again, with KEEP
- * for the places that were copied. At the end, the follower removes the messages at all other places. */
+ * The leader serves clients meanwhile. If it forgets a change before it could send it, the copy begins again, with
+ * COPY_KEEP for the places that were copied. At the end, the follower removes the messages at all other places. */
 #include "models/replication/quorum_roster.h"
 
 /* ---- the leader ---- */
@@ -56,54 +56,63 @@ static uint64_t undelivered_end(const struct pool *pool, const struct queue *que
     return place;
 }
 
-static bool next_message(const struct node *node, const struct raft *raft, struct outgoing_copy *copy,
-                         struct frame *frame)
+static bool next_message(const struct node *node, uint16_t queue, uint16_t peer, struct quorum_message *ret_message)
 {
-    const struct omap *index = &queue_at(node, frame->queue)->index;
+    const struct raft *raft = quorum_raft(node, quorum_at(node, queue));
+    struct outgoing_copy *copy = &quorum_at(node, queue)->outgoing[peer];
+    const struct omap *index = &queue_at(node, queue)->index;
     struct entry_ref ref;
     uint64_t place;
     if (!omap_ceiling(&node->pool.arena, index, copy->copied + 1, &place, &ref.at) || place > raft_applied(raft))
         return false;
-    frame->hint = copy->copied = place;
-    frame->count = committed_status(node, raft, entry_at(&node->pool, ref));
-    if (place <= copy->known && frame->count == 0) {
-        frame->kind = FRAME_KEEP;
-        frame->tag = copy->copied = undelivered_end(&node->pool, queue_at(node, frame->queue), place, copy->known);
+    const struct entry *entry = entry_at(&node->pool, ref);
+    uint32_t status = committed_status(node, raft, entry);
+    if (place <= copy->known && status == 0) {
+        copy->copied = undelivered_end(&node->pool, queue_at(node, queue), place, copy->known);
+        ret_message->kind = QUORUM_COPY_KEEP;
+        ret_message->copy_keep = (struct copy_keep){.first_place = place, .last_place = copy->copied};
     } else {
-        frame->message = entry_copy(&node->pool, entry_at(&node->pool, ref));
+        copy->copied = place;
+        ret_message->kind = QUORUM_COPY_MESSAGE;
+        ret_message->copy_message =
+            (struct quorum_copy_message){.place = place, .status = status, .message = entry_copy(&node->pool, entry)};
     }
     return true;
 }
 
-static bool consumer_frame(const struct node *node, uint64_t name, struct frame *frame)
+static void consumer_compose(const struct node *node, uint16_t queue, uint64_t name, struct quorum_message *ret_message)
 {
-    frame->kind = FRAME_COPY_CONSUMER;
-    frame->hint = name;
-    frame->tag = roster_rank(node, frame->queue, name);
+    ret_message->kind = QUORUM_COPY_CONSUMER;
+    ret_message->copy_consumer = (struct quorum_copy_consumer){.name = name, .rank = roster_rank(node, queue, name)};
+}
+
+static bool next_consumer(const struct node *node, uint16_t queue, uint16_t peer, struct quorum_message *ret_message)
+{
+    if (!quorum_at(node, queue)->has_roster)
+        return false;
+    uint64_t *name = &roster_at(node, queue)->copied[peer];
+    if (roster_next(node, queue, name) == 0)
+        return false;
+    consumer_compose(node, queue, (*name)++, ret_message);
     return true;
 }
 
-static bool next_consumer(const struct node *node, uint16_t peer, struct frame *frame)
+static bool next_change(const struct node *node, uint16_t queue, uint16_t peer, struct quorum_message *ret_message)
 {
-    if (!quorum_at(node, frame->queue)->has_roster)
-        return false;
-    uint64_t *name = &roster_at(node, frame->queue)->copied[peer];
-    return roster_next(node, frame->queue, name) != 0 && consumer_frame(node, (*name)++, frame);
-}
-
-static bool next_change(const struct node *node, const struct raft *raft, struct outgoing_copy *copy,
-                        struct frame *frame)
-{
+    const struct raft *raft = quorum_raft(node, quorum_at(node, queue));
+    struct outgoing_copy *copy = &quorum_at(node, queue)->outgoing[peer];
     while (copy->next <= raft_applied(raft)) {
         union quorum_entry entry = quorum_entry_of(raft_entry_at(raft, &node->pool.arena, copy->next++));
         if (!copy_needs(copy, &entry))
             continue;
-        if (entry_is_of_consumer(&entry))
-            return consumer_frame(node, entry.change.place - QUORUM_CONSUMER, frame);
-        frame->kind = FRAME_SHIP;
-        frame->flags = entry.change.kind == QUORUM_LEAVE ? FRAME_SETTLE : FRAME_REQUEUE;
-        frame->hint = entry.change.place;
-        frame->count = entry.change.status;
+        if (entry_is_of_consumer(&entry)) {
+            consumer_compose(node, queue, entry.change.place - QUORUM_CONSUMER, ret_message);
+        } else {
+            ret_message->kind = QUORUM_COPY_CHANGE;
+            ret_message->copy_change = (struct quorum_copy_change){.place = entry.change.place,
+                                                                   .status = entry.change.status,
+                                                                   .removed = entry.change.kind == QUORUM_LEAVE};
+        }
         return true;
     }
     return false;
@@ -115,25 +124,24 @@ static void outgoing_end(struct quorum *quorum, uint16_t peer)
     quorum->copies &= (uint16_t) ~(1U << peer);
 }
 
-static void next_frame(const struct node *node, uint16_t peer, struct frame *frame)
+static void next_part(const struct node *node, uint16_t queue, uint16_t peer, struct quorum_message *ret_message)
 {
-    struct quorum *quorum = quorum_at(node, frame->queue);
+    struct quorum *quorum = quorum_at(node, queue);
     const struct raft *raft = quorum_raft(node, quorum);
     struct outgoing_copy *copy = &quorum->outgoing[peer];
     uint64_t applied = raft_applied(raft);
-    frame->kind = FRAME_COPY;
+    CHECK(raft_is_offered(raft, peer));
     if (copy->phase == COPY_WANTED || (copy->next <= applied && !raft_entry_at(raft, &node->pool.arena, copy->next))) {
         uint64_t known = copy->copied > copy->known ? copy->copied : copy->known;
         *copy = (struct outgoing_copy){.phase = COPY_FLOWS, .next = applied + 1, .known = known <= applied ? known : 0};
-        frame->flags = FRAME_FIRST;
+        ret_message->kind = QUORUM_COPY_BEGIN;
         if (quorum->has_roster)
-            roster_at(node, frame->queue)->copied[peer] = 0;
-    } else if (!next_change(node, raft, copy, frame) && !next_message(node, raft, copy, frame) &&
-               !next_consumer(node, peer, frame)) {
-        frame->flags = FRAME_LAST;
-        frame->tag = applied;
-        frame->count = (uint32_t)raft_applied_term(raft, &node->pool.arena);
-        memcpy(&frame->message, &quorum->committed, sizeof frame->message);
+            roster_at(node, queue)->copied[peer] = 0;
+    } else if (!next_change(node, queue, peer, ret_message) && !next_message(node, queue, peer, ret_message) &&
+               !next_consumer(node, queue, peer, ret_message)) {
+        ret_message->kind = QUORUM_COPY_END;
+        ret_message->copy_end.last = (struct position){raft_applied_term(raft, &node->pool.arena), applied};
+        ret_message->copy_end.senders = quorum->committed;
         outgoing_end(quorum, peer);
     }
 }
@@ -148,22 +156,22 @@ bool quorum_copy_send(struct step *step, uint16_t queue, uint16_t peer)
     if (!offers && quorum->outgoing[peer].phase < COPY_WANTED && quorum->incoming.phase != COPY_OFFERED)
         return false;
     struct raft_view view = raft_view(raft, &node->pool.arena);
-    struct frame frame = {.queue = queue, .term = view.term};
+    struct quorum_message message = {.term = view.term};
     if (offers) {
-        frame.kind = FRAME_COPY_OFFERED;
-        raft_offer_copy(raft, peer, &frame.tag, &frame.hint);
+        message.kind = QUORUM_COPY_OFFER;
+        raft_offer_copy(raft, peer, &message.copy_offer.start.index, &message.copy_offer.start.term);
         quorum->outgoing[peer] = (struct outgoing_copy){.phase = COPY_OFFERED};
         quorum->copies |= (uint16_t)(1U << peer);
     } else if (raft_is_offered(raft, peer)) {
-        next_frame(node, peer, &frame);
+        next_part(node, queue, peer, &message);
     } else if (view.leader == 1 + peer && raft_awaits_copy(raft) && !raft_must_undo(raft)) {
-        frame.kind = FRAME_COPY_WANTED;
-        frame.tag = quorum->incoming.known;
+        message.kind = QUORUM_COPY_REQUEST;
+        message.copy_request.known_place = quorum->incoming.known;
         quorum->incoming.phase = COPY_WANTED;
     } else {
         return false;
     }
-    step_send(step, peer_slot(node, peer), &frame);
+    quorum_encode(&message, queue, frame_for_peer(step, peer));
     return true;
 }
 
@@ -185,47 +193,65 @@ static void status_receive(struct step *step, struct entry_ref ref, uint32_t sta
     log_append_entry(step, RECORD_FAILURE, ref, 0, 0);
 }
 
-static void message_receive(struct step *step, struct entry_ref ref, const struct frame *frame)
+static void message_receive(struct step *step, uint16_t queue, const struct quorum_copy_message *copied)
 {
     struct pool *pool = &step->node->pool;
-    if (ref.at != 0 && message_same(content_at(pool, entry_at(pool, ref)->content), &frame->message)) {
-        status_receive(step, ref, frame->count);
+    struct entry_ref ref = queue_find(pool, queue_at(step->node, queue), copied->place);
+    if (ref.at != 0 && message_same(content_at(pool, entry_at(pool, ref)->content), &copied->message)) {
+        status_receive(step, ref, copied->status);
         return;
     }
     if (ref.at != 0)
         quorum_discard(step, ref, 0, 0);
-    ref = queue_insert(pool, queue_at(step->node, frame->queue), content_new(pool, &frame->message), frame->hint,
-                       frame->count);
+    ref = queue_insert(pool, queue_at(step->node, queue), content_new(pool, &copied->message), copied->place,
+                       copied->status);
     log_append_entry(step, RECORD_MESSAGE, ref, 0, 0);
     step_observe(step, OBSERVE_APPENDED, entry_at(pool, ref));
 }
 
-static void part_receive(struct step *step, struct quorum *quorum, const struct frame *frame)
+static void change_receive(struct step *step, uint16_t queue, const struct quorum_copy_change *change)
+{
+    struct entry_ref ref = queue_find(&step->node->pool, queue_at(step->node, queue), change->place);
+    mark_hit(&step->node->marks, MARK_CHANGE_DURING_COPY);
+    if (ref.at != 0 && change->removed)
+        quorum_discard(step, ref, 0, 0);
+    else if (ref.at != 0)
+        status_receive(step, ref, change->status);
+}
+
+static void part_receive(struct step *step, uint16_t queue, const struct quorum_message *message)
 {
     struct node *node = step->node;
+    struct quorum *quorum = quorum_at(node, queue);
     struct incoming_copy *copy = &quorum->incoming;
-    struct entry_ref ref = queue_find(&node->pool, queue_at(node, frame->queue), frame->hint);
-    if (frame->kind == FRAME_SHIP) {
-        mark_hit(&node->marks, MARK_CHANGE_DURING_COPY);
-        if (ref.at != 0 && (frame->flags & FRAME_SETTLE))
-            quorum_discard(step, ref, 0, 0);
-        else if (ref.at != 0)
-            status_receive(step, ref, frame->count);
-    } else if (frame->kind == FRAME_COPY_CONSUMER) {
-        CHECK(quorum->has_roster);
-        roster_copy_receive(step, frame);
-    } else if (frame->kind == FRAME_KEEP) {
+    CHECK(copy->phase == COPY_FLOWS);
+    if (message->kind == QUORUM_COPY_CHANGE) {
+        change_receive(step, queue, &message->copy_change);
+    } else if (message->kind == QUORUM_COPY_CONSUMER) {
+        roster_copy_receive(step, queue, &message->copy_consumer);
+    } else if (message->kind == QUORUM_COPY_KEEP) {
+        const struct copy_keep *keep = &message->copy_keep;
         mark_hit(&node->marks, MARK_COPY_KEEPS);
-        CHECK(seqset_append(&node->pool.arena, &copy->kept, frame->hint, frame->tag));
-    } else if (frame->flags & FRAME_LAST) {
-        copy->phase = COPY_SWEEPS;
-        copy->index = frame->tag;
-        copy->term = frame->count;
-        memcpy(&quorum->committed, &frame->message, sizeof quorum->committed);
+        CHECK(seqset_append(&node->pool.arena, &copy->kept, keep->first_place, keep->last_place));
+    } else if (message->kind == QUORUM_COPY_MESSAGE) {
+        CHECK(seqset_append(&node->pool.arena, &copy->kept, message->copy_message.place, message->copy_message.place));
+        message_receive(step, queue, &message->copy_message);
     } else {
-        CHECK(seqset_append(&node->pool.arena, &copy->kept, frame->hint, frame->hint));
-        message_receive(step, ref, frame);
+        CHECK(message->kind == QUORUM_COPY_END);
+        copy->phase = COPY_SWEEPS;
+        copy->index = message->copy_end.last.index;
+        copy->term = (uint32_t)message->copy_end.last.term;
+        quorum->committed = message->copy_end.senders;
     }
+}
+
+static void begin_receive(struct step *step, uint16_t queue)
+{
+    struct quorum *quorum = quorum_at(step->node, queue);
+    mark_if(&step->node->marks, MARK_COPY_OVERTAKEN, quorum->incoming.phase == COPY_FLOWS);
+    if (quorum->has_roster)
+        roster_copy_begin(step, queue);
+    incoming_reset(step->node, quorum, COPY_FLOWS);
 }
 
 /* The places whose messages are those of the leader, if it still has them. A forgetful queue can have given a committed
@@ -236,44 +262,43 @@ static uint64_t places_known(const struct node *node, const struct quorum *quoru
     return quorum->forgetful && raft_applied_term(raft, &node->pool.arena) != start_term ? 0 : raft_applied(raft);
 }
 
-/* Frames of an earlier offer, term or leader have no effect. */
-bool quorum_copy_receive(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame)
+static void offer_receive(struct node *node, uint16_t queue, const struct quorum_copy_offer *offer)
+{
+    struct quorum *quorum = quorum_at(node, queue);
+    struct raft *raft = quorum_raft(node, quorum);
+    bool voided = raft_view(raft, &node->pool.arena).voided;
+    if (!raft_accept_copy(raft, &node->pool.arena, offer->start.index, offer->start.term))
+        return;
+    mark_hit(&node->marks, MARK_COPY_BEGINS);
+    incoming_reset(node, quorum, COPY_OFFERED);
+    quorum->incoming.known = voided ? 0 : places_known(node, quorum, offer->start.term);
+}
+
+/* Messages of an earlier offer, term or leader have no effect. */
+void quorum_copy_receive(struct step *step, uint16_t queue, uint16_t peer, const struct quorum_message *message)
 {
     struct node *node = step->node;
     struct quorum *quorum = quorum_at(node, queue);
     struct raft *raft = quorum_raft(node, quorum);
     struct raft_view view = raft_view(raft, &node->pool.arena);
-    bool of_leader = frame->term == view.term && view.leader == 1 + peer;
-    switch (frame->kind) {
-    case FRAME_COPY_WANTED:
-        if (frame->term == view.term && quorum->outgoing[peer].phase == COPY_OFFERED)
-            quorum->outgoing[peer] = (struct outgoing_copy){.phase = COPY_WANTED, .known = frame->tag};
-        return true;
-    case FRAME_COPY_OFFERED:
-        if (of_leader && raft_accept_copy(raft, &node->pool.arena, frame->tag, frame->hint)) {
-            mark_hit(&node->marks, MARK_COPY_BEGINS);
-            incoming_reset(node, quorum, COPY_OFFERED);
-            quorum->incoming.known = view.voided ? 0 : places_known(node, quorum, frame->hint);
-        }
-        return true;
-    case FRAME_COPY:
-    case FRAME_COPY_CONSUMER:
-    case FRAME_KEEP:
-    case FRAME_SHIP:
-        if (!of_leader || !raft_awaits_copy(raft) || raft_must_undo(raft))
-            return true;
-        mark_if(&node->marks, MARK_COPY_OVERTAKEN,
-                (frame->flags & FRAME_FIRST) && quorum->incoming.phase == COPY_FLOWS);
-        if ((frame->flags & FRAME_FIRST) && quorum->has_roster)
-            roster_copy_begin(step, queue);
-        if (frame->flags & FRAME_FIRST)
-            incoming_reset(node, quorum, COPY_FLOWS);
-        else if (quorum->incoming.phase == COPY_FLOWS)
-            part_receive(step, quorum, frame);
-        return true;
-    default:
-        return false;
+    CHECK(message->kind != QUORUM_RAFT);
+    if (message->term != view.term)
+        return;
+    if (message->kind == QUORUM_COPY_REQUEST) {
+        struct outgoing_copy *copy = &quorum->outgoing[peer];
+        if (copy->phase == COPY_OFFERED)
+            *copy = (struct outgoing_copy){.phase = COPY_WANTED, .known = message->copy_request.known_place};
+        return;
     }
+    if (view.leader != 1 + peer)
+        return;
+    bool ready = raft_awaits_copy(raft) && !raft_must_undo(raft);
+    if (message->kind == QUORUM_COPY_OFFER)
+        offer_receive(node, queue, &message->copy_offer);
+    else if (ready && message->kind == QUORUM_COPY_BEGIN)
+        begin_receive(step, queue);
+    else if (ready && quorum->incoming.phase == COPY_FLOWS)
+        part_receive(step, queue, message);
 }
 
 /* Removes the next message that the copy does not contain. False: there is none. */

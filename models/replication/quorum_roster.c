@@ -98,10 +98,11 @@ void roster_copy_begin(struct step *step, uint16_t queue)
     member_append(step, queue, ROSTER_BEGINS | ROSTER_ENDS, 0, 0);
 }
 
-void roster_copy_receive(struct step *step, const struct frame *frame)
+void roster_copy_receive(struct step *step, uint16_t queue, const struct quorum_copy_consumer *consumer)
 {
-    rank_set(step->node, frame->queue, frame->hint, frame->tag);
-    member_append(step, frame->queue, 0, frame->hint, frame->tag);
+    CHECK(quorum_at(step->node, queue)->has_roster);
+    rank_set(step->node, queue, consumer->name, consumer->rank);
+    member_append(step, queue, 0, consumer->name, consumer->rank);
 }
 
 /* ---- recovery ---- */

@@ -50,7 +50,7 @@ bool roster_save(struct step *step, uint16_t queue); /* the next records of a sn
 void roster_recover(struct node *node, const struct record *record);
 void roster_replay(struct node *node, uint16_t queue, const struct raft_record *start); /* before Raft gets it */
 void roster_copy_begin(struct step *step, uint16_t queue);
-void roster_copy_receive(struct step *step, const struct frame *frame);
+void roster_copy_receive(struct step *step, uint16_t queue, const struct quorum_copy_consumer *consumer);
 void roster_clear(struct node *node, uint16_t queue);
 void roster_move(struct mover *mover, struct roster *roster);
 

@@ -3,7 +3,7 @@
  * One input can concern many queues, such as the loss of a connection between nodes. So events only store the new facts
  * and add the queue to WORK_REVIEW. Frames are not queued: a mode composes each one when the connection has room, and
  * queues take turns. All queues that wait for an election share its timer. */
-#include "models/replication/passive_fall_back.h"
+#include "models/replication/passive.h"
 
 enum { MODE_SINGLE = 1, MODE_PASSIVE, MODE_QUORUM };
 
@@ -137,15 +137,16 @@ void replication_peer(struct node *node, uint16_t peer, enum peer_event event)
 
 bool replication_receive(struct step *step, uint16_t peer, const struct frame *frame)
 {
-    const struct mode *mode = mode_of(step->node, frame->queue);
-    return mode->receive != NULL && mode->receive(step, frame->queue, peer, frame);
+    uint16_t queue = addressed_queue(frame);
+    const struct mode *mode = mode_of(step->node, queue);
+    return mode->receive != NULL && mode->receive(step, queue, peer, frame);
 }
 
 void replication_timer(struct step *step, uint16_t timer)
 {
     struct node *node = step->node;
     if (timer == BROKER_TIMER_SHIP) {
-        primary_timer(step);
+        ship_timer(step);
         return;
     }
     if (timer == BROKER_TIMER_FALL_BACK) {
@@ -251,7 +252,7 @@ void replication_finish(struct step *step)
     node->election = election_arm(step, BROKER_TIMER_ELECTION, WORK_SEEK, node->election, node->election_anew);
     node->suspicion = election_arm(step, BROKER_TIMER_SUSPICION, WORK_SUSPECT, node->suspicion, false);
     node->election_anew = 0;
-    primary_arm(step);
+    ship_arm(step);
 }
 
 /* ---- questions ---- */

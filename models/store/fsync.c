@@ -12,7 +12,7 @@
  *   background  the same, but confirms do not wait for it, and the interval is long
  *   never       messages request none; moved records are treated as with `each`
  *
- * Promises and views of replicated queues do not wait for the interval. Nor does a trim with `background`, because the
+ * Votes and views of replicated queues do not wait for the interval. Nor does a trim with `background`, because the
  * log would grow for minutes. */
 #include "models/store/node.h"
 

@@ -193,9 +193,9 @@ static inline bool position_of(const struct cluster *cluster, uint16_t self, str
         return !view.voided;
     }
     const struct replica *replica = replica_at(node->node, 0);
-    *ret_view = replica->view;
-    return replica->booted && !replica->lost && !replica->unplaced && replica->sweeping == SWEEP_NONE &&
-           replica->view.data_epoch != 0;
+    *ret_view = (struct view){.data_epoch = replica->history.last.term, .data_index = replica->history.last.index};
+    return replica->booted && !replica->disk_lost && !replica->unplaced &&
+           replica_repair_phase(replica) == REPAIR_NONE && replica->history.last.term != 0;
 }
 
 /* Failed deliveries of all messages together. */

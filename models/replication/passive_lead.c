@@ -1,0 +1,284 @@
+/* The leader makes operations and sends them to its followers.
+ *
+ * A replica asks to follow with its position (JOIN). If the leader's history contains that position, the replica
+ * continues behind it. If the operations behind it are not in memory any more, the replica gets a copy of the present
+ * state, as a difference to its own (passive_copy.c). If the replica has operations that the leader lacks, it must
+ * first go back to the last position that both can have (REWIND).
+ *
+ * Operations can be delayed (ship_every_ns, ship_delay_ns). Their times are only compared with each other, never with
+ * the present: a process that was paused arms its timer for times that have passed, and the host fires it at once.
+ *
+ * In ROLE_ELECT, a node notes which replicas ask to follow, and sends them no data yet. */
+#include "models/replication/passive.h"
+
+/* ---- making operations ---- */
+
+/* Decides when the operation may be shipped. */
+static void operation_schedule(struct step *step, uint16_t queue, struct operation *operation)
+{
+    struct replica *replica = replica_at(step->node, queue);
+    struct leader_state *leader = as_leader(replica);
+    int64_t now = step->in->now_ns;
+    if (replica->settings.ship_every_ns > 0)
+        operation->due_ns = now - now % replica->settings.ship_every_ns + replica->settings.ship_every_ns;
+    else if (replica->settings.ship_delay_ns > 0)
+        operation->due_ns = now + replica->settings.ship_delay_ns;
+    if (operation->due_ns == 0) {
+        leader->released++;
+        return;
+    }
+    if (leader->due_ns == 0)
+        leader->due_ns = operation->due_ns;
+    work_add(step->node, WORK_DELAY, queue);
+}
+
+static void lead_add(struct step *step, uint16_t queue, struct operation operation)
+{
+    struct node *node = step->node;
+    struct replica *replica = replica_at(node, queue);
+    CHECK(replica->term <= UINT32_MAX);
+    operation.term = (uint32_t)replica->term;
+    if (operation.kind == OPERATION_BEGIN)
+        as_leader(replica)->released = replica->history.last.index + 1;
+    else
+        operation_schedule(step, queue, &operation);
+    if (replica->settings.fall_back_ns != 0 && operation.kind == OPERATION_ENTER)
+        fall_back_entered(step, queue, &operation);
+    if (replica->history.ring.count == replica->history.ring.capacity)
+        copies_pass(node, queue, history_first(node, queue));
+    history_append(node, queue, &operation);
+    peers_send(node, queue);
+}
+
+/* Followers do not know who holds a message, so a delivery and a return without a failure are no operations. If
+ * consumers must not see uncommitted messages, the place of a message is the number of its operation. */
+struct safety passive_record(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender)
+{
+    (void)sender;
+    struct node *node = step->node;
+    const struct replica *replica = replica_at(node, queue);
+    const struct entry *entry = entry_at(&node->pool, effect->entry);
+    uint64_t index = replica->history.last.index + 1;
+    bool enters = effect->change == CHANGE_ENTERED, leaves = change_removes(effect->change);
+    effect_log(step, effect, index);
+    if (enters && entry->record == 0)
+        view_omit_message(step, queue);
+    effect_observe(step, effect, operation_name(node, queue, index));
+    if (!enters && !leaves && effect->change != CHANGE_FAILED)
+        return (struct safety){0};
+    lead_add(step, queue,
+             (struct operation){.place = entry->place,
+                                .kind = enters   ? OPERATION_ENTER
+                                        : leaves ? OPERATION_LEAVE
+                                                 : OPERATION_FAIL,
+                                .content = content_share(&node->pool, entry->content),
+                                .failures = entry->failures});
+    leadership_at(node, queue)->next_place += enters || replica->settings.delivers_committed;
+    if (leaves)
+        log_forget(node, effect->entry);
+    if (!enters)
+        return (struct safety){0};
+    return (struct safety){.record = fsync_before_confirm(node->log.policy) ? entry->record : 0,
+                           .index = replica->settings.confirm_after == CONFIRM_AFTER_PRIMARY ? 0 : index};
+}
+
+/* The places of a term begin with the number of its first operation. No earlier term has used a higher place,
+ * because each place takes an operation. So places are never used again, although no node remembers all of them. */
+void lead_begin(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    CHECK(replica_at(node, queue)->role == ROLE_ELECT);
+    lead_add(step, queue, (struct operation){.kind = OPERATION_BEGIN});
+    history_observe(step, queue, PLACED_BY_EPOCH);
+    uint64_t place = replica_at(node, queue)->history.last.index + replica_at(node, queue)->settings.delivers_committed;
+    CHECK(replica_last_place(node, queue) < place);
+    leadership_at(node, queue)->next_place = queue_at(node, queue)->doubted = place;
+}
+
+/* ---- replicas that ask to follow, and acknowledge ---- */
+
+void lead_joined(struct node *node, uint16_t queue, uint16_t peer, const struct passive_join *join)
+{
+    const struct replica *replica = replica_at(node, queue);
+    struct remote *remote = remote_at(node, queue, peer);
+    CHECK(role_leads(replica) && join->follows == 1 + node->node);
+    *remote = (struct remote){.notices = remote->notices,
+                              .flags = remote->flags & (REMOTE_HEARD | REMOTE_HAS_LEADER),
+                              .target = replica->history.last.index};
+    if (!(replica->settings.replicas >> peer & 1) ||
+        (!replica->settings.catch_up && !(replica->view.in_sync >> peer & 1)))
+        return;
+    struct position last = join->sender.last;
+    struct position common = join->unplaced ? (struct position){0} : history_common(node, queue, last);
+    if (common.term != 0 && (common.term != last.term || common.index != last.index)) {
+        remote->state = REMOTE_REWINDS;
+        remote->rewind_to = common;
+    } else if (common.term != 0 && last.index + 1 >= history_first(node, queue)) {
+        remote->state = REMOTE_FOLLOWS;
+        remote->next = last.index + 1;
+    } else {
+        remote->state = REMOTE_COPIES;
+        remote->next = replica->history.last.index + 1;
+        remote->known = common.term != 0 ? join->last_place : 0;
+    }
+}
+
+void lead_note_caught_up(struct node *node, uint16_t queue, uint16_t peer)
+{
+    struct remote *remote = remote_at(node, queue, peer);
+    bool outside = !((replica_at(node, queue)->view.in_sync | node->suspected) >> peer & 1);
+    if (outside && remote->state == REMOTE_FOLLOWS && (remote->flags & REMOTE_ACKED) && remote->acked >= remote->target)
+        remote->flags |= REMOTE_CAUGHT_UP;
+}
+
+void lead_acknowledged(struct node *node, uint16_t queue, uint16_t peer, uint64_t term, const struct passive_ack *ack)
+{
+    const struct replica *replica = replica_at(node, queue);
+    struct remote *remote = remote_at(node, queue, peer);
+    if (replica->role != ROLE_LEADER || term != replica->term || remote->state != REMOTE_FOLLOWS ||
+        ack->safe.index >= remote->next)
+        return;
+    if (ack->safe.term != history_term(node, queue, ack->safe.index)) /* it was sent before a copy */
+        return;
+    remote->flags |= REMOTE_ACKED;
+    if (remote->acked < ack->safe.index)
+        remote->acked = ack->safe.index;
+    bool member = (replica->view.in_sync >> peer & 1) != 0;
+    lead_note_caught_up(node, queue, peer);
+    commit_update(node, queue);
+    if (!member || replica->settings.confirm_after == CONFIRM_AFTER_ONE || as_leader(replica)->hands_over)
+        replica_changed(node, queue);
+}
+
+/* ---- sending ---- */
+
+bool lead_has_data(const struct node *node, uint16_t queue, uint16_t peer)
+{
+    const struct replica *replica = replica_at(node, queue);
+    const struct remote *remote = remote_at(node, queue, peer);
+    if (replica->role != ROLE_LEADER || remote->state == REMOTE_WAITS)
+        return false;
+    return remote->state != REMOTE_FOLLOWS || remote->next <= as_leader(replica)->released ||
+           remote->next < history_first(node, queue);
+}
+
+void operation_message(const struct node *node, uint16_t queue, uint64_t index, struct passive_message *ret_message)
+{
+    const struct operation *operation = operation_at(node, queue, index);
+    struct passive_operation *shipped = &ret_message->operation;
+    ret_message->kind = PASSIVE_OPERATION;
+    shipped->position = (struct position){.term = operation->term, .index = index};
+    shipped->kind = (enum operation_kind)operation->kind;
+    shipped->place = operation->place;
+    shipped->message =
+        operation->content.at != 0 ? content_message(&node->pool, operation->content) : (struct message){0};
+    shipped->message.failures = operation->failures;
+}
+
+/* The operations that this follower needs next are not in memory any more. A REWIND to the position that it already has
+ * makes it join again. */
+static void follower_overtaken(struct node *node, uint16_t queue, struct remote *remote)
+{
+    uint64_t index = remote->next - 1, term = history_term(node, queue, index);
+    mark_hit(&node->marks, MARK_FOLLOWER_OVERTAKEN);
+    remote->flags &= (uint8_t)~REMOTE_CAUGHT_UP;
+    remote->state = REMOTE_REWINDS;
+    remote->next = 0;
+    /* If the term is forgotten, an upper bound serves as well, because the follower has nothing to undo. */
+    remote->rewind_to = (struct position){.term = term != 0 ? term : replica_at(node, queue)->term, .index = index};
+}
+
+bool lead_next_message(struct node *node, uint16_t queue, uint16_t peer, struct passive_message *ret_message)
+{
+    struct remote *remote = remote_at(node, queue, peer);
+    if (remote->state == REMOTE_COPIES)
+        return copy_next(node, queue, remote, ret_message);
+    if (remote->state == REMOTE_FOLLOWS && remote->next >= history_first(node, queue)) {
+        operation_message(node, queue, remote->next++, ret_message);
+        return true;
+    }
+    if (remote->state == REMOTE_FOLLOWS)
+        follower_overtaken(node, queue, remote);
+    CHECK(remote->state == REMOTE_REWINDS);
+    ret_message->kind = PASSIVE_REWIND;
+    ret_message->rewind.target = remote->rewind_to;
+    remote->state = REMOTE_WAITS;
+    remote->rewind_to = (struct position){0};
+    return true;
+}
+
+/* ---- delayed operations ---- */
+
+/* A queue can still be in WORK_DELAY after its leader has stepped down. */
+static int64_t ship_due_ns(const struct replica *replica)
+{
+    return role_leads(replica) ? as_leader(replica)->due_ns : 0;
+}
+
+static void ship_release(struct node *node, uint16_t queue, int64_t at_ns)
+{
+    struct replica *replica = replica_at(node, queue);
+    struct leader_state *leader = as_leader(replica);
+    leader->due_ns = 0;
+    if (leader->released + 1 < history_first(node, queue))
+        leader->released = history_first(node, queue) - 1;
+    if (replica->settings.ship_every_ns > 0) /* a batch, however late the timer is: the clock determines the next one */
+        leader->released = replica->history.last.index;
+    while (leader->released < replica->history.last.index) {
+        const struct operation *next = operation_at(node, queue, leader->released + 1);
+        if (next->due_ns > at_ns) {
+            leader->due_ns = next->due_ns;
+            break;
+        }
+        leader->released++;
+    }
+    peers_send(node, queue);
+}
+
+static int64_t ship_earliest(const struct node *node)
+{
+    int64_t earliest = 0;
+    for (uint32_t queue = 0; (queue = work_next(node, WORK_DELAY, queue)) != QUEUE_NONE; queue++) {
+        int64_t due = ship_due_ns(replica_at(node, queue));
+        if (due != 0 && (earliest == 0 || due < earliest))
+            earliest = due;
+    }
+    return earliest;
+}
+
+static void ship_arm_for(struct step *step, int64_t due_ns)
+{
+    struct broker_output *output = step_output(step, OUTPUT_ARM);
+    output->timer = BROKER_TIMER_SHIP;
+    output->u.arm.min_ns = output->u.arm.max_ns = due_ns - step->in->now_ns;
+    step->node->ship_armed_ns = due_ns;
+}
+
+void ship_timer(struct step *step)
+{
+    struct node *node = step->node;
+    int64_t at = node->ship_armed_ns;
+    CHECK(at != 0);
+    node->ship_armed_ns = 0;
+    for (uint32_t queue = 0; (queue = work_next(node, WORK_DELAY, queue)) != QUEUE_NONE; queue++) {
+        int64_t due = ship_due_ns(replica_at(node, queue));
+        if (due != 0 && due <= at)
+            ship_release(node, (uint16_t)queue, at);
+        work_change(node, WORK_DELAY, queue, replica_is_timed(node, (uint16_t)queue));
+    }
+    int64_t next = ship_earliest(node);
+    if (next != 0)
+        ship_arm_for(step, next);
+}
+
+void ship_arm(struct step *step)
+{
+    struct node *node = step->node;
+    int64_t earliest = ship_earliest(node), armed = node->ship_armed_ns;
+    if (earliest == 0 && armed != 0) {
+        step_output(step, OUTPUT_CANCEL)->timer = BROKER_TIMER_SHIP;
+        node->ship_armed_ns = 0;
+    } else if (earliest != 0 && (armed == 0 || earliest < armed)) {
+        ship_arm_for(step, earliest);
+    }
+}
