@@ -1,60 +1,219 @@
-/* The chapter of `crashq check`. */
+/* The chapter of `crashq check`.
+ *
+ * A running check prints the line of each round and of each trace at once, from the chapter of its result so far. So
+ * these lines must not depend on how the search ends. */
+#include <math.h>
+
+#include <json-c/json.h>
+
 #include "analysis/report/parts.h"
 
-static void trace_add(const struct subject *subject, struct json_object *trace, bool violation)
+/* Format 1 has only `trace`. */
+static struct json_object *trace_at(struct json_object *result, guint index)
+{
+    if (field(result, "traces") != NULL)
+        return field_item(result, "traces", index);
+    return index == 0 ? field(result, "trace") : NULL;
+}
+
+static bool trace_is_violation(struct json_object *result, struct json_object *trace)
+{
+    return field(trace, "violation") != NULL ? field_is(trace, "violation", "true")
+                                             : field_is(result, "verdict", "violated");
+}
+
+static bool trace_is_bug(struct json_object *trace)
+{
+    return field_is(trace, "property", "check");
+}
+
+/* ---- counterexamples ---- */
+
+static void found_add(const struct subject *subject, struct json_object *trace)
+{
+    bool violation = trace_is_violation(subject->result, trace), unpromised = field_is(trace, "promised", "false");
+    const char *why = "";
+    if (!violation)
+        why = field_is(trace, "promised", "true") ? " in a queue that does not promise it"
+              : unpromised                        ? ", which this configuration does not promise"
+                                                  : " where this configuration does not promise it";
+    else if (unpromised)
+        why = field_is(trace, "expected", "true") ? ", although the scenario expects it" : " without any fault";
+    if (!trace_is_bug(trace))
+        chapter_labelled(subject->chapter, BLOCK_ANSWER, violation ? "VIOLATED" : "finding", "%s can break%s",
+                         field_text(trace, "property"), why);
+    else if (field(trace, "failed_check") == NULL)
+        chapter_labelled(subject->chapter, BLOCK_ANSWER, "BUG", "a check in the code fails");
+    else
+        chapter_labelled(subject->chapter, BLOCK_ANSWER, "BUG", "a check in the code fails at %s:%s: '%s'",
+                         field_text(trace, "failed_check.file"), field_text(trace, "failed_check.line"),
+                         field_text(trace, "failed_check.fact"));
+}
+
+static void step_add(struct page_table *table, double first, double last, const char *action, const char *events)
+{
+    cell_take(table, last > first ? g_strdup_printf("%.0f-%.0f", first, last) : g_strdup_printf("%.0f", first));
+    cell_add(table, action);
+    if (events != NULL)
+        cell_add(table, events);
+}
+
+/* The end of a counterexample matters most. Returns the first of `count` rows that fits beside two others. */
+static guint steps_skip(guint count)
+{
+    return count + 2 > TABLE_ROWS_MAX ? count + 2 - TABLE_ROWS_MAX : 0;
+}
+
+static void start_add(struct page_table *table, struct json_object *result, struct json_object *story)
+{
+    g_autoptr(GPtrArray) down = g_ptr_array_new();
+    for (guint i = 0; i < field_count(story, "down"); i++)
+        g_ptr_array_add(down, (char *)field_text(field_item(story, "down", i), ""));
+    g_autofree char *names = list_words(down);
+    cell_add(table, "start");
+    cell_take(table, g_strdup_printf("the run at " MOMENT, field_number(result, "bounds.from")));
+    cell_take(table, g_strconcat(down->len > 0 ? "without " : "", names, NULL));
+}
+
+static void story_fill(struct page_table *table, struct json_object *trace, struct json_object *story)
+{
+    guint skipped = steps_skip(field_count(story, "steps"));
+    struct json_object *step;
+    if (skipped > 0)
+        step_add(table, 1, field_number(field_item(story, "steps", skipped - 1), "last"), "left out", "");
+    for (guint i = skipped; (step = field_item(story, "steps", i)) != NULL; i++) {
+        double first = field_number(step, "first");
+        guint index = first >= 1 && first <= G_MAXUINT ? (guint)first - 1 : G_MAXUINT;
+        step_add(table, first, field_number(step, "last"),
+                 field_is(step, "kind", "start")      ? "the start"
+                 : field_is(step, "kind", "election") ? "an election"
+                                                      : field_text(field_item(trace, "actions", index), ""),
+                 field_text(step, "events"));
+    }
+}
+
+static void actions_fill(struct page_table *table, struct json_object *trace)
+{
+    guint count = field_count(trace, "actions"), skipped = steps_skip(count);
+    if (skipped > 0)
+        step_add(table, 1, skipped, "left out", NULL);
+    for (guint i = skipped; i < count; i++)
+        step_add(table, i + 1, i + 1, field_text(field_item(trace, "actions", i), ""), NULL);
+}
+
+/* Earlier releases did not store the story. The caller puts it. */
+static struct json_object *story_get(const struct subject *subject, struct json_object *trace)
+{
+    if (field(trace, "story") != NULL || subject->wishes.retell == NULL)
+        return json_object_get(field(trace, "story"));
+    g_autofree char *json = subject->wishes.retell->actions(subject, trace);
+    return json != NULL ? json_tokener_parse(json) : NULL;
+}
+
+static void counterexample_add(const struct subject *subject, struct json_object *trace)
 {
     struct chapter *chapter = subject->chapter;
-    const char *property = field_text(trace, "property");
-    guint count = field_count(trace, "actions"), first = count > TABLE_ROWS_MAX ? count - TABLE_ROWS_MAX : 0;
-    g_auto(GStrv) events = subject->wishes.retell->actions(subject, trace);
-    chapter_add(chapter, BLOCK_ANSWER, "The property %s can break, after %u actions. %s", property, count,
-                violation ? "This is a violation."
-                          : "This is a finding, because the configuration does not promise it there.");
-    chapter_add(chapter, BLOCK_SECTION, "How %s breaks", property);
+    struct json_object *story = story_get(subject, trace);
+    guint count = field_count(trace, "actions");
+    g_autofree char *breaks =
+        trace_is_bug(trace) ? g_strdup("the check fails") : g_strconcat(field_text(trace, "property"), " breaks", NULL);
+    g_autofree char *caption = g_strdup_printf("%s after %u action%s:", breaks, count, plural_ending(count));
+    chapter_add(chapter, BLOCK_SECTION, "How %s", breaks);
     struct page_table *table =
-        chapter_table(chapter, "The counterexample.", events != NULL ? "n:step|k:action|t:events" : "n:step|t:action");
-    for (guint i = first; i < count; i++) {
-        cell_take(table, g_strdup_printf("%u", i + 1));
-        cell_add(table, field_text(field_item(trace, "actions", i), ""));
-        if (events != NULL)
-            cell_add(table, events[i]);
-        row_mark(table, i + 1 == count);
-    }
-    if (events == NULL)
+        chapter_table(chapter, caption, story != NULL ? "n:step|k:action|t:events" : "n:step|t:action");
+    if (story == NULL) {
+        actions_fill(table, trace);
         chapter_add(chapter, BLOCK_NOTE,
                     "These are the stored actions. Their events are left out, because crashq %s "
                     "does not reach the stored state with them.",
                     CRASHQ_VERSION);
-}
-
-/* Format 1 has one trace. */
-static void traces_add(const struct subject *subject)
-{
-    struct json_object *trace = field(subject->result, "trace");
-    if (field(subject->result, "traces") == NULL && trace != NULL)
-        trace_add(subject, trace, field_is(subject->result, "verdict", "violated"));
-    for (int violations = 1; violations >= 0; violations--)
-        for (guint i = 0; (trace = field_item(subject->result, "traces", i)) != NULL; i++)
-            if (field_is(trace, "violation", "true") == violations)
-                trace_add(subject, trace, violations);
-}
-
-static void coverage_add(const struct subject *subject)
-{
-    struct chapter *chapter = subject->chapter;
-    struct json_object *round;
-    chapter_add(chapter, BLOCK_SECTION, "Coverage");
-    struct page_table *table = chapter_table(
-        chapter,
-        "Finished rounds. Each tries its faults at every moment. With check.reduced, an action out of order "
-        "after the last fault concerns the same node or client as the usual one.",
-        "n:faults|n:actions out of order|k:disks|n:states");
-    for (guint i = 0; (round = field_item(subject->result, "covered", i)) != NULL; i++) {
-        cell_add(table, field_text(round, "faults"));
-        cell_add(table, field_text(round, "reorderings"));
-        cell_add(table, field_is(round, "slow_disks", "true") ? "slow" : "usual");
-        cell_add(table, field_text(round, "states"));
+    } else {
+        if (!isnan(field_number(subject->result, "bounds.from")))
+            start_add(table, subject->result, story);
+        story_fill(table, trace, story);
     }
+    row_mark(table, count > 0);
+    if (field_number(trace, "replay_differs_at") > 0)
+        chapter_add(chapter, BLOCK_TEXT,
+                    "A replay differs from the search at action %s: a step depends on state that its canonical form "
+                    "lacks, or it is not deterministic.",
+                    field_text(trace, "replay_differs_at"));
+    json_object_put(story);
+}
+
+/* ---- the covered schedules ---- */
+
+/* " (kill, power-off or disconnect)". Earlier releases did not store them. */
+static void fault_kinds_append(GString *text, struct json_object *result)
+{
+    guint count = field_count(result, "fault_kinds");
+    if (field(result, "fault_kinds") == NULL)
+        return;
+    g_string_append(text, count == 0 ? " (none is allowed" : " (");
+    for (guint i = 0; i < count; i++) {
+        g_string_append(text, i == 0 ? "" : i + 1 < count ? ", " : " or ");
+        g_string_append(text, field_text(field_item(result, "fault_kinds", i), ""));
+    }
+    g_string_append_c(text, ')');
+}
+
+/* `faults` is NAN for any number. `before` is the round that was covered last, or NULL. */
+static char *round_words(struct json_object *result, struct json_object *round, double faults,
+                         struct json_object *before)
+{
+    double reorderings = field_number(round, "reorderings");
+    if (field_is(before, "faults", field_text(round, "faults")) && field_number(before, "reorderings") < reorderings)
+        return g_strdup_printf("... and %.0f action%s out of order", reorderings, plural_ending(reorderings));
+    GString *text = g_string_new("every schedule ");
+    if (faults == 0) {
+        g_string_append(text, "without faults");
+    } else if (isnan(faults)) {
+        fault_kinds_append(g_string_append(text, "with any number of faults"), result);
+    } else {
+        g_string_append_printf(text, "with %.0f fault%s", faults, plural_ending(faults));
+        fault_kinds_append(text, result);
+        g_string_append(text, " at any moment");
+    }
+    if (field_is(round, "slow_disks", "true"))
+        g_string_append(text, ", slow disks, everything else in its usual order");
+    else if (reorderings == 0)
+        g_string_append(text, ", everything else in its usual order");
+    else if (!isnan(reorderings))
+        g_string_append_printf(text, ", %.0f action%s out of order", reorderings, plural_ending(reorderings));
+    else if (field_is(round, "reduced", "false"))
+        g_string_append(text, ", everything else in any order");
+    else
+        g_string_append_printf(text,
+                               ", any other actions out of order, but %safter the last fault only those of the same "
+                               "node or client",
+                               field_is(round, "reduced", "true") ? "" : "with check.reduced ");
+    return g_string_free(text, FALSE);
+}
+
+static void rounds_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *round, *before = NULL;
+    for (guint i = 0; (round = field_item(result, "covered", i)) != NULL; i++, before = round) {
+        g_autofree char *words = round_words(result, round, field_number(round, "faults"), before);
+        chapter_labelled(subject->chapter, BLOCK_TEXT, "covered", "%s; %s states", words, field_text(round, "states"));
+    }
+    if (before != NULL)
+        chapter_add(subject->chapter, BLOCK_NOTE,
+                    "Each line is a finished round, with the states of its search so far. With check.reduced, an "
+                    "action out of order after the last fault concerns the same node or client as the usual one.");
+    round = field(result, "unfinished");
+    if (field(result, "truncated_by") == NULL)
+        return;
+    /* The round without faults is never listed as covered, so the first one that is missing has a fault. */
+    double faults = field_number(round, "faults");
+    faults = faults == 0 && !field_is(result, "bounds.faults", "0") ? 1 : faults;
+    g_autofree char *words = round != NULL ? round_words(result, round, faults, NULL) : g_strdup("the search");
+    chapter_labelled(subject->chapter, BLOCK_ANSWER, "unfinished", "%s (reason: %s)", words,
+                     field_text(result, "truncated_by"));
+}
+
+static void bounds_add(const struct subject *subject)
+{
     struct json_object *bounds = field(subject->result, "bounds");
     g_autoptr(GPtrArray) keys = field_keys(bounds, "");
     g_autoptr(GString) text = g_string_new(NULL);
@@ -65,28 +224,82 @@ static void coverage_add(const struct subject *subject)
         if (!alias)
             g_string_append_printf(text, "%s%s: %s", text->len > 0 ? ", " : "", key, field_text(bounds, key));
     }
-    chapter_add(chapter, BLOCK_TEXT, "The bounds of the search were %s.", text->str);
-    properties_add(subject);
+    chapter_add(subject->chapter, BLOCK_TEXT, "The bounds of the search were %s.", text->str);
+}
+
+static void outcome_add(const struct subject *subject, const char *outcome)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+    struct json_object *property;
+    for (guint i = 0; (property = field_item(subject->result, "properties", i)) != NULL; i++)
+        if (g_str_equal(outcome, field_is(property, "broken", "true")  ? "broken"
+                                 : field_number(property, "steps") > 0 ? "held"
+                                                                       : "untested"))
+            g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : "", field_text(property, "name"));
+    if (names->len > 0)
+        chapter_labelled(subject->chapter, BLOCK_TEXT, outcome, "%s", names->str);
+}
+
+/* ---- the conclusion ---- */
+
+/* Returns the words of the verdict. `last` is the last trace, or NULL. */
+static const char *conclusion_add(const struct subject *subject, struct json_object *last)
+{
+    struct chapter *chapter = subject->chapter;
+    struct json_object *result = subject->result;
+    if (trace_is_bug(last)) {
+        chapter_add(chapter, BLOCK_ANSWER, "The search found a bug in crashq. Please report it with repro.yaml.");
+        return "BUG in crashq";
+    }
+    if (field_is(result, "verdict", "violated")) {
+        chapter_add(chapter, BLOCK_ANSWER, "The search found a violation: %s %s.", field_text(last, "property"),
+                    field(last, "expected") == NULL      ? "can break"
+                    : field_is(last, "expected", "true") ? "is expected by the scenario"
+                                                         : "is promised");
+        return "VIOLATED";
+    }
+    if (!field_is(result, "verdict", "held"))
+        return "VACUOUS";
+    bool complete = field_is(result, "complete", "true");
+    chapter_add(chapter, BLOCK_ANSWER, "No promised property breaks in %s.%s",
+                complete ? "any schedule within the bounds" : "the covered schedules. Others are not ruled out",
+                last != NULL ? " Other properties can break." : "");
+    return complete ? "held; the search is complete" : "held in the covered schedules";
+}
+
+static void left_out_add(const struct subject *subject)
+{
+    g_autoptr(GPtrArray) faults = g_ptr_array_new();
+    for (guint i = 0; i < field_count(subject->result, "faults_left_out"); i++)
+        g_ptr_array_add(faults, (char *)field_text(field_item(subject->result, "faults_left_out", i), ""));
+    g_autofree char *names = list_words(faults);
+    if (faults->len > 0)
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "The faults of the check come from its bounds. They strike at any moment, not at the times of %s.",
+                    names);
 }
 
 void chapter_of_check(struct subject *subject)
 {
     struct chapter *chapter = subject->chapter;
-    struct json_object *result = subject->result;
-    traces_add(subject);
-    if (field_is(result, "verdict", "held"))
-        chapter_add(chapter, BLOCK_ANSWER, "No promised property breaks in %s.",
-                    field_is(result, "complete", "true") ? "any schedule within the bounds"
-                                                         : "the covered schedules. Others are not ruled out");
-    chapter_add(chapter, BLOCK_ANSWER, "The search visited %s states, with %s transitions.",
-                field_text(result, "states"), field_text(result, "transitions"));
-    if (field(result, "truncated_by") != NULL)
-        chapter_add(chapter, BLOCK_ANSWER, "A limit ended the search early: %s.", field_text(result, "truncated_by"));
-    if (field_count(result, "faults_left_out") > 0)
-        chapter_add(chapter, BLOCK_ANSWER,
-                    "The faults of the check come from its bounds. It did not apply the list of "
-                    "faults in the scenario.");
-    coverage_add(subject);
+    struct json_object *result = subject->result, *trace, *last = NULL;
+    for (guint i = 0; (trace = trace_at(result, i)) != NULL; i++, last = trace) {
+        found_add(subject, trace);
+        counterexample_add(subject, trace);
+    }
+    const char *verdict = conclusion_add(subject, last);
+    left_out_add(subject);
+    chapter_add(chapter, BLOCK_SECTION, "Coverage")->detail = true;
+    rounds_add(subject);
+    outcome_add(subject, "broken");
+    outcome_add(subject, "held");
+    outcome_add(subject, "untested");
+    chapter_labelled(
+        chapter, BLOCK_ANSWER, "explored", "%s states, %s transitions; a state was missed with a probability of %.1g",
+        field_text(result, "states"), field_text(result, "transitions"), field_number(result, "omission_probability"));
+    chapter_labelled(chapter, BLOCK_TEXT, "verdict", "%s", verdict);
+    bounds_add(subject);
+    properties_add(subject);
     repeat_add(subject, subject->source != NULL ? command_begin(subject, "check", subject_variant(subject))
                                                 : g_string_new("crashq replay ."));
 }

@@ -1,4 +1,4 @@
-/* The chapter of `crashq hunt`. Its result.json has no verdict, so the causes decide it. */
+/* The chapter of `crashq hunt`. Earlier releases stored no verdict, so the causes decide it. */
 #include <math.h>
 
 #include "analysis/report/parts.h"
@@ -27,7 +27,8 @@ static void reduced_add(const struct subject *subject, const char *cause, guint 
     chapter_add(run.chapter, BLOCK_CODE, "%s", line->str);
     outages_fill(chapter_table(run.chapter, "Outages of the reduced run.", OUTAGE_COLUMNS), run.result, NULL);
     run.wishes.slider = false;
-    subject->wishes.retell->run(&run, of);
+    if (subject->wishes.retell != NULL)
+        subject->wishes.retell->run(&run, of);
     subject_close(&run);
 }
 
@@ -44,9 +45,24 @@ static void answers_add(const struct subject *subject, double failed, double und
         chapter_add(chapter, BLOCK_ANSWER, "The cause%s: %s.", plural_ending(causes->len), list);
     if (undecided > 0)
         chapter_add(chapter, BLOCK_ANSWER, "%.0f seed%s gave no verdict.", undecided, plural_ending(undecided));
+    g_autofree char *chance = chance_words(0, runs);
     if (failed + undecided == 0 && runs > 0 && !hunt_is_swarm(subject)) /* the seeds of a swarm are not independent */
-        chapter_add(chapter, BLOCK_ANSWER, "With 95 %% confidence, a seed fails with a probability below %.2g %%.",
-                    100 * (1 - pow(0.05, 1 / runs)));
+        chapter_add(chapter, BLOCK_ANSWER, "With 95 %% confidence, a seed fails with a probability %s.", chance);
+}
+
+static void missed_add(const struct subject *subject, const GPtrArray *marks)
+{
+    guint reached = 0, missed = field_count(subject->result, "marks_missed");
+    g_autoptr(GString) names = g_string_new(NULL);
+    for (guint i = 0; i < marks->len; i++)
+        reached += field_number(field(field(subject->result, "marks"), marks->pdata[i]), "seeds") > 0;
+    for (guint i = 0; i < missed; i++) {
+        g_string_append(names, i > 0 ? ", " : " They never reached these (see 'crashq list marks'): ");
+        g_string_append(names, field_text(field_item(subject->result, "marks_missed", i), ""));
+    }
+    chapter_add(subject->chapter, BLOCK_SECTION, "Marks");
+    chapter_add(subject->chapter, BLOCK_TEXT, "The seeds reached %u of %u marks.%s%s", reached, reached + missed,
+                names->str, missed > 0 ? "." : "");
 }
 
 static void marks_add(const struct subject *subject)
@@ -54,6 +70,8 @@ static void marks_add(const struct subject *subject)
     g_autoptr(GPtrArray) marks = field_keys(subject->result, "marks");
     if (marks->len == 0)
         return;
+    if (field(subject->result, "marks_missed") != NULL)
+        missed_add(subject, marks);
     chapter_add(subject->chapter, BLOCK_FOLDED, "Rare situations");
     struct page_table *table = chapter_table(
         subject->chapter, "The seeds that reached each rare situation. 'crashq list marks' explains them.",
@@ -73,16 +91,16 @@ void chapter_of_hunt(struct subject *subject)
     if (field_count(subject->result, "causes") > 0)
         chapter_add(chapter, BLOCK_SECTION, "Causes");
     struct page_table *table =
-        chapter_table(chapter, "Seeds that did not hold, by their cause.", "t:cause|n:seeds|n:first seed");
+        chapter_table(chapter, "Seeds that did not hold, by their cause:", "n:seeds|n:first seed|t:cause");
     for (guint i = 0; (group = field_item(subject->result, "causes", i)) != NULL; i++) {
         const char *cause = field_text(group, "cause");
-        bool fails = !g_str_equal(cause, HUNT_LIMIT) && !g_str_equal(cause, HUNT_NOT_DRAWN);
+        bool fails = hunt_cause_is_failure(cause);
         g_autofree char *message = g_strdup_printf("in %s of the seeds, first in seed %s", field_text(group, "seeds"),
                                                    field_text(group, "first"));
         *(fails ? &failed : &undecided) += fmax(1, field_number(group, "seeds"));
-        cell_add(table, cause);
         cell_add(table, field_text(group, "seeds"));
         cell_add(table, field_text(group, "first"));
+        cell_add(table, cause);
         chapter_case(chapter, fails ? CASE_FAILED : CASE_UNDECIDED, message, "%s", cause);
         if (fails)
             g_ptr_array_add(causes, (char *)cause);

@@ -17,6 +17,7 @@ static const struct result_kind {
     const char *each;
 } result_kinds[] = {
     {"tune.measure", "Tuning", chapter_of_tuning, false, " of each finalist"},
+    {"reproducer", "Replay", chapter_of_replay, false, ""},
     {"cells", "Audit", chapter_of_audit, false, " of each case"},
     {"variants", "Simulated comparison", chapter_of_comparison, true, " of each variant"},
     {"points", "Simulated sweep", chapter_of_sweep, true, " of each combination"},

@@ -20,9 +20,8 @@ struct reteller {
      * heading of the story, such as " with async". */
     void (*run)(const struct subject *subject, const char *of);
     void (*live)(const struct subject *subject);
-    /* For each action of a trace in the result of a check, its events in words. NULL: the repetition differs. The
-     * caller frees them with g_strfreev(). */
-    char **(*actions)(const struct subject *subject, struct json_object *trace);
+    /* The JSON of the `story` of a trace of a check. NULL: the repetition differs. The caller frees it. */
+    char *(*actions)(const struct subject *subject, struct json_object *trace);
 };
 
 struct page_wishes {
@@ -39,6 +38,8 @@ struct page_wishes {
 struct chapter *chapter_read(const char *directory, struct page_wishes wishes, int *ret_status);
 /* The chapter of a result that this program has just made. The command can add lines, such as the elapsed time. */
 struct chapter *chapter_of_json(const char *json, struct page_wishes wishes);
+/* Shard `number` of `shards` has `runs` of `whole` runs. */
+struct chapter *chapter_of_shard(const char *scenario, guint number, guint shards, guint64 runs, guint64 whole);
 
 /* ---- for the kinds of results ---- */
 
@@ -61,6 +62,7 @@ void chapter_of_comparison(struct subject *subject);
 void chapter_of_sweep(struct subject *subject);
 void chapter_of_check(struct subject *subject);
 void chapter_of_hunt(struct subject *subject);
+void chapter_of_replay(struct subject *subject);
 void chapter_of_audit(struct subject *subject);
 void chapter_of_tuning(struct subject *subject);
 

@@ -60,6 +60,7 @@ struct chapter {
     char *verdict;        /* "held", "violated", "vacuous" ... */
     GPtrArray *blocks;    /* struct page_block */
     GPtrArray *cases;     /* struct page_case */
+    bool continues;       /* the terminal has already shown title and origin */
 };
 
 struct chapter *chapter_new(void);

@@ -63,12 +63,12 @@ static void words_write(GString *out, const char *text, gsize column, gsize inde
 }
 
 /* A command must stay on one line, so that the reader can copy it. */
-static void code_write(GString *out, const char *text, gsize first, gsize indent)
+static void code_write(GString *out, const char *text)
 {
     g_autofree char *shown = g_strchomp(text_escaped(text, "\n"));
     g_auto(GStrv) lines = g_strsplit(shown, "\n", -1);
     for (guint i = 0; lines[i] != NULL; i++) {
-        spaces_write(out, i > 0 ? indent : first);
+        spaces_write(out, GAP);
         line_end(g_string_append(out, lines[i]));
     }
 }
@@ -204,8 +204,9 @@ static void labelled_write(GString *out, const struct chapter *chapter, const GP
         if (block->label == NULL)
             continue;
         label_write(out, block->label, width);
+        g_autofree char *line = text_escaped(block->text, "");
         if (block->kind == BLOCK_CODE)
-            code_write(out, block->text, 0, width + 1);
+            line_end(g_string_append(out, line));
         else
             words_write(out, block->text, width + 1, width + 1);
     }
@@ -234,9 +235,9 @@ static void chapter_write(GString *out, const struct chapter *chapter)
     g_autoptr(GPtrArray) shown = blocks_shown(chapter);
     bool begins = true; /* a paragraph */
     paragraph_begin(out);
-    if (chapter->title != NULL)
+    if (chapter->title != NULL && !chapter->continues)
         words_write(out, chapter->title, 0, 0);
-    if (chapter->origin != NULL)
+    if (chapter->origin != NULL && !chapter->continues)
         words_write(out, chapter->origin, 0, 0);
     for (guint i = 0; i < shown->len; i++) {
         const struct page_block *block = shown->pdata[i];
@@ -248,7 +249,7 @@ static void chapter_write(GString *out, const struct chapter *chapter)
         if (block->kind == BLOCK_ANSWER || block->kind == BLOCK_TEXT)
             words_write(out, block->text, 0, GAP);
         else if (block->kind == BLOCK_CODE)
-            code_write(out, block->text, GAP, GAP);
+            code_write(out, block->text);
         else if (block->kind == BLOCK_TABLE)
             table_write(out, block);
     }
@@ -269,7 +270,7 @@ void chapter_print(struct chapter *chapter)
 {
     g_autoptr(GString) text = g_string_new(NULL);
     chapter_write(text, chapter);
-    fputs(text->str, stdout);
+    printf("%s%s", chapter->continues ? "\n" : "", text->str);
     fflush(stdout);
     chapter_free(chapter);
 }

@@ -2,6 +2,11 @@
 
 #define NAME_BYTES_MAX 230 /* of a directory; the text of a CHECK can be longer than file systems permit */
 
+gboolean hunt_cause_is_failure(const char *cause)
+{
+    return !g_str_equal(cause, HUNT_LIMIT) && !g_str_equal(cause, HUNT_NOT_DRAWN);
+}
+
 char *hunt_cause_folder(const char *cause, gboolean swarm)
 {
     g_autoptr(GString) name = g_string_new(NULL);

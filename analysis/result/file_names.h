@@ -11,6 +11,7 @@
 /* Causes of a hunt that have no folder, because they are no failures. */
 #define HUNT_LIMIT "a limit of the simulator was reached"
 #define HUNT_NOT_DRAWN "no drawn scenario suited the fixed keys"
+gboolean hunt_cause_is_failure(const char *cause);
 
 /* The name of the folder with the reduced run of a cause. Free it with g_free(). */
 char *hunt_cause_folder(const char *cause, gboolean swarm);

@@ -3,11 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/report/door.h"
 #include "analysis/result/door.h"
+#include "commands/check/checked.h"
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
 #include "commands/replay/door.h"
-#include "commands/terminal/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/value.h"
@@ -22,6 +23,7 @@ struct searching {
     struct checked *checked;
     const struct request *request;
     struct progress progress;
+    bool printed; /* the title and a line */
 };
 
 static void check_progress(void *context, uint64_t states, uint64_t transitions, uint64_t frontier, uint32_t depth)
@@ -45,22 +47,51 @@ static const char *check_stop(void *context)
     return rounds && elapsed_us >= bounds->for_ns / 1000 ? "time" : NULL;
 }
 
-static void check_covered(void *context, const struct check_round *round)
+static double checked_elapsed(const struct checked *checked)
 {
-    struct searching *searching = context;
-    if (searching->request->output.json)
-        return;
-    progress_end(&searching->progress);
-    checked_print_round(searching->checked, round);
+    return (double)(g_get_monotonic_time() - checked->began_us) / 1e6;
 }
 
-static void check_found(void *context, const struct check_trace *trace)
+/* The labels of the lines that a check prints while it runs. */
+static const char *const round_labels[] = {"covered", NULL}, *const trace_labels[] = {"finding", "VIOLATED", "BUG",
+                                                                                      NULL};
+
+static bool block_is_one_of(const struct page_block *block, const char *const *labels)
 {
-    struct searching *searching = context;
+    return block->label != NULL && g_strv_contains(labels, block->label);
+}
+
+/* Prints the last line with one of these labels in the chapter of the result so far. */
+static void news_print(struct searching *searching, const char *const *labels)
+{
     if (searching->request->output.json)
         return;
+    g_autofree char *json = checked_json(searching->checked, FALSE);
+    struct chapter *whole = chapter_of_json(json, (struct page_wishes){0}), *news = chapter_new();
+    for (guint i = whole->blocks->len; i-- > 0 && news->blocks->len == 0;) {
+        const struct page_block *block = whole->blocks->pdata[i];
+        if (block_is_one_of(block, labels))
+            chapter_labelled(news, BLOCK_TEXT, block->label, "%s (%.1f s)", block->text,
+                             checked_elapsed(searching->checked));
+    }
+    if (!searching->printed) {
+        news->title = g_steal_pointer(&whole->title);
+        news->origin = g_steal_pointer(&whole->origin);
+    }
+    searching->printed = true;
     progress_end(&searching->progress);
-    checked_print_found(searching->checked, trace);
+    chapter_print(news);
+    chapter_free(whole);
+}
+
+static void check_covered(void *context, G_GNUC_UNUSED const struct check_round *round)
+{
+    news_print(context, round_labels);
+}
+
+static void check_found(void *context, G_GNUC_UNUSED const struct check_trace *trace)
+{
+    news_print(context, trace_labels);
 }
 
 /* ---- results ---- */
@@ -117,13 +148,28 @@ static int check_publish(const struct checked *checked, const struct request *re
         g_ptr_array_add(texts, name);
         files[count++] = (struct result_file){.name = name, .text = text};
     }
-    if (!result_write(&request->output, directory, files, count, recordings))
-        return EXIT_IO;
-    if (!request->output.json)
-        cli_say(stdout, "written     %s%s%s\n", directory,
-                result->trace_count > 0 ? "; repeat it with: crashq replay " : "",
-                result->trace_count > 0 ? directory : "");
-    return EXIT_HELD;
+    return result_write(&request->output, directory, files, count, recordings) ? EXIT_HELD : EXIT_IO;
+}
+
+/* Prints the chapter without the lines of news_print(). `directory` is NULL if it was not written. */
+static void check_print(const struct checked *checked, const char *json, const char *directory)
+{
+    const struct check_result *result = &checked->result;
+    g_autoptr(GString) replay = g_string_new("crashq replay");
+    bool replays = directory != NULL && result->trace_count > 0;
+    if (replays)
+        command_add(replay, "", directory);
+    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){.repeat = replays ? replay->str : NULL});
+    chapter->continues = result->round_count + result->trace_count > 0;
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        struct page_block *block = chapter->blocks->pdata[i];
+        block->detail = block->detail || block_is_one_of(block, round_labels) || block_is_one_of(block, trace_labels);
+    }
+    chapter_labelled(chapter, BLOCK_TEXT, "speed", "%.2f million transitions per second, in %.1f MB",
+                     (double)result->transitions / checked->seconds / 1e6, (double)result->bytes / 1e6);
+    if (directory != NULL)
+        chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
+    chapter_print(chapter);
 }
 
 static void checked_run(struct checked *checked, const struct check_command_options *options)
@@ -144,8 +190,10 @@ static void checked_run(struct checked *checked, const struct check_command_opti
         .context = &searching,
     };
     checked->began_us = g_get_monotonic_time();
+    checked->running = true;
     check_run(checked->shape, &check, &checked->result);
-    checked->seconds = (double)(g_get_monotonic_time() - checked->began_us) / 1e6;
+    checked->running = false;
+    checked->seconds = checked_elapsed(checked);
     progress_end(&searching.progress);
 }
 
@@ -159,16 +207,13 @@ static int check_scenario(struct scenario *scenario, const struct world_shape *s
     struct checked checked = {.scenario = scenario, .shape = shape, .expected = properties_expected(scenario)};
     if (!check_start(scenario, &checked.start))
         return EXIT_VACUOUS;
-    if (!request->output.json)
-        checked_print_begin(&checked);
     checked_run(&checked, options);
-    if (request->output.json) {
-        g_autofree char *json = checked_json(&checked, TRUE);
+    int stored = check_publish(&checked, request, directory), status = exit_worst(check_status(&checked), stored);
+    g_autofree char *json = checked_json(&checked, TRUE);
+    if (request->output.json)
         fputs(json, stdout);
-    } else {
-        checked_print_end(&checked);
-    }
-    int status = exit_worst(check_status(&checked), check_publish(&checked, request, directory));
+    else
+        check_print(&checked, json, stored == EXIT_HELD ? directory : NULL);
     check_result_clear(&checked.result);
     if (checked.start != NULL)
         world_snapshot_free(checked.start);

@@ -218,7 +218,7 @@ static int trace_foreign(struct trace_request *request)
     struct replay replay;
     int status = replay_run(&replay, request->repro, request->scenario, FALSE);
     if (status == EXIT_HELD) {
-        replay_print_change(&replay, stderr, "crashq: ");
+        replay_change_say(&replay);
         if (replay.outdated == NULL)
             status = trace_stored(request);
         else if (replay.steps > 0)

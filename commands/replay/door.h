@@ -3,6 +3,7 @@
 #define CRASHQ_REPLAY_DOOR_H
 
 #include "commands/replay/check_start.h"
+#include "commands/replay/check_terms.h"
 #include "commands/replay/replay.h"
 
 #endif

@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "analysis/result/door.h"
+#include "commands/cli/door.h"
 #include "commands/experiment/door.h"
 #include "commands/replay/check_start.h"
-#include "commands/terminal/door.h"
 #include "models/base/host.h"
 
 static const char *breached_name(guint32 breached)
@@ -132,6 +132,7 @@ static int replay_search(struct replay *replay, const struct world_shape *shape,
                          gboolean quiet)
 {
     struct replay again = {.recorded = replay->recorded,
+                           .scenario = replay->scenario,
                            .outdated = g_strdup(replay->stopped != NULL ? replay->stopped : "they end differently"),
                            .search = search_again(shape, start, replay->recorded->property, quiet)};
     replay_clear(replay);
@@ -210,18 +211,15 @@ static int replay_timed(struct replay *replay, const struct scenario *scenario, 
     replay->violated = run_violated(experiment, result) != 0 || replay->expectation != NULL || result->broken;
     replay->steps = result->totals.events;
     replay->stopped = result->broken ? NULL : g_strdup(result->failure); /* a broken run stops again */
-    g_autofree char *breaches = report_breaches(experiment, result);
-    g_autofree char *conduct = result->conduct != NULL ? conduct_text(result->conduct, REMARK_NOTE) : NULL;
-    replay->first = g_strconcat(breaches, conduct, NULL);
+    replay->experiment = experiment;
     if (repro_is_foreign(replay->recorded))
         recorded_prefer(replay, experiment, result);
-    experiment_free(experiment);
     return EXIT_HELD;
 }
 
 int replay_run(struct replay *replay, const struct repro *repro, const struct scenario *scenario, gboolean quiet)
 {
-    *replay = (struct replay){.recorded = repro};
+    *replay = (struct replay){.recorded = repro, .scenario = scenario};
     if (repro->scheduler == REPRO_TIMED)
         return replay_timed(replay, scenario, quiet);
     struct world_shape *shape = shape_new(scenario, SHAPE_CHECK);
@@ -234,22 +232,12 @@ void replay_clear(struct replay *replay)
 {
     g_free(replay->expectation);
     g_free(replay->stopped);
-    g_free(replay->first);
+    g_clear_pointer(&replay->experiment, experiment_free);
     g_free(replay->actions);
     g_free(replay->broke);
     g_free(replay->outdated);
     if (replay->search.actions != NULL)
         g_ptr_array_unref(replay->search.actions);
-}
-
-char *violation_text(const char *property, const char *expectation)
-{
-    if (property == NULL && expectation == NULL)
-        return g_strdup("nothing broken");
-    if (expectation == NULL)
-        return g_strdup_printf("%s broken", property);
-    return g_strdup_printf("%s%sexpectation '%s' failed", property != NULL ? property : "",
-                           property != NULL ? " broken, " : "", expectation);
 }
 
 static bool repro_failed(const struct repro *repro)
@@ -274,42 +262,4 @@ bool replay_identical(const struct replay *replay)
 bool replay_changed(const struct replay *replay)
 {
     return repro_is_foreign(replay->recorded) && !(replay_identical(replay) && replay_same(replay));
-}
-
-static char *change_verdict(const struct replay *replay)
-{
-    g_autofree char *before = violation_text(replay->recorded->property, replay->recorded->expectation);
-    g_autofree char *now = violation_text(replay->property, replay->expectation);
-    bool failed = repro_failed(replay->recorded);
-    if (replay_same(replay) && !failed)
-        return g_strdup("reproduced: nothing broken, as before");
-    if (replay_same(replay))
-        return g_strdup_printf("reproduced: %s%s; the same failure still occurs", now,
-                               replay->violated ? "" : " (a finding, because it is not promised)");
-    if (replay->stopped != NULL || !failed)
-        return g_strdup_printf("NOT reproduced: before: %s; now: %s", before,
-                               replay->stopped != NULL ? replay->stopped : now);
-    if (replay->search.stopped_by != NULL)
-        return g_strdup_printf("NOT reproduced: before: %s; now: %s. The search ended early (%s), so the same failure "
-                               "is not ruled out",
-                               before, now, replay->search.stopped_by);
-    return g_strdup_printf("NOT reproduced: before: %s; now: %s. The same failure no longer occurs %s", before, now,
-                           replay->outdated != NULL ? "within these bounds"
-                                                    : "with this seed; 'crashq hunt' tries others");
-}
-
-void replay_print_change(const struct replay *replay, FILE *to, const char *prefix)
-{
-    if (!replay_changed(replay))
-        return;
-    g_autofree char *writer = stored_writer(replay->recorded->version, replay->recorded->format);
-    g_autofree char *verdict = change_verdict(replay);
-    fprintf(to, "%swritten by %s; the simulation has changed, and this is that of %s\n", prefix, writer,
-            CRASHQ_VERSION);
-    if (replay->outdated != NULL)
-        fprintf(to,
-                "%sthe stored actions no longer apply (%s)\n%ssearched again within the stored bounds: "
-                "%" G_GUINT64_FORMAT " states\n",
-                prefix, replay->outdated, prefix, replay->search.states);
-    fprintf(to, "%s%s\n", prefix, verdict);
 }

@@ -5,20 +5,19 @@
 #ifndef CRASHQ_REPLAY_H
 #define CRASHQ_REPLAY_H
 
-#include <stdio.h>
-
 #include "analysis/result/door.h"
 #include "commands/replay/search_again.h"
 
 struct replay {
     const struct repro *recorded;
-    const char *property; /* the broken property; NULL: none */
-    char *expectation;    /* TIMED: the failed expectation; NULL: none */
+    const struct scenario *scenario;
+    struct experiment *experiment; /* TIMED: the one run */
+    const char *property;          /* the broken property; NULL: none */
+    char *expectation;             /* TIMED: the failed expectation; NULL: none */
     char fingerprint[33];
     guint64 steps;
     gboolean violated;        /* the broken property was promised or expected; otherwise it is a finding */
     char *stopped;            /* why the repetition stopped early; NULL: it did not */
-    char *first;              /* TIMED: time and message of the first breach of each property */
     const GPtrArray *texts;   /* LISTED: char*, the stored actions or those of the search */
     struct action *actions;   /* LISTED: the first `steps` of them were applied */
     const char **broke;       /* LISTED: for each action, the property that it broke, or NULL */
@@ -34,9 +33,13 @@ bool replay_same(const struct replay *replay);      /* outcome */
 bool replay_identical(const struct replay *replay); /* events */
 /* Whether another release wrote the reproducer, and simulated other events. */
 bool replay_changed(const struct replay *replay);
-/* If so, prints that release, and whether the same failure still occurs. Each line begins with `prefix`. */
-void replay_print_change(const struct replay *replay, FILE *to, const char *prefix);
-/* Such as "durability broken, expectation 'lost = 0' failed", or "nothing broken". Free it with g_free(). */
-char *violation_text(const char *property, const char *expectation);
+
+/* ---- replay_json.c ---- */
+
+int replay_status(const struct replay *replay);
+/* Free it with g_free(). */
+char *replay_json(const struct replay *replay);
+/* After replay_changed(), names that release on standard error, and says whether the same failure still occurs. */
+void replay_change_say(const struct replay *replay);
 
 #endif

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_SEARCH_AGAIN_H
 #define CRASHQ_SEARCH_AGAIN_H
 
-#include "commands/terminal/door.h"
+#include "commands/replay/check_terms.h"
 
 struct new_search {
     GPtrArray *actions;     /* char*, owned: the way to the property, or else to a violation; NULL: there is none */

@@ -6,6 +6,7 @@
 #include "analysis/report/door.h"
 #include "analysis/result/door.h"
 #include "analysis/story/door.h"
+#include "commands/cli/door.h"
 #include "commands/replay/door.h"
 #include "commands/trace/door.h"
 #include "models/base/units.h"

@@ -1,8 +1,8 @@
 /* crashq hunt: searches seeds for failures (hunt.h), reduces one run of each cause, and prints the report. */
-#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/report/door.h"
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
@@ -10,11 +10,7 @@
 #include "commands/shards/door.h"
 #include "commands/terminal/door.h"
 #include "models/base/digest.h"
-#include "sim/scenario/evidence.h"
 #include "sim/scenario/yaml_tree.h"
-#include "sim/world/models.h"
-
-#define REPORT_COLUMNS 110
 
 struct hunt_options {
     struct request request;
@@ -31,11 +27,6 @@ static char *group_directory(const struct hunt *hunt, const struct group *group)
     return g_build_filename(hunt->directory, name, NULL);
 }
 
-static gboolean group_is_failure(const struct group *group)
-{
-    return !g_str_equal(group->cause, HUNT_LIMIT) && !g_str_equal(group->cause, HUNT_NOT_DRAWN);
-}
-
 static gboolean group_is_reduced(const struct hunt *hunt, const struct group *group)
 {
     g_autofree char *directory = group_directory(hunt, group), *repro = g_build_filename(directory, "repro.yaml", NULL);
@@ -44,7 +35,7 @@ static gboolean group_is_reduced(const struct hunt *hunt, const struct group *gr
 
 static gboolean group_reduce(const struct hunt *hunt, const struct group *group, const struct request *request)
 {
-    if (!group_is_failure(group) || group_is_reduced(hunt, group))
+    if (!hunt_cause_is_failure(group->cause) || group_is_reduced(hunt, group))
         return TRUE;
     g_autofree char *directory = group_directory(hunt, group);
     struct scenario *drawn = hunt->swarm != NULL ? swarm_draw(hunt->swarm, &group->recipe) : NULL;
@@ -65,82 +56,39 @@ static gboolean group_reduce(const struct hunt *hunt, const struct group *group,
 
 /* ---- the report ---- */
 
-static gboolean mark_applies(const struct hunt *hunt, guint mark)
+/* Suggests a look at the most frequent cause that has a scenario. */
+static void next_add(struct chapter *chapter, const struct hunt *hunt, const struct group *reduced)
 {
-    return hunt->swarm != NULL ||
-           (mark_rows[mark].area == MARK_AREA_JOURNAL) == models[hunt->shape->scenario->model].facts.journal_marks;
+    if (reduced == NULL && (hunt->swarm == NULL || hunt->groups->len == 0))
+        return;
+    g_autoptr(GString) line = g_string_new(reduced != NULL ? "crashq trace" : "crashq run");
+    g_autofree char *path = reduced != NULL ? group_directory(hunt, reduced)
+                                            : g_strdup_printf("%s/seed-%" G_GUINT64_FORMAT ".yaml", hunt->directory,
+                                                              g_array_index(hunt->groups, struct group, 0).first);
+    command_add(line, "", path);
+    chapter_labelled(chapter, BLOCK_CODE, "next", "%s", line->str);
 }
 
-static void marks_print(const struct hunt *hunt)
+static void hunt_print(const struct hunt *hunt, const char *json, double runs_per_s)
 {
-    g_autoptr(GString) missed = g_string_new(NULL);
-    guint marks = 0, reached = 0;
-    gsize column = REPORT_COLUMNS;
-    for (guint mark = 0; mark < MARK_COUNT; mark++) {
-        marks += mark_applies(hunt, mark) ? 1 : 0;
-        reached += hunt->guide.now[mark].seeds > 0;
-        if (!mark_applies(hunt, mark) || hunt->guide.now[mark].seeds > 0)
-            continue;
-        gsize width = strlen(mark_rows[mark].name) + 2;
-        gboolean wraps = column + width > REPORT_COLUMNS;
-        g_string_append(missed, missed->len == 0 ? "; never reached (see 'crashq list marks'):" : ",");
-        g_string_append_printf(missed, "%s %s", wraps ? "\n " : "", mark_rows[mark].name);
-        column = (wraps ? 0 : column) + width;
-    }
-    printf("\nreached %u of %u marks%s\n", reached, marks, missed->str);
-}
-
-static void hunt_print(const struct hunt *hunt, const struct request *request, double runs_per_s)
-{
-    guint64 failures = hunt_failures(hunt), undecided = 0;
-    for (guint i = 0; hunt->swarm != NULL && i < hunt->groups->len; i++) {
-        const struct group *group = &g_array_index(hunt->groups, struct group, i);
-        undecided += group_is_failure(group) ? 0 : group->seeds;
-    }
-    guint jobs = request->jobs != 0 ? request->jobs : g_get_num_processors();
-    printf("%s\n\n%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds failed, from seed %" G_GUINT64_FORMAT "\n",
-           hunt->name, failures - undecided, hunt->runs, hunt->from);
-    if (undecided > 0)
-        printf("%" G_GUINT64_FORMAT " gave no verdict\n", undecided);
-    if (failures == 0 && hunt->runs > 0 && hunt->swarm == NULL) /* the seeds of a swarm are not independent */
-        printf("with 95 %% confidence, a seed fails with a probability below %.2g %%\n",
-               100 * (1 - pow(0.05, 1 / (double)hunt->runs)));
+    const struct request *request = hunt->request;
+    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){0});
+    const struct group *reduced = NULL;
+    for (guint i = 0; i < hunt->groups->len && reduced == NULL; i++)
+        if (group_is_reduced(hunt, &g_array_index(hunt->groups, struct group, i)))
+            reduced = &g_array_index(hunt->groups, struct group, i);
+    if (request->shards.merged == NULL && !request->shards.slurm)
+        chapter_labelled(chapter, BLOCK_TEXT, "speed", "%.1f runs per second and core",
+                         runs_per_s / (request->jobs != 0 ? request->jobs : g_get_num_processors()));
+    if (hunt->for_ns > 0)
+        chapter_labelled(chapter, BLOCK_TEXT, "repeat", "with --runs %" G_GUINT64_FORMAT " instead of --for",
+                         hunt->runs);
+    chapter_labelled(chapter, BLOCK_CODE, "written", "%s%s", hunt->directory,
+                     reduced != NULL ? ", with a short scenario for each cause" : "");
+    next_add(chapter, hunt, reduced);
+    chapter_print(chapter);
     if (hunt->risk != NULL)
         at_risk_print_counted(hunt->shape->scenario, hunt->risk);
-    if (hunt->groups->len > 0)
-        printf("\n%8s %10s  %s\n", "seeds", "first", "cause");
-    const struct group *reduced = NULL;
-    for (guint i = 0; i < hunt->groups->len; i++) {
-        const struct group *group = &g_array_index(hunt->groups, struct group, i);
-        printf("%8" G_GUINT64_FORMAT " %10" G_GUINT64_FORMAT "  %s\n", group->seeds, group->first, group->cause);
-        reduced = reduced == NULL && group_is_reduced(hunt, group) ? group : reduced;
-    }
-    marks_print(hunt);
-    printf("\n");
-    g_autofree char *evidence = hunt->swarm == NULL ? evidence_text(hunt->shape->scenario) : NULL;
-    if (evidence != NULL)
-        printf("evidence %s\n", evidence);
-    if (request->shards.merged == NULL && !request->shards.slurm)
-        printf("speed    %.1f runs per second and core\n", runs_per_s / jobs);
-    if (hunt->for_ns > 0)
-        printf("repeat   with --runs %" G_GUINT64_FORMAT " instead of --for\n", hunt->runs);
-    cli_say(stdout, "written  %s%s\n", hunt->directory,
-            reduced != NULL ? ", with a short scenario for each cause" : "");
-    g_autofree char *directory = reduced != NULL ? group_directory(hunt, reduced) : NULL;
-    if (directory != NULL)
-        cli_say(stdout, "next     crashq trace %s\n", directory);
-    else if (hunt->swarm != NULL && failures > 0)
-        cli_say(stdout, "next     crashq run %s/seed-%" G_GUINT64_FORMAT ".yaml\n", hunt->directory,
-               g_array_index(hunt->groups, struct group, 0).first);
-}
-
-static int hunt_status(const struct hunt *hunt)
-{
-    int status = EXIT_HELD;
-    for (guint i = 0; i < hunt->groups->len; i++)
-        status = exit_worst(status, group_is_failure(&g_array_index(hunt->groups, struct group, i)) ? EXIT_VIOLATED
-                                                                                                    : EXIT_VACUOUS);
-    return cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
 
 /* ---- the command ---- */
@@ -165,8 +113,8 @@ static int hunt_in_directory(struct hunt *hunt, const struct request *request)
     if (request->output.json)
         fputs(json, stdout);
     else
-        hunt_print(hunt, request, runs_per_s);
-    return hunt_status(hunt);
+        hunt_print(hunt, json, runs_per_s);
+    return cli_interrupted() ? EXIT_INTERRUPTED : hunt_status(hunt);
 }
 
 /* `subject` is a text that decides the outcome of each seed. */
@@ -269,12 +217,11 @@ int hunt_request(const struct request *request)
 static int hunt_main(const void *parsed)
 {
     const struct hunt_options *options = parsed;
-    const char *conflict =
-        options->for_ns > 0 ? "needs a fixed number of seeds: replace --for with --runs"
-        : options->first    ? "needs a fixed number of seeds: remove --first"
-        : options->swarm    ? "cannot divide a swarm, whose seeds learn from earlier ones: "
-                              "give each machine its own --seed"
-                            : NULL;
+    const char *conflict = options->for_ns > 0 ? "needs a fixed number of seeds: replace --for with --runs"
+                           : options->first    ? "needs a fixed number of seeds: remove --first"
+                           : options->swarm    ? "cannot divide a swarm, whose seeds learn from earlier ones: "
+                                                 "give each machine its own --seed"
+                                               : NULL;
     return study_options_valid(&options->request, conflict) ? hunt_perform(options) : EXIT_USAGE;
 }
 

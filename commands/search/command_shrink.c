@@ -59,7 +59,7 @@ static int change_report(const struct repro *repro, const struct scenario *scena
     struct replay replay;
     int status = replay_run(&replay, repro, scenario, quiet);
     if (status == EXIT_HELD)
-        replay_print_change(&replay, stderr, "crashq: ");
+        replay_change_say(&replay);
     replay_clear(&replay);
     return status;
 }

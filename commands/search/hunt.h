@@ -12,8 +12,6 @@
 #include "commands/search/swarm.h"
 #include "sim/world/shape.h"
 
-/* Causes for which a seed proves nothing. */
-
 struct group {
     char *cause;
     guint64 seeds, first;
@@ -43,6 +41,8 @@ GArray *hunt_groups_new(void);
 /* Adds seeds to the group of their cause, which is copied. */
 void hunt_group_add(struct hunt *hunt, const struct group *seeds);
 guint64 hunt_failures(const struct hunt *hunt);
+/* The exit status for the seeds so far. */
+int hunt_status(const struct hunt *hunt);
 /* Free it with g_free(). */
 char *hunt_json(const struct hunt *hunt);
 /* Reads the state of an earlier hunt, if there is one. False: an error was printed, and *ret_status is the exit

@@ -6,8 +6,10 @@
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
 #include "commands/search/hunt.h"
+#include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/world/models.h"
 
 /* ---- groups ---- */
 
@@ -51,6 +53,16 @@ guint64 hunt_failures(const struct hunt *hunt)
     return failures;
 }
 
+int hunt_status(const struct hunt *hunt)
+{
+    int status = hunt->runs > 0 ? EXIT_HELD : EXIT_VACUOUS;
+    for (guint i = 0; i < hunt->groups->len; i++) {
+        bool fails = hunt_cause_is_failure(g_array_index(hunt->groups, struct group, i).cause);
+        status = exit_worst(status, fails ? EXIT_VIOLATED : EXIT_VACUOUS);
+    }
+    return status;
+}
+
 /* ---- writing ---- */
 
 static void json_recipe(struct json *json, const struct recipe *recipe)
@@ -70,6 +82,18 @@ static void json_marks(struct json *json, const char *key, const struct guide_ma
         json_close(json, '}');
     }
     json_close(json, '}');
+}
+
+/* Without --swarm, only the marks of the scenario's model count. */
+static void json_marks_missed(struct json *json, const struct hunt *hunt)
+{
+    json_open(json, "marks_missed", '[');
+    for (guint mark = 0; mark < MARK_COUNT; mark++)
+        if (hunt->guide.now[mark].seeds == 0 &&
+            (hunt->swarm != NULL ||
+             (mark_rows[mark].area == MARK_AREA_JOURNAL) == models[hunt->shape->scenario->model].facts.journal_marks))
+            json_string(json, NULL, mark_rows[mark].name);
+    json_close(json, ']');
 }
 
 static void json_risk(struct json *json, const struct scenario *scenario, const struct risk *risk)
@@ -96,6 +120,10 @@ char *hunt_json(const struct hunt *hunt)
     json_unsigned(&json, "schema", CRASHQ_FORMAT);
     json_string(&json, "crashq", CRASHQ_VERSION);
     json_string(&json, "scenario", hunt->name);
+    int status = hunt_status(hunt);
+    g_autofree char *evidence = hunt->swarm == NULL ? evidence_text(hunt->shape->scenario) : NULL;
+    json_string(&json, "verdict", status == EXIT_VIOLATED ? "violated" : status == EXIT_HELD ? "held" : "vacuous");
+    json_string(&json, "evidence", evidence);
     json_string(&json, "digest", hunt->digest);
     json_unsigned(&json, "seed", hunt->from);
     json_unsigned(&json, "runs", hunt->runs);
@@ -112,6 +140,7 @@ char *hunt_json(const struct hunt *hunt)
     json_close(&json, ']');
     if (hunt->risk != NULL)
         json_risk(&json, hunt->shape->scenario, hunt->risk);
+    json_marks_missed(&json, hunt);
     json_marks(&json, "marks", hunt->guide.now);
     if (hunt->swarm != NULL)
         json_marks(&json, "marks_before_round", hunt->guide.before);

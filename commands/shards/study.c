@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "analysis/report/door.h"
 #include "commands/folder/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
@@ -255,10 +256,11 @@ static void stretch_print(const struct stretch *stretch)
         fputs(stretch->description.json, stdout);
         return;
     }
-    printf("%s\nshard %u/%u: %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs; 'crashq merge' gives the verdict\n",
-           study->base->name, study->request->shards.number, study->request->shards.of, stretch->runs,
-           study->seeds * study->parts);
-    cli_say(stdout, "written  %s\n", stretch->directory);
+    const struct shard_options *shards = &study->request->shards;
+    struct chapter *chapter =
+        chapter_of_shard(study->base->name, shards->number, shards->of, stretch->runs, study->seeds * study->parts);
+    chapter_labelled(chapter, BLOCK_CODE, "written", "%s", stretch->directory);
+    chapter_print(chapter);
 }
 
 int study_run_shard(const struct study *study, const char *directory, study_simulate *simulate, void *context)

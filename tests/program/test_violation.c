@@ -10,8 +10,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "analysis/report/door.h"
+#include "commands/check/checked.h"
 #include "commands/cli/door.h"
-#include "commands/terminal/checked.h"
 #include "commands/terminal/report.h"
 #include "commands/terminal/violation.h"
 #include "models/broker/broker.h"
@@ -142,7 +143,8 @@ static int step_that_fails_once(struct node *node, const struct broker_input *in
 
 static void check_print(const void *checked)
 {
-    checked_print_end(checked);
+    g_autofree char *json = checked_json(checked, FALSE);
+    chapter_print(chapter_of_json(json, (struct page_wishes){0}));
 }
 
 static void a_check_prints_a_failed_check_and_its_actions_although_the_replay_differs(void **state)
@@ -157,6 +159,7 @@ static void a_check_prints_a_failed_check_and_its_actions_although_the_replay_di
     check_run(shape, &(struct check_options){.jobs = 1}, &checked.result);
     g_autofree char *report = printed_by(check_print, &checked);
     expect_text(report, "(?s)published p.1/1.*deliver p.1 -> n1 +'publishes > 1' is false.*replay differs.*BUG", true);
+    expect_text(report, "BUG +a check in the code fails at .*test_violation.c:\\d+: 'publishes > 1'", true);
     check_result_clear(&checked.result);
     shape_free(shape);
     scenario_free(scenario);

@@ -1,13 +1,8 @@
-/* Prints a counterexample of a check: a line for each action, with its effects.
- *
- * The start of the cluster is one line, and so is an election that nothing disturbs. Such an election consists of
- * actions of nodes without a fault, which concern no message, with one candidate. The last action is always a line of
- * its own, and so are all actions of two elections in the same term, because their details are the counterexample.
- * repro.yaml lists all actions. */
-#include <stdio.h>
+#include "commands/check/counterexample.h"
 
+#include "analysis/result/json.h"
 #include "analysis/story/door.h"
-#include "commands/terminal/checked.h"
+#include "commands/replay/door.h"
 #include "commands/trace/door.h"
 
 #define NO_NODE UINT32_MAX
@@ -87,38 +82,35 @@ static void effects_clear(void *effects)
 
 /* The effects (struct effects) of the first actions of a counterexample. They are unknown from the action on at which
  * the replay differs. Those of the last action include the properties that are broken in the quiet state after it. */
-static GArray *effects_of(const struct checked *checked, const struct check_trace *trace, guint count)
+static GArray *effects_of(const struct world_shape *shape, struct world *world, const struct check_trace *trace,
+                          guint count)
 {
     const struct action *actions = trace->actions;
     g_autofree char *stopped = NULL;
     GArray *all = g_array_new(FALSE, FALSE, sizeof(struct effects));
     g_array_set_clear_func(all, effects_clear);
-    struct reader reader = {.shape = checked->shape};
-    struct story *story = story_new(checked->shape, effects_add, &reader);
-    struct world *world = world_new(checked->shape);
-    if (checked->start != NULL)
-        world_restore(world, checked->start);
+    struct reader reader = {.shape = shape};
+    struct story *story = story_new(shape, effects_add, &reader);
     for (guint i = 0; i < count; i++) {
         const struct world_effects *seen = NULL;
         bool known = stopped == NULL && (trace->differs == 0 || i < trace->differs);
         gboolean has_message = FALSE;
-        g_autofree char *content = known ? delivered_text(checked->shape, world, &actions[i], &has_message) : NULL;
+        g_autofree char *content = known ? delivered_text(shape, world, &actions[i], &has_message) : NULL;
         struct effects effects = {.text = g_string_new(NULL),
-                                  .calm = action_is_calm(checked->shape, &actions[i]) && !has_message,
+                                  .calm = action_is_calm(shape, &actions[i]) && !has_message,
                                   .candidate = NO_NODE,
                                   .elected = event_new(EVENT_ELECTED, NO_NODE)};
         reader.effects = &effects;
         known = known && (stopped = listed_apply(world, &actions[i], i + 1, &seen)) == NULL;
         if (known)
             story_applied(story, i, &actions[i], world, seen);
-        if (known && i + 1 == trace->length && !listed_breaks(checked->shape, seen, trace_name(trace)) &&
+        if (known && i + 1 == trace->length && !listed_breaks(shape, seen, trace_name(trace)) &&
             (stopped = listed_apply(world, NULL, i + 1, &seen)) == NULL)
             story_applied(story, i, &(struct action){0}, world, seen);
         if (effects.text->len == 0 && content != NULL)
             g_string_append(effects.text, content);
         g_array_append_val(all, effects);
     }
-    world_free(world);
     story_free(story);
     return all;
 }
@@ -158,61 +150,52 @@ static guint election_end(const GArray *all, guint first)
     return 0;
 }
 
-/* ---- printing ---- */
+/* ---- steps ---- */
 
-/* A check can start in the middle of a run. */
-static void print_start(const struct checked *checked)
+/* Actions count from 1. */
+static void step_json(struct json *json, const char *kind, guint first, guint last, const char *events)
 {
-    const struct world_shape *shape = checked->shape;
-    g_autoptr(GString) down = g_string_new(NULL);
-    struct world *world = world_new(shape);
-    world_restore(world, checked->start);
-    for (uint32_t node = 0; node < shape->node_count; node++)
-        if (!world_actor_up(world, node))
-            g_string_append_printf(down, "%s%s", down->len > 0 ? ", " : ", without ", shape->actors[node].name);
-    printf("  start  the run at %g s%s\n", (double)checked->scenario->check.from_ns / 1e9, down->str);
-    world_free(world);
+    json_open(json, NULL, '{');
+    json_string(json, "kind", kind);
+    json_unsigned(json, "first", first);
+    json_unsigned(json, "last", last);
+    json_string(json, "events", events);
+    json_close(json, '}');
 }
 
-static void print_head(const struct checked *checked, const struct check_trace *trace)
+static void steps_json(struct json *json, const struct world_shape *shape, struct world *world,
+                       const struct check_trace *trace)
 {
-    if (trace->property == PROPERTY_COUNT)
-        printf("\nthe check fails after %u actions:\n", trace->length);
-    else
-        printf("\n%s breaks after %u actions:\n", trace_name(trace), trace->length);
-    if (checked->start != NULL)
-        print_start(checked);
+    bool failed = trace->property == PROPERTY_COUNT; /* the last action cannot be executed */
+    g_autoptr(GArray) all = effects_of(shape, world, trace, trace->length - (failed ? 1 : 0));
+    json_open(json, "steps", '[');
     if (trace->settled > 0)
-        printf("    1-%-4u the nodes and clients start and connect\n", trace->settled);
-}
-
-static void print_line(const char *numbers, const char *action, const char *effects)
-{
-    if (effects[0] == '\0')
-        printf("  %5s  %s\n", numbers, action);
-    else
-        printf("  %5s  %-28s %s\n", numbers, action, effects);
-}
-
-void counterexample_print(const struct checked *checked, const struct check_trace *trace)
-{
-    gboolean failed = trace->property == PROPERTY_COUNT; /* the last action cannot be executed */
-    g_autoptr(GPtrArray) actions = trace_texts(checked->shape, trace);
-    g_autoptr(GArray) all = effects_of(checked, trace, trace->length - (failed ? 1 : 0));
-    print_head(checked, trace);
-    for (guint i = trace->settled; i < all->len; i++) {
-        guint last = election_end(all, i);
-        gboolean election = last > i;
-        g_autofree char *numbers = election ? g_strdup_printf("%u-%u", i + 1, last + 1) : g_strdup_printf("%u", i + 1);
-        i = election ? last : i;
-        print_line(numbers, election ? "an election" : actions->pdata[i], effects_at(all, i)->text->str);
+        step_json(json, "start", 1, trace->settled, "the nodes and clients start and connect");
+    for (guint first = trace->settled, last; first < all->len; first = last + 1) {
+        last = MAX(election_end(all, first), first);
+        step_json(json, last > first ? "election" : "action", first + 1, last + 1, effects_at(all, last)->text->str);
     }
-    g_autofree char *length = g_strdup_printf("%u", trace->length),
-                    *fact = g_strdup_printf("'%s' is false", trace->fact);
-    if (failed)
-        print_line(length, actions->pdata[trace->length - 1], fact);
-    if (trace->differs != 0)
-        printf("  A replay differs from the search at action %u: a step depends on state that its canonical form "
-               "lacks,\n  or it is not deterministic.\n",
-               trace->differs);
+    if (failed) {
+        g_autofree char *fact = g_strdup_printf("'%s' is false", trace->fact);
+        step_json(json, "action", trace->length, trace->length, fact);
+    }
+    json_close(json, ']');
+}
+
+void counterexample_json(struct json *json, const char *key, const struct world_shape *shape,
+                         const struct world_snapshot *start, const struct check_trace *trace)
+{
+    struct world *world = world_new(shape);
+    json_open(json, key, '{');
+    if (start != NULL) {
+        world_restore(world, start);
+        json_open(json, "down", '[');
+        for (uint32_t node = 0; node < shape->node_count; node++)
+            if (!world_actor_up(world, node))
+                json_string(json, NULL, shape->actors[node].name);
+        json_close(json, ']');
+    }
+    steps_json(json, shape, world, trace);
+    json_close(json, '}');
+    world_free(world);
 }

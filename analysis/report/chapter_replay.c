@@ -1,0 +1,118 @@
+/* The chapter of `crashq replay`, from the text of its --json. */
+#include "analysis/report/parts.h"
+
+/* Such as "durability broken, expectation 'lost = 0' failed", or "nothing broken". */
+static char *outcome_words(struct json_object *outcome)
+{
+    const char *property = field_text(outcome, "property"), *expectation = field_text(outcome, "expectation");
+    if (*expectation == '\0')
+        return g_strdup_printf("%s broken", *property != '\0' ? property : "nothing");
+    return g_strdup_printf("%s%sexpectation '%s' failed", property, *property != '\0' ? " broken, " : "", expectation);
+}
+
+static void change_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result;
+    g_autofree char *writer = stored_writer(field_text(result, "written_by.version"),
+                                            g_ascii_strtoull(field_text(result, "written_by.format"), NULL, 10));
+    chapter_add(subject->chapter, BLOCK_ANSWER, "Written by %s; the simulation has changed, and this is that of %s.",
+                writer, field_text(result, "crashq"));
+    if (field(result, "search") == NULL)
+        return;
+    chapter_add(subject->chapter, BLOCK_ANSWER, "The stored actions no longer apply (%s).",
+                field_text(result, "search.reason"));
+    chapter_add(subject->chapter, BLOCK_ANSWER, "crashq searched again within the stored bounds: %s states.",
+                field_text(result, "search.states"));
+}
+
+static void outcome_add(const struct subject *subject)
+{
+    struct chapter *chapter = subject->chapter;
+    struct json_object *result = subject->result;
+    g_autofree char *before = outcome_words(field(result, "recorded")), *now = outcome_words(field(result, "replayed"));
+    bool changed = field_is(result, "changed", "true"), stopped = field(result, "stopped") != NULL;
+    bool failed = field(result, "recorded.property") != NULL || field(result, "recorded.expectation") != NULL;
+    const char *finding = field(result, "replayed.property") != NULL && !field_is(result, "violated", "true")
+                              ? " (a finding, because it is not promised)"
+                              : "";
+    if (!field_is(result, "reproduced", "true")) {
+        chapter_add(chapter, BLOCK_ANSWER, "NOT reproduced: before: %s; now: %s.", before,
+                    stopped ? field_text(result, "stopped") : now);
+        if (changed && failed && !stopped && field(result, "search.stopped_by") != NULL)
+            chapter_add(chapter, BLOCK_ANSWER, "The search ended early (%s), so the same failure is not ruled out.",
+                        field_text(result, "search.stopped_by"));
+        else if (changed && failed && !stopped)
+            chapter_add(chapter, BLOCK_ANSWER, "The same failure no longer occurs %s.",
+                        field(result, "search") != NULL ? "within these bounds"
+                                                        : "with this seed; 'crashq hunt' tries others");
+    } else if (changed && !failed) {
+        chapter_add(chapter, BLOCK_ANSWER, "Reproduced: nothing broken, as before.");
+    } else if (changed) {
+        chapter_add(chapter, BLOCK_ANSWER, "Reproduced: %s%s; the same failure still occurs.", now, finding);
+    } else if (field_is(result, "identical", "true")) {
+        chapter_add(chapter, BLOCK_ANSWER, "Reproduced: %s%s, with identical events.", now, finding);
+    } else {
+        chapter_add(chapter, BLOCK_ANSWER, "The outcome is the same (%s), but the events differ.", now);
+        chapter_add(chapter, BLOCK_ANSWER, "The file may have been edited, or another build may have written it.");
+    }
+}
+
+static void actions_add(const struct subject *subject)
+{
+    guint count = field_count(subject->result, "actions");
+    struct page_table *table = NULL;
+    for (guint i = 0; i < count; i++) {
+        struct json_object *action = field_item(subject->result, "actions", i);
+        if (i % TABLE_ROWS_MAX == 0)
+            table = chapter_table(subject->chapter, "", "n:step|k:action|t:effect");
+        cell_take(table, g_strdup_printf("%u", i + 1));
+        cell_add(table, field_text(action, "action"));
+        cell_take(table,
+                  g_strconcat(field(action, "breaks") != NULL ? "breaks " : "", field_text(action, "breaks"), NULL));
+        row_mark(table, field(action, "breaks") != NULL);
+    }
+}
+
+static void run_add(const struct subject *subject)
+{
+    static const char *const remarks[][2] = {
+        {"program.failures", "FAILED"}, {"program.undecided", "untested"}, {"program.notes", "note"}};
+    struct json_object *result = subject->result, *item;
+    origin_add(subject, "seed %s", field_text(result, "seed"));
+    struct page_table *table = chapter_table(subject->chapter, "", "k:property|n:first broken at|t:concerns");
+    for (guint i = 0; (item = field_item(result, "breaches", i)) != NULL; i++) {
+        cell_add(table, field_text(item, "property"));
+        cell_take(table, g_strdup_printf(EVENT_MOMENT, field_number(item, "time")));
+        cell_add(table, field_text(item, "subject"));
+    }
+    if (field(result, "ended_early") != NULL)
+        chapter_add(subject->chapter, BLOCK_TEXT, "The run stopped at " EVENT_MOMENT ": %s.",
+                    field_number(result, "ended_early.time"), field_text(result, "ended_early.reason"));
+    for (size_t kind = 0; kind < G_N_ELEMENTS(remarks); kind++)
+        for (guint i = 0; (item = field_item(result, remarks[kind][0], i)) != NULL; i++)
+            chapter_labelled(subject->chapter, BLOCK_TEXT, remarks[kind][1], "%s", field_text(item, ""));
+}
+
+/* A replay that stopped has no fingerprint. */
+static void events_add(const struct subject *subject, const char *outcome)
+{
+    struct json_object *events = field(subject->result, outcome);
+    const char *fingerprint = field_text(events, "fingerprint");
+    chapter_labelled(subject->chapter, BLOCK_TEXT, outcome, "%s %s%s%s", field_text(events, "steps"),
+                     field_is(subject->result, "scheduler", "timed") ? "events" : "actions",
+                     *fingerprint != '\0' ? ", fingerprint " : "", fingerprint);
+}
+
+void chapter_of_replay(struct subject *subject)
+{
+    outcome_add(subject);
+    if (field_is(subject->result, "changed", "true"))
+        change_add(subject);
+    if (field_is(subject->result, "scheduler", "timed"))
+        run_add(subject);
+    else
+        actions_add(subject);
+    if (!field_is(subject->result, "identical", "true"))
+        events_add(subject, "recorded");
+    events_add(subject, "replayed");
+}

@@ -1,0 +1,28 @@
+/* A check and its result. */
+#ifndef CRASHQ_CHECKED_H
+#define CRASHQ_CHECKED_H
+
+#include <glib.h>
+
+#include "sim/check/check.h"
+
+struct checked {
+    const struct scenario *scenario;
+    const struct world_shape *shape;
+    struct check_result result;
+    struct world_snapshot *start; /* the first state; NULL: a new world */
+    uint32_t expected;            /* see properties_expected() */
+    bool running;                 /* `result` has only the rounds and traces so far */
+    gint64 began_us;
+    double seconds;
+};
+
+/* The reason why the check tested nothing; NULL: it did test something. A property must have been tested only if the
+ * scenario lists it by name or expects it, because a scenario without a crash cannot test recovery. Free it with
+ * g_free(). */
+char *checked_vacuous(const struct checked *checked);
+/* The text of result.json. `wall` adds memory and time, which differ between machines and are therefore not written to
+ * files. Free it with g_free(). */
+char *checked_json(const struct checked *checked, gboolean wall);
+
+#endif
