@@ -4,6 +4,7 @@
 ##   make install       install below PREFIX (and DESTDIR); `make uninstall` removes it
 ##   make deb           build a Debian package in build/
 ##   make test          install the tools of the tests, and run the tests
+##   make transcripts   rewrite the transcripts of the protocol tests in tests/transcripts
 ##   make test-long     the tests that take minutes: other compilers, aarch64 in qemu, theory
 ##   make test-real     install RabbitMQ and NATS into a cache, test `crashq live` with them, and `--on slurm` on a private Slurm
 ##   make test-browser  install Chromium, and test the pages of `crashq report` in it
@@ -92,7 +93,7 @@ FUZZERS := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/fuzz/%,$(wildcard tests/fuzz
 SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/support/*.c)) $(HOST:%.c=$(BUILD)/%.o)
 
 .DEFAULT_GOAL := all
-.PHONY: all crashq tests fuzzers benches help setup test test-long test-real test-browser record bench-live test-install lint demo answers studies fidelity bench mutants fuzz clean always
+.PHONY: all crashq tests fuzzers benches help setup test transcripts test-long test-real test-browser record bench-live test-install lint demo answers studies fidelity bench mutants fuzz clean always
 .PRECIOUS: $(BUILD)/%.o
 .DELETE_ON_ERROR:
 
@@ -155,6 +156,9 @@ setup:
 test: setup
 	@$(MAKE) $(PARALLEL) crashq $(BUILD)/crashq-plain tests
 	@JOBS=$(JOBS) tests/run $(BUILD)
+
+transcripts: $(BUILD)/tests/transcripts/test_transcripts
+	@$< --update
 
 test-long:
 	@tests/setup test arm

@@ -13,7 +13,7 @@
  *
  *   clients of n2         n2                           leader
  *                         |                              |  n1, term 1
- *   basic.consume ------> | -- CONSUME ----------------> |
+ *   basic.consume ------> | -- CONSUME, prefetch 1 ----> |
  *   publish A ----------> | -- FORWARD A --------------> |  A enters at place 1, and a majority stores it
  *   A, delivery tag 1 <-- | <- DELIVER A, place 1 ------ |
  *   confirm A <---------- | <- COMMITTED 1 ------------- |

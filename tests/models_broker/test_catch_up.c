@@ -24,16 +24,6 @@ static void goes_on_without(struct cluster *cluster, uint16_t self, uint64_t fir
     publish_more(cluster, 0, first, last);
 }
 
-static void settle_first(struct cluster *cluster, uint16_t self, uint64_t count)
-{
-    cluster_open(cluster, self, 1);
-    cluster_consume(cluster, self, 1, 0);
-    cluster_run(cluster);
-    for (uint64_t tag = 1; tag <= count; tag++)
-        cluster_say(cluster, self, 1, (struct frame){.kind = FRAME_ACK, .tag = tag});
-    cluster_run(cluster);
-}
-
 static void expect_equal(const struct cluster *cluster, uint16_t one, uint16_t other)
 {
     assert_memory_equal(cluster->node[one].held, cluster->node[other].held, CLUSTER_SEQUENCES);
@@ -117,21 +107,6 @@ static void a_node_outside_the_in_sync_set_is_not_elected(void **state)
 
 /* ---- coming back ---- */
 
-static void a_backup_receives_only_the_operations_that_it_missed(void **state)
-{
-    (void)state;
-    struct cluster *cluster = cluster_past_confirms(cluster_config(3, 3, CONFIRM_AFTER_ALL), 5);
-    goes_on_without(cluster, 2, 6, 8);
-    unsigned shipped = cluster->shipped[2][FRAME_SHIP];
-    cluster_boot(cluster, 2, false);
-    cluster_run(cluster);
-    expect_equal(cluster, 2, 0);
-    assert_int_equal(cluster->shipped[2][FRAME_SHIP] - shipped, 3);
-    assert_int_equal(cluster->shipped[2][FRAME_COPY], 0);
-    assert_int_equal(cluster_view(cluster, 0).in_sync, 7);
-    cluster_free(cluster);
-}
-
 static void a_backup_goes_on_from_the_epoch_before(void **state)
 {
     (void)state;
@@ -147,26 +122,6 @@ static void a_backup_goes_on_from_the_epoch_before(void **state)
     assert_int_equal(cluster->node[2].held[4], 1);
     assert_int_equal(cluster->shipped[2][FRAME_COPY], 0);
     assert_int_equal(cluster_view(cluster, 1).in_sync, 6);
-    cluster_free(cluster);
-}
-
-static void a_backup_that_missed_too_much_gets_the_difference(void **state)
-{
-    (void)state;
-    struct broker_config config = cluster_config(3, 3, CONFIRM_AFTER_ALL);
-    config.operations_max = 4;
-    struct cluster *cluster = cluster_past_confirms(config, 3);
-    goes_on_without(cluster, 2, 4, 40);
-    settle_first(cluster, 0, 2);
-    unsigned before = cluster->sends[0][FRAME_COPY];
-    cluster_boot(cluster, 2, false);
-    cluster_run(cluster);
-    expect_equal(cluster, 2, 0);
-    assert_int_equal(copied_to(cluster, 0, before), 37 + 2); /* with the first and the last frame */
-    assert_int_equal(cluster->shipped[2][FRAME_KEEP], 1);
-    assert_int_equal(cluster->node[2].held[1], 0);
-    assert_int_equal(cluster->node[2].held[3], 1);
-    assert_int_equal(cluster_view(cluster, 0).in_sync, 7);
     cluster_free(cluster);
 }
 
@@ -192,33 +147,6 @@ static void a_gap_in_the_queue_costs_one_more_frame(void **state)
     cluster_free(cluster);
 }
 
-/* The primary settles message 1 and accepts message 3 while no other node hears it. */
-static void a_primary_that_returns_undoes_its_last_operations(void **state)
-{
-    (void)state;
-    struct cluster *cluster = cluster_past_confirms(cluster_config(3, 3, CONFIRM_AFTER_PRIMARY), 2);
-    cluster->apart[0][1] = cluster->apart[1][0] = cluster->apart[0][2] = cluster->apart[2][0] = true;
-    settle_first(cluster, 0, 1);
-    publish_more(cluster, 0, 3, 3);
-    assert_int_equal(cluster->node[0].held[1], 0);
-    assert_int_equal(cluster->node[0].held[3], 1);
-    cluster_give_up(cluster, 1, 0);
-    cluster_give_up(cluster, 2, 0);
-    cluster_run(cluster);
-    assert_int_equal(cluster_view(cluster, 1).role, ROLE_PRIMARY);
-    cluster->apart[0][1] = cluster->apart[1][0] = cluster->apart[0][2] = cluster->apart[2][0] = false;
-    cluster_give_up(cluster, 0, 1);
-    cluster_give_up(cluster, 0, 2);
-    cluster_run(cluster);
-    cluster_reconnect(cluster);
-    assert_int_equal(cluster->shipped[0][FRAME_REWIND], 1);
-    assert_int_equal(cluster->shipped[0][FRAME_COPY], 0);
-    assert_int_equal(cluster->node[0].held[1], 1);
-    assert_int_equal(cluster->node[0].held[3], 0);
-    expect_equal(cluster, 0, 1);
-    cluster_free(cluster);
-}
-
 static void messages_that_are_settled_during_a_copy_leave_the_copy(void **state)
 {
     (void)state;
@@ -239,127 +167,6 @@ static void messages_that_are_settled_during_a_copy_leave_the_copy(void **state)
     expect_equal(cluster, 2, 0);
     assert_int_equal(cluster->node[2].held[3], 0);
     assert_int_equal(cluster->node[2].held[41], 1);
-    cluster_free(cluster);
-}
-
-static void publishes_during_a_copy_do_not_make_it_begin_again(void **state)
-{
-    (void)state;
-    struct broker_config config = cluster_config(3, 3, CONFIRM_AFTER_PRIMARY);
-    config.operations_max = 2;
-    struct cluster *cluster = cluster_past_confirms(config, 0);
-    goes_on_without(cluster, 2, 1, 40);
-    cluster->window = 6;
-    cluster_boot(cluster, 2, false);
-    cluster_run_until_heard(cluster, 2, FRAME_COPY, 3);
-    for (uint64_t i = 41; i <= 50; i++)
-        cluster_publish(cluster, 0, 0, i);
-    cluster_run(cluster);
-    assert_int_equal(cluster->shipped[2][FRAME_COPY], 1 + 50 + 1);
-    expect_equal(cluster, 2, 0);
-    cluster_free(cluster);
-}
-
-static void a_copy_that_missed_departures_begins_again_with_the_messages_that_it_sent(void **state)
-{
-    (void)state;
-    struct broker_config config = cluster_config(3, 3, CONFIRM_AFTER_PRIMARY);
-    config.operations_max = 2;
-    struct cluster *cluster = cluster_past_confirms(config, 0);
-    goes_on_without(cluster, 2, 1, 40);
-    cluster_open(cluster, 0, 1);
-    cluster_consume(cluster, 0, 1, 0);
-    cluster_run(cluster);
-    cluster->window = 6;
-    cluster_boot(cluster, 2, false);
-    cluster_run_until_heard(cluster, 2, FRAME_COPY, 3);
-    cluster_say(cluster, 0, 1, (struct frame){.kind = FRAME_ACK, .flags = FRAME_MULTIPLE, .tag = 5});
-    cluster_run(cluster);
-    assert_int_equal(cluster_view(cluster, 0).in_sync, 7);
-    assert_int_equal(cluster->shipped[2][FRAME_COPY], 2 + 40 + 1);
-    assert_int_equal(cluster_view(cluster, 2).ready, 35);
-    expect_equal(cluster, 2, 0);
-    cluster_free(cluster);
-}
-
-static void an_interrupted_copy_removes_nothing(void **state)
-{
-    (void)state;
-    struct broker_config config = cluster_config(3, 3, CONFIRM_AFTER_PRIMARY);
-    config.operations_max = 2;
-    struct cluster *cluster = cluster_past_confirms(config, 10);
-    goes_on_without(cluster, 2, 11, 20);
-    settle_first(cluster, 0, 4);
-    cluster_boot(cluster, 2, false);
-    cluster_run_until_heard(cluster, 2, FRAME_COPY, 6);
-    cluster_crash(cluster, 2);
-    cluster_boot(cluster, 2, false);
-    while (cluster->node[2].continues)
-        cluster_step(cluster, 2, (struct broker_input){.kind = INPUT_CONTINUE});
-    for (uint64_t i = 1; i <= 10; i++)
-        assert_int_equal(cluster->node[2].held[i], 1);
-    cluster_run(cluster);
-    assert_int_equal(cluster->node[2].held[4], 0);
-    expect_equal(cluster, 2, 0);
-    assert_int_equal(cluster_view(cluster, 0).in_sync, 7);
-    cluster_free(cluster);
-}
-
-static struct frame join_told; /* the last FRAME_JOIN */
-
-static void note_join(struct cluster *cluster, uint16_t node, uint16_t peer, const struct frame *frame)
-{
-    (void)cluster;
-    if (node == 2 && peer == 0 && frame->kind == FRAME_JOIN)
-        join_told = *frame;
-}
-
-/* The connection breaks, but the copy continues and removes the marked messages. */
-static void a_copy_begins_again_after_its_connection_breaks(void **state)
-{
-    (void)state;
-    struct broker_config config = cluster_config(3, 3, CONFIRM_AFTER_PRIMARY);
-    config.operations_max = 2;
-    struct cluster *cluster = cluster_past_confirms(config, 10);
-    goes_on_without(cluster, 2, 11, 20);
-    cluster_boot(cluster, 2, false);
-    cluster_run_until_heard(cluster, 2, FRAME_COPY, 6);
-    cluster->watch.told = note_join;
-    cluster_give_up(cluster, 2, 0);
-    while (cluster_run_node(cluster, 2, true))
-        continue;
-    for (uint64_t i = 1; i <= 10; i++)
-        assert_int_equal(cluster->node[2].held[i], 1);
-    cluster_reconnect(cluster);
-    assert_int_equal(join_told.flags & FRAME_FIRST, FRAME_FIRST);
-    expect_equal(cluster, 2, 0);
-    assert_int_equal(cluster_view(cluster, 0).in_sync, 7);
-    cluster_free(cluster);
-}
-
-/* Nodes 2 and 3 had the same position, until node 2 received a part of a copy. */
-static void a_leader_with_half_a_copy_begins_a_new_history(void **state)
-{
-    (void)state;
-    struct broker_config config = cluster_config(5, 4, CONFIRM_AFTER_PRIMARY);
-    config.operations_max = 2;
-    struct cluster *cluster = cluster_past_confirms(config, 0);
-    cluster->apart[2][0] = cluster->apart[3][0] = true;
-    publish_more(cluster, 0, 1, 10);
-    cluster->apart[1][3] = cluster->apart[3][1] = true;
-    cluster_crash(cluster, 0);
-    for (uint16_t self = 2; self < 4; self++) { /* operations that were in transit to them are lost with it */
-        while (cluster_end(cluster, self, 0, 0)->count > 1)
-            end_pop(cluster_end(cluster, self, 0, 0));
-        cluster->apart[self][0] = false;
-    }
-    cluster_run_until_heard(cluster, 2, FRAME_COPY, 5);
-    cluster_give_up(cluster, 2, 1);
-    cluster_crash(cluster, 1);
-    cluster_run(cluster);
-    assert_int_equal(cluster_view(cluster, 2).role, ROLE_PRIMARY);
-    assert_in_range(cluster_view(cluster, 2).ready, 1, 9);
-    expect_equal(cluster, 3, 2);
     cluster_free(cluster);
 }
 
@@ -405,48 +212,6 @@ static void with_one_a_remaining_member_has_all_confirmed_messages(void **state)
     cluster_free(cluster);
 }
 
-static void a_backup_joins_the_set_when_it_has_caught_up(void **state)
-{
-    (void)state;
-    struct cluster *cluster = cluster_past_confirms(cluster_config(3, 3, CONFIRM_AFTER_ALL), 2);
-    goes_on_without(cluster, 2, 3, 30);
-    cluster_boot(cluster, 2, false);
-    cluster_run_but(cluster, false); /* everything has arrived, but nothing is synced */
-    assert_int_equal(cluster_view(cluster, 0).in_sync, 3);
-    cluster_run(cluster);
-    assert_int_equal(cluster_view(cluster, 0).in_sync, 7);
-    cluster_free(cluster);
-}
-
-static void an_old_primary_discards_messages_that_the_new_one_never_had(void **state)
-{
-    (void)state;
-    struct cluster *cluster = cluster_past_confirms(cluster_config(3, 3, CONFIRM_AFTER_PRIMARY), 3);
-    cluster->apart[1][0] = cluster->apart[2][0] = true;
-    publish_more(cluster, 0, 4, 6);
-    cluster_crash(cluster, 0);
-    cluster->apart[1][0] = cluster->apart[2][0] = false;
-    for (unsigned turn = 0; turn < 2; turn++) /* frames in transit are lost with the machine */
-        for (uint16_t peer = 1; peer < 3; peer++) {
-            struct wire_end *end = cluster_end(cluster, peer, 0, turn);
-            if (end->count > 0) {
-                end->inbox[0] = end->inbox[end->count - 1];
-                end->count = 1;
-            }
-        }
-    cluster_run(cluster);
-    assert_int_equal(cluster_view(cluster, 1).role, ROLE_PRIMARY);
-    cluster_boot(cluster, 0, false);
-    assert_int_equal(cluster->node[0].held[5], 1);
-    cluster_run(cluster);
-    cluster_reconnect(cluster);
-    expect_equal(cluster, 0, 1);
-    assert_int_equal(cluster->node[0].held[3], 1);
-    assert_int_equal(cluster->node[0].held[5], 0);
-    assert_int_equal(cluster_view(cluster, 1).in_sync, 7);
-    cluster_free(cluster);
-}
-
 static void without_catch_up_a_replica_that_left_stays_away(void **state)
 {
     (void)state;
@@ -469,21 +234,11 @@ int main(void)
         cmocka_unit_test(confirms_wait_for_a_lost_backup_until_it_has_left_the_set),
         cmocka_unit_test(with_one_a_primary_without_backups_confirms_nothing),
         cmocka_unit_test(a_node_outside_the_in_sync_set_is_not_elected),
-        cmocka_unit_test(a_backup_receives_only_the_operations_that_it_missed),
         cmocka_unit_test(a_backup_goes_on_from_the_epoch_before),
-        cmocka_unit_test(a_backup_that_missed_too_much_gets_the_difference),
         cmocka_unit_test(a_gap_in_the_queue_costs_one_more_frame),
-        cmocka_unit_test(a_primary_that_returns_undoes_its_last_operations),
         cmocka_unit_test(messages_that_are_settled_during_a_copy_leave_the_copy),
-        cmocka_unit_test(publishes_during_a_copy_do_not_make_it_begin_again),
-        cmocka_unit_test(a_copy_that_missed_departures_begins_again_with_the_messages_that_it_sent),
-        cmocka_unit_test(an_interrupted_copy_removes_nothing),
-        cmocka_unit_test(a_copy_begins_again_after_its_connection_breaks),
-        cmocka_unit_test(a_leader_with_half_a_copy_begins_a_new_history),
         cmocka_unit_test(a_replica_gives_up_a_history_that_its_leader_lost),
         cmocka_unit_test(with_one_a_remaining_member_has_all_confirmed_messages),
-        cmocka_unit_test(a_backup_joins_the_set_when_it_has_caught_up),
-        cmocka_unit_test(an_old_primary_discards_messages_that_the_new_one_never_had),
         cmocka_unit_test(without_catch_up_a_replica_that_left_stays_away),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -19,19 +19,6 @@ static void fire_elections(struct cluster *cluster)
 
 /* ---- failover ---- */
 
-static void when_the_primary_crashes_the_lowest_backup_takes_over_at_once(void **state)
-{
-    (void)state;
-    struct cluster *cluster = cluster_with_messages(cluster_config(3, 3, CONFIRM_AFTER_ALL), 2);
-    cluster_crash(cluster, 0);
-    cluster_run(cluster);
-    cluster_expect_role(cluster, 1, ROLE_PRIMARY, 2);
-    cluster_expect_role(cluster, 2, ROLE_BACKUP, 2);
-    assert_int_equal(cluster_view(cluster, 1).in_sync, 6);
-    assert_int_equal(cluster_view(cluster, 1).ready, 2);
-    cluster_free(cluster);
-}
-
 static void with_a_configured_wait_no_backup_stands_before_it_is_over(void **state)
 {
     (void)state;
@@ -162,23 +149,6 @@ static void the_successor_has_all_messages(void **state)
     cluster_free(cluster);
 }
 
-static void the_successor_first_catches_up(void **state)
-{
-    (void)state;
-    struct cluster *cluster = cluster_with_messages(cluster_config(3, 3, CONFIRM_AFTER_MAJORITY), 2);
-    cluster->apart[1][0] = cluster->apart[2][0] = true;
-    cluster_publish(cluster, 0, 0, 3);
-    cluster_run(cluster);
-    cluster_hand_over(cluster, 0);
-    cluster_run(cluster);
-    cluster_expect_role(cluster, 0, ROLE_PRIMARY, 1);
-    cluster->apart[2][0] = false;
-    cluster_run(cluster);
-    cluster_expect_role(cluster, 2, ROLE_PRIMARY, 2);
-    assert_int_equal(cluster_view(cluster, 2).ready, 3);
-    cluster_free(cluster);
-}
-
 static void a_node_without_a_successor_keeps_its_leadership(void **state)
 {
     (void)state;
@@ -297,29 +267,6 @@ static void after_all_nodes_restarted_one_of_them_leads_again(void **state)
 }
 
 /* ---- an old primary ---- */
-
-static void an_old_primary_is_fenced_and_its_tail_discarded(void **state)
-{
-    (void)state;
-    struct cluster *cluster = cluster_with_messages(cluster_config(3, 3, CONFIRM_AFTER_ALL), 1);
-    cluster_take(cluster, 0, 0);
-    cut_off(cluster, 0, true);
-    cluster_publish(cluster, 0, 0, 2);
-    cluster_give_up(cluster, 1, 0);
-    cluster_give_up(cluster, 2, 0);
-    cluster_run(cluster);
-    assert_int_equal(cluster->node[0].held[2], 1);
-    cut_off(cluster, 0, false);
-    cluster_run(cluster);
-    cluster_reconnect(cluster);
-    cluster_expect_role(cluster, 0, ROLE_BACKUP, 2);
-    cluster_expect_nothing(cluster, 0, 0);
-    assert_int_equal(cluster->node[0].closed[0], 1);
-    assert_int_equal(cluster->node[0].held[1], 1);
-    assert_int_equal(cluster->node[0].held[2], 0);
-    assert_int_equal(cluster_view(cluster, 1).in_sync, 7);
-    cluster_free(cluster);
-}
 
 static void a_leader_without_a_majority_serves_no_clients(void **state)
 {
@@ -767,7 +714,6 @@ static void a_node_with_a_lost_disk_receives_a_copy_and_rejoins(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(when_the_primary_crashes_the_lowest_backup_takes_over_at_once),
         cmocka_unit_test(with_a_configured_wait_no_backup_stands_before_it_is_over),
         cmocka_unit_test(after_a_suspicion_a_replica_waits_longer_than_after_a_closed_connection),
         cmocka_unit_test(a_suspicion_leads_to_an_election_when_its_wait_is_over),
@@ -775,7 +721,6 @@ int main(void)
         cmocka_unit_test(a_new_connection_to_the_leader_ends_the_wait_after_a_suspicion),
         cmocka_unit_test(a_node_hands_over_its_leadership_without_a_wait),
         cmocka_unit_test(the_successor_has_all_messages),
-        cmocka_unit_test(the_successor_first_catches_up),
         cmocka_unit_test(a_node_without_a_successor_keeps_its_leadership),
         cmocka_unit_test(the_new_primary_delivers_what_it_holds_as_redelivered),
         cmocka_unit_test(when_the_primary_falls_silent_a_backup_takes_over),
@@ -783,7 +728,6 @@ int main(void)
         cmocka_unit_test(a_node_that_was_cut_off_does_not_depose_the_leader),
         cmocka_unit_test(without_a_majority_no_node_is_elected),
         cmocka_unit_test(after_all_nodes_restarted_one_of_them_leads_again),
-        cmocka_unit_test(an_old_primary_is_fenced_and_its_tail_discarded),
         cmocka_unit_test(a_leader_without_a_majority_serves_no_clients),
         cmocka_unit_test(a_paused_leader_continues_when_it_reaches_a_majority_without_a_leader),
         cmocka_unit_test(where_partitions_are_ignored_both_sides_have_a_primary_that_confirms),

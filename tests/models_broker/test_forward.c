@@ -73,45 +73,6 @@ static void publishes_wait_for_the_next_leader_in_their_order(void **state)
     cluster_free(cluster);
 }
 
-/* The old leader has replicated message 1 and dies before it confirms it. Message 2 never reached it. */
-static void a_message_that_the_next_leader_has_is_not_sent_again(void **state)
-{
-    (void)state;
-    struct cluster *cluster = forward_new(3, 3);
-    cluster_publish(cluster, 1, 0, 1);
-    while (cluster->node[1].held[1] == 0 || cluster->node[2].held[1] == 0)
-        for (uint16_t node = 0; node < 3; node++)
-            cluster_run_node(cluster, node, node != 0);
-    cluster->apart[0][1] = true;
-    cluster_publish(cluster, 1, 0, 2);
-    cluster_crash(cluster, 0);
-    node_2_takes_over(cluster);
-    cluster_expect_confirm(cluster, 1, 0, 1);
-    cluster_expect_confirm(cluster, 1, 0, 2);
-    assert_int_equal(cluster->node[2].held[1], 1);
-    assert_int_equal(cluster->node[2].held[2], 1);
-    cluster_free(cluster);
-}
-
-static void a_publish_that_only_the_old_leader_has_is_sent_again(void **state)
-{
-    (void)state;
-    struct cluster *cluster = forward_new(3, 3);
-    cluster->apart[1][0] = cluster->apart[2][0] = true;
-    cluster_publish(cluster, 1, 0, 1);
-    cluster_run(cluster);
-    assert_int_equal(cluster->node[0].held[1], 1);
-    cluster_crash(cluster, 0);
-    cluster->apart[1][0] = cluster->apart[2][0] = false;
-    node_2_takes_over(cluster);
-    cluster_expect_confirm(cluster, 1, 0, 1);
-    cluster_boot(cluster, 0, false);
-    cluster_reconnect(cluster);
-    for (uint16_t node = 0; node < 3; node++)
-        assert_int_equal(cluster->node[node].held[1], 1);
-    cluster_free(cluster);
-}
-
 static void a_node_that_becomes_the_leader_enters_its_publishes_itself(void **state)
 {
     (void)state;
@@ -353,23 +314,6 @@ static void tags_stay_valid_when_the_leader_changes(void **state)
     cluster_free(cluster);
 }
 
-static void an_ack_without_a_leader_takes_effect_at_the_next_one(void **state)
-{
-    (void)state;
-    struct cluster *cluster = forward_with_consumer(0);
-    cluster->apart[0][1] = true; /* the first ack is lost with the leader */
-    cluster_say(cluster, 1, 1, (struct frame){.kind = FRAME_ACK, .tag = 1});
-    cluster_run(cluster);
-    cluster_crash(cluster, 0);
-    cluster_run(cluster);
-    cluster_say(cluster, 1, 1, (struct frame){.kind = FRAME_ACK, .tag = 2});
-    node_2_takes_over(cluster);
-    assert_int_equal(cluster->node[2].held[1] + cluster->node[2].held[2], 0);
-    assert_int_equal(cluster_view(cluster, 2).unacknowledged, 1);
-    assert_int_equal(cluster_view(cluster, 2).ready, 0);
-    cluster_free(cluster);
-}
-
 static void a_node_that_becomes_the_leader_keeps_the_messages_of_its_consumer(void **state)
 {
     (void)state;
@@ -499,8 +443,6 @@ int main(void)
         cmocka_unit_test(a_publish_to_a_follower_is_confirmed),
         cmocka_unit_test(a_confirm_waits_for_a_majority),
         cmocka_unit_test(publishes_wait_for_the_next_leader_in_their_order),
-        cmocka_unit_test(a_message_that_the_next_leader_has_is_not_sent_again),
-        cmocka_unit_test(a_publish_that_only_the_old_leader_has_is_sent_again),
         cmocka_unit_test(a_node_that_becomes_the_leader_enters_its_publishes_itself),
         cmocka_unit_test(a_broken_connection_to_the_leader_costs_nothing),
         cmocka_unit_test(a_node_forgets_the_unsent_publishes_of_a_lost_client),
@@ -514,7 +456,6 @@ int main(void)
         cmocka_unit_test(a_waiting_consumer_is_served_when_its_node_becomes_the_leader),
         cmocka_unit_test(a_consumer_keeps_its_messages_when_the_leader_dies),
         cmocka_unit_test(tags_stay_valid_when_the_leader_changes),
-        cmocka_unit_test(an_ack_without_a_leader_takes_effect_at_the_next_one),
         cmocka_unit_test(a_node_that_becomes_the_leader_keeps_the_messages_of_its_consumer),
         cmocka_unit_test(a_new_leader_holds_back_the_messages_of_a_node_until_it_is_given_up),
         cmocka_unit_test(messages_of_a_node_that_dies_with_the_leader_return),

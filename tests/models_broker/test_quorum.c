@@ -78,23 +78,6 @@ static void cluster_elects(struct cluster *cluster, int rounds)
     cluster_run(cluster);
 }
 
-/* Node 1 is down when the message is published, and has the lower number in the election. */
-static void a_node_without_a_confirmed_message_is_not_elected(void **state)
-{
-    (void)state;
-    struct cluster *cluster = quorum_new(3, 3);
-    cluster_crash(cluster, 1);
-    cluster_publish(cluster, 0, 0, 1);
-    cluster_run(cluster);
-    cluster_expect_confirm(cluster, 0, 0, 1);
-    cluster_crash(cluster, 0);
-    cluster_boot(cluster, 1, false);
-    cluster_elects(cluster, 8);
-    assert_int_equal(cluster_view(cluster, 2).role, ROLE_PRIMARY);
-    assert_int_equal(cluster->node[1].held[1], 1);
-    cluster_free(cluster);
-}
-
 /* Node 2 is down when the message is published. Node 1 has it, and loses its disk. Both together are a majority. */
 static void a_replica_that_lost_its_disk_does_not_elect_a_node_that_lacks_messages(void **state)
 {
@@ -159,7 +142,6 @@ int main(void)
         cmocka_unit_test(two_followers_are_a_majority_while_the_leaders_disk_hangs),
         cmocka_unit_test(nodes_without_a_replica_do_not_count),
         cmocka_unit_test(a_message_is_delivered_when_a_majority_has_it),
-        cmocka_unit_test(a_node_without_a_confirmed_message_is_not_elected),
         cmocka_unit_test(a_replica_that_lost_its_disk_does_not_elect_a_node_that_lacks_messages),
         cmocka_unit_test(a_returning_node_leaves_the_leader_alone),
         cmocka_unit_test(without_a_pre_vote_a_returning_node_deposes_the_leader),
