@@ -31,6 +31,7 @@ struct page_table {
     GArray *marked;   /* guint: rows that show harm; the head is row 0 */
     guint64 omitted;  /* cells after TABLE_ROWS_MAX rows */
     bool folds;       /* a name and a number in each row: the terminal puts several rows on a line */
+    bool flush;       /* the terminal does not indent it */
 };
 
 struct page_block {
@@ -79,7 +80,8 @@ char **chapter_conclusion(const struct chapter *chapter);
 /* The first statement of the conclusion. */
 const char *chapter_headline(const struct chapter *chapter);
 
-/* `columns` is such as "k:time|t:event", or "". Writers leave out a table without rows. */
+/* `columns` is such as "k:time|t:event", or "". Writers leave out a table without rows, and the terminal leaves out a
+ * head without words. */
 struct page_table *chapter_table(struct chapter *chapter, const char *caption, const char *columns);
 void column_add(struct page_table *table, char align, const char *head); /* before the first cell */
 void cell_add(struct page_table *table, const char *text);

@@ -78,7 +78,7 @@ static void code_write(GString *out, const char *text)
 struct column {
     char align;
     GStrv cells; /* the head first */
-    gsize width;
+    gsize gap, width;
 };
 
 static void column_clear(void *column)
@@ -91,6 +91,7 @@ static struct column column_new(const struct page_table *table, gsize index)
 {
     guint rows = page_table_rows(table);
     struct column column = {.align = table->aligns->str[index], .cells = g_new0(char *, rows + 1)};
+    column.gap = index == 0 && table->flush ? 0 : GAP;
     g_auto(GStrv) values = g_new0(char *, rows + 1), remarks = g_new0(char *, rows + 1);
     gsize values_width = 0;
     for (guint row = 0; row < rows; row++) {
@@ -111,7 +112,7 @@ static struct column column_new(const struct page_table *table, gsize index)
 
 static void cell_write(GString *out, const struct column *column, guint row)
 {
-    spaces_write(out, GAP);
+    spaces_write(out, column->gap);
     g_string_append(out, column->cells[row]);
     spaces_write(out, column->width - text_width(column->cells[row]));
 }
@@ -132,7 +133,9 @@ static void folded_write(GString *out, const struct column *columns, guint rows)
 /* Columns of numbers that do not fit follow below, again after the columns that name the rows. */
 static void columns_write(GString *out, const struct column *columns, guint count, guint rows)
 {
-    guint keys = 0;
+    guint keys = 0, top = 1;
+    for (guint i = 0; i < count; i++)
+        top = columns[i].cells[0][strspn(columns[i].cells[0], " ")] != '\0' ? 0 : top;
     gsize keys_width = 0;
     while (keys < count && columns[keys].align != 'n')
         keys_width += GAP + columns[keys++].width;
@@ -143,7 +146,7 @@ static void columns_write(GString *out, const struct column *columns, guint coun
                (end == first || columns[end].align != 'n' || width + GAP + columns[end].width <= TABLE_WIDTH))
             width += GAP + columns[end++].width;
         g_string_append(out, first > keys ? "\n" : "");
-        for (guint row = 0; row < rows; row++) {
+        for (guint row = top; row < rows; row++) {
             for (guint i = 0; i < end; i++)
                 if (i < keys || i >= first)
                     cell_write(out, &columns[i], row);

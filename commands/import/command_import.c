@@ -1,6 +1,4 @@
 /* crashq import: prints the definitions of a RabbitMQ broker as a scenario. */
-#include <stdio.h>
-
 #include "commands/cli/door.h"
 #include "commands/import/imported.h"
 
@@ -18,7 +16,7 @@ static int import_main(const void *parsed)
     struct import_file file;
     int status = EXIT_HELD;
     if (options->input.files->len != 1) {
-        fprintf(stderr, "crashq: import takes one file. Try: rabbitmqctl export_definitions definitions.json\n");
+        cli_say(stderr, "crashq: import takes one file. Try: rabbitmqctl export_definitions definitions.json\n");
         status = EXIT_USAGE;
     } else if ((bytes = imported_read(options->input.files->pdata[0], &file, &status)) != NULL) {
         text = imported_scenario(&file, &options->input, options->config, &notes, &status);
@@ -26,7 +24,7 @@ static int import_main(const void *parsed)
     if (text != NULL && !options->quiet)
         cli_problems_print(notes);
     if (text != NULL)
-        fputs(text, stdout);
+        cli_print(text);
     return status;
 }
 

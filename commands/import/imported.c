@@ -21,7 +21,7 @@ char *imported_scenario(const struct import_file *definitions, const struct inpu
 {
     struct import_request request = {.definitions = *definitions, .sets = input->sets};
     if (g_strcmp0(config, "-") == 0 && g_str_equal(input->files->pdata[0], "-")) {
-        fprintf(stderr, "crashq: only one of the definitions and --config can come from standard input\n");
+        cli_say(stderr, "crashq: only one of the definitions and --config can come from standard input\n");
         *ret_status = EXIT_USAGE;
         return NULL;
     }

@@ -60,7 +60,7 @@ static char *promtool_run(const char *folder, const char *verb, const char *file
 static void complaint_print(const char *output)
 {
     g_autofree char *text = text_escaped(output, "\n");
-    fprintf(stderr, "%s\n", g_strchomp(text));
+    cli_say(stderr, "%s\n", g_strchomp(text));
 }
 
 static bool metric_exists(const char *name)

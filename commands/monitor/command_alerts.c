@@ -1,7 +1,9 @@
 /* crashq alerts: when would Prometheus have raised an alert in a stored run? */
 #include <math.h>
 
+#include "analysis/report/door.h"
 #include "analysis/result/json.h"
+#include "analysis/text/numbers.h"
 #include "analysis/text/shipped.h"
 #include "commands/cli/door.h"
 #include "commands/monitor/scraped.h"
@@ -27,28 +29,29 @@ static const struct scraped_fault *fault_before(const GArray *faults, const stru
     return NULL;
 }
 
+static char *time_words(int64_t ns)
+{
+    return value_words(MEASURE_SECONDS, seconds(ns));
+}
+
 static void table_print(const struct scraped *scraped, const GArray *alerts)
 {
-    const struct alert *alert = (const void *)alerts->data;
-    int names = (int)strlen("alert"), subjects = (int)strlen("of");
+    struct chapter *chapter = chapter_new();
+    g_autofree char *whole = time_words(scraped->series.every_ns * (scraped->series.scrapes - 1));
+    g_autofree char *every = time_words(scraped->series.every_ns);
+    chapter_add(chapter, BLOCK_ANSWER, "%u alert%s fired within %s, with a scrape and an evaluation every %s.",
+                alerts->len, alerts->len == 1 ? "" : "s", whole, every);
+    struct page_table *table = chapter_table(chapter, "", "k:alert|k:of|n:fires at|t:since the latest fault");
     for (guint i = 0; i < alerts->len; i++) {
-        names = MAX(names, (int)strlen(alert[i].name));
-        subjects = MAX(subjects, (int)strlen(alert[i].subject));
+        const struct alert *alert = &g_array_index(alerts, struct alert, i);
+        const struct scraped_fault *fault = fault_before(scraped->faults, alert);
+        g_autofree char *after = fault != NULL ? time_words(alert->fired_ns - fault->began_ns) : NULL;
+        cell_add(table, alert->name);
+        cell_add(table, alert->subject);
+        cell_take(table, time_words(alert->fired_ns));
+        cell_take(table, fault != NULL ? g_strdup_printf("%s after %s", after, fault->name) : g_strdup("no fault"));
     }
-    printf("%u alert%s fired within %.10g s, with a scrape and an evaluation every %.10g s.\n", alerts->len,
-           alerts->len == 1 ? "" : "s", seconds(scraped->series.every_ns * (scraped->series.scrapes - 1)),
-           seconds(scraped->series.every_ns));
-    if (alerts->len > 0)
-        printf("\n%-*s  %-*s %11s  since the latest fault\n", names, "alert", subjects, "of", "fires at");
-    for (guint i = 0; i < alerts->len; i++) {
-        const struct scraped_fault *fault = fault_before(scraped->faults, &alert[i]);
-        cli_say(stdout, "%-*s  %-*s %9.1f s  ", names, alert[i].name, subjects, alert[i].subject,
-                seconds(alert[i].fired_ns));
-        if (fault != NULL)
-            cli_say(stdout, "%.1f s after %s\n", seconds(alert[i].fired_ns - fault->began_ns), fault->name);
-        else
-            printf("no fault\n");
-    }
+    chapter_print(chapter);
 }
 
 static void json_print(const struct scraped *scraped, const GArray *alerts)
@@ -68,7 +71,7 @@ static void json_print(const struct scraped *scraped, const GArray *alerts)
         json_close(&json, '}');
     }
     json_close(&json, ']');
-    puts(g_strchomp(text->str));
+    cli_print(text->str);
 }
 
 static int alerts_print(const struct alerts_options *options)

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "analysis/figure/door.h"
+#include "analysis/report/door.h"
 #include "commands/cli/door.h"
 #include "commands/monitor/scraped.h"
 #include "models/base/host.h"
@@ -30,7 +31,8 @@ static bool epoch_read(const char *text, gint64 *ret_s)
     return false;
 }
 
-static int file_write(const struct series *series, const char *file, gint64 epoch_s)
+/* `file` is NULL for standard output. */
+static int metrics_write(const struct series *series, const char *file, gint64 epoch_s)
 {
     char *text;
     size_t length;
@@ -40,10 +42,14 @@ static int file_write(const struct series *series, const char *file, gint64 epoc
     series_write_open_metrics(series, memory, epoch_s);
     if (ferror(memory) || fclose(memory) != 0)
         host_out_of_memory();
-    bool written = figure_files_write(&(struct figure_file){file, text, length}, 1);
+    bool written = file == NULL || figure_files_write(&(struct figure_file){file, text, length}, 1);
+    struct chapter *chapter = chapter_new();
+    if (file == NULL)
+        cli_print(text);
+    else if (written)
+        chapter_labelled(chapter, BLOCK_CODE, "written", "%s", file);
+    chapter_print(chapter);
     free(text);
-    if (written)
-        cli_say(stdout, "written  %s\n", file);
     return written ? EXIT_HELD : EXIT_IO;
 }
 
@@ -54,10 +60,8 @@ static int result_export(const struct export_options *options, const char *file)
         return EXIT_USAGE;
     struct scraped scraped;
     int status = scraped_begin(&scraped, options->files->pdata[0], options->every_ns, NS_PER_S);
-    if (status == EXIT_HELD && file != NULL)
-        status = file_write(&scraped.series, file, epoch_s);
-    else if (status == EXIT_HELD)
-        series_write_open_metrics(&scraped.series, stdout, epoch_s);
+    if (status == EXIT_HELD)
+        status = metrics_write(&scraped.series, file, epoch_s);
     scraped_end(&scraped);
     return status;
 }

@@ -21,7 +21,7 @@ static G_GNUC_PRINTF(3, 4) int status_print(enum probe_status status, const char
     va_start(arguments, format);
     g_autofree char *text = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    cli_say(stdout, "CRASHQ %s - %s%s\n", names[status], g_strdelimit(text, "|", '/'), performance);
+    cli_print_line("CRASHQ %s - %s%s", names[status], g_strdelimit(text, "|", '/'), performance);
     return (int)status;
 }
 
@@ -83,7 +83,7 @@ static int discovery_print(const struct probe *probe)
         json_close(&json, '}');
     }
     json_close(&json, ']');
-    puts(g_strchomp(text->str));
+    cli_print(text->str);
     return PROBE_OK;
 }
 
@@ -132,7 +132,7 @@ static int probe_print(const struct probe_options *options, const struct probe *
     g_ascii_formatd(number, sizeof number, value == floor(value) ? "%.0f" : value < 10 ? "%.6f" : "%.1f", value);
     if (format_is(options, "nagios"))
         return plugin_print(options, probe, number, note);
-    puts(number);
+    cli_print_line("%s", number);
     return PROBE_OK;
 }
 

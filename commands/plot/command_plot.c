@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "analysis/figure/door.h"
+#include "analysis/report/door.h"
 #include "commands/cli/door.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/text_file.h"
@@ -51,8 +52,17 @@ static int figure_write(const struct drawing *drawing, const struct figure_kind 
     size_t count = options->data ? G_N_ELEMENTS(files) : 1;
     if (!figure_files_write(files, count))
         return EXIT_IO;
-    for (size_t i = 0; i < count && !options->quiet; i++)
-        cli_say(stdout, "written  %s\n", files[i].path);
+    if (options->quiet)
+        return EXIT_HELD;
+    struct chapter *chapter = chapter_new();
+    for (size_t i = 0; i < count; i++)
+        chapter_labelled(chapter, BLOCK_CODE, "written", "%s", files[i].path);
+    g_autoptr(GString) caption = g_string_new(drawing->caption->str);
+    for (guint i = 0; options->wheres[i] != NULL; i++)
+        g_string_append_printf(caption, " Only %s.", options->wheres[i]);
+    if (caption->len > 0)
+        chapter_labelled(chapter, BLOCK_CODE, "caption", "%s", caption->str);
+    chapter_print(chapter);
     return EXIT_HELD;
 }
 
@@ -73,11 +83,11 @@ static void kind_unknown(const char *kind)
 static gboolean plot_arguments_valid(const struct plot_options *options)
 {
     if (options->files->len == 0)
-        fprintf(stderr, "crashq: plot needs a results directory. Try: crashq plot out/latest -o figure.svg\n");
+        cli_say(stderr, "crashq: plot needs a results directory. Try: crashq plot out/latest -o figure.svg\n");
     else if (options->kind != NULL && figure_kind_find(options->kind) == NULL)
         kind_unknown(options->kind);
     else if (options->output == NULL || figure_format(options->output) == NULL)
-        fprintf(stderr, "crashq: plot needs -o FILE.svg, -o FILE.png or -o FILE.pdf\n");
+        cli_say(stderr, "crashq: plot needs -o FILE.svg, -o FILE.png or -o FILE.pdf\n");
     else
         return figure_directory_exists(options->output);
     return FALSE;
@@ -120,13 +130,13 @@ static bool sweep_options_apply(struct results *results, const struct figure_kin
 {
     bool arranged = options->along != NULL || options->panels != NULL || options->against != NULL;
     if ((arranged || options->wheres[0] != NULL) && (results->varied == NULL || results->directories->len > 1)) {
-        fprintf(stderr, "crashq: --where, --along, --panels and --against need the result of one sweep. Choose the "
+        cli_say(stderr, "crashq: --where, --along, --panels and --against need the result of one sweep. Choose the "
                         "variants of a comparison with --only\n");
         return false;
     }
     bool panelled = kind->draw == figure_sweep || kind->draw == figure_compare;
     if ((arranged && !panelled) || (options->against != NULL && kind->draw != figure_compare)) {
-        fprintf(stderr, "crashq: --along and --panels need --kind sweep or compare; --against needs --kind compare\n");
+        cli_say(stderr, "crashq: --along and --panels need --kind sweep or compare; --against needs --kind compare\n");
         return false;
     }
     for (guint i = 0; options->wheres[i] != NULL; i++)
@@ -148,14 +158,7 @@ static int results_draw(struct drawing *drawing, struct results *results, const 
         return EXIT_USAGE;
     }
     int status = kind->draw(drawing, results);
-    if (status == EXIT_HELD)
-        status = figure_write(drawing, kind, options);
-    for (guint i = 0; options->wheres[i] != NULL; i++)
-        g_string_append_printf(drawing->caption, " Only %s.", options->wheres[i]);
-    g_autofree char *caption = text_escaped(drawing->caption->str, "");
-    if (status == EXIT_HELD && !options->quiet && drawing->caption->len > 0)
-        printf("caption  %s\n", caption);
-    return status;
+    return status == EXIT_HELD ? figure_write(drawing, kind, options) : status;
 }
 
 static int plot_results(const struct plot_options *options)

@@ -171,11 +171,11 @@ static int trace_source_print(const struct trace_request *request, const struct 
         return EXIT_USAGE;
     }
     if (printer.events == 0 && request->options->around != NULL)
-        fprintf(stderr, "crashq: nothing happened at that time\n");
+        cli_say(stderr, "crashq: nothing happened at that time\n");
     else if (printer.events == 0)
-        fprintf(stderr, "crashq: there were no faults, and no message was lost in a crash; --all prints all events\n");
+        cli_say(stderr, "crashq: there were no faults, and no message was lost in a crash; --all prints all events\n");
     if (!complete)
-        fprintf(stderr, "crashq: there are too many events for a diagram. Choose a message, or a time with --around\n");
+        cli_say(stderr, "crashq: there are too many events for a diagram. Choose a message, or a time with --around\n");
     return complete ? EXIT_HELD : EXIT_USAGE;
 }
 
@@ -267,7 +267,7 @@ static int trace_main(const void *parsed)
     int status = EXIT_USAGE;
     struct repro *repro = NULL;
     if (options->files->len < 1 || options->files->len > 2)
-        fprintf(stderr, "crashq: trace takes a result and at most one message. Try: crashq trace out/latest\n");
+        cli_say(stderr, "crashq: trace takes a result and at most one message. Try: crashq trace out/latest\n");
     else if (live_result_is(options->files->pdata[0]))
         status = trace_live(options);
     else

@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "analysis/report/door.h"
 #include "commands/cli/door.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
@@ -104,7 +105,7 @@ int determinism_verify(const struct scenario *scenario, const char *file, const 
     for (int i = 0; i < 2; i++) {
         streams[i] = stream_open(file, input, seed, &children[i]);
         if (streams[i] == NULL) {
-            fprintf(stderr, "crashq: cannot start another process of crashq\n");
+            cli_say(stderr, "crashq: cannot start another process of crashq\n");
             return EXIT_IO;
         }
     }
@@ -119,22 +120,27 @@ int determinism_verify(const struct scenario *scenario, const char *file, const 
         failed = failed || (!differ && code != 0);
     }
     if (failed || (equal == 0 && !differ)) {
-        fprintf(stderr, "crashq: a process ended before its run was finished\n");
+        cli_say(stderr, "crashq: a process ended before its run was finished\n");
         return EXIT_INTERNAL;
     }
     if (!differ) {
-        printf("deterministic: %s, seed %" G_GUINT64_FORMAT ": %" G_GUINT64_FORMAT
-               " events are equal in two processes\n",
-               scenario->name, seed, equal);
+        cli_print_line("deterministic: %s, seed %" G_GUINT64_FORMAT ": %" G_GUINT64_FORMAT
+                       " events are equal in two processes",
+                       scenario->name, seed, equal);
         return EXIT_HELD;
     }
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
-    printf("NOT deterministic: event %" G_GUINT64_FORMAT " differs:\n", equal + 1);
+    struct chapter *chapter = chapter_new();
+    chapter_add(chapter, BLOCK_ANSWER, "NOT deterministic: event %" G_GUINT64_FORMAT " differs.", equal + 1);
+    struct page_table *table = chapter_table(chapter, "", "n:process|n:time in ns|t:action");
     for (int i = 0; i < 2; i++) {
         char text[ACTION_TEXT_MAX];
         action_text(shape, &events[i].action, text);
-        printf("  process %d: %.9f s  %s\n", i + 1, (double)events[i].time_ns / (double)NS_PER_S, text);
+        cell_add(table, i == 0 ? "1" : "2");
+        cell_take(table, g_strdup_printf("%" G_GINT64_FORMAT, events[i].time_ns));
+        cell_add(table, text);
     }
+    chapter_print(chapter);
     shape_free(shape);
     return EXIT_INTERNAL;
 }

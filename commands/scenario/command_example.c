@@ -2,6 +2,7 @@
  * ".yaml". The folder can be left out. */
 #include <string.h>
 
+#include "analysis/report/door.h"
 #include "analysis/text/shipped.h"
 #include "commands/cli/door.h"
 #include "sim/scenario/keys.h"
@@ -69,6 +70,9 @@ static const char *name_find(const GPtrArray *names, const char *written)
 static int examples_list(const char *root, const GPtrArray *names)
 {
     int status = EXIT_HELD;
+    struct chapter *chapter = chapter_new();
+    struct page_table *table = chapter_table(chapter, "", "k:|t:");
+    table->flush = true; /* the completion reads the first word of each line */
     for (guint i = 0; i < names->len; i++) {
         const char *name = names->pdata[i];
         g_autofree char *file = g_strconcat(root, "/", name, SUFFIX, NULL);
@@ -80,9 +84,11 @@ static int examples_list(const char *root, const GPtrArray *names)
             status = exit_worst(status, unreadable ? EXIT_IO : EXIT_USAGE);
             continue;
         }
-        printf("%-38s %s\n", name, scenario->name);
+        cell_add(table, name);
+        cell_add(table, scenario->name);
         scenario_free(scenario);
     }
+    chapter_print(chapter);
     return status;
 }
 
@@ -108,14 +114,14 @@ static int example_print(const char *root, const char *name)
         cli_say(stderr, "crashq: %s\n", error->message);
         return EXIT_IO;
     }
-    fputs(located, stdout);
+    cli_print(located);
     return EXIT_HELD;
 }
 
 static int examples_show(const GPtrArray *asked)
 {
     if (asked->len > 1) {
-        fprintf(stderr, "crashq: example takes one name; to save an example: crashq example NAME >FILE\n");
+        cli_say(stderr, "crashq: example takes one name; to save an example: crashq example NAME >FILE\n");
         return EXIT_USAGE;
     }
     g_autofree char *root = shipped_path("scenarios");

@@ -1,8 +1,8 @@
 /* crashq list: the keys and words that scenarios can use. */
-#include <stdio.h>
 #include <string.h>
 
 #include "analysis/figure/door.h"
+#include "analysis/report/door.h"
 #include "analysis/story/door.h"
 #include "commands/cli/door.h"
 #include "models/base/marks.h"
@@ -17,16 +17,26 @@ struct list_options {
     GPtrArray *files;
 };
 
-static void list_properties(void)
+/* The tables have no heads, so that each indented line begins with a name. */
+static struct page_table *list_table(struct chapter *chapter, const char *caption)
 {
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        printf("  %-21s %s\n", property_name((enum property)property), property_description((enum property)property));
+    return chapter_table(chapter, caption, "k:|t:");
 }
 
-static void list_rows(const char *const rows[][2], size_t count)
+static G_GNUC_PRINTF(3, 4) void entry_add(struct page_table *table, const char *name, const char *format, ...)
 {
-    for (size_t i = 0; i < count; i++)
-        printf("  %-34s %s\n", rows[i][0], rows[i][1]);
+    va_list arguments;
+    va_start(arguments, format);
+    cell_add(table, name);
+    cell_take(table, g_strdup_vprintf(format, arguments));
+    va_end(arguments);
+}
+
+static void list_properties(struct chapter *chapter)
+{
+    struct page_table *table = list_table(chapter, "");
+    for (enum property property = 0; property < PROPERTY_COUNT; property++)
+        entry_add(table, property_name(property), "%s", property_description(property));
 }
 
 /* "kill: S", "cut: A <-> B" */
@@ -43,54 +53,59 @@ static char *fault_syntax(const struct fault_kind *kind)
     return g_strdup_printf("%s: %s", kind->keys[0].name, target);
 }
 
-static void list_faults(void)
+static void fault_add(struct page_table *table, const struct fault_kind *kind)
 {
-    for (size_t i = 0; fault_kinds[i] != NULL; i++) {
-        g_autofree char *syntax = fault_syntax(fault_kinds[i]);
-        printf("  %-26s %s\n", syntax, fault_kinds[i]->keys[0].line);
-        for (const struct key *key = fault_kinds[i]->keys + 1; key->name != NULL; key++) {
-            g_autofree char *name = g_strconcat(key->place == IN_WEIGHTS ? "weights." : "", key->name, NULL);
-            printf("    %-24s %s%s%s\n", name, key->line, key->fallback != NULL ? "; default " : "",
-                   key->fallback != NULL ? key->fallback : "");
-        }
-        if (fault_kinds[i]->ends_with == NULL)
-            continue;
-        g_autofree char *length = duration_text(fault_kinds[i]->lasts_ns);
-        const char *line = key_find(IN_FAULT, fault_kinds[i]->ends_with)->line;
-        printf("    %-24s %s; default %s\n", fault_kinds[i]->ends_with, line,
-               fault_kinds[i]->lasts_ns > 0 ? length : "until the drain");
+    g_autofree char *syntax = fault_syntax(kind);
+    entry_add(table, syntax, "%s", kind->keys[0].line);
+    for (const struct key *key = kind->keys + 1; key->name != NULL; key++) {
+        g_autofree char *name = g_strconcat(key->place == IN_WEIGHTS ? "  weights." : "  ", key->name, NULL);
+        entry_add(table, name, key->fallback != NULL ? "%s; default %s" : "%s", key->line, key->fallback);
     }
-    static const char *const targets[][2] = {
-        {"n1, [n1, n2], all", "nodes by their names, or all nodes"},
-        {"random, 2 random", "nodes drawn at random when the fault strikes"},
-        {"leader of Q, followers of Q", "nodes by their role in a replicated queue; also: 2 random followers of Q"},
-        {"replicas of Q, minority of Q", "nodes that hold the queue; also: majority of Q, 2 random replicas of Q"},
-        {"producer P [I], consumer C [I]", "clients: a whole group, or number I of it (also: P.I)"},
-    };
-    printf("\ntargets (S)\n");
-    list_rows(targets, G_N_ELEMENTS(targets));
+    if (kind->ends_with == NULL)
+        return;
+    g_autofree char *name = g_strconcat("  ", kind->ends_with, NULL), *length = duration_text(kind->lasts_ns);
+    entry_add(table, name, "%s; default %s", key_find(IN_FAULT, kind->ends_with)->line,
+              kind->lasts_ns > 0 ? length : "until the drain");
 }
 
-static void list_distributions(void)
+static void list_faults(struct chapter *chapter)
 {
-    printf("  %-34s %s\n", "5ms", "constant");
+    struct page_table *table = list_table(chapter, "");
+    for (size_t i = 0; fault_kinds[i] != NULL; i++)
+        fault_add(table, fault_kinds[i]);
+    table = list_table(chapter, "targets (S)");
+    entry_add(table, "n1, [n1, n2], all", "nodes by their names, or all nodes");
+    entry_add(table, "random, 2 random", "nodes drawn at random when the fault strikes");
+    entry_add(table, "leader of Q, followers of Q",
+              "nodes by their role in a replicated queue; also: 2 random followers of Q");
+    entry_add(table, "replicas of Q, minority of Q",
+              "nodes that hold the queue; also: majority of Q, 2 random replicas of Q");
+    entry_add(table, "producer P [I], consumer C [I]", "clients: a whole group, or number I of it (also: P.I)");
+}
+
+static void list_distributions(struct chapter *chapter)
+{
+    struct page_table *table = list_table(chapter, "");
+    entry_add(table, "5ms", "constant");
     for (const struct distribution_form *form = distribution_forms; form->name != NULL; form++)
-        printf("  %-34s %s\n", form->example, form->line);
+        entry_add(table, form->example, "%s", form->line);
 }
 
-static void list_plots(void)
+static void list_plots(struct chapter *chapter)
 {
+    struct page_table *table = list_table(chapter, "");
     for (size_t i = 0; figure_kinds[i].name != NULL; i++)
-        printf("  %-34s %s\n", figure_kinds[i].name, figure_kinds[i].line);
+        entry_add(table, figure_kinds[i].name, "%s", figure_kinds[i].line);
 }
 
-static void list_marks(void)
+static void list_marks(struct chapter *chapter)
 {
+    struct page_table *table = list_table(chapter, "");
     for (size_t i = 0; i < MARK_COUNT; i++)
-        printf("  %-34s %s\n", mark_rows[i].name, mark_rows[i].help);
+        entry_add(table, mark_rows[i].name, "%s", mark_rows[i].help);
 }
 
-static void list_events(void)
+static void list_events(struct chapter *chapter)
 {
     static const char *const actors[] = {[0] = "-",
                                          [FAULT_NODES] = "nodes",
@@ -98,87 +113,87 @@ static void list_events(void)
                                          [FAULT_CONSUMERS] = "consumers",
                                          [FAULT_NODES | FAULT_CONSUMERS] = "nodes, consumers",
                                          [FAULT_NODES | FAULT_PRODUCERS | FAULT_CONSUMERS] = "nodes, clients"};
-    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
-        printf("  %-17s %-17s %s\n", event_rows[kind].name, actors[event_rows[kind].triggers], event_rows[kind].line);
-    printf("\na fault can wait for an event: {when: {event: elected, of: n2}, kill: n1}. The second column lists the "
-           "possible\nvalues of 'of'; -: no fault can wait for it\n");
+    struct page_table *table = chapter_table(chapter, "", "k:|k:|t:");
+    for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
+        cell_add(table, event_rows[kind].name);
+        entry_add(table, actors[event_rows[kind].triggers], "%s", event_rows[kind].line);
+    }
+    chapter_add(chapter, BLOCK_TEXT, "a fault can wait for an event: {when: {event: elected, of: n2}, kill: n1}");
+    chapter_add(chapter, BLOCK_TEXT,
+                "the second column lists the possible values of 'of'; -: no fault can wait for it");
 }
 
-static void list_measures(void)
+static void list_measures(struct chapter *chapter)
 {
     static const char *const bare[] = {
         [BARE_EXACTLY] = "exactly", [BARE_AT_LEAST] = "at least", [BARE_AT_MOST] = "at most"};
-    int width = 0;
-    for (const struct measure_row *row = measure_rows; row->pattern != NULL; row++)
-        width = MAX(width, (int)strlen(row->pattern));
-    for (const struct measure_row *row = measure_rows; row->pattern != NULL; row++)
-        printf("  %-*s  %-8s  %s\n", width, row->pattern, bare[row->bare], row->line);
-    printf("\nthe second column is the comparison of a value without one: 'confirm.p99: 200ms' means at most 200 ms.\n"
-           "\neach queue has the measures of messages, availability and latency, too: queues.orders.messages.lost\n"
-           "\nshort names in 'expect', also for a queue: queues.orders.lost\n");
+    struct page_table *table = chapter_table(chapter, "", "k:|k:|t:");
+    for (const struct measure_row *row = measure_rows; row->pattern != NULL; row++) {
+        cell_add(table, row->pattern);
+        entry_add(table, bare[row->bare], "%s", row->line);
+    }
+    chapter_add(
+        chapter, BLOCK_TEXT,
+        "the second column is the comparison of a value without one: 'confirm.p99: 200ms' means at most 200 ms.");
+    chapter_add(chapter, BLOCK_TEXT,
+                "each queue has the measures of messages, availability and latency, too: queues.orders.messages.lost");
+    table = list_table(chapter, "short names in 'expect', also for a queue: queues.orders.lost");
     for (const struct measure_short *row = measure_shorts; row->name != NULL; row++) {
-        bool beginning = g_str_has_suffix(row->name, ".");
-        g_autofree char *name = g_strconcat(row->name, beginning ? "X" : NULL, NULL);
-        printf("  %-14s %s%s%s%s\n", name, row->path, beginning ? "X" : "", row->line != NULL ? ": " : "",
-               row->line != NULL ? row->line : "");
+        const char *rest = g_str_has_suffix(row->name, ".") ? "X" : "";
+        g_autofree char *name = g_strconcat(row->name, rest, NULL);
+        entry_add(table, name, row->line != NULL ? "%s%s: %s" : "%s%s", row->path, rest, row->line);
     }
 }
 
-static void list_profiles_of(const char *heading, const struct profile *const *profiles)
+static void profiles_add(struct page_table *table, const struct profile *const *profiles)
 {
-    printf("%-20s read in the source of\n", heading);
     for (; *profiles != NULL; profiles++)
-        printf("  %-18s %s %s\n", (*profiles)->name, (*profiles)->title, (*profiles)->version);
-    printf("\n");
+        entry_add(table, (*profiles)->name, "%s %s", (*profiles)->title, (*profiles)->version);
 }
 
-static void list_profiles(void)
+static void list_profiles(struct chapter *chapter)
 {
-    list_profiles_of("profile:", broker_profiles);
-    list_profiles_of("client:", client_profiles);
-    printf("'crashq run FILE --explain' prints each value with its source.\n");
+    profiles_add(list_table(chapter, "values of 'profile:', and the broker whose source they follow"), broker_profiles);
+    profiles_add(list_table(chapter, "values of 'client:', and the library whose source they follow"), client_profiles);
+    chapter_add(chapter, BLOCK_TEXT, "'crashq run FILE --explain' prints each value with its source.");
 }
 
-static void list_key(const struct key *key)
+/* The keys of a place stand together, in a table under its name. */
+static void key_add(struct chapter *chapter, const struct key *key, bool begins_place)
 {
-    g_autofree char *fallback = key->fallback != NULL ? g_strdup_printf(" (default %s)", key->fallback) : g_strdup("");
-    printf("  %-22s %s%s\n", key->name, key->line, fallback);
+    if (begins_place)
+        list_table(chapter, key_place_name((enum key_place)key->place));
+    entry_add(&chapter_last(chapter)->table, key->name, key->fallback != NULL ? "%s (default %s)" : "%s", key->line,
+              key->fallback);
 }
 
 /* Keys that only some faults have; each name once. */
-static void list_fault_keys(void)
+static void fault_keys_add(struct chapter *chapter)
 {
     for (size_t i = 0; fault_kinds[i] != NULL; i++)
         for (const struct key *key = fault_kinds[i]->keys; key->name != NULL; key++)
             if (key->place == IN_FAULT && key_find(IN_FAULT, key->name) == key)
-                list_key(key);
+                key_add(chapter, key, false);
     for (size_t i = 0; fault_kinds[i] != NULL; i++) /* random faults have mappings of their own */
-        for (const struct key *key = fault_kinds[i]->keys; key->name != NULL; key++) {
-            if (key->place == IN_FAULT)
-                continue;
-            if (key->place != key[-1].place)
-                printf("\n%s\n", key_place_name((enum key_place)key->place));
-            list_key(key);
-        }
+        for (const struct key *key = fault_kinds[i]->keys; key->name != NULL; key++)
+            if (key->place != IN_FAULT)
+                key_add(chapter, key, key->place != key[-1].place);
 }
 
-/* The keys of a place stand together, under its name. */
-static void list_keys(void)
+static void list_keys(struct chapter *chapter)
 {
     int place = -1;
     for (const struct key *key = keys; key->name != NULL; key++) {
         if (place == IN_FAULT && key->place != place)
-            list_fault_keys();
-        if (key->place != place)
-            printf("%s%s\n", place < 0 ? "" : "\n", key_place_name((enum key_place)key->place));
+            fault_keys_add(chapter);
+        key_add(chapter, key, key->place != place);
         place = key->place;
-        list_key(key);
     }
 }
 
 static const struct list {
     const char *name;
-    void (*print)(void);
+    void (*add)(struct chapter *chapter);
 } lists[] = {{"faults", list_faults},
              {"properties", list_properties},
              {"measures", list_measures},
@@ -202,33 +217,39 @@ static const struct list *list_find(const char *name)
     return NULL;
 }
 
-static void list_unknown(const char *what)
+/* `topic` is NULL if none was given. */
+static int topic_refuse(const char *topic)
 {
-    struct nearest nearest = {.text = what};
-    fprintf(stderr, "crashq: list ");
-    for (size_t list = 0; list < G_N_ELEMENTS(lists); list++) {
-        nearest_offer(&nearest, lists[list].name);
-        fprintf(stderr, "%s%s", list == 0 ? "" : list + 1 < G_N_ELEMENTS(lists) ? ", " : " or ", lists[list].name);
+    struct nearest nearest = {.text = topic != NULL ? topic : ""};
+    g_autoptr(GString) names = g_string_new(NULL);
+    for (size_t i = 0; i < G_N_ELEMENTS(lists); i++) {
+        nearest_offer(&nearest, lists[i].name);
+        g_string_append_printf(names, "%s%s", i == 0 ? "" : i + 1 < G_N_ELEMENTS(lists) ? ", " : " or ", lists[i].name);
     }
-    cli_say(stderr, "; there is no topic '%s'%s%s%s\n", what, nearest.best != NULL ? ", did you mean '" : "",
-            nearest.best != NULL ? nearest.best : "", nearest.best != NULL ? "'?" : "");
+    if (topic == NULL)
+        cli_say(stderr, "crashq: list needs a topic: %s\n", names->str);
+    else if (nearest.best == NULL)
+        cli_say(stderr, "crashq: list %s; there is no topic '%s'\n", names->str, topic);
+    else
+        cli_say(stderr, "crashq: list %s; there is no topic '%s', did you mean '%s'?\n", names->str, topic,
+                nearest.best);
+    return EXIT_USAGE;
 }
 
 static int list_main(const void *parsed)
 {
-    const struct list_options *options = parsed;
-    int status = options->files->len > 0 ? EXIT_HELD : EXIT_USAGE;
-    if (options->files->len == 0)
-        fprintf(stderr, "crashq: list needs a topic: keys, faults, measures, properties, events, marks, distributions, "
-                        "profiles or plots\n");
-    for (guint i = 0; i < options->files->len; i++)
-        if (list_find(options->files->pdata[i]) == NULL) {
-            list_unknown(options->files->pdata[i]);
-            status = EXIT_USAGE;
-        }
-    for (guint i = 0; status == EXIT_HELD && i < options->files->len; i++)
-        list_find(options->files->pdata[i])->print();
-    return status;
+    const GPtrArray *topics = ((const struct list_options *)parsed)->files;
+    int status = topics->len > 0 ? EXIT_HELD : topic_refuse(NULL);
+    for (guint i = 0; i < topics->len; i++)
+        if (list_find(topics->pdata[i]) == NULL)
+            status = topic_refuse(topics->pdata[i]);
+    if (status != EXIT_HELD)
+        return status;
+    struct chapter *chapter = chapter_new();
+    for (guint i = 0; i < topics->len; i++)
+        list_find(topics->pdata[i])->add(chapter);
+    chapter_print(chapter);
+    return EXIT_HELD;
 }
 
 static const char about[] =

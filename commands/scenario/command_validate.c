@@ -1,5 +1,4 @@
 /* crashq validate: checks scenario files without running them. */
-#include <stdio.h>
 #include <string.h>
 
 #include "analysis/result/door.h"
@@ -132,9 +131,8 @@ static int validate_file(const char *file, const struct validate_options *option
         json_file(json, file, problems, status == EXIT_HELD);
     else
         cli_problems_print(problems);
-    g_autofree char *shown = text_escaped(file, "");
     if (status == EXIT_HELD && !options->json && !options->quiet)
-        printf("%s: valid\n", shown);
+        cli_print_line("%s: valid", file);
     return status;
 }
 
@@ -143,7 +141,7 @@ static int validate_main(const void *parsed)
     const struct validate_options *options = parsed;
     int status = options->input.files->len == 0 ? EXIT_USAGE : EXIT_HELD;
     if (options->input.files->len == 0)
-        fprintf(stderr, "crashq: validate needs a scenario. Try: crashq validate scenarios/*.yaml\n");
+        cli_say(stderr, "crashq: validate needs a scenario. Try: crashq validate scenarios/*.yaml\n");
     struct json json = {.text = g_string_new(NULL)};
     json_open(&json, NULL, '[');
     for (guint i = 0; i < options->input.files->len; i++)
@@ -151,7 +149,7 @@ static int validate_main(const void *parsed)
     json_close(&json, ']');
     g_autofree char *text = g_string_free(json.text, FALSE);
     if (options->json && options->input.files->len > 0)
-        fputs(text, stdout);
+        cli_print(text);
     return status;
 }
 

@@ -17,7 +17,7 @@ static int fault_main(const void *parsed)
     const char *given = options->port != NULL ? options->port : g_getenv(SERVER_PORT_VARIABLE);
     guint64 port = SERVER_PORT;
     if (*request == '\0' || strlen(request) > CONTROL_TEXT_MAX) {
-        fprintf(stderr, "crashq: fault takes one fault in quotes, of at most %d bytes. Try: crashq fault 'kill: n1'\n",
+        cli_say(stderr, "crashq: fault takes one fault in quotes, of at most %d bytes. Try: crashq fault 'kill: n1'\n",
                 CONTROL_TEXT_MAX);
         return EXIT_USAGE;
     }
@@ -31,7 +31,7 @@ static int fault_main(const void *parsed)
     if (status != EXIT_HELD)
         cli_say(stderr, "crashq: %s\n", line->str);
     else if (!options->quiet)
-        cli_say(stdout, "%s\n", line->str);
+        cli_print_line("%s", line->str);
     return status;
 }
 
