@@ -131,20 +131,6 @@ void axis_interval(struct axis *axis, const struct interval *interval)
     }
 }
 
-struct scale { /* the unit of an axis */
-    double factor;
-    const char *name;
-};
-
-static struct scale scale_of(enum measure_unit unit, double most)
-{
-    if (unit == MEASURE_SHARE)
-        return (struct scale){100, "%"};
-    if (unit != MEASURE_SECONDS)
-        return (struct scale){1, ""};
-    return most >= 1 ? (struct scale){1, "s"} : most >= 1e-3 ? (struct scale){1e3, "ms"} : (struct scale){1e6, "µs"};
-}
-
 static double axis_reach(const struct axis *axis)
 {
     return fmax(fabs(axis->least), fabs(axis->most));
@@ -158,11 +144,11 @@ static bool axis_is_logarithmic(const struct axis *axis)
 }
 
 /* A tick of a logarithmic axis has its own unit, such as "10 ms". */
-static void tick_append(GString *text, char letter, double value, bool named, const struct scale *scale)
+static void tick_append(GString *text, char letter, double value, bool named, const struct unit_scale *scale)
 {
-    char at[G_ASCII_DTOSTR_BUF_SIZE], shown[G_ASCII_DTOSTR_BUF_SIZE];
+    char at[G_ASCII_DTOSTR_BUF_SIZE];
     number_text(value, at);
-    g_ascii_formatd(shown, sizeof shown, "%.6g", value * scale->factor);
+    g_autofree char *shown = value_words_precise(MEASURE_NUMBER, value * scale->factor);
     if (!named)
         g_string_append_printf(text, ", \"\" to_%c(%s) 1", letter, at);
     else
@@ -172,7 +158,7 @@ static void tick_append(GString *text, char letter, double value, bool named, co
 
 static void ticks_linear(GString *text, char letter, const struct axis *axis, double low, double high)
 {
-    struct scale scale = scale_of(axis->unit, axis_reach(axis));
+    struct unit_scale scale = unit_scale_of(axis->unit, axis_reach(axis));
     double length = (high - low) / (axis->ticks > 0 ? axis->ticks : 4), power = pow(10, floor(log10(length)));
     double rest = length / power, step = power * (rest <= 1.25 ? 1 : rest <= 2.5 ? 2 : rest <= 6 ? 5 : 10);
     if (axis->unit == MEASURE_COUNT && high >= 2) /* below, there are only means */
@@ -191,7 +177,7 @@ static void ticks_powers(GString *text, char letter, const struct axis *axis, do
     for (int power = first - 1; power <= last; power++)
         for (int digit = 1; digit <= 9; digit++) {
             double value = digit * pow(10, power);
-            struct scale scale = scale_of(axis->unit, value);
+            struct unit_scale scale = unit_scale_of(axis->unit, value);
             bool between = !crowded && last - first < 1 && (digit == 2 || digit == 5);
             if (value >= from * 0.999 && value <= to * 1.001)
                 tick_append(text, letter, sign * value,
@@ -271,7 +257,7 @@ void script_axis(GString *script, char letter, const struct axis *axis)
 char *measure_title(const char *path, const struct axis *axis)
 {
     g_autofree char *title = measure_name(path);
-    struct scale scale = scale_of(axis->unit, axis_reach(axis));
+    struct unit_scale scale = unit_scale_of(axis->unit, axis_reach(axis));
     if (axis_is_logarithmic(axis) || scale.name[0] == '\0')
         return g_steal_pointer(&title);
     return g_strdup_printf("%s (%s)", title, scale.name);

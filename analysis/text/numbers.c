@@ -3,28 +3,35 @@
 #include <math.h>
 
 struct notation {
-    double factor;
-    const char *unit;
+    struct unit_scale scale;
     int digits;
     bool sign, share;
 };
 
+struct unit_scale unit_scale_of(enum measure_unit unit, double size)
+{
+    if (unit != MEASURE_SECONDS)
+        return unit == MEASURE_SHARE ? (struct unit_scale){100, "%"} : (struct unit_scale){1, ""};
+    if (size == 0 || size >= 1)
+        return (struct unit_scale){1, "s"};
+    return size >= 1e-3 ? (struct unit_scale){1e3, "ms"} : (struct unit_scale){1e6, "µs"};
+}
+
 static struct notation notation_of(enum measure_unit unit, double size)
 {
-    struct notation notation = {.factor = 1, .unit = "", .digits = 4, .share = unit == MEASURE_SHARE};
-    if (unit == MEASURE_SHARE) {
-        notation.factor = 100;
-        notation.unit = " %";
-    } else if (unit == MEASURE_SECONDS) {
-        notation.factor = size == 0 || size >= 1 ? 1 : size >= 1e-3 ? 1e3 : 1e6;
-        notation.unit = notation.factor == 1 ? " s" : notation.factor == 1e3 ? " ms" : " µs";
-    }
-    return notation;
+    return (struct notation){.scale = unit_scale_of(unit, size), .digits = 4, .share = unit == MEASURE_SHARE};
+}
+
+static GString *unit_append(GString *text, const struct notation *notation)
+{
+    if (*notation->scale.name != '\0')
+        g_string_append_printf(text, " %s", notation->scale.name);
+    return text;
 }
 
 static void number_append(GString *text, const struct notation *notation, double value)
 {
-    double shown = value == 0 ? 0 : value * notation->factor;
+    double shown = value == 0 ? 0 : value * notation->scale.factor;
     int decimals = shown == 0 ? 0 : notation->digits - 1 - (int)floor(log10(fabs(shown)));
     if (notation->share && shown > 99 && shown < 100)
         decimals = MAX(decimals, 1 - (int)floor(log10(100 - shown)));
@@ -43,7 +50,7 @@ static char *digits_words(enum measure_unit unit, double value, int digits)
     struct notation notation = notation_of(unit, fabs(value));
     notation.digits = digits;
     number_append(text, &notation, value);
-    return g_string_free(g_string_append(text, notation.unit), FALSE);
+    return g_string_free(unit_append(text, &notation), FALSE);
 }
 
 char *value_words(enum measure_unit unit, double value)
@@ -76,7 +83,7 @@ static char *interval_write(enum measure_unit unit, struct interval interval, bo
     struct notation notation = notation_of(unit, size);
     notation.sign = difference;
     number_append(text, &notation, interval.centre);
-    g_string_append(text, notation.unit);
+    unit_append(text, &notation);
     g_autoptr(GString) low = g_string_new(NULL), high = g_string_new(NULL);
     if (isfinite(width)) {
         notation.digits = width > 0.1 * size ? 3 : 4;

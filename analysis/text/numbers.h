@@ -11,6 +11,13 @@
 #define MOMENT "%.3f s"
 #define EVENT_MOMENT "%.6f s"
 
+/* The unit for values of this size, such as {1000, "ms"}. The name of a plain number is "". */
+struct unit_scale {
+    double factor;
+    const char *name;
+};
+struct unit_scale unit_scale_of(enum measure_unit unit, double size);
+
 /* Whole numbers are exact, and others have four significant digits. A share below 1 never becomes 100 %. */
 char *value_words(enum measure_unit unit, double value);
 /* Six digits, for a value that stands beside a limit. */
