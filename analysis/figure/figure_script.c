@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
+#include "analysis/text/numbers.h"
 #include "sim/scenario/text_file.h"
 
 /* gnuplot runs `commands` and expands @macros before it reads a line, and loses track of quotes in this pass. It reads
