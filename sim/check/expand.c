@@ -587,7 +587,8 @@ bool worker_settle(struct worker *worker, uint32_t state, uint32_t *last_timer, 
         memcpy(ret_tuple, expansion.tuple, explorer->states.width * sizeof *ret_tuple);
         successor_apply(&successor, &worker->stepper, action);
     } while (successor.kind == SUCCESSOR_NEEDS_PICK);
-    CHECK(successor.kind == SUCCESSOR_DONE);
+    if (successor.kind != SUCCESSOR_DONE || successor.breached != 0)
+        return false; /* the search begins here, and reports the failed CHECK, the limit or the broken property */
     *ret_link = (struct state_link){
         .parent = state,
         .action = catalogue_with_picks(&explorer->catalogue, action, successor.picks, successor.pick_count)};
