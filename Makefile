@@ -67,7 +67,7 @@ COMMIT := $(if $(wildcard .git),$(shell git rev-parse --short=7 HEAD 2>/dev/null
 PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 
 # Rooms: an archive each. Only the rooms outside the pure zone see glib and friends.
-PURE  := models/base models/contract models/detector models/raft models/node models/queue models/store models/replication models/broker models/journal models/client models/oracle sim/world sim/run sim/run/faults sim/check
+PURE  := $(patsubst %/,%,$(sort $(dir $(wildcard models/*/*.c)))) sim/world sim/run sim/run/faults sim/check
 HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*/*.c commands/*/*.c)))))
 HOT   := $(PURE) analysis/statistics analysis/text analysis/measures commands/experiment# tuned by a profile
 LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra librabbitmq libnats

@@ -60,6 +60,8 @@ static void missed_add(const struct subject *subject, const GPtrArray *marks)
         g_string_append(names, i > 0 ? ", " : " They never reached these (see 'crashq list marks'): ");
         g_string_append(names, field_text(field_item(subject->result, "marks_missed", i), ""));
     }
+    if (reached + missed == 0) /* the model has no marks */
+        return;
     chapter_add(subject->chapter, BLOCK_SECTION, "Marks");
     chapter_add(subject->chapter, BLOCK_TEXT, "The seeds reached %u of %u marks.%s%s", reached, reached + missed,
                 names->str, missed > 0 ? "." : "");

@@ -191,7 +191,7 @@ struct arrow {
     guint style; /* its item in the legend */
 };
 
-static struct arrow arrow_of(const struct frame *frame)
+static struct arrow arrow_of(const struct world_shape *shape, const struct frame *frame)
 {
     static const struct arrow arrows[FRAME_KINDS] = {
         [FRAME_PUBLISH] = {"publish", LEGEND_CARRIES},   [FRAME_CONFIRM] = {"confirm", LEGEND_ANSWERS},
@@ -232,6 +232,8 @@ static struct arrow arrow_of(const struct frame *frame)
         [FRAME_CLOSE] = {"close", LEGEND_OTHER},
         [FRAME_DONE] = {"done", LEGEND_OTHER},
     };
+    if (frame->kind >= FRAME_KINDS)
+        return (struct arrow){model_frame_name(shape->model, frame->kind), LEGEND_OTHER};
     struct arrow arrow = arrows[frame->kind];
     bool negative = (frame->flags & FRAME_NEGATIVE) != 0;
     if (negative && frame->kind == FRAME_VOTE)
@@ -278,7 +280,7 @@ static void label_place(struct diagram *diagram, const char *label, bool arrived
 
 static void draw_transfer(struct diagram *diagram, const struct transfer *transfer)
 {
-    struct arrow arrow = arrow_of(&transfer->frame);
+    struct arrow arrow = arrow_of(diagram->shape, &transfer->frame);
     bool arrived = transfer->end == TRANSFER_ARRIVED;
     double x1 = diagram->x[transfer->from], x2 = diagram->x[transfer->to];
     double y1 = diagram_arrow_y(diagram, transfer->sent_ns, transfer->from, transfer->to, false);

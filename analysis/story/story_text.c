@@ -67,6 +67,8 @@ char *frame_text(const struct world_shape *shape, const struct frame *frame)
         [FRAME_CLOSE] = "closes a channel",
         [FRAME_DONE] = "answers a request",
     };
+    if (frame->kind >= FRAME_KINDS)
+        return g_strdup_printf("sends %s", model_frame_name(shape->model, frame->kind));
     bool refuses = frame->kind == FRAME_VOTE && (frame->flags & FRAME_NEGATIVE) != 0;
     if (frame_quorum_entry(frame) == QUORUM_STATUS)
         return g_strdup("replicates who holds a message");

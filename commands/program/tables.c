@@ -11,6 +11,6 @@ void tables_install(void)
         .measures = measure_rows,
         .events = event_rows,
         .event_count = EVENT_KINDS,
-        .models = models,
     };
+    scenario_tables_set_models(models, model_count);
 }

@@ -44,7 +44,7 @@ static const struct fault_kind *kind_draw(const struct plan *plan, uint64_t path
     for (uint32_t i = 0, sum = 0; fault_kinds[i] != NULL; i++) {
         uint32_t weight = fault_kinds[i]->part == NULL || random_too ? kind_weight(fault_kinds[i]) : 0;
         if (fault_kinds[i]->effects & FAULT_BLOCKS)
-            weight = !setting_is(plan->drawing->root, "model", "journal");
+            weight = drawing_model(plan->drawing) == MODEL_BROKER;
         sum += weight;
         if (dice_below(&dice, sum) < weight)
             chosen = fault_kinds[i];

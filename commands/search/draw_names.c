@@ -47,6 +47,14 @@ static const GPtrArray *node_names(const struct drawing *drawing)
     return nodes != NULL && nodes->kind == TREE_LIST && nodes->items->len > 0 ? nodes->items : NULL;
 }
 
+uint8_t drawing_model(const struct drawing *drawing)
+{
+    uint8_t model = MODEL_BROKER;
+    if (setting(drawing->root, "model") != NULL)
+        g_free(value_word(setting_text(drawing->root, "model"), key_find(IN_SCENARIO, "model")->words, &model));
+    return model;
+}
+
 uint32_t drawing_nodes(const struct drawing *drawing)
 {
     const GPtrArray *names = node_names(drawing);

@@ -2,6 +2,7 @@
  * run short, makes a useful combination common, or saves the time of frequent refusals. */
 #include "commands/search/drawing.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/tables.h"
 #include "sim/scenario/value.h"
 
 /* ---- keys of which a mapping has only one ---- */
@@ -21,6 +22,13 @@ static const struct rivals {
     {IN_FSYNC, {"group", "background"}, {4, 1}},
 };
 
+/* Another model with queues of its own kind. It need not know routing keys, TTLs or priorities. */
+static bool model_is_plain(const struct drawing *drawing)
+{
+    uint8_t model = drawing_model(drawing);
+    return model != MODEL_BROKER && !scenario_tables.models[model].facts.fixed_queues;
+}
+
 static const char *rivals_winner(const struct drawing *drawing, const struct rivals *row, const struct tree_node *map,
                                  uint64_t path)
 {
@@ -30,6 +38,7 @@ static const char *rivals_winner(const struct drawing *drawing, const struct riv
         if (setting(map, row->keys[i]) != NULL)
             return row->keys[i];
         if (drawing_gave_up(drawing, path_below(path, row->keys[i], 0)) ||
+            (g_str_equal(row->keys[i], "routing-key") && model_is_plain(drawing)) ||
             (g_str_equal(row->keys[i], "exchange") && drawing_entries(drawing, "exchanges") == 0))
             continue;
         sum += row->weights[i];
@@ -62,9 +71,19 @@ static const struct tree_node *entry_of(const struct context *context, const cha
     return setting(context->drawing->root, section)->items->pdata[2 * context->drawing->entry + 1];
 }
 
-static bool is_journal(const struct context *context)
+static bool is_other_model(const struct context *context)
 {
-    return setting_is(context->drawing->root, "model", "journal");
+    return drawing_model(context->drawing) != MODEL_BROKER;
+}
+
+static bool is_plain_model(const struct context *context)
+{
+    return model_is_plain(context->drawing);
+}
+
+static bool keeps_messages(const struct context *context)
+{
+    return scenario_tables.models[drawing_model(context->drawing)].facts.keeps_messages;
 }
 
 /* A journal would ignore them. */
@@ -191,12 +210,14 @@ static const struct {
 } rules[] = {
     {IN_SCENARIO, "model", has_fixed_queues, NULL},
     {IN_SCENARIO, "duration", has_fixed_faults, NULL},
-    {IN_SCENARIO, "queues", is_journal, "4*1|2"},
-    {IN_SCENARIO, "exchanges", is_journal, NULL},
-    {IN_SCENARIO, "consumers", is_journal, NULL},
-    {IN_QUEUE, NULL, is_journal, NULL},
-    {IN_CLUSTER, "memory", is_journal, NULL},
-    {IN_DISK, "capacity", is_journal, NULL},
+    {IN_SCENARIO, "queues", is_other_model, "4*1|2"},
+    {IN_SCENARIO, "exchanges", is_other_model, NULL},
+    {IN_SCENARIO, "consumers", keeps_messages, NULL},
+    {IN_QUEUE, NULL, is_other_model, NULL},
+    {IN_PRODUCER, "ttl", is_plain_model, NULL},
+    {IN_CONSUMER, "priority", is_plain_model, NULL},
+    {IN_CLUSTER, "memory", is_other_model, NULL},
+    {IN_DISK, "capacity", is_other_model, NULL},
     {IN_SCENARIO, "queues", has_one_node, "3*1|4*<2..4>|<5..24>"},
     {IN_SCENARIO, "exchanges", has_one_node, "0|1|<2..4>"},
     {IN_QUEUE, "replication", has_one_node, NULL},

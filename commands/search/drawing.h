@@ -51,6 +51,7 @@ uint32_t drawing_count(const struct drawing *drawing, const char *range, struct 
 /* The value of a key. NULL: there is no mapping or no such key. */
 const struct tree_node *setting(const struct tree_node *map, const char *key);
 bool setting_is(const struct tree_node *map, const char *key, const char *text);
+uint8_t drawing_model(const struct drawing *drawing); /* as in struct scenario */
 uint32_t drawing_nodes(const struct drawing *drawing);
 char *drawing_node_name(const struct drawing *drawing, uint32_t node);
 /* The number of entries under "queues", "consumers", ... */

@@ -90,8 +90,7 @@ static void json_marks_missed(struct json *json, const struct hunt *hunt)
     json_open(json, "marks_missed", '[');
     for (guint mark = 0; mark < MARK_COUNT; mark++)
         if (hunt->guide.now[mark].seeds == 0 &&
-            (hunt->swarm != NULL ||
-             (mark_rows[mark].area == MARK_AREA_JOURNAL) == models[hunt->shape->scenario->model].facts.journal_marks))
+            (hunt->swarm != NULL || model_aims_at_mark(hunt->shape->scenario->model, mark)))
             json_string(json, NULL, mark_rows[mark].name);
     json_close(json, ']');
 }

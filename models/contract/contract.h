@@ -131,7 +131,8 @@ struct broker_config {
     uint8_t channel_errors; /* see requests.h */
 };
 
-/* The timers of a node. */
+/* The timers of a node. Those marked OUTPUT_TIMEOUT are its time-outs. A model numbers its own timers from
+ * BROKER_TIMERS on; they are no time-outs. */
 enum broker_timer {
     BROKER_TIMER_FSYNC,     /* GROUP, BACKGROUND: the first record that waits has waited for fsync_interval_ns */
     BROKER_TIMER_CONNECT,   /* connects again to peers with a lower number */

@@ -1,35 +1,63 @@
-/* The row of functions and facts by which a host knows a model. */
+/* The row of functions and facts by which a host knows a model. models/README.md explains how to write a model. */
 #ifndef CRASHQ_CONTRACT_MODEL_H
 #define CRASHQ_CONTRACT_MODEL_H
 
 #include "models/contract/contract.h"
 
-/* The differences between models that matter outside of a node. A new model can leave all of them false. */
+/* The differences between models that matter outside of a node. Without any fact, a model follows the settings of the
+ * scenario's queues, and delivers messages to consumers. */
 struct model_facts {
-    bool keeps_messages; /* it never delivers or removes a message */
+    bool keeps_messages; /* it never delivers or removes a message, so a scenario cannot have consumers */
     bool fixed_queues;   /* its queues have no settings: all nodes keep them, and a majority confirms */
-    bool raft_logs;      /* it reports the logs of its Raft groups to the oracle */
+    /* it reports the logs of its Raft groups. The oracle judges such reports in any case, but with this fact a run
+     * without them is vacuous */
+    bool raft_logs;
     bool histories;      /* it reports the operations of its replicated queues to the oracle */
-    bool audited;        /* the oracle audits it in runs */
+    bool audited;        /* the oracle audits it in runs, and can judge the rules of its queues, such as TTLs */
     bool election_times; /* it follows the election times of a queue */
-    bool journal_marks;  /* it reaches the marks of MARK_AREA_JOURNAL, and no others */
+    bool journal_marks;  /* a hunt should reach the marks of MARK_AREA_JOURNAL */
     bool real_brokers;   /* `crashq live` can run its scenarios */
     /* it takes INPUT_SUSPECTED and INPUT_TRUSTED; otherwise it notices a silent node when their connection closes */
     bool takes_suspicions;
 };
 
-/* models/broker/broker.h describes the functions, beginning with broker_block_bytes(). */
+/* A model numbers its own kinds of frames between nodes from here to 255. */
+#define FRAME_OWN 128
+
+/* models/broker/broker.h describes the functions, beginning with broker_block_bytes(). block_bytes, init, step and
+ * queue_view are required. Rows can list the members by position, so new members go to the end. */
 struct model {
     uint64_t (*block_bytes)(const struct broker_config *config, uint64_t messages_max);
-    uint32_t (*log_slack_bytes)(uint64_t block_bytes, uint32_t queues);
+    uint32_t (*log_slack_bytes)(uint64_t block_bytes, uint32_t queues); /* NULL: `bounded-disk` is not promised */
     void (*init)(struct node *node, const struct broker_config *config, uint64_t block_bytes);
     int (*step)(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs);
+    /* Only checks use these two. Unless both are given, a check compares states as they are, and visits more of them */
     int (*anchors)(const struct node *node, struct anchor ret_anchors[ANCHORS_MAX]);
     void (*canonical)(const struct node *node, const struct anchor *anchors, int count, struct node *ret_node,
                       uint64_t block_bytes);
     struct queue_view (*queue_view)(const struct node *node, uint16_t queue);
-    bool (*was_full)(const struct node *node);
+    bool (*was_full)(const struct node *node); /* NULL: the node is full only when its arena is */
     struct model_facts facts;
+    const char *name; /* its word for the key `model`; NULL: "unnamed-" and the number of its row */
+    const char *(*frame_name)(uint8_t kind); /* of a frame from FRAME_OWN on, for traces; NULL: "own frame" */
 };
+
+/* Declares the functions that a model with this name can define. */
+#define MODEL_FUNCTIONS(name)                                                                                          \
+    uint64_t name##_block_bytes(const struct broker_config *config, uint64_t messages_max);                            \
+    uint32_t name##_log_slack_bytes(uint64_t block_bytes, uint32_t queues);                                            \
+    void name##_init(struct node *node, const struct broker_config *config, uint64_t block_bytes);                     \
+    int name##_step(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs);              \
+    int name##_anchors(const struct node *node, struct anchor ret_anchors[ANCHORS_MAX]);                               \
+    void name##_canonical(const struct node *node, const struct anchor *anchors, int count, struct node *ret_node,     \
+                          uint64_t block_bytes);                                                                       \
+    struct queue_view name##_queue_view(const struct node *node, uint16_t queue);                                      \
+    bool name##_was_full(const struct node *node);                                                                     \
+    const char *name##_frame_name(uint8_t kind)
+
+static inline const char *model_frame_name(const struct model *model, uint8_t kind)
+{
+    return model->frame_name ? model->frame_name(kind) : "own frame";
+}
 
 #endif

@@ -1,4 +1,4 @@
-/* A replicated journal: the example of a protocol that is checked with crashq (models/README.md).
+/* A replicated journal: the example of a model with several nodes (models/README.md).
  *
  * Producers publish lines to a queue, and every node keeps all lines of the queue in the same order. A Raft group
  * (models/raft) decides the order. Its leader confirms a line when a majority of the nodes has it on disk; the other

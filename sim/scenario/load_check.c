@@ -62,8 +62,8 @@ static void from_read(struct loading *loading, const struct tree_node *node, str
         problem_add(&loading->problems, node->at, "'from' is after the end of the load phase");
     else if (scenario_tables.models[loading->scenario->model].facts.keeps_messages)
         problem_add(&loading->problems, node->at,
-                    "a check of a journal cannot start within a run, because each state would contain all lines of the "
-                    "run: use 'settled' or 'boot'");
+                    "a check of this model cannot start within a run, because each state would contain all messages of "
+                    "the run: use 'settled' or 'boot'");
     check->from = CHECK_FROM_RUN;
 }
 

@@ -1,6 +1,6 @@
-/* The key `model`: the protocol that the nodes run. The broker uses all keys. A replicated journal has no consumers,
- * and fixes most settings of its queues: all nodes keep all lines, and a majority has each line on disk before its
- * confirm. */
+/* The key `model`: the protocol that the nodes run. The broker uses all keys. The facts of another model can rule out
+ * consumers, or fix the settings of the queues as in a replicated journal: all nodes keep all lines, and a majority has
+ * each line on disk before its confirm. */
 #include "models/contract/contract.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/tables.h"
@@ -38,12 +38,9 @@ static void unused_note_named(struct loading *loading, enum key_place place, con
         unused_note(loading, place, g_ptr_array_index(named->items, i + 1));
 }
 
-static void journal_clients(struct loading *loading, const struct tree_node *root)
+static void journal_producers(struct loading *loading, const struct tree_node *root)
 {
     struct scenario *scenario = loading->scenario;
-    if (scenario->consumer_count > 0)
-        problem_add(&loading->problems, tree_key(root, "consumers")->at,
-                    "a journal has no consumers: remove them, or use 'model: broker'");
     for (uint32_t i = 0; i < scenario->producer_count; i++) {
         scenario->producers[i].persistent = true;
         if (scenario->producers[i].routing_key)
@@ -67,15 +64,53 @@ static void journal_queue(const struct scenario *scenario, struct scenario_queue
     };
 }
 
+static const char *function_missing(const struct model *model)
+{
+    return !model->block_bytes  ? "block_bytes"
+           : !model->init       ? "init"
+           : !model->step       ? "step"
+           : !model->queue_view ? "queue_view"
+                                : NULL;
+}
+
+static bool queues_stay_on_their_nodes(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        if (scenario->queues[i].replication != REPLICATION_NONE)
+            return false;
+    return scenario->node_count > 1;
+}
+
+/* Compares the scenario with the row of a model other than the broker. */
+static void row_check(struct loading *loading, const struct tree_node *root)
+{
+    const struct scenario *scenario = loading->scenario;
+    const struct model *model = &scenario_tables.models[scenario->model];
+    const struct tree_node *word = tree_get(root, "model");
+    if (function_missing(model))
+        problem_add(&loading->problems, word->at, "the row of '%s' in sim/world/models.c lacks the function .%s",
+                    word->text, function_missing(model));
+    if (model->facts.keeps_messages && scenario->consumer_count > 0)
+        problem_add(&loading->problems, tree_key(root, "consumers")->at,
+                    "the model '%s' has no consumers: remove them, or use 'model: broker'", word->text);
+    if (!model->facts.fixed_queues && queues_stay_on_their_nodes(scenario))
+        problem_note(&loading->problems, word->at, true,
+                     "no queue is replicated, so each one is on a single node: set 'replication', or "
+                     ".facts.fixed_queues in the row of '%s' in sim/world/models.c",
+                     word->text);
+}
+
 void load_model(struct loading *loading, const struct tree_node *root)
 {
     struct scenario *scenario = loading->scenario;
     unused_note(loading, IN_CLUSTER, tree_get(root, "cluster"));
     unused_note_named(loading, IN_QUEUE, tree_get(root, "queues"));
     unused_note_named(loading, IN_PRODUCER, tree_get(root, "producers"));
+    if (scenario->model != MODEL_BROKER)
+        row_check(loading, root);
     if (!scenario_tables.models[scenario->model].facts.fixed_queues)
         return;
-    journal_clients(loading, root);
+    journal_producers(loading, root);
     for (uint32_t i = 0; i < scenario->queue_count; i++)
         journal_queue(scenario, &scenario->queues[i]);
 }

@@ -4,6 +4,7 @@
 
 #include "sim/scenario/dead_letters.h"
 #include "sim/scenario/profile.h"
+#include "sim/scenario/rules_used.h"
 #include "sim/scenario/tables.h"
 #include "sim/scenario/value.h"
 
@@ -161,6 +162,18 @@ static void alarms_refuse(struct loading *loading, const struct tree_node *root)
                     "and 'full-disk'");
 }
 
+/* The oracle needs its audit to judge these rules. Without it, they would seem to hold in a model that ignores them. */
+static void rules_refuse(struct loading *loading, const struct tree_node *root)
+{
+    const struct tree_node *model = tree_get(root, "model");
+    unsigned rules = 0;
+    for (uint32_t i = 0; i < loading->scenario->queue_count; i++)
+        rules |= rules_of_queue(&loading->scenario->queues[i]);
+    if (rules != 0)
+        problem_add(&loading->problems, model->at, "the model '%s' has no %s: remove them, or use 'model: broker'",
+                    model->text, rule_name(rules));
+}
+
 void load_rules(struct loading *loading, const struct tree_node *root)
 {
     struct scenario *scenario = loading->scenario;
@@ -182,6 +195,8 @@ void load_rules(struct loading *loading, const struct tree_node *root)
         priorities_read(tree_get(map, "priorities"), ranked, &scenario->queues[i]);
         scenario->has_dead_letters |= scenario->queues[i].rules.dead_letters != DEAD_LETTERS_NONE;
     }
+    if (scenario->model != MODEL_BROKER && !scenario_tables.models[scenario->model].facts.audited)
+        rules_refuse(loading, root);
     if (scenario->has_dead_letters && !problems_any(&loading->problems))
         dead_letters_trace(loading, root);
 }

@@ -11,10 +11,7 @@
 #include "models/contract/contract.h"
 #include "models/detector/detector.h"
 
-enum model_kind { /* sim/world/models.h */
-                  MODEL_BROKER,
-                  MODEL_JOURNAL,
-};
+enum model_kind { MODEL_BROKER, MODEL_JOURNAL }; /* the first rows of sim/world/models.c; further ones need no name */
 
 struct scenario_place { /* position in the file; line and column from 1, 0: a default */
     uint32_t line, column;
@@ -419,7 +416,7 @@ struct scenario {
     uint32_t varied_count;
     const struct profile *profile; /* of the broker (profile.h), or NULL */
     char *evidence;                /* with a profile: see evidence.h */
-    uint8_t model; /* enum model_kind */
+    uint8_t model; /* its row in sim/world/models.c */
     uint64_t seed;
     int64_t duration_ns, warm_up_ns, drain_ns;
     bool heal; /* drain.heal: all (true) or none */

@@ -146,12 +146,13 @@ static const struct role *role_find(const char *word)
 /* Reads the words before a role. None or `all` selects all replicas with this role; `2`, `random` and `2 random` select
  * some at random. */
 static char *some_read(const struct scenario_queue *queue, char **words, guint before, const struct role *role,
-                       uint32_t *ret_count)
+                       bool is_broker, uint32_t *ret_count)
 {
     uint64_t count = 1, most = bits_count(queue->replicas) - (role->kind == SELECT_BACKUPS);
     bool random = before > 0 && g_str_equal(words[before - 1], "random");
     if (role->kind == SELECT_BACKUPS && queue->replication == REPLICATION_NONE)
-        return g_strdup("the queue has no followers, because it is not replicated");
+        return g_strdup_printf("the queue has no followers, because it is not replicated%s",
+                               is_broker ? "" : ": set 'replication', or .facts.fixed_queues in the model's row");
     if (before == 0 || (before == 1 && g_str_equal(words[0], "all")))
         return NULL;
     char *problem = before > random ? value_count(words[0], &count) : NULL;
@@ -206,7 +207,8 @@ static bool replicas_read(struct loading *loading, char **words, struct place at
     if (part)
         return part_read(loading, queue, g_str_equal(word, "majority"), at, ret);
     ret->kind = role->kind;
-    char *problem = role->kind == SELECT_PRIMARY ? NULL : some_read(queue, words, before, role, &ret->count);
+    bool is_broker = loading->scenario->model == MODEL_BROKER;
+    char *problem = role->kind == SELECT_PRIMARY ? NULL : some_read(queue, words, before, role, is_broker, &ret->count);
     return !problem || refused(loading, at, problem);
 }
 

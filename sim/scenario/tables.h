@@ -13,10 +13,14 @@ struct scenario_tables {
     const struct measure_row *measures;     /* ends with a row whose pattern is NULL */
     const struct event_row *events;
     uint32_t event_count;
-    const struct model *models; /* by enum model_kind */
+    const struct model *models; /* by scenario.model */
+    char model_words[1024];     /* their names, as the words of the key `model` */
 };
 
 /* Set it once, before the first call of a function of this folder. */
 extern struct scenario_tables scenario_tables;
+
+/* Sets `models` and `model_words`, after the other members. */
+void scenario_tables_set_models(const struct model *models, uint32_t count);
 
 #endif

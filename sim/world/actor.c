@@ -60,6 +60,8 @@ static void actor_start(const struct part_context *context, struct actor *actor,
     }
     actor->recovering = 1;
     shape->model->init(actor_core(actor), &shape->broker[in->part], actor_core_bytes(shape, in->part));
+    if (arena_used_bytes(actor_core(actor)) == 0)
+        check_failed(__FILE__, __LINE__, "the model's init calls arena_init() with the size of its state");
 }
 
 static void actor_crash(const struct part_context *context, struct actor *actor, const struct part_input *in,
@@ -176,6 +178,9 @@ struct part_input *output_to_connection(const struct part_context *context, uint
                                         enum part_input_kind kind, struct part_effects *effects)
 {
     const struct world_shape *shape = context->shape;
+    if (slot >= shape_slots(shape, self) && shape_is_node(shape, self) && shape->pair_count == 0)
+        check_failed(__FILE__, __LINE__,
+                     "nodes connect to each other only if a queue has `replication`, or the model .facts.fixed_queues");
     CHECK(slot < shape_slots(shape, self));
     uint32_t connection = shape_connection_of(shape, self, slot);
     if (connection == SHAPE_NO_CONNECTION)
@@ -196,7 +201,8 @@ static void output_arm(const struct part_context *context, struct actor *actor, 
                        const struct broker_output *output, struct part_effects *effects)
 {
     CHECK(output->timer < TIMERS_MAX);
-    CHECK(!!(output->flags & OUTPUT_TIMEOUT) == shape_timer_is_timeout(context->shape, self, output->timer));
+    if (!!(output->flags & OUTPUT_TIMEOUT) != shape_timer_is_timeout(context->shape, self, output->timer))
+        check_failed(__FILE__, __LINE__, "exactly the timers that contract.h lists as time-outs have OUTPUT_TIMEOUT");
     actor->armed |= (uint16_t)(1u << output->timer);
     struct pending *pending = effect_pending(effects, PENDING_TIMER);
     pending->actor = (uint16_t)self;
@@ -310,7 +316,8 @@ static uint32_t outputs_performed(const struct part_context *context, const stru
 bool core_is_full(const struct world_shape *shape, const struct actor *actor, bool is_node)
 {
     const struct arena *core = actor_core(actor);
-    return core->limit - core->top < ARENA_SIZES || (is_node && shape->model->was_full(actor_core(actor)));
+    return core->limit - core->top < ARENA_SIZES ||
+           (is_node && shape->model->was_full != NULL && shape->model->was_full(actor_core(actor)));
 }
 
 /* With a profile, gcc follows the pointer too, and would flatten the whole broker. */

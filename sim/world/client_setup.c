@@ -103,7 +103,4 @@ void clients_limit_promises(struct world_shape *shape)
     for (uint32_t client = 0; client < shape->client_count; client++)
         if (shape->client[client].after_disconnect == AFTER_DISCONNECT_GIVE_UP)
             shape->oracle_queue[shape->client[client].queue].promised &= ~(1u << PROPERTY_DELIVERED);
-    shape->promised = shape->oracle.promised;
-    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
-        shape->promised |= shape->oracle_queue[queue].promised;
 }

@@ -8,6 +8,9 @@
  * connection, node or queue. Numbers that are the same on every node (epochs, operations, places in replicated queues)
  * stay as they are.
  *
+ * A model without a canonical form keeps its counters as they are, and the host does not know which ones it holds. Then
+ * the digest of each part also contains its lowest values, so that two worlds are equal only if their counters are.
+ *
  * The fingerprint is a sum of digests, each of which includes its position, so the order of the parts does not
  * matter. */
 #include <string.h>
@@ -74,10 +77,20 @@ static uint64_t anchor_lower(const struct part_anchor *anchors, int count, uint3
 
 /* ---- actors and the monitor ---- */
 
+static bool nodes_are_canonical(const struct world_shape *shape)
+{
+    return shape->model->anchors != NULL && shape->model->canonical != NULL;
+}
+
+static bool actor_is_canonical(const struct world_shape *shape, uint32_t part)
+{
+    return !shape_is_node(shape, part) || nodes_are_canonical(shape);
+}
+
 static int actor_anchors(const struct world_shape *shape, uint32_t part, const struct actor *actor,
                          struct anchor *ret_anchors)
 {
-    if (!actor->up)
+    if (!actor->up || !actor_is_canonical(shape, part))
         return 0;
     return shape_is_node(shape, part) ? shape->model->anchors(actor_core(actor), ret_anchors)
                                       : client_anchors(actor_core(actor), ret_anchors);
@@ -89,6 +102,8 @@ static struct digest actor_digest(const struct world_shape *shape, uint32_t part
     struct digest head = digest_bytes(actor, sizeof *actor, 0);
     if (!actor->up)
         return head;
+    if (!actor_is_canonical(shape, part))
+        return digest_fold(head, digest_bytes(actor_core(actor), arena_used_bytes(actor_core(actor)), 0));
     struct anchor anchors[ANCHORS_MAX];
     int count = actor_anchors(shape, part, actor, anchors);
     void *core = actor_core(scratch);
@@ -239,7 +254,8 @@ static struct digest disk_digest(const struct world_shape *shape, uint32_t node,
     struct part_anchor anchors[ANCHORS_MAX];
     int count = disk_anchors(shape, node, disk, anchors);
     bool loses_power = shape->oracle.tracks_log != 0; /* without power losses, the synced position has no effect */
-    uint64_t fsync = loses_power ? disk->fsync : fsync_awaited(disk, shape->pair_count > 0);
+    uint64_t fsync =
+        loses_power || !nodes_are_canonical(shape) ? disk->fsync : fsync_awaited(disk, shape->pair_count > 0);
     uint64_t marks[] = {disk->end - disk->start, loses_power ? disk->synced - disk->start : 0,
                         disk->whole - disk->start,
                         disk->fsync == 0 ? 0 : 1 + (fsync > disk->start ? fsync - disk->start : 0)};
@@ -279,7 +295,7 @@ int part_anchors(const struct world_shape *shape, uint32_t part, const void *blo
     return count;
 }
 
-struct digest part_canonical_digest(const struct world_shape *shape, uint32_t part, const void *block, void *scratch)
+static struct digest relative_digest(const struct world_shape *shape, uint32_t part, const void *block, void *scratch)
 {
     if (part < shape->actor_count)
         return actor_digest(shape, part, block, scratch);
@@ -290,6 +306,18 @@ struct digest part_canonical_digest(const struct world_shape *shape, uint32_t pa
     if (part == shape_part_monitor(shape))
         return monitor_digest(shape, block, scratch);
     return digest_bytes(block, sizeof(struct budget), 0);
+}
+
+struct digest part_canonical_digest(const struct world_shape *shape, uint32_t part, const void *block, void *scratch)
+{
+    struct digest digest = relative_digest(shape, part, block, scratch);
+    if (nodes_are_canonical(shape))
+        return digest;
+    struct part_anchor anchors[ANCHORS_MAX];
+    int count = part_anchors(shape, part, block, anchors);
+    for (int i = 0; i < count; i++)
+        digest = digest_fold_u64(digest_fold_u64(digest, anchors[i].space), anchors[i].lowest);
+    return digest;
 }
 
 static void compacted(void *block, uint64_t was_bytes, void *scratch)
@@ -303,7 +331,7 @@ static void compacted(void *block, uint64_t was_bytes, void *scratch)
 
 void part_compact(const struct world_shape *shape, uint32_t part, void *block, void *scratch)
 {
-    if (part < shape->actor_count && ((const struct actor *)block)->up) {
+    if (part < shape->actor_count && ((const struct actor *)block)->up && actor_is_canonical(shape, part)) {
         void *core = actor_core(block);
         uint64_t bytes = actor_core_bytes(shape, part), was_bytes = arena_used_bytes(core);
         if (shape_is_node(shape, part))

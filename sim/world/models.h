@@ -2,13 +2,16 @@
  * model: disks, connections, clients, faults, the judge, the checker and the replay.
  *
  * A model is a row of functions over `struct node`, the state of one node, which each model defines for itself.
- * models/README.md explains how to write one. To add it, append its name to enum model_kind (scenario.h) and to the key
- * `model` (keys.c), and its row to models.c. */
+ * models/README.md explains how to write one. A new model is a folder in models/ and a row in models.c. */
 #ifndef CRASHQ_MODELS_H
 #define CRASHQ_MODELS_H
 
 #include "models/contract/model.h"
 
-extern const struct model models[]; /* by enum model_kind */
+extern const struct model models[]; /* by scenario.model */
+extern const uint32_t model_count;
+
+/* Whether a hunt of this model is expected to reach the mark (enum mark). */
+bool model_aims_at_mark(uint32_t model, uint32_t mark);
 
 #endif

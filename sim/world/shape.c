@@ -466,14 +466,16 @@ static void shape_configure_oracle(struct world_shape *shape)
         .queues = (uint16_t)scenario->queue_count,
         .actors = (uint16_t)shape->actor_count,
         .reviews = shape->purpose == SHAPE_RUN,
-        .log_slack_bytes = shape->model->log_slack_bytes(shape->actors[0].block_bytes, scenario->queue_count),
+        .log_slack_bytes = UINT32_MAX,
     };
+    if (shape->model->log_slack_bytes != NULL)
+        shape->oracle.log_slack_bytes =
+            shape->model->log_slack_bytes(shape->actors[0].block_bytes, scenario->queue_count);
     if (scenario->sizes.log_slack_bytes > shape->oracle.log_slack_bytes)
         shape->oracle.log_slack_bytes = scenario->sizes.log_slack_bytes;
     if (scenario->guest != NULL)
         shape_admit_guest(shape);
     shape_promise(shape);
-    clients_limit_promises(shape);
     uint64_t messages = messages_room(shape, RUN_ORACLE_MESSAGES);
     shape->oracle_bytes = block_bytes(oracle_block_bytes(&shape->oracle, messages));
 }

@@ -341,6 +341,11 @@ static void timeouts_ask(const struct world_shape *shape, const struct queue_rul
     question->retakes = question->times_out && rules->timeout_redelivers;
 }
 
+static bool may_report_logs(const struct model *model)
+{
+    return model->facts.raft_logs || !model->facts.histories;
+}
+
 /* Fills in the question of each queue. The guest is the last group of producers, and its host has put its use of each
  * queue in the place of the promises. */
 static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
@@ -348,7 +353,7 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
     const struct scenario *scenario = shape->scenario;
     const struct promise_question faults = {
         .partition_handling = scenario->partition_handling,
-        .logs = models[scenario->model].facts.raft_logs,
+        .logs = may_report_logs(shape->model),
         .audits = (uint8_t)shape->oracle.audits,
         .power_loss = may_crash(shape, true),
         .crash = may_crash(shape, false),
@@ -506,16 +511,27 @@ static bool client_lingers(const struct world_shape *shape, const struct client_
             (config->deadline_ns != 0 && config->linger_ns >= config->deadline_ns));
 }
 
+/* A model need not report logs. If it does, the oracle holds it to their properties all the same. */
+static uint32_t promises_to_test(const struct world_shape *shape)
+{
+    const uint32_t of_logs =
+        1u << PROPERTY_LOG_MATCHING | 1u << PROPERTY_LEADER_COMPLETENESS | 1u << PROPERTY_STATE_MACHINE;
+    uint32_t promised = shape->oracle.promised;
+    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
+        promised |= shape->oracle_queue[queue].promised;
+    return shape->model->facts.raft_logs || shape->model->facts.histories ? promised : promised & ~of_logs;
+}
+
 void shape_promise(struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
-    uint32_t promised = 0;
     bool stored = false, confirms = false, restarts = may_restart(shape);
     bool slow_elections = elections_are_too_slow(shape);
     uint64_t bytes = (scenario->queue_count + 1) * sizeof(struct asked);
     struct asked *asked = host_reserve(bytes);
     bool simulated = shape->purpose == SHAPE_RUN && !shape->oracle.guests;
     shape->oracle.audits = simulated && models[scenario->model].facts.audited;
+    shape->oracle.groups = scenario->queue_count > 0 && may_report_logs(shape->model);
     queues_ask(shape, asked);
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
         const struct promise_question *question = &asked[queue].question;
@@ -526,9 +542,7 @@ void shape_promise(struct world_shape *shape)
         if (asked[queue].hasty)
             shape->oracle_queue[queue].promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
         queue_promise_rules(shape, queue, &asked[queue]);
-        promised |= shape->oracle_queue[queue].promised;
         bool passive = scenario->queues[queue].replication == REPLICATION_PASSIVE;
-        shape->oracle.groups |= passive && models[scenario->model].facts.raft_logs;
         shape->oracle.histories |= passive && models[scenario->model].facts.histories;
     }
     host_release(asked, bytes);
@@ -539,14 +553,15 @@ void shape_promise(struct world_shape *shape)
         shape->oracle.promised |= 1u << PROPERTY_ROUTING;
     if (restarts)
         shape->oracle.promised |= 1u << PROPERTY_RECOVERY;
-    if (stored)
+    if (stored && shape->model->log_slack_bytes != NULL)
         shape->oracle.promised |= 1u << PROPERTY_BOUNDED_DISK;
     if (detectors_are_judged(shape))
         shape->oracle.promised |= 1u << PROPERTY_DETECTION;
     shape->oracle.tracks_log = may_crash(shape, true);
-    shape->promised = promised | shape->oracle.promised;
     shape->recovery_ns = simulated ? recovery_ns(shape) : NS_NEVER;
     for (uint32_t client = 0; client < shape->client_count; client++)
         if (client_lingers(shape, &shape->client[client]))
             shape->oracle_client[client].lingers = 1;
+    clients_limit_promises(shape);
+    shape->promised = promises_to_test(shape);
 }

@@ -11,6 +11,7 @@
 #include "commands/search/range.h"
 #include "commands/search/swarm.h"
 #include "models/base/units.h"
+#include "sim/scenario/tables.h"
 #include "sim/scenario/yaml_tree.h"
 #include "sim/world/event.h"
 
@@ -94,6 +95,8 @@ static void a_range_of_words_leaves_out_none(void **state)
 {
     (void)state;
     for (const struct key *key = keys; key->name != NULL; key++) {
+        if (key->words == scenario_tables.model_words) /* a new model must not change the scenario of a seed */
+            continue;
         g_auto(GStrv) words = g_strsplit(key->shape == KEY_WORD && key->range != NULL ? key->words : "", "|", -1);
         for (guint i = 0; key->range != NULL && words[i] != NULL; i++)
             if (g_strcmp0(words[i], key->fallback) != 0 && strstr(key->range, words[i]) == NULL)

@@ -17,7 +17,7 @@ static const struct fault_kind *const faults[] = {&flood, NULL};
 static const struct measure_row measures[] = {{.pattern = "water.buckets", .unit = MEASURE_COUNT}, {.pattern = NULL}};
 static const struct event_row events[] = {{.name = "rained", .triggers = FAULT_NODES},
                                           {.name = "thawed", .triggers = FAULT_NODES}};
-static const struct model models[MODEL_JOURNAL + 1];
+static const struct model models[] = {{.name = "broker"}};
 
 static struct scenario *load_with(const char *lines)
 {
@@ -52,8 +52,8 @@ int main(void)
         .measures = measures,
         .events = events,
         .event_count = G_N_ELEMENTS(events),
-        .models = models,
     };
+    scenario_tables_set_models(models, G_N_ELEMENTS(models));
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_scenario_uses_the_words_of_the_caller),
         cmocka_unit_test(the_words_of_the_simulator_are_unknown),

@@ -317,6 +317,24 @@ static void tags_under_way_count_from_the_lowest_of_them(void **state)
     (void)state;
 }
 
+/* The node can hold a tag that the host does not know of, so the tags around it must not be lowered. */
+static void without_a_canonical_form_of_the_nodes_tags_count_as_they_are(void **state)
+{
+    struct digest digests[2];
+    for (uint64_t i = 0; i < 2; i++) {
+        struct lone_part *lone = lone_part_new(LONE_CONNECTION);
+        struct model plain = *lone->shape->model;
+        plain.anchors = NULL;
+        lone->shape->model = &plain;
+        opened(lone);
+        sends(lone, CLIENT, 1 + i);
+        digests[i] = canonical(lone);
+        lone_part_free(lone);
+    }
+    assert_false(digest_equal(digests[0], digests[1]));
+    (void)state;
+}
+
 static void a_frame_on_the_other_way_is_another_state(void **state)
 {
     struct lone_part *lone = *state, *other = lone_part_new(LONE_CONNECTION);
@@ -369,6 +387,7 @@ int main(void)
         TEST(a_sender_beyond_the_window_is_blocked_once_until_half_has_drained),
         TEST(a_direction_that_is_full_is_a_bound_and_not_a_loss),
         TEST(tags_under_way_count_from_the_lowest_of_them),
+        cmocka_unit_test(without_a_canonical_form_of_the_nodes_tags_count_as_they_are),
         TEST(a_frame_on_the_other_way_is_another_state),
         TEST(where_the_ring_stands_is_no_part_of_the_state),
     };
