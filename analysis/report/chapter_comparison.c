@@ -47,16 +47,47 @@ static void tables_add(const struct subject *subject, const GPtrArray *paths, gu
 
 static void measures_add(const struct subject *subject)
 {
-    struct json_object *measures = field(field_item(subject->result, "variants", 0), "measures");
+    struct json_object *result = subject->result, *measures = field(field_item(result, "variants", 0), "measures");
     g_autoptr(GPtrArray) paths = field_keys(measures, "");
-    g_autofree char *caption =
+    g_autofree char *values = intervals_caption("Each variant", measures);
+    g_autofree char *differences =
         g_strdup_printf("Differences to %s, seed by seed. * marks p < 0.05 after Holm's correction for %s differences.",
-                        name_at(subject, 0), field_text(subject->result, "differences_tested"));
+                        name_at(subject, 0), field_text(result, "differences_tested"));
     chapter_add(subject->chapter, BLOCK_SECTION, "Measures");
-    tables_add(subject, paths, 0, "Each variant, with the same seeds.", value_cell);
-    intervals_note_add(subject, measures);
-    tables_add(subject, paths, 1, caption, difference_cell);
+    tables_add(subject, paths, 0, values, value_cell);
+    intervals_note_add(subject);
+    tables_add(subject, paths, 1, differences, difference_cell);
+    if (field(result, "runs_for_medians") != NULL)
+        chapter_add(subject->chapter, BLOCK_TEXT,
+                    "With %s differences, a difference of medians needs at least %s runs to be significant.",
+                    field_text(result, "differences_tested"), field_text(result, "runs_for_medians"));
+    chapter_add(subject->chapter, BLOCK_NOTE,
+                "The tests are Student's t test for means, and the sign test for medians.");
     definitions_add(subject, paths);
+}
+
+static void shares_add(const struct subject *subject)
+{
+    g_autoptr(GPtrArray) paths = field_keys(field_item(subject->result, "variants", 0), "runs_with");
+    struct page_table *table = chapter_table(subject->chapter, "Runs with harm, and its chance with 95 % confidence.",
+                                             "k:runs with|k:variant|n:runs|t:chance|t:queues");
+    struct json_object *variant;
+    for (guint i = 0; i < paths->len; i++)
+        for (guint at = 0; (variant = field_item(subject->result, "variants", at)) != NULL; at++) {
+            struct json_object *share = field(field(variant, "runs_with"), paths->pdata[i]);
+            g_autoptr(GPtrArray) queues = g_ptr_array_new();
+            if (!(field_number(share, "runs") > 0))
+                continue;
+            for (guint queue = 0; queue < field_count(share, "queues"); queue++)
+                g_ptr_array_add(queues, (gpointer)field_text(field_item(share, "queues", queue), ""));
+            cell_take(table, measure_name(paths->pdata[i]));
+            cell_add(table, field_text(variant, "name"));
+            cell_take(table, g_strdup_printf("%s of %s", field_text(share, "hits"), field_text(share, "runs")));
+            cell_take(table, chance_words(field_number(share, "hits"), field_number(share, "runs")));
+            cell_take(table, list_words(queues));
+            row_mark(table, field_number(share, "hits") > 0);
+        }
+    chapter_add(subject->chapter, BLOCK_NOTE, "The intervals of the chances are exact (Clopper-Pearson).");
 }
 
 static void figures_add(const struct subject *subject)
@@ -70,48 +101,55 @@ static void figures_add(const struct subject *subject)
     seeds_figure_add(subject);
 }
 
+/* An earlier release stored the failures only in the folder of the variant. */
 static void verdict_fill(const struct subject *subject, struct page_table *table, struct json_object *variant,
                          struct json_object *run)
 {
-    struct json_object *lossy = field(variant, "runs_with.messages.lost");
     enum case_outcome outcome = verdict_outcome(field_text(variant, "verdict"));
-    g_autofree char *failures = run_failures(run);
-    const char *reason = *failures != '\0' ? failures : field_text(variant, "vacuous");
+    g_autofree char *failures = run_failures(field(variant, "broken") != NULL ? variant : run);
+    const char *untested = field_text(variant, "vacuous");
+    g_autofree char *reason = g_strconcat(failures, *failures != '\0' && *untested != '\0' ? " " : "", untested, NULL);
     cell_add(table, field_text(variant, "name"));
-    cell_take(table, g_strconcat(field_text(variant, "verdict"), *reason != '\0' ? "\n" : "", reason, NULL));
-    cell_take(table, g_strdup_printf("%s of %s\n%.3g to %.3g %%", field_text(lossy, "hits"), field_text(lossy, "runs"),
-                                     100 * field_number(lossy, "low"), 100 * field_number(lossy, "high")));
+    cell_add(table, field_text(variant, "verdict"));
+    cell_add(table, reason);
     row_mark(table, outcome != CASE_PASSED);
     chapter_case(subject->chapter, outcome, reason, "variant %s", field_text(variant, "name"));
 }
 
-/* The folder of a variant keeps one of its runs. */
+/* The folder of a variant keeps its outages and one of its runs. */
 static void variants_add(const struct subject *subject)
 {
     struct chapter *chapter = subject->chapter;
     struct json_object *variant;
     chapter_add(chapter, BLOCK_SECTION, "Verdicts and outages");
-    struct page_table *verdicts = chapter_table(
-        chapter,
-        "A variant holds if it meets its expectations and keeps the promises of its configuration, which may "
-        "permit losses. The share of runs has an exact 95 % interval.",
-        "k:variant|t:verdict|n:runs with a loss");
-    struct page_table *outages = chapter_table(
-        chapter, "Outages in one run of each variant, and the faults that caused them.", "k:run|" OUTAGE_COLUMNS);
-    outages_note_add(subject);
+    shares_add(subject);
+    struct page_table *verdicts = chapter_table(chapter, "Verdicts.", "k:variant|k:verdict|t:reason");
+    chapter_add(chapter, BLOCK_NOTE,
+                "A variant holds if it meets its expectations and keeps the promises of its configuration, which may "
+                "permit losses.");
+    guint details = chapter->blocks->len;
+    struct page_table *outages =
+        chapter_table(chapter, "The longest outages that each variant has stored.", "k:variant|" OUTAGE_COLUMNS);
     for (guint i = 0, stories = 0; (variant = field_item(subject->result, "variants", i)) != NULL; i++) {
+        if (subject->directory == NULL) {
+            verdict_fill(subject, verdicts, variant, NULL);
+            continue;
+        }
         struct subject run = subject_inside(subject, name_at(subject, i));
-        g_autofree char *label = g_strdup_printf("%s, seed %s", name_at(subject, i), field_text(run.result, "seed"));
         g_autofree char *of = g_strconcat(" with ", name_at(subject, i), NULL);
-        guint blocks = chapter->blocks->len;
         verdict_fill(subject, verdicts, variant, run.result);
-        outages_fill(outages, run.result, label);
+        outages_fill(outages, run.result, name_at(subject, i));
+        if (i == 0)
+            outages_note_add(&run);
+        guint blocks = chapter->blocks->len;
         run.wishes.slider = false;
-        if (stories < STORIES_MAX)
+        if (stories < STORIES_MAX && subject->wishes.retell != NULL)
             subject->wishes.retell->run(&run, of);
         stories += chapter->blocks->len > blocks;
         subject_close(&run);
     }
+    for (; details < chapter->blocks->len; details++)
+        ((struct page_block *)chapter->blocks->pdata[details])->detail = true;
 }
 
 static GString *comparison_command(const struct subject *subject)
@@ -129,7 +167,9 @@ void chapter_of_comparison(struct subject *subject)
     g_autoptr(GPtrArray) sentences = conclusion_of_comparison(subject->result);
     for (guint i = 0; i < sentences->len; i++)
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s", (const char *)sentences->pdata[i]);
+    seeds_origin_add(subject, "seed");
     idle_answer_add(subject);
+    precision_answer_add(subject);
     evidence_answers_add(subject, "variants");
     if (subject->wishes.figures)
         figures_add(subject);

@@ -4,7 +4,7 @@
 #include "analysis/report/conclusion.h"
 #include "analysis/report/parts.h"
 
-enum { MAIN_MAX = 4, COLUMNS_MAX = 5 };
+enum { MAIN_MAX = 4, COLUMNS_MAX = 5, LINES_MAX = 100, VERDICTS_MAX = 5 };
 
 struct swept_chapter {
     const struct subject *subject;
@@ -33,23 +33,56 @@ static bool measure_varies(const struct swept_chapter *sweep, const char *path)
     return false;
 }
 
-/* A row for each setting, and a column for each variant from `first` on. */
-static void grid_add(const struct swept_chapter *sweep, const char *path, guint first)
+/* The number of values of the last parameter, if they become the columns of the tables; otherwise 1. */
+static guint across_count(const struct swept_chapter *sweep)
 {
-    g_autofree char *name = measure_name(path), *definition = measure_definition(path);
-    g_autofree char *caption = g_strdup_printf("%s: %s.", path, definition);
-    struct page_table *table = chapter_table(sweep->subject->chapter, caption, "");
-    guint end = MIN(first + COLUMNS_MAX, sweep->variants->len);
-    for (guint i = 0; i < sweep->parameters->len; i++)
-        column_add(table, 'k', sweep->parameters->pdata[i]);
-    for (guint variant = first; variant < end; variant++)
-        column_add(table, 'n', sweep->variants->len > 1 ? sweep->variants->pdata[variant] : name);
-    for (guint setting = 0; setting < sweep->settings; setting++) {
-        for (guint i = 0; i < sweep->parameters->len; i++)
-            cell_add(table, field_text(field(point_at(sweep, setting), "values"), sweep->parameters->pdata[i]));
-        for (guint variant = first; variant < end; variant++)
-            cell_take(table, point_cell(sweep, variant * sweep->settings + setting, path));
+    if (sweep->variants->len > 1 || sweep->parameters->len < 2)
+        return 1;
+    const char *last = sweep->parameters->pdata[sweep->parameters->len - 1];
+    g_autofree char *first = sweep_setting(point_at(sweep, 0), last);
+    guint count = 1;
+    for (; count < sweep->settings; count++) {
+        g_autofree char *next = sweep_setting(point_at(sweep, count), last);
+        if (!g_str_equal(first, next))
+            break;
     }
+    return count;
+}
+
+static const char *value_at(const struct swept_chapter *sweep, guint point, guint parameter)
+{
+    return field_text(field(point_at(sweep, point), "values"), sweep->parameters->pdata[parameter]);
+}
+
+/* The columns are the variants, or else the values of the last parameter. Returns the number of lines. */
+static guint grids_add(const struct swept_chapter *sweep, const char *path, bool detail)
+{
+    guint across = across_count(sweep), keys = sweep->parameters->len - (across > 1), lines = 0;
+    guint columns = MAX(across, sweep->variants->len), step = across > 1 ? 1 : sweep->settings;
+    g_autofree char *name = measure_name(path);
+    g_autofree char *caption = across > 1 ? g_strdup_printf("%s, with a column for each value of %s.", path,
+                                                            (const char *)sweep->parameters->pdata[keys])
+                                          : g_strconcat(path, ".", NULL);
+    for (guint first = 0; first < columns; first += COLUMNS_MAX) {
+        struct page_table *table = chapter_table(sweep->subject->chapter, caption, "");
+        guint end = MIN(first + COLUMNS_MAX, columns);
+        chapter_last(sweep->subject->chapter)->detail = detail;
+        for (guint i = 0; i < keys; i++)
+            column_add(table, 'k', sweep->parameters->pdata[i]);
+        for (guint column = first; column < end; column++)
+            column_add(table, 'n',
+                       across > 1    ? value_at(sweep, column, keys)
+                       : columns > 1 ? sweep->variants->pdata[column]
+                                     : name);
+        for (guint setting = 0; setting < sweep->settings; setting += across) {
+            for (guint i = 0; i < keys; i++)
+                cell_add(table, value_at(sweep, setting, i));
+            for (guint column = first; column < end; column++)
+                cell_take(table, point_cell(sweep, setting + column * step, path));
+        }
+        lines += page_table_rows(table) + 2;
+    }
+    return lines;
 }
 
 /* Differences to a first variant that is 0 everywhere would repeat the values. */
@@ -73,8 +106,6 @@ static void measure_add(const struct swept_chapter *sweep, const char *path)
     figure_add(subject, (struct figure_wish){"sweep", lead, path, wide});
     if (field_number(subject->result, "runs") > 1 && !base_is_zero(sweep, path))
         figure_add(subject, (struct figure_wish){"compare", lead, path, wide});
-    for (guint first = 0; first < sweep->variants->len; first += COLUMNS_MAX)
-        grid_add(sweep, path, first);
 }
 
 /* The first measure of result.json is the first one in `expect`. */
@@ -109,8 +140,7 @@ static void ranges_add(const struct swept_chapter *sweep, guint first)
 {
     guint end = MIN(first + COLUMNS_MAX, sweep->variants->len);
     struct page_table *table =
-        chapter_table(sweep->subject->chapter,
-                      "The lowest and the highest value of all settings. result.json has each value.", "k:measure");
+        chapter_table(sweep->subject->chapter, "The lowest and the highest value of all settings.", "k:measure");
     for (guint variant = first; variant < end; variant++)
         column_add(table, 'n', sweep->variants->len > 1 ? sweep->variants->pdata[variant] : "range");
     for (guint i = 0; i < sweep->paths->len; i++) {
@@ -120,24 +150,87 @@ static void ranges_add(const struct swept_chapter *sweep, guint first)
     }
 }
 
+/* The command that repeats the seed that shows why a point did not hold. */
+static void point_repeat_add(const struct subject *subject, struct json_object *point)
+{
+    g_autoptr(GPtrArray) paths = field_keys(point, "values");
+    g_autoptr(GString) line =
+        g_string_new(subject->wishes.repeat_one != NULL ? subject->wishes.repeat_one : "crashq run scenario.yaml");
+    command_add(line, "--seed", field_text(point, "seed"));
+    if (!field_is(point, "variant", "base"))
+        command_add(line, "--only", field_text(point, "variant"));
+    for (guint i = 0; i < paths->len; i++) {
+        g_autofree char *set =
+            g_strconcat(paths->pdata[i], "=", field_text(field(point, "values"), paths->pdata[i]), NULL);
+        command_add(line, "--set", set);
+    }
+    chapter_add(subject->chapter, BLOCK_CODE, "%s", line->str);
+}
+
 static void verdicts_add(const struct swept_chapter *sweep)
 {
-    struct chapter *chapter = sweep->subject->chapter;
-    struct page_table *table =
-        chapter_table(chapter, "Combinations that did not hold.", "t:combination|k:verdict|t:reason");
-    struct json_object *point;
-    for (guint i = 0; (point = point_at(sweep, i)) != NULL; i++) {
+    static const char columns[] = "t:combination|k:verdict|t:reason";
+    const struct subject *subject = sweep->subject;
+    g_autoptr(GPtrArray) failed = g_ptr_array_new();
+    guint count = field_count(subject->result, "points");
+    for (guint i = 0; i < count; i++)
+        if (!field_is(point_at(sweep, i), "verdict", "held"))
+            g_ptr_array_add(failed, point_at(sweep, i));
+    chapter_add(subject->chapter, BLOCK_SECTION, "Verdicts");
+    chapter_add(subject->chapter, BLOCK_TEXT, "%u of %u combinations held.", count - failed->len, count);
+    struct page_table *table = chapter_table(subject->chapter, "Combinations that did not hold.", columns);
+    for (guint i = 0, listed = 0; i < count; i++) {
+        struct json_object *point = point_at(sweep, i);
         const char *verdict = field_text(point, "verdict");
         const char *reason = field_text(point, field(point, "failure") != NULL ? "failure" : "vacuous");
         g_autofree char *setting = sweep_setting(point, NULL);
         g_autofree char *name = g_strdup_printf("%s: %s", field_text(point, "variant"), setting);
-        chapter_case(chapter, verdict_outcome(verdict), *reason != '\0' ? reason : verdict, "%s", name);
+        chapter_case(subject->chapter, verdict_outcome(verdict), *reason != '\0' ? reason : verdict, "%s", name);
         if (verdict_outcome(verdict) == CASE_PASSED)
             continue;
+        if (listed++ == VERDICTS_MAX) {
+            chapter_add(subject->chapter, BLOCK_TEXT, "These are the first %d. result.json lists all of them.",
+                        VERDICTS_MAX);
+            table = chapter_table(subject->chapter, "The other combinations that did not hold.", columns);
+            chapter_last(subject->chapter)->detail = true;
+        }
         cell_add(table, sweep->variants->len > 1 ? name : setting);
         cell_add(table, verdict);
         cell_add(table, *reason != '\0' ? reason : "not stored");
     }
+    for (guint i = 0; i < MIN(failed->len, VERDICTS_MAX) && field(failed->pdata[i], "seed") != NULL; i++) {
+        if (i == 0)
+            chapter_add(subject->chapter, BLOCK_TEXT, "To repeat the run that decided each of them:");
+        point_repeat_add(subject, failed->pdata[i]);
+    }
+}
+
+/* The terminal shows the measures in `expect`, and others as long as it has room for them. */
+static void measures_add(const struct swept_chapter *sweep)
+{
+    const struct subject *subject = sweep->subject;
+    g_autoptr(GPtrArray) chosen = main_measures(sweep);
+    double expected = fmax(1, field_number(subject->result, "measures_expected"));
+    guint lines = 0, each = 0, hidden = 0, mains = chosen->len;
+    for (guint i = 0; i < sweep->paths->len; i++)
+        if (!g_ptr_array_find_with_equal_func(chosen, sweep->paths->pdata[i], g_str_equal, NULL) &&
+            measure_varies(sweep, sweep->paths->pdata[i]))
+            g_ptr_array_add(chosen, sweep->paths->pdata[i]);
+    for (guint i = 0; i < chosen->len; i++) {
+        guint place = G_MAXUINT;
+        g_ptr_array_find_with_equal_func(sweep->paths, chosen->pdata[i], g_str_equal, &place);
+        bool detail = place >= expected && lines + each > LINES_MAX;
+        if (i < mains)
+            measure_add(sweep, chosen->pdata[i]);
+        else if (i == mains)
+            chapter_add(subject->chapter, BLOCK_SECTION, "Other measures");
+        each = grids_add(sweep, chosen->pdata[i], detail);
+        lines += detail ? 0 : each;
+        hidden += detail;
+    }
+    if (hidden > 0)
+        chapter_add(subject->chapter, BLOCK_TEXT,
+                    "result.json has all measures of each combination, and runs.csv those of each run.");
 }
 
 static GString *sweep_command(const struct swept_chapter *sweep)
@@ -156,20 +249,24 @@ void chapter_of_sweep(struct subject *subject)
     g_autoptr(GPtrArray) parameters = field_keys(first, "values"), paths = field_keys(first, "measures");
     struct swept_chapter sweep = {subject, variants, parameters, paths,
                                   field_count(subject->result, "points") / MAX(variants->len, 1)};
-    g_autoptr(GPtrArray) chosen = main_measures(&sweep);
+    origin_add(subject, "%u combinations", field_count(subject->result, "points"));
+    seeds_origin_add(subject, "seed");
     for (guint i = 0; i < sentences->len; i++)
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s", (const char *)sentences->pdata[i]);
     idle_answer_add(subject);
+    precision_answer_add(subject);
     evidence_answers_add(subject, "points");
     chapter_add(subject->chapter, BLOCK_SECTION, "Overview");
     for (guint variant = 0; variant < variants->len; variant += COLUMNS_MAX)
         ranges_add(&sweep, variant);
+    g_autofree char *legend = intervals_caption("The tables of the measures", field(first, "measures"));
+    if (field_number(subject->result, "runs") > 1)
+        chapter_add(subject->chapter, BLOCK_TEXT, "%s", legend);
+    measures_add(&sweep);
     verdicts_add(&sweep);
-    for (guint i = 0; i < chosen->len; i++)
-        measure_add(&sweep, chosen->pdata[i]);
     chapter_add(subject->chapter, BLOCK_SECTION, "Definitions");
     definitions_add(subject, paths);
-    intervals_note_add(subject, field(first, "measures"));
+    intervals_note_add(subject);
     chapter_add(subject->chapter, BLOCK_NOTE,
                 "A variant is clearly lowest in a setting if its interval lies below those of all other variants, "
                 "and their values are over 2 %% higher.");

@@ -83,6 +83,8 @@ struct subject subject_inside(const struct subject *subject, const char *name)
     if (strchr(name, '/') != NULL || g_str_equal(name, ".."))
         subject_fail(subject, stored_refuse(subject->directory, "result.json names '%s', which lies outside", name));
     subject_open(&inner);
+    if (field(inner.result, "messages") != NULL)
+        summary_migrate(inner.result, NULL);
     return inner;
 }
 
@@ -180,6 +182,26 @@ void origin_add(const struct subject *subject, const char *format, ...)
     subject->chapter->origin = g_strconcat(before, " · ", text, NULL);
 }
 
+void seeds_origin_add(const struct subject *subject, const char *path)
+{
+    guint64 first = g_ascii_strtoull(field_text(subject->result, path), NULL, 10);
+    double runs = field_number(subject->result, "runs");
+    if (field(subject->result, path) != NULL && runs > 1 && runs < 1e15)
+        origin_add(subject, "seeds %" G_GUINT64_FORMAT " to %" G_GUINT64_FORMAT, first, first + (guint64)runs - 1);
+    else if (field(subject->result, path) != NULL)
+        origin_add(subject, "seed %" G_GUINT64_FORMAT, first);
+}
+
+/* A loss comes before the reason why the result is incomplete. */
+static void vacuous_answer_add(const struct subject *subject, bool after_loss)
+{
+    struct json_object *result = subject->result;
+    bool lost =
+        field_number(result, "messages.lost") > 0 || field_interval(result, "intervals.messages.lost").centre > 0;
+    if (field(result, "vacuous") != NULL && lost == after_loss)
+        chapter_add(subject->chapter, BLOCK_ANSWER, "Not fully tested: %s.", field_text(result, "vacuous"));
+}
+
 static void head_write(const struct subject *subject, const struct result_kind *kind)
 {
     struct chapter *chapter = subject->chapter;
@@ -196,8 +218,7 @@ static void head_write(const struct subject *subject, const struct result_kind *
                         "The command ended after %.0f of %.0f runs. The result covers only these.", runs, asked);
         chapter_case(chapter, CASE_UNDECIDED, cut->text, "all runs finished");
     }
-    if (field(result, "vacuous") != NULL)
-        chapter_add(chapter, BLOCK_ANSWER, "Not fully tested: %s.", field_text(result, "vacuous"));
+    vacuous_answer_add(subject, false);
     if (field(result, "stopped") != NULL)
         chapter_add(chapter, BLOCK_ANSWER, "The run stopped early: %s.", field_text(result, "stopped"));
     if (field(result, "evidence") != NULL && field(result, "live") == NULL)
@@ -212,6 +233,7 @@ static void head_write(const struct subject *subject, const struct result_kind *
 static void tail_write(const struct subject *subject)
 {
     struct chapter *chapter = subject->chapter;
+    vacuous_answer_add(subject, true);
     origin_add(subject, "crashq %s", field_text(subject->result, "crashq"));
     chapter_case(chapter, verdict_outcome(chapter->verdict), chapter_headline(chapter), "verdict");
     /* A comparison is stored as held although a variant broke a promise. The page must not look green then. */

@@ -31,6 +31,7 @@ struct page_wishes {
     /* Only the command that has just made the result knows these; otherwise they are NULL. */
     const struct scenario *scenario; /* for the reteller */
     const char *repeat;              /* the command line that repeats it */
+    const char *repeat_one;          /* of a sweep: the command line for one run, without its seed and its point */
     const char *directory;           /* for commands that the reader may run next */
 };
 
@@ -56,6 +57,9 @@ struct subject {
 
 /* Continues the line below the title, such as with "seed 4". */
 void origin_add(const struct subject *subject, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+/* Adds the seeds of all runs, of which the first one is at this path. */
+void seeds_origin_add(const struct subject *subject, const char *path);
 
 void chapter_of_run(struct subject *subject); /* also of a live result */
 void chapter_of_comparison(struct subject *subject);

@@ -1,9 +1,6 @@
 #include "analysis/report/conclusion.h"
 
 #include <math.h>
-#include <stdio.h>
-
-#include <json-c/json.h>
 
 #include "analysis/result/door.h"
 
@@ -96,7 +93,7 @@ static void variants_losses(GPtrArray *sentences, struct json_object *variants)
     g_autoptr(GPtrArray) lossy = g_ptr_array_new_with_free_func(g_free), safe = g_ptr_array_new();
     g_autoptr(GPtrArray) missing = g_ptr_array_new_with_free_func(g_free);
     struct json_object *variant;
-    double bound = 0;
+    double fewest = INFINITY;
     for (guint i = 0; (variant = field_item(variants, "", i)) != NULL; i++) {
         struct json_object *runs = field(variant, "runs_with.messages.lost");
         g_autofree char *lost = entry_words(variant, "messages.lost"), *gone = entry_words(variant, "messages.missing");
@@ -105,13 +102,13 @@ static void variants_losses(GPtrArray *sentences, struct json_object *variants)
                                                    field_text(runs, "hits"), field_text(runs, "runs"), lost));
         } else if (entry_is_ranked(variant, "messages.lost")) {
             g_ptr_array_add(safe, entry_name(variant));
-            bound = fmax(bound, field_number(runs, "high"));
+            fewest = fmin(fewest, field_number(runs, "runs"));
             if (entry_interval(variant, "messages.missing").centre > 0)
                 g_ptr_array_add(missing, g_strdup_printf("%s (%s per run)", entry_name(variant), gone));
         }
     }
-    g_autofree char *limit =
-        g_strdup_printf(". With 95 %% confidence, the chance of a loss in a run is at most %.2g %%.", 100 * bound);
+    g_autofree char *chance = chance_words(0, fewest);
+    g_autofree char *limit = g_strdup_printf(". With 95 %% confidence, the chance of a loss in a run is %s.", chance);
     names_say(sentences, "Confirmed messages were lost with ", lossy, ".");
     names_say(sentences, "No run lost a confirmed message with ", safe, limit);
     names_say(sentences, "Some messages still never reached a consumer with ", missing, ".");
@@ -222,9 +219,9 @@ static void points_losses(GPtrArray *sentences, const struct grid *grid, double 
         if (hits == 0 && incomplete > 0)
             g_ptr_array_add(missing, name);
     }
+    g_autofree char *chance = chance_words(0, runs);
     g_autofree char *limit =
-        g_strdup_printf(". With 95 %% confidence, the chance of a loss in a run of one setting is at most %.2g %%.",
-                        100 * (1 - pow(0.05, 1 / fmax(runs, 1))));
+        g_strdup_printf(". With 95 %% confidence, the chance of a loss in a run of one setting is %s.", chance);
     names_say(sentences, "Confirmed messages were lost with ", lossy, ".");
     names_say(sentences, "No run lost a confirmed message with ", safe, limit);
     names_say(sentences, "Some messages still never reached a consumer with ", missing, ".");
@@ -359,44 +356,4 @@ GPtrArray *conclusion_evidence(struct json_object *entries)
         g_ptr_array_add(lines, owners->len == stated ? g_strdup(text) : g_strdup_printf("%s: %s", list, text));
     }
     return lines;
-}
-
-/* ---- the terminal ---- */
-
-static void sentence_print(const char *sentence)
-{
-    enum { COLUMNS = 118 };
-    g_autoptr(GString) text = g_string_new(sentence);
-    g_string_replace(text, " µs", " us", 0); /* as in the tables */
-    g_auto(GStrv) words = g_strsplit(text->str, " ", -1);
-    int column = 0;
-    for (guint i = 0; words[i] != NULL; i++) {
-        if (i > 0 && column + (int)strlen(words[i]) >= COLUMNS)
-            column = printf("\n ");
-        column += printf("%s%s", i > 0 ? " " : "", words[i]);
-    }
-    printf("\n");
-}
-
-void conclusion_print(const char *json)
-{
-    struct json_object *result = json_tokener_parse(json);
-    g_autoptr(GPtrArray) sentences =
-        field(result, "points") != NULL ? conclusion_of_sweep(result) : conclusion_of_comparison(result);
-    printf("\n");
-    for (guint i = 0; i < sentences->len; i++)
-        sentence_print(sentences->pdata[i]);
-    json_object_put(result);
-}
-
-void conclusion_print_evidence(const char *json)
-{
-    struct json_object *result = json_tokener_parse(json);
-    g_autoptr(GPtrArray) lines =
-        conclusion_evidence(field(result, field(result, "points") != NULL ? "points" : "variants"));
-    for (guint i = 0; i < lines->len; i++) {
-        g_autofree char *line = g_strconcat("evidence ", (const char *)lines->pdata[i], NULL);
-        sentence_print(line);
-    }
-    json_object_put(result);
 }

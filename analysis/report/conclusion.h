@@ -1,5 +1,4 @@
-/* The answer of a comparison or a sweep in a few sentences, from its result.json alone. So the terminal and a later
- * report say the same.
+/* The answer of a comparison or a sweep in a few sentences, from its result.json alone.
  *
  * A variant is called the lowest only if its interval lies below those of all others, and their values are over
  * 2 % higher. Variants without a verdict, whose fault may never have struck, are named and not ranked. */
@@ -13,9 +12,6 @@ GPtrArray *conclusion_of_comparison(struct json_object *result);
 GPtrArray *conclusion_of_sweep(struct json_object *result);
 /* Each different `evidence` of a list of variants or points, after their names unless all have the same. */
 GPtrArray *conclusion_evidence(struct json_object *entries);
-/* Print the conclusion, and the evidence, for the text of a result.json. */
-void conclusion_print(const char *json);
-void conclusion_print_evidence(const char *json);
 
 /* The names (const char*) of the variants of a sweep. The caller frees the array. */
 GPtrArray *sweep_variant_names(struct json_object *result);

@@ -6,6 +6,7 @@
 #include "analysis/report/conclusion.h"
 #include "analysis/report/film.h"
 #include "analysis/report/formats.h"
+#include "analysis/report/outcomes.h"
 #include "analysis/report/page.h"
 #include "analysis/report/rule_effects.h"
 

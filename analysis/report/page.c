@@ -158,6 +158,12 @@ void cell_add(struct page_table *table, const char *text)
     cell_take(table, g_strdup(text));
 }
 
+void table_omit(struct page_table *table, double rows)
+{
+    if (rows > 0 && rows < 1e15)
+        table->omitted += (guint64)rows * table->aligns->len;
+}
+
 void row_mark(struct page_table *table, bool harmed)
 {
     guint row = page_table_rows(table) - 1;

@@ -86,6 +86,8 @@ struct page_table *chapter_table(struct chapter *chapter, const char *caption, c
 void column_add(struct page_table *table, char align, const char *head); /* before the first cell */
 void cell_add(struct page_table *table, const char *text);
 void cell_take(struct page_table *table, char *text);
+/* Counts rows that the result does not list. The writers give their number. */
+void table_omit(struct page_table *table, double rows);
 void row_mark(struct page_table *table, bool harmed); /* after its last cell */
 bool row_is_marked(const struct page_table *table, guint row);
 guint page_table_rows(const struct page_table *table); /* with the head */

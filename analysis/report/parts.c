@@ -4,7 +4,6 @@
 
 #include "analysis/figure/door.h"
 #include "analysis/report/conclusion.h"
-#include "models/oracle/oracle.h"
 
 /* ---- figures ---- */
 
@@ -69,7 +68,7 @@ void figure_add(const struct subject *subject, struct figure_wish wish)
 
 void seeds_figure_add(const struct subject *subject)
 {
-    size_t seeds = results_seeds(subject->results);
+    size_t seeds = subject->wishes.figures ? results_seeds(subject->results) : 0;
     if (seeds > 1 && seeds * subject->results->variants->len <= DOTS_MAX)
         figure_add(subject, (struct figure_wish){.kind = "seeds", .lead = "The spread over the runs."});
 }
@@ -93,200 +92,110 @@ void definitions_add(const struct subject *subject, const GPtrArray *paths)
     }
 }
 
-void intervals_note_add(const struct subject *subject, struct json_object *measures)
+char *intervals_caption(const char *title, struct json_object *measures)
 {
     bool medians = field_interval(measures, "latency.confirm.p50").of_median;
+    return g_strconcat(title, ": means", medians ? " (medians for percentiles)" : "", " with 95 % intervals.", NULL);
+}
+
+void intervals_note_add(const struct subject *subject)
+{
     chapter_add(subject->chapter, BLOCK_NOTE,
-                "A value is the mean over the runs%s, with its 95 %% confidence interval. An interval ends at 0 if the "
-                "measure cannot be negative. It is left out if its ends are equal, or if there are too few runs.",
-                medians ? " (the median for percentiles)" : "");
-}
-
-void outages_note_add(const struct subject *subject)
-{
-    g_autofree char *window = subject_yardstick(subject, "window"), *deadline = subject_yardstick(subject, "deadline");
-    g_autofree char *threshold = subject_yardstick(subject, "threshold");
-    chapter_add(subject->chapter, BLOCK_NOTE,
-                "An outage is a series of windows (%s) in which less than the required share (%s) of the messages "
-                "was confirmed, or delivered, within the deadline (%s).",
-                window, threshold, deadline);
-}
-
-static void queue_outages_fill(struct page_table *table, struct json_object *queue, const char *name, const char *first)
-{
-    static const char *const sides[][2] = {{"availability.publish.outages", "publishing"},
-                                           {"availability.delivery.outages", "delivery"}};
-    struct json_object *outage;
-    for (size_t side = 0; side < G_N_ELEMENTS(sides); side++)
-        for (guint i = 0; (outage = field_item(queue, sides[side][0], i)) != NULL; i++) {
-            if (first != NULL)
-                cell_add(table, first);
-            cell_add(table, name);
-            cell_add(table, sides[side][1]);
-            cell_take(table, g_strconcat(field_text(outage, "start"), " s", NULL));
-            double length = field_number(outage, "end") - field_number(outage, "start");
-            cell_take(table, value_words(MEASURE_SECONDS, round(length * 1e9) / 1e9));
-            cell_add(table, field_text(outage, "cause"));
-        }
-}
-
-/* Format 1 has outages only for all queues together. */
-void outages_fill(struct page_table *table, struct json_object *run, const char *first)
-{
-    g_autoptr(GPtrArray) names = field_keys(run, "queues");
-    bool each = false;
-    for (guint i = 0; i < names->len; i++) {
-        struct json_object *queue = field(field(run, "queues"), names->pdata[i]);
-        each = each || field(queue, "availability") != NULL;
-        queue_outages_fill(table, queue, names->pdata[i], first);
-    }
-    if (!each)
-        queue_outages_fill(table, run, "all", first);
-}
-
-/* ---- expectations and properties ---- */
-
-static enum case_outcome expectation_outcome(struct json_object *expectation)
-{
-    return field_is(expectation, "held", "true")     ? CASE_PASSED
-           : field_is(expectation, "tested", "true") ? CASE_FAILED
-                                                     : CASE_UNDECIDED;
-}
-
-/* The text of an expectation begins with its measure. That of a list may count entries, so it gets no unit. */
-static char *expectation_actual(struct json_object *expectation)
-{
-    const char *text = field_text(expectation, "text");
-    const struct measure_row *row = NULL;
-    g_autofree char *written = g_strndup(text, strcspn(text, " :")), *problem = NULL;
-    g_autofree char *path = measure_find(written, &row, &problem);
-    bool single = path != NULL && row != NULL && measure_list(row) == MEASURE_ONE;
-    g_autofree char *value = value_words(single ? row->unit : MEASURE_NUMBER, field_number(expectation, "actual"));
-    const char *seed = field_text(expectation, "seed");
-    return g_strconcat(value, *seed != '\0' ? " in seed " : "", seed, NULL);
-}
-
-void expectations_add(const struct subject *subject)
-{
-    static const char *const words[] = {
-        [CASE_PASSED] = "held", [CASE_FAILED] = "failed", [CASE_UNDECIDED] = "untested"};
-    struct page_table *table =
-        chapter_table(subject->chapter, "Expectations: the conditions under 'expect' in the scenario.",
-                      "t:expectation|k:outcome|n:value");
-    struct json_object *expectation;
-    for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
-        enum case_outcome outcome = expectation_outcome(expectation);
-        g_autofree char *actual = expectation_actual(expectation);
-        g_autofree char *message = g_strdup_printf("%s, got %s", words[outcome], actual);
-        cell_add(table, field_text(expectation, "text"));
-        cell_add(table, words[outcome]);
-        cell_add(table, actual);
-        row_mark(table, outcome != CASE_PASSED);
-        chapter_case(subject->chapter, outcome, message, "expect %s", field_text(expectation, "text"));
-    }
-}
-
-static bool property_is_broken(struct json_object *property)
-{
-    return field_number(property, "breaches") > 0 || field_is(property, "broken", "true");
-}
-
-/* A check tells it in its traces. Runs of formats 1 and 2 do not tell it. */
-static bool property_is_violated(struct json_object *result, struct json_object *property)
-{
-    struct json_object *trace;
-    if (field(property, "violated") != NULL)
-        return field_is(property, "violated", "true");
-    for (guint i = 0; (trace = field_item(result, "traces", i)) != NULL; i++)
-        if (field_is(trace, "property", field_text(property, "name")) && field_is(trace, "violation", "true"))
-            return true;
-    return field(result, "traces") == NULL && field_is(result, "verdict", "violated") &&
-           field_is(property, "promised", "true") && property_is_broken(property);
-}
-
-static const char *property_meaning(const char *name)
-{
-    for (enum property property = 0; property < PROPERTY_COUNT; property++)
-        if (g_str_equal(property_name(property), name))
-            return property_description(property);
-    return "";
-}
-
-void properties_add(const struct subject *subject)
-{
-    g_autofree char *caption = g_strconcat(
-        "Properties of the broker", field(subject->result, "seed") != NULL ? " in seed " : " in the visited states",
-        field_text(subject->result, "seed"),
-        ". A finding is a breach where the configuration does not promise the property.", NULL);
-    struct page_table *table = chapter_table(subject->chapter, caption, "k:property|k:outcome|n:tests|d:definition");
-    struct json_object *property;
-    for (guint i = 0; (property = field_item(subject->result, "properties", i)) != NULL; i++) {
-        const char *name = field_text(property, "name");
-        bool violated = property_is_violated(subject->result, property), broken = property_is_broken(property);
-        bool promised = field_is(property, "promised", "true"), tested = field_number(property, "steps") > 0;
-        if (!promised && !broken && !violated)
-            continue;
-        cell_add(table, name);
-        cell_add(table, violated ? "violated" : broken ? "finding" : tested ? "held" : "untested");
-        cell_add(table, field_text(property, "steps"));
-        cell_add(table, property_meaning(name));
-        row_mark(table, violated || broken);
-        g_autofree char *message = g_strconcat(violated ? "violated: " : "untested: ", property_meaning(name), NULL);
-        if (promised || violated)
-            chapter_case(subject->chapter,
-                         violated ? CASE_FAILED
-                         : tested ? CASE_PASSED
-                                  : CASE_SKIPPED,
-                         message, "property %s", name);
-    }
-}
-
-char *run_failures(struct json_object *run)
-{
-    GString *text = g_string_new(NULL);
-    struct json_object *item;
-    for (guint i = 0; (item = field_item(run, "properties", i)) != NULL; i++)
-        if (property_is_violated(run, item))
-            g_string_append_printf(text, "The promised property %s broke in seed %s. ", field_text(item, "name"),
-                                   field_text(run, "seed"));
-    for (guint i = 0; (item = field_item(run, "expectations", i)) != NULL; i++) {
-        g_autofree char *actual = expectation_actual(item);
-        if (expectation_outcome(item) == CASE_FAILED)
-            g_string_append_printf(text, "The expectation '%s' failed: got %s. ", field_text(item, "text"), actual);
-    }
-    return g_strchomp(g_string_free(text, FALSE));
+                "The confidence interval of a mean is Student's, and that of a median comes from order statistics. An "
+                "interval ends at 0 if the measure cannot be negative. It is left out if its ends are equal, or if "
+                "there are too few runs: a median needs 6.");
 }
 
 /* ---- limits of a conclusion ---- */
 
-void idle_answer_add(const struct subject *subject)
+void precision_answer_add(const struct subject *subject)
 {
-    const GPtrArray *variants = subject->results->variants;
-    g_autoptr(GPtrArray) names = g_ptr_array_new();
-    for (guint i = 0; i < variants->len; i++) {
-        const struct result_variant *variant = variants->pdata[i];
-        size_t count, empty = 0;
-        g_autofree double *waiting = result_values(variant, "messages.at_risk", &count);
-        for (size_t run = 0; run < count; run++)
-            empty += waiting[run] == 0;
-        if (2 * empty > count && result_interval(variant, "messages.lost").centre == 0 &&
-            !(result_interval(variant, "messages.dead_letters_lost").centre > 0))
-            g_ptr_array_add(names, variant->name);
+    struct json_object *precision = field(subject->result, "precision");
+    double wanted = field_number(precision, "wanted"), reached = field_number(precision, "reached");
+    g_autofree char *goal = value_words(MEASURE_SHARE, wanted), *share = value_words(MEASURE_SHARE, reached);
+    if (reached <= wanted)
+        chapter_add(subject->chapter, BLOCK_ANSWER, "The precision of %s was reached.", goal);
+    else if (precision != NULL)
+        chapter_add(subject->chapter, BLOCK_ANSWER, "The precision of %s was NOT reached: %s has %s. Increase --runs.",
+                    goal, field_text(precision, "measure"), isnan(reached) ? "no interval, or one around 0" : share);
+}
+
+static void idle_remedy_add(const struct subject *subject, struct json_object *idle)
+{
+    if (field(idle, "consumer") == NULL) {
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "To test with a backlog, let the fault strike after the first confirms.");
+        return;
     }
-    g_autofree char *list = list_words(names);
-    g_autofree char *which = names->len == variants->len        ? g_strdup("")
-                             : subject->results->varied != NULL ? g_strdup_printf(" of %u combinations", names->len)
-                                                                : g_strconcat(" of ", list, NULL);
+    chapter_add(subject->chapter, BLOCK_ANSWER,
+                "To test with a backlog, give the consumers a prefetch and stall them from before the fault until "
+                "after it: {at: TIME, stall: consumer %s, for: DURATION}",
+                field_text(idle, "consumer"));
+}
+
+/* Earlier releases stored only the number of waiting messages of each run. */
+static bool values_show_idle(const struct result_variant *variant)
+{
+    size_t count, empty = 0;
+    g_autofree double *waiting = result_values(variant, "messages.at_risk", &count);
+    for (size_t run = 0; run < count; run++)
+        empty += waiting[run] == 0;
+    return 2 * empty > count && result_interval(variant, "messages.lost").centre == 0 &&
+           !(result_interval(variant, "messages.dead_letters_lost").centre > 0);
+}
+
+static void idle_entries_add(const struct subject *subject, struct json_object *entries)
+{
+    const GPtrArray *stored = subject->results != NULL ? subject->results->variants : NULL;
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    struct json_object *last = NULL;
+    guint count = entries != NULL ? field_count(entries, "") : 1;
+    bool one_queue = true;
+    for (guint i = 0; i < count; i++) {
+        struct json_object *entry = field_item(entries, "", i), *idle = field(entry, "idle");
+        if (idle != NULL ? !(field_number(idle, "queue_count") > 0)
+                         : stored == NULL || i >= stored->len || !values_show_idle(stored->pdata[i]))
+            continue;
+        g_ptr_array_add(names, (gpointer)field_text(entry, "name"));
+        one_queue = one_queue && field_number(idle, "queue_count") == 1 &&
+                    (last == NULL || field_is(last, "queue", field_text(idle, "queue")));
+        last = idle;
+    }
+    g_autofree char *which = field(subject->result, "points") != NULL
+                                 ? g_strdup_printf("%u of %u combinations", names->len, count)
+                                 : list_words(names);
     if (names->len > 0)
         chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "In %s%s, no confirmed message was waiting when the faults struck. Such a run says little about "
+                    "Note: no confirmed message was waiting in %s when a fault struck%s%s. That says little about "
                     "losses.",
-                    results_seeds(subject->results) > 1 ? "most runs" : "the run", which);
+                    one_queue ? field_text(last, "queue") : "some queue", entries != NULL ? ", in most runs of " : "",
+                    which);
+    if (last != NULL)
+        idle_remedy_add(subject, last);
+}
+
+void idle_answer_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *idle = field(result, "idle");
+    double others = field_number(idle, "queue_count") - 1;
+    if (idle == NULL)
+        idle_entries_add(subject, field(result, field(result, "points") != NULL ? "points" : "variants"));
+    if (!(others >= 0))
+        return;
+    g_autoptr(GString) text = g_string_new(NULL);
+    if (field_number(idle, "of_runs") > 1)
+        g_string_printf(text, ", in %s of %s runs", field_text(idle, "in_runs"), field_text(idle, "of_runs"));
+    if (others > 0)
+        g_string_append_printf(text, " (likewise in %.0f more queue%s)", others, plural_ending(others));
+    chapter_add(subject->chapter, BLOCK_ANSWER,
+                "Note: no confirmed message was waiting in %s when a fault struck%s. That says little about losses.",
+                field_text(idle, "queue"), text->str);
+    idle_remedy_add(subject, idle);
 }
 
 void evidence_answers_add(const struct subject *subject, const char *list)
 {
     g_autoptr(GPtrArray) lines = conclusion_evidence(field(subject->result, list));
     for (guint i = 0; i < lines->len; i++)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "Evidence: %s.", (const char *)lines->pdata[i]);
+        chapter_labelled(subject->chapter, BLOCK_ANSWER, "evidence", "%s", (const char *)lines->pdata[i]);
 }

@@ -53,7 +53,7 @@ static void table_write(GString *out, const struct page_block *block)
     g_string_append(out, "|\n");
     for (guint row = 1; row < shown; row++)
         row_write(out, table, row);
-    if (shown < rows)
+    if (shown < rows || table->omitted > 0)
         g_string_append_printf(out, "\n%" G_GUINT64_FORMAT " more rows are left out.\n",
                                rows - shown + table->omitted / table->aligns->len);
     g_string_append_c(out, '\n');

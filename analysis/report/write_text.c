@@ -5,6 +5,8 @@
  *   texts, code and tables of the sections that are no details
  *   the lines with a label:  verdict  held
  *                            repeat   crashq run ...
+ *
+ * A statement is never wrapped, so that grep finds it whole, and the terminal can wrap it at its own width.
  */
 #include <stdio.h>
 #include <string.h>
@@ -42,27 +44,12 @@ static void paragraph_begin(GString *out)
         g_string_append_c(out, '\n');
 }
 
-/* Continues a line that has `column` characters. Further lines begin with `indent` spaces. */
-static void words_write(GString *out, const char *text, gsize column, gsize indent)
+static void line_write(GString *out, const char *text)
 {
     g_autofree char *shown = text_escaped(text, "");
-    g_auto(GStrv) words = g_strsplit(shown, " ", -1);
-    for (guint i = 0; words[i] != NULL; i++) {
-        gsize width = text_width(words[i]);
-        if (i > 0 && column + 1 + width > LINE_WIDTH) {
-            line_end(out);
-            spaces_write(out, column = indent);
-        } else if (i > 0) {
-            g_string_append_c(out, ' ');
-            column++;
-        }
-        g_string_append(out, words[i]);
-        column += width;
-    }
-    line_end(out);
+    line_end(g_string_append(out, shown));
 }
 
-/* A command must stay on one line, so that the reader can copy it. */
 static void code_write(GString *out, const char *text)
 {
     g_autofree char *shown = g_strchomp(text_escaped(text, "\n"));
@@ -156,6 +143,14 @@ static void columns_write(GString *out, const struct column *columns, guint coun
     } while (first < count);
 }
 
+static bool column_has_text(const struct page_table *table, gsize index)
+{
+    for (guint row = 1; row < page_table_rows(table); row++)
+        if (*(const char *)table->cells->pdata[row * table->aligns->len + index] != '\0')
+            return true;
+    return false;
+}
+
 static void table_write(GString *out, const struct page_block *block)
 {
     const struct page_table *table = &block->table;
@@ -165,12 +160,12 @@ static void table_write(GString *out, const struct page_block *block)
     g_autoptr(GArray) list = g_array_new(FALSE, FALSE, sizeof(struct column));
     g_array_set_clear_func(list, column_clear);
     for (gsize i = 0; i < table->aligns->len; i++)
-        if (table->aligns->str[i] != 'd')
+        if (table->aligns->str[i] != 'd' && column_has_text(table, i))
             g_array_append_vals(list, (struct column[]){column_new(table, i)}, 1);
     const struct column *columns = (const struct column *)(void *)list->data;
     paragraph_begin(out);
     if (*block->text != '\0')
-        words_write(out, block->text, 0, 0);
+        line_write(out, block->text);
     if (table->folds && list->len == 2)
         folded_write(out, columns, rows);
     else
@@ -200,7 +195,7 @@ static void labelled_write(GString *out, const struct chapter *chapter, const GP
         bool held = verdict_outcome(chapter->verdict) == CASE_PASSED;
         g_autofree char *verdict = held ? g_strdup(chapter->verdict) : g_ascii_strup(chapter->verdict, -1);
         label_write(out, "verdict", width);
-        words_write(out, verdict, width + 1, width + 1);
+        line_write(out, verdict);
     }
     for (guint i = 0; i < shown->len; i++) {
         const struct page_block *block = shown->pdata[i];
@@ -211,7 +206,7 @@ static void labelled_write(GString *out, const struct chapter *chapter, const GP
         if (block->kind == BLOCK_CODE)
             line_end(g_string_append(out, line));
         else
-            words_write(out, block->text, width + 1, width + 1);
+            line_write(out, block->text);
     }
 }
 
@@ -239,9 +234,9 @@ static void chapter_write(GString *out, const struct chapter *chapter)
     bool begins = true; /* a paragraph */
     paragraph_begin(out);
     if (chapter->title != NULL && !chapter->continues)
-        words_write(out, chapter->title, 0, 0);
+        line_write(out, chapter->title);
     if (chapter->origin != NULL && !chapter->continues)
-        words_write(out, chapter->origin, 0, 0);
+        line_write(out, chapter->origin);
     for (guint i = 0; i < shown->len; i++) {
         const struct page_block *block = shown->pdata[i];
         if (block->label != NULL)
@@ -250,7 +245,7 @@ static void chapter_write(GString *out, const struct chapter *chapter)
             paragraph_begin(out);
         begins = false;
         if (block->kind == BLOCK_ANSWER || block->kind == BLOCK_TEXT)
-            words_write(out, block->text, 0, GAP);
+            line_write(out, block->text);
         else if (block->kind == BLOCK_CODE)
             code_write(out, block->text);
         else if (block->kind == BLOCK_TABLE)

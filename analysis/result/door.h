@@ -12,6 +12,7 @@
 #include "analysis/result/stored.h"
 #include "analysis/result/stored_csv.h"
 #include "analysis/result/stored_json.h"
+#include "analysis/result/summary.h"
 #include "analysis/text/say.h"
 #include "analysis/text/words.h"
 

@@ -34,6 +34,7 @@ static const struct {
      "longest time between two first deliveries of one queue"},
     {"availability.publish.connections_lost", "connections lost by producers", NULL},
     {"availability.delivery.connections_lost", "connections lost by consumers", NULL},
+    {"two_primaries", "two leaders at once", NULL},
     {"cost.frames_per_message", "frames per message", "network frames, divided by the attempted messages"},
     {"cost.heartbeat_share", "share of frames that are heartbeats", NULL},
     {"detector.mistakes", "mistakes of the failure detectors", "peers suspected without a fault"},

@@ -25,27 +25,44 @@ guint64 request_seed(const struct request *request, const struct scenario *scena
     return request->seeds.seed_given ? request->seeds.seed : scenario->seed;
 }
 
-char *request_command_line(const char *command, const struct request *request, const char *file, guint64 seed)
+static GString *line_begin(const char *command, const char *file)
 {
     GString *line = g_string_new("crashq ");
     g_autofree char *quoted_file = text_shell_quoted(file);
     gboolean plain =
         strspn(file, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+") == strlen(file);
     gboolean option_like = file[0] == '-' && file[1] != '\0';
-    g_string_append_printf(line, "%s %s%s --seed %" G_GUINT64_FORMAT, command, option_like ? "./" : "",
-                           plain ? file : quoted_file, seed);
+    g_string_append_printf(line, "%s %s%s", command, option_like ? "./" : "", plain ? file : quoted_file);
+    return line;
+}
+
+static char *line_end(GString *line, const struct request *request, bool with_vary)
+{
+    for (const char **set = request->input.sets; *set != NULL; set++) {
+        gboolean vary = g_str_has_prefix(*set, SCENARIO_VARY);
+        g_autofree char *quoted = text_shell_quoted(*set + (vary ? strlen(SCENARIO_VARY) : 0));
+        if (with_vary || !vary)
+            g_string_append_printf(line, " --%s %s", vary ? "vary" : "set", quoted);
+    }
+    return g_string_free(line, FALSE);
+}
+
+char *request_command_line(const char *command, const struct request *request, const char *file, guint64 seed)
+{
+    GString *line = line_begin(command, file);
+    g_string_append_printf(line, " --seed %" G_GUINT64_FORMAT, seed);
     if (request->seeds.runs > 1)
         g_string_append_printf(line, " --runs %" G_GUINT64_FORMAT, request->seeds.runs);
     if (request->input.only != NULL) /* needs no quotes, because it is the name of a variant */
         g_string_append_printf(line, " --only %s", request->input.only);
     if (request->seeds.precision > 0)
         g_string_append_printf(line, " --precision %.7g%%", request->seeds.precision * 100);
-    for (const char **set = request->input.sets; *set != NULL; set++) {
-        gboolean vary = g_str_has_prefix(*set, SCENARIO_VARY);
-        g_autofree char *quoted = text_shell_quoted(*set + (vary ? strlen(SCENARIO_VARY) : 0));
-        g_string_append_printf(line, " --%s %s", vary ? "vary" : "set", quoted);
-    }
-    return g_string_free(line, FALSE);
+    return line_end(line, request, true);
+}
+
+char *request_point_line(const struct request *request, const char *file)
+{
+    return line_end(line_begin("run", file), request, false);
 }
 
 /* ---- parsers ---- */

@@ -48,6 +48,8 @@ struct scenario *cli_load(const char *file, const struct input_options *input, i
 guint64 request_seed(const struct request *request, const struct scenario *scenario);
 /* The command line that repeats a request, quoted for a shell. Free it with g_free(). */
 char *request_command_line(const char *command, const struct request *request, const char *file, guint64 seed);
+/* The beginning of the command line for one point of a sweep: `crashq run` with the file and each --set. */
+char *request_point_line(const struct request *request, const char *file);
 
 /* ---- rows; the first parameter names the group in OPTIONS ---- */
 

@@ -5,8 +5,10 @@
 #include "commands/experiment/conduct.h"
 #include "commands/experiment/estimate.h"
 #include "commands/experiment/experiment.h"
+#include "commands/experiment/experiment_json.h"
 #include "commands/experiment/resume.h"
 #include "commands/experiment/risk.h"
 #include "commands/experiment/run_record.h"
+#include "commands/experiment/violation.h"
 
 #endif

@@ -5,7 +5,6 @@
 
 #include "analysis/measures/comparison.h"
 #include "analysis/result/json.h"
-#include "analysis/text/text_value.h"
 
 static const char *const usual_paths[] = {"messages.lost",
                                           "messages.missing",
@@ -73,28 +72,6 @@ struct interval estimate_interval(const struct experiment *experiment, const cha
     return comparison_interval(path, runs, count);
 }
 
-enum measure_unit estimate_unit(const GPtrArray *experiments, const char *path)
-{
-    for (guint i = 0; i < experiments->len; i++) {
-        const struct experiment *experiment = experiments->pdata[i];
-        for (guint run = 0; run < experiment->results->len; run++) {
-            enum measure_unit unit = measures_get(measures_of(experiment, run), path).unit;
-            if (unit != MEASURE_NULL)
-                return unit;
-        }
-    }
-    return MEASURE_NULL;
-}
-
-void estimate_legend(gboolean some_are_bare)
-{
-    printf("95 %% confidence intervals:\n"
-           "  a +- b    mean over the runs (Student's t)\n"
-           "  a [b, c]  median over the runs, for percentiles (order statistics)\n");
-    if (some_are_bare)
-        printf("  a         median of fewer than 6 runs, too few for an interval\n");
-}
-
 void estimate_json(struct json *json, const char *key, const struct interval *interval)
 {
     json_open(json, key, '{');
@@ -123,7 +100,8 @@ gboolean estimate_possible(const GPtrArray *scenarios)
     return FALSE;
 }
 
-double estimate_share(const struct interval *interval)
+/* The half-width relative to the mean or median. INFINITY: too few runs for an interval, or the value is 0. */
+static double estimate_share(const struct interval *interval)
 {
     double half_width = (interval->high - interval->low) / 2;
     if (isnan(half_width))
@@ -150,17 +128,16 @@ struct estimate_widest estimate_widest(const GPtrArray *experiments)
     return widest;
 }
 
-void estimate_precision(const GPtrArray *experiments, const struct request *request)
+void precision_json(struct json *json, const GPtrArray *experiments, double wanted)
 {
+    if (wanted <= 0)
+        return;
     struct estimate_widest widest = estimate_widest(experiments);
-    if (request->seeds.precision > 0 && widest.share <= request->seeds.precision)
-        printf("precision of %.4g %% reached\n", request->seeds.precision * 100);
-    else if (request->seeds.precision > 0 && isinf(widest.share))
-        printf("precision of %.4g %% NOT reached: %s has no interval, or one around 0. Increase --runs\n",
-               request->seeds.precision * 100, widest.path);
-    else if (request->seeds.precision > 0)
-        printf("precision of %.4g %% NOT reached: %s has %.3g %%. Increase --runs\n", request->seeds.precision * 100,
-               widest.path, widest.share * 100);
+    json_open(json, "precision", '{');
+    json_number(json, "wanted", wanted);
+    json_number(json, "reached", widest.share);
+    json_string(json, "measure", widest.path);
+    json_close(json, '}');
     g_free(widest.path);
 }
 
@@ -171,22 +148,6 @@ static GPtrArray *only(const struct experiment *experiment)
     GPtrArray *experiments = g_ptr_array_new();
     g_ptr_array_add(experiments, (gpointer)(guintptr)experiment);
     return experiments;
-}
-
-void estimate_table(const struct experiment *experiment, const struct request *request)
-{
-    guint runs = experiment->results->len, expected;
-    if (runs < 2)
-        return;
-    g_autoptr(GPtrArray) experiments = only(experiment);
-    g_auto(GStrv) paths = estimate_paths(experiments, &expected);
-    printf("\n%-40s (median for percentiles, otherwise mean)\n", "95 % intervals over the runs");
-    for (char **path = paths; *path != NULL; path++) {
-        struct interval interval = estimate_interval(experiment, *path);
-        g_autofree char *text = text_interval(estimate_unit(experiments, *path), &interval, false);
-        printf("  %-38s %s\n", *path, text);
-    }
-    estimate_precision(experiments, request);
 }
 
 void estimate_json_all(struct json *json, const struct experiment *experiment)
@@ -202,4 +163,5 @@ void estimate_json_all(struct json *json, const struct experiment *experiment)
         estimate_json(json, *path, &interval);
     }
     json_close(json, '}');
+    precision_json(json, experiments, experiment->precision);
 }

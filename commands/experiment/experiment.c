@@ -8,6 +8,11 @@
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
 
+double result_value(const struct run_result *result, const char *path)
+{
+    return measures_get(result->measures, path).value;
+}
+
 /* The recorder counts lost messages independently of the monitor. If a queue promises durability, a loss that either of
  * them finds is a violation. */
 gboolean run_lost_promised(const struct experiment *experiment, const struct run_result *result)

@@ -35,6 +35,8 @@ struct run_result { /* run_record.c stores each member for --resume */
     struct conduct *conduct;       /* of a guest, whose runs are never resumed; otherwise NULL */
 };
 
+/* The value of a measure in one run; NAN: not measured. */
+double result_value(const struct run_result *result, const char *path);
 const struct breach *run_breach(const struct run_result *result, uint32_t property);
 /* The same for a change; adds the entry if it is missing. It is valid until the next call. */
 struct breach *run_breach_entry(struct run_result *result, uint32_t property);
@@ -46,6 +48,7 @@ struct experiment {
     GArray *expectations;        /* struct expectation_result */
     struct measure_names *names; /* of compact measures; NULL: there are none */
     guint64 asked;               /* number of runs; larger than the number of results if interrupted */
+    double precision;            /* that the result must report on; 0: none */
     gint64 wall_us;
 };
 

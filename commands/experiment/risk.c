@@ -3,6 +3,8 @@
 
 #include <math.h>
 
+#include "analysis/result/json.h"
+
 enum { LOSS = 'L', NO_LOSS = 'N', SPARED = '-', EMPTY = 'e', WAITING = 'w' };
 
 struct risk *risk_new(const struct scenario *scenario)
@@ -40,4 +42,34 @@ void risk_add(struct risk *risk, const char *word)
         risk->queues[queue].struck += word[queue + 1] == EMPTY || word[queue + 1] == WAITING;
         risk->queues[queue].empty += word[queue + 1] == EMPTY;
     }
+}
+
+void risk_json(struct json *json, const struct scenario *scenario, const struct risk *risk)
+{
+    uint32_t first = 0, count = 0;
+    for (uint32_t queue = 0; queue < risk->queue_count && risk->runs_with_loss == 0; queue++)
+        if (2 * risk->queues[queue].empty > risk->queues[queue].struck && count++ == 0)
+            first = queue;
+    const char *consumer = NULL;
+    for (uint32_t i = scenario->consumer_count; i-- > 0;)
+        consumer = scenario->consumers[i].queue == first ? scenario->consumers[i].name : consumer;
+    json_open(json, "idle", '{');
+    json_unsigned(json, "queue_count", count);
+    if (count > 0) {
+        json_string(json, "queue", scenario->queues[first].name);
+        json_string(json, "consumer", consumer);
+        json_unsigned(json, "in_runs", risk->queues[first].empty);
+        json_unsigned(json, "of_runs", risk->runs);
+    }
+    json_close(json, '}');
+}
+
+void idle_json(struct json *json, const struct experiment *experiment)
+{
+    g_autofree struct risk *risk = risk_new(experiment->scenario);
+    for (guint i = 0; i < experiment->results->len; i++) {
+        g_autofree char *word = risk_word(experiment->scenario, experiment->results->pdata[i]);
+        risk_add(risk, word);
+    }
+    risk_json(json, experiment->scenario, risk);
 }

@@ -4,6 +4,8 @@
 
 #include "commands/experiment/experiment.h"
 
+struct json;
+
 struct queue_risk {
     guint64 struck; /* runs in which it confirmed messages and a fault hit one of its nodes */
     guint64 empty;  /* those of them in which no confirmed message was waiting then */
@@ -20,5 +22,9 @@ struct risk *risk_new(const struct scenario *scenario);
 /* One run as a word, which a journal can hold. Free it with g_free(). */
 char *risk_word(const struct scenario *scenario, const struct run_result *result);
 void risk_add(struct risk *risk, const char *word);
+/* Writes the member `idle`: the queues that were empty in most runs, unless a run lost a message. */
+void risk_json(struct json *json, const struct scenario *scenario, const struct risk *risk);
+/* The same for the runs of an experiment. */
+void idle_json(struct json *json, const struct experiment *experiment);
 
 #endif

@@ -15,61 +15,6 @@
 
 #define SLIDER_HEADING "The cluster over time"
 
-/* ---- the story of a message ---- */
-
-enum { STORY_HEAD = 30, STORY_TAIL = 30 };
-
-struct telling {
-    GArray *lines; /* struct trace_line */
-    guint64 skipped;
-};
-
-/* A long story keeps its beginning and its end. */
-static void telling_event(void *context, const struct event *event)
-{
-    struct telling *telling = context;
-    GArray *lines = telling->lines;
-    struct trace_line line = {0};
-    if (lines->len > 0 && trace_line_add(&g_array_index(lines, struct trace_line, lines->len - 1), event, NS_PER_MS))
-        return;
-    if (lines->len == STORY_HEAD + STORY_TAIL) {
-        g_array_remove_index(lines, STORY_HEAD);
-        telling->skipped++;
-    }
-    trace_line_add(&line, event, NS_PER_MS);
-    g_array_append_val(lines, line);
-}
-
-/* Without a message, it tells the events of the cluster. */
-static void story_add(const struct subject *subject, const struct trace_source *source, const struct message *message)
-{
-    const struct world_shape *shape = source->shape;
-    bool named = message->sequence > 0 && message->producer >= shape->node_count &&
-                 message->producer < shape->actor_count && shape->actors[message->producer].kind == CLIENT_PRODUCER;
-    struct trace_filter filter = {.scope = named ? TRACE_MESSAGE : TRACE_CLUSTER};
-    g_autoptr(GArray) lines = g_array_new(FALSE, FALSE, sizeof(struct trace_line));
-    struct telling telling = {.lines = lines};
-    if (named)
-        filter.message = *message;
-    g_free(trace_play(source, &filter, &(struct trace_listener){.event = telling_event, .context = &telling}));
-    g_autofree char *name = named ? message_name(shape, message) : g_strdup("the cluster");
-    g_autofree char *caption = g_strdup_printf("The story of %s%s in seed %s.", named ? "message " : "", name,
-                                               field_text(subject->result, "seed"));
-    struct page_table *table = chapter_table(subject->chapter, caption, "n:time|k:who|t:event");
-    for (guint i = 0; i < lines->len; i++) {
-        const struct trace_line *line = &g_array_index(lines, struct trace_line, i);
-        if (i == STORY_HEAD && telling.skipped > 0) {
-            cell_add(table, "…");
-            cell_add(table, "");
-            cell_take(table, g_strdup_printf("%" G_GUINT64_FORMAT " more lines; see 'crashq trace'", telling.skipped));
-        }
-        cell_take(table, g_strdup_printf("%.6f s", (double)line->event.time_ns / (double)NS_PER_S));
-        cell_take(table, trace_line_actors(line, shape));
-        cell_take(table, trace_line_text(line, shape));
-        row_mark(table, line->event.kind == EVENT_LOST || line->event.kind == EVENT_BROKEN);
-    }
-}
-
 /* ---- simulated runs ---- */
 
 struct repetition {
@@ -165,6 +110,14 @@ static bool scenario_retell(const struct subject *subject, const struct scenario
     repetition.film = film_new(subject, shape, repetition.recorder);
     bool same = repetition_run(&repetition, subject, &source);
     bool lost = field_number(subject->result, "messages.lost") > 0;
+    guint blocks = subject->chapter->blocks->len;
+    bool loss_told = same && failure_stories_add(subject, scenario, of);
+    bool told = subject->chapter->blocks->len > blocks;
+    if (same && (lost ? !loss_told : !told && violation_is_stored(subject, repetition.violated))) {
+        chapter_add(subject->chapter, BLOCK_SECTION, "The first %s%s", lost ? "lost message" : "broken promise", of)
+            ->detail = lost;
+        story_add(subject, &source, &repetition.message);
+    }
     if (same && subject->wishes.slider) {
         g_autofree char *step = value_words(MEASURE_SECONDS, (double)repetition.step_ns / (double)NS_PER_S);
         chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING);
@@ -174,10 +127,6 @@ static bool scenario_retell(const struct subject *subject, const struct scenario
                     "itself a leader is shown as one. Lengths are those that the newest leader, or the fullest active "
                     "replica, reported last; they are sampled every %s and at each event.",
                     seed, step);
-    }
-    if (same && (lost || violation_is_stored(subject, repetition.violated))) {
-        chapter_add(subject->chapter, BLOCK_SECTION, "The first %s%s", lost ? "lost message" : "broken promise", of);
-        story_add(subject, &source, &repetition.message);
     }
     film_free(repetition.film);
     recorder_free(repetition.recorder);

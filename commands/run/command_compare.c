@@ -8,10 +8,11 @@
 #include "commands/cli/door.h"
 #include "commands/experiment/door.h"
 #include "commands/folder/door.h"
+#include "commands/run/compare.h"
 #include "commands/run/door.h"
-#include "commands/run/sweep_run.h"
+#include "commands/run/sweep.h"
+#include "commands/run/tell.h"
 #include "commands/shards/door.h"
-#include "commands/terminal/door.h"
 #include "sim/scenario/load.h"
 
 static void compare_begin(struct comparing *comparing)
@@ -103,12 +104,7 @@ static int compare_write(const struct comparing *comparing, const struct request
     g_autoptr(GPtrArray) recordings = recordings_new();
     recordings_take(recordings, comparing->base, comparing->base->source);
     files_add(files, g_strdup("scenario.yaml"), scenario_source(comparing->base, comparing->seed));
-    if (!result_write(&request->output, directory, (const struct result_file *)(void *)files->data, files->len,
-                      recordings))
-        return EXIT_IO;
-    if (!request->output.json)
-        cli_say(stdout, "written  %s\n", directory);
-    return EXIT_HELD;
+    return files_store(request, directory, (const struct result_file *)(void *)files->data, files->len, recordings);
 }
 
 /* ---- the command ---- */
@@ -188,11 +184,8 @@ static int compare_scenarios(const GPtrArray *chosen, const char *file, const st
         return status;
     compare_begin(&comparing);
     status = compare_status(comparing.experiments);
-    g_autofree char *json = compare_json(&comparing, status);
-    if (request->output.json)
-        fputs(json, stdout);
-    else
-        compare_table(&comparing, request, file);
+    g_autofree char *json = compare_json(&comparing, request, status);
+    study_tell(json, "compare", request, file, seed);
     status = exit_worst(status, compare_write(&comparing, request, directory, json, resume_stamp(resume)));
     compare_end(&comparing);
     g_ptr_array_unref(comparing.experiments);

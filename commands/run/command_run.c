@@ -8,10 +8,10 @@
 #include "commands/folder/door.h"
 #include "commands/run/determinism.h"
 #include "commands/run/door.h"
-#include "commands/run/sweep_run.h"
+#include "commands/run/sweep.h"
+#include "commands/run/tell.h"
 #include "commands/search/door.h"
 #include "commands/shards/door.h"
-#include "commands/terminal/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
@@ -39,12 +39,7 @@ static int run_write(const GPtrArray *experiments, const struct request *request
     struct result_file stamp = resume_stamp(resume);
     stamp.text = g_strdup(stamp.text);
     g_array_append_val(files, stamp);
-    if (!result_write(&request->output, directory, (const struct result_file *)(void *)files->data, files->len,
-                      recordings))
-        return EXIT_IO;
-    if (!request->output.json)
-        cli_say(stdout, "written  %s\n", directory);
-    return EXIT_HELD;
+    return files_store(request, directory, (const struct result_file *)(void *)files->data, files->len, recordings);
 }
 
 static int run_experiment(const GPtrArray *scenarios, const char *file, const struct request *request, guint64 seed,
@@ -57,15 +52,11 @@ static int run_experiment(const GPtrArray *scenarios, const char *file, const st
     GPtrArray *experiments = resume_run(resume, scenarios, NULL, seed, request, directory, &status);
     if (experiments == NULL)
         return status;
-    const struct experiment *experiment = experiments->pdata[0];
+    struct experiment *experiment = experiments->pdata[0];
+    experiment->precision = request->seeds.precision;
     g_autofree char *vacuous = NULL;
     status = experiment_status(experiment, &vacuous);
-    if (request->output.json) {
-        g_autofree char *json = report_json(experiment, experiment_telling_run(experiment), TRUE);
-        fputs(json, stdout);
-    } else {
-        report_table(experiment, request, file);
-    }
+    run_tell(experiment, request, file);
     status = exit_worst(status, run_write(experiments, request, directory, seed, resume));
     g_ptr_array_unref(experiments);
     return cli_interrupted() ? EXIT_INTERRUPTED : status;

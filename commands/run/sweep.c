@@ -1,4 +1,4 @@
-#include "commands/run/sweep_run.h"
+#include "commands/run/sweep.h"
 
 #include <stdio.h>
 
@@ -6,7 +6,7 @@
 #include "commands/cli/door.h"
 #include "commands/experiment/door.h"
 #include "commands/folder/door.h"
-#include "commands/terminal/door.h"
+#include "commands/run/tell.h"
 #include "sim/scenario/load.h"
 
 static int sweep_write(const struct sweep *sweep, const char *directory, const char *json)
@@ -18,11 +18,7 @@ static int sweep_write(const struct sweep *sweep, const char *directory, const c
                                         {.name = "scenario.yaml", .text = source},
                                         resume_stamp(sweep->resume),
                                         {.name = "runs.csv", .write = result_runs_csv, .content = sweep->experiments}};
-    if (!result_write(&sweep->request->output, directory, files, G_N_ELEMENTS(files), recordings))
-        return EXIT_IO;
-    if (!sweep->request->output.json)
-        cli_say(stdout, "written  %s\n", directory);
-    return EXIT_HELD;
+    return files_store(sweep->request, directory, files, G_N_ELEMENTS(files), recordings);
 }
 
 int sweep_run(struct sweep *sweep, const char *directory)
@@ -41,10 +37,7 @@ int sweep_run(struct sweep *sweep, const char *directory)
     sweep->paths = estimate_paths(sweep->experiments, &sweep->expected);
     status = sweep->judge(sweep->experiments);
     g_autofree char *json = sweep_json(sweep, status);
-    if (sweep->request->output.json)
-        fputs(json, stdout);
-    else
-        sweep_table(sweep);
+    study_tell(json, sweep->command, sweep->request, sweep->file, sweep->seed);
     status = exit_worst(status, sweep_write(sweep, directory, json));
     g_strfreev(sweep->paths);
     g_ptr_array_unref(sweep->experiments);

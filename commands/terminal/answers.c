@@ -19,11 +19,6 @@ static const struct run_result *result_at(const struct experiment *experiment, g
     return experiment->results->pdata[run];
 }
 
-double result_value(const struct run_result *result, const char *path)
-{
-    return measures_get(result->measures, path).value;
-}
-
 static double seconds(int64_t ns)
 {
     return (double)ns / (double)NS_PER_S;
@@ -133,15 +128,15 @@ static guint runs_with_late_loss(const struct experiment *experiment)
 static void answer_lost_over_runs(const struct experiment *experiment)
 {
     guint runs = experiment->results->len;
-    struct over_runs lost = measure_over_runs(experiment, "messages.lost");
-    struct over_runs exhausted = measure_over_runs(experiment, "messages.exhausted");
-    struct over_runs unprocessed = measure_over_runs(experiment, "messages.unprocessed");
+    struct old_over lost = measure_over_runs(experiment, "messages.lost");
+    struct old_over exhausted = measure_over_runs(experiment, "messages.exhausted");
+    struct old_over unprocessed = measure_over_runs(experiment, "messages.unprocessed");
     if (measure_over_runs(experiment, "messages.attempted").hits == 0) {
         printf("No message was published.\n");
         return;
     }
     if (isnan(result_value(result_at(experiment, 0), "error_rate.publish"))) {
-        struct over_runs missing = measure_over_runs(experiment, "messages.missing");
+        struct old_over missing = measure_over_runs(experiment, "messages.missing");
         g_autofree char *text = over_runs_text(experiment, &missing, MEASURE_NUMBER);
         printf("%u of %u runs did not deliver all messages%s%s. They were published without confirms.\n", missing.hits,
                runs, missing.hits > 0 ? ": missing " : "", missing.hits > 0 ? text : "");
@@ -323,7 +318,7 @@ static void answer_outage_over_runs(const struct experiment *experiment, const G
         double *of_run = &longest[one->run->seed - first];
         *of_run = fmax(*of_run, seconds(found_length(one)));
     }
-    struct over_runs over = over_runs(longest, runs);
+    struct old_over over = over_runs(longest, runs);
     g_autofree char *text = over_runs_text(experiment, &over, MEASURE_SECONDS);
     printf(" had outages in %u of %u runs, the longest %s.", over.hits, runs, text);
 }
@@ -332,7 +327,7 @@ static void answer_outage_over_runs(const struct experiment *experiment, const G
  * the time for which clients waited. */
 static void answer_slowest(const struct experiment *experiment, bool delivery, const GArray *found)
 {
-    struct over_runs slowest = measure_over_runs(experiment, delivery ? "latency.delivery.max" : "latency.confirm.max");
+    struct old_over slowest = measure_over_runs(experiment, delivery ? "latency.delivery.max" : "latency.confirm.max");
     double outage = found->len == 0 ? 0 : seconds(found_length((const struct found_outage *)(void *)found->data));
     if (slowest.hits == 0 || (outage > 0 && slowest.most <= outage + seconds(experiment->scenario->window_ns)))
         return;

@@ -13,7 +13,5 @@ void outages_print(const struct experiment *experiment);
 void faults_print(const struct experiment *experiment);
 /* One line for each queue, if there are several. */
 void queues_print(const struct experiment *experiment);
-/* The value of a measure in one run; NAN: not measured. */
-double result_value(const struct run_result *result, const char *path);
 
 #endif

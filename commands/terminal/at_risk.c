@@ -55,26 +55,3 @@ void at_risk_print_counted(const struct scenario *scenario, const struct risk *r
     printf(".\n");
     remedy_print(scenario, idle);
 }
-
-void at_risk_print_all(const GPtrArray *experiments)
-{
-    g_autoptr(GString) names = g_string_new(NULL);
-    const struct scenario *last = NULL;
-    uint32_t idle = 0;
-    guint count = 0;
-    for (guint i = 0; i < experiments->len; i++) {
-        const struct experiment *experiment = experiments->pdata[i];
-        g_autofree struct risk *risk = runs_count(experiment);
-        if (idle_queues_find(risk, &idle) == 0)
-            continue;
-        g_string_append_printf(names, "%s%s", count++ > 0 ? ", " : "", experiment_variant(experiment));
-        last = experiment->scenario;
-    }
-    if (last == NULL)
-        return;
-    if (last->varied_count > 0)
-        g_string_printf(names, "%u of %u combinations", count, experiments->len);
-    printf("\nNote: no confirmed message was waiting in %s when a fault struck, in most runs of %s.\n",
-           last->queue_count == 1 ? last->queues[0].name : "some queue", names->str);
-    remedy_print(last, idle);
-}

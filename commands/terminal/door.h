@@ -4,9 +4,6 @@
 
 #include "commands/terminal/answers.h"
 #include "commands/terminal/at_risk.h"
-#include "commands/terminal/compare.h"
 #include "commands/terminal/report.h"
-#include "commands/terminal/sweep.h"
-#include "commands/terminal/violation.h"
 
 #endif

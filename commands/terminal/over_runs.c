@@ -5,9 +5,9 @@
 #include "analysis/measures/comparison.h"
 #include "analysis/text/text_value.h"
 
-struct over_runs over_runs(const double *values, guint count)
+struct old_over over_runs(const double *values, guint count)
 {
-    struct over_runs over = {0};
+    struct old_over over = {0};
     g_autofree double *positive = g_new(double, count);
     for (guint i = 0; i < count; i++) {
         if (!(values[i] > 0))
@@ -23,7 +23,7 @@ struct over_runs over_runs(const double *values, guint count)
     return over;
 }
 
-struct over_runs measure_over_runs(const struct experiment *experiment, const char *path)
+struct old_over measure_over_runs(const struct experiment *experiment, const char *path)
 {
     g_autofree double *values = g_new0(double, experiment->results->len);
     bool of_queues = strchr(path, '.') == NULL;
@@ -37,7 +37,7 @@ struct over_runs measure_over_runs(const struct experiment *experiment, const ch
     return over_runs(values, experiment->results->len);
 }
 
-char *over_runs_text(const struct experiment *experiment, const struct over_runs *over, enum measure_unit unit)
+char *over_runs_text(const struct experiment *experiment, const struct old_over *over, enum measure_unit unit)
 {
     struct interval interval = over->mean;
     if (interval.high - interval.centre > interval.centre) /* two or three runs: the interval says nothing */

@@ -5,19 +5,19 @@
 #include "analysis/statistics/statistics.h"
 #include "commands/experiment/door.h"
 
-struct over_runs {
+struct old_over {
     guint hits;           /* runs with a value above 0 */
     struct interval mean; /* over these runs */
     double sum, most;     /* the highest value, and the first run that has it */
     guint most_run;
 };
 
-struct over_runs over_runs(const double *values, guint count);
+struct old_over over_runs(const double *values, guint count);
 /* A path without a dot is the sum of a measure that only queues have. */
-struct over_runs measure_over_runs(const struct experiment *experiment, const char *path);
+struct old_over measure_over_runs(const struct experiment *experiment, const char *path);
 /* "140 +- 20 ms on average and 200 ms at most (seed 3)"; "200 ms (seed 3)" for one run; "200 ms each" if all are
  * equal. */
-char *over_runs_text(const struct experiment *experiment, const struct over_runs *over, enum measure_unit unit);
+char *over_runs_text(const struct experiment *experiment, const struct old_over *over, enum measure_unit unit);
 
 /* Such as "queues.orders.messages.lost". */
 char *queue_path(const struct experiment *experiment, uint32_t queue, const char *measure);

@@ -10,7 +10,6 @@
 #include "commands/experiment/door.h"
 #include "commands/terminal/answers.h"
 #include "commands/terminal/report.h"
-#include "commands/terminal/violation.h"
 #include "commands/trace/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/evidence.h"
@@ -207,23 +206,6 @@ static void table_held(const struct experiment *experiment)
     printf("\n");
 }
 
-const struct witness *report_witness(const struct experiment *experiment, const struct expectation_result *result)
-{
-    const struct run_result *first = experiment->results->pdata[0];
-    if (result->verdict != EXPECTATION_FAILED || result->expectation->over != EXPECT_EVERY_RUN)
-        return NULL;
-    const struct run_result *run = experiment->results->pdata[result->seed - first->seed];
-    return measures_witness(run->measures, result->expectation->path);
-}
-
-char *report_message(const struct experiment *experiment, const struct message *message)
-{
-    if (message->sequence == 0 || message->producer >= experiment->shape->actor_count)
-        return NULL;
-    return g_strdup_printf("%s/%" G_GUINT64_FORMAT, experiment->shape->actors[message->producer].name,
-                           message->sequence);
-}
-
 static void breach_append(GString *text, const struct experiment *experiment, const struct run_result *result,
                           enum property property)
 {
@@ -316,42 +298,6 @@ static void table_failures(const struct experiment *experiment)
 
 /* ---- the last lines ---- */
 
-/* The command that repeats the first failing run, or else all runs. */
-static void table_repeat(const struct experiment *experiment, const struct request *request, const char *file)
-{
-    struct request again = *request;
-    bool violated = violated_properties(experiment) != 0;
-    guint64 seed = ((const struct run_result *)experiment->results->pdata[0])->seed;
-    for (guint i = 0; i < experiment->results->len; i++) {
-        const struct run_result *result = experiment->results->pdata[i];
-        if (run_violated(experiment, result) == 0 &&
-            (violated || (run_failed_expectation(experiment, result) == NULL && result->failure == NULL)))
-            continue;
-        seed = result->seed;
-        again.seeds.runs = 1;
-        break;
-    }
-    g_autofree char *line = request_command_line("run", &again, file, seed);
-    printf("repeat   %s\n", line);
-}
-
-/* The drain is left out of the simulated time, because hardly anything happens in most of it. */
-static void table_speed(const struct experiment *experiment)
-{
-    double events = 0, load_s = 0, wall_s = 0;
-    for (guint i = 0; i < experiment->results->len; i++) {
-        const struct run_result *result = experiment->results->pdata[i];
-        events += (double)result->totals.events;
-        load_s += (double)MIN(result->totals.simulated_ns, experiment->scenario->duration_ns) / (double)NS_PER_S;
-        wall_s += (double)result->wall_us / 1e6;
-    }
-    double attempted = report_mean(experiment, "messages", "attempted") * experiment->results->len;
-    printf("speed    %.2f million events/s per core, %.1f events per message, load phase %.0f times real time; "
-           "%.2f s in all\n",
-           events / wall_s / 1e6, attempted > 0 ? events / attempted : 0, load_s / wall_s,
-           (double)experiment->wall_us / 1e6);
-}
-
 static void table_head(const struct experiment *experiment)
 {
     const struct run_result *first = experiment->results->pdata[0];
@@ -388,7 +334,6 @@ void report_table(const struct experiment *experiment, const struct request *req
     table_messages(experiment);
     table_availability(experiment);
     table_latency(experiment);
-    estimate_table(experiment, request);
     queues_print(experiment);
     table_failovers(experiment);
     table_findings(experiment);
@@ -400,92 +345,5 @@ void report_table(const struct experiment *experiment, const struct request *req
     printf("\nverdict  %s\n", status == EXIT_HELD ? "held" : failed);
     g_autofree char *evidence = evidence_text(experiment->scenario);
     printf("evidence %s\n", evidence);
-    table_repeat(experiment, request, file);
-    table_speed(experiment);
-}
-
-/* ---- result.json ---- */
-
-/* Where to look for the cause: the seed, the time and the message. */
-static void json_witness(struct json *json, const struct experiment *experiment,
-                         const struct expectation_result *result)
-{
-    const struct witness *witness = report_witness(experiment, result);
-    if (result->verdict == EXPECTATION_FAILED && result->expectation->over == EXPECT_EVERY_RUN)
-        json_unsigned(json, "seed", result->seed);
-    json_number(json, "at", witness == NULL ? NAN : (double)witness->time_ns / (double)NS_PER_S);
-    json_open(json, "messages", '[');
-    g_autofree char *message = witness == NULL ? NULL : report_message(experiment, &witness->message);
-    if (message != NULL)
-        json_string(json, NULL, message);
-    json_close(json, ']');
-}
-
-static void json_expectations(struct json *json, const struct experiment *experiment)
-{
-    json_open(json, "expectations", '[');
-    for (guint i = 0; i < experiment->expectations->len; i++) {
-        const struct expectation_result *result =
-            &g_array_index(experiment->expectations, struct expectation_result, i);
-        json_open(json, NULL, '{');
-        json_string(json, "text", result->expectation->text);
-        json_bool(json, "held", result->verdict == EXPECTATION_HELD);
-        json_bool(json, "tested", result->verdict != EXPECTATION_UNTESTED);
-        json_number(json, "actual", result->value);
-        if (result->expectation->over == EXPECT_MEAN)
-            json_number(json, "half_width", result->half_width);
-        json_witness(json, experiment, result);
-        json_close(json, '}');
-    }
-    json_close(json, ']');
-}
-
-static void json_properties(struct json *json, const struct experiment *experiment, const struct run_result *result)
-{
-    json_open(json, "properties", '[');
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
-        const struct breach *first = run_breach(result, property);
-        json_open(json, NULL, '{');
-        json_string(json, "name", property_name(property));
-        json_bool(json, "promised", (experiment->shape->promised >> property & 1) != 0);
-        json_unsigned(json, "steps", result->totals.exercised[property]);
-        json_unsigned(json, "breaches", result->totals.breaches[property]);
-        json_number(json, "first", first->time_ns == NS_NEVER ? NAN : (double)first->time_ns / (double)NS_PER_S);
-        bool violated = (run_violated(experiment, result) >> property & 1) != 0;
-        uint32_t queue = violation_first(experiment, result, property).message.route;
-        bool named = (violated || first->time_ns != NS_NEVER) && queue < experiment->scenario->queue_count;
-        json_bool(json, "violated", violated);
-        json_string(json, "queue", named ? experiment->scenario->queues[queue].name : NULL);
-        json_close(json, '}');
-    }
-    json_close(json, ']');
-}
-
-char *report_json(const struct experiment *experiment, const struct run_result *result, gboolean wall)
-{
-    struct json json = {.text = g_string_new(NULL)};
-    char fingerprint[33];
-    g_autofree char *vacuous = NULL;
-    int status = experiment_status(experiment, &vacuous);
-    digest_text(result->totals.fingerprint, fingerprint);
-    json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", CRASHQ_FORMAT);
-    json_string(&json, "crashq", CRASHQ_VERSION);
-    json_string(&json, "scenario", experiment->scenario->name);
-    json_unsigned(&json, "seed", result->seed);
-    json_string(&json, "fingerprint", fingerprint);
-    json_string(&json, "verdict", status_verdict(status));
-    g_autofree char *evidence = evidence_text(experiment->scenario);
-    json_string(&json, "evidence", evidence);
-    json_string(&json, "vacuous", status == EXIT_VACUOUS ? vacuous : NULL);
-    json_string(&json, "stopped", result->failure);
-    json_unsigned(&json, "runs", experiment->results->len);
-    json_unsigned(&json, "asked", experiment->asked); /* larger than the number of runs if interrupted */
-    conduct_json(&json, result->conduct);
-    json_expectations(&json, experiment);
-    json_properties(&json, experiment, result);
-    estimate_json_all(&json, experiment);
-    json_measures(&json, result->measures, wall ? (double)result->wall_us / 1e6 : NAN);
-    json_close(&json, '}');
-    return g_string_free(json.text, FALSE);
+    (void)request, (void)file;
 }

@@ -10,18 +10,9 @@ void report_table(const struct experiment *experiment, const struct request *req
 /* One line for each property that this run broke, with time and message of the first breach; empty if there is none.
  * Free it with g_free(). */
 char *report_breaches(const struct experiment *experiment, const struct run_result *result);
-/* A message or a time that shows why the expectation failed; NULL: there is none. */
-const struct witness *report_witness(const struct experiment *experiment, const struct expectation_result *result);
-/* Such as "web.1/2013"; NULL: no message. Free it with g_free(). */
-char *report_message(const struct experiment *experiment, const struct message *message);
-char *report_json(const struct experiment *experiment, const struct run_result *result, gboolean wall);
-
-/* Texts of files. Functions with a GString append to it. */
-/* Writes runs.csv of all experiments: variant, one column for each varied path, seed, measure and value. */
-void result_runs_csv(FILE *to, const void *experiments);
-void result_timeline_csv(GString *text, const struct experiment *experiment, const struct run_result *result);
-void result_faults_csv(GString *text, const struct experiment *experiment, const struct run_result *result);
-/* The files in the directory of a run (struct result_file, with owned texts). Free it with g_array_unref(). */
-GArray *result_files_of_run(const struct experiment *experiment, const struct run_result *result);
+/* Repeats the run, and prints what happened to the message in its queue. Without a message, it prints the last events
+ * of the cluster and the queue before the breach. */
+void violation_print_story(const struct scenario *scenario, guint64 seed, enum property property,
+                           const struct message *subject);
 
 #endif

@@ -33,7 +33,7 @@ static bool counts_repeat(const struct experiment *experiment, const struct effe
 static void effect_print(const struct experiment *experiment, const struct effect *effect)
 {
     guint runs = experiment->results->len;
-    struct over_runs over = measure_over_runs(experiment, effect->count);
+    struct old_over over = measure_over_runs(experiment, effect->count);
     if (over.hits == 0)
         return;
     g_autofree char *queues = queues_with(experiment, effect->count);

@@ -3,6 +3,7 @@
 #define CRASHQ_TRACE_DOOR_H
 
 #include "commands/trace/listed.h"
+#include "commands/trace/stories.h"
 #include "commands/trace/trace.h"
 
 #endif

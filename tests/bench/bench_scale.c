@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "commands/experiment/experiment.h"
-#include "commands/terminal/report.h"
+#include "commands/experiment/door.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"

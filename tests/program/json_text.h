@@ -57,7 +57,7 @@ static inline char *json_quoted(struct json_text *json)
     return text;
 }
 
-static inline void json_object(struct json_text *json)
+static inline void json_members(struct json_text *json)
 {
     if (json_take(json, '}'))
         return;
@@ -111,7 +111,7 @@ static void json_value(struct json_text *json)
     const char *start = json->at;
     char *path = g_strdup(json->path->str);
     if (json_take(json, '{'))
-        json_object(json);
+        json_members(json);
     else if (json_take(json, '['))
         json_list(json);
     else if (*json->at == '"')

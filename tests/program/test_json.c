@@ -6,7 +6,7 @@
 
 #include "analysis/result/json.h"
 #include "commands/experiment/experiment.h"
-#include "commands/terminal/report.h"
+#include "commands/experiment/door.h"
 #include "sim/scenario/load.h"
 #include "tests/program/json_text.h"
 

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "commands/experiment/experiment.h"
-#include "commands/terminal/report.h"
+#include "commands/experiment/door.h"
 #include "sim/scenario/load.h"
 
 static const char lossy[] = "duration: 5s\n"

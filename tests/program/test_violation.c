@@ -13,8 +13,7 @@
 #include "analysis/report/door.h"
 #include "commands/check/checked.h"
 #include "commands/cli/door.h"
-#include "commands/terminal/report.h"
-#include "commands/terminal/violation.h"
+#include "commands/run/tell.h"
 #include "models/broker/broker.h"
 #include "sim/scenario/load.h"
 
@@ -53,7 +52,7 @@ static void expect_text(const char *text, const char *pattern, bool present)
 
 static void table_print(const void *experiment)
 {
-    report_table(experiment, &(struct request){.input.sets = (const char *[]){NULL}}, "violation.yaml");
+    run_tell(experiment, &(struct request){.input.sets = (const char *[]){NULL}}, "violation.yaml");
 }
 
 /* The report of one run in a shape that `spoil` has changed. */
@@ -86,7 +85,7 @@ static void a_violation_tells_its_own_story_beside_an_earlier_permitted_loss(voi
     g_autofree char *report =
         report_of(TWO_QUEUES "producers: {app: {queue: cache, rate: 20/s}, web: {queue: orders, rate: 20/s}}",
                   second_queue_promises_durability);
-    expect_text(report, "VIOLATED durability +at 2.000000 s, message web.1/\\d+, queue orders", true);
+    expect_text(report, "VIOLATED +durability +at 2.000000 s, message web.1/\\d+, queue orders", true);
     expect_text(report, "message web.1/\\d+ in orders is lost", true);
     expect_text(report, "published app|in cache is lost", false);
 }
@@ -128,7 +127,7 @@ static void a_torn_end_is_told_before_its_consequences(void **state)
                                         "producers: {web: {queue: orders, rate: 200/s}}\n"
                                         "faults: [{every: 500ms, power-off: n1, restart: 100ms}]",
                                         torn_ends_stay);
-    expect_text(report, "(?s)failed\n  VIOLATED recovery.*verdict  VIOLATED", true);
+    expect_text(report, "(?s)first failure\n  VIOLATED +recovery.*verdict  VIOLATED", true);
 }
 
 static int step_that_fails_once(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs)

@@ -1,4 +1,4 @@
-/* A comparison of variants, and the functions that report it. */
+/* A comparison of variants. */
 #ifndef CRASHQ_COMPARE_H
 #define CRASHQ_COMPARE_H
 
@@ -15,7 +15,7 @@ struct comparing {
     struct comparison *comparison;
 };
 
-void compare_table(const struct comparing *comparing, const struct request *request, const char *file);
-char *compare_json(const struct comparing *comparing, int status); /* free it with g_free() */
+/* Free it with g_free(). */
+char *compare_json(const struct comparing *comparing, const struct request *request, int status);
 
 #endif

@@ -1,12 +1,6 @@
-#include "commands/terminal/violation.h"
+#include "commands/experiment/violation.h"
 
-#include <stdio.h>
-
-#include "commands/trace/door.h"
 #include "models/base/units.h"
-
-#define STORY_INDENT 4
-#define STORY_EVENTS 16 /* of a story without a message */
 
 /* A path quotes a name with unusual characters. */
 static const struct witness *queue_witness(const struct measures *measures, const char *queue, const char *measure)
@@ -54,9 +48,8 @@ char *violation_subject(const struct world_shape *shape, const struct message *s
     GString *text = g_string_new(NULL);
     if (subject_has_client(shape, subject)) {
         const struct shape_actor *client = &shape->actors[subject->producer];
-        g_autofree char *name = message_name(shape, subject);
         if (subject->sequence != 0)
-            g_string_printf(text, "message %s", name);
+            g_string_printf(text, "message %s/%" G_GUINT64_FORMAT, client->name, subject->sequence);
         else
             g_string_printf(text, "%s %s", client->kind == CLIENT_PRODUCER ? "producer" : "consumer", client->name);
     }
@@ -66,40 +59,19 @@ char *violation_subject(const struct world_shape *shape, const struct message *s
     return g_string_free(text, FALSE);
 }
 
-struct teller {
-    struct trace trace;
-    enum property property;
-    bool of_message, ended;
-};
-
-static void teller_add(void *context, const struct event *event)
+const struct witness *report_witness(const struct experiment *experiment, const struct expectation_result *result)
 {
-    struct teller *teller = context;
-    bool breaks = event->kind == EVENT_BROKEN && event->value == teller->property;
-    bool other = event->kind == EVENT_LOST ? teller->property != PROPERTY_DURABILITY && !teller->of_message
-                                           : event->kind == EVENT_BROKEN && !breaks && !teller->of_message;
-    if (teller->ended || other)
-        return;
-    if (!teller->of_message && teller->trace.events->len == STORY_EVENTS)
-        g_array_remove_index(teller->trace.events, 0);
-    g_array_append_val(teller->trace.events, *event);
-    teller->ended = breaks && !teller->of_message;
+    const struct run_result *first = experiment->results->pdata[0];
+    if (result->verdict != EXPECTATION_FAILED || result->expectation->over != EXPECT_EVERY_RUN)
+        return NULL;
+    const struct run_result *run = experiment->results->pdata[result->seed - first->seed];
+    return measures_witness(run->measures, result->expectation->path);
 }
 
-void violation_print_story(const struct scenario *scenario, guint64 seed, enum property property,
-                           const struct message *subject)
+char *report_message(const struct experiment *experiment, const struct message *message)
 {
-    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
-    g_autoptr(GArray) events = g_array_new(FALSE, FALSE, sizeof(struct event));
-    struct teller teller = {.trace = {.shape = shape, .events = events}, .property = property};
-    struct trace_filter filter = {.queue = subject->route < scenario->queue_count ? subject->route + 1U : 0};
-    teller.of_message = subject->sequence != 0 && subject_has_client(shape, subject) &&
-                        shape->actors[subject->producer].kind == CLIENT_PRODUCER;
-    filter.scope = teller.of_message ? TRACE_MESSAGE : TRACE_CLUSTER;
-    if (teller.of_message)
-        filter.message = *subject;
-    g_free(trace_play(&(struct trace_source){.shape = shape, .seed = seed}, &filter,
-                      &(struct trace_listener){.event = teller_add, .context = &teller}));
-    trace_print(&teller.trace, STORY_INDENT);
-    shape_free(shape);
+    if (message->sequence == 0 || message->producer >= experiment->shape->actor_count)
+        return NULL;
+    return g_strdup_printf("%s/%" G_GUINT64_FORMAT, experiment->shape->actors[message->producer].name,
+                           message->sequence);
 }

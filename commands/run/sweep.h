@@ -18,7 +18,8 @@ struct sweep {
     guint expected;
 };
 
-void sweep_table(const struct sweep *sweep);
+/* Runs the sweep, tells its result, and writes it. Returns the exit status. */
+int sweep_run(struct sweep *sweep, const char *directory);
 char *sweep_json(const struct sweep *sweep, int status); /* free it with g_free() */
 
 #endif

@@ -1,0 +1,185 @@
+#include "analysis/report/outcomes.h"
+
+#include <math.h>
+
+#include "models/oracle/oracle.h"
+
+static enum case_outcome expectation_outcome(struct json_object *expectation)
+{
+    return field_is(expectation, "held", "true")     ? CASE_PASSED
+           : field_is(expectation, "tested", "true") ? CASE_FAILED
+                                                     : CASE_UNDECIDED;
+}
+
+/* Earlier releases stored only the number. The text of an expectation begins with its measure. An expectation about a
+ * list may count entries, so it gets no unit. */
+static char *actual_words(struct json_object *expectation)
+{
+    const char *text = field_text(expectation, "text");
+    const struct measure_row *row = NULL;
+    g_autofree char *written = g_strndup(text, strcspn(text, " :")), *problem = NULL;
+    g_autofree char *path = measure_find(written, &row, &problem);
+    bool single = path != NULL && row != NULL && measure_list(row) == MEASURE_ONE;
+    return value_words_precise(single ? row->unit : MEASURE_NUMBER, field_number(expectation, "actual"));
+}
+
+/* "got 15 (seed 1)" */
+static char *expectation_got(struct json_object *expectation)
+{
+    const char *seed = field_text(expectation, "seed");
+    g_autofree char *got =
+        field(expectation, "got") != NULL ? g_strdup(field_text(expectation, "got")) : actual_words(expectation);
+    return *seed != '\0' ? g_strdup_printf("got %s (seed %s)", got, seed) : g_strconcat("got ", got, NULL);
+}
+
+const char *property_meaning(const char *name)
+{
+    for (enum property property = 0; property < PROPERTY_COUNT; property++)
+        if (g_str_equal(property_name(property), name))
+            return property_description(property);
+    return "";
+}
+
+char *run_failures(struct json_object *run)
+{
+    GString *text = g_string_new(NULL);
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(run, "broken", i)) != NULL; i++)
+        if (field_is(item, "violation", "true"))
+            g_string_append_printf(text, "The promised property %s broke in seed %s. ", field_text(item, "property"),
+                                   field_text(item, "seed"));
+    for (guint i = 0; (item = field_item(run, "expectations", i)) != NULL; i++) {
+        g_autofree char *got = expectation_got(item);
+        if (expectation_outcome(item) == CASE_FAILED)
+            g_string_append_printf(text, "The expectation '%s' failed: %s. ", field_text(item, "text"), got);
+    }
+    return g_strchomp(g_string_free(text, FALSE));
+}
+
+/* "in 2 of 30 runs, first in seed 4, at 10.000625 s, message web.1/1988, queue orders (3 breaches)" */
+static char *breach_words(struct json_object *result, struct json_object *broken)
+{
+    static const char *const subjects[] = {"message", "producer", "consumer", "queue"};
+    GString *text = g_string_new(NULL);
+    if (field_number(result, "runs") > 1 && field(broken, "in_runs") != NULL)
+        g_string_printf(text, ", in %s of %s runs, first in seed %s", field_text(broken, "in_runs"),
+                        field_text(result, "runs"), field_text(broken, "seed"));
+    else if (field_number(result, "runs") > 1)
+        g_string_printf(text, ", in seed %s", field_text(broken, "seed"));
+    if (!isnan(field_number(broken, "at")))
+        g_string_append_printf(text, ", at " EVENT_MOMENT, field_number(broken, "at"));
+    for (size_t i = 0; i < G_N_ELEMENTS(subjects); i++)
+        if (field(broken, subjects[i]) != NULL)
+            g_string_append_printf(text, ", %s %s", subjects[i], field_text(broken, subjects[i]));
+    g_string_erase(text, 0, (gssize)MIN(text->len, strlen(", ")));
+    if (field_number(broken, "breaches") > 1)
+        g_string_append_printf(text, " (%s breaches)", field_text(broken, "breaches"));
+    return g_string_free(text, FALSE);
+}
+
+static void broken_fill(struct page_table *table, struct json_object *result, bool violations)
+{
+    struct json_object *broken;
+    for (guint i = 0; (broken = field_item(result, "broken", i)) != NULL; i++) {
+        if (field_is(broken, "violation", "true") != violations)
+            continue;
+        cell_add(table, violations ? "VIOLATED" : "finding");
+        cell_add(table, field_text(broken, "property"));
+        cell_take(table, breach_words(result, broken));
+        cell_add(table, property_meaning(field_text(broken, "property")));
+        row_mark(table, true);
+    }
+}
+
+void failure_table_add(const struct subject *subject)
+{
+    struct json_object *expectation;
+    struct page_table *table = chapter_table(subject->chapter, "Broken promises and failed expectations.",
+                                             "k:outcome|k:condition|t:first failure|d:definition");
+    broken_fill(table, subject->result, true);
+    for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
+        if (expectation_outcome(expectation) != CASE_FAILED)
+            continue;
+        const char *message = field_text(field_item(expectation, "messages", 0), "");
+        double at = field_number(expectation, "at");
+        g_autofree char *got = expectation_got(expectation);
+        cell_add(table, "FAILED");
+        cell_add(table, field_text(expectation, "text"));
+        cell_take(table, isnan(at) ? g_strdup(got)
+                                   : g_strdup_printf("%s, see %s%s" EVENT_MOMENT, got, message,
+                                                     *message != '\0' ? " at " : "", at));
+        cell_add(table, "a condition under 'expect' in the scenario");
+        row_mark(table, true);
+    }
+}
+
+void findings_add(const struct subject *subject)
+{
+    broken_fill(chapter_table(subject->chapter, "Findings: broken properties that this configuration does not promise.",
+                              "k:outcome|k:property|t:first breach|d:definition"),
+                subject->result, false);
+}
+
+void expectations_add(const struct subject *subject)
+{
+    static const char *const words[] = {
+        [CASE_PASSED] = "held", [CASE_FAILED] = "failed", [CASE_UNDECIDED] = "untested"};
+    struct page_table *table =
+        chapter_table(subject->chapter, "Expectations that did not fail.", "k:outcome|t:expectation|t:value");
+    struct json_object *expectation;
+    for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
+        enum case_outcome outcome = expectation_outcome(expectation);
+        g_autofree char *got = expectation_got(expectation), *message = g_strconcat(words[outcome], ", ", got, NULL);
+        chapter_case(subject->chapter, outcome, message, "expect %s", field_text(expectation, "text"));
+        if (outcome == CASE_FAILED)
+            continue;
+        cell_add(table, words[outcome]);
+        cell_add(table, field_text(expectation, "text"));
+        cell_add(table, got);
+        row_mark(table, outcome != CASE_PASSED);
+    }
+}
+
+/* A run lists it in `broken`, and a check in `traces`. A check of format 1 has only its verdict. */
+static bool property_is_violated(struct json_object *result, struct json_object *property)
+{
+    const char *list = field(result, "broken") != NULL ? "broken" : "traces";
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(result, list, i)) != NULL; i++)
+        if (field_is(item, "property", field_text(property, "name")) && field_is(item, "violation", "true"))
+            return true;
+    return field(result, list) == NULL && field_is(result, "verdict", "violated") &&
+           field_is(property, "promised", "true") && field_is(property, "broken", "true");
+}
+
+void properties_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *property;
+    bool of_one = field_is(result, "summary.lists_of_one_run", "true");
+    g_autoptr(GString) untested = g_string_new(NULL);
+    struct page_table *table = chapter_table(subject->chapter,
+                                             of_one ? "Promised and held in the stored run, with the number of tests."
+                                                    : "Promised and held, with the number of tests.",
+                                             "k:property|n:tests|d:definition");
+    table->folds = true;
+    for (guint i = 0; (property = field_item(result, "properties", i)) != NULL; i++) {
+        const char *name = field_text(property, "name");
+        struct json_object *tests =
+            field(result, "summary") != NULL ? field(field(result, "summary.tests"), name) : field(property, "steps");
+        bool violated = property_is_violated(result, property), tested = field_number(tests, "") > 0;
+        if (!field_is(property, "promised", "true") && !violated)
+            continue;
+        g_autofree char *message = g_strconcat(violated ? "violated: " : "untested: ", property_meaning(name), NULL);
+        enum case_outcome outcome = violated ? CASE_FAILED : tested ? CASE_PASSED : CASE_SKIPPED;
+        chapter_case(subject->chapter, outcome, message, "property %s", name);
+        if (outcome == CASE_SKIPPED)
+            g_string_append_printf(untested, "%s%s", untested->len > 0 ? ", " : "", name);
+        if (outcome != CASE_PASSED)
+            continue;
+        cell_add(table, name);
+        cell_add(table, field_text(tests, ""));
+        cell_add(table, property_meaning(name));
+    }
+    if (untested->len > 0)
+        chapter_add(subject->chapter, BLOCK_TEXT, "Promised, but not tested: %s.", untested->str);
+}

@@ -1,0 +1,20 @@
+/* The outcomes of expectations and properties, as statements, tables and test cases. */
+#ifndef CRASHQ_OUTCOMES_H
+#define CRASHQ_OUTCOMES_H
+
+#include "analysis/report/chapters.h"
+
+/* The broken promises and failed expectations of a run or a variant in sentences; "" if there are none. The caller
+ * frees the text. */
+char *run_failures(struct json_object *run);
+/* The same as a table, with the time and the message of each failure. */
+void failure_table_add(const struct subject *subject);
+/* The properties of a run that broke although the configuration does not promise them. */
+void findings_add(const struct subject *subject);
+/* The test cases of the expectations, and a table of those that did not fail. */
+void expectations_add(const struct subject *subject);
+/* The test cases of the properties of a run or a check, and those that held or were not tested. */
+void properties_add(const struct subject *subject);
+const char *property_meaning(const char *name);
+
+#endif

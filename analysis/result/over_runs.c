@@ -1,0 +1,47 @@
+#include "analysis/result/over_runs.h"
+
+#include <math.h>
+
+#include "analysis/result/json.h"
+
+void over_runs_add(struct over_runs *over, guint64 seed, double value)
+{
+    over->runs++;
+    if (isnan(value))
+        return;
+    if (over->measured == 0 || value > over->most) {
+        over->most = value;
+        over->seed = seed;
+    }
+    over->least = over->measured == 0 || value < over->least ? value : over->least;
+    over->measured++;
+    over->hits += value > 0;
+    over->sum += value;
+}
+
+bool over_runs_differ(const struct over_runs *over)
+{
+    return over->measured > 0 && (over->measured < over->runs || over->least < over->most);
+}
+
+double over_runs_mean(const struct over_runs *over)
+{
+    if (over->measured == 0 || over->measured < over->runs)
+        return NAN;
+    return over->least < over->most ? over->sum / over->runs : over->most;
+}
+
+void over_runs_json(struct json *json, const char *key, const struct over_runs *over)
+{
+    gboolean one_line = json->one_line;
+    json_open(json, key, '{');
+    json->one_line = TRUE;
+    json_unsigned(json, "measured", (guint64)over->measured);
+    json_unsigned(json, "above_zero", (guint64)over->hits);
+    json_number(json, "sum", over->sum);
+    json_number(json, "least", over->least);
+    json_number(json, "most", over->most);
+    json_unsigned(json, "most_in_seed", over->seed);
+    json_close(json, '}');
+    json->one_line = one_line;
+}
