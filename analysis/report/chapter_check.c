@@ -207,9 +207,10 @@ static void rounds_add(const struct subject *subject)
     /* The round without faults is never listed as covered, so the first one that is missing has a fault. */
     double faults = field_number(round, "faults");
     faults = faults == 0 && !field_is(result, "bounds.faults", "0") ? 1 : faults;
-    g_autofree char *words = round != NULL ? round_words(result, round, faults, NULL) : g_strdup("the search");
-    chapter_labelled(subject->chapter, BLOCK_ANSWER, "unfinished", "%s (reason: %s)", words,
-                     field_text(result, "truncated_by"));
+    g_autofree char *words = round != NULL ? round_words(result, round, faults, NULL) : NULL;
+    chapter_labelled(subject->chapter, BLOCK_ANSWER, "unfinished", "the search ended early (reason: %s)%s%s",
+                     field_text(result, "truncated_by"), words != NULL ? ", in the round for " : "",
+                     words != NULL ? words : "");
 }
 
 static void bounds_add(const struct subject *subject)
