@@ -211,7 +211,7 @@ static int check_scenario(struct scenario *scenario, const struct world_shape *s
     int stored = check_publish(&checked, request, directory), status = exit_worst(check_status(&checked), stored);
     g_autofree char *json = checked_json(&checked, TRUE);
     if (request->output.json)
-        fputs(json, stdout);
+        cli_print(json);
     else
         check_print(&checked, json, stored == EXIT_HELD ? directory : NULL);
     check_result_clear(&checked.result);

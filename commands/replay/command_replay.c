@@ -24,7 +24,7 @@ static int replay_file(const char *file, const struct replay_options *options)
         status = replay_status(&replay);
         g_autofree char *json = replay_json(&replay);
         if (options->json)
-            fputs(json, stdout);
+            cli_print(json);
         else
             chapter_print(chapter_of_json(json, (struct page_wishes){0}));
     }

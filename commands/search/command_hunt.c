@@ -111,7 +111,7 @@ static int hunt_in_directory(struct hunt *hunt, const struct request *request)
             return EXIT_IO;
     g_autofree char *json = hunt_json(hunt);
     if (request->output.json)
-        fputs(json, stdout);
+        cli_print(json);
     else
         hunt_print(hunt, json, runs_per_s);
     return cli_interrupted() ? EXIT_INTERRUPTED : hunt_status(hunt);

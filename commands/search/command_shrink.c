@@ -46,7 +46,7 @@ static int shrink_scenario(const struct scenario *scenario, guint64 seed, const 
     g_autofree char *text = cli_interrupted() ? tree_yaml_short(shrunk->tree)
                                               : shrunk_write(shrunk, scenario->file, &request->output, directory);
     if (text != NULL)
-        fputs(text, stdout);
+        cli_print(text);
     if (text != NULL && !cli_interrupted() && !request->output.quiet)
         cli_say(stderr, "written  %s. See also: crashq trace %s\n", directory, directory);
     shrunk_free(shrunk);

@@ -253,7 +253,7 @@ static void stretch_print(const struct stretch *stretch)
 {
     const struct study *study = stretch->study;
     if (study->request->output.json) {
-        fputs(stretch->description.json, stdout);
+        cli_print(stretch->description.json);
         return;
     }
     const struct shard_options *shards = &study->request->shards;
