@@ -110,6 +110,7 @@ void chapter_of_hunt(struct subject *subject)
             reduced_add(subject, cause, causes->len);
     }
     answers_add(subject, failed, undecided, causes);
+    idle_answer_add(subject);
     marks_add(subject);
     bool fixed = subject_has(subject, "fixed.yaml");
     GString *line = command_begin(subject, "hunt", subject_variant(subject));

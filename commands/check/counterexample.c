@@ -168,10 +168,11 @@ static void steps_json(struct json *json, const struct world_shape *shape, struc
 {
     bool failed = trace->property == PROPERTY_COUNT; /* the last action cannot be executed */
     g_autoptr(GArray) all = effects_of(shape, world, trace, trace->length - (failed ? 1 : 0));
+    guint settled = MIN(trace->settled, trace->length - 1);
     json_open(json, "steps", '[');
-    if (trace->settled > 0)
-        step_json(json, "start", 1, trace->settled, "the nodes and clients start and connect");
-    for (guint first = trace->settled, last; first < all->len; first = last + 1) {
+    if (settled > 0)
+        step_json(json, "start", 1, settled, "the nodes and clients start and connect");
+    for (guint first = settled, last; first < all->len; first = last + 1) {
         last = MAX(election_end(all, first), first);
         step_json(json, last > first ? "election" : "action", first + 1, last + 1, effects_at(all, last)->text->str);
     }

@@ -3,7 +3,6 @@
 #include "analysis/result/json.h"
 #include "commands/experiment/door.h"
 #include "commands/replay/replay.h"
-#include "commands/terminal/door.h"
 #include "models/base/units.h"
 
 int replay_status(const struct replay *replay)

@@ -8,7 +8,6 @@
 #include "commands/folder/door.h"
 #include "commands/search/door.h"
 #include "commands/shards/door.h"
-#include "commands/terminal/door.h"
 #include "models/base/digest.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -87,8 +86,6 @@ static void hunt_print(const struct hunt *hunt, const char *json, double runs_pe
                      reduced != NULL ? ", with a short scenario for each cause" : "");
     next_add(chapter, hunt, reduced);
     chapter_print(chapter);
-    if (hunt->risk != NULL)
-        at_risk_print_counted(hunt->shape->scenario, hunt->risk);
 }
 
 /* ---- the command ---- */

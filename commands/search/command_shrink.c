@@ -7,7 +7,6 @@
 #include "commands/folder/door.h"
 #include "commands/replay/door.h"
 #include "commands/search/door.h"
-#include "commands/terminal/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 

@@ -5,7 +5,6 @@
 #include "analysis/measures/timeline.h"
 #include "analysis/story/door.h"
 #include "commands/search/explicit_faults.h"
-#include "commands/terminal/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
 

@@ -110,6 +110,7 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
     }
     json_close(json, ']');
     json_close(json, '}');
+    risk_json(json, scenario, risk);
 }
 
 char *hunt_json(const struct hunt *hunt)
