@@ -56,11 +56,4 @@ static inline uint32_t bitset_next(const uint64_t *set, uint32_t limit, uint32_t
     return limit > 64 ? bitset_next_word(set, limit, word + 1) : BITSET_NONE;
 }
 
-/* The same, but starts again at 0 behind the last member. */
-static inline uint32_t bitset_next_in_turn(const uint64_t *set, uint32_t limit, uint32_t from)
-{
-    uint32_t next = bitset_next(set, limit, from);
-    return next == BITSET_NONE && from > 0 ? bitset_next(set, limit, 0) : next;
-}
-
 #endif

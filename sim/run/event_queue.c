@@ -168,16 +168,3 @@ void event_queue_foreach(const struct event_queue *queue, void (*visit)(void *, 
         if (slot_at(queue, slot)->key > SLOT_MASK)
             visit(context, &slot_at(queue, slot)->due);
 }
-
-void event_queue_copy(struct event_queue *to, const struct event_queue *from)
-{
-    to->sequence = from->sequence;
-    to->live = from->live;
-    to->free_slot = from->free_slot;
-    to->now_ns = from->now_ns;
-    to->beyond_ns = from->beyond_ns;
-    to->near_count = from->near_count;
-    memcpy(to->near, from->near, from->near_count * sizeof *to->near);
-    vector_copy(&to->slots, &from->slots);
-    radix_heap_copy(&to->far, &from->far);
-}

@@ -57,6 +57,5 @@ int64_t event_queue_next_ns(const struct event_queue *queue);
 /* Calls `visit` for every pending event, in no particular order. */
 void event_queue_foreach(const struct event_queue *queue, void (*visit)(void *context, const struct due *due),
                          void *context);
-void event_queue_copy(struct event_queue *to, const struct event_queue *from); /* `to` must be initialised */
 
 #endif

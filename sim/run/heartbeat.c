@@ -58,6 +58,8 @@ static event_handle heartbeat_push(struct simulator *sim, enum due_kind kind, co
 
 /* ---- an end opens ---- */
 
+/* For the `opening`th time that the end opens (from 0): the time until the detector's first check (1 ns to an
+ * interval), or until its first heartbeat if it does not check at intervals. */
 static int64_t detector_phase_ns(const struct simulator *sim, const struct due *due, uint64_t opening)
 {
     const struct detector_config *detector = heartbeat_detector(sim, due);
@@ -66,12 +68,6 @@ static int64_t detector_phase_ns(const struct simulator *sim, const struct due *
     uint64_t index = (uint64_t)heartbeat_owner(due) << 32 | opening;
     uint64_t bits = draw_keyed(sim->options.seed, DRAW_DETECTOR, identity, index);
     return 1 + (int64_t)draw_below(bits, (uint64_t)(check_ns > 0 ? check_ns : detector->interval_ns));
-}
-
-int64_t heartbeat_phase_ns(const struct simulator *sim, uint32_t connection, unsigned end, uint64_t opening)
-{
-    struct due first = heartbeat_due(sim, connection, end, 0);
-    return detector_phase_ns(sim, &first, opening);
 }
 
 /* Whether this is a client whose timers start again with each frame, as in librabbitmq. */

@@ -28,14 +28,6 @@ void radix_heap_free(struct radix_heap *heap)
     vector_free(&heap->chunks);
 }
 
-void radix_heap_copy(struct radix_heap *to, const struct radix_heap *from)
-{
-    struct vector chunks = to->chunks;
-    *to = *from;
-    to->chunks = chunks;
-    vector_copy(&to->chunks, &from->chunks);
-}
-
 static uint64_t biased(int64_t time_ns)
 {
     return (uint64_t)time_ns ^ BIAS;

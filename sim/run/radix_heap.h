@@ -44,7 +44,6 @@ struct radix_heap {
 
 void radix_heap_init(struct radix_heap *heap);
 void radix_heap_free(struct radix_heap *heap);
-void radix_heap_copy(struct radix_heap *to, const struct radix_heap *from); /* `to` must be initialised */
 /* Sets the base of an empty heap: no entry may be earlier than `time_ns`. */
 void radix_heap_rebase(struct radix_heap *heap, int64_t time_ns);
 int64_t radix_heap_base(const struct radix_heap *heap);

@@ -102,21 +102,6 @@ static void host_slots_free(struct host_slot *host_slots, uint32_t actors)
     }
 }
 
-static void vector_duplicate(struct vector *to, const struct vector *from)
-{
-    vector_init(to, from->item_bytes);
-    vector_copy(to, from);
-}
-
-/* Gives `to`, a plain copy of `from`, its own vectors. */
-static void host_slots_separate(struct host_slot *to, const struct host_slot *from, uint32_t actors)
-{
-    for (uint32_t actor = 0; actor < actors; actor++) {
-        vector_duplicate(&to[actor].waiting, &from[actor].waiting);
-        vector_duplicate(&to[actor].cpu_queue, &from[actor].cpu_queue);
-    }
-}
-
 static void simulator_boot(struct simulator *sim)
 {
     for (uint32_t actor = 0; actor < sim->shape->actor_count; actor++) {
@@ -447,72 +432,4 @@ const char *simulator_failure(const struct simulator *sim)
 const struct host_failure *simulator_check(const struct simulator *sim)
 {
     return sim->status == SIMULATOR_BROKEN ? &sim->check : NULL;
-}
-
-/* ---- snapshots ---- */
-
-struct simulator_snapshot {
-    uint64_t bytes, range_bytes;
-    uint64_t seed;
-    uint32_t actors;
-    bool untimed_inputs;
-    struct world_snapshot *world;
-    struct event_queue queue;
-    struct vector targets;
-    unsigned char *range;         /* a copy of struct simulator and its arrays */
-    struct host_slot *host_slots; /* in that copy */
-};
-
-struct simulator_snapshot *simulator_snapshot(const struct simulator *sim)
-{
-    uint32_t actors = sim->shape->actor_count;
-    uint64_t bytes = rounded(sizeof(struct simulator_snapshot)) + sim->range_bytes;
-    struct simulator_snapshot *snapshot = host_reserve(bytes);
-    snapshot->bytes = bytes;
-    snapshot->range_bytes = sim->range_bytes;
-    snapshot->actors = actors;
-    snapshot->seed = sim->options.seed;
-    snapshot->untimed_inputs = sim->options.untimed_inputs;
-    snapshot->range = (unsigned char *)snapshot + rounded(sizeof *snapshot);
-    snapshot->host_slots = (void *)(snapshot->range + ((const char *)sim->host_slots - (const char *)sim));
-    memcpy(snapshot->range, sim, sim->range_bytes);
-    host_slots_separate(snapshot->host_slots, sim->host_slots, actors);
-    snapshot->world = world_snapshot(sim->world);
-    event_queue_init(&snapshot->queue);
-    event_queue_copy(&snapshot->queue, &sim->queue);
-    vector_duplicate(&snapshot->targets, &sim->targets);
-    return snapshot;
-}
-
-void simulator_restore(struct simulator *sim, const struct simulator_snapshot *snapshot)
-{
-    CHECK(snapshot->range_bytes == sim->range_bytes && snapshot->actors == sim->shape->actor_count);
-    struct simulator own = *sim; /* the members that are not restored: memory, world, listeners */
-    host_slots_free(sim->host_slots, snapshot->actors);
-    memcpy(sim, snapshot->range, sim->range_bytes);
-    sim->shape = own.shape;
-    sim->scenario = own.scenario;
-    sim->options = own.options;
-    sim->options.seed = snapshot->seed;
-    sim->options.untimed_inputs = snapshot->untimed_inputs;
-    sim->world = own.world;
-    sim->tables = own.tables;
-    sim->queue = own.queue;
-    sim->targets = own.targets;
-    range_lay_out(sim);
-    host_slots_separate(sim->host_slots, snapshot->host_slots, snapshot->actors);
-    world_restore(sim->world, snapshot->world);
-    event_queue_copy(&sim->queue, &snapshot->queue);
-    vector_copy(&sim->targets, &snapshot->targets);
-}
-
-void simulator_snapshot_free(struct simulator_snapshot *snapshot)
-{
-    if (snapshot == NULL)
-        return;
-    vector_free(&snapshot->targets);
-    host_slots_free(snapshot->host_slots, snapshot->actors);
-    event_queue_free(&snapshot->queue);
-    world_snapshot_free(snapshot->world);
-    host_release(snapshot, snapshot->bytes);
 }

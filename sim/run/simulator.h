@@ -55,12 +55,4 @@ const struct world *simulator_world(const struct simulator *sim);
 const char *simulator_failure(const struct simulator *sim);              /* the limit that was reached; NULL: none */
 const struct host_failure *simulator_check(const struct simulator *sim); /* the CHECK that failed; NULL: none */
 
-/* A copy of the complete state, including the world, the seed and the pending events. A restored simulator continues
- * exactly as the original, and may be another one with an equal shape. Only its listeners (sink, applied) stay its own.
- * The copy stays in memory and has no defined format. */
-struct simulator_snapshot;
-struct simulator_snapshot *simulator_snapshot(const struct simulator *sim);
-void simulator_restore(struct simulator *sim, const struct simulator_snapshot *snapshot);
-void simulator_snapshot_free(struct simulator_snapshot *snapshot);
-
 #endif

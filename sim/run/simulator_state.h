@@ -193,9 +193,6 @@ void network_transmit(struct simulator *sim, const struct due *token, uint64_t i
 
 /* heartbeat.c */
 void heartbeat_opened(struct simulator *sim, uint32_t connection, unsigned end); /* that end is open from now on */
-/* The phase of a detector whose end opened the `opening`th time (from 0): the time until its first check (1 ns to an
- * interval), or until its first heartbeat if it does not check at intervals. */
-int64_t heartbeat_phase_ns(const struct simulator *sim, uint32_t connection, unsigned end, uint64_t opening);
 void heartbeat_send(struct simulator *sim, const struct due *due);
 void heartbeat_check(struct simulator *sim, const struct due *due);
 void heartbeat_arrive(struct simulator *sim, const struct due *due);

@@ -39,17 +39,6 @@ void vector_double(struct vector *vector)
     vector_grow(vector, vector->capacity == 0 ? FIRST_BYTES / vector->item_bytes : vector->capacity * 2);
 }
 
-void vector_copy(struct vector *to, const struct vector *from)
-{
-    CHECK(to->item_bytes == from->item_bytes);
-    to->count = 0;
-    if (from->count > to->capacity)
-        vector_grow(to, from->capacity);
-    if (from->count > 0)
-        memcpy(to->items, from->items, from->count * from->item_bytes);
-    to->count = from->count;
-}
-
 void vector_remove(struct vector *vector, uint64_t index, uint64_t count)
 {
     CHECK(index <= vector->count && count <= vector->count - index);

@@ -14,7 +14,6 @@ struct vector {
 void vector_init(struct vector *vector, uint32_t item_bytes);
 void vector_free(struct vector *vector);
 void vector_double(struct vector *vector); /* for vector_push */
-void vector_copy(struct vector *to, const struct vector *from); /* `to` must be initialised */
 void vector_remove(struct vector *vector, uint64_t index, uint64_t count); /* moves the later items down */
 static inline void *vector_at(const struct vector *vector, uint64_t index)
 {

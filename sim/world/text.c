@@ -20,15 +20,6 @@ void text_put_number(struct text_writer *writer, uint64_t number)
     text_put(writer, at);
 }
 
-bool text_take(struct text_reader *reader, const char *text)
-{
-    size_t length = strlen(text);
-    if (strncmp(reader->at, text, length) != 0)
-        return false;
-    reader->at += length;
-    return true;
-}
-
 static bool text_ends_word(char c)
 {
     return c == '\0' || c == ' ';

@@ -18,7 +18,6 @@ struct text_reader {
 };
 /* Each function moves behind the text that it accepts. If the text does not match, it returns false and does not
  * move. */
-bool text_take(struct text_reader *reader, const char *text);
 bool text_take_word(struct text_reader *reader,
                     const char *word); /* `word`, followed by a blank (skipped too) or the end */
 bool text_take_number(struct text_reader *reader, uint64_t max, uint64_t *ret_number);

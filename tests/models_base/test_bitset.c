@@ -39,8 +39,6 @@ static void a_set_agrees_with_a_table_of_flags(void **state)
             uint32_t next = flags_next(in, limit, from);
             assert_int_equal(bitset_has(set, member), present);
             assert_int_equal(bitset_next(set, limit, from), next);
-            assert_int_equal(bitset_next_in_turn(set, limit, from),
-                             next == BITSET_NONE ? flags_next(in, limit, 0) : next);
         }
     }
 }

@@ -36,19 +36,4 @@ static inline int is_empty(struct event_queue *queue)
     return !event_queue_pop(queue, NS_NEVER, &at_ns, &due) && queue->live == 0;
 }
 
-/* Removes an event from both queues and checks that they are equal. Returns false if both queues are empty. */
-static inline int pop_alike(struct event_queue *a, struct event_queue *b, int64_t until_ns, int64_t *ret_time_ns)
-{
-    int64_t time_a, time_b;
-    struct due due_a, due_b;
-    bool got = event_queue_pop(a, until_ns, &time_a, &due_a);
-    assert_int_equal(event_queue_pop(b, until_ns, &time_b, &due_b), got);
-    if (!got)
-        return 0;
-    assert_int_equal(time_a, time_b);
-    assert_memory_equal(&due_a, &due_b, sizeof due_a);
-    *ret_time_ns = time_a;
-    return 1;
-}
-
 #endif

@@ -1,6 +1,6 @@
 /* Failure detectors that count heartbeats, in a run. One idle producer is connected to n1. Heartbeats leave every 100
  * ms and take 200 us. */
-#include "sim/run/simulator_state.h"
+#include "tests/sim_run/phases.h"
 #include "tests/sim_run/runs.h"
 
 #define CRASH_NS (10 * S)
@@ -125,7 +125,7 @@ static int64_t heartbeat_after_crash_ns(void)
     struct run *run = watched_by(DETECTOR_PHI);
     run->small.scenario.client_detector.interval_ns = S;
     run_until(run, S);
-    int64_t arrives_ns = 200 * US + heartbeat_phase_ns(run->sim, 0, 1, 0) + 200 * US;
+    int64_t arrives_ns = 200 * US + first_phase_ns(run->sim, 1) + 200 * US;
     run_free(run);
     return CRASH_NS + arrives_ns % S;
 }

@@ -177,6 +177,20 @@ static void a_seed_gives_its_fingerprint_and_no_other(void **state)
     (void)state;
 }
 
+static void a_run_in_steps_is_the_run_in_one(void **state)
+{
+    (void)state;
+    struct run *reference = lively_new(3), *run = lively_new(3);
+    run_to_the_end(reference);
+    run_begin(run);
+    for (int64_t until_ns = 0; simulator_run(run->sim, until_ns, 7) == SIMULATOR_RUNNING; until_ns += 10 * US)
+        continue;
+    assert_int_equal(run->count, reference->count);
+    assert_memory_equal(simulator_totals(run->sim), simulator_totals(reference->sim), sizeof(struct history_totals));
+    run_free(reference);
+    run_free(run);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -188,6 +202,7 @@ int main(void)
         ON_A_RUN(another_attempt_meets_another_latency),
         ON_A_RUN(both_slots_of_a_pair_draw_from_one_link),
         cmocka_unit_test(a_seed_gives_its_fingerprint_and_no_other),
+        cmocka_unit_test(a_run_in_steps_is_the_run_in_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -175,23 +175,6 @@ static void an_event_that_is_never_due_is_the_last(void **state)
     assert_int_equal(popped_at(queue, NS_NEVER), 2);
 }
 
-static void a_copy_goes_on_as_the_original_would(void **state)
-{
-    struct event_queue *queue = *state, copy;
-    event_queue_init(&copy);
-    for (uint64_t size = 10; size <= 1000; size *= 10) {
-        for (uint64_t i = 0; i < size; i++)
-            push(queue, queue->now_ns + (int64_t)(i * 7919 % 101), i);
-        popped_at(queue, queue->now_ns); /* so that a heap is partly processed */
-        event_queue_copy(&copy, queue);
-        assert_int_equal(push(&copy, queue->now_ns + 50, 7), push(queue, queue->now_ns + 50, 7));
-        int64_t time_ns;
-        while (pop_alike(queue, &copy, NS_NEVER, &time_ns))
-            continue;
-    }
-    event_queue_free(&copy);
-}
-
 static void visit_one(void *context, const struct due *due)
 {
     *(uint64_t *)context += due->value;
@@ -245,7 +228,6 @@ int main(void)
         ON_A_QUEUE(ties_keep_their_order_when_what_is_near_spills_over),
         ON_A_QUEUE(looking_in_vain_leaves_room_for_what_is_due_before),
         ON_A_QUEUE(an_event_that_is_never_due_is_the_last),
-        ON_A_QUEUE(a_copy_goes_on_as_the_original_would),
         ON_A_QUEUE(every_live_event_is_visited_once),
         ON_A_QUEUE(an_event_before_the_one_popped_last_is_a_bug),
     };

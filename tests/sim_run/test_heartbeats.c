@@ -2,7 +2,7 @@
  *
  * One idle producer is connected to n1. The end of n1 is open from 0.2 ms on, the end of the producer from 0.4 ms on.
  * Both have a time-out of one second, with different phases. */
-#include "sim/run/simulator_state.h"
+#include "tests/sim_run/phases.h"
 #include "tests/sim_run/runs.h"
 
 static int watched(void **state)
@@ -28,7 +28,7 @@ static int64_t opened_ns(unsigned end)
 /* The first check of an end at this time or later. */
 static int64_t next_check_ns(const struct run *run, unsigned end, int64_t time_ns)
 {
-    int64_t check_ns = opened_ns(end) + heartbeat_phase_ns(run->sim, 0, end, 0);
+    int64_t check_ns = opened_ns(end) + first_phase_ns(run->sim, end);
     while (check_ns < time_ns)
         check_ns += S;
     return check_ns;
@@ -37,7 +37,7 @@ static int64_t next_check_ns(const struct run *run, unsigned end, int64_t time_n
 /* The arrival time of the last heartbeat from an end that arrives before this time. */
 static int64_t last_heartbeat_ns(const struct run *run, unsigned of, int64_t before_ns)
 {
-    int64_t arrives_ns = opened_ns(of) + heartbeat_phase_ns(run->sim, 0, of, 0) % (S / 2) + 200 * US;
+    int64_t arrives_ns = opened_ns(of) + first_phase_ns(run->sim, of) % (S / 2) + 200 * US;
     while (arrives_ns + S / 2 < before_ns)
         arrives_ns += S / 2;
     return arrives_ns;
