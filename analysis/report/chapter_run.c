@@ -1,7 +1,6 @@
-/* The chapter of `crashq run`, `shrink` and `live`. */
+/* The chapter of `crashq run`, `shrink`, `live` and `serve`. */
 #include <math.h>
 
-#include "analysis/measures/agreement.h"
 #include "analysis/report/parts.h"
 #include "analysis/report/run_answers.h"
 
@@ -19,7 +18,7 @@ static void answers_add(const struct subject *subject)
 {
     struct json_object *result = subject->result;
     g_autofree char *failures = run_failures(result);
-    answers_copy(subject, "program.failures", "The program failed: ");
+    program_failures_add(subject);
     if (*failures != '\0')
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s", failures);
     if (field_number(result, "runs") > summary_runs(result))
@@ -32,50 +31,7 @@ static void answers_add(const struct subject *subject)
     if (summary_over(result, "messages.dead_letters_lost").hits == 0)
         idle_answer_add(subject);
     precision_answer_add(subject);
-    answers_copy(subject, "program.notes", "Note: ");
-}
-
-/* ---- a real broker ---- */
-
-static char *spread_cell(struct json_object *row, const char *side)
-{
-    struct json_object *spread = field(row, side);
-    struct interval range = {.centre = field_number(spread, "median"),
-                             .low = field_number(spread, "low"),
-                             .high = field_number(spread, "high")};
-    return interval_words(field_text(row, "measure"), range, false);
-}
-
-static void prediction_add(const struct subject *subject, struct json_object *live)
-{
-    struct chapter *chapter = subject->chapter;
-    struct json_object *row;
-    guint agreeing = 0, zeros = 0, count = field_count(live, "comparison");
-    chapter_add(chapter, BLOCK_SECTION, "Predicted beside measured");
-    figure_add(subject, (struct figure_wish){.kind = "live", .lead = "Simulation and real broker.", .wide = true});
-    struct page_table *table =
-        chapter_table(chapter, "Medians, with the range of 5 to 95 % of the simulated seeds and that of all real runs.",
-                      "k:queue|t:measure|n:predicted|n:measured|k:outcome");
-    for (guint i = 0; (row = field_item(live, "comparison", i)) != NULL; i++) {
-        if (field_number(row, "predicted.high") == 0 && field_number(row, "measured.high") == 0) {
-            zeros++;
-            continue;
-        }
-        agreeing += field_is(row, "verdict", "agrees");
-        cell_add(table, field_text(row, "queue"));
-        cell_take(table, measure_name(field_text(row, "measure")));
-        cell_take(table, spread_cell(row, "predicted"));
-        cell_take(table, spread_cell(row, "measured"));
-        cell_add(table, field_text(row, "verdict"));
-        row_mark(table, !field_is(row, "verdict", "agrees"));
-    }
-    chapter_add(chapter, BLOCK_NOTE, "They agree if %s. All further sections are measured.", AGREEMENT_RULE);
-    chapter_add(chapter, BLOCK_ANSWER, "The simulation agrees with %s %s in %u of %u values; %u more are 0 in both.",
-                field_text(live, "broker"), field_text(live, "version"), agreeing, count - zeros, zeros);
-    if (field_number(live, "machine.busy_runs") > 0)
-        chapter_add(chapter, BLOCK_ANSWER, "The machine was too busy for exact times in %s of %s runs.",
-                    field_text(live, "machine.busy_runs"), field_text(live, "runs"));
-    answers_copy(subject, "live.notes", "Note: ");
+    program_notes_add(subject);
 }
 
 static GString *run_command(const struct subject *subject, struct json_object *live)
@@ -104,7 +60,7 @@ void chapter_of_run(struct subject *subject)
         origin_add(subject, "fingerprint %s", field_text(result, "fingerprint"));
     answers_add(subject);
     if (live != NULL)
-        prediction_add(subject, live);
+        prediction_add(subject);
     g_autofree char *failures = run_failures(result);
     if (*failures != '\0') {
         chapter_add(subject->chapter, BLOCK_SECTION, "Failures");
@@ -114,11 +70,15 @@ void chapter_of_run(struct subject *subject)
         retell->live(subject);
     else if (retell != NULL)
         retell->run(subject, "");
-    outage_tables_add(subject);
-    measure_tables_add(subject);
+    if (field(result, "program") == NULL || field_number(result, "messages.attempted") > 0) {
+        outage_tables_add(subject);
+        measure_tables_add(subject);
+    }
     chapter_add(subject->chapter, BLOCK_SECTION, "Expectations and properties");
     findings_add(subject);
     properties_add(subject);
     expectations_add(subject);
     repeat_add(subject, run_command(subject, live));
+    if (live != NULL)
+        live_commands_add(subject);
 }

@@ -166,6 +166,8 @@ void chapter_of_tuning(struct subject *subject)
         answers_copy(subject, "tune.conclusion", "");
     else
         conclusion_add(subject, winner, path);
+    if (field(subject->result, "idle") != NULL)
+        idle_answer_add(subject);
     if (winner != NULL)
         winner_add(subject, winner, path);
     candidates_add(subject, path);

@@ -41,6 +41,8 @@ struct chapter *chapter_read(const char *directory, struct page_wishes wishes, i
 struct chapter *chapter_of_json(const char *json, struct page_wishes wishes);
 /* Shard `number` of `shards` has `runs` of `whole` runs. */
 struct chapter *chapter_of_shard(const char *scenario, guint number, guint shards, guint64 runs, guint64 whole);
+/* The same for `crashq live --against`, whose JSON has only the member `live`. */
+struct chapter *chapter_of_prediction(const char *json);
 
 /* ---- for the kinds of results ---- */
 

@@ -33,4 +33,11 @@ void idle_answer_add(const struct subject *subject);
 /* One statement for each different `evidence` in a list of variants or points. */
 void evidence_answers_add(const struct subject *subject, const char *list);
 
+/* chapter_live.c: the prediction beside the measurement; the commands that show more of wishes.directory. */
+void prediction_add(const struct subject *subject);
+void live_commands_add(const struct subject *subject);
+/* chapter_serve.c: the verdict on a real program, and the other things that it did. Nothing without a program. */
+void program_failures_add(const struct subject *subject);
+void program_notes_add(const struct subject *subject);
+
 #endif

@@ -71,8 +71,6 @@ void conduct_free(struct conduct *conduct);
 void conduct_judge(struct conduct *conduct);
 /* The first remark of this weight; NULL: there is none, or no conduct. */
 const struct remark *conduct_remark(const struct conduct *conduct, enum remark_weight weight);
-/* The remarks up to this weight, in lines. The caller frees the text. */
-char *conduct_text(const struct conduct *conduct, enum remark_weight lightest);
 /* Writes the member `program`, unless there is no conduct. */
 void conduct_json(struct json *json, const struct conduct *conduct);
 

@@ -7,7 +7,7 @@
 
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
-#include "analysis/text/text_value.h"
+#include "analysis/story/door.h"
 #include "commands/experiment/conduct.h"
 #include "models/base/units.h"
 
@@ -53,8 +53,6 @@ static const struct deed_row {
                       "messages have the body of another one and no message-id",
                       "With a message-id, crashq can tell exactly which ones were sent again."},
 };
-
-static const char *const weight_words[] = {"FAILED", "undecided", "note"};
 
 static double seconds(int64_t ns)
 {
@@ -103,11 +101,11 @@ static void deed_tell(struct conduct *conduct, enum deed deed)
     GString *text = g_string_new(NULL);
     g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->count, count->count == 1 ? row->one : row->many,
                     count->count == 1 ? "" : "first: ");
-    if (count->first.sequence != 0)
-        g_string_append_printf(text, "%s/%" G_GUINT64_FORMAT, conduct->shape->actors[count->first.producer].name,
-                               count->first.sequence);
+    g_autofree char *example = count->first.sequence != 0 ? message_name(conduct->shape, &count->first) : NULL;
+    if (example != NULL)
+        g_string_append(text, example);
     else
-        g_string_append_printf(text, "at %.3f s of %.3f s", seconds(count->first_ns),
+        g_string_append_printf(text, "at " MOMENT " of " MOMENT, seconds(count->first_ns),
                                seconds(scenario->guest->end.time_ns));
     if (count->first.route < scenario->queue_count)
         g_string_append_printf(text, ", queue %s", scenario->queues[count->first.route].name);
@@ -119,8 +117,7 @@ static void deed_tell(struct conduct *conduct, enum deed deed)
 
 static void absence_tell(struct conduct *conduct, const struct absence *absence, const char *verb)
 {
-    char longest[24];
-    text_seconds(seconds(absence->longest_ns), longest);
+    g_autofree char *longest = value_words(MEASURE_SECONDS, seconds(absence->longest_ns));
     if (absence->returns == 1)
         remark_add(conduct, REMARK_NOTE, g_strdup_printf("the program %s after %s", verb, longest));
     else if (absence->returns > 1)
@@ -137,7 +134,7 @@ static void end_tell(struct conduct *conduct)
         remark_add(conduct, REMARK_FAILED, g_strdup_printf("the command ended with status %u", end->status));
     if (end->how == GUEST_OUTLASTED)
         remark_add(conduct, REMARK_NOTE,
-                   g_strdup_printf("the scenario ended the run at %.3f s", seconds(end->time_ns)));
+                   g_strdup_printf("the scenario ended the run at " MOMENT, seconds(end->time_ns)));
     if (end->how == GUEST_TOO_LONG)
         remark_add(
             conduct, REMARK_UNDECIDED,
@@ -183,21 +180,7 @@ const struct remark *conduct_remark(const struct conduct *conduct, enum remark_w
     return NULL;
 }
 
-/* ---- text and JSON ---- */
-
-char *conduct_text(const struct conduct *conduct, enum remark_weight lightest)
-{
-    GString *text = g_string_new(NULL);
-    for (guint i = 0; i < conduct->remarks->len; i++) {
-        const struct remark *remark = &g_array_index(conduct->remarks, struct remark, i);
-        if (remark->weight > lightest)
-            break;
-        g_string_append_printf(text, "  %-10s%s\n", weight_words[remark->weight], remark->text);
-        if (remark->remedy != NULL)
-            g_string_append_printf(text, "  %-10s%s\n", "", remark->remedy);
-    }
-    return g_string_free(text, FALSE);
-}
+/* ---- JSON ---- */
 
 static void absence_json(struct json *json, const char *key, const struct absence *absence)
 {
@@ -225,10 +208,14 @@ void conduct_json(struct json *json, const struct conduct *conduct)
     if (conduct == NULL)
         return;
     const struct guest_end *end = &conduct->shape->scenario->guest->end;
+    const struct remark *failure = conduct_remark(conduct, REMARK_FAILED);
+    g_autofree char *example =
+        failure != NULL && failure->example.sequence != 0 ? message_name(conduct->shape, &failure->example) : NULL;
     json_open(json, "program", '{');
     remarks_json(json, "failures", conduct, REMARK_FAILED);
     remarks_json(json, "undecided", conduct, REMARK_UNDECIDED);
     remarks_json(json, "notes", conduct, REMARK_NOTE);
+    json_string(json, "first_lost", example);
     json_string(json, "ended_by", served_endings[end->how]);
     json_number(json, "ended_at", seconds(end->time_ns));
     json_number(json, "status", end->how == GUEST_EXITED ? (double)end->status : NAN);

@@ -1,10 +1,10 @@
 /* crashq live: runs a scenario on a real broker, and prints the prediction beside the measurement. */
 #include "analysis/measures/timeline.h"
+#include "analysis/report/door.h"
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
 #include "commands/live/door.h"
-#include "commands/terminal/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 
@@ -69,11 +69,11 @@ static int runs_report(struct live_runs *runs, const struct request *request, co
     g_autofree char *problem = prediction_read(&prediction, experiment->scenario, measurement), *vacuous = NULL;
     g_assert(problem == NULL);
     prediction_simulate(&prediction, request);
-    char *json = live_report_json(runs, &prediction);
+    char *json = live_json(runs, &prediction);
     if (request->output.json)
         fputs(json, stdout);
     else
-        live_report_print(runs, &prediction, directory);
+        chapter_print(chapter_of_json(json, (struct page_wishes){.directory = directory}));
     prediction_clear(&prediction);
     result_timeline_csv(timeline, experiment, experiment_telling_run(experiment));
     result_faults_csv(faults, experiment, experiment_telling_run(experiment));
@@ -132,9 +132,8 @@ static int live_measure(struct live_runs *runs, const struct request *request)
         return EXIT_IO;
     if (!complete)
         cli_say(stderr, "crashq: the logs of the nodes are in %s\n", directory);
-    g_autofree char *quoted = text_shell_quoted(directory), *shown = text_escaped(directory, "");
     if (measured && !request->output.json)
-        printf("written  %s\nfigure   crashq plot %s -o live.svg\n", shown, quoted);
+        cli_say(stdout, "written  %s\n", directory);
     return complete ? status : EXIT_IO;
 }
 
@@ -158,12 +157,6 @@ static int live_start(const struct scenario *scenario, const struct live_options
     return status;
 }
 
-static void comparison_print_json(const struct prediction *prediction)
-{
-    g_autofree char *text = prediction_json(prediction, NULL);
-    fputs(text, stdout);
-}
-
 static int live_compare(const struct scenario *scenario, const struct live_options *options)
 {
     const struct request *request = &options->request;
@@ -185,7 +178,11 @@ static int live_compare(const struct scenario *scenario, const struct live_optio
         status = EXIT_HELD;
         prediction.scenario = profiled != NULL ? profiled : scenario;
         prediction_simulate(&prediction, request);
-        (request->output.json ? comparison_print_json : prediction_print)(&prediction);
+        g_autofree char *json = prediction_json(&prediction, NULL);
+        if (request->output.json)
+            fputs(json, stdout);
+        else
+            chapter_print(chapter_of_prediction(json));
     }
     prediction_clear(&prediction);
     scenario_free(profiled);

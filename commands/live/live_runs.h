@@ -1,4 +1,4 @@
-/* Real runs of a scenario, one after the other, as an experiment; and their report. */
+/* Real runs of a scenario, one after the other, as an experiment. */
 #ifndef CRASHQ_LIVE_RUNS_H
 #define CRASHQ_LIVE_RUNS_H
 
@@ -23,9 +23,7 @@ void live_runs_add_file(struct live_runs *runs, char *name, char *text);
 /* Runs until one fails or is interrupted, and judges the finished ones. False: an error was printed. */
 bool live_runs_perform(struct live_runs *runs, const struct request *request);
 
-/* live_report.c. At least one run has finished. */
-void live_report_print(const struct live_runs *runs, const struct prediction *prediction, const char *directory);
-/* The text of result.json, which the caller frees. */
-char *live_report_json(const struct live_runs *runs, const struct prediction *prediction);
+/* The text of result.json, which the caller frees. At least one run has finished. */
+char *live_json(const struct live_runs *runs, const struct prediction *prediction);
 
 #endif

@@ -4,10 +4,7 @@
 
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
-#include "analysis/text/text_value.h"
-#include "commands/terminal/door.h"
 #include "sim/scenario/profile.h"
-#include "sim/scenario/text_file.h"
 
 #define SEEDS 200
 #define TAIL 0.05
@@ -216,69 +213,6 @@ static const char *row_verdict(const struct prediction_row *row)
 static const char *profile_name(const struct prediction *prediction)
 {
     return prediction->scenario->profile != NULL ? prediction->scenario->profile->name : PROFILE_NONE;
-}
-
-/* ---- text ---- */
-
-static void spread_print(const struct spread *spread, enum measure_unit unit)
-{
-    int digits = unit != MEASURE_SECONDS ? spread->median != round(spread->median)
-                 : spread->median < 1    ? 3
-                 : spread->median < 10   ? 2
-                                         : 1;
-    g_autoptr(GString) text = g_string_new("-");
-    if (!isnan(spread->median))
-        g_string_printf(text, "%.*f%s", digits, spread->median, unit == MEASURE_SECONDS ? " s" : "");
-    if (spread->high - spread->low >= pow(10, -digits))
-        g_string_append_printf(text, " (%.*f to %.*f)", digits, spread->low, digits, spread->high);
-    printf("%-26s ", text->str);
-}
-
-static void machine_print(const struct prediction *prediction)
-{
-    char latency[24], fsync[24];
-    text_seconds(machine_value(prediction, "latency"), latency);
-    text_seconds(machine_value(prediction, "fsync"), fsync);
-    printf("From the measured machine, the prediction takes only: network.latency %s, cluster.disk.fsync %s", latency,
-           fsync);
-    if (machine_has_boots(prediction))
-        printf(",\n  cluster.boot-time %.2f to %.2f s", machine_value(prediction, "boot_min"),
-               machine_value(prediction, "boot_max"));
-    printf(".\n");
-    if (machine_value(prediction, "busy_runs") > 0)
-        printf("WARNING: the machine was too busy for exact times in %.0f of %.0f runs (processors up to %.0f %% busy, "
-               "timers up to %.0f ms late).\n",
-               machine_value(prediction, "busy_runs"), field_number(prediction->measured, "runs"),
-               100 * machine_value(prediction, "busy_share"), 1000 * machine_value(prediction, "late_max"));
-}
-
-void prediction_print(const struct prediction *prediction)
-{
-    struct json_object *measured = prediction->measured;
-    double runs = field_number(measured, "runs");
-    g_autofree char *broker = g_strdup_printf("%s %s", field_text(measured, "broker"), field_text(measured, "version"));
-    g_autofree char *shown = text_escaped(broker, "");
-    bool several = prediction->scenario->queue_count > 1;
-    printf("%s\nmedians of %u simulated seeds, and of %.0f run%s on %s\n\n%-33s %-26s measured%s\n",
-           prediction->scenario->name, prediction->seeds, runs, runs > 1 ? "s" : "", shown, "", "predicted (5 to 95 %)",
-           runs > 1 ? " (range)" : "");
-    for (guint i = 0, queue = G_MAXUINT; i < prediction->rows->len; i++) {
-        const struct prediction_row *row = row_at(prediction, i);
-        if (several && row->measured.high == 0 && row->predicted.high == 0)
-            continue;
-        if (row->queue != queue)
-            printf("%s\n", prediction->scenario->queues[row->queue].name);
-        queue = row->queue;
-        printf("  %-31s ", row->measure->title);
-        spread_print(&row->predicted, row->measure->unit);
-        spread_print(&row->measured, row->measure->unit);
-        printf("%s\n", row_verdict(row));
-    }
-    printf("\n%sAgrees: %s.\n", several ? "Counts that are 0 on both sides are left out.\n" : "", AGREEMENT_RULE);
-    printf("The prediction has 'profile: %s'.\n", profile_name(prediction));
-    machine_print(prediction);
-    if (prediction->stopped > 0)
-        printf("WARNING: %u simulated seeds stopped early; 'crashq run' tells why.\n", prediction->stopped);
 }
 
 /* ---- JSON ---- */

@@ -33,7 +33,6 @@ char *prediction_read(struct prediction *prediction, const struct scenario *scen
 void prediction_simulate(struct prediction *prediction, const struct request *request);
 void prediction_clear(struct prediction *prediction);
 
-void prediction_print(const struct prediction *prediction);
 /* A JSON text with the object `live`. `notes` can be NULL. The caller frees it. */
 char *prediction_json(const struct prediction *prediction, const GPtrArray *notes);
 

@@ -6,13 +6,11 @@
 #include <glib/gstdio.h>
 
 #include "analysis/result/door.h"
-#include "analysis/story/door.h"
 #include "commands/cli/door.h"
+#include "commands/experiment/door.h"
 #include "commands/folder/door.h"
 #include "commands/serve/door.h"
-#include "commands/terminal/door.h"
 #include "commands/trace/door.h"
-#include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
 
 struct serve_options {
@@ -80,43 +78,15 @@ static char *directory_choose(const struct request *request, const struct scenar
 
 /* ---- after the run ---- */
 
-static void conduct_print(const struct experiment *experiment, const struct run_result *result)
-{
-    const struct conduct *conduct = result->conduct;
-    g_autofree char *remarks = conduct_text(conduct, REMARK_NOTE);
-    const struct remark *failure = conduct_remark(conduct, REMARK_FAILED);
-    printf("\nprogram  connections: %" G_GUINT64_FORMAT ", messages published: %" G_GUINT64_FORMAT
-           ", sent again: %" G_GUINT64_FORMAT ", deliveries: %" G_GUINT64_FORMAT "\n%s",
-           conduct->connections, conduct->messages, conduct->sent_again, conduct->deliveries, remarks);
-    if (failure == NULL || failure->example.sequence == 0)
-        return;
-    struct trace *trace = trace_message(experiment->scenario, result->seed, &failure->example);
-    printf("\nthe first lost message\n");
-    trace_print(trace, 2);
-    trace_free(trace);
-}
-
 static int result_print(const struct experiment *experiment, const struct request *request)
 {
-    const struct run_result *result = experiment->results->pdata[0];
-    g_autofree char *vacuous = NULL;
+    g_autofree char *json = report_json(experiment, experiment->results->pdata[0], FALSE), *vacuous = NULL;
     int status = experiment_status(experiment, &vacuous);
-    if (request->output.json) {
-        g_autofree char *json = report_json(experiment, result, FALSE);
+    struct page_wishes wishes = {.retell = &failure_reteller, .scenario = experiment->scenario};
+    if (request->output.json)
         fputs(json, stdout);
-    } else if (!request->output.quiet || status != EXIT_HELD) {
-        g_autofree char *failed = g_ascii_strup(status_verdict(status), -1);
-        g_autofree char *evidence = evidence_text(experiment->scenario);
-        if (result_value(result, "messages.attempted") > 0 || run_violated(experiment, result) != 0 ||
-            experiment->expectations->len > 0) {
-            putchar('\n');
-            report_table(experiment, request, NULL);
-        }
-        conduct_print(experiment, result);
-        bool reason = vacuous != NULL && status != EXIT_VIOLATED;
-        printf("\nverdict  %s%s%s\nevidence %s\n", status == EXIT_HELD ? "held" : failed, reason ? ": " : "",
-               reason ? vacuous : "", evidence);
-    }
+    else if (!request->output.quiet || status != EXIT_HELD)
+        chapter_print(chapter_of_json(json, wishes));
     return status;
 }
 

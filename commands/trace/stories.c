@@ -78,7 +78,7 @@ void story_add(const struct subject *subject, const struct trace_source *source,
                 field_text(subject->result, "seed"));
 }
 
-/* `failure` is an entry of `broken` or of `expectations`. */
+/* `failure` is an entry of `broken` or of `expectations`, or a whole result. */
 static void failure_story_add(const struct subject *subject, const struct scenario *scenario,
                               struct json_object *failure, const char *name)
 {
@@ -118,6 +118,10 @@ bool failure_stories_add(const struct subject *subject, const struct scenario *s
             chapter_add(subject->chapter, BLOCK_SECTION, "Why '%s' failed%s", field_text(failure, "text"), of);
         failure_story_add(subject, scenario, failure, field_text(field_item(failure, "messages", 0), ""));
         loss_told = loss_told || of_loss;
+    }
+    if (field(subject->result, "program.first_lost") != NULL) {
+        chapter_add(subject->chapter, BLOCK_SECTION, "The first message that the program lost");
+        failure_story_add(subject, scenario, subject->result, field_text(subject->result, "program.first_lost"));
     }
     return loss_told;
 }

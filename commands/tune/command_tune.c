@@ -2,7 +2,6 @@
 #include "analysis/report/door.h"
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
-#include "commands/terminal/door.h"
 #include "commands/tune/door.h"
 #include "sim/scenario/load.h"
 
@@ -44,8 +43,6 @@ static void tune_print(const struct tune *tune, const char *json, const char *di
         chapter_labelled(chapter, BLOCK_CODE, "winner", "%s", winner);
     if (directory != NULL)
         chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
-    if (tune->winner != NULL)
-        at_risk_print(tune->confirmed);
     chapter_print(chapter);
 }
 

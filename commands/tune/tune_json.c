@@ -182,6 +182,8 @@ static char *tune_json_with(const struct tune *tune, char **conclusion)
         json_winner(&json, tune);
     else
         json_string(&json, "winner", NULL);
+    if (tune->winner != NULL)
+        idle_json(&json, tune->confirmed);
     json_contenders(&json, tune);
     json_close(&json, '}');
     g_string_append_c(json.text, '\n');

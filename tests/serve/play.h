@@ -10,10 +10,10 @@
 
 #include <cmocka.h>
 
+#include "analysis/report/door.h"
 #include "analysis/result/door.h"
 #include "commands/experiment/door.h"
 #include "commands/serve/stage.h"
-#include "commands/terminal/door.h"
 #include "models/base/units.h"
 #include "models/broker/exchange.h"
 #include "sim/scenario/load.h"
@@ -197,7 +197,7 @@ static inline int play_end(struct play *play, enum guest_ending how)
     g_ptr_array_add(play->experiment->results, play->result);
     experiment_judge(play->experiment);
     if (play->result->failure != NULL || run_violated(play->experiment, play->result) != 0) {
-        report_table(play->experiment, &(struct request){0}, NULL);
+        chapter_print(chapter_of_json(report_json(play->experiment, play->result, FALSE), (struct page_wishes){0}));
         fail_msg("%s", play->yaml);
     }
     assert_true(digest_equal(live->guest->fingerprint, play->scenario->guest->fingerprint));

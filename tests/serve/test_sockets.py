@@ -81,7 +81,7 @@ def first_body(channel, queue):
 
 
 def without_numbers(text):
-    return re.sub(r" *[0-9][0-9.]*( [mu]?s)?", "#", text)
+    return re.sub(r" *[0-9][0-9.]*( [mµ]?s\b)?", "#", text)
 
 
 @pytest.mark.parametrize("program, status", [("naive.py", 1), ("careful.py", 0)])
@@ -91,6 +91,9 @@ def test_the_programs_of_the_manual_get_their_verdicts(program, status):
     shown = re.search(rf"-- python3 {program}\n(.*?)```", MANUAL.read_text(), re.S)[1]
     for line in set(shown.splitlines()) - {"..."}:
         assert without_numbers(line) in without_numbers(done.stdout + done.stderr)
+    told = crashq("report", "out/latest", "--as=text").stdout
+    assert told.split("\nverdict")[0] in done.stdout
+    assert ("The story of message program.1/" in told) == (status == 1)
     result = stored("out/latest")
     assert result["program"]["lost_without_confirms"] == result["messages"]["missing"]
     assert (result["messages"]["consumed"] == 250) == (status == 0)

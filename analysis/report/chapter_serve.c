@@ -1,0 +1,29 @@
+/* The verdict on the real program of `crashq serve`: the member `program` of a result. */
+#include "analysis/report/parts.h"
+
+void program_failures_add(const struct subject *subject)
+{
+    struct json_object *program = field(subject->result, "program");
+    struct json_object *failure = field_item(program, "failures", 0), *undecided = field_item(program, "undecided", 0);
+    if (program == NULL)
+        return;
+    answers_copy(subject, "program.failures", "The program FAILED: ");
+    answers_copy(subject, "program.undecided", "Undecided: ");
+    enum case_outcome outcome = failure != NULL ? CASE_FAILED : undecided != NULL ? CASE_UNDECIDED : CASE_PASSED;
+    if (outcome != CASE_PASSED || field_number(program, "connections") > 0)
+        chapter_case(subject->chapter, outcome, field_text(failure != NULL ? failure : undecided, ""),
+                     "the program copes");
+}
+
+void program_notes_add(const struct subject *subject)
+{
+    struct json_object *program = field(subject->result, "program");
+    double connections = field_number(program, "connections"), messages = field_number(program, "messages");
+    double deliveries = field_number(program, "deliveries");
+    if (connections > 0)
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "The program opened %.0f connection%s, published %.0f message%s, sent %s again, and got %.0f %s.",
+                    connections, plural_ending(connections), messages, plural_ending(messages),
+                    field_text(program, "sent_again"), deliveries, deliveries == 1 ? "delivery" : "deliveries");
+    answers_copy(subject, "program.notes", "Note: ");
+}
