@@ -59,13 +59,14 @@ static guint grids_add(const struct swept_chapter *sweep, const char *path, bool
 {
     guint across = across_count(sweep), keys = sweep->parameters->len - (across > 1), lines = 0;
     guint columns = MAX(across, sweep->variants->len), step = across > 1 ? 1 : sweep->settings;
+    guint most = columns > COLUMNS_MAX ? COLUMNS_MAX - 1 : COLUMNS_MAX;
     g_autofree char *name = measure_name(path);
     g_autofree char *caption = across > 1 ? g_strdup_printf("%s, with a column for each value of %s.", path,
                                                             (const char *)sweep->parameters->pdata[keys])
                                           : g_strconcat(path, ".", NULL);
-    for (guint first = 0; first < columns; first += COLUMNS_MAX) {
+    for (guint first = 0; first < columns; first += most) {
         struct page_table *table = chapter_table(sweep->subject->chapter, caption, "");
-        guint end = MIN(first + COLUMNS_MAX, columns);
+        guint end = MIN(first + most, columns);
         chapter_last(sweep->subject->chapter)->detail = detail;
         for (guint i = 0; i < keys; i++)
             column_add(table, 'k', sweep->parameters->pdata[i]);
