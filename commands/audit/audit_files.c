@@ -134,12 +134,8 @@ static void json_problems(struct json *json, const struct audit *audit)
 
 char *audit_json(const struct audit *audit)
 {
-    struct json json = {.text = g_string_new(NULL)};
-    json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", CRASHQ_FORMAT);
-    json_string(&json, "crashq", CRASHQ_VERSION);
+    struct json json = json_result(audit->scenario->name);
     json_string(&json, "command", "audit");
-    json_string(&json, "scenario", audit->scenario->name);
     json_string(&json, "profile", audit->scenario->profile != NULL ? audit->scenario->profile->name : NULL);
     json_string(&json, "broker", audit->scenario->profile != NULL ? audit->scenario->profile->title : NULL);
     json_unsigned(&json, "nodes", audit->scenario->node_count);
@@ -152,8 +148,7 @@ char *audit_json(const struct audit *audit)
     json_risks(&json, audit);
     json_problems(&json, audit);
     json_texts(&json, "notes", audit->notes);
-    json_close(&json, '}');
-    return g_string_free(json.text, FALSE);
+    return json_finish(&json);
 }
 
 /* Takes ownership of `tree`. */

@@ -18,13 +18,13 @@ static int audit_finish(struct audit *audit, const struct audit_options *options
     if (!result_directory_usable(directory))
         return EXIT_IO;
     if (!audit_run(audit)) {
-        fprintf(stderr, "crashq: interrupted before all failures were simulated: there is no result\n");
+        cli_say(stderr, "crashq: interrupted before all failures were simulated: there is no result\n");
         return EXIT_INTERRUPTED;
     }
     g_autofree char *json = audit_json(audit);
     bool written = audit_write(audit, json, directory);
     if (options->request.output.json) {
-        fputs(json, stdout);
+        cli_print(json);
     } else {
         struct chapter *chapter =
             chapter_of_json(json, (struct page_wishes){.all = options->all, .directory = directory});
@@ -100,7 +100,7 @@ static int audit_main(const void *parsed)
     const struct request *request = &options->request;
     int status = EXIT_USAGE;
     if (request->input.files->len != 1)
-        fprintf(stderr, "crashq: audit takes one scenario or definitions file. Try: crashq audit definitions.json\n");
+        cli_say(stderr, "crashq: audit takes one scenario or definitions file. Try: crashq audit definitions.json\n");
     else if (result_directory_available(request))
         status = audit_file(options);
     return status;

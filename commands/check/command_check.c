@@ -247,7 +247,7 @@ static int check_main(const void *parsed)
     const struct request *request = &options->request;
     int status = EXIT_USAGE;
     if (request->input.files->len != 1)
-        fprintf(stderr, "crashq: check takes one scenario. Try: crashq check scenarios/check/no-fsync.yaml\n");
+        cli_say(stderr, "crashq: check takes one scenario. Try: crashq check scenarios/check/no-fsync.yaml\n");
     else if (result_directory_available(request))
         status = check_file(request->input.files->pdata[0], options);
     return status;

@@ -267,7 +267,7 @@ static void pool_watch(void *context, guint64 done, gboolean interrupted)
     progress_show(&pool->progress, done, pool->runs, text);
     if (interrupted && !pool_may_cut(pool) && !pool->progress.quiet) {
         progress_end(&pool->progress);
-        fprintf(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
+        cli_say(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
     }
 }
 
@@ -302,7 +302,7 @@ static guint64 pool_collect_results(struct pool *pool)
 static void pool_report_no_result(const struct pool *pool)
 {
     if (pool_may_cut(pool))
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: interrupted: seed %" G_GUINT64_FORMAT
                 " stopped after %.3f simulated seconds, without a result\n",
                 pool->seed, (double)pool->cut_ns / (double)NS_PER_S);

@@ -164,7 +164,7 @@ GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const s
         resume->slurm_directory = g_strdup(directory);
     GPtrArray *experiments = experiments_run_precisely(scenarios, seed, request, journal);
     if (cli_interrupted() && !request->output.quiet && (request->seeds.runs > 1 || scenarios->len > 1))
-        fprintf(stderr, "crashq: to continue, repeat the command with --resume\n");
+        cli_say(stderr, "crashq: to continue, repeat the command with --resume\n");
     if (experiments == NULL) {
         *ret_status = EXIT_INTERRUPTED;
         return NULL;

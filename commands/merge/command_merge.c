@@ -27,7 +27,7 @@ static int merge_main(const void *parsed)
     int status = EXIT_USAGE;
     g_autoptr(GPtrArray) shards = NULL;
     if (request->input.files->len == 0)
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: merge takes the directories that --shard wrote. Try: crashq merge shards/* --out result\n");
     else
         shards = gather_shards(request->input.files, &status);

@@ -40,7 +40,7 @@ static int describe_main(const void *parsed)
         if (g_str_equal(options->files->pdata[0], topics[i].name))
             topic = &topics[i];
     if (topic == NULL) {
-        fprintf(stderr, "crashq: describe needs one topic: man, completion or schema\n");
+        cli_say(stderr, "crashq: describe needs one topic: man, completion or schema\n");
         return EXIT_USAGE;
     }
     topic->print();

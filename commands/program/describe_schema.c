@@ -144,5 +144,5 @@ void describe_schema(void)
         definition_write(&json, place);
     json_close(&json, '}');
     json_close(&json, '}');
-    puts(g_strchomp(text->str));
+    cli_print(text->str);
 }

@@ -40,7 +40,7 @@ static int replay_main(const void *parsed)
     const struct replay_options *options = parsed;
     int status = EXIT_HELD;
     if (options->files->len == 0) {
-        fprintf(stderr, "crashq: replay needs a results directory or its repro.yaml. Try: crashq replay out/latest\n");
+        cli_say(stderr, "crashq: replay needs a results directory or its repro.yaml. Try: crashq replay out/latest\n");
         status = EXIT_USAGE;
     }
     for (guint i = 0; i < options->files->len && !cli_interrupted(); i++)

@@ -138,7 +138,7 @@ static int replay_search(struct replay *replay, const struct world_shape *shape,
     replay_clear(replay);
     *replay = again;
     if (cli_interrupted()) {
-        fprintf(stderr, "crashq: the search for new actions was interrupted\n");
+        cli_say(stderr, "crashq: the search for new actions was interrupted\n");
         return EXIT_INTERRUPTED;
     }
     if (replay->search.actions != NULL)

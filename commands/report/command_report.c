@@ -92,11 +92,11 @@ static int report_write(const struct report_options *options)
     if (!format->write(text, chapters))
         return EXIT_IO;
     if (file == NULL)
-        fputs(text->str, stdout);
+        cli_print(text->str);
     else if (!figure_files_write(&(struct figure_file){file, text->str, text->len}, 1))
         return EXIT_IO;
     else if (!options->quiet)
-        cli_say(stdout, "written  %s\n", file);
+        cli_print_line("written  %s", file);
     return EXIT_HELD;
 }
 

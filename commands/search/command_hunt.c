@@ -200,7 +200,7 @@ static int hunt_perform(const struct hunt_options *options)
 {
     const struct request *request = &options->request;
     if (request->input.files->len > 1 || (request->input.files->len == 0 && !options->swarm))
-        fprintf(stderr, "crashq: hunt takes one scenario, or draws its own. Try: crashq hunt --swarm --for 60s\n");
+        cli_say(stderr, "crashq: hunt takes one scenario, or draws its own. Try: crashq hunt --swarm --for 60s\n");
     else if (result_directory_available(request))
         return options->swarm ? hunt_fixed_keys(options) : hunt_file(options);
     return EXIT_USAGE;

@@ -39,7 +39,7 @@ static int shrink_scenario(const struct scenario *scenario, guint64 seed, const 
 {
     struct shrunk *shrunk = shrink_run(scenario, seed, TRUE, request->jobs, request->output.quiet);
     if (shrunk == NULL && !cli_interrupted())
-        fprintf(stderr, "crashq: this run breaks neither a property nor an expectation: there is nothing to shrink\n");
+        cli_say(stderr, "crashq: this run breaks neither a property nor an expectation: there is nothing to shrink\n");
     if (shrunk == NULL)
         return EXIT_USAGE;
     g_autofree char *text = cli_interrupted() ? tree_yaml_short(shrunk->tree)
@@ -85,17 +85,17 @@ static int shrink_main(const void *parsed)
     int status = EXIT_USAGE;
     struct repro *repro = NULL;
     if (request->input.files->len != 1)
-        fprintf(stderr, "crashq: shrink takes one result. Try: crashq shrink out/latest\n");
+        cli_say(stderr, "crashq: shrink takes one result. Try: crashq shrink out/latest\n");
     else if (result_directory_available(request))
         repro = repro_load(request->input.files->pdata[0], &status);
     if (repro != NULL && repro->served) {
-        fprintf(stderr, "crashq: a result of 'crashq serve' cannot be shrunk, because the program would answer other "
+        cli_say(stderr, "crashq: a result of 'crashq serve' cannot be shrunk, because the program would answer other "
                         "faults differently. 'crashq trace' shows its events\n");
         status = EXIT_USAGE;
     } else if (repro != NULL && repro->scheduler == REPRO_TIMED) {
         status = shrink_timed(repro, request);
     } else if (repro != NULL) {
-        fprintf(stderr, "crashq: a counterexample of 'crashq check' is already minimal: the check tries schedules with "
+        cli_say(stderr, "crashq: a counterexample of 'crashq check' is already minimal: the check tries schedules with "
                         "fewer faults first\n");
         status = EXIT_USAGE;
     }

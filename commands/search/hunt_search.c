@@ -130,7 +130,7 @@ static void search_watch(void *context, guint64 done, gboolean interrupted)
     progress_show(&search->progress, hunt->runs + done, whole, text);
     if (interrupted && !search->progress.quiet) {
         progress_end(&search->progress);
-        fprintf(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
+        cli_say(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
     }
 }
 

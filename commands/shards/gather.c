@@ -69,7 +69,7 @@ static gboolean shards_complete(const GPtrArray *shards)
     if (missing->len == 0)
         return good;
     g_autofree char *numbers = shard_numbers_text(missing);
-    fprintf(stderr, "crashq: missing shard%s %s of %u. Add the directory of each, as written by --shard %u/%u\n",
+    cli_say(stderr, "crashq: missing shard%s %s of %u. Add the directory of each, as written by --shard %u/%u\n",
             missing->len > 1 ? "s" : "", numbers, count, g_array_index(missing, guint, 0), count);
     return FALSE;
 }

@@ -250,7 +250,7 @@ static int array_finish(struct array *array)
     if (!cancelled)
         cli_say(stderr, "crashq: %s. To end the jobs: scancel --name=%s\n", error->message, array->name);
     else if (status == EXIT_INTERRUPTED && !array->progress.quiet)
-        fprintf(stderr, "crashq: interrupted: the jobs are cancelled. To continue, repeat the command with --resume\n");
+        cli_say(stderr, "crashq: interrupted: the jobs are cancelled. To continue, repeat the command with --resume\n");
     if (status != EXIT_HELD || array->journals->len == array->count)
         return status;
     cli_say(
@@ -264,7 +264,7 @@ int slurm_run(const struct study *study, const char *directory, GPtrArray *journ
 {
     const char *missing = slurm_tool_missing();
     if (missing != NULL) {
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: --on slurm needs %s on PATH: run crashq on a login node of the cluster, or use --shard\n",
                 missing);
         return EXIT_IO;

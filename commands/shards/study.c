@@ -29,7 +29,7 @@ gboolean study_options_valid(const struct request *request, const char *conflict
                                                      : NULL;
     for (size_t i = 0; option != NULL && i < G_N_ELEMENTS(conflicts); i++) {
         if (conflicts[i].given) {
-            fprintf(stderr, "crashq: %s %s\n", option, conflicts[i].problem);
+            cli_say(stderr, "crashq: %s %s\n", option, conflicts[i].problem);
             return FALSE;
         }
     }
@@ -199,7 +199,7 @@ static void stretch_watch(void *context, guint64 done, gboolean interrupted)
     progress_show(&stretch->progress, done, stretch->runs, text);
     if (interrupted && !stretch->progress.quiet) {
         progress_end(&stretch->progress);
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: interrupted: finishing the current runs. To continue, repeat the command with --resume\n");
     }
 }

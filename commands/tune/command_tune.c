@@ -59,7 +59,7 @@ static int tune_write(const struct tune *tune, const struct resume *resume, cons
                                         {.name = "runs.csv", .write = result_runs_csv, .content = tune->experiments}};
     bool written = result_write(&request->output, directory, files, G_N_ELEMENTS(files), recordings);
     if (request->output.json)
-        fputs(json, stdout);
+        cli_print(json);
     else
         tune_print(tune, json, written ? directory : NULL);
     return written ? EXIT_HELD : EXIT_IO;
@@ -83,7 +83,7 @@ static int tune_in_directory(struct tune *tune)
     if (tune_search(tune)) {
         status = exit_worst(tune->status, tune_write(tune, &resume, directory));
     } else {
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: interrupted before a winner was confirmed. To continue, repeat the command with --resume\n");
         status = EXIT_INTERRUPTED;
     }
@@ -112,7 +112,7 @@ static int tune_scenario(const struct scenario *scenario, const struct tune_opti
     const struct measure_row *row = NULL;
     g_autofree char *problem = NULL, *path = measure_find(written, &row, &problem);
     if (scenario->point_count == 0)
-        fprintf(stderr, "crashq: tune needs candidates: add for example --vary cluster.detector.timeout=1s,2s,5s\n");
+        cli_say(stderr, "crashq: tune needs candidates: add for example --vary cluster.detector.timeout=1s,2s,5s\n");
     else if (path == NULL)
         cli_say(stderr, "crashq: %s: %s\n", option, problem);
     else if (measure_list(row) != MEASURE_ONE)
@@ -123,7 +123,7 @@ static int tune_scenario(const struct scenario *scenario, const struct tune_opti
         cli_say(stderr, "crashq: %s: the scenario has no measure '%s': correct the name of the queue or consumer\n",
                 option, path);
     else if (seed > G_MAXUINT64 - (2 * request->seeds.runs - 1))
-        fprintf(stderr,
+        cli_say(stderr,
                 "crashq: tune uses twice --runs seeds, which exceeds the largest seed: choose a lower --seed\n");
     else
         return tune_in_directory(&(struct tune){.scenario = scenario,
@@ -140,12 +140,12 @@ static gboolean tune_arguments_valid(const struct tune_options *options)
 {
     const struct request *request = &options->request;
     if (request->input.files->len != 1)
-        fprintf(stderr, "crashq: tune takes one scenario; see 'crashq tune --help'\n");
+        cli_say(stderr, "crashq: tune takes one scenario; see 'crashq tune --help'\n");
     else if ((options->minimize == NULL) == (options->maximize == NULL))
-        fprintf(stderr, "crashq: tune needs one goal, such as --minimize max-outage or --maximize availability. Limits "
+        cli_say(stderr, "crashq: tune needs one goal, such as --minimize max-outage or --maximize availability. Limits "
                         "for other measures belong in 'expect'\n");
     else if (request->seeds.runs < RUNS_MIN)
-        fprintf(stderr, "crashq: tune needs at least %u runs to confirm a winner: raise --runs\n", RUNS_MIN);
+        cli_say(stderr, "crashq: tune needs at least %u runs to confirm a winner: raise --runs\n", RUNS_MIN);
     else
         return result_directory_available(request);
     return FALSE;
