@@ -95,7 +95,7 @@ gboolean estimate_possible(const GPtrArray *scenarios)
         paths_add_expected(paths, scenarios->pdata[i]);
     if (paths->len > 0)
         return TRUE;
-    fprintf(stderr, "crashq: --precision is about the measures in 'expect', but there is none with a single value: add "
+    cli_say(stderr, "crashq: --precision is about the measures in 'expect', but there is none with a single value: add "
                     "for example --set 'expect.confirm.p99=< 1s'\n");
     return FALSE;
 }

@@ -153,15 +153,11 @@ static void json_properties(struct json *json, const struct experiment *experime
 
 char *report_json(const struct experiment *experiment, const struct run_result *result, gboolean wall)
 {
-    struct json json = {.text = g_string_new(NULL)};
+    struct json json = json_result(experiment->scenario->name);
     char fingerprint[33];
     g_autofree char *vacuous = NULL;
     int status = experiment_status(experiment, &vacuous);
     digest_text(result->totals.fingerprint, fingerprint);
-    json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", CRASHQ_FORMAT);
-    json_string(&json, "crashq", CRASHQ_VERSION);
-    json_string(&json, "scenario", experiment->scenario->name);
     json_unsigned(&json, "seed", result->seed);
     json_string(&json, "fingerprint", fingerprint);
     json_string(&json, "verdict", status_verdict(status));
@@ -179,6 +175,5 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_measures(&json, result->measures, wall ? (double)result->wall_us / 1e6 : NAN);
     idle_json(&json, experiment);
     summary_json(&json, experiment);
-    json_close(&json, '}');
-    return g_string_free(json.text, FALSE);
+    return json_finish(&json);
 }

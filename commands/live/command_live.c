@@ -46,13 +46,13 @@ static int plan_complete(struct live_plan *plan, const struct live_options *opti
         !result_directory_available(request))
         return EXIT_USAGE;
     if (!plan->broker->find(directory, &plan->installation)) {
-        fprintf(stderr, "crashq: found no %s %s %s. %s\n", plan->broker->title, directory != NULL ? "below" : "on",
+        cli_say(stderr, "crashq: found no %s %s %s. %s\n", plan->broker->title, directory != NULL ? "below" : "on",
                 directory != NULL ? directory : "PATH", plan->broker->remedy);
         return EXIT_IO;
     }
     g_autofree char *problem = live_probe(plan);
     if (problem != NULL) {
-        fprintf(stderr, "crashq: %s\n", problem);
+        cli_say(stderr, "crashq: %s\n", problem);
         return EXIT_IO;
     }
     return EXIT_HELD;
@@ -71,7 +71,7 @@ static int runs_report(struct live_runs *runs, const struct request *request, co
     prediction_simulate(&prediction, request);
     char *json = live_json(runs, &prediction);
     if (request->output.json)
-        fputs(json, stdout);
+        cli_print(json);
     else
         chapter_print(chapter_of_json(json, (struct page_wishes){.directory = directory}));
     prediction_clear(&prediction);
@@ -133,7 +133,7 @@ static int live_measure(struct live_runs *runs, const struct request *request)
     if (!complete)
         cli_say(stderr, "crashq: the logs of the nodes are in %s\n", directory);
     if (measured && !request->output.json)
-        cli_say(stdout, "written  %s\n", directory);
+        cli_print_line("written  %s", directory);
     return complete ? status : EXIT_IO;
 }
 
@@ -180,7 +180,7 @@ static int live_compare(const struct scenario *scenario, const struct live_optio
         prediction_simulate(&prediction, request);
         g_autofree char *json = prediction_json(&prediction, NULL);
         if (request->output.json)
-            fputs(json, stdout);
+            cli_print(json);
         else
             chapter_print(chapter_of_prediction(json));
     }
@@ -199,7 +199,7 @@ static bool live_words_good(const struct live_options *options)
     else if (options->against != NULL &&
              (options->broker != NULL || options->broker_dir != NULL || request->output.out != NULL ||
               request->seeds.runs_given || request->seeds.seed_given))
-        fprintf(stderr, "crashq: --against starts no broker and writes no result; remove --broker, --broker-dir, "
+        cli_say(stderr, "crashq: --against starts no broker and writes no result; remove --broker, --broker-dir, "
                         "--runs, --seed and --out\n");
     else
         return true;

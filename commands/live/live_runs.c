@@ -132,7 +132,7 @@ static bool run_perform(struct live_runs *runs, struct progress *progress)
     if (done)
         run_keep(runs, &plan, log);
     else
-        fprintf(stderr, "crashq: the run of seed %" G_GUINT64_FORMAT " has no result: %s\n", plan.seed,
+        cli_say(stderr, "crashq: the run of seed %" G_GUINT64_FORMAT " has no result: %s\n", plan.seed,
                 cli_interrupted()         ? "interrupted"
                 : log->failure[0] != '\0' ? log->failure
                                           : "its processes were killed");

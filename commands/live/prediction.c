@@ -63,11 +63,7 @@ static size_t compared_count(const struct scenario *scenario)
 
 char *measurement_text(const struct live_plan *plan, const struct experiment *experiment, const GArray *machines)
 {
-    struct json json = {.text = g_string_new(NULL)};
-    json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", CRASHQ_FORMAT);
-    json_string(&json, "crashq", CRASHQ_VERSION);
-    json_string(&json, "scenario", experiment->scenario->name);
+    struct json json = json_result(experiment->scenario->name);
     json_string(&json, "broker", plan->broker->title);
     json_string(&json, "version", plan->installation.version);
     json_unsigned(&json, "runs", experiment->results->len);
@@ -88,8 +84,7 @@ char *measurement_text(const struct live_plan *plan, const struct experiment *ex
         json_close(&json, '}');
     }
     json_close(&json, ']');
-    json_close(&json, '}');
-    return g_string_free(json.text, FALSE);
+    return json_finish(&json);
 }
 
 static double machine_value(const struct prediction *prediction, const char *key)
@@ -257,11 +252,7 @@ static void comparison_json(const struct prediction *prediction, struct json *js
 
 char *prediction_json(const struct prediction *prediction, const GPtrArray *notes)
 {
-    struct json json = {.text = g_string_new(NULL)};
-    json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", CRASHQ_FORMAT);
-    json_string(&json, "crashq", CRASHQ_VERSION);
-    json_string(&json, "scenario", prediction->scenario->name);
+    struct json json = json_result(prediction->scenario->name);
     json_open(&json, "live", '{');
     json_string(&json, "variant", prediction->scenario->variant);
     comparison_json(prediction, &json);
@@ -270,6 +261,5 @@ char *prediction_json(const struct prediction *prediction, const GPtrArray *note
         json_string(&json, NULL, notes->pdata[i]);
     json_close(&json, ']');
     json_close(&json, '}');
-    json_close(&json, '}');
-    return g_string_free(json.text, FALSE);
+    return json_finish(&json);
 }

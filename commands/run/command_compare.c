@@ -210,10 +210,10 @@ static int compare_sweep(const GPtrArray *chosen, const char *file, const struct
 static gboolean compare_arguments_valid(const struct request *request)
 {
     if (request->input.files->len != 1)
-        fprintf(stderr, "crashq: compare takes one scenario with variants. "
+        cli_say(stderr, "crashq: compare takes one scenario with variants. "
                         "Try: crashq compare scenarios/start-here/primary-crash.yaml --runs 30\n");
     else if (request->seeds.runs < 2)
-        fprintf(stderr, "crashq: compare needs at least 2 runs of each variant: add --runs 30\n");
+        cli_say(stderr, "crashq: compare needs at least 2 runs of each variant: add --runs 30\n");
     else
         return result_directory_available(request);
     return FALSE;

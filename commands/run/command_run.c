@@ -107,7 +107,7 @@ static int run_show_faults(const struct scenario *scenario, guint64 seed)
         g_ptr_array_add(list->items, tree_copy(faults->pdata[i]));
     tree_put(tree, "faults", list);
     g_autofree char *text = tree_yaml_short(tree);
-    fputs(text, stdout);
+    cli_print(text);
     tree_free(tree);
     shape_free(shape);
     return EXIT_HELD;
@@ -123,13 +123,13 @@ static int run_scenario(struct scenario *scenario, const char *file, const struc
         if (varies)
             tree_put(scenario->tree, "vary", tree_copy(tree_get(scenario->source, "vary")));
         g_autofree char *text = scenario_explain_origins(scenario, seed);
-        fputs(text, stdout);
+        cli_print(text);
         return EXIT_HELD;
     }
     if (options->show_faults)
         return run_show_faults(scenario, seed);
     if (options->verify_determinism && varies) {
-        fprintf(stderr, "crashq: --verify-determinism runs one combination: choose the value of each path that the "
+        cli_say(stderr, "crashq: --verify-determinism runs one combination: choose the value of each path that the "
                         "scenario varies, as in --set cluster.nodes=3\n");
         return EXIT_USAGE;
     }
@@ -147,9 +147,9 @@ static gboolean run_words_good(const struct run_options *options)
 {
     const struct request *request = &options->request;
     if (request->input.files->len == 0)
-        fprintf(stderr, "crashq: run needs a scenario. Try: crashq run scenarios/one-node.yaml\n");
+        cli_say(stderr, "crashq: run needs a scenario. Try: crashq run scenarios/one-node.yaml\n");
     else if (request->output.out != NULL && request->input.files->len > 1)
-        fprintf(stderr, "crashq: --out works with one scenario only; run the others separately\n");
+        cli_say(stderr, "crashq: --out works with one scenario only; run the others separately\n");
     else if (options->verify_determinism &&
              (request->output.out != NULL || request->output.force || request->output.json || request->output.resume))
         cli_say(stderr, "crashq: --verify-determinism writes no result; remove %s\n",
@@ -159,7 +159,7 @@ static gboolean run_words_good(const struct run_options *options)
                                      : "--json");
     else if (options->verify_determinism &&
              g_ptr_array_find_with_equal_func(request->input.files, "-", g_str_equal, NULL))
-        fprintf(stderr, "crashq: --verify-determinism reads the scenario twice: give a file, not standard input\n");
+        cli_say(stderr, "crashq: --verify-determinism reads the scenario twice: give a file, not standard input\n");
     else
         return result_directory_available(request);
     return FALSE;
@@ -187,7 +187,7 @@ static int run_files(const struct run_options *options)
     gboolean good = status == EXIT_HELD; /* if one of several files has an error, nothing is run */
     for (guint i = 0; good && i < scenarios->len && !cli_interrupted(); i++) {
         if (i > 0 && !request->output.json)
-            printf("\n");
+            cli_print("\n");
         status =
             exit_worst(status, run_scenario(scenarios->pdata[i], request->input.files->pdata[i], options, &resume));
     }

@@ -102,22 +102,17 @@ static void json_differences(struct json *json, const struct comparing *comparin
 
 char *compare_json(const struct comparing *comparing, const struct request *request, int status)
 {
-    struct json json = {.text = g_string_new(NULL)};
-    json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", CRASHQ_FORMAT);
-    json_string(&json, "crashq", CRASHQ_VERSION);
-    json_string(&json, "scenario", comparing->base->name);
+    struct json json = json_result(comparing->base->name);
     json_unsigned(&json, "seed", comparing->seed);
     json_unsigned(&json, "runs", comparing->seeds);
     json_unsigned(&json, "asked", comparing->asked); /* larger than the number of runs if interrupted */
     json_string(&json, "verdict", status_verdict(status));
-    json_number(&json, "confidence", COMPARISON_CONFIDENCE);
+    json_number(&json, "confidence", REPORT_CONFIDENCE);
     json_unsigned(&json, "differences_tested", comparing->comparison->tests);
     if (some_median_needs_runs(comparing->comparison))
         json_unsigned(&json, "runs_for_medians", comparison_runs_enough(comparing->comparison));
     precision_json(&json, comparing->experiments, request->seeds.precision);
     json_variants(&json, comparing);
     json_differences(&json, comparing);
-    json_close(&json, '}');
-    return g_string_free(json.text, FALSE);
+    return json_finish(&json);
 }

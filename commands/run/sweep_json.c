@@ -57,22 +57,17 @@ static void json_point(struct json *json, const struct sweep *sweep, const struc
 char *sweep_json(const struct sweep *sweep, int status)
 {
     const struct experiment *first = sweep->experiments->pdata[0];
-    struct json json = {.text = g_string_new(NULL)};
-    json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", CRASHQ_FORMAT);
-    json_string(&json, "crashq", CRASHQ_VERSION);
-    json_string(&json, "scenario", sweep->base->name);
+    struct json json = json_result(sweep->base->name);
     json_unsigned(&json, "seed", sweep->seed);
     json_unsigned(&json, "runs", first->results->len); /* of each combination */
     json_unsigned(&json, "asked", first->asked);
     json_string(&json, "verdict", status_verdict(status));
-    json_number(&json, "confidence", 0.95);
+    json_number(&json, "confidence", REPORT_CONFIDENCE);
     json_unsigned(&json, "measures_expected", sweep->expected);
     precision_json(&json, sweep->experiments, sweep->request->seeds.precision);
     json_open(&json, "points", '[');
     for (guint i = 0; i < sweep->experiments->len; i++)
         json_point(&json, sweep, sweep->experiments->pdata[i]);
     json_close(&json, ']');
-    json_close(&json, '}');
-    return g_string_free(json.text, FALSE);
+    return json_finish(&json);
 }

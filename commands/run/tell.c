@@ -45,7 +45,7 @@ void run_tell(const struct experiment *experiment, const struct request *request
 {
     g_autofree char *json = report_json(experiment, experiment_telling_run(experiment), request->output.json);
     if (request->output.json) {
-        fputs(json, stdout);
+        cli_print(json);
         return;
     }
     g_autofree char *repeat = run_repeat_line(experiment, request, file);
@@ -58,7 +58,7 @@ void run_tell(const struct experiment *experiment, const struct request *request
 void study_tell(const char *json, const char *command, const struct request *request, const char *file, guint64 seed)
 {
     if (request->output.json) {
-        fputs(json, stdout);
+        cli_print(json);
         return;
     }
     g_autofree char *repeat = request_command_line(command, request, file, seed);
@@ -72,6 +72,6 @@ int files_store(const struct request *request, const char *directory, const stru
     if (!result_write(&request->output, directory, files, count, recordings))
         return EXIT_IO;
     if (!request->output.json)
-        cli_say(stdout, "written  %s\n", directory);
+        cli_print_line("written  %s", directory);
     return EXIT_HELD;
 }

@@ -115,11 +115,7 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
 
 char *hunt_json(const struct hunt *hunt)
 {
-    struct json json = {.text = g_string_new(NULL)};
-    json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", CRASHQ_FORMAT);
-    json_string(&json, "crashq", CRASHQ_VERSION);
-    json_string(&json, "scenario", hunt->name);
+    struct json json = json_result(hunt->name);
     int status = hunt_status(hunt);
     g_autofree char *evidence = hunt->swarm == NULL ? evidence_text(hunt->shape->scenario) : NULL;
     json_string(&json, "verdict", status == EXIT_VIOLATED ? "violated" : status == EXIT_HELD ? "held" : "vacuous");
@@ -144,9 +140,7 @@ char *hunt_json(const struct hunt *hunt)
     json_marks(&json, "marks", hunt->guide.now);
     if (hunt->swarm != NULL)
         json_marks(&json, "marks_before_round", hunt->guide.before);
-    json_close(&json, '}');
-    g_string_append_c(json.text, '\n');
-    return g_string_free(json.text, FALSE);
+    return json_finish(&json);
 }
 
 /* Adds the name and the text of a file with the whole scenario of a group's first seed. */

@@ -84,7 +84,7 @@ static int result_print(const struct experiment *experiment, const struct reques
     int status = experiment_status(experiment, &vacuous);
     struct page_wishes wishes = {.retell = &failure_reteller, .scenario = experiment->scenario};
     if (request->output.json)
-        fputs(json, stdout);
+        cli_print(json);
     else if (!request->output.quiet || status != EXIT_HELD)
         chapter_print(chapter_of_json(json, wishes));
     return status;
@@ -127,7 +127,7 @@ static int serve_judge(struct scenario *scenario, guint64 seed, const struct req
     if (!result_store(experiment, request, directory))
         status = exit_worst(status, EXIT_IO);
     else if (!request->output.json && (!request->output.quiet || status != EXIT_HELD))
-        cli_say(stdout, "written  %s\n", directory);
+        cli_print_line("written  %s", directory);
     experiment_free(experiment);
     return scenario->guest->end.how == GUEST_INTERRUPTED && cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
@@ -158,7 +158,7 @@ static int serve_main(const void *parsed)
     server.quiet = request->output.quiet;
     server.json = request->output.json;
     if (request->input.files->len > 1 || (server.command != NULL && *server.command == NULL)) {
-        fprintf(stderr, "crashq: serve takes at most one scenario, and a command after '--'. Try: crashq serve "
+        cli_say(stderr, "crashq: serve takes at most one scenario, and a command after '--'. Try: crashq serve "
                         "leader-dies.yaml -- python3 worker.py\n");
         return EXIT_USAGE;
     }

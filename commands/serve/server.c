@@ -56,7 +56,7 @@ bool server_options_valid(const struct server_options *options, const struct sce
         cli_say(stderr, "crashq: other machines can reach %s: set " SERVER_PASSWORD_VARIABLE " to your own password\n",
                 options->address);
     else if (options->port > most || options->metrics_port > most)
-        fprintf(stderr, "crashq: each of the %u nodes needs a port: begin at %u or lower\n", scenario->node_count,
+        cli_say(stderr, "crashq: each of the %u nodes needs a port: begin at %u or lower\n", scenario->node_count,
                 most);
     else
         return true;
@@ -92,7 +92,7 @@ static void ports_follow(struct server *server)
     for (struct port *port = server->ports; port < server->ports + server->port_count; port++) {
         if (port_change(port, paced_reach(server->stage->sim, port->node)))
             continue;
-        fprintf(stderr, "crashq: cannot open port %u again after a fault: %s\n", port->number, g_strerror(errno));
+        cli_say(stderr, "crashq: cannot open port %u again after a fault: %s\n", port->number, g_strerror(errno));
         server->status = EXIT_IO;
     }
 }
@@ -268,7 +268,7 @@ static bool server_open(struct server *server)
     server->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
     server->sockets = server->timer < 0 ? NULL : sockets_new(server->stage, password_of(options));
     if (server->sockets == NULL) {
-        fprintf(stderr, "crashq: cannot start the cluster: %s\n", g_strerror(errno));
+        cli_say(stderr, "crashq: cannot start the cluster: %s\n", g_strerror(errno));
         return false;
     }
     server->timer_watch = g_unix_fd_add(server->timer, G_IO_IN, timer_expired, NULL);

@@ -167,11 +167,7 @@ static void json_search(struct json *json, const struct tune *tune, char **concl
 static char *tune_json_with(const struct tune *tune, char **conclusion)
 {
     g_autofree char *evidence = evidence_text(tune->winner != NULL ? tune->confirmed->scenario : tune->scenario);
-    struct json json = {.text = g_string_new(NULL)};
-    json_open(&json, NULL, '{');
-    json_unsigned(&json, "schema", CRASHQ_FORMAT);
-    json_string(&json, "crashq", CRASHQ_VERSION);
-    json_string(&json, "scenario", tune->scenario->name);
+    struct json json = json_result(tune->scenario->name);
     json_string(&json, "variant", scenario_variant(tune->scenario));
     json_unsigned(&json, "seed", tune->seed);
     json_unsigned(&json, "runs", tune->seeds);
@@ -185,9 +181,7 @@ static char *tune_json_with(const struct tune *tune, char **conclusion)
     if (tune->winner != NULL)
         idle_json(&json, tune->confirmed);
     json_contenders(&json, tune);
-    json_close(&json, '}');
-    g_string_append_c(json.text, '\n');
-    return g_string_free(json.text, FALSE);
+    return json_finish(&json);
 }
 
 /* The file also stores the sentences that its chapter derives from the other fields. */
