@@ -123,7 +123,7 @@ static const struct option_row rows[] = {
     {ARGUMENTS("RESULT...", files)},
     {"output", "FILE", "FILE.html, FILE.md, FILE.xml or FILE.txt (default: standard output)", STRING(output),
      .letter = 'o'},
-    {"as", "FORMAT", "html, markdown, junit or text (default: by the name of the file)", STRING(as)},
+    {"as", "FORMAT", "such as html, markdown, junit or text (default: by the name of the file)", STRING(as)},
     {"quiet", NULL, "do not print the name of the written file", FLAG(quiet)},
 };
 
