@@ -80,7 +80,8 @@ static GArray *rows_read(const struct subject *subject, bool by_queue)
         struct row own = {field_text(cell, "queue"),
                           .failure = by_queue ? "worst of all" : field_text(cell, "failure")};
         if (begins)
-            row = &g_array_index(g_array_append_val(rows, own), struct row, rows->len - 1);
+            g_array_append_val(rows, own);
+        row = &g_array_index(rows, struct row, rows->len - 1);
         for (size_t harm = 0; harm < HARMS; harm++) {
             struct figure figure = figure_read(cell, &harms[harm]);
             row->figures[harm] = begins ? figure : figure_worst(row->figures[harm], figure);
