@@ -121,18 +121,6 @@ struct rarity comparison_rarity(const char *path, const struct measures *const *
     return rarity;
 }
 
-char *rarity_text(const struct rarity *rarity)
-{
-    const char *confidence = "with 95 % confidence";
-    if (rarity->runs == 0)
-        return g_strdup("not measured");
-    if (rarity->hits == 0)
-        return g_strdup_printf("below %.4g %% %s", rarity->bounds.high * 100, confidence);
-    if (rarity->hits == rarity->runs)
-        return g_strdup_printf("above %.4g %% %s", rarity->bounds.low * 100, confidence);
-    return g_strdup_printf("%.4g %% to %.4g %% %s", rarity->bounds.low * 100, rarity->bounds.high * 100, confidence);
-}
-
 struct interval comparison_interval_of(const char *path, const double *values, size_t count)
 {
     return interval_of(path, values, count);

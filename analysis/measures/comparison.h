@@ -9,8 +9,6 @@
 #include "analysis/measures/measures.h"
 #include "analysis/statistics/statistics.h"
 
-#define COMPARISON_CONFIDENCE 0.95
-
 struct compared {          /* one measure of one variant */
     struct interval value; /* over the runs that have a value */
     /* To the first variant, over the seeds for which both have a value. For percentiles: the median of the
@@ -44,8 +42,6 @@ struct rarity {
     struct bounds bounds;
 };
 struct rarity comparison_rarity(const char *path, const struct measures *const *runs, size_t seeds);
-/* Such as "below 9.5 % with 95 % confidence". Free it with g_free(). */
-char *rarity_text(const struct rarity *rarity);
 
 /* The interval of a measure from its values in several runs: of the median for percentiles, otherwise of the mean. */
 struct interval comparison_interval_of(const char *path, const double *values, size_t count);

@@ -8,6 +8,5 @@
 #include "analysis/report/formats.h"
 #include "analysis/report/outcomes.h"
 #include "analysis/report/page.h"
-#include "analysis/report/rule_effects.h"
 
 #endif

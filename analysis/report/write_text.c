@@ -10,11 +10,12 @@
  */
 #include <stdio.h>
 #include <string.h>
+#include <sys/ioctl.h>
 
 #include "analysis/report/page.h"
 #include "sim/scenario/text_file.h"
 
-enum { LINE_WIDTH = 120, TABLE_WIDTH = 140, LABEL_WIDTH = 8, GAP = 2 };
+enum { LINE_WIDTH = 120, TABLE_WIDTH = 150, LABEL_WIDTH = 8, GAP = 2 };
 
 static gsize text_width(const char *text)
 {
@@ -105,9 +106,9 @@ static void cell_write(GString *out, const struct column *column, guint row)
 }
 
 /* A long list of names and numbers continues to the right, without its head. */
-static void folded_write(GString *out, const struct column *columns, guint rows)
+static void folded_write(GString *out, const struct column *columns, guint rows, gsize room)
 {
-    gsize across = MAX(LINE_WIDTH / (columns[0].width + columns[1].width + 3 * (gsize)GAP), 1);
+    gsize across = MAX(MIN(room, LINE_WIDTH) / (columns[0].width + columns[1].width + 3 * (gsize)GAP), 1);
     for (guint row = 1; row < rows; row++) {
         cell_write(out, &columns[0], row);
         cell_write(out, &columns[1], row);
@@ -118,7 +119,7 @@ static void folded_write(GString *out, const struct column *columns, guint rows)
 }
 
 /* Columns of numbers that do not fit follow below, again after the columns that name the rows. */
-static void columns_write(GString *out, const struct column *columns, guint count, guint rows)
+static void columns_write(GString *out, const struct column *columns, guint count, guint rows, gsize room)
 {
     guint keys = 0, top = 1;
     for (guint i = 0; i < count; i++)
@@ -129,8 +130,7 @@ static void columns_write(GString *out, const struct column *columns, guint coun
     guint first = keys, end = keys;
     do {
         gsize width = keys_width;
-        while (end < count &&
-               (end == first || columns[end].align != 'n' || width + GAP + columns[end].width <= TABLE_WIDTH))
+        while (end < count && (end == first || columns[end].align != 'n' || width + GAP + columns[end].width <= room))
             width += GAP + columns[end++].width;
         g_string_append(out, first > keys ? "\n" : "");
         for (guint row = top; row < rows; row++) {
@@ -151,7 +151,7 @@ static bool column_has_text(const struct page_table *table, gsize index)
     return false;
 }
 
-static void table_write(GString *out, const struct page_block *block)
+static void table_write(GString *out, const struct page_block *block, gsize room)
 {
     const struct page_table *table = &block->table;
     guint rows = page_table_rows(table);
@@ -167,9 +167,9 @@ static void table_write(GString *out, const struct page_block *block)
     if (*block->text != '\0')
         line_write(out, block->text);
     if (table->folds && list->len == 2)
-        folded_write(out, columns, rows);
+        folded_write(out, columns, rows, room);
     else
-        columns_write(out, columns, list->len, rows);
+        columns_write(out, columns, list->len, rows, room);
     if (table->omitted > 0)
         g_string_append_printf(out, "  and %" G_GUINT64_FORMAT " more\n", table->omitted / table->aligns->len);
     paragraph_begin(out);
@@ -228,7 +228,8 @@ static GPtrArray *blocks_shown(const struct chapter *chapter)
     return shown;
 }
 
-static void chapter_write(GString *out, const struct chapter *chapter)
+/* `room` is the number of columns for a table. */
+static void chapter_write(GString *out, const struct chapter *chapter, gsize room)
 {
     g_autoptr(GPtrArray) shown = blocks_shown(chapter);
     bool begins = true; /* a paragraph */
@@ -249,7 +250,7 @@ static void chapter_write(GString *out, const struct chapter *chapter)
         else if (block->kind == BLOCK_CODE)
             code_write(out, block->text);
         else if (block->kind == BLOCK_TABLE)
-            table_write(out, block);
+            table_write(out, block, room);
     }
     paragraph_begin(out);
     labelled_write(out, chapter, shown);
@@ -260,14 +261,16 @@ static void chapter_write(GString *out, const struct chapter *chapter)
 bool page_text(GString *out, const GPtrArray *chapters)
 {
     for (guint i = 0; i < chapters->len; i++)
-        chapter_write(out, chapters->pdata[i]);
+        chapter_write(out, chapters->pdata[i], TABLE_WIDTH);
     return true;
 }
 
 void chapter_print(struct chapter *chapter)
 {
     g_autoptr(GString) text = g_string_new(NULL);
-    chapter_write(text, chapter);
+    struct winsize terminal = {0};
+    bool measured = ioctl(fileno(stdout), TIOCGWINSZ, &terminal) == 0 && terminal.ws_col > 0;
+    chapter_write(text, chapter, measured ? terminal.ws_col : TABLE_WIDTH);
     printf("%s%s", chapter->continues ? "\n" : "", text->str);
     fflush(stdout);
     chapter_free(chapter);

@@ -82,11 +82,11 @@ static char *interval_write(enum measure_unit unit, struct interval interval, bo
     double width = interval.high - interval.low, size = fmax(fabs(interval.centre), width / 4);
     struct notation notation = notation_of(unit, size);
     notation.sign = difference;
+    notation.digits = width > 0.1 * size ? 3 : 4;
     number_append(text, &notation, interval.centre);
     unit_append(text, &notation);
     g_autoptr(GString) low = g_string_new(NULL), high = g_string_new(NULL);
     if (isfinite(width)) {
-        notation.digits = width > 0.1 * size ? 3 : 4;
         number_append(low, &notation, interval.low);
         number_append(high, &notation, interval.high);
     }

@@ -5,7 +5,6 @@
 #include "analysis/story/door.h"
 #include "commands/cli/door.h"
 #include "commands/replay/door.h"
-#include "commands/terminal/door.h"
 #include "commands/trace/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"

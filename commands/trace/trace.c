@@ -490,37 +490,3 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
     g_free(player.selection.copies);
     return failure;
 }
-
-/* ---- the story of a message, for reports ---- */
-
-static void trace_add(void *context, const struct event *event)
-{
-    struct trace *trace = context;
-    g_array_append_val(trace->events, *event);
-}
-
-struct trace *trace_message(const struct scenario *scenario, guint64 seed, const struct message *message)
-{
-    struct trace *trace = g_new0(struct trace, 1);
-    trace->shape = shape_new(scenario, SHAPE_RUN);
-    trace->events = g_array_new(FALSE, FALSE, sizeof(struct event));
-    g_free(trace_play(&(struct trace_source){.shape = trace->shape, .seed = seed},
-                      &(struct trace_filter){.scope = TRACE_MESSAGE, .message = *message},
-                      &(struct trace_listener){.event = trace_add, .context = trace}));
-    return trace;
-}
-
-void trace_free(struct trace *trace)
-{
-    g_array_unref(trace->events);
-    shape_free(trace->shape);
-    g_free(trace);
-}
-
-void trace_print(const struct trace *trace, int indent)
-{
-    struct trace_output *output = trace_output_new(stdout, trace->shape, TRACE_TEXT, false, indent);
-    for (guint i = 0; i < trace->events->len; i++)
-        trace_output_event(output, &g_array_index(trace->events, struct event, i));
-    trace_output_end(output);
-}

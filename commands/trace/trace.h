@@ -46,15 +46,4 @@ struct trace_source {
 char *trace_play(const struct trace_source *source, const struct trace_filter *filter,
                  const struct trace_listener *listener);
 
-/* ---- the story of a message, for reports ---- */
-
-struct trace {
-    struct world_shape *shape; /* owned */
-    GArray *events;            /* struct event, in order */
-};
-struct trace *trace_message(const struct scenario *scenario, guint64 seed, const struct message *message);
-void trace_free(struct trace *trace);
-/* Prints one line for each event, after `indent` spaces. */
-void trace_print(const struct trace *trace, int indent);
-
 #endif

@@ -21,9 +21,6 @@ static void no_failure_in_300_runs_is_below_0_9936_percent(void **state)
     struct bounds bounds = statistics_clopper_pearson(0, 300, 0.95);
     assert_true(bounds.low == 0);
     assert_near(bounds.high, 1 - pow(0.05, 1.0 / 300), 1e-12);
-    struct rarity rarity = {.hits = 0, .runs = 300, .bounds = bounds};
-    g_autofree char *text = rarity_text(&rarity);
-    assert_string_equal(text, "below 0.9936 % with 95 % confidence");
 }
 
 static void some_failures_have_a_two_sided_interval(void **state)

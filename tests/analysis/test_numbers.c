@@ -6,13 +6,13 @@
 #include <cmocka.h>
 
 #include "analysis/measures/expect.h"
-#include "analysis/text/text_value.h"
+#include "analysis/text/numbers.h"
 #include "models/base/units.h"
 #include "tests/analysis/one_measure.h"
 
 static void reads(enum measure_unit unit, double value, const char *expected)
 {
-    char *text = text_value(unit, value);
+    char *text = value_words_precise(unit, value);
     assert_string_equal(text, expected);
     g_free(text);
 }
@@ -20,7 +20,7 @@ static void reads(enum measure_unit unit, double value, const char *expected)
 static void a_value_has_the_unit_that_suits_its_size(void **state)
 {
     (void)state;
-    reads(MEASURE_SECONDS, 0.000385421, "385.421 us");
+    reads(MEASURE_SECONDS, 0.000385421, "385.421 µs");
     reads(MEASURE_SECONDS, 0.25, "250 ms");
     reads(MEASURE_SECONDS, 5, "5 s");
     reads(MEASURE_SECONDS, 0, "0 s");
@@ -35,52 +35,47 @@ static void a_count_keeps_all_its_digits(void **state)
     reads(MEASURE_NUMBER, 12345678, "12345678"); /* the longest queue */
 }
 
-static void interval_reads(enum measure_unit unit, struct interval interval, const char *expected)
+static void interval_reads(enum measure_unit unit, double centre, double low, double high, const char *expected)
 {
-    char *text = text_interval(unit, &interval, expected[0] == '+');
+    struct interval interval = {.centre = centre, .low = low, .high = high};
+    g_autofree char *text = interval_phrase(unit, interval, expected[0] == '+');
     assert_string_equal(text, expected);
-    g_free(text);
 }
 
-static void a_mean_stands_before_half_of_its_interval(void **state)
+static void a_value_stands_before_both_ends_of_its_interval(void **state)
 {
     (void)state;
-    interval_reads(MEASURE_SECONDS, (struct interval){4.0713, 4.0671, 4.0755, 9, false, 0, 0}, "4.0713 +- 0.0042 s");
-    interval_reads(MEASURE_COUNT, (struct interval){7, 4, 10, 9, false, 0, 0}, "+7.0 +- 3.0");
-    interval_reads(MEASURE_SECONDS, (struct interval){3.4, 3.4 - 1e-15, 3.4 + 1e-15, 9, false, 0, 0}, "3.4 s");
-    interval_reads(MEASURE_SHARE, (struct interval){1, 1, 1, 9, false, 0, 0}, "100 %");
+    interval_reads(MEASURE_SECONDS, 4.0713, 4.0671, 4.0755, "4.071 s (4.067 to 4.075)");
+    interval_reads(MEASURE_COUNT, 8.6667, 6.72, 10.61, "8.67 (6.72 to 10.6)");
+    interval_reads(MEASURE_SECONDS, 0.00045, -0.00012, 0.0006, "+450 µs (-120 to +600)");
+    interval_reads(MEASURE_SECONDS, 3.4, 3.4 - 1e-15, 3.4 + 1e-15, "3.4 s");
+    interval_reads(MEASURE_SECONDS, 2.5, NAN, NAN, "2.5 s"); /* too few values */
+    interval_reads(MEASURE_SECONDS, NAN, NAN, NAN, "–");
 }
 
 static void an_interval_ends_with_the_possible_values(void **state)
 {
     (void)state;
-    interval_reads(MEASURE_COUNT, (struct interval){2, -1, 5, 9, false, 0, 0}, "2.0 (0 to 5.0)");
-    interval_reads(MEASURE_SECONDS, (struct interval){0.1, -0.1, 0.3, 9, false, 0, 0}, "100 (0 to 300) ms");
-    interval_reads(MEASURE_SHARE, (struct interval){0.99, 0.97, 1.01, 9, false, 0, 0}, "99.0 (97.0 to 100) %");
-    interval_reads(MEASURE_COUNT, (struct interval){2, -1, 5, 9, false, 0, 0}, "+2.0 +- 3.0"); /* a difference */
+    interval_reads(MEASURE_COUNT, 2, -1, 5, "2 (0 to 5)");
+    interval_reads(MEASURE_SECONDS, 0.1, -0.1, 0.3, "100 ms (0 to 300)");
+    interval_reads(MEASURE_SHARE, 0.99, 0.97, 1.01, "99 % (97 to 100)");
+    interval_reads(MEASURE_COUNT, 2, -1, 5, "+2 (-1 to +5)"); /* a difference */
 }
 
-static void a_median_stands_before_both_ends_of_its_interval(void **state)
+static void chance_reads(double hits, double runs, const char *expected)
 {
-    (void)state;
-    interval_reads(MEASURE_SECONDS, (struct interval){0.35, 0.24, 1.63, 9, true, 0, 0}, "0.35 [0.24, 1.63] s");
-    interval_reads(MEASURE_SECONDS, (struct interval){2.84756, 2.84651, 2.84856, 9, true, 0, 0},
-                   "2.848 [2.847, 2.849] s");
-    interval_reads(MEASURE_SECONDS, (struct interval){0.00045, -0.00012, 0.0006, 9, true, 0, 0},
-                   "+450 [-120, +600] us");
-    interval_reads(MEASURE_SECONDS, (struct interval){2.5, 2.5, 2.5, 9, true, 0, 0}, "2.500 [2.500, 2.500] s");
-    interval_reads(MEASURE_SECONDS, (struct interval){2.5, NAN, NAN, 5, true, 0, 0}, "2.5 s"); /* too few values */
-    interval_reads(MEASURE_SECONDS, (struct interval){NAN, NAN, NAN, 0, true, 0, 0}, "-");
+    g_autofree char *text = chance_words(hits, runs);
+    assert_string_equal(text, expected);
 }
 
-static void nothing_is_no_fraction_of_a_second(void **state)
+static void the_bounds_of_a_chance_are_rounded_outwards(void **state)
 {
     (void)state;
-    char text[24];
-    text_seconds(0, text);
-    assert_string_equal(text, "0 s");
-    text_seconds(1e-7, text);
-    assert_string_equal(text, "0.1 us");
+    chance_reads(0, 30, "below 9.51 %");       /* 9.5034 */
+    chance_reads(5, 5, "above 54.9 %");        /* 54.928 */
+    chance_reads(2, 10, "2.52 % to 55.7 %");   /* 2.5211 to 55.610 */
+    chance_reads(1e5, 1e5, "above 99.997 %");  /* 99.997004 */
+    chance_reads(0, 0, "not measured");
 }
 
 /* The text for an expectation about a run with one failover, which took 1.5 s to recover, and with a measure "x" of 0.5
@@ -116,10 +111,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_value_has_the_unit_that_suits_its_size),
         cmocka_unit_test(a_count_keeps_all_its_digits),
-        cmocka_unit_test(a_mean_stands_before_half_of_its_interval),
+        cmocka_unit_test(a_value_stands_before_both_ends_of_its_interval),
         cmocka_unit_test(an_interval_ends_with_the_possible_values),
-        cmocka_unit_test(a_median_stands_before_both_ends_of_its_interval),
-        cmocka_unit_test(nothing_is_no_fraction_of_a_second),
+        cmocka_unit_test(the_bounds_of_a_chance_are_rounded_outwards),
         cmocka_unit_test(what_an_expectation_got_has_its_unit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
