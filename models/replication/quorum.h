@@ -22,7 +22,7 @@
  *   n1 connects again, and undoes 1.3                     1.1 1.2       a          1.1 1.2 2.3   a
  *   n1 writes 2.3                                         1.1 1.2 2.3   a          1.1 1.2 2.3   a
  *
- * The acknowledgement is lost, so a consumer gets the message a again.
+ * The removal was never committed, so the message a is still in the queue.
  *
  * The snapshot is not a file. It consists of the records of the node's log that are still needed:
  *
