@@ -212,10 +212,11 @@ static void head_write(const struct subject *subject, const struct result_kind *
         origin_add(subject, "%.0f run%s%s", runs, plural_ending(runs), kind->each);
     chapter->title = g_strdup(field_text(result, "scenario"));
     chapter->verdict = g_strdup(field_text(result, "verdict"));
-    if (runs < asked) {
+    if (runs < asked || field_is(result, "unfinished", "true")) {
+        g_autofree char *of = runs < asked ? g_strdup_printf(" of %.0f", asked) : g_strdup("");
         const struct page_block *cut =
-            chapter_add(chapter, BLOCK_ANSWER,
-                        "The command ended after %.0f of %.0f runs. The result covers only these.", runs, asked);
+            chapter_add(chapter, BLOCK_ANSWER, "The command ended %safter %.0f%s runs. The result covers only these.",
+                        runs < asked ? "" : "early, ", runs, of);
         chapter_case(chapter, CASE_UNDECIDED, cut->text, "all runs finished");
     }
     vacuous_answer_add(subject, false);

@@ -2,7 +2,7 @@
  * its own.
  *
  * Only the number of seeds and the first seed of each cause are kept, so memory does not grow with the number of runs.
- * Seeds count in their order, so a hunt that ends after N seeds, for any reason, equals one with --runs N. */
+ * Seeds count in their order, so a hunt that ends after N seeds has the counts of one with --runs N. */
 #ifndef CRASHQ_HUNT_H
 #define CRASHQ_HUNT_H
 
@@ -28,6 +28,7 @@ struct hunt {
     char digest[33];                 /* of the scenario, or of the fixed keys */
     struct risk *risk;               /* NULL with --swarm */
     guint64 from, runs;              /* first seed; finished runs */
+    bool unfinished;                 /* it still runs, or a signal has ended it */
     GArray *groups;                  /* struct group */
     struct guide guide;              /* counts the marks also without --swarm */
 };

@@ -226,6 +226,7 @@ int hunt_search(struct hunt *hunt)
                             .found = G_MAXINT};
     if (search.journal == NULL)
         return status;
+    hunt->unfinished = true;
     status = search_begin(&search);
     if (status != EXIT_HELD) {
         seed_journal_close(search.journal, FALSE);
@@ -240,6 +241,7 @@ int hunt_search(struct hunt *hunt)
         }
     progress_end(&search.progress);
     gboolean shards_stay = request->shards.slurm && hunt->runs < search.wanted; /* they begin after the stored state */
+    hunt->unfinished = shards_stay || (cli_interrupted() && hunt->runs < search.wanted);
     good = good && (shards_stay || hunt_write(hunt));
     seed_journal_close(search.journal, good && !cli_interrupted());
     if (good && request->shards.slurm && !shards_stay)

@@ -123,6 +123,8 @@ char *hunt_json(const struct hunt *hunt)
     json_string(&json, "digest", hunt->digest);
     json_unsigned(&json, "seed", hunt->from);
     json_unsigned(&json, "runs", hunt->runs);
+    if (hunt->unfinished)
+        json_bool(&json, "unfinished", TRUE);
     json_open(&json, "causes", '[');
     for (guint i = 0; i < hunt->groups->len; i++) {
         const struct group *group = &g_array_index(hunt->groups, struct group, i);
