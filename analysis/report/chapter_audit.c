@@ -380,6 +380,17 @@ static void limits_add(const struct subject *subject)
     evidence_answers_add(subject, "failures");
 }
 
+/* The different pairs of a queue and a failure in a list. The case without a failure is only the yardstick. */
+static guint pairs_count(struct json_object *result, const char *list)
+{
+    g_autoptr(GHashTable) pairs = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(result, list, i)) != NULL; i++)
+        if (!field_is(item, "failure", "none"))
+            g_hash_table_add(pairs, g_strconcat(field_text(item, "failure"), "\n", field_text(item, "queue"), NULL));
+    return g_hash_table_size(pairs);
+}
+
 static void answers_add(const struct subject *subject, const GArray *queues)
 {
     struct json_object *result = subject->result, *problem;
@@ -399,8 +410,8 @@ static void answers_add(const struct subject *subject, const GArray *queues)
     chapter_add(subject->chapter, BLOCK_ANSWER, "%s.%s", lost,
                 *note != '\0' ? " The notes list the limits of this audit." : "");
     chapter_add(subject->chapter, BLOCK_ANSWER,
-                "The audit found %u risk%s in %u pairs of a queue and a failure. An outage counts above %s.", risks,
-                plural_ending(risks), field_count(result, "cells"), tolerated);
+                "The audit found %u risk%s, in %u of %u pairs of a queue and a failure. An outage counts above %s.",
+                risks, plural_ending(risks), pairs_count(result, "risks"), pairs_count(result, "cells"), tolerated);
     if (g_str_has_prefix(note, "INTERRUPTED"))
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s.", note);
     if (risks > 0 && field_is(result, "verdict", "held"))
