@@ -153,6 +153,14 @@ static void messages_add(const struct subject *subject)
     }
 }
 
+/* A run without a message has no latency, for example, so the mean covers the others. */
+static char *row_name(const char *name, const struct over_runs *over)
+{
+    g_autofree char *words = g_strdelimit(g_strdup(name), "_", ' ');
+    return over->measured < over->runs ? g_strdup_printf("%s\nmeasured in %.0f runs", words, over->measured)
+                                       : g_strdup(words);
+}
+
 /* A row for each member of `group` that has a value, and a column for each of the `members` of a row. */
 static void group_fill(struct page_table *table, struct json_object *result, const char *group, const char *rows,
                        const char *members)
@@ -160,9 +168,10 @@ static void group_fill(struct page_table *table, struct json_object *result, con
     g_auto(GStrv) names = g_strsplit(rows, " ", -1), columns = g_strsplit(members, " ", -1);
     for (char **name = names; *name != NULL; name++) {
         g_autofree char *first = g_strjoin(".", group, *name, columns[0], NULL);
-        if (summary_over(result, first).measured == 0)
+        struct over_runs over = summary_over(result, first);
+        if (over.measured == 0)
             continue;
-        cell_take(table, g_strdelimit(g_strdup(*name), "_", ' '));
+        cell_take(table, row_name(*name, &over));
         for (char **column = columns; *column != NULL; column++) {
             g_autofree char *path = g_strjoin(".", group, *name, *column, NULL);
             cell_take(table, mean_words(result, path));

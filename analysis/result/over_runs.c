@@ -26,9 +26,9 @@ bool over_runs_differ(const struct over_runs *over)
 
 double over_runs_mean(const struct over_runs *over)
 {
-    if (over->measured == 0 || over->measured < over->runs)
+    if (over->measured == 0)
         return NAN;
-    return over->least < over->most ? over->sum / over->runs : over->most;
+    return over->least < over->most ? over->sum / over->measured : over->most;
 }
 
 void over_runs_json(struct json *json, const char *key, const struct over_runs *over)

@@ -15,7 +15,7 @@ struct over_runs {
 
 void over_runs_add(struct over_runs *over, guint64 seed, double value); /* NAN: this run has no value */
 bool over_runs_differ(const struct over_runs *over);
-double over_runs_mean(const struct over_runs *over); /* NAN: a run has no value */
+double over_runs_mean(const struct over_runs *over); /* over the runs that have a value; NAN: none */
 void over_runs_json(struct json *json, const char *key, const struct over_runs *over);
 
 #endif

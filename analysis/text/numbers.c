@@ -12,6 +12,7 @@ struct unit_scale unit_scale_of(enum measure_unit unit, double size)
 {
     if (unit != MEASURE_SECONDS)
         return unit == MEASURE_SHARE ? (struct unit_scale){100, "%"} : (struct unit_scale){1, ""};
+    size *= 1.00005; /* a value that rounds to 1000 gets the next unit */
     if (size == 0 || size >= 1)
         return (struct unit_scale){1, "s"};
     return size >= 1e-3 ? (struct unit_scale){1e3, "ms"} : (struct unit_scale){1e6, "µs"};

@@ -21,6 +21,7 @@ static void a_value_has_the_unit_that_suits_its_size(void **state)
 {
     (void)state;
     reads(MEASURE_SECONDS, 0.000385421, "385.421 µs");
+    reads(MEASURE_SECONDS, 0.9999999, "1 s");
     reads(MEASURE_SECONDS, 0.25, "250 ms");
     reads(MEASURE_SECONDS, 5, "5 s");
     reads(MEASURE_SECONDS, 0, "0 s");
