@@ -253,10 +253,11 @@ static const char *conclusion_add(const struct subject *subject, struct json_obj
         return "BUG in crashq";
     }
     if (field_is(result, "verdict", "violated")) {
-        chapter_add(chapter, BLOCK_ANSWER, "The search found a violation: %s %s.", field_text(last, "property"),
-                    field(last, "expected") == NULL      ? "can break"
-                    : field_is(last, "expected", "true") ? "is expected by the scenario"
-                                                         : "is promised");
+        chapter_add(chapter, BLOCK_ANSWER, "The search found a violation: %s can break%s.",
+                    field_text(last, "property"),
+                    field(last, "expected") == NULL      ? ""
+                    : field_is(last, "expected", "true") ? ", although the scenario expects it to hold"
+                                                         : ", although the configuration promises it");
         return "VIOLATED";
     }
     if (!field_is(result, "verdict", "held"))

@@ -86,6 +86,7 @@ void describe_man(void)
     printf(".TH CRASHQ 1 \"\" \"crashq %s\" \"User Commands\"\n.nh\n.ad l\n"
            ".SH NAME\ncrashq \\- a crash-test lab for message queues\n"
            ".SH SYNOPSIS\n.B crashq\n.I COMMAND\n[options]\n.IR FILE ...\n.br\n.B crashq \\-\\-version\n"
+           ".br\n.B crashq\n.RI [ COMMAND ]\n.B \\-\\-help\n"
            ".SH DESCRIPTION\n",
            CRASHQ_VERSION);
     text_print("crashq simulates a message broker under the crashes, partitions and delays of a YAML scenario, and "

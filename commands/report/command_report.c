@@ -111,6 +111,11 @@ static int report_main(const void *parsed)
     return status;
 }
 
+static const char *format_name_at(size_t index)
+{
+    return page_formats[index].name;
+}
+
 static const char about[] =
     "Writes a report of results directories of any command and any release: the conclusion in words, figures,\n"
     "outages with their causes, the story of the first lost message, tables, and the command that repeats it.\n"
@@ -123,7 +128,8 @@ static const struct option_row rows[] = {
     {ARGUMENTS("RESULT...", files)},
     {"output", "FILE", "FILE.html, FILE.md, FILE.xml or FILE.txt (default: standard output)", STRING(output),
      .letter = 'o'},
-    {"as", "FORMAT", "such as html, markdown, junit or text (default: by the name of the file)", STRING(as)},
+    {"as", "FORMAT", "such as html, markdown, junit or text (default: by the name of the file)", STRING(as),
+     .word_at = format_name_at},
     {"quiet", NULL, "do not print the name of the written file", FLAG(quiet)},
 };
 
