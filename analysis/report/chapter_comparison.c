@@ -1,4 +1,5 @@
 /* The chapter of `crashq compare`. */
+#include "analysis/report/bounds.h"
 #include "analysis/report/conclusion.h"
 #include "analysis/report/parts.h"
 
@@ -83,7 +84,7 @@ static void shares_add(const struct subject *subject)
             cell_take(table, measure_name(paths->pdata[i]));
             cell_add(table, field_text(variant, "name"));
             cell_take(table, g_strdup_printf("%s of %s", field_text(share, "hits"), field_text(share, "runs")));
-            cell_take(table, chance_words(field_number(share, "hits"), field_number(share, "runs")));
+            cell_take(table, bound_cell(variant, share));
             cell_take(table, list_words(queues));
             row_mark(table, field_number(share, "hits") > 0);
         }

@@ -1,6 +1,7 @@
 /* The chapter of `crashq hunt`. Earlier releases stored no verdict, so the causes decide it. */
 #include <math.h>
 
+#include "analysis/report/bounds.h"
 #include "analysis/report/parts.h"
 
 enum { REDUCED_MAX = 10 };
@@ -38,16 +39,17 @@ static void answers_add(const struct subject *subject, double failed, double und
     double runs = field_number(subject->result, "runs");
     g_autofree char *list = list_words(causes);
     g_free(chapter->verdict);
-    chapter->verdict = g_strdup(failed > 0 ? "violated" : undecided == 0 && runs > 0 ? "held" : "vacuous");
+    bool tested = undecided == 0 && runs > 0 && field(subject->result, "vacuous") == NULL;
+    chapter->verdict = g_strdup(failed > 0 ? "violated" : tested ? "held" : "vacuous");
     chapter_add(chapter, BLOCK_ANSWER, "%.0f of %.0f seeds failed, from seed %s on.", failed, runs,
                 field_text(subject->result, "seed"));
     if (causes->len > 0)
         chapter_add(chapter, BLOCK_ANSWER, "The cause%s: %s.", plural_ending(causes->len), list);
     if (undecided > 0)
         chapter_add(chapter, BLOCK_ANSWER, "%.0f seed%s gave no verdict.", undecided, plural_ending(undecided));
-    g_autofree char *chance = chance_words(0, runs);
-    if (failed + undecided == 0 && runs > 0 && !hunt_is_swarm(subject)) /* the seeds of a swarm are not independent */
-        chapter_add(chapter, BLOCK_ANSWER, "With 95 %% confidence, a seed fails with a probability %s.", chance);
+    g_autofree char *bound = bound_sentence(subject->result, "a failure");
+    if (failed == 0 && tested && !hunt_is_swarm(subject)) /* the seeds of a swarm are not independent */
+        chapter_add(chapter, BLOCK_ANSWER, "%s", bound);
 }
 
 static void missed_add(const struct subject *subject, const GPtrArray *marks)

@@ -1,4 +1,5 @@
 /* The chapter of `crashq tune`. */
+#include "analysis/report/bounds.h"
 #include "analysis/report/conclusion.h"
 #include "analysis/report/parts.h"
 
@@ -20,14 +21,14 @@ static guint outcome_count(const struct subject *subject, const char *outcome)
 static void winner_say(const struct subject *subject, struct json_object *winner, const char *path)
 {
     double seeds = field_number(subject->result, "runs"), measured = field_number(winner, "confirmed.count");
-    g_autofree char *values = sweep_setting(winner, NULL), *chance = chance_words(0, seeds);
+    g_autofree char *values = sweep_setting(winner, NULL), *bound = bound_sentence(subject->result, "a failure");
     g_autofree char *figure = interval_phrase(measure_unit_at(path), field_interval(winner, "confirmed"), false);
     SAY(subject, "The best candidate found is %s.", values);
     SAY(subject, "On %.0f fresh seeds, its %s is %s.", seeds, path, figure);
     if (measured < seeds)
         SAY(subject, "Only %.0f of these runs have this measure.", measured);
     if (field_number(winner, "expectations") > 0)
-        SAY(subject, "All expectations held. The probability that a run fails is %s, with 95 %% confidence.", chance);
+        SAY(subject, "All expectations held. %s", bound);
     else
         SAY(subject, "The scenario has no 'expect', so the winner may be much worse in other measures.");
 }

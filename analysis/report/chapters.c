@@ -4,6 +4,7 @@
 
 #include <json-c/json.h>
 
+#include "analysis/report/bounds.h"
 #include "analysis/result/door.h"
 #include "models/base/check.h"
 #include "sim/scenario/text_file.h"
@@ -235,6 +236,7 @@ static void tail_write(const struct subject *subject)
 {
     struct chapter *chapter = subject->chapter;
     vacuous_answer_add(subject, true);
+    struck_answer_add(subject);
     origin_add(subject, "crashq %s", field_text(subject->result, "crashq"));
     chapter_case(chapter, verdict_outcome(chapter->verdict), chapter_headline(chapter), "verdict");
     /* A comparison is stored as held although a variant broke a promise. The page must not look green then. */

@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "analysis/report/bounds.h"
 #include "analysis/result/door.h"
 
 /* Less is better in each of them. */
@@ -93,7 +94,7 @@ static void variants_losses(GPtrArray *sentences, struct json_object *variants)
     g_autoptr(GPtrArray) lossy = g_ptr_array_new_with_free_func(g_free), safe = g_ptr_array_new();
     g_autoptr(GPtrArray) missing = g_ptr_array_new_with_free_func(g_free);
     struct json_object *variant;
-    double fewest = INFINITY;
+    g_autoptr(GPtrArray) bounded = g_ptr_array_new();
     for (guint i = 0; (variant = field_item(variants, "", i)) != NULL; i++) {
         struct json_object *runs = field(variant, "runs_with.messages.lost");
         g_autofree char *lost = entry_words(variant, "messages.lost"), *gone = entry_words(variant, "messages.missing");
@@ -102,13 +103,12 @@ static void variants_losses(GPtrArray *sentences, struct json_object *variants)
                                                    field_text(runs, "hits"), field_text(runs, "runs"), lost));
         } else if (entry_is_ranked(variant, "messages.lost")) {
             g_ptr_array_add(safe, entry_name(variant));
-            fewest = fmin(fewest, field_number(runs, "runs"));
+            g_ptr_array_add(bounded, variant);
             if (entry_interval(variant, "messages.missing").centre > 0)
                 g_ptr_array_add(missing, g_strdup_printf("%s (%s per run)", entry_name(variant), gone));
         }
     }
-    g_autofree char *chance = chance_words(0, fewest);
-    g_autofree char *limit = g_strdup_printf(". With 95 %% confidence, the chance of a loss in a run is %s.", chance);
+    g_autofree char *bound = bound_sentence_of_all(bounded, "a loss"), *limit = g_strconcat(". ", bound, NULL);
     names_say(sentences, "Confirmed messages were lost with ", lossy, ".");
     names_say(sentences, "No run lost a confirmed message with ", safe, limit);
     names_say(sentences, "Some messages still never reached a consumer with ", missing, ".");
@@ -195,10 +195,10 @@ static void points_verdicts(GPtrArray *sentences, const struct grid *grid)
                                                    open, count));
 }
 
-static void points_losses(GPtrArray *sentences, const struct grid *grid, double runs)
+static void points_losses(GPtrArray *sentences, const struct grid *grid)
 {
     g_autoptr(GPtrArray) lossy = g_ptr_array_new_with_free_func(g_free), safe = g_ptr_array_new();
-    g_autoptr(GPtrArray) missing = g_ptr_array_new();
+    g_autoptr(GPtrArray) missing = g_ptr_array_new(), bounded = g_ptr_array_new();
     for (guint variant = 0; variant < grid->variants->len; variant++) {
         char *name = grid->variants->len > 1 ? grid->variants->pdata[variant] : "this scenario";
         guint hits = 0, tested = 0, incomplete = 0;
@@ -216,12 +216,13 @@ static void points_losses(GPtrArray *sentences, const struct grid *grid, double 
                                                    grid->settings, lost));
         else if (tested == grid->settings)
             g_ptr_array_add(safe, name);
+        for (guint i = 0; hits == 0 && tested == grid->settings && i < grid->settings; i++)
+            g_ptr_array_add(bounded, field_item(grid->points, "", variant * grid->settings + i));
         if (hits == 0 && incomplete > 0)
             g_ptr_array_add(missing, name);
     }
-    g_autofree char *chance = chance_words(0, runs);
-    g_autofree char *limit =
-        g_strdup_printf(". With 95 %% confidence, the chance of a loss in a run of one setting is %s.", chance);
+    g_autofree char *bound = bound_sentence_of_all(bounded, "a loss");
+    g_autofree char *limit = g_strconcat(". ", bound, NULL);
     names_say(sentences, "Confirmed messages were lost with ", lossy, ".");
     names_say(sentences, "No run lost a confirmed message with ", safe, limit);
     names_say(sentences, "Some messages still never reached a consumer with ", missing, ".");
@@ -323,7 +324,7 @@ GPtrArray *conclusion_of_sweep(struct json_object *result)
     g_autoptr(GPtrArray) variants = sweep_variant_names(result);
     struct grid grid = {field(result, "points"), variants, field_count(result, "points") / MAX(variants->len, 1)};
     points_verdicts(sentences, &grid);
-    points_losses(sentences, &grid, field_number(result, "runs"));
+    points_losses(sentences, &grid);
     for (size_t i = 0; i < G_N_ELEMENTS(ranked); i++)
         points_rank(sentences, &grid, ranked[i][0], ranked[i][1]);
     return sentences;

@@ -2,6 +2,7 @@
 #ifndef CRASHQ_PAGE_DOOR_H
 #define CRASHQ_PAGE_DOOR_H
 
+#include "analysis/report/bounds.h"
 #include "analysis/report/chapters.h"
 #include "analysis/report/conclusion.h"
 #include "analysis/report/film.h"

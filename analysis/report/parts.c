@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "analysis/figure/door.h"
+#include "analysis/report/bounds.h"
 #include "analysis/report/conclusion.h"
 
 /* ---- figures ---- */
@@ -60,6 +61,7 @@ void figure_add(const struct subject *subject, struct figure_wish wish)
                     refusal->str);
         return;
     }
+    struck_caption_append(caption, subject->results);
     struct page_block *block = chapter_add(subject->chapter, BLOCK_FIGURE, "%s %s", wish.lead, caption->str);
     block->figure.narrow = narrow;
     block->figure.wide = wish.wide ? svg_draw(subject, &wish, WIDE_PX, caption, refusal) : NULL;

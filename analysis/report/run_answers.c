@@ -2,6 +2,8 @@
 
 #include <math.h>
 
+#include "analysis/report/bounds.h"
+
 void over_runs_append(GString *text, const struct over_runs *over, enum measure_unit unit)
 {
     double mean = over->sum / over->hits;
@@ -115,11 +117,9 @@ static void lost_append(GString *text, struct json_object *result)
     } else if (lost.runs == 1) {
         g_string_append_printf(text, "No confirmed message was lost%s (%.0f confirmed)", when, confirmed);
     } else {
-        g_autofree char *chance = chance_words(0, lost.measured);
-        g_string_append_printf(text,
-                               "No run of %.0f lost a confirmed message%s. With 95 %% confidence, the chance of a loss "
-                               "in a run is %s",
-                               lost.measured, when, chance);
+        g_autofree char *bound = bound_sentence(result, "a loss");
+        g_string_append_printf(text, "No run of %.0f lost a confirmed message%s. %s", lost.measured, when, bound);
+        return;
     }
     g_string_append_c(text, '.');
 }

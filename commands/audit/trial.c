@@ -191,8 +191,10 @@ static void run_read(struct audit_case *one, const struct experiment *experiment
                       g_strdup_printf("the run stopped, so the table lacks it: %s", run->failure));
         return;
     }
-    if (scenario->fault_count > 0 && run->totals.fault_fired[0] == 0)
-        problem_offer(one, run->seed, EXIT_VACUOUS, g_strdup("the failure never struck"));
+    if (scenario->fault_count > 0 && run->totals.fault_fired[0] == 0) {
+        problem_offer(one, run->seed, EXIT_VACUOUS, g_strdup("the failure never struck, so the table lacks this run"));
+        return;
+    }
     for (struct reading reading = {one, scenario, run, 0}; reading.queue < scenario->queue_count; reading.queue++) {
         if (one->backlog && all_use_confirms(scenario, reading.queue) && measure_of(&reading, "messages.at_risk") == 0)
             problem_offer(one, run->seed, EXIT_VACUOUS,

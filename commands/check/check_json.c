@@ -17,7 +17,8 @@ char *checked_vacuous(const struct checked *checked)
         wanted |= asked->properties & checked->expected;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
         if ((wanted >> property & 1) != 0 && result->exercised[property] == 0)
-            return g_strdup_printf("'%s' was not tested", property_name((enum property)property));
+            return g_strdup_printf("no step of the search could have broken '%s' (%s)", property_name(property),
+                                   property_description(property));
     return NULL;
 }
 

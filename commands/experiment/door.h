@@ -9,6 +9,7 @@
 #include "commands/experiment/resume.h"
 #include "commands/experiment/risk.h"
 #include "commands/experiment/run_record.h"
+#include "commands/experiment/struck.h"
 #include "commands/experiment/violation.h"
 
 #endif

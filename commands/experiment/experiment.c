@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "commands/experiment/conduct.h"
+#include "commands/experiment/struck.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
@@ -101,8 +102,6 @@ static char *vacuous_stop(const struct experiment *experiment)
     return NULL;
 }
 
-#define FIRED_MAX G_N_ELEMENTS(((struct history_totals *)0)->fault_fired)
-
 /* Why a fault had no effect in any run. */
 static char *skipped_text(const struct experiment *experiment, guint fault)
 {
@@ -127,28 +126,14 @@ static char *skipped_text(const struct experiment *experiment, guint fault)
                            experiment->scenario->heal ? "load phase" : "run");
 }
 
-/* How often a fault struck in all runs. The parts of a random fault count together. */
-static guint64 fault_fired(const struct experiment *experiment, guint fault)
-{
-    const struct scenario_fault *faults = experiment->scenario->faults;
-    guint64 fired = 0;
-    for (guint other = 0; other < MIN(experiment->scenario->fault_count, FIRED_MAX); other++)
-        for (guint i = 0; i < experiment->results->len; i++)
-            if (other == fault || (faults[fault].random != NULL && faults[other].entry == faults[fault].entry))
-                fired += result_at(experiment, i)->totals.fault_fired[other];
-    return fired;
-}
-
 static char *vacuous_fault(const struct experiment *experiment)
 {
-    const struct scenario *scenario = experiment->scenario;
-    for (guint fault = 0; fault < MIN(scenario->fault_count, FIRED_MAX); fault++) {
-        if (fault_fired(experiment, fault) > 0)
-            continue;
-        g_autofree char *reason = skipped_text(experiment, fault);
-        return g_strdup_printf("the fault '%s' never struck: %s", scenario->faults[fault].name, reason);
-    }
-    return NULL;
+    struct struck struck = struck_of(experiment);
+    int fault = struck_never(experiment->scenario, &struck);
+    if (fault < 0)
+        return NULL;
+    g_autofree char *reason = skipped_text(experiment, (guint)fault);
+    return g_strdup_printf("the fault '%s' never struck: %s", experiment->scenario->faults[fault].name, reason);
 }
 
 static guint64 property_judged(const struct experiment *experiment, enum property property)
@@ -199,7 +184,7 @@ static const char *nothing_happened(const struct experiment *experiment, enum pr
 }
 
 /* After a violation, the oracle tests no other property. */
-static char *vacuous_promise(const struct experiment *experiment)
+static char *vacuous_promise(const struct experiment *experiment, bool pending_too)
 {
     for (guint i = 0; i < experiment->results->len; i++)
         if (result_at(experiment, i)->totals.violated != 0)
@@ -207,10 +192,13 @@ static char *vacuous_promise(const struct experiment *experiment)
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
         if ((experiment->shape->promised >> property & 1) == 0 || property_judged(experiment, property) > 0)
             continue;
-        return g_strdup_printf("%s'%s' was not tested", nothing_happened(experiment, (enum property)property),
-                               property_name(property));
+        const char *reason = nothing_happened(experiment, (enum property)property);
+        if (*reason != '\0')
+            return g_strdup_printf("%s'%s' was not tested", reason, property_name(property));
+        return g_strdup_printf("no event could have broken '%s' (%s)", property_name(property),
+                               property_description(property));
     }
-    return vacuous_pending(experiment);
+    return pending_too ? vacuous_pending(experiment) : NULL;
 }
 
 /* The expectation is about something that was not measured, or about lost messages although none was acknowledged. */
@@ -249,8 +237,21 @@ static char *experiment_vacuous(const struct experiment *experiment)
     if (reason == NULL)
         reason = vacuous_fault(experiment);
     if (reason == NULL)
-        reason = vacuous_promise(experiment);
+        reason = vacuous_promise(experiment, true);
     return reason != NULL ? reason : vacuous_expectation(experiment);
+}
+
+char *run_untested(const struct experiment *experiment, const struct run_result *result)
+{
+    const struct measures *runs[] = {result->measures};
+    g_autoptr(GPtrArray) results = g_ptr_array_new();
+    g_autoptr(GArray) judged = expect_judge(experiment->scenario, runs, &result->seed, 1);
+    g_ptr_array_add(results, (gpointer)(guintptr)result);
+    const struct experiment alone = {experiment->scenario, experiment->shape, results, .expectations = judged};
+    if (messages_counted(&alone, "messages.attempted") == 0)
+        return g_strdup("nothing was published");
+    char *reason = vacuous_promise(&alone, false);
+    return reason != NULL ? reason : vacuous_expectation(&alone);
 }
 
 int experiment_status(const struct experiment *experiment, char **ret_vacuous)

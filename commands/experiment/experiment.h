@@ -88,6 +88,8 @@ void experiment_judge(struct experiment *experiment);
 
 /* The exit status for this experiment. *ret_vacuous is the reason why it is vacuous, or NULL; free it with g_free(). */
 int experiment_status(const struct experiment *experiment, char **ret_vacuous);
+/* Why this run alone does not test a promise or an expectation, whatever its faults did; NULL: it tests all. */
+char *run_untested(const struct experiment *experiment, const struct run_result *result);
 /* "held", "violated", "vacuous" or "bug": the verdict in a result.json. */
 const char *status_verdict(int status);
 /* Bits of enum property: broken although promised, or (run_findings) broken but not promised. */

@@ -6,6 +6,7 @@
 #include "commands/experiment/conduct.h"
 #include "commands/experiment/estimate.h"
 #include "commands/experiment/risk.h"
+#include "commands/experiment/struck.h"
 #include "commands/experiment/violation.h"
 #include "models/base/units.h"
 #include "sim/scenario/evidence.h"
@@ -174,6 +175,7 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     estimate_json_all(&json, experiment);
     json_measures(&json, result->measures, wall ? (double)result->wall_us / 1e6 : NAN);
     idle_json(&json, experiment);
+    experiment_struck_json(&json, experiment);
     summary_json(&json, experiment);
     return json_finish(&json);
 }

@@ -158,6 +158,7 @@ static int results_draw(struct drawing *drawing, struct results *results, const 
         return EXIT_USAGE;
     }
     int status = kind->draw(drawing, results);
+    struck_caption_append(drawing->caption, results);
     return status == EXIT_HELD ? figure_write(drawing, kind, options) : status;
 }
 

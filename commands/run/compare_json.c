@@ -40,16 +40,25 @@ static void json_queues(struct json *json, const struct experiment *experiment, 
 
 static void json_rarities(struct json *json, const struct comparing *comparing, guint variant)
 {
+    const struct experiment *experiment = comparing->experiments->pdata[variant];
+    g_autofree const struct measures **counting = g_new(const struct measures *, comparing->seeds + 1);
+    size_t count = 0;
+    for (guint run = 0; run < comparing->seeds; run++)
+        if (run_struck(experiment->scenario, experiment->results->pdata[run]).counts)
+            counting[count++] = comparing->runs[variant][run];
     json_open(json, "runs_with", '{');
     for (size_t i = 0; i < G_N_ELEMENTS(rare_paths); i++) {
         struct rarity rarity = comparison_rarity(rare_paths[i], comparing->runs[variant], comparing->seeds);
+        struct rarity counted = comparison_rarity(rare_paths[i], counting, count);
         json_open(json, rare_paths[i], '{');
         json_unsigned(json, "hits", rarity.hits);
         json_unsigned(json, "runs", rarity.runs);
-        json_number(json, "low", rarity.bounds.low);
-        json_number(json, "high", rarity.bounds.high);
+        json_number(json, "low", counted.bounds.low);
+        json_number(json, "high", counted.bounds.high);
+        json_unsigned(json, "counted_hits", counted.hits);
+        json_unsigned(json, "counted_runs", counted.runs);
         if (rarity.hits > 0)
-            json_queues(json, comparing->experiments->pdata[variant], rare_paths[i]);
+            json_queues(json, experiment, rare_paths[i]);
         json_close(json, '}');
     }
     json_close(json, '}');
@@ -75,6 +84,7 @@ static void json_variants(struct json *json, const struct comparing *comparing)
         json_rarities(json, comparing, variant);
         failures_json(json, experiment);
         idle_json(json, experiment);
+        experiment_struck_json(json, experiment);
         json_close(json, '}');
     }
     json_close(json, ']');

@@ -43,6 +43,7 @@ static void json_point(struct json *json, const struct sweep *sweep, const struc
     if (status != EXIT_HELD)
         json_unsigned(json, "seed", seed);
     idle_json(json, experiment);
+    experiment_struck_json(json, experiment);
     g_autofree char *evidence = evidence_text(point);
     json_string(json, "evidence", evidence);
     json_open(json, "measures", '{');

@@ -126,7 +126,9 @@ static int hunt_start(struct hunt *hunt, const char *subject)
     digest_text(digest_bytes(subject, strlen(subject), 0), hunt->digest);
     hunt->directory = directory;
     hunt->groups = groups;
-    return hunt->request->shards.number > 0 ? hunt_shard(hunt) : hunt_in_directory(hunt, hunt->request);
+    int status = hunt->request->shards.number > 0 ? hunt_shard(hunt) : hunt_in_directory(hunt, hunt->request);
+    g_free(hunt->untested);
+    return status;
 }
 
 static int hunt_file(const struct hunt_options *options)

@@ -1,5 +1,6 @@
 /* Runs the seeds of a hunt, one round of its guide at a time. */
 #include <stdio.h>
+#include <string.h>
 
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
@@ -17,6 +18,8 @@ struct outcome {
     char *risk;  /* see risk_word(); NULL: a drawn scenario */
     struct mark_set marks;
     guint64 events;
+    struct run_struck struck;
+    bool tests;     /* all promises and expectations; a drawn scenario: a fault struck, or it lists none */
     gboolean named; /* a property or an expectation failed */
 };
 
@@ -32,6 +35,12 @@ struct search {
 
 /* ---- one seed ---- */
 
+static char *untested_reason(const struct world_shape *shape, const struct run_result *result)
+{
+    const struct experiment experiment = {.scenario = shape->scenario, .shape = (struct world_shape *)(guintptr)shape};
+    return run_untested(&experiment, result);
+}
+
 static struct outcome outcome_of_run(const struct world_shape *shape, guint64 seed, gboolean drawn)
 {
     struct failure failure = {0};
@@ -39,6 +48,9 @@ static struct outcome outcome_of_run(const struct world_shape *shape, guint64 se
     struct outcome outcome = {.marks = {result->totals.marks, result->totals.rule_marks},
                               .events = result->totals.events};
     outcome.risk = drawn ? NULL : risk_word(shape->scenario, result);
+    outcome.struck = run_struck(shape->scenario, result);
+    g_autofree char *untested = drawn ? NULL : untested_reason(shape, result);
+    outcome.tests = drawn ? outcome.struck.faults != 0 || shape->scenario->fault_count == 0 : untested == NULL;
     gboolean limit = result->failure != NULL && !result->broken;
     gboolean failed = failure_find(shape, result, FALSE, &failure);
     /* A run that ends early has undelivered messages. Only a violation that the oracle saw counts then. */
@@ -74,11 +86,13 @@ static void outcome_clear(struct outcome *outcome)
     g_clear_pointer(&outcome->risk, g_free);
 }
 
-/* A record of the journal is "MARKS EVENTS NAMED RISK CAUSE". A comma separates the two words of MARKS. */
+/* A record of the journal is "MARKS EVENTS FAULTS FLAGS RISK CAUSE". A comma separates the two words of MARKS. */
 static char *outcome_record(const struct outcome *outcome)
 {
-    return g_strdup_printf("%" G_GINT64_MODIFIER "x,%" G_GINT64_MODIFIER "x %" G_GUINT64_FORMAT " %d %s %s",
-                           outcome->marks.of_steps, outcome->marks.of_rules, outcome->events, outcome->named,
+    return g_strdup_printf("%" G_GINT64_MODIFIER "x,%" G_GINT64_MODIFIER "x %" G_GUINT64_FORMAT " %" G_GINT64_MODIFIER
+                           "x %s%s%s %s %s",
+                           outcome->marks.of_steps, outcome->marks.of_rules, outcome->events, outcome->struck.faults,
+                           outcome->named ? "n" : "", outcome->struck.counts ? "c" : "", outcome->tests ? "t" : "",
                            outcome->risk != NULL ? outcome->risk : "", outcome->cause);
 }
 
@@ -93,13 +107,15 @@ static struct mark_set marks_read(const char *text)
 static struct outcome outcome_journaled(const struct search *search, guint64 seed)
 {
     g_autofree char *earlier = seed_journal_find(search->journal, seed, 0);
-    g_auto(GStrv) words = g_strsplit(earlier != NULL ? earlier : "", " ", 5);
-    if (g_strv_length(words) == 5)
+    g_auto(GStrv) words = g_strsplit(earlier != NULL ? earlier : "", " ", 6);
+    if (g_strv_length(words) == 6)
         return (struct outcome){.marks = marks_read(words[0]),
                                 .events = g_ascii_strtoull(words[1], NULL, 10),
-                                .named = g_str_equal(words[2], "1"),
-                                .risk = g_strdup(words[3]),
-                                .cause = g_strdup(words[4])};
+                                .struck = {g_ascii_strtoull(words[2], NULL, 16), strchr(words[3], 'c') != NULL},
+                                .tests = strchr(words[3], 't') != NULL,
+                                .named = strchr(words[3], 'n') != NULL,
+                                .risk = g_strdup(words[4]),
+                                .cause = g_strdup(words[5])};
     struct outcome outcome = outcome_of_seed(search->hunt, seed);
     g_autofree char *record = outcome_record(&outcome);
     seed_journal_add(search->journal, seed, 0, record);
@@ -144,7 +160,20 @@ static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
         hunt_group_add(hunt, &one);
     if (hunt->risk != NULL)
         risk_add(hunt->risk, outcome->risk);
+    struck_add(&hunt->struck, outcome->struck);
+    hunt->testing += outcome->tests;
     guide_learn(&hunt->guide, &one.recipe, outcome->marks, outcome->events);
+}
+
+/* Sets `untested`. The journal holds no reasons, so this repeats the first seed that was counted. */
+static void untested_find(struct hunt *hunt)
+{
+    if (hunt->testing > 0 || hunt->struck.runs == 0 || hunt->swarm != NULL || hunt_failures(hunt) > 0)
+        return;
+    guint64 seed = hunt->from + hunt->runs - hunt->struck.runs;
+    struct run_result *result = run_one_bounded(hunt->shape, seed, G_MAXUINT64);
+    hunt->untested = untested_reason(hunt->shape, result);
+    run_result_free(result);
 }
 
 /* False: the search is over. */
@@ -240,6 +269,7 @@ int hunt_search(struct hunt *hunt)
             written_us = g_get_monotonic_time();
         }
     progress_end(&search.progress);
+    untested_find(hunt);
     gboolean shards_stay = request->shards.slurm && hunt->runs < search.wanted; /* they begin after the stored state */
     hunt->unfinished = shards_stay || (cli_interrupted() && hunt->runs < search.wanted);
     good = good && (shards_stay || hunt_write(hunt));

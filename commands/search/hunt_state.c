@@ -53,9 +53,30 @@ guint64 hunt_failures(const struct hunt *hunt)
     return failures;
 }
 
+static const struct scenario *hunt_scenario(const struct hunt *hunt)
+{
+    return hunt->swarm == NULL ? hunt->shape->scenario : NULL;
+}
+
+/* What no seed has tested, or NULL. Free it with g_free(). */
+static char *hunt_vacuous(const struct hunt *hunt)
+{
+    int fault = struck_never(hunt_scenario(hunt), &hunt->struck);
+    if (hunt->struck.runs == 0)
+        return NULL;
+    if (fault >= 0)
+        return g_strdup_printf("the fault '%s' never struck", hunt_scenario(hunt)->faults[fault].name);
+    if (hunt->testing > 0)
+        return NULL;
+    return g_strdup(hunt->untested != NULL ? hunt->untested
+                    : hunt->swarm != NULL  ? "no fault struck"
+                                           : "no seed tested all promises and expectations");
+}
+
 int hunt_status(const struct hunt *hunt)
 {
-    int status = hunt->runs > 0 ? EXIT_HELD : EXIT_VACUOUS;
+    g_autofree char *vacuous = hunt_vacuous(hunt);
+    int status = hunt->runs > 0 && vacuous == NULL ? EXIT_HELD : EXIT_VACUOUS;
     for (guint i = 0; i < hunt->groups->len; i++) {
         bool fails = hunt_cause_is_failure(g_array_index(hunt->groups, struct group, i).cause);
         status = exit_worst(status, fails ? EXIT_VIOLATED : EXIT_VACUOUS);
@@ -119,6 +140,8 @@ char *hunt_json(const struct hunt *hunt)
     int status = hunt_status(hunt);
     g_autofree char *evidence = hunt->swarm == NULL ? evidence_text(hunt->shape->scenario) : NULL;
     json_string(&json, "verdict", status == EXIT_VIOLATED ? "violated" : status == EXIT_HELD ? "held" : "vacuous");
+    g_autofree char *vacuous = status == EXIT_VACUOUS ? hunt_vacuous(hunt) : NULL;
+    json_string(&json, "vacuous", vacuous);
     json_string(&json, "evidence", evidence);
     json_string(&json, "digest", hunt->digest);
     json_unsigned(&json, "seed", hunt->from);
@@ -138,6 +161,8 @@ char *hunt_json(const struct hunt *hunt)
     json_close(&json, ']');
     if (hunt->risk != NULL)
         json_risk(&json, hunt->shape->scenario, hunt->risk);
+    struck_json(&json, hunt_scenario(hunt), &hunt->struck);
+    json_unsigned(&json, "runs_testing_all", hunt->testing);
     json_marks_missed(&json, hunt);
     json_marks(&json, "marks", hunt->guide.now);
     if (hunt->swarm != NULL)
@@ -282,6 +307,9 @@ static gboolean state_take(struct hunt *hunt, struct json_object *tree)
 {
     if ((!field_is(tree, "digest", hunt->digest) && !other_release_continues(hunt, tree)) ||
         !number_read(tree, "seed", &hunt->from) || !field_whole(tree, "runs", 0, G_MAXINT64, &hunt->runs))
+        return FALSE;
+    if (!struck_read(tree, hunt_scenario(hunt), &hunt->struck) || hunt->struck.runs > hunt->runs ||
+        (hunt->struck.runs > 0 && !field_whole(tree, "runs_testing_all", 0, hunt->struck.runs, &hunt->testing)))
         return FALSE;
     hunt->guide.runs = hunt->runs;
     return groups_read(hunt, tree) && risk_read(hunt->risk, tree) && marks_read(hunt, tree, "marks", hunt->guide.now) &&

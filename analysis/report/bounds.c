@@ -1,0 +1,172 @@
+#include "analysis/report/bounds.h"
+
+#include <math.h>
+
+#include "analysis/result/door.h"
+
+/* NAN: an earlier release wrote the result. */
+static double runs_that_count(struct json_object *entry)
+{
+    return field_number(entry, "struck.counted");
+}
+
+static bool lists_no_faults(struct json_object *entry)
+{
+    return field(entry, "struck.faults") != NULL && field_count(entry, "struck.faults") == 0;
+}
+
+static bool some_runs_do_not_count(struct json_object *entry)
+{
+    return field_count(entry, "struck.faults") > 0 && runs_that_count(entry) < field_number(entry, "struck.of_runs");
+}
+
+/* ---- bounds ---- */
+
+char *bound_sentence_of_all(const GPtrArray *entries, const char *event)
+{
+    double fewest = INFINITY;
+    guint without = 0, partly = 0, several = 0;
+    for (guint i = 0; i < entries->len; i++) {
+        struct json_object *entry = entries->pdata[i];
+        if (!(field_number(entry, "struck.of_runs") > 0))
+            return g_strdup_printf("The result does not record in how many runs a fault struck, so it gives no bound "
+                                   "for the chance of %s.",
+                                   event);
+        fewest = fmin(fewest, runs_that_count(entry));
+        without += lists_no_faults(entry);
+        partly += some_runs_do_not_count(entry);
+        several += field_count(entry, "struck.faults") > 1;
+    }
+    if (!(fewest > 0))
+        return g_strdup_printf("These runs give no bound for the chance of %s.", event);
+    g_autofree char *chance = chance_words(0, fewest);
+    const char *kind = without == entries->len ? " without faults"
+                       : partly == 0           ? ""
+                       : several > 0           ? " with all its faults"
+                       : without > 0           ? " with its fault, if it lists one,"
+                                               : " with a fault";
+    return g_strdup_printf("With 95 %% confidence, the chance of %s in a run%s is %s.", event, kind, chance);
+}
+
+char *bound_sentence(struct json_object *entry, const char *event)
+{
+    g_autoptr(GPtrArray) entries = g_ptr_array_new();
+    g_ptr_array_add(entries, entry);
+    return bound_sentence_of_all(entries, event);
+}
+
+char *bound_cell(struct json_object *variant, struct json_object *share)
+{
+    double hits = field_number(share, "counted_hits"), runs = field_number(share, "counted_runs");
+    if (!(runs > 0))
+        return g_strdup(isnan(runs) ? "not recorded" : "not tested");
+    g_autofree char *chance = chance_words(hits, runs);
+    if (some_runs_do_not_count(variant))
+        return g_strdup_printf("%s (%.0f of %.0f runs with faults)", chance, hits, runs);
+    return g_strconcat(chance, lists_no_faults(variant) ? " without faults" : "", NULL);
+}
+
+/* ---- in how many runs a fault struck ---- */
+
+static struct json_object *fault_rarest(struct json_object *entry)
+{
+    struct json_object *rarest = NULL, *fault;
+    for (guint i = 0; (fault = field_item(entry, "struck.faults", i)) != NULL; i++)
+        if (rarest == NULL || field_number(fault, "in_runs") < field_number(rarest, "in_runs"))
+            rarest = fault;
+    return rarest;
+}
+
+/* `whose` follows the number of runs, such as " of quorum". */
+static void struck_say(struct chapter *chapter, struct json_object *entry, const char *whose)
+{
+    double runs = field_number(entry, "struck.of_runs"), any = field_number(entry, "struck.in_runs");
+    double counted = runs_that_count(entry);
+    struct json_object *rarest = fault_rarest(entry);
+    g_autoptr(GString) text = g_string_new(NULL);
+    if (any == runs)
+        g_string_printf(text, "A fault struck in all %.0f runs%s", runs, whose);
+    else
+        g_string_printf(text, "A fault struck in %s%.0f of %.0f runs%s", any > 0 ? "only " : "", any, runs, whose);
+    if (field_number(rarest, "in_runs") < any)
+        g_string_append_printf(text, ", and '%s' in %s", field_text(rarest, "fault"), field_text(rarest, "in_runs"));
+    if (rarest != NULL && counted < any)
+        g_string_append_printf(text, ". Bounds count only the complete runs in which every fault struck: %.0f",
+                               counted);
+    else if (rarest != NULL && any > 0 && any < runs)
+        g_string_append_printf(text, ". Bounds do not count the other %.0f", runs - any);
+    chapter_add(chapter, BLOCK_ANSWER, "%s.", text->str);
+}
+
+/* Of several variants or points, the one with the fewest runs that count speaks for all. */
+static void entries_say(struct chapter *chapter, struct json_object *entries, const char *noun)
+{
+    struct json_object *fewest = NULL, *entry;
+    guint count = field_count(entries, ""), without = 0;
+    bool alike = true;
+    for (guint i = 0; (entry = field_item(entries, "", i)) != NULL; i++) {
+        without += lists_no_faults(entry);
+        if (field_count(entry, "struck.faults") == 0)
+            continue;
+        alike = alike && (fewest == NULL || (runs_that_count(entry) == runs_that_count(fewest) &&
+                                             field_is(entry, "struck.in_runs", field_text(fewest, "struck.in_runs"))));
+        fewest = fewest == NULL || runs_that_count(entry) < runs_that_count(fewest) ? entry : fewest;
+    }
+    if (!(field_number(fewest, "struck.of_runs") > 1))
+        return;
+    g_autofree char *whose = alike ? g_strdup_printf(" of each %s%s", noun, without > 0 ? " that lists faults" : "")
+                             : field(fewest, "name") != NULL ? g_strconcat(" of ", field_text(fewest, "name"), NULL)
+                                                             : g_strdup_printf(" of the least tested %s", noun);
+    struck_say(chapter, fewest, whose);
+    if (without > 0)
+        chapter_add(chapter, BLOCK_ANSWER, "%u of %u %ss list%s no faults, so %s results say nothing about failures.",
+                    without, count, noun, without == 1 ? "s" : "", without == 1 ? "its" : "their");
+}
+
+static void left_out_offer(struct json_object *entry, double *most, double *runs)
+{
+    double all = field_number(entry, "struck.of_runs");
+    if (some_runs_do_not_count(entry) && all - runs_that_count(entry) > *most) {
+        *most = all - runs_that_count(entry);
+        *runs = all;
+    }
+}
+
+void struck_caption_append(GString *caption, const struct results *results)
+{
+    double most = 0, runs = 0;
+    for (guint i = 0; i < results->trees->len; i++) {
+        struct json_object *tree = results->trees->pdata[i], *point;
+        left_out_offer(tree, &most, &runs);
+        for (guint at = 0; (point = field_item(tree, "points", at)) != NULL; at++)
+            left_out_offer(point, &most, &runs);
+    }
+    if (runs > 1)
+        g_string_append_printf(caption, "%sThe results include runs that did not test every fault: %s%.0f of %.0f.",
+                               caption->len > 0 ? " " : "", results->variants->len > 1 ? "up to " : "", most, runs);
+}
+
+static void cases_skip(struct chapter *chapter)
+{
+    for (guint i = 0; i < chapter->cases->len; i++) {
+        struct page_case *test = chapter->cases->pdata[i];
+        if (test->outcome != CASE_PASSED)
+            continue;
+        test->outcome = CASE_SKIPPED;
+        g_free(test->message);
+        test->message = g_strdup("untested: no fault struck");
+    }
+}
+
+void struck_answer_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result;
+    entries_say(subject->chapter, field(result, "variants"), "variant");
+    entries_say(subject->chapter, field(result, "points"), "combination");
+    if (lists_no_faults(result))
+        return;
+    if (field_number(result, "struck.of_runs") > 1)
+        struck_say(subject->chapter, result, field(result, "winner") != NULL ? " of the winner" : "");
+    if (field_is(result, "verdict", "vacuous") && field_number(result, "struck.in_runs") == 0)
+        cases_skip(subject->chapter);
+}

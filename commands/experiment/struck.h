@@ -1,0 +1,35 @@
+/* Counts the runs in which the faults of a scenario struck. A run counts for a bound only if each listed fault struck
+ * in it, and if it did not stop early. The parts of a random fault are one fault. */
+#ifndef CRASHQ_EXPERIMENT_STRUCK_H
+#define CRASHQ_EXPERIMENT_STRUCK_H
+
+#include "commands/experiment/experiment.h"
+
+struct json;
+struct json_object;
+
+#define STRUCK_FAULTS_MAX G_N_ELEMENTS(((struct history_totals *)0)->fault_fired)
+
+struct run_struck {
+    guint64 faults; /* a bit for each fault that struck, at the position of its first part */
+    bool counts;
+};
+
+struct struck {
+    guint64 runs, any, counted;          /* all; those in which a fault struck; those that count */
+    guint64 by_fault[STRUCK_FAULTS_MAX]; /* the runs with each bit of run_struck.faults */
+};
+
+struct run_struck run_struck(const struct scenario *scenario, const struct run_result *result);
+void struck_add(struct struck *struck, struct run_struck run);
+struct struck struck_of(const struct experiment *experiment);
+/* The position of the first fault that struck in no run; -1: there is none. */
+int struck_never(const struct scenario *scenario, const struct struck *struck);
+
+/* Writes the member `struck`. Without a scenario, each run had its own faults. */
+void struck_json(struct json *json, const struct scenario *scenario, const struct struck *struck);
+void experiment_struck_json(struct json *json, const struct experiment *experiment);
+/* Reads that member, which results of earlier releases lack. False: it is damaged. */
+bool struck_read(struct json_object *result, const struct scenario *scenario, struct struck *ret);
+
+#endif
