@@ -127,7 +127,7 @@ static void cells_add(const struct subject *subject, const GArray *queues)
     chapter_add(chapter, BLOCK_NOTE,
                 "The figures are numbers of messages and lengths of outages. ≥ marks a lower bound.");
     struct page_table *table = chapter_table(chapter, "Definitions of the columns.", "k:column|d:definition");
-    chapter_last(chapter)->detail = true;
+    chapter_last(chapter)->page_only = true;
     for (size_t i = 0; i < HARMS; i++) {
         cell_add(table, harms[i].head);
         cell_add(table, harms[i].definition);
@@ -434,7 +434,7 @@ void chapter_of_audit(struct subject *subject)
     limits_add(subject);
     if (risks->len > 0 && subject->wishes.directory != NULL) {
         g_autofree char *run = run_words(&g_array_index(risks, struct risk, 0), subject->wishes.directory);
-        chapter_labelled(subject->chapter, BLOCK_CODE, "worst", "%s", run);
+        chapter_labelled(subject->chapter, BLOCK_CODE, "next", "%s", run);
     }
     repeat_add(subject, command_begin(subject, "audit", subject_variant(subject)));
 }

@@ -195,7 +195,8 @@ static void rounds_add(const struct subject *subject)
     struct json_object *result = subject->result, *round, *before = NULL;
     for (guint i = 0; (round = field_item(result, "covered", i)) != NULL; i++, before = round) {
         g_autofree char *words = round_words(result, round, field_number(round, "faults"), before);
-        chapter_labelled(subject->chapter, BLOCK_TEXT, "covered", "%s; %s states", words, field_text(round, "states"));
+        chapter_labelled(subject->chapter, BLOCK_TEXT, "covered", "%s; %s states", words, field_text(round, "states"))
+            ->detail = field_is(result, "complete", "true") || field_is(result, "verdict", "violated");
     }
     if (before != NULL)
         chapter_add(subject->chapter, BLOCK_NOTE,
@@ -238,7 +239,7 @@ static void outcome_add(const struct subject *subject, const char *outcome)
                                                                        : "untested"))
             g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : "", field_text(property, "name"));
     if (names->len > 0)
-        chapter_labelled(subject->chapter, BLOCK_TEXT, outcome, "%s", names->str);
+        chapter_labelled(subject->chapter, BLOCK_TEXT, outcome, "%s", names->str)->detail = true;
 }
 
 /* ---- the conclusion ---- */
@@ -291,17 +292,20 @@ void chapter_of_check(struct subject *subject)
     }
     const char *verdict = conclusion_add(subject, last);
     left_out_add(subject);
-    chapter_add(chapter, BLOCK_SECTION, "Coverage")->detail = true;
+    chapter_add(chapter, BLOCK_SECTION, "Coverage")->page_only = true;
     rounds_add(subject);
     outcome_add(subject, "broken");
     outcome_add(subject, "held");
     outcome_add(subject, "untested");
     chapter_labelled(
-        chapter, BLOCK_ANSWER, "explored", "%s states, %s transitions; a state was missed with a probability of %.1g",
-        field_text(result, "states"), field_text(result, "transitions"), field_number(result, "omission_probability"));
+        chapter, BLOCK_TEXT, "explored", "%s states, %s transitions; a state was missed with a probability of %.1g",
+        field_text(result, "states"), field_text(result, "transitions"), field_number(result, "omission_probability"))
+        ->detail = true;
     chapter_labelled(chapter, BLOCK_TEXT, "verdict", "%s", verdict);
     bounds_add(subject);
     properties_add(subject);
+    if (last != NULL)
+        next_command_add(subject, "trace", "", "");
     repeat_add(subject, subject->source != NULL ? command_begin(subject, "check", subject_variant(subject))
                                                 : g_string_new("crashq replay ."));
 }

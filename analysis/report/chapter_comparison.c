@@ -57,6 +57,7 @@ static void measures_add(const struct subject *subject)
     chapter_add(subject->chapter, BLOCK_SECTION, "Measures");
     tables_add(subject, paths, 0, values, value_cell);
     intervals_note_add(subject);
+    guint details = subject->chapter->blocks->len;
     tables_add(subject, paths, 1, differences, difference_cell);
     if (field(result, "runs_for_medians") != NULL)
         chapter_add(subject->chapter, BLOCK_TEXT,
@@ -64,6 +65,7 @@ static void measures_add(const struct subject *subject)
                     field_text(result, "differences_tested"), field_text(result, "runs_for_medians"));
     chapter_add(subject->chapter, BLOCK_NOTE,
                 "The tests are Student's t test for means, and the sign test for medians.");
+    chapter_details_from(subject->chapter, details);
     definitions_add(subject, paths);
 }
 
@@ -72,6 +74,7 @@ static void shares_add(const struct subject *subject)
     g_autoptr(GPtrArray) paths = field_keys(field_item(subject->result, "variants", 0), "runs_with");
     struct page_table *table = chapter_table(subject->chapter, "Runs with harm, and its chance with 95 % confidence.",
                                              "k:runs with|k:variant|n:runs|t:chance|t:queues");
+    chapter_last(subject->chapter)->detail = true;
     struct json_object *variant;
     for (guint i = 0; i < paths->len; i++)
         for (guint at = 0; (variant = field_item(subject->result, "variants", at)) != NULL; at++) {
@@ -125,6 +128,7 @@ static void variants_add(const struct subject *subject)
     chapter_add(chapter, BLOCK_SECTION, "Verdicts and outages");
     shares_add(subject);
     struct page_table *verdicts = chapter_table(chapter, "Verdicts.", "k:variant|k:verdict|t:reason");
+    struct page_block *verdicts_block = chapter_last(chapter);
     chapter_add(chapter, BLOCK_NOTE,
                 "A variant holds if it meets its expectations and keeps the promises of its configuration, which may "
                 "permit losses.");
@@ -149,8 +153,8 @@ static void variants_add(const struct subject *subject)
         stories += chapter->blocks->len > blocks;
         subject_close(&run);
     }
-    for (; details < chapter->blocks->len; details++)
-        ((struct page_block *)chapter->blocks->pdata[details])->detail = true;
+    verdicts_block->detail = verdicts->marked->len == 0;
+    chapter_details_from(chapter, details);
 }
 
 static GString *comparison_command(const struct subject *subject)

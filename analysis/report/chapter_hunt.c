@@ -64,7 +64,7 @@ static void missed_add(const struct subject *subject, const GPtrArray *marks)
     }
     if (reached + missed == 0) /* the model has no marks */
         return;
-    chapter_add(subject->chapter, BLOCK_SECTION, "Marks");
+    chapter_add(subject->chapter, BLOCK_SECTION, "Marks")->detail = true;
     chapter_add(subject->chapter, BLOCK_TEXT, "The seeds reached %u of %u marks.%s%s", reached, reached + missed,
                 names->str, missed > 0 ? "." : "");
 }

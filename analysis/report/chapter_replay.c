@@ -115,4 +115,5 @@ void chapter_of_replay(struct subject *subject)
     if (!field_is(subject->result, "identical", "true"))
         events_add(subject, "recorded");
     events_add(subject, "replayed");
+    next_command_add(subject, "trace", "", "");
 }

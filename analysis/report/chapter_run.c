@@ -81,4 +81,6 @@ void chapter_of_run(struct subject *subject)
     repeat_add(subject, run_command(subject, live));
     if (live != NULL)
         live_commands_add(subject);
+    else if (*run_telling_message(result) != '\0' || field_is(result, "verdict", "violated"))
+        next_command_add(subject, "trace", "", run_telling_message(result));
 }

@@ -151,7 +151,7 @@ void repeat_add(const struct subject *subject, GString *line)
 {
     enum { SOURCE_BYTES_MAX = 20000 };
     struct chapter *chapter = subject->chapter;
-    chapter_add(chapter, BLOCK_SECTION, "Repeat it")->detail = true;
+    chapter_add(chapter, BLOCK_SECTION, "Repeat it")->page_only = true;
     chapter_add(chapter, BLOCK_TEXT,
                 "In the folder of the result, with crashq %s:", field_text(subject->result, "crashq"));
     if (subject->directory != NULL || subject->wishes.repeat != NULL)
@@ -163,6 +163,22 @@ void repeat_add(const struct subject *subject, GString *line)
         chapter_add(chapter, BLOCK_FOLDED, "scenario.yaml");
         chapter_add(chapter, BLOCK_CODE, "%s", compact);
     }
+}
+
+void next_command_add(const struct subject *subject, const char *command, const char *inside, const char *argument)
+{
+    const char *directory = subject->wishes.directory;
+    for (guint i = 0; i < subject->chapter->blocks->len; i++)
+        if (g_strcmp0(((const struct page_block *)subject->chapter->blocks->pdata[i])->label, "next") == 0)
+            return;
+    if (directory == NULL)
+        return;
+    g_autofree char *path = g_build_filename(*directory == '-' ? "." : "", directory, inside, NULL);
+    g_autoptr(GString) line = g_string_new("crashq ");
+    command_add(g_string_append(line, command), "", path);
+    if (*argument != '\0')
+        command_add(line, g_str_equal(command, "report") ? "-o" : "", argument);
+    chapter_labelled(subject->chapter, BLOCK_CODE, "next", "%s", line->str);
 }
 
 void answers_copy(const struct subject *subject, const char *path, const char *before)
@@ -209,6 +225,7 @@ static void head_write(const struct subject *subject, const struct result_kind *
     struct json_object *result = subject->result;
     double runs = field_number(result, "runs"), asked = field_number(result, "asked");
     chapter->origin = g_strdup(kind->name);
+    chapter->verbose = subject->wishes.verbose;
     if (!isnan(runs))
         origin_add(subject, "%.0f run%s%s", runs, plural_ending(runs), kind->each);
     chapter->title = g_strdup(field_text(result, "scenario"));
@@ -226,7 +243,7 @@ static void head_write(const struct subject *subject, const struct result_kind *
     if (field(result, "evidence") != NULL && field(result, "live") == NULL)
         chapter_labelled(chapter, BLOCK_ANSWER, "evidence", "%s", field_text(result, "evidence"));
     if (*member_text(subject->tree, "description") != '\0') {
-        chapter_add(chapter, BLOCK_SECTION, "The scenario, in its author's words")->detail = true;
+        chapter_add(chapter, BLOCK_SECTION, "The scenario, in its author's words")->page_only = true;
         chapter_add(chapter, BLOCK_TEXT, "%s", member_text(subject->tree, "description"));
     }
 }
@@ -237,6 +254,7 @@ static void tail_write(const struct subject *subject)
     struct chapter *chapter = subject->chapter;
     vacuous_answer_add(subject, true);
     struck_answer_add(subject);
+    next_command_add(subject, "report", "", "report.html");
     origin_add(subject, "crashq %s", field_text(subject->result, "crashq"));
     chapter_case(chapter, verdict_outcome(chapter->verdict), chapter_headline(chapter), "verdict");
     /* A comparison is stored as held although a variant broke a promise. The page must not look green then. */

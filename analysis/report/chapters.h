@@ -27,6 +27,7 @@ struct reteller {
 struct page_wishes {
     bool stories, slider, figures;
     bool all;                      /* the terminal does not shorten its tables and lists */
+    bool verbose;                  /* the terminal shows the details */
     const struct reteller *retell; /* NULL: no run is repeated */
     /* Only the command that has just made the result knows these; otherwise they are NULL. */
     const struct scenario *scenario; /* for the reteller */
@@ -90,6 +91,9 @@ void command_add(GString *line, const char *option, const char *value);
 /* The last sections: how to repeat the result, and its scenario.
  * `line` is for the folder of the result, and is freed. */
 void repeat_add(const struct subject *subject, GString *line);
+/* Adds the line "next  crashq COMMAND DIRECTORY/INSIDE ARGUMENT", unless the chapter has one or wishes.directory is
+ * NULL. `inside` and `argument` can be "". Without this line, a chapter ends with the command for its report. */
+void next_command_add(const struct subject *subject, const char *command, const char *inside, const char *argument);
 /* Adds each text of a list in result.json as a statement of the conclusion. */
 void answers_copy(const struct subject *subject, const char *path, const char *before);
 

@@ -113,11 +113,28 @@ void failure_table_add(const struct subject *subject)
     }
 }
 
+const char *run_telling_message(struct json_object *run)
+{
+    const char *seed = field_text(run, "seed"), *lost = "";
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(run, "broken", i)) != NULL; i++) {
+        if (field_is(item, "seed", seed) && field_is(item, "violation", "true"))
+            return field_text(item, "message");
+        if (field_is(item, "seed", seed) && field_is(item, "property", property_name(PROPERTY_DURABILITY)))
+            lost = field_text(item, "message");
+    }
+    for (guint i = 0; *lost == '\0' && (item = field_item(run, "expectations", i)) != NULL; i++)
+        if (field_is(item, "seed", seed) && field_count(item, "messages") > 0)
+            return field_text(field_item(item, "messages", 0), "");
+    return *lost != '\0' ? lost : field_text(run, "program.first_lost");
+}
+
 void findings_add(const struct subject *subject)
 {
     broken_fill(chapter_table(subject->chapter, "Findings: broken properties that this configuration does not promise.",
                               "k:outcome|k:property|t:first breach|d:definition"),
                 subject->result, false);
+    chapter_last(subject->chapter)->detail = true;
 }
 
 void expectations_add(const struct subject *subject)
@@ -161,6 +178,7 @@ void properties_add(const struct subject *subject)
                                              of_one ? "Promised and held in the stored run, with the number of tests."
                                                     : "Promised and held, with the number of tests.",
                                              "k:property|n:tests|d:definition");
+    chapter_last(subject->chapter)->detail = true;
     table->folds = true;
     for (guint i = 0; (property = field_item(result, "properties", i)) != NULL; i++) {
         const char *name = field_text(property, "name");
@@ -181,5 +199,5 @@ void properties_add(const struct subject *subject)
         cell_add(table, property_meaning(name));
     }
     if (untested->len > 0)
-        chapter_add(subject->chapter, BLOCK_TEXT, "Promised, but not tested: %s.", untested->str);
+        chapter_add(subject->chapter, BLOCK_TEXT, "Promised, but not tested: %s.", untested->str)->detail = true;
 }

@@ -74,6 +74,14 @@ struct page_block *chapter_last(const struct chapter *chapter)
     return chapter->blocks->pdata[chapter->blocks->len - 1];
 }
 
+void chapter_details_from(struct chapter *chapter, guint first)
+{
+    for (guint i = first; i < chapter->blocks->len; i++) {
+        struct page_block *block = chapter->blocks->pdata[i];
+        block->detail = block->detail || block->kind != BLOCK_ANSWER;
+    }
+}
+
 char *block_sentence(const struct page_block *block)
 {
     if (block->label == NULL || block->kind == BLOCK_CODE)

@@ -1,7 +1,7 @@
 /* A report before it has a format. Each result becomes a chapter of blocks, with the test cases that CI sees.
  *
- * The terminal is one of the formats. It leaves out headings, notes, figures, definitions and details, but it states
- * the same conclusion. A new format is a file write_NAME.c and a row in formats.c.
+ * The terminal is one of the formats. It leaves out headings, notes, figures and definitions, and shows details only
+ * with --verbose, but it states the same conclusion. A new format is a file write_NAME.c and a row in formats.c.
  *
  * All texts are plain and may come from users. Only the writers know markup, and they escape every text. A chapter
  * copies or takes its texts, and owns its blocks. */
@@ -39,7 +39,9 @@ struct page_block {
     char *text; /* of a table or figure: the caption */
     /* A word such as "repeat", for a statement, text or code of one line. The terminal ends with these lines. */
     const char *label;
-    bool detail; /* the terminal leaves it out; of a heading: its whole section */
+    /* The flags of a heading apply to its section, except for the blocks with a label. */
+    bool detail;    /* the terminal shows it only with --verbose */
+    bool page_only; /* the terminal never shows it */
     union {
         struct page_table table;
         struct {
@@ -62,6 +64,7 @@ struct chapter {
     GPtrArray *blocks;    /* struct page_block */
     GPtrArray *cases;     /* struct page_case */
     bool continues;       /* the terminal has already shown title and origin */
+    bool verbose;         /* the terminal shows the details */
 };
 
 struct chapter *chapter_new(void);
@@ -71,6 +74,8 @@ struct page_block *chapter_add(struct chapter *chapter, enum block_kind kind, co
 struct page_block *chapter_labelled(struct chapter *chapter, enum block_kind kind, const char *label,
                                     const char *format, ...) G_GNUC_PRINTF(4, 5);
 struct page_block *chapter_last(const struct chapter *chapter);
+/* Makes details of the blocks from this index on, except for the statements of the conclusion. */
+void chapter_details_from(struct chapter *chapter, guint first);
 /* `format` gives the name. */
 void chapter_case(struct chapter *chapter, enum case_outcome outcome, const char *message, const char *format, ...)
     G_GNUC_PRINTF(4, 5);

@@ -87,7 +87,7 @@ void definitions_add(const struct subject *subject, const GPtrArray *paths)
 {
     struct page_table *table =
         chapter_table(subject->chapter, "Definitions of the measures.", "t:measure|d:definition");
-    chapter_last(subject->chapter)->detail = true;
+    chapter_last(subject->chapter)->page_only = true;
     for (guint i = 0; i < paths->len; i++) {
         cell_take(table, measure_cell(paths->pdata[i]));
         cell_take(table, measure_definition(paths->pdata[i]));

@@ -90,7 +90,6 @@ static void failovers_add(const struct subject *subject)
                                                field_text(subject->result, "seed"));
     struct page_table *table =
         chapter_table(subject->chapter, caption, "k:fault|n:at|n:detected|n:new leader|n:first confirm|n:all in sync");
-    chapter_last(subject->chapter)->detail = summary_runs(subject->result) > 1;
     struct json_object *failover;
     for (guint i = 0; (failover = field_item(subject->result, "failover", i)) != NULL; i++) {
         cell_add(table, field_text(failover, "fault"));
@@ -106,7 +105,7 @@ void outage_tables_add(const struct subject *subject)
 {
     struct json_object *result = subject->result;
     bool several = summary_runs(result) > 1, of_one = field_is(result, "summary.lists_of_one_run", "true");
-    chapter_add(subject->chapter, BLOCK_SECTION, "Outages");
+    chapter_add(subject->chapter, BLOCK_SECTION, "Outages")->detail = true;
     g_autofree char *lead = g_strdup_printf(
         "Rates, confirm latency and waiting messages in seed %s. Faults are shaded.", field_text(result, "seed"));
     figure_add(subject, (struct figure_wish){.kind = "timeline", .wide = true, .lead = lead});
@@ -135,6 +134,7 @@ static void messages_add(const struct subject *subject)
         "exhausted", "duplicated",   "reordered", "unexpected", NULL};
     g_autoptr(GPtrArray) names = g_ptr_array_new(), stored = field_keys(subject->result, "messages");
     struct page_table *table = means_table(subject, "Messages", "k:messages|n:number|d:definition");
+    chapter_last(subject->chapter)->detail = true;
     table->folds = true;
     for (const char *const *name = usual; *name != NULL; name++)
         g_ptr_array_add(names, (gpointer)*name);
@@ -186,6 +186,7 @@ static void sides_add(const struct subject *subject)
     g_autofree char *title = g_strconcat("Availability within ", deadline, NULL);
     group_fill(means_table(subject, title, "k:of|n:requests|n:time|n:worst 1 s|n:longest outage|n:longest gap"),
                subject->result, "availability", "publish delivery", "requests time windowed.1s max_outage max_gap");
+    chapter_last(chapter)->detail = true;
     chapter_add(chapter, BLOCK_NOTE,
                 "The share of the messages that were confirmed, or delivered, within the deadline; the share of the "
                 "windows without an outage; and the share of the messages in the worst second. A gap is the time "
@@ -194,6 +195,7 @@ static void sides_add(const struct subject *subject)
                       members[] = "mean p50 p90 p99 p999 max";
     group_fill(means_table(subject, "Latency", columns), subject->result, "latency", "confirm delivery completion",
                members);
+    chapter_last(chapter)->detail = field(subject->result, "intervals") != NULL; /* which has the main percentiles */
     chapter_add(chapter, BLOCK_NOTE,
                 "From the moment at which a message was due until its confirm, its first delivery, or the end of its "
                 "processing. p99 is the 99th percentile.");

@@ -2,7 +2,7 @@
  *
  *   title and origin
  *   the conclusion, a line for each statement
- *   texts, code and tables of the sections that are no details
+ *   texts, code and tables of the sections that are no details, or with --verbose of all
  *   the lines with a label:  verdict  held
  *                            repeat   crashq run ...
  *
@@ -218,11 +218,12 @@ static GPtrArray *blocks_shown(const struct chapter *chapter)
     bool hidden = false;
     for (guint i = 0; i < chapter->blocks->len; i++) {
         struct page_block *block = chapter->blocks->pdata[i];
+        bool left_out = block->page_only || (block->detail && !chapter->verbose);
         if (block->kind == BLOCK_SECTION || block->kind == BLOCK_FOLDED)
-            hidden = block->detail || block->kind == BLOCK_FOLDED;
+            hidden = left_out || block->kind == BLOCK_FOLDED;
         if (block->kind == BLOCK_ANSWER && block->label == NULL)
             g_ptr_array_insert(shown, (gint)answers++, block);
-        else if (!block->detail && (!hidden || block->label != NULL))
+        else if (!left_out && (!hidden || block->label != NULL))
             g_ptr_array_add(shown, block);
     }
     return shown;

@@ -26,8 +26,9 @@ static int audit_finish(struct audit *audit, const struct audit_options *options
     if (options->request.output.json) {
         cli_print(json);
     } else {
-        struct chapter *chapter =
-            chapter_of_json(json, (struct page_wishes){.all = options->all, .directory = directory});
+        bool verbose = options->request.output.verbose;
+        struct chapter *chapter = chapter_of_json(
+            json, (struct page_wishes){.all = options->all || verbose, .verbose = verbose, .directory = directory});
         if (written)
             chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
         chapter_print(chapter);

@@ -52,7 +52,7 @@ static double checked_elapsed(const struct checked *checked)
     return (double)(g_get_monotonic_time() - checked->began_us) / 1e6;
 }
 
-/* The labels of the lines that a check prints while it runs. */
+/* The labels of the lines that a check with --verbose prints while it runs. */
 static const char *const round_labels[] = {"covered", NULL}, *const trace_labels[] = {"finding", "VIOLATED", "BUG",
                                                                                       NULL};
 
@@ -64,7 +64,7 @@ static bool block_is_one_of(const struct page_block *block, const char *const *l
 /* Prints the last line with one of these labels in the chapter of the result so far. */
 static void news_print(struct searching *searching, const char *const *labels)
 {
-    if (searching->request->output.json)
+    if (searching->request->output.json || !searching->request->output.verbose)
         return;
     g_autofree char *json = checked_json(searching->checked, FALSE);
     struct chapter *whole = chapter_of_json(json, (struct page_wishes){0}), *news = chapter_new();
@@ -152,21 +152,23 @@ static int check_publish(const struct checked *checked, const struct request *re
 }
 
 /* Prints the chapter without the lines of news_print(). `directory` is NULL if it was not written. */
-static void check_print(const struct checked *checked, const char *json, const char *directory)
+static void check_print(const struct checked *checked, const char *json, const char *directory, bool verbose)
 {
     const struct check_result *result = &checked->result;
     g_autoptr(GString) replay = g_string_new("crashq replay");
     bool replays = directory != NULL && result->trace_count > 0;
     if (replays)
         command_add(replay, "", directory);
-    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){.repeat = replays ? replay->str : NULL});
-    chapter->continues = result->round_count + result->trace_count > 0;
-    for (guint i = 0; i < chapter->blocks->len; i++) {
+    struct chapter *chapter = chapter_of_json(
+        json, (struct page_wishes){.verbose = verbose, .repeat = replays ? replay->str : NULL, .directory = directory});
+    chapter->continues = verbose && result->round_count + result->trace_count > 0;
+    for (guint i = 0; verbose && i < chapter->blocks->len; i++) {
         struct page_block *block = chapter->blocks->pdata[i];
-        block->detail = block->detail || block_is_one_of(block, round_labels) || block_is_one_of(block, trace_labels);
+        block->page_only |= block_is_one_of(block, round_labels) || block_is_one_of(block, trace_labels);
     }
     chapter_labelled(chapter, BLOCK_TEXT, "speed", "%.2f million transitions per second, in %.1f MB",
-                     (double)result->transitions / checked->seconds / 1e6, (double)result->bytes / 1e6);
+                     (double)result->transitions / checked->seconds / 1e6, (double)result->bytes / 1e6)
+        ->detail = true;
     if (directory != NULL)
         chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
     chapter_print(chapter);
@@ -213,7 +215,7 @@ static int check_scenario(struct scenario *scenario, const struct world_shape *s
     if (request->output.json)
         cli_print(json);
     else
-        check_print(&checked, json, stored == EXIT_HELD ? directory : NULL);
+        check_print(&checked, json, stored == EXIT_HELD ? directory : NULL, request->output.verbose);
     check_result_clear(&checked.result);
     if (checked.start != NULL)
         world_snapshot_free(checked.start);

@@ -22,7 +22,7 @@ struct seed_options {
 
 struct output_options {
     const char *out;
-    bool force, resume, json, quiet;
+    bool force, resume, json, quiet, verbose;
 };
 
 struct shard_options {
@@ -85,10 +85,13 @@ char *request_point_line(const struct request *request, const char *file);
 #define OPTIONS_FOLDER(output) \
     {"out", "DIR", "write the results to DIR, which must not exist unless --force is given", STRING(output.out)}, \
     {"force", NULL, "replace the results in an existing directory", FLAG(output.force)}
+#define OPTION_VERBOSE(verbose) \
+    {"verbose", NULL, "also print the details, such as all tables and the lists of properties", FLAG(verbose)}
 #define OPTIONS_OUTPUT(output) \
     OPTIONS_FOLDER(output), \
     {"json", NULL, "print the result as JSON instead of the table", FLAG(output.json)}, \
-    {"quiet", NULL, "print no progress", FLAG(output.quiet)}
+    {"quiet", NULL, "print no progress", FLAG(output.quiet)}, \
+    OPTION_VERBOSE(output.verbose)
 // NOLINTEND(bugprone-macro-parentheses)
 // clang-format on
 

@@ -73,7 +73,8 @@ static int runs_report(struct live_runs *runs, const struct request *request, co
     if (request->output.json)
         cli_print(json);
     else
-        chapter_print(chapter_of_json(json, (struct page_wishes){.directory = directory}));
+        chapter_print(
+            chapter_of_json(json, (struct page_wishes){.verbose = request->output.verbose, .directory = directory}));
     prediction_clear(&prediction);
     result_timeline_csv(timeline, experiment, experiment_telling_run(experiment));
     result_faults_csv(faults, experiment, experiment_telling_run(experiment));

@@ -26,7 +26,7 @@ static int replay_file(const char *file, const struct replay_options *options)
         if (options->json)
             cli_print(json);
         else
-            chapter_print(chapter_of_json(json, (struct page_wishes){0}));
+            chapter_print(chapter_of_json(json, (struct page_wishes){.directory = file}));
     }
     replay_clear(&replay);
     if (scenario != NULL)

@@ -8,7 +8,7 @@
 struct report_options {
     GPtrArray *files;
     const char *output, *as;
-    bool quiet;
+    bool quiet, verbose;
 };
 
 /* NULL: an error was printed. */
@@ -57,12 +57,14 @@ static void titles_distinguish(const GPtrArray *chapters, const GPtrArray *direc
     }
 }
 
-static int chapters_read(GPtrArray *chapters, const GPtrArray *directories, const struct page_format *format)
+static int chapters_read(GPtrArray *chapters, const GPtrArray *directories, const struct page_format *format,
+                         bool verbose)
 {
     g_autofree char *gnuplot = g_find_program_in_path("gnuplot");
     struct page_wishes wishes = {.stories = format->stories,
                                  .slider = format->pictures,
                                  .figures = format->pictures && gnuplot != NULL,
+                                 .verbose = verbose,
                                  .retell = &reteller};
     for (guint i = 0; i < directories->len; i++) {
         int status;
@@ -86,7 +88,7 @@ static int report_write(const struct report_options *options)
         return EXIT_USAGE;
     g_autoptr(GPtrArray) chapters = g_ptr_array_new_with_free_func(chapter_free);
     g_autoptr(GString) text = g_string_new(NULL);
-    int status = chapters_read(chapters, options->files, format);
+    int status = chapters_read(chapters, options->files, format, options->verbose);
     if (status != EXIT_HELD)
         return status;
     if (!format->write(text, chapters))
@@ -131,6 +133,7 @@ static const struct option_row rows[] = {
     {"as", "FORMAT", "such as html, markdown, junit or text (default: by the name of the file)", STRING(as),
      .word_at = format_name_at},
     {"quiet", NULL, "do not print the name of the written file", FLAG(quiet)},
+    {"verbose", NULL, "a text also has the details, which the other formats always have", FLAG(verbose)},
 };
 
 const struct command command_report = {

@@ -185,7 +185,7 @@ static int compare_scenarios(const GPtrArray *chosen, const char *file, const st
     compare_begin(&comparing);
     status = compare_status(comparing.experiments);
     g_autofree char *json = compare_json(&comparing, request, status);
-    study_tell(json, "compare", request, file, seed);
+    study_tell(json, "compare", request, file, seed, directory);
     status = exit_worst(status, compare_write(&comparing, request, directory, json, resume_stamp(resume)));
     compare_end(&comparing);
     g_ptr_array_unref(comparing.experiments);

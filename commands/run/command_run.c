@@ -56,7 +56,7 @@ static int run_experiment(const GPtrArray *scenarios, const char *file, const st
     experiment->precision = request->seeds.precision;
     g_autofree char *vacuous = NULL;
     status = experiment_status(experiment, &vacuous);
-    run_tell(experiment, request, file);
+    run_tell(experiment, request, file, directory);
     status = exit_worst(status, run_write(experiments, request, directory, seed, resume));
     g_ptr_array_unref(experiments);
     return cli_interrupted() ? EXIT_INTERRUPTED : status;

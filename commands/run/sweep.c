@@ -37,7 +37,7 @@ int sweep_run(struct sweep *sweep, const char *directory)
     sweep->paths = estimate_paths(sweep->experiments, &sweep->expected);
     status = sweep->judge(sweep->experiments);
     g_autofree char *json = sweep_json(sweep, status);
-    study_tell(json, sweep->command, sweep->request, sweep->file, sweep->seed);
+    study_tell(json, sweep->command, sweep->request, sweep->file, sweep->seed, directory);
     status = exit_worst(status, sweep_write(sweep, directory, json));
     g_strfreev(sweep->paths);
     g_ptr_array_unref(sweep->experiments);

@@ -38,10 +38,12 @@ static void speed_add(struct chapter *chapter, const struct experiment *experime
                      "%.2f million events/s per core, %.1f events per message, load phase %.0f times real time; "
                      "%.2f s in all",
                      events / wall_s / 1e6, messages > 0 ? events / messages : 0, load_s / wall_s,
-                     (double)experiment->wall_us / 1e6);
+                     (double)experiment->wall_us / 1e6)
+        ->detail = true;
 }
 
-void run_tell(const struct experiment *experiment, const struct request *request, const char *file)
+void run_tell(const struct experiment *experiment, const struct request *request, const char *file,
+              const char *directory)
 {
     g_autofree char *json = report_json(experiment, experiment_telling_run(experiment), request->output.json);
     if (request->output.json) {
@@ -49,13 +51,17 @@ void run_tell(const struct experiment *experiment, const struct request *request
         return;
     }
     g_autofree char *repeat = run_repeat_line(experiment, request, file);
-    struct chapter *chapter = chapter_of_json(
-        json, (struct page_wishes){.retell = &failure_reteller, .scenario = experiment->scenario, .repeat = repeat});
+    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){.verbose = request->output.verbose,
+                                                                         .retell = &failure_reteller,
+                                                                         .scenario = experiment->scenario,
+                                                                         .repeat = repeat,
+                                                                         .directory = directory});
     speed_add(chapter, experiment);
     chapter_print(chapter);
 }
 
-void study_tell(const char *json, const char *command, const struct request *request, const char *file, guint64 seed)
+void study_tell(const char *json, const char *command, const struct request *request, const char *file, guint64 seed,
+                const char *directory)
 {
     if (request->output.json) {
         cli_print(json);
@@ -63,7 +69,9 @@ void study_tell(const char *json, const char *command, const struct request *req
     }
     g_autofree char *repeat = request_command_line(command, request, file, seed);
     g_autofree char *one = request_point_line(request, file);
-    chapter_print(chapter_of_json(json, (struct page_wishes){.repeat = repeat, .repeat_one = one}));
+    struct page_wishes wishes = {
+        .verbose = request->output.verbose, .repeat = repeat, .repeat_one = one, .directory = directory};
+    chapter_print(chapter_of_json(json, wishes));
 }
 
 int files_store(const struct request *request, const char *directory, const struct result_file *files, size_t count,

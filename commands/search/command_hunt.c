@@ -58,8 +58,11 @@ static gboolean group_reduce(const struct hunt *hunt, const struct group *group,
 /* Suggests a look at the most frequent cause that has a scenario. */
 static void next_add(struct chapter *chapter, const struct hunt *hunt, const struct group *reduced)
 {
-    if (reduced == NULL && (hunt->swarm == NULL || hunt->groups->len == 0))
+    if (reduced == NULL && (hunt->swarm == NULL || hunt->groups->len == 0)) {
+        struct subject subject = {.chapter = chapter, .wishes.directory = hunt->directory};
+        next_command_add(&subject, "report", "", "report.html");
         return;
+    }
     g_autoptr(GString) line = g_string_new(reduced != NULL ? "crashq trace" : "crashq run");
     g_autofree char *path = reduced != NULL ? group_directory(hunt, reduced)
                                             : g_strdup_printf("%s/seed-%" G_GUINT64_FORMAT ".yaml", hunt->directory,
@@ -71,14 +74,15 @@ static void next_add(struct chapter *chapter, const struct hunt *hunt, const str
 static void hunt_print(const struct hunt *hunt, const char *json, double runs_per_s)
 {
     const struct request *request = hunt->request;
-    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){0});
+    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){.verbose = request->output.verbose});
     const struct group *reduced = NULL;
     for (guint i = 0; i < hunt->groups->len && reduced == NULL; i++)
         if (group_is_reduced(hunt, &g_array_index(hunt->groups, struct group, i)))
             reduced = &g_array_index(hunt->groups, struct group, i);
     if (request->shards.merged == NULL && !request->shards.slurm)
         chapter_labelled(chapter, BLOCK_TEXT, "speed", "%.1f runs per second and core",
-                         runs_per_s / (request->jobs != 0 ? request->jobs : g_get_num_processors()));
+                         runs_per_s / (request->jobs != 0 ? request->jobs : g_get_num_processors()))
+            ->detail = true;
     if (hunt->for_ns > 0)
         chapter_labelled(chapter, BLOCK_TEXT, "repeat", "with --runs %" G_GUINT64_FORMAT " instead of --for",
                          hunt->runs);

@@ -78,11 +78,14 @@ static char *directory_choose(const struct request *request, const struct scenar
 
 /* ---- after the run ---- */
 
-static int result_print(const struct experiment *experiment, const struct request *request)
+static int result_print(const struct experiment *experiment, const struct request *request, const char *directory)
 {
     g_autofree char *json = report_json(experiment, experiment->results->pdata[0], FALSE), *vacuous = NULL;
     int status = experiment_status(experiment, &vacuous);
-    struct page_wishes wishes = {.retell = &failure_reteller, .scenario = experiment->scenario};
+    struct page_wishes wishes = {.verbose = request->output.verbose,
+                                 .retell = &failure_reteller,
+                                 .scenario = experiment->scenario,
+                                 .directory = directory};
     if (request->output.json)
         cli_print(json);
     else if (!request->output.quiet || status != EXIT_HELD)
@@ -123,7 +126,7 @@ static int serve_judge(struct scenario *scenario, guint64 seed, const struct req
     g_ptr_array_add(experiment->results, result);
     experiment->asked = 1;
     experiment_judge(experiment);
-    int status = result_print(experiment, request);
+    int status = result_print(experiment, request, directory);
     if (!result_store(experiment, request, directory))
         status = exit_worst(status, EXIT_IO);
     else if (!request->output.json && (!request->output.quiet || status != EXIT_HELD))
@@ -212,6 +215,7 @@ static const struct option_row rows[] = {
     OPTIONS_FOLDER(request.output),
     {"json", NULL, "print the result as JSON instead of the table", FLAG(request.output.json)},
     {"quiet", NULL, "print no faults, and the result only if something failed", FLAG(request.output.quiet)},
+    OPTION_VERBOSE(request.output.verbose),
 };
 
 const struct command command_serve = {

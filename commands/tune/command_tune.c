@@ -38,7 +38,9 @@ static void tune_print(const struct tune *tune, const char *json, const char *di
     g_autofree char *winner = tune->winner != NULL ? winner_command(tune, file) : NULL;
     g_autoptr(GString) repeat = g_string_new(line);
     command_add(repeat, tune->maximize ? "--maximize" : "--minimize", tune->path);
-    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){.repeat = repeat->str});
+    struct chapter *chapter = chapter_of_json(
+        json,
+        (struct page_wishes){.verbose = tune->request->output.verbose, .repeat = repeat->str, .directory = directory});
     if (winner != NULL)
         chapter_labelled(chapter, BLOCK_CODE, "winner", "%s", winner);
     if (directory != NULL)
