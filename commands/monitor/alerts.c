@@ -1,5 +1,6 @@
-/* promtool prints the result of a query only if a test expects another one. So the test here expects nothing, and its
- * query returns a sample for each alert and time, and one more that proves that it ran. */
+/* promtool prints the result of a query only if a test expects another one. So the tests here expect nothing. A query
+ * for each scrape returns the alerts that begin to fire, and one more query proves that the tests ran. One query for
+ * the whole run would exceed promtool's limit of 10,000 samples. */
 #include "commands/monitor/alerts.h"
 
 #include <math.h>
@@ -21,13 +22,15 @@ static GString *test_text(const struct series *series, guint files)
     GString *text = g_string_new("rule_files:\n");
     for (guint i = 0; i < files; i++)
         g_string_append_printf(text, "- rules-%u.yml\n", i);
-    g_string_append_printf(text,
-                           "evaluation_interval: %s\ntests:\n- interval: %s\n  promql_expr_test:\n"
-                           "  - eval_time: %" G_GINT64_FORMAT "ms\n"
-                           "    expr: 'vector(0) or max_over_time(count_values without () (\"crashq_fired\", "
-                           "timestamp(" FIRING " unless " FIRING " offset %s))[%" G_GINT64_FORMAT "ms:%s])'\n"
-                           "  input_series:\n",
-                           every, every, every_ms * (series->scrapes - 1), every, every_ms * series->scrapes, every);
+    g_string_append_printf(text, "evaluation_interval: %s\ntests:\n- interval: %s\n  promql_expr_test:\n", every,
+                           every);
+    g_string_append(text, "  - {eval_time: 0s, expr: vector(0)}\n");
+    for (guint scrape = 0; scrape < series->scrapes; scrape++)
+        g_string_append_printf(text,
+                               "  - {eval_time: %" G_GINT64_FORMAT "ms, expr: 'count_values without () "
+                               "(\"crashq_fired\", timestamp(" FIRING " unless " FIRING " offset %s))'}\n",
+                               every_ms * scrape, every);
+    g_string_append(text, "  input_series:\n");
     series_put_inputs(series, text);
     return text;
 }
@@ -59,8 +62,13 @@ static char *promtool_run(const char *folder, const char *verb, const char *file
 
 static void complaint_print(const char *output)
 {
-    g_autofree char *text = text_escaped(output, "\n");
-    cli_say(stderr, "%s\n", g_strchomp(text));
+    enum { LINES_MAX = 20 };
+    g_auto(GStrv) lines = g_strsplit(output, "\n", -1);
+    for (guint i = 0, shown = 0; lines[i] != NULL && shown < LINES_MAX; i++)
+        if (*g_strchomp(lines[i]) != '\0') {
+            cli_say(stderr, "%s\n", lines[i]);
+            shown++;
+        }
 }
 
 static bool metric_exists(const char *name)
@@ -146,23 +154,38 @@ static void alert_add(GArray *alerts, const struct exposed *sample)
     g_array_append_val(alerts, alert);
 }
 
+/* The line of the first query that failed, or NULL. Labels in the results of other queries may contain any text. */
+static const char *query_error(const char *output)
+{
+    for (const char *at = output; (at = strstr(at, "\n    expr: ")) != NULL;) {
+        at++;
+        if (g_strstr_len(at, (gssize)strcspn(at, "\n"), ", err: ") != NULL)
+            return at;
+    }
+    return NULL;
+}
+
 static GArray *alerts_read(const char *output)
 {
     g_autoptr(GArray) alerts = g_array_new(FALSE, FALSE, sizeof(struct alert));
     g_array_set_clear_func(alerts, alert_clear);
     const char *at = strstr(output, GOT);
-    if (at == NULL)
+    if (at == NULL || query_error(output) != NULL)
         return NULL;
-    at += strlen(GOT);
-    do {
-        struct exposed *sample = exposed_read(&at);
-        if (sample == NULL)
+    for (; at != NULL; at = strstr(at - 1, GOT)) {
+        at += strlen(GOT);
+        do {
+            struct exposed *sample = exposed_read(&at);
+            if (sample == NULL)
+                return NULL;
+            alert_add(alerts, sample);
+            exposed_free(sample);
+        } while (*at++ == ',');
+        if (at[-1] != '\n')
             return NULL;
-        alert_add(alerts, sample);
-        exposed_free(sample);
-    } while (*at++ == ',');
+    }
     g_array_sort(alerts, alert_compare);
-    return at[-1] == '\n' ? g_steal_pointer(&alerts) : NULL;
+    return g_steal_pointer(&alerts);
 }
 
 static GArray *alerts_in(const char *folder, const struct series *series, const GPtrArray *rules, int *ret_status)
@@ -179,7 +202,7 @@ static GArray *alerts_in(const char *folder, const struct series *series, const 
     *ret_status = output == NULL ? EXIT_IO : alerts == NULL ? EXIT_USAGE : EXIT_HELD;
     if (*ret_status == EXIT_USAGE) {
         cli_say(stderr, "crashq: promtool could not evaluate the rules. It says:\n");
-        complaint_print(output);
+        complaint_print(query_error(output) != NULL ? query_error(output) : output);
     }
     return alerts;
 }
