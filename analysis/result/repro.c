@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/result/fields.h"
 #include "analysis/result/live_result.h"
 #include "analysis/result/served.h"
 #include "analysis/result/stored.h"
@@ -236,12 +237,21 @@ static gboolean directory_repeats(const char *directory)
     if (result == NULL)
         return FALSE;
     g_autofree char *variant = variant_with_repro(directory);
-    if (variant != NULL)
+    if (field(result, "messages.attempted") != NULL || field_count(result, "traces") > 0)
+        cli_say(stderr, "crashq: %s/repro.yaml is missing. Restore the file, or repeat the command that wrote it\n",
+                directory);
+    else if (variant != NULL)
         cli_say(stderr, "crashq: %s holds several results. Choose one of them, such as %s\n", directory, variant);
     else if (directory_has(directory, "power-loss.yaml"))
         cli_say(stderr, "crashq: %s holds an audit. Run one of its cases first: crashq run %s/power-loss.yaml\n",
                 directory, directory);
-    else if (directory_has(directory, "runs.csv"))
+    else if (field(result, "variants") != NULL)
+        cli_say(stderr, "crashq: %s/%s/repro.yaml is missing. Restore the file, or repeat the comparison\n", directory,
+                field_text(field_item(result, "variants", 0), "name"));
+    else if (field(result, "causes") != NULL)
+        cli_say(stderr, "crashq: %s holds a hunt without a reduced run. Run a seed first: crashq run FILE --seed N\n",
+                directory);
+    else if (directory_has(directory, "runs.csv") || field(result, "points") != NULL || field(result, "tune") != NULL)
         cli_say(stderr,
                 "crashq: %s holds a sweep. Choose a value of each path, and replay the result of this run: crashq run "
                 "%s/scenario.yaml --set PATH=VALUE\n",

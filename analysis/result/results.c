@@ -9,6 +9,7 @@
 #include "analysis/result/stored.h"
 #include "analysis/result/stored_csv.h"
 #include "analysis/result/stored_json.h"
+#include "analysis/result/stored_rows.h"
 #include "analysis/text/say.h"
 #include "analysis/text/words.h"
 #include "sim/scenario/keys.h"
@@ -139,6 +140,9 @@ static int run_read(struct results *results, const char *directory, struct json_
     g_autofree char *whole = g_canonicalize_filename(directory, NULL), *name = g_path_get_basename(whole);
     g_autofree char *runs = g_build_filename(directory, "runs.csv", NULL);
     struct result_variant *variant = variant_new(results, name, directory, tree);
+    int status = stored_rows_check(directory, results->variants, results->variants->len - 1, false);
+    if (status != EXIT_HELD)
+        return status;
     if (g_file_test(runs, G_FILE_TEST_EXISTS))
         return runs_read(results, results->variants->len - 1, directory, tree, run_row, variant);
     guint64 seed = 0;
@@ -172,8 +176,13 @@ static int comparison_read(struct results *results, const char *directory, struc
             return status;
         g_hash_table_insert(variants, (char *)(guintptr)name,
                             run != NULL ? variant_new(results, name, own, run) : NULL);
+        if (run != NULL)
+            status = stored_rows_check(own, results->variants, results->variants->len - 1, false);
+        if (status != EXIT_HELD)
+            return status;
     }
-    return runs_read(results, first, directory, tree, comparison_row, variants);
+    status = stored_rows_check(directory, results->variants, first, true);
+    return status == EXIT_HELD ? runs_read(results, first, directory, tree, comparison_row, variants) : status;
 }
 
 /* ---- sweeps ---- */

@@ -152,6 +152,15 @@ static void json_properties(struct json *json, const struct experiment *experime
     json_close(json, ']');
 }
 
+/* A reader compares the files with these numbers. */
+static void rows_json(struct json *json, const struct measures *measures)
+{
+    json_open(json, "rows", '{');
+    json_number(json, "timeline", measures->timeline != NULL ? (double)measures->timeline->len : NAN);
+    json_unsigned(json, "faults", measures->fault_spans->len);
+    json_close(json, '}');
+}
+
 char *report_json(const struct experiment *experiment, const struct run_result *result, gboolean wall)
 {
     struct json json = json_result(experiment->scenario->name);
@@ -176,6 +185,7 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_measures(&json, result->measures, wall ? (double)result->wall_us / 1e6 : NAN);
     idle_json(&json, experiment);
     experiment_struck_json(&json, experiment);
+    rows_json(&json, result->measures);
     summary_json(&json, experiment);
     return json_finish(&json);
 }

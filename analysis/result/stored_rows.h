@@ -1,0 +1,11 @@
+/* Finds a timeline.csv or faults.csv that has lost rows. Its figure would show a run without the later outages. */
+#ifndef CRASHQ_STORED_ROWS_H
+#define CRASHQ_STORED_ROWS_H
+
+#include "analysis/result/results.h"
+
+/* Checks those of the two files that the directory has, for the variants from number `first` on. In a comparison,
+ * `by_name`, the rows name their variants. Returns the exit status; an error was printed. */
+int stored_rows_check(const char *directory, const GPtrArray *variants, guint first, bool by_name);
+
+#endif
