@@ -9,7 +9,8 @@ static void attribute(GString *out, const char *name, const char *text)
     g_string_append_c(out, '"');
 }
 
-static void counts_write(GString *out, void *const *chapters, guint count)
+/* The schema of Jenkins's xUnit plugin allows `skipped` only for one suite. */
+static void counts_write(GString *out, void *const *chapters, guint count, bool of_suite)
 {
     guint outcomes[CASE_OUTCOMES] = {0}, tests = 0;
     for (guint i = 0; i < count; i++) {
@@ -18,8 +19,11 @@ static void counts_write(GString *out, void *const *chapters, guint count)
         for (guint at = 0; at < cases->len; at++)
             outcomes[((const struct page_case *)cases->pdata[at])->outcome]++;
     }
-    g_string_append_printf(out, " tests=\"%u\" failures=\"%u\" errors=\"%u\" skipped=\"%u\" time=\"0\">\n", tests,
-                           outcomes[CASE_FAILED], outcomes[CASE_UNDECIDED], outcomes[CASE_SKIPPED]);
+    g_string_append_printf(out, " tests=\"%u\" failures=\"%u\" errors=\"%u\"", tests, outcomes[CASE_FAILED],
+                           outcomes[CASE_UNDECIDED]);
+    if (of_suite)
+        g_string_append_printf(out, " skipped=\"%u\"", outcomes[CASE_SKIPPED]);
+    g_string_append(out, " time=\"0\">\n");
 }
 
 static void case_write(GString *out, const struct chapter *chapter, const struct page_case *test)
@@ -57,12 +61,12 @@ static void conclusion_write(GString *out, const struct chapter *chapter)
 bool page_junit(GString *out, const GPtrArray *chapters)
 {
     g_string_append(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"crashq\"");
-    counts_write(out, chapters->pdata, chapters->len);
+    counts_write(out, chapters->pdata, chapters->len, false);
     for (guint i = 0; i < chapters->len; i++) {
         const struct chapter *chapter = chapters->pdata[i];
         g_string_append(out, "  <testsuite");
         attribute(out, "name", chapter->title);
-        counts_write(out, &chapters->pdata[i], 1);
+        counts_write(out, &chapters->pdata[i], 1, true);
         for (guint at = 0; at < chapter->cases->len; at++)
             case_write(out, chapter, chapter->cases->pdata[at]);
         conclusion_write(out, chapter);

@@ -83,7 +83,7 @@ static int chapters_read(GPtrArray *chapters, const GPtrArray *directories, cons
 static int report_write(const struct report_options *options)
 {
     const char *file = g_strcmp0(options->output, "-") != 0 ? options->output : NULL;
-    const struct page_format *format = format_choose(options->as, options->output);
+    const struct page_format *format = format_choose(options->as == NULL && file == NULL ? "text" : options->as, file);
     if (format == NULL || (file != NULL && !output_is_usable(file)))
         return EXIT_USAGE;
     g_autoptr(GPtrArray) chapters = g_ptr_array_new_with_free_func(chapter_free);
@@ -130,7 +130,7 @@ static const struct option_row rows[] = {
     {ARGUMENTS("RESULT...", files)},
     {"output", "FILE", "FILE.html, FILE.md, FILE.xml or FILE.txt (default: standard output)", STRING(output),
      .letter = 'o'},
-    {"as", "FORMAT", "such as html, markdown, junit or text (default: by the name of the file)", STRING(as),
+    {"as", "FORMAT", "such as html, markdown, junit or text (default: by the name of the file, or text)", STRING(as),
      .word_at = format_name_at},
     {"quiet", NULL, "do not print the name of the written file", FLAG(quiet)},
     {"verbose", NULL, "a text also has the details, which the other formats always have", FLAG(verbose)},
