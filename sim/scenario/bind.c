@@ -7,6 +7,7 @@
 #include "sim/scenario/column.h"
 #include "sim/scenario/distribution.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/other_names.h"
 #include "sim/scenario/value.h"
 
 bool bind_is_map(struct loading *loading, const struct tree_node *node, const char *name)
@@ -74,9 +75,9 @@ static struct scenario_table *table_find(struct scenario *scenario, const char *
     return NULL;
 }
 
-char *bind_columns(struct loading *loading, const char *file, struct columns *ret)
+char *bind_columns(struct loading *loading, const char *file, enum column_kind kind, struct columns *ret)
 {
-    char *problem = columns_read(loading->directory, file, ret);
+    char *problem = columns_read(loading->directory, file, kind, ret);
     if (!problem && ret->note) {
         problem_note(&loading->problems, (struct place){0}, true, "%s", ret->note);
         g_clear_pointer(&ret->note, g_free);
@@ -90,7 +91,7 @@ static char *table_read(struct loading *loading, const char *file, struct variat
     struct scenario_table *table = table_find(scenario, file);
     if (!table) {
         struct columns columns;
-        char *problem = bind_columns(loading, file, &columns);
+        char *problem = bind_columns(loading, file, COLUMN_DURATIONS, &columns);
         if (problem)
             return problem;
         g_free(columns.sizes);
@@ -274,7 +275,7 @@ static char *field_read(struct loading *loading, const struct key *key, const ch
         problem = value_word(text, key->words, &index);
         if (!problem && key->bytes > 0)
             memcpy(field, &index, sizeof index);
-        return problem;
+        return other_value_advise(problem, key->name, text);
     case KEY_BANDWIDTH:
         return value_bandwidth(text, field);
     case KEY_RANGE:

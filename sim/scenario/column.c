@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "sim/scenario/moment.h"
 #include "sim/scenario/pasted.h"
 #include "sim/scenario/sheet.h"
 #include "sim/scenario/text_file.h"
@@ -24,6 +25,7 @@ struct table {
     guint width, time, size;
     int decimals; /* of a time in nanoseconds */
     char mark;    /* before decimals; 0: no number proves it */
+    bool dated;   /* the column of times names no unit, and has dates or Unix times */
 };
 
 /* The text with a line feed after each line, and without typographic spaces. */
@@ -92,13 +94,43 @@ static char **widest_row(struct sheet *sheet)
     return widest;
 }
 
+static const char *cell_at(char **cells, guint column)
+{
+    return column < g_strv_length(cells) ? cells[column] : "";
+}
+
+/* Whether a column is named like timestamp or created_at, and its first cell looks like a date or a Unix time. */
+static bool column_is_dated(struct sheet rows, char **names, guint column)
+{
+    g_autofree char *name = g_ascii_strdown(names[column], -1);
+    if (!strstr(name, "time") && !strstr(name, "date") && !strstr(name, "epoch") && !g_str_equal(name, "ts") &&
+        !name_has_unit(name, "at"))
+        return false;
+    while (*rows.next) {
+        g_auto(GStrv) cells = sheet_row(&rows);
+        if (cells && !cells[0])
+            continue;
+        const char *cell = cells ? cell_at(cells, column) : "";
+        int64_t ns;
+        bool zoned;
+        return strchr(cell, ':') || moment_of_date(cell, &ns, &zoned) || moment_of_number(cell, '.', &ns) ||
+               moment_of_number(cell, ',', &ns);
+    }
+    return false;
+}
+
+static bool column_has_times(const struct sheet *rows, char **names, guint column, bool dated)
+{
+    return dated ? column_is_dated(*rows, names, column) : time_decimals(names[column]) >= 0;
+}
+
 /* Skips titles, but no numbers. Returns NULL if there is no header. */
-static char **header_find(struct sheet *sheet)
+static char **header_find(struct sheet *sheet, bool dated)
 {
     while (*sheet->next && sheet->line <= TITLE_LINES_MAX) {
         g_auto(GStrv) cells = widest_row(sheet);
         for (guint i = 0; cells && cells[i]; i++)
-            if (time_decimals(cells[i]) >= 0)
+            if (column_has_times(sheet, cells, i, dated))
                 return g_steal_pointer(&cells);
         int64_t number;
         if (!cells || (cells[0] && sheet_number(cells[0], '.', 0, &number)))
@@ -107,19 +139,26 @@ static char **header_find(struct sheet *sheet)
     return NULL;
 }
 
-static char *header_read(struct table *table, GString *unused)
+static char *header_read(struct table *table, enum column_kind kind, GString *unused)
 {
-    g_auto(GStrv) names = header_find(&table->rows);
+    const struct sheet start = table->rows;
+    g_auto(GStrv) names = header_find(&table->rows, false);
+    table->dated = !names && kind == COLUMN_ARRIVALS;
+    if (table->dated) {
+        table->rows = start;
+        names = header_find(&table->rows, true);
+    }
     if (!names)
         return g_strdup_printf("'%s' needs a header line with columns and units, such as time_s, latency_ms "
-                               "or time_s,size_bytes",
-                               table->name);
+                               "or time_s,size_bytes%s",
+                               table->name, table->dated ? ". Dates and Unix times can be under 'timestamp'" : "");
     table->width = g_strv_length(names);
     for (guint i = 0; names[i]; i++) {
         g_autofree char *shown = problem_shown(names[i]);
-        bool time = time_decimals(names[i]) >= 0, size = !time && g_ascii_strncasecmp(names[i], "size", 4) == 0;
+        bool time = column_has_times(&table->rows, names, i, table->dated);
+        bool size = !time && g_ascii_strncasecmp(names[i], "size", 4) == 0;
         guint *column = time ? &table->time : &table->size;
-        if (size && !name_has_unit(names[i], "bytes"))
+        if (size && !name_has_unit(names[i], "bytes") && !(table->dated && strlen(names[i]) == strlen("size")))
             return g_strdup_printf("'%s': the column '%s' needs sizes in bytes, and the name size_bytes", table->name,
                                    shown);
         if ((time || size) && *column != NO_COLUMN)
@@ -135,11 +174,6 @@ static char *header_read(struct table *table, GString *unused)
 }
 
 /* ---- rows ---- */
-
-static const char *cell_at(char **cells, guint column)
-{
-    return column < g_strv_length(cells) ? cells[column] : "";
-}
 
 /* A file has one decimal mark. The first number that proves one decides. */
 static char mark_find(const struct table *table)
@@ -177,11 +211,33 @@ static char *number_read(const struct table *table, const char *cell, bool is_si
         return g_strdup_printf("the %s is missing", is_size ? "size" : "time");
     if (is_size)
         return g_strdup_printf("'%s' is not a size: write a whole number of bytes above 0", shown);
+    int64_t ns;
+    bool zoned;
+    if (moment_of_date(cell, &ns, &zoned) || (moment_of_number(cell, '.', &ns) && ns <= DURATION_MAX_NS))
+        return g_strdup_printf("'%s' does not fit the unit of its column. For dates and Unix times of arrivals, name "
+                               "the column 'timestamp'",
+                               shown);
     return g_strdup_printf("'%s' is not a time: write a number such as 0%c25, from 0 to 100 years", shown,
                            table->mark ? table->mark : '.');
 }
 
-static char *row_read(const struct table *table, char **cells, GArray *times, GArray *sizes)
+/* `zones` has a bit for times with a zone, and one for times without. */
+static char *moment_read(const struct table *table, const char *cell, unsigned *zones, int64_t *ret)
+{
+    bool zoned = true;
+    if (!*cell)
+        return g_strdup("the time is missing");
+    bool read = moment_of_date(cell, ret, &zoned) || moment_of_number(cell, table->mark ? table->mark : '.', ret);
+    *zones |= 1u << zoned;
+    if (read && *zones != 3)
+        return NULL;
+    g_autofree char *shown = problem_shown(cell);
+    if (read)
+        return g_strdup_printf("'%s' has %s time zone, unlike the rows before it", shown, zoned ? "a" : "no");
+    return g_strdup_printf("'%s' is neither a date such as 2026-03-01T10:00:00.25Z nor a Unix time", shown);
+}
+
+static char *row_read(const struct table *table, char **cells, unsigned *zones, GArray *times, GArray *sizes)
 {
     if (!cells)
         return g_strdup("a closing double quote is missing");
@@ -190,7 +246,8 @@ static char *row_read(const struct table *table, char **cells, GArray *times, GA
     if (g_strv_length(cells) > table->width)
         return g_strdup_printf("the row has %u columns, but the header has %u", g_strv_length(cells), table->width);
     int64_t ns = 0, bytes = 0;
-    char *problem = number_read(table, cell_at(cells, table->time), false, &ns);
+    const char *time = cell_at(cells, table->time);
+    char *problem = table->dated ? moment_read(table, time, zones, &ns) : number_read(table, time, false, &ns);
     if (!problem && table->size != NO_COLUMN)
         problem = number_read(table, cell_at(cells, table->size), true, &bytes);
     uint32_t size = (uint32_t)bytes;
@@ -203,10 +260,11 @@ static char *rows_read(const struct table *table, struct columns *ret)
 {
     g_autoptr(GArray) times = g_array_new(FALSE, FALSE, sizeof(int64_t));
     g_autoptr(GArray) sizes = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    unsigned zones = 0;
     for (struct sheet rows = table->rows; *rows.next;) {
         unsigned line = rows.line;
         g_auto(GStrv) cells = sheet_row(&rows);
-        g_autofree char *problem = row_read(table, cells, times, sizes);
+        g_autofree char *problem = row_read(table, cells, &zones, times, sizes);
         if (problem)
             return g_strdup_printf("'%s', line %u: %s", table->name, line, problem);
     }
@@ -218,7 +276,17 @@ static char *rows_read(const struct table *table, struct columns *ret)
     return NULL;
 }
 
-char *columns_read(const char *directory, const char *name, struct columns *ret)
+/* Dates and Unix times count from the earliest one, which is the first if they ascend. */
+static void origin_subtract(const struct table *table, struct columns *columns)
+{
+    int64_t origin_ns = INT64_MAX;
+    for (uint32_t i = 0; i < columns->count; i++)
+        origin_ns = MIN(origin_ns, columns->times_ns[i]);
+    for (uint32_t i = 0; i < columns->count && (table->dated || origin_ns >= MOMENT_MIN_NS); i++)
+        columns->times_ns[i] -= origin_ns;
+}
+
+char *columns_read(const char *directory, const char *name, enum column_kind kind, struct columns *ret)
 {
     g_autofree char *path = g_path_is_absolute(name) ? g_strdup(name) : g_build_filename(directory, name, NULL);
     g_autofree char *text = NULL;
@@ -226,11 +294,13 @@ char *columns_read(const char *directory, const char *name, struct columns *ret)
     char *problem = file_read(path, name, &text);
     struct table table = {.name = name, .rows = {.next = text, .line = 1}, .time = NO_COLUMN, .size = NO_COLUMN};
     if (!problem)
-        problem = header_read(&table, unused);
+        problem = header_read(&table, kind, unused);
     if (problem)
         return problem;
     table.mark = mark_find(&table);
     problem = rows_read(&table, ret);
+    if (!problem && kind == COLUMN_ARRIVALS)
+        origin_subtract(&table, ret);
     if (!problem && unused->len > 0)
         ret->note = g_strdup_printf("these columns of '%s' have no effect: %s", name, unused->str);
     else if (!problem && table.mark == ',' && !table.rows.separator)

@@ -165,8 +165,23 @@ static void check_translate(struct tree_node *check, bool old, struct problems *
         default_put(check, check_defaults[i].key, check_defaults[i].value);
 }
 
+/* RabbitMQ's two types of queues have an exact translation. For other values, an error gives advice. */
+static void queue_types_translate(struct tree_node *queues)
+{
+    for (guint i = 1; queues && queues->kind == TREE_MAP && i < queues->items->len; i += 2) {
+        struct tree_node *queue = queues->items->pdata[i];
+        const char *key = tree_get(queue, "type") ? "type" : "x-queue-type";
+        bool classic = g_str_equal(text_under(queue, key), "classic");
+        if (tree_get(queue, "replication") || (!classic && !g_str_equal(text_under(queue, key), "quorum")))
+            continue;
+        text_replace(tree_get(queue, key), classic ? "none" : "quorum");
+        tree_rename(queue, key, "replication");
+    }
+}
+
 void format_translate_file(struct tree_node *root, struct problems *problems)
 {
+    queue_types_translate(tree_get(root, "queues"));
     bool old = faults_translate(tree_get(root, "faults"), false, problems);
     check_translate(tree_get(root, "check"), old, problems);
 }

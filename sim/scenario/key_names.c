@@ -4,6 +4,7 @@
 #include <glib.h>
 
 #include "sim/scenario/keys.h"
+#include "sim/scenario/other_names.h"
 #include "sim/scenario/tables.h"
 
 /* ---- keys by name ---- */
@@ -152,6 +153,8 @@ static const char *key_of_argument(const char *name)
 
 char *key_hint(enum key_place place, const char *name)
 {
+    if (other_key_advice(place, name))
+        return g_strconcat(": ", other_key_advice(place, name), NULL);
     if (place == IN_QUEUE && key_of_argument(name))
         return g_strdup_printf(", did you mean '%s'?", key_of_argument(name));
     struct nearest nearest = {.text = name};

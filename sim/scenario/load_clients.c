@@ -116,7 +116,7 @@ static void trace_read(struct loading *loading, const struct tree_node *node, st
     if (!text)
         return;
     struct columns columns = {0};
-    char *problem = bind_columns(loading, text, &columns);
+    char *problem = bind_columns(loading, text, COLUMN_ARRIVALS, &columns);
     if (!problem && !columns_ascend(&columns))
         problem = g_strdup_printf("the times in '%s' are not in ascending order", text);
     if (problem)

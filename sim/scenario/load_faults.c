@@ -30,7 +30,12 @@ static void kind_missing(struct loading *loading, const struct tree_node *map)
     g_autoptr(GString) all = g_string_new(NULL);
     for (size_t i = 0; scenario_tables.faults[i]; i++)
         enumerate(all, scenario_tables.faults[i]->keys[0].name, !scenario_tables.faults[i + 1], " or ");
-    if (!bind_has_unknown(IN_FAULT, map))
+    if (bind_has_unknown(IN_FAULT, map))
+        return;
+    if (tree_get(map, "restart"))
+        problem_add(&loading->problems, map->at,
+                    "'restart' is the time until a node returns: write {stop: n1, restart: 5s}, or 'kill' for a crash");
+    else
         problem_add(&loading->problems, map->at, "a fault needs its action: %s", all->str);
 }
 

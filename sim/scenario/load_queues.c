@@ -7,6 +7,7 @@
 #include "models/base/units.h"
 #include "models/contract/contract.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/other_names.h"
 #include "sim/scenario/value.h"
 
 const char *const confirm_after_passive = "primary|one|all", *const confirm_after_active = "one|majority|all";
@@ -127,7 +128,7 @@ static uint8_t word_read(struct loading *loading, const struct tree_node *node, 
                          uint8_t otherwise)
 {
     const char *text = node ? bind_text(loading, node, key) : NULL;
-    char *problem = text ? value_word(text, words, &otherwise) : NULL;
+    char *problem = text ? other_value_advise(value_word(text, words, &otherwise), key, text) : NULL;
     if (problem)
         problem_take(&loading->problems, node->at, problem);
     return otherwise;

@@ -36,7 +36,7 @@ bool bind_distribution(struct loading *loading, const struct tree_node *node, co
 /* The same for a part of a value, whose place is `at`. */
 bool bind_distribution_text(struct loading *loading, const char *text, struct place at, struct variate *ret);
 /* Reads a file of recorded traffic and reports its note. Returns NULL, or the problem. */
-char *bind_columns(struct loading *loading, const char *file, struct columns *ret);
+char *bind_columns(struct loading *loading, const char *file, enum column_kind kind, struct columns *ret);
 bool bind_duration(struct loading *loading, const struct tree_node *node, const char *name, int64_t *ret_ns);
 /* Whether `node` is a mapping. Otherwise reports that `name` needs one. */
 bool bind_is_map(struct loading *loading, const struct tree_node *node, const char *name);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/scenario/keys.h"
+#include "sim/scenario/other_names.h"
 #include "sim/scenario/path.h"
 #include "sim/scenario/problem.h"
 #include "sim/scenario/tables.h"
@@ -127,6 +128,8 @@ static char *unknown(const char *written, const GArray *parts)
     for (const struct measure_row *row = scenario_tables.measures; row->pattern; row++)
         best = MAX(best, fit(row, parts, &all));
     g_autofree char *shown = problem_shown(written);
+    if (other_measure_advice(written))
+        return g_strdup_printf("'%s' is not a measure: %s", shown, other_measure_advice(written));
     if (best == parts->len)
         return g_strdup_printf("'%s' is a group of measures: choose one of them (see 'crashq list measures')", shown);
     struct nearest nearest = {.text = path_at(parts, best)->text};

@@ -212,6 +212,34 @@ static bool replicas_read(struct loading *loading, char **words, struct place at
     return !problem || refused(loading, at, problem);
 }
 
+/* `leader` or `2 random followers` without a queue, unless a node has this name. */
+static bool is_bare_role(const struct scenario *scenario, char **words, guint count)
+{
+    static const char *const others[] = {"follower", "replica", "master", "minority", "majority", NULL};
+    return count > 0 && scenario->queue_count > 0 && scenario_node_find(scenario, words[count - 1]) == UINT32_MAX &&
+           (role_find(words[count - 1]) || g_strv_contains(others, words[count - 1]));
+}
+
+/* With one queue, the role is that of this queue. One `follower` or `replica` is a random one. */
+static bool bare_role_read(struct loading *loading, char **words, guint count, struct place at,
+                           struct scenario_selector *ret)
+{
+    const char *word = words[count - 1];
+    bool one = g_str_equal(word, "follower") || g_str_equal(word, "replica");
+    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+    for (guint i = 0; i + 1 < count; i++)
+        g_strv_builder_add(builder, words[i]);
+    if (one && count == 1)
+        g_strv_builder_add(builder, "random");
+    g_autofree char *role = g_strconcat(g_str_equal(word, "master") ? "leader" : word, one ? "s" : "", NULL);
+    g_strv_builder_add_many(builder, role, "of", loading->scenario->queues[0].name, NULL);
+    g_auto(GStrv) whole = g_strv_builder_end(builder);
+    if (loading->scenario->queue_count == 1)
+        return replicas_read(loading, whole, at, ret);
+    g_autofree char *text = g_strjoinv(" ", whole), *shown = problem_shown(text);
+    return refused(loading, at, g_strdup_printf("there are several queues, so name one: write '%s'", shown));
+}
+
 /* ---- any selector ---- */
 
 bool selector_read(struct loading *loading, const char *text, struct place at, struct scenario_selector *ret)
@@ -229,6 +257,8 @@ bool selector_read(struct loading *loading, const char *text, struct place at, s
         return client_read(loading, words, at, ret);
     if (count >= 3 && g_str_equal(words[count - 2], "of"))
         return replicas_read(loading, words, at, ret);
+    if (is_bare_role(loading->scenario, words, count))
+        return bare_role_read(loading, words, count, at, ret);
     /* The real clients of `crashq serve` also consume, so they need no 'producer' before their name. */
     if (words_are(words, "program") && scenario_producer_find(loading->scenario, words[0]) != UINT32_MAX)
         return client_read(loading, (char *[]){(char[]){"producer"}, words[0], NULL}, at, ret);

@@ -9,7 +9,7 @@ static void assert_read(const char *text, const char *expected)
 {
     struct bytes_file file = bytes_file_open((const uint8_t *)text, strlen(text));
     struct columns columns = {0};
-    char *problem = columns_read("/", file.path, &columns);
+    char *problem = columns_read("/", file.path, COLUMN_ARRIVALS, &columns);
     bytes_file_close(&file);
     GString *read = g_string_new(problem ? problem : "[");
     for (uint32_t i = 0; i < columns.count; i++)
@@ -66,12 +66,46 @@ static void no_row_or_column_is_dropped_silently(void **state)
     assert_read("time_s\n1e30\n", "line 2: '1e30' is not a time");
 }
 
+static void dates_and_unix_times_count_from_the_first_row(void **state)
+{
+    (void)state;
+    static const char *const forms[] = {
+        "time_s,size_bytes\n1772359200.120,256\n1772359201.500,300\n",
+        "time_ms,size_bytes\n1772359200120,256\n1772359201500,300\n",
+        "ts,size\n1772359200.12,256\n1772359201.5,300\n",
+        "Timestamp,size\n1772359200120000,256\n1772359201500000,300\n",
+        "timestamp,size\n2026-03-01T10:00:00.120Z,256\n2026-03-01T10:00:01.500Z,300\n",
+        "Export of times\n\nsize;created_at\n256;2026-03-01 10:00:00,12\n300;2026-03-01 10:00:01,5\n",
+        "time,size\n2026-02-28T23:59:59.62Z,256\n2026-03-01 01:30:01 +01:30,300\n",
+        "time,size\n20241231T235958.62-0500,256\n2025-01-01 05:00 UTC,300\n",
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(forms); i++)
+        assert_read(forms[i], "[0/256 1380000000/300]");
+    assert_read("time\n2026-03-01T10:00:00.000000001Z\n2026-03-01T10:00:00.000000003Z\n", "[0/0 2/0]");
+    assert_read("timestamp,time_s\n2026-03-01T10:00:00Z,7\n", "[7000000000/0]");
+}
+
+static void a_doubtful_date_is_refused(void **state)
+{
+    (void)state;
+    assert_read("time\n01/03/2026 10:00:00\n", "line 2: '01/03/2026 10:00:00' is neither a date such as 2026-03-01T");
+    assert_read("time\n2026-02-29T10:00:00Z\n", "is neither a date");
+    assert_read("time\n2026-03-01 10:00:00 PM\n", "is neither a date");
+    assert_read("time\n2026-03-01T10:00:00Z\n2026-03-01T10:00:01\n", "has no time zone, unlike the rows before it");
+    assert_read("time\n1772359200\n5\n", "line 3: '5' is neither");
+    assert_read("time_s\n1772359200120\n", "does not fit the unit of its column");
+    assert_read("time\n5\n", "needs a header line with columns and units");
+    assert_read("created_at,sent_at\n1772359200,1772359201\n", "'sent_at' is a second column of times");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(all_forms_of_a_table_give_the_same_rows),
         cmocka_unit_test(other_rows_decide_between_decimals_and_thousands),
         cmocka_unit_test(no_row_or_column_is_dropped_silently),
+        cmocka_unit_test(dates_and_unix_times_count_from_the_first_row),
+        cmocka_unit_test(a_doubtful_date_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,121 @@
+#include "sim/scenario/other_names.h"
+
+#include <glib.h>
+
+#define KINDS_OF_QUEUES                                                                                                \
+    "write 'replication: quorum' for a quorum queue, 'none' for a classic queue, or 'passive' for a mirrored queue "   \
+    "or a Kafka partition"
+#define ACKS                                                                                                           \
+    "for acks=all, give the queue 'replication: passive' and 'confirm-after: all'; for acks=1, 'confirm-after: "       \
+    "primary'; for acks=0, give the producer 'confirms: false'"
+
+static const struct {
+    enum key_place place;
+    const char *names, *advice;
+} other_keys[] = {
+    {IN_SCENARIO, "topics|streams", "write 'queues'"},
+    {IN_SCENARIO, "publishers", "write 'producers'"},
+    {IN_SCENARIO, "subscribers|workers", "write 'consumers'"},
+    {IN_SCENARIO, "brokers|nodes", "write 'cluster: {nodes: 3}'"},
+    {IN_SCENARIO, "broker", "write 'profile', such as 'profile: kafka' (see 'crashq list profiles')"},
+    {IN_SCENARIO, "assert|assertions|expectations|slo", "write 'expect', such as 'expect: {lost: 0}'"},
+    {IN_CLUSTER, "brokers|size|servers", "write 'nodes'"},
+    {IN_CLUSTER, "heartbeat|session-timeout-ms", "write 'client-detector: {timeout: 60s}'"},
+    {IN_CLUSTER, "net-ticktime", "write 'detector: {timeout: 15s}', with a quarter of the tick time"},
+    {IN_CLUSTER, "cluster-partition-handling", "write 'partition-handling'"},
+    {IN_CLUSTER, "vm-memory-high-watermark", "write 'memory', such as 'memory: 2GiB'"},
+    {IN_QUEUE, "type|queue-type|x-queue-type|quorum", KINDS_OF_QUEUES},
+    {IN_QUEUE, "acks", ACKS},
+    {IN_QUEUE, "replication-factor|num-replicas|x-quorum-initial-group-size|ha-params",
+     "write 'replicas', with 'replication: quorum' or 'replication: passive'"},
+    {IN_QUEUE, "min-insync-replicas|min-isr", "write 'min-in-sync'"},
+    {IN_QUEUE, "ha-mode|mirrored", "write 'replication: passive' and 'confirm-after: all'"},
+    {IN_QUEUE, "partitions", "a queue is one partition, so write one queue for each"},
+    {IN_QUEUE, "arguments", "write each argument as a key of the queue, such as 'replication: quorum' or 'ttl: 60s'"},
+    {IN_QUEUE, "retention|retention-ms|max-age", "write 'ttl', such as 'ttl: 60s'"},
+    {IN_QUEUE, "unclean-leader-election-enable", "write 'election: {kind: unclean}'"},
+    {IN_QUEUE, "dlq|dlx", "write 'dead-letter: {queue: NAME}' or 'dead-letter: {exchange: NAME}'"},
+    {IN_QUEUE, "flush-messages|flush-ms|sync-interval", "write 'fsync'"},
+    {IN_QUEUE, "max-deliver", "write 'delivery-limit'"},
+    {IN_QUEUE, "ack-wait|visibility-timeout", "write 'consumer-timeout'"},
+    {IN_PRODUCER, "acks", ACKS},
+    {IN_PRODUCER, "publisher-confirms|confirm-select", "write 'confirms'"},
+    {IN_PRODUCER, "delivery-mode", "write 'persistent: true' for mode 2, or 'persistent: false'"},
+    {IN_PRODUCER, "retries", "write 'retry: {attempts: 4}'; the first attempt counts, too"},
+    {IN_PRODUCER, "request-timeout-ms", "write 'retry: {timeout: 30s}'"},
+    {IN_PRODUCER, "delivery-timeout-ms", "write 'deadline', such as 'deadline: 2m'"},
+    {IN_PRODUCER, "linger-ms|batch-size", "write 'batch: {linger: 5ms, size: 16KiB}'"},
+    {IN_PRODUCER, "topic|subject", "write 'queue'"},
+    {IN_PRODUCER, "message-size|payload", "write 'size', such as 'size: 1KiB'"},
+    {IN_PRODUCER, "enable-idempotence",
+     "the simulated broker stores a repeated publish again; consumers remove duplicates with 'dedupe'"},
+    {IN_CONSUMER, "prefetch-count|qos|max-poll-records|max-ack-pending", "write 'prefetch'"},
+    {IN_CONSUMER, "auto-ack|no-ack|enable-auto-commit", "write 'ack: auto' or 'ack: manual'"},
+    {IN_CONSUMER, "group|group-id", "the consumers of a queue are one group; another group needs its own queue"},
+    {IN_CONSUMER, "processing-time|processing|work", "write 'service', such as 'service: 5ms'"},
+    {IN_CONSUMER, "concurrency|instances|threads|workers", "write 'count'"},
+    {IN_CONSUMER, "topic|subject", "write 'queue'"},
+    {IN_FAULT, "type|action|node|target", "write the action as the key of its target, such as {at: 10s, kill: n1}"},
+    {IN_FAULT, "duration", "write 'for', or 'restart' after a kill, stop or power-off"},
+    {IN_FAULT, "time", "write 'at'"},
+};
+
+static const struct {
+    const char *key, *values, *advice;
+} other_values[] = {
+    {"replication", "classic", "a classic queue is 'none'"},
+    {"replication", "mirrored|ha|async|sync|isr", "a leader with followers is 'passive', with 'confirm-after'"},
+    {"replication", "raft|stream", "replication by a majority is 'quorum'"},
+    {"replication", "1|2|3|4|5|7", "the number of copies is 'replicas'"},
+    {"confirm-after", "leader|1", "in a passive queue, the leader alone is 'primary'"},
+    {"confirm-after", "majority|quorum", "a majority needs 'replication: quorum'"},
+    {"overflow", "reject-publish", "RabbitMQ's reject-publish is 'reject'"},
+    {"overflow", "reject-publish-dlx", "RabbitMQ's reject-publish-dlx is 'reject-dead-letter'"},
+};
+
+static const struct {
+    const char *names, *advice;
+} other_measures[] = {
+    {"outage|outages|downtime|unavailability|failover|failover-time",
+     "write 'max-outage' for the longest outage of publishing"},
+    {"latency|p50|p90|p95|p99|p999|latency-p50|latency-p90|latency-p95|latency-p99|latency-p999",
+     "name the latency and its percentile, such as 'confirm.p99' (until the confirm), 'delivery.p99' (until a "
+     "consumer has the message) or 'completion.p99' (until it is processed)"},
+    {"throughput", "write 'throughput.confirmed' or 'throughput.consumed'"},
+    {"lag|consumer-lag|backlog|depth|queue-length", "write 'queues.NAME.length_max'"},
+    {"data-loss|message-loss|lost-messages", "write 'lost'"},
+    {"uptime", "write 'availability'"},
+};
+
+static bool is_among(const char *written, const char *names)
+{
+    g_autofree char *name = g_strdelimit(g_ascii_strdown(written, -1), "_.", '-');
+    g_auto(GStrv) all = g_strsplit(names, "|", -1);
+    return g_strv_contains((const char *const *)all, name);
+}
+
+const char *other_key_advice(enum key_place place, const char *name)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(other_keys); i++)
+        if (other_keys[i].place == place && is_among(name, other_keys[i].names))
+            return other_keys[i].advice;
+    return NULL;
+}
+
+char *other_value_advise(char *problem, const char *key, const char *value)
+{
+    for (size_t i = 0; problem && i < G_N_ELEMENTS(other_values); i++)
+        if (g_str_equal(other_values[i].key, key) && is_among(value, other_values[i].values)) {
+            g_autofree char *bare = problem;
+            return g_strconcat(bare, "; ", other_values[i].advice, NULL);
+        }
+    return problem;
+}
+
+const char *other_measure_advice(const char *name)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(other_measures); i++)
+        if (is_among(name, other_measures[i].names))
+            return other_measures[i].advice;
+    return NULL;
+}

@@ -1,0 +1,14 @@
+/* Words that users of RabbitMQ, Kafka and NATS write, and what a scenario needs instead. They only improve errors, so
+ * paths, variants and results share one spelling of each setting. Case, and the difference between '-', '_'
+ * and '.', do not matter. A lookup returns the advice, such as "write 'replicas'", or NULL. */
+#ifndef CRASHQ_SCENARIO_OTHER_NAMES_H
+#define CRASHQ_SCENARIO_OTHER_NAMES_H
+
+#include "sim/scenario/keys.h"
+
+const char *other_key_advice(enum key_place place, const char *name);
+const char *other_measure_advice(const char *name);
+/* Takes the problem with a value, or NULL, and returns it with any advice appended. */
+char *other_value_advise(char *problem, const char *key, const char *value);
+
+#endif
