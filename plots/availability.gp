@@ -1,5 +1,5 @@
 # Faults and outages over time. Each variant has three lanes: its faults, and the outages of publishing and delivery in the colour of the
-# fault that caused them.
+# fault during which they began.
 #   row[], cause[], share[], axis, time_max
 #   $bars   lane (from 0) cause begin end
 

@@ -11,7 +11,7 @@ const struct figure_kind figure_kinds[] = {
     {"sweep", "measures over the parameters that 'vary' lists", figure_sweep, false},
     {"detector", "detection time against mistakes, while a timeout varies", figure_detector, false},
     {"failover", "time from a fault until detection, election, first confirm and recovery", figure_failover, true},
-    {"availability", "outages over time, in the colour of the fault that caused them", figure_availability, true},
+    {"availability", "outages over time, in the colour of the fault active at their start", figure_availability, true},
     {"latency", "confirm latency by percentile, from 10 % to 99.99 %", figure_latency, false},
     {"cdf", "share of confirms within a latency", figure_latency, false},
     {"timeline", "offered and confirmed rate, confirm latency and waiting messages over time, with shaded faults",

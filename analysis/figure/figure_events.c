@@ -1,4 +1,4 @@
-/* Figures of the events of single runs: phases of failovers, and outages with their causes. */
+/* Figures of the events of single runs: phases of failovers, and outages beside faults. */
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
@@ -149,6 +149,7 @@ int figure_availability(struct drawing *drawing, const struct results *results)
     script_axis(drawing->script, 'x', &lanes.axis);
     g_string_append(
         drawing->caption,
-        "Faults, and outages in the colour of their cause. Right: requests that succeeded within the deadline.");
+        "Faults, and outages in the colour of the fault during which they began. Right: requests that succeeded "
+        "within the deadline.");
     return status == EXIT_HELD ? rows_check(drawing, names, LANES_MAX) : status;
 }

@@ -1,8 +1,8 @@
 /* The active faults, in the order in which they began, and the nodes that cannot hear each other.
  *
- * An outage is caused by the active fault that began last. Three kinds of faults are ignored: a cut link to a machine
- * that is down anyway, a fault of a client that uses another queue, and, for outages of publishing, a fault of a
- * consumer. */
+ * An outage is labelled with the active fault that began last, which need not be its cause.
+ * Three kinds of faults are ignored: a cut link to a machine that is down anyway, a fault of a client that uses another
+ * queue, and, for outages of publishing, a fault of a consumer. */
 #include "analysis/measures/recorder.h"
 #include "models/base/check.h"
 

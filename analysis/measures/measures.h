@@ -39,6 +39,11 @@ struct outages { /* of one side of a queue */
 };
 #define OUTAGES_OF_ALL UINT32_MAX
 
+struct lost_message { /* counted in messages.lost */
+    int64_t due_ns;
+    uint32_t queue; /* the number of queues: no queue */
+};
+
 struct failover {      /* NS_NEVER: did not happen */
     const char *fault; /* its name in the scenario */
     int64_t at_ns, detected_ns, elected_ns, first_confirm_ns, recovery_ns;
@@ -84,6 +89,7 @@ struct measures {
     GArray *lists;           /* struct measure_entries */
     GHashTable *witnesses;   /* path or beginning of a path -> struct witness */
     GArray *outages;              /* struct outages that are not empty, by queue; OUTAGES_OF_ALL is the last one */
+    GArray *lost;                 /* struct lost_message, in no order */
     GArray *failovers;            /* struct failover */
     GArray *timeline;             /* struct timeline_row */
     GArray *fault_spans;          /* struct fault_span */

@@ -414,6 +414,7 @@ static struct measures *measures_make(struct recorder *recorder, const struct hi
     if (named)
         measures_add_witnesses(measures, recorder, &all);
     measures_add_outages(measures, recorder, &all);
+    measures->lost = g_array_ref(recorder->lost);
     measures->failovers = g_array_ref(recorder->failovers);
     timeline_end(recorder->timeline, recorder->end_ns, &measures->timeline, &measures->fault_spans);
     traffic_clear(&all);
@@ -446,6 +447,7 @@ void measures_free(struct measures *measures)
     g_clear_pointer(&measures->paths, g_string_chunk_free);
     g_clear_pointer(&measures->lists, g_array_unref);
     g_clear_pointer(&measures->outages, g_array_unref);
+    g_clear_pointer(&measures->lost, g_array_unref);
     g_clear_pointer(&measures->failovers, g_array_unref);
     g_clear_pointer(&measures->timeline, g_array_unref);
     g_clear_pointer(&measures->fault_spans, g_array_unref);

@@ -53,6 +53,8 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool routed = open->queue < open->recorder->scenario->queue_count;
     counts->kept += kept;
     counts->lost += lost;
+    if (lost)
+        g_array_append_vals(open->recorder->lost, &(struct lost_message){entry->intended_ns, open->queue}, 1);
     counts->expired += expired;
     counts->unprocessed += unprocessed;
     counts->discarded += unprocessed && removed;

@@ -82,6 +82,7 @@ struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, u
     recorder->down = g_new0(bool, nodes + clients);
     recorder->watches = g_new0(struct queue_watch, scenario->queue_count + 1);
     recorder->silences = g_new0(struct silence, 2 * nodes * nodes);
+    recorder->lost = g_array_new(FALSE, FALSE, sizeof(struct lost_message));
     recorder->failovers = g_array_new(FALSE, FALSE, sizeof(struct failover));
     recorder->timeline = timeline_new(scenario);
     return recorder;
@@ -110,6 +111,7 @@ void recorder_free(struct recorder *recorder)
     g_free(recorder->down);
     g_free(recorder->watches);
     g_free(recorder->silences);
+    g_array_unref(recorder->lost);
     g_array_unref(recorder->failovers);
     g_free(recorder);
 }

@@ -183,6 +183,7 @@ struct recorder {
     uint32_t contested;       /* number of queues that several nodes serve as primary */
     uint16_t serving;         /* bit per node that has recovered since its last start */
     struct silence *silences; /* faults.c */
+    GArray *lost;             /* struct lost_message; filled at the end of the run */
     GArray *failovers;        /* struct failover */
     uint64_t elections_held, elections_split, detections, mistakes;
     int64_t detection_sum_ns, detection_max_ns;

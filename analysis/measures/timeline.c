@@ -7,7 +7,6 @@
 #include "models/base/units.h"
 
 #define ROWS_MAX 10000
-#define SPANS_MAX 10000
 
 struct timeline {
     int64_t row_ns, ends_ns; /* of the open window */

@@ -18,6 +18,7 @@ struct fault_target { /* an actor, or the link between two */
     uint16_t actor, other; /* equal: an actor */
 };
 
+#define SPANS_MAX 10000 /* of a run; later ones are not recorded */
 #define SPAN_TARGETS 24 /* all links between two groups of 9 nodes */
 struct fault_span {     /* from its begin at the first target to its end at the last one */
     uint32_t fault;

@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "analysis/report/bounds.h"
+#include "analysis/report/causes.h"
 
 void over_runs_append(GString *text, const struct over_runs *over, enum measure_unit unit)
 {
@@ -169,6 +170,7 @@ void loss_answer_add(const struct subject *subject)
         g_string_append(text, "Losses were not measured.");
     } else {
         lost_append(text, result);
+        largest_cause_append(text, result, "loss");
         unprocessed_append(text, result);
     }
     chapter_add(subject->chapter, BLOCK_ANSWER, "%s", text->str);
@@ -195,8 +197,9 @@ static void longest_append(GString *text, struct json_object *result, const char
     if (has_several_queues(result) || field_is(longest, "queue", "no queue"))
         g_string_append_printf(text, " (%s)", field_text(longest, "queue"));
     bool lasts = field_number(longest, "end") >= field_number(result, "time.load");
-    g_string_append_printf(text, " from %.6g s on%s. Cause: %s.", field_number(longest, "start"),
-                           lasts ? ", to the end of the load phase" : "", field_text(longest, "cause"));
+    g_string_append_printf(text, " from %.6g s on%s.", field_number(longest, "start"),
+                           lasts ? ", to the end of the load phase" : "");
+    outage_cause_append(text, result, longest);
 }
 
 /* Because of the deadline, an outage can be shorter than the time for which clients waited. */
@@ -231,7 +234,7 @@ static void side_answer_add(const struct subject *subject, bool delivery)
     } else if (longest.hits > 0) {
         g_string_append_printf(text, " had outages in %.0f of %.0f runs, the longest ", longest.hits, longest.runs);
         over_runs_append(text, &longest, MEASURE_SECONDS);
-        g_string_append_c(text, '.');
+        largest_cause_append(g_string_append_c(text, '.'), result, side);
     } else {
         g_string_append(text, " had no outage.");
     }

@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "analysis/report/causes.h"
 #include "analysis/report/parts.h"
 
 static char *mean_words(struct json_object *result, const char *path)
@@ -56,7 +57,7 @@ void outages_fill(struct page_table *table, struct json_object *result, const ch
         cell_add(table, field_text(outage, "queue"));
         cell_add(table, field_text(outage, "seed"));
         span_cells_add(table, outage);
-        cell_add(table, field_text(outage, "cause"));
+        cell_take(table, outage_cause_words(result, outage));
     }
 }
 
@@ -118,6 +119,7 @@ void outage_tables_add(const struct subject *subject)
     table_omit(table, field_number(result, "summary.publish.outages") +
                           field_number(result, "summary.delivery.outages") - field_count(result, "summary.outages"));
     outages_note_add(subject);
+    causes_add(subject);
     if (!several)
         faults_add(subject);
     failovers_add(subject);

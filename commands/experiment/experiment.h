@@ -8,6 +8,7 @@
 #include "commands/cli/door.h"
 #include "sim/run/simulator.h"
 
+struct proof;
 struct seed_journal;
 
 struct breach {      /* the first violation of a property; without one, its first breach */
@@ -33,6 +34,7 @@ struct run_result { /* run_record.c stores each member for --resume */
     gboolean broken;               /* ... because a CHECK failed */
     gint64 wall_us;                /* duration of this run */
     struct conduct *conduct;       /* of a guest, whose runs are never resumed; otherwise NULL */
+    struct busy_times *busy;       /* by group of consumers; NULL if the measures are compact */
 };
 
 /* The value of a measure in one run; NAN: not measured. */
@@ -50,6 +52,7 @@ struct experiment {
     guint64 asked;               /* number of runs; larger than the number of results if interrupted */
     double precision;            /* that the result must report on; 0: none */
     gint64 wall_us;
+    struct proof *proof; /* NULL: no cause was sought */
 };
 
 /* The capacity that a run reached, or the CHECK that failed; NULL: neither. Free it with g_free(). */
@@ -60,6 +63,10 @@ struct run_result *run_one(const struct world_shape *shape, guint64 seed, gboole
 struct run_result *run_one_short(const struct world_shape *shape, guint64 seed, guint64 events_max);
 /* The same without may_cut. After about this many events, the run ends early as at a limit of the simulator. */
 struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed, guint64 events_max);
+/* Repeats a seed with these faults (struct occurrence) until a time, or to the end (NS_NEVER). Only `seed`, `totals`,
+ * `busy` and `measures` are set. `measures` is NULL if an interrupt, a limit or `events_max` stopped the run before. */
+struct run_result *run_repeat(const struct world_shape *shape, guint64 seed, const GArray *occurrences,
+                              int64_t until_ns, guint64 events_max);
 void run_result_free(struct run_result *result);
 
 /* NULL: interrupted before the first run was finished; an error was printed. After an interrupt, several runs finish
@@ -74,6 +81,9 @@ GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 run
  * journal, and adds the others to it. */
 GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct request *request,
                                      struct seed_journal *journal);
+/* Sets `proof` for experiment_telling_run(), which must be a simulated run without a guest. The result depends only on
+ * the scenario and the seeds, unless an interrupt ends the repetitions. */
+void experiment_prove(struct experiment *experiment);
 void experiment_free(struct experiment *experiment);
 
 /* For callers that choose the runs themselves: an experiment without results. */

@@ -4,6 +4,7 @@
 
 #include "commands/experiment/experiment.h"
 
+struct fault_span;
 struct json;
 
 /* The text of result.json, with the measures of `result`. `wall` adds wall-clock times, which are not written to files.
@@ -23,8 +24,12 @@ GArray *result_files_of_run(const struct experiment *experiment, const struct ru
 
 void summary_json(struct json *json, const struct experiment *experiment);
 void outages_json(struct json *json, const struct experiment *experiment);
+void proof_json(struct json *json, const struct experiment *experiment);
+/* Such as "stall1 (stall worker.1, worker.2)"; without a span, it has no targets. Free it with g_free(). */
+char *span_text(const struct experiment *experiment, uint32_t fault, const struct fault_span *span);
 void faults_json(struct json *json, const struct experiment *experiment);
 bool scenario_has_headers(const struct scenario *scenario);
+bool queue_has_consumers(const struct scenario *scenario, uint32_t queue);
 /* Such as "queues.orders.messages.lost". Free it with g_free(). */
 char *queue_measure_path(const struct scenario *scenario, uint32_t queue, const char *measure);
 

@@ -8,6 +8,7 @@
 #include "commands/cli/door.h"
 #include "commands/experiment/conduct.h"
 #include "commands/experiment/estimate.h"
+#include "commands/experiment/proof.h"
 #include "commands/experiment/run_record.h"
 #include "commands/folder/door.h"
 #include "models/base/inlining.h"
@@ -58,17 +59,21 @@ static void observer_sink_with_guest(void *context, const struct history_event *
 #define SLICE_EVENTS 50000u
 #define SLICE_NS NS_PER_S /* heartbeats do not count as events, so time is limited as well */
 
-/* Runs to the end. An interrupt (if `may_cut`) or too many events stop the run, and the result is SIMULATOR_RUNNING. */
-static enum simulator_status run_simulate(struct simulator *sim, gboolean may_cut, guint64 events_max)
+/* Runs to the end. An interrupt (if `may_cut`), too many events or the time `last_ns` stop the run, and the result is
+ * SIMULATOR_RUNNING. */
+static enum simulator_status run_simulate(struct simulator *sim, gboolean may_cut, guint64 events_max, int64_t last_ns)
 {
     enum simulator_status status = SIMULATOR_RUNNING;
     for (int64_t until_ns = 0; status == SIMULATOR_RUNNING && !(may_cut && cli_interrupted());) {
         guint64 before = simulator_totals(sim)->events;
         if (before >= events_max)
             break;
-        status = simulator_run(sim, until_ns, SLICE_EVENTS);
-        if (simulator_totals(sim)->events - before < SLICE_EVENTS)
-            until_ns += SLICE_NS;
+        status = simulator_run(sim, MIN(until_ns, last_ns), SLICE_EVENTS);
+        if (simulator_totals(sim)->events - before >= SLICE_EVENTS)
+            continue;
+        if (until_ns >= last_ns)
+            break;
+        until_ns += SLICE_NS;
     }
     return status;
 }
@@ -99,6 +104,7 @@ void run_result_free(struct run_result *result)
     conduct_free(result->conduct);
     g_free(result->breaches);
     g_free(result->skipped);
+    g_free(result->busy);
     g_free(result->failure);
     g_free(result);
 }
@@ -127,14 +133,16 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
     result->skipped = g_new0(struct skipped_fault, shape->scenario->fault_count);
     struct observer observer = {.recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
                                 .result = result};
+    result->busy = names == NULL ? g_new0(struct busy_times, shape->scenario->consumer_count) : NULL;
     struct simulator_options options = {
         .seed = seed, .sink = observer_sink, .sink_context = &observer, .tables = thread_tables()};
+    options.busy = result->busy;
     if (shape->guest != 0) {
         result->conduct = conduct_new(shape, observer.recorder);
         options.sink = observer_sink_with_guest;
     }
     struct simulator *sim = simulator_new(shape, &options);
-    enum simulator_status status = run_simulate(sim, may_cut, events_max);
+    enum simulator_status status = run_simulate(sim, may_cut, events_max, NS_NEVER);
     result->totals = *simulator_totals(sim);
     gboolean endless = status == SIMULATOR_RUNNING && !may_cut;
     if (status == SIMULATOR_FULL || status == SIMULATOR_BROKEN || endless)
@@ -173,6 +181,38 @@ struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed
     return run_within(shape, seed, FALSE, events_max, NULL, &cut_ns);
 }
 
+struct run_result *run_repeat(const struct world_shape *shape, guint64 seed, const GArray *occurrences,
+                              int64_t until_ns, guint64 events_max)
+{
+    static const struct occurrence none;
+    struct run_result *result = g_new0(struct run_result, 1);
+    struct recorder *recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count);
+    result->seed = seed;
+    result->busy = g_new0(struct busy_times, shape->scenario->consumer_count);
+    struct simulator_options options = {
+        .seed = seed,
+        .sink = recorder_sink,
+        .sink_context = recorder,
+        .tables = thread_tables(),
+        .occurrences = occurrences->len > 0 ? &g_array_index(occurrences, struct occurrence, 0) : &none,
+        .occurrence_count = occurrences->len,
+        .busy = result->busy};
+    struct simulator *sim = simulator_new(shape, &options);
+    enum simulator_status status = run_simulate(sim, TRUE, events_max, until_ns);
+    result->totals = *simulator_totals(sim);
+    gboolean in_time = status == SIMULATOR_RUNNING && result->totals.events < events_max && !cli_interrupted();
+    if (in_time) {
+        result->totals.simulated_ns = until_ns;
+        struct history_event end = {.time_ns = until_ns, .kind = HISTORY_PHASE, .value = PHASE_END};
+        recorder_sink(recorder, &end);
+    }
+    if (in_time || status == SIMULATOR_DONE)
+        result->measures = recorder_measures(recorder, &result->totals);
+    simulator_free(sim);
+    recorder_free(recorder);
+    return result;
+}
+
 /* All runs of a scenario have the same measures, even one without events. */
 void experiment_name_measures(struct experiment *experiment)
 {
@@ -190,6 +230,7 @@ static void run_compact(struct experiment *experiment, struct run_result *result
         return;
     if (g_once_init_enter(&experiment->names))
         g_once_init_leave(&experiment->names, measure_names_new(result->measures));
+    g_clear_pointer(&result->busy, g_free);
     result->measures = measures_compact(result->measures, experiment->names, experiment->scenario);
 }
 
@@ -342,6 +383,7 @@ void experiment_free(struct experiment *experiment)
         return;
     if (experiment->expectations != NULL)
         g_array_unref(experiment->expectations);
+    proof_free(experiment->proof);
     g_ptr_array_unref(experiment->results);
     measure_names_free(experiment->names);
     shape_free(experiment->shape);

@@ -45,8 +45,7 @@ static void outages_find_side(GArray *found, const struct experiment *experiment
     }
 }
 
-/* Such as "stall1 (stall worker.1, worker.2)". Free it with g_free(). */
-static char *span_text(const struct experiment *experiment, uint32_t fault, const struct fault_span *span)
+char *span_text(const struct experiment *experiment, uint32_t fault, const struct fault_span *span)
 {
     const struct scenario_fault *scenario = &experiment->scenario->faults[fault];
     GString *text = g_string_new(scenario->name);
@@ -60,7 +59,7 @@ static char *span_text(const struct experiment *experiment, uint32_t fault, cons
     return g_string_free(g_string_append_c(text, ')'), FALSE);
 }
 
-static bool queue_has_consumers(const struct scenario *scenario, uint32_t queue)
+bool queue_has_consumers(const struct scenario *scenario, uint32_t queue)
 {
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
         if (scenario->consumers[i].queue == queue)

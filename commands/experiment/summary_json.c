@@ -120,6 +120,7 @@ void summary_json(struct json *json, const struct experiment *experiment)
     json_unsigned(json, "first_seed", ((const struct run_result *)experiment->results->pdata[0])->seed);
     settings_json(json, experiment->scenario);
     outages_json(json, experiment);
+    proof_json(json, experiment);
     faults_json(json, experiment);
     backlog_json(json, experiment);
     tests_json(json, experiment->results);

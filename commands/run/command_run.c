@@ -56,6 +56,7 @@ static int run_experiment(const GPtrArray *scenarios, const char *file, const st
     experiment->precision = request->seeds.precision;
     g_autofree char *vacuous = NULL;
     status = experiment_status(experiment, &vacuous);
+    experiment_prove(experiment);
     run_tell(experiment, request, file, directory);
     status = exit_worst(status, run_write(experiments, request, directory, seed, resume));
     g_ptr_array_unref(experiments);

@@ -21,6 +21,7 @@ char *shrunk_write(struct shrunk *shrunk, const char *file, const struct output_
         recordings_take(recordings, scenario, scenario->tree);
         recordings_take(recordings, scenario, shrunk->tree);
         text = tree_yaml_short(shrunk->tree);
+        experiment_prove(experiment);
         g_autoptr(GArray) files = result_files_of_run(experiment, experiment->results->pdata[0]);
         struct result_file whole = {.name = "scenario.yaml", .text = g_strdup(text)};
         g_array_append_val(files, whole);

@@ -2,7 +2,10 @@
  * so they do not change when another fault is added. Its other random numbers depend only on its name, its target and
  * the number of earlier occurrences, not on the state of the cluster. An occurrence is skipped, and recorded as such in
  * the history, if the previous one is still active or if no target is available. For example, a dead process cannot be
- * paused. */
+ * paused.
+ *
+ * A repetition without some occurrences has the same schedule, and numbers the occurrences in the same way. The list
+ * of the earlier run decides which of them begin, so the gap that an omitted one leaves is not filled by another. */
 #include <string.h>
 
 #include "models/base/check.h"
@@ -31,6 +34,12 @@ static void fault_recur(struct simulator *sim, uint32_t fault, int64_t after_ns)
     int64_t until_ns = scenario->until_ns > 0 ? scenario->until_ns : sim->scenario->duration_ns;
     if (next_ns <= until_ns)
         fault_push(sim, next_ns > sim->now_ns ? next_ns : sim->now_ns + 1, fault);
+}
+
+/* Schedules the next failure after a repair. A repetition counts from the repair in the earlier run. */
+static void fault_renew(struct simulator *sim, uint32_t fault)
+{
+    fault_recur(sim, fault, sim->faults[fault].ended_ns > 0 ? sim->faults[fault].ended_ns : sim->now_ns);
 }
 
 void faults_init(struct simulator *sim)
@@ -86,7 +95,7 @@ static void fault_ended(struct simulator *sim, uint64_t index)
     fault_record(sim, HISTORY_FAULT_ENDS, &target);
     sim->faults[target.fault].quiet_until_ns = ns_later(sim->now_ns, sim->scenario->faults[target.fault].gap_ns);
     if (sim->scenario->faults[target.fault].renews)
-        fault_recur(sim, target.fault, sim->now_ns);
+        fault_renew(sim, target.fault);
 }
 
 /* The index of a target, or the number of all targets if the fault is no longer active there. */
@@ -248,6 +257,35 @@ static void fault_skipped(struct simulator *sim, uint32_t fault, bool active)
     simulator_record(sim, &event);
 }
 
+/* The occurrence that began at this time in the earlier run, or at any time if it waits for an event. NULL: none. */
+static const struct occurrence *occurrence_now(const struct simulator *sim, uint32_t fault)
+{
+    const struct occurrence *all = sim->options.occurrences;
+    bool timed = !sim->scenario->faults[fault].when.given;
+    uint32_t first = 0, count = sim->options.occurrence_count;
+    for (uint32_t end = count; timed && first < end;) {
+        uint32_t middle = first + (end - first) / 2;
+        if (all[middle].begin_ns < sim->now_ns)
+            first = middle + 1;
+        else
+            end = middle;
+    }
+    for (; first < count && (!timed || all[first].begin_ns == sim->now_ns); first++)
+        if (all[first].fault == fault)
+            return &all[first];
+    return NULL;
+}
+
+static bool fault_may_begin(struct simulator *sim, uint32_t fault)
+{
+    const struct fault_kind *random = sim->scenario->faults[fault].random;
+    if (sim->options.occurrences == NULL)
+        return random == NULL || random->may_begin == NULL || random->may_begin(sim, fault);
+    const struct occurrence *earlier = occurrence_now(sim, fault);
+    sim->faults[fault].ended_ns = earlier != NULL ? earlier->end_ns : 0;
+    return earlier != NULL && !earlier->omitted;
+}
+
 void fault_begin(struct simulator *sim, uint32_t fault)
 {
     const struct scenario_fault *scenario = &sim->scenario->faults[fault];
@@ -256,16 +294,15 @@ void fault_begin(struct simulator *sim, uint32_t fault)
     sim->faults[fault].struck++;
     if (scenario->recurring && !scenario->renews)
         fault_recur(sim, fault, sim->now_ns);
-    if (scenario->random != NULL && scenario->random->may_begin != NULL && !scenario->random->may_begin(sim, fault))
-        return;
+    bool allowed = fault_may_begin(sim, fault);
     bool active = sim->faults[fault].active > 0 || sim->faults[fault].waiting != 0;
-    bool hit = !active && fault_strike(sim, fault);
+    bool hit = allowed && !active && fault_strike(sim, fault);
     if (hit && fault < sizeof sim->totals.fault_fired / sizeof sim->totals.fault_fired[0])
         sim->totals.fault_fired[fault]++;
-    if (!hit)
+    if (!hit && allowed)
         fault_skipped(sim, fault, active);
     if (!hit && scenario->renews)
-        fault_recur(sim, fault, sim->now_ns);
+        fault_renew(sim, fault);
 }
 
 void fault_release(struct simulator *sim, uint32_t actor, uint16_t *holds)

@@ -15,6 +15,23 @@ struct simulator_tables {
     struct quantiles latencies, fsyncs;
 };
 
+/* One occurrence of a fault in an earlier run with the same seed. */
+struct occurrence {
+    uint32_t fault;
+    bool omitted;
+    int64_t begin_ns, end_ns;
+};
+
+/* The time for which a group of consumers has worked, in equal periods that cover twice the load phase. */
+#define BUSY_PERIODS 128
+struct busy_times {
+    int64_t ns[BUSY_PERIODS];
+};
+static inline int64_t busy_period_ns(const struct scenario *scenario)
+{
+    return scenario->duration_ns / (BUSY_PERIODS / 2) + 1;
+}
+
 struct simulator_options {
     uint64_t seed;
     history_sink sink; /* may be NULL */
@@ -26,6 +43,11 @@ struct simulator_options {
     /* now_ns is 0 in every step, as in a check, so that a test can compare the states of both */
     bool untimed_inputs;
     struct simulator_tables *tables; /* borrowed, for one run at a time; NULL: it has its own */
+    /* Repeats a run without some of its faults: all occurrences of that run, in their order. Only those that are not
+     * omitted can begin. They keep their times and their draws. NULL: this is no repetition. */
+    const struct occurrence *occurrences;
+    uint32_t occurrence_count;
+    struct busy_times *busy; /* by group of consumers, all zero at first; may be NULL */
 };
 
 /* Why an occurrence of a fault had no effect: the `value` of HISTORY_FAULT_SKIPPED. */

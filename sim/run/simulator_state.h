@@ -117,6 +117,7 @@ struct fault_state {
     uint32_t active;        /* number of its active targets */
     uint64_t waiting;       /* in_turn: nodes that it will still hit */
     int64_t quiet_until_ns; /* chaos: end of the last occurrence, and `quiet` */
+    int64_t ended_ns;       /* in a repetition: when its current occurrence ended in the earlier run; otherwise 0 */
 };
 
 /* A target of an active fault: an actor (both numbers are equal), or the direction from `actor` to `other`. */

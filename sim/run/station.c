@@ -13,9 +13,33 @@
  * A pause suspends the work, and the rest of it is done afterwards. A stall does the same to a consumer. Suspended work
  * has no event in the queue. Timers continue during a pause, because the kernel runs them. */
 
+/* Adds the rest of a consumer's work to its busy times, or with a `sign` of -1 takes it back. */
+static void work_count(const struct simulator *sim, const struct work *work, int sign)
+{
+    if (sim->options.busy == NULL || shape_is_node(sim->shape, work->result.actor))
+        return;
+    struct busy_times *busy = &sim->options.busy[sim->shape->actors[work->result.actor].group];
+    int64_t period_ns = busy_period_ns(sim->scenario), from_ns = sim->now_ns;
+    for (int64_t period = from_ns / period_ns; period < BUSY_PERIODS && from_ns < work->until_ns; period++) {
+        int64_t end_ns = ns_later(period * period_ns, period_ns);
+        busy->ns[period] += sign * ((work->until_ns < end_ns ? work->until_ns : end_ns) - from_ns);
+        from_ns = end_ns;
+    }
+}
+
+/* False: the work was not running. */
+static bool work_stop(struct simulator *sim, const struct work *work)
+{
+    if (!event_queue_cancel(&sim->queue, work->event))
+        return false;
+    work_count(sim, work, -1);
+    return true;
+}
+
 static void work_run(struct simulator *sim, struct work *work)
 {
     work->until_ns = ns_later(sim->now_ns, work->left_ns);
+    work_count(sim, work, 1);
     work->event =
         event_queue_push(&sim->queue, work->until_ns, &(struct due){.kind = DUE_WORKED, .actor = work->result.actor});
 }
@@ -39,7 +63,7 @@ void work_begin(struct simulator *sim, const struct due *result, int64_t length_
 void work_suspend(struct simulator *sim, uint32_t actor)
 {
     struct work *work = &sim->host_slots[actor].work;
-    if (event_queue_cancel(&sim->queue, work->event))
+    if (work_stop(sim, work))
         work->left_ns = work->until_ns - sim->now_ns;
     work->event = 0;
 }
@@ -47,7 +71,7 @@ void work_suspend(struct simulator *sim, uint32_t actor)
 void work_end(struct simulator *sim, uint32_t actor)
 {
     struct work *work = &sim->host_slots[actor].work;
-    event_queue_cancel(&sim->queue, work->event);
+    work_stop(sim, work);
     *work = (struct work){0};
 }
 

@@ -1,0 +1,226 @@
+#include "analysis/report/causes.h"
+
+#include <math.h>
+
+#include "analysis/report/parts.h"
+
+#define HARMS "summary.proof.harms"
+#define NO_FAULT "no fault"
+
+static bool is_loss(struct json_object *harm)
+{
+    return field_is(harm, "of", "loss");
+}
+
+static bool is_proved(struct json_object *harm)
+{
+    return harm != NULL && !field_is(harm, "finding", "unproved");
+}
+
+static char *amount_words(struct json_object *harm, const char *key)
+{
+    double amount = field_number(harm, key);
+    return is_loss(harm) ? g_strdup_printf("%.0f message%s", amount, plural_ending(amount))
+                         : value_words(MEASURE_SECONDS, amount);
+}
+
+/* ---- proved ---- */
+
+/* The only cause of an outage needs no time if both begin together. */
+static void faults_append(GString *text, struct json_object *harm)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    guint count = field_count(harm, "faults");
+    for (guint i = 0; i < count; i++) {
+        struct json_object *fault = field_item(harm, "faults", i);
+        double start = field_number(fault, "start");
+        bool evident = count == 1 && !is_loss(harm) && fabs(start - field_number(harm, "start")) < 1;
+        g_ptr_array_add(names, evident ? g_strdup(field_text(fault, "fault"))
+                                       : g_strdup_printf("%s at %.6g s", field_text(fault, "fault"), start));
+    }
+    g_autofree char *list = list_words(names), *remaining = amount_words(harm, "remaining");
+    bool needed = field_is(harm, "finding", "needed");
+    g_string_append(text, list);
+    if (count > 1)
+        g_string_append(text, needed                              ? " together"
+                              : field_is(harm, "finding", "each") ? ", each of which is enough"
+                                                                  : ", whose effects add up");
+    if (field_number(harm, "remaining") > 0)
+        g_string_append_printf(text, "; without %s, the %s shrinks to %s",
+                               count == 1 ? "it"
+                               : needed   ? "one of them"
+                                          : "them",
+                               is_loss(harm) ? "loss" : "outage", remaining);
+}
+
+static void resources_append(GString *text, struct json_object *harm)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < field_count(harm, "too_slow"); i++) {
+        const char *name = field_text(field_item(harm, "too_slow", i), "");
+        g_ptr_array_add(names, g_strconcat("the ", g_str_equal(name, "cpu") ? "CPU" : name, NULL));
+    }
+    g_autofree char *list = list_words(names), *busy = value_words(MEASURE_SHARE, field_number(harm, "busy"));
+    g_string_append_printf(text, "%s %s too slow%s", list, names->len > 1 || g_str_has_suffix(list, "s") ? "are" : "is",
+                           names->len > 1 ? " together" : "");
+    if (field(harm, "busy") != NULL)
+        g_string_append_printf(text, " (busy %s of the time)", busy);
+}
+
+/* `active` is the `cause` of an entry of `summary.outages`, which may add a hint such as a full queue; or "". */
+static void proved_append(GString *text, struct json_object *harm, const char *active)
+{
+    if (!field_is(harm, "finding", "no-fault")) {
+        faults_append(text, harm);
+        return;
+    }
+    g_autofree char *remaining = amount_words(harm, "remaining");
+    g_string_append(text, g_str_has_prefix(active, NO_FAULT) ? active : NO_FAULT);
+    if (field_number(harm, "remaining") < field_number(harm, "amount"))
+        g_string_append_printf(text, " for %s of it", remaining);
+    if (field_count(harm, "too_slow") > 0)
+        resources_append(g_string_append(text, "; "), harm);
+}
+
+/* `which` follows the word "Cause", as in " in seed 3". */
+static void proved_sentences_append(GString *text, struct json_object *harm, const char *active, const char *which)
+{
+    if (!field_is(harm, "finding", "no-fault") || !(field_number(harm, "suspects") > 0)) {
+        g_string_append_printf(text, " Cause%s: ", which);
+        proved_append(text, harm, active);
+        g_string_append_c(text, '.');
+        return;
+    }
+    g_autofree char *remaining = amount_words(harm, "remaining");
+    const char *noun = is_loss(harm) ? "loss" : "outage";
+    if (*which != '\0')
+        g_string_append_printf(text, " Cause%s: " NO_FAULT ".", which);
+    if (field_number(harm, "remaining") < field_number(harm, "amount"))
+        g_string_append_printf(text, " Most of this %s (%s) also occurs without any fault", noun, remaining);
+    else
+        g_string_append_printf(text, " The same %s occurs without any fault", noun);
+    if (field_count(harm, "too_slow") > 0)
+        resources_append(g_string_append(text, ": "), harm);
+    g_string_append_c(text, '.');
+}
+
+/* ---- outages ---- */
+
+static struct json_object *harm_of_outage(struct json_object *result, struct json_object *outage)
+{
+    struct json_object *harm;
+    if (!field_is(result, "summary.proof.seed", field_text(outage, "seed")))
+        return NULL;
+    for (guint i = 0; (harm = field_item(result, HARMS, i)) != NULL; i++)
+        if (field_is(harm, "of", field_text(outage, "of")) && field_is(harm, "queue", field_text(outage, "queue")) &&
+            field_number(harm, "start") == field_number(outage, "start"))
+            return harm;
+    return NULL;
+}
+
+/* Whether the stored text is true without a repetition: it follows from the scenario, or the run had no fault. */
+static bool needs_no_proof(struct json_object *result, struct json_object *outage)
+{
+    static const char *const of_scenario[] = {"no binding matches", "no queue has the routing key",
+                                              "the queue has no consumers", NULL};
+    return g_strv_contains(of_scenario, field_text(outage, "cause")) ||
+           (field_number(result, "summary.first_run.fault_count") == 0 &&
+            g_str_has_prefix(field_text(outage, "cause"), NO_FAULT) &&
+            field_is(result, "summary.first_seed", field_text(outage, "seed")));
+}
+
+char *outage_cause_words(struct json_object *result, struct json_object *outage)
+{
+    struct json_object *harm = harm_of_outage(result, outage);
+    const char *active = field_text(outage, "cause");
+    GString *text = g_string_new(NULL);
+    if (is_proved(harm))
+        proved_append(text, harm, active);
+    else if (needs_no_proof(result, outage))
+        g_string_append(text, active);
+    else if (g_str_has_prefix(active, NO_FAULT))
+        g_string_printf(text, "not proved; no fault was active%s", active + strlen(NO_FAULT));
+    else
+        g_string_printf(text, "not proved; during %s", active);
+    return g_string_free(text, FALSE);
+}
+
+void outage_cause_append(GString *text, struct json_object *result, struct json_object *outage)
+{
+    struct json_object *harm = harm_of_outage(result, outage);
+    const char *active = field_text(outage, "cause");
+    if (is_proved(harm))
+        proved_sentences_append(text, harm, active, "");
+    else if (needs_no_proof(result, outage))
+        g_string_append_printf(text, " Cause: %s.", active);
+    else if (g_str_has_prefix(active, NO_FAULT))
+        g_string_append_printf(text, " It began while no fault was active%s; the cause was not proved.",
+                               active + strlen(NO_FAULT));
+    else
+        g_string_append_printf(text, " It began during %s; the cause was not proved.", active);
+}
+
+/* ---- the run that the proof is about ---- */
+
+static struct json_object *largest_harm(struct json_object *result, const char *of, guint *ret_count)
+{
+    struct json_object *harm, *largest = NULL;
+    *ret_count = 0;
+    for (guint i = 0; (harm = field_item(result, HARMS, i)) != NULL; i++)
+        if (field_is(harm, "of", of) && (*ret_count)++ == 0)
+            largest = harm;
+    return largest;
+}
+
+void largest_cause_append(GString *text, struct json_object *result, const char *of)
+{
+    guint count;
+    struct json_object *harm = largest_harm(result, of, &count);
+    if (harm == NULL)
+        return;
+    g_autoptr(GString) which = g_string_new(NULL);
+    g_autofree char *amount = amount_words(harm, "amount");
+    if (is_loss(harm) && field_number(harm, "amount") < field_number(result, "messages.lost"))
+        g_string_printf(which, " of the largest loss (%s)", amount);
+    else if (!is_loss(harm) && count > 1)
+        g_string_assign(which, " of the longest one");
+    if (summary_runs(result) > 1)
+        g_string_append_printf(which, " in seed %s", field_text(result, "summary.proof.seed"));
+    if (is_proved(harm))
+        proved_sentences_append(text, harm, "", which->str);
+    else
+        g_string_append_printf(text, " The cause%s was not proved.", which->str);
+}
+
+static void losses_add(const struct subject *subject)
+{
+    struct json_object *harm;
+    g_autofree char *caption =
+        g_strdup_printf("The largest losses in seed %s.", field_text(subject->result, "summary.proof.seed"));
+    struct page_table *table = chapter_table(subject->chapter, caption, "k:queue|n:first due|n:messages|t:cause");
+    for (guint i = 0; (harm = field_item(subject->result, HARMS, i)) != NULL; i++) {
+        if (!is_loss(harm))
+            continue;
+        GString *cause = g_string_new(is_proved(harm) ? "" : "not proved");
+        if (is_proved(harm))
+            proved_append(cause, harm, "");
+        cell_add(table, field_text(harm, "queue"));
+        cell_take(table, g_strdup_printf(MOMENT, field_number(harm, "start")));
+        cell_take(table, value_words(MEASURE_COUNT, field_number(harm, "amount")));
+        cell_take(table, g_string_free(cause, FALSE));
+    }
+}
+
+void causes_add(const struct subject *subject)
+{
+    guint losses;
+    double repetitions = field_number(subject->result, "summary.proof.repetitions");
+    largest_harm(subject->result, "loss", &losses);
+    if (losses > 1)
+        losses_add(subject);
+    if (repetitions > 0)
+        chapter_add(subject->chapter, BLOCK_NOTE,
+                    "A fault is named as a cause only if the harm goes away without it. To find out, crashq made %.0f "
+                    "repetition%s of seed %s.",
+                    repetitions, plural_ending(repetitions), field_text(subject->result, "summary.proof.seed"));
+}

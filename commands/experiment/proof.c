@@ -1,0 +1,348 @@
+/* The search for the cause of each harm. Its suspects are the occurrences of faults that began before it was settled.
+ *
+ *   1. Omit all suspects. If most of the harm remains, no fault is its cause, and a slow resource is sought instead.
+ *      Otherwise, the part that went away is to be explained.
+ *   2. Omit each of the nearest suspects alone. Those whose absence removes this part are needed together.
+ *   3. If there is none, omit more and more suspects until this part is gone, and then put back each one that does not
+ *      bring it back.
+ *
+ * One repetition answers for all harms that are settled when it stops. */
+#include "commands/experiment/proof.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "analysis/measures/timeline.h"
+#include "models/base/units.h"
+#include "sim/scenario/load.h"
+
+enum {
+    REPETITIONS_MAX = 32,
+    SINGLES_MAX = 6,        /* suspects of step 2 */
+    EVENTS_LEAST = 2000000, /* the repetitions may always have this many events, */
+    EVENTS_PER_EVENT = 4,   /* or this many for each event of a single run, */
+    EVENTS_PERCENT = 2,     /* or this share of the events of several runs */
+    UNKNOWN = -1,           /* instead of an amount: the repetition was not possible */
+};
+#define BUSY_SATURATED 0.95
+
+struct repetition {
+    bool *omitted;       /* by occurrence */
+    enum resource quick; /* the resource that took no time; RESOURCES: none */
+    int64_t until_ns;
+    int64_t *amounts; /* by harm */
+    double *busy;     /* by harm */
+};
+
+struct inquiry {
+    const struct experiment *experiment;
+    struct proof *proof;
+    GArray *repetitions; /* struct repetition */
+    guint64 events_max;
+    /* of the current harm */
+    guint harm;
+    bool *omitted; /* by occurrence: in the next repetition */
+    int64_t gone;  /* the amount up to which the harm counts as gone */
+};
+
+static struct harm *harm_at(const struct inquiry *inquiry, guint index)
+{
+    return &g_array_index(inquiry->proof->harms, struct harm, index);
+}
+
+static struct occurrence *occurrence_at(const struct inquiry *inquiry, guint index)
+{
+    return &g_array_index(inquiry->proof->occurrences, struct occurrence, index);
+}
+
+/* ---- repetitions ---- */
+
+static bool variate_clear(struct variate *variate)
+{
+    bool changes = variate->kind != VARIATE_CONSTANT || variate->a > 0;
+    *variate = (struct variate){.kind = VARIATE_CONSTANT};
+    return changes;
+}
+
+/* Changes a copy of a scenario so that a resource takes no time. False: it takes none anyway. */
+static bool resource_quicken(struct scenario *scenario, enum resource resource)
+{
+    bool changes = false;
+    if (resource == RESOURCE_CONSUMERS) {
+        for (uint32_t group = 0; group < scenario->consumer_count; group++)
+            changes |= variate_clear(&scenario->consumers[group].service);
+    } else if (resource == RESOURCE_CPU) {
+        changes = variate_clear(&scenario->cpu) || scenario->connect_ns > 0;
+        scenario->connect_ns = 0;
+    } else if (resource == RESOURCE_DISK) {
+        changes = variate_clear(&scenario->disk_append) || scenario->disk_bandwidth > 0;
+        changes |= variate_clear(&scenario->disk_fsync);
+        scenario->disk_bandwidth = 0;
+    } else {
+        changes = variate_clear(&scenario->latency) || scenario->bandwidth > 0 || scenario->loss_ppm > 0;
+        scenario->bandwidth = scenario->loss_ppm = 0;
+    }
+    return changes;
+}
+
+/* NULL: the resource takes no time anyway. */
+static struct run_result *repetition_run(const struct inquiry *inquiry, const struct repetition *repetition,
+                                         guint64 events_max)
+{
+    const struct proof *proof = inquiry->proof;
+    g_autoptr(GArray) occurrences = g_array_copy(proof->occurrences);
+    for (guint i = 0; i < occurrences->len; i++)
+        g_array_index(occurrences, struct occurrence, i).omitted = repetition->omitted[i];
+    if (repetition->quick == RESOURCES)
+        return run_repeat(inquiry->experiment->shape, proof->run->seed, occurrences, repetition->until_ns, events_max);
+    struct scenario quick = *inquiry->experiment->scenario;
+    g_autofree struct scenario_consumer *consumers = quick.consumers =
+        g_memdup2(quick.consumers, quick.consumer_count * sizeof *quick.consumers);
+    if (!resource_quicken(&quick, repetition->quick))
+        return NULL;
+    struct world_shape *shape = shape_new(&quick, SHAPE_RUN);
+    struct run_result *result = run_repeat(shape, proof->run->seed, occurrences, repetition->until_ns, events_max);
+    shape_free(shape);
+    return result;
+}
+
+/* When the current harm is settled, and the later ones that have begun by then. */
+static int64_t repetition_end_ns(const struct inquiry *inquiry)
+{
+    const struct scenario *scenario = inquiry->experiment->scenario;
+    int64_t own_ns = harm_settled_ns(harm_at(inquiry, inquiry->harm), scenario), end_ns = own_ns;
+    for (guint i = inquiry->harm; i < inquiry->proof->harms->len; i++)
+        if (harm_at(inquiry, i)->start_ns < own_ns && harm_at(inquiry, i)->kind != HARM_LOSS)
+            end_ns = MAX(end_ns, harm_settled_ns(harm_at(inquiry, i), scenario));
+    return end_ns;
+}
+
+/* No repetition begins that the bound would probably stop. Most events of a run are in its load phase. */
+static bool repetition_fits(const struct inquiry *inquiry, int64_t until_ns)
+{
+    const struct proof *proof = inquiry->proof;
+    double share = fmin((double)until_ns / (double)inquiry->experiment->scenario->duration_ns, 1);
+    return proof->repetitions < REPETITIONS_MAX && !cli_interrupted() &&
+           (double)proof->events + share * (double)proof->run->totals.events <= (double)inquiry->events_max;
+}
+
+static void repetition_clear(void *data)
+{
+    struct repetition *repetition = data;
+    g_free(repetition->omitted);
+    g_free(repetition->amounts);
+    g_free(repetition->busy);
+}
+
+/* The repetition without the faults in `omitted`, made now or earlier. NULL: there is none. */
+static const struct repetition *repetition_get(struct inquiry *inquiry, enum resource quick)
+{
+    struct proof *proof = inquiry->proof;
+    const struct scenario *scenario = inquiry->experiment->scenario;
+    const struct harm *harm = harm_at(inquiry, inquiry->harm);
+    for (guint i = 0; i < inquiry->repetitions->len; i++) {
+        const struct repetition *made = &g_array_index(inquiry->repetitions, struct repetition, i);
+        if (made->quick == quick && made->until_ns >= harm_settled_ns(harm, scenario) &&
+            memcmp(made->omitted, inquiry->omitted, harm->suspects * sizeof(bool)) == 0)
+            return made;
+    }
+    struct repetition made = {.omitted = inquiry->omitted, .quick = quick, .until_ns = repetition_end_ns(inquiry)};
+    if (!repetition_fits(inquiry, made.until_ns))
+        return NULL;
+    guint64 events_max = MIN(inquiry->events_max - proof->events, 2 * proof->run->totals.events + EVENTS_LEAST / 4);
+    struct run_result *result = repetition_run(inquiry, &made, events_max);
+    if (result == NULL)
+        return NULL;
+    proof->repetitions++;
+    proof->events += result->totals.events;
+    made.omitted = g_memdup2(inquiry->omitted, (proof->occurrences->len + 1) * sizeof(bool));
+    made.amounts = g_new(int64_t, proof->harms->len);
+    made.busy = g_new(double, proof->harms->len);
+    for (guint i = 0; i < proof->harms->len; i++) {
+        made.amounts[i] = result->measures != NULL ? harm_amount_in(harm_at(inquiry, i), result->measures) : UNKNOWN;
+        made.busy[i] = harm_busy_share(harm_at(inquiry, i), scenario, result->busy);
+    }
+    run_result_free(result);
+    g_array_append_val(inquiry->repetitions, made);
+    return &g_array_index(inquiry->repetitions, struct repetition, inquiry->repetitions->len - 1);
+}
+
+/* The amount of the current harm that remains in this repetition, or UNKNOWN. */
+static int64_t remaining(struct inquiry *inquiry, enum resource quick)
+{
+    const struct harm *harm = harm_at(inquiry, inquiry->harm);
+    if (quick == RESOURCES && memchr(inquiry->omitted, true, harm->suspects) == NULL)
+        return harm->amount;
+    const struct repetition *repetition = repetition_get(inquiry, quick);
+    return repetition != NULL ? repetition->amounts[inquiry->harm] : UNKNOWN;
+}
+
+static void omit_all(const struct inquiry *inquiry, bool omitted)
+{
+    memset(inquiry->omitted, omitted, inquiry->proof->occurrences->len * sizeof(bool));
+}
+
+/* ---- findings ---- */
+
+/* All faults are omitted. Consumers that never rest need no further repetition. */
+static void resources_find(struct inquiry *inquiry, struct harm *harm)
+{
+    if (harm->kind == HARM_LOSS)
+        return;
+    double busy = harm->suspects > 0 ? repetition_get(inquiry, RESOURCES)->busy[inquiry->harm]
+                                     : harm_busy_share(harm, inquiry->experiment->scenario, inquiry->proof->run->busy);
+    if (harm->kind == HARM_DELIVERY && busy >= BUSY_SATURATED) {
+        harm->resources = 1u << RESOURCE_CONSUMERS;
+        harm->busy = busy;
+        return;
+    }
+    for (enum resource resource = RESOURCE_CONSUMERS; resource < RESOURCES; resource++) {
+        int64_t left = remaining(inquiry, resource);
+        if (left != UNKNOWN && left <= harm->remaining / 10)
+            harm->resources |= 1u << resource;
+    }
+}
+
+/* Suspects that were active during the harm come first, then those that ended before it, then the later ones. */
+static gint nearer_first(gconstpointer a, gconstpointer b, gpointer context)
+{
+    const struct inquiry *inquiry = context;
+    const struct harm *harm = harm_at(inquiry, inquiry->harm);
+    const guint indexes[] = {*(const guint *)a, *(const guint *)b};
+    int64_t distances_ns[2];
+    for (size_t i = 0; i < 2; i++) {
+        const struct occurrence *suspect = occurrence_at(inquiry, indexes[i]);
+        distances_ns[i] = MAX(MAX(harm->start_ns - suspect->end_ns, suspect->begin_ns - harm->end_ns), 0);
+    }
+    return distances_ns[0] < distances_ns[1] ? -1 : distances_ns[0] > distances_ns[1];
+}
+
+/* Step 2. False: a repetition was not possible. */
+static bool needed_find(struct inquiry *inquiry, struct harm *harm, const GArray *nearest)
+{
+    for (guint i = 0; i < MIN(nearest->len, SINGLES_MAX); i++) {
+        guint suspect = g_array_index(nearest, guint, i);
+        omit_all(inquiry, false);
+        inquiry->omitted[suspect] = true;
+        int64_t left = remaining(inquiry, RESOURCES);
+        if (left == UNKNOWN)
+            return false;
+        if (left <= inquiry->gone) {
+            g_array_append_val(harm->faults, suspect);
+            harm->remaining = MAX(harm->remaining, left);
+        }
+    }
+    return true;
+}
+
+/* Step 3. It ends, because the harm is gone without all suspects. */
+static enum finding group_find(struct inquiry *inquiry, struct harm *harm, const GArray *nearest)
+{
+    guint count = 0;
+    omit_all(inquiry, false);
+    for (harm->remaining = harm->amount; harm->remaining > inquiry->gone;) {
+        for (guint end = MIN(MAX(2 * count, 2), nearest->len); count < end; count++)
+            inquiry->omitted[g_array_index(nearest, guint, count)] = true;
+        harm->remaining = remaining(inquiry, RESOURCES);
+    }
+    if (harm->remaining == UNKNOWN)
+        return FINDING_UNPROVED;
+    enum finding finding = FINDING_EACH;
+    while (count-- > 0) {
+        guint suspect = g_array_index(nearest, guint, count);
+        inquiry->omitted[suspect] = false;
+        int64_t left = remaining(inquiry, RESOURCES);
+        if (left == UNKNOWN)
+            return FINDING_UNPROVED;
+        if (left <= inquiry->gone) {
+            harm->remaining = left;
+            continue;
+        }
+        inquiry->omitted[suspect] = true;
+        g_array_append_val(harm->faults, suspect);
+        if (left < harm->amount - harm->amount / 10)
+            finding = FINDING_PARTS;
+    }
+    return harm->faults->len == 1 ? FINDING_NEEDED : finding;
+}
+
+static gint index_order(gconstpointer a, gconstpointer b)
+{
+    return *(const guint *)a < *(const guint *)b ? -1 : *(const guint *)a > *(const guint *)b;
+}
+
+static enum finding cause_find(struct inquiry *inquiry, struct harm *harm)
+{
+    omit_all(inquiry, true);
+    int64_t faultless = remaining(inquiry, RESOURCES);
+    if (faultless == UNKNOWN)
+        return FINDING_UNPROVED;
+    if (faultless > harm->amount / 2) {
+        harm->remaining = faultless;
+        resources_find(inquiry, harm);
+        return FINDING_NO_FAULT;
+    }
+    inquiry->gone = faultless + (harm->amount - faultless) / 10;
+    g_autoptr(GArray) nearest = g_array_new(FALSE, FALSE, sizeof(guint));
+    for (guint suspect = 0; suspect < harm->suspects; suspect++)
+        g_array_append_val(nearest, suspect);
+    g_array_sort_with_data(nearest, nearer_first, inquiry);
+    bool complete = needed_find(inquiry, harm, nearest);
+    if (harm->faults->len > 0)
+        return FINDING_NEEDED;
+    return complete ? group_find(inquiry, harm, nearest) : FINDING_UNPROVED;
+}
+
+static void harm_prove(struct inquiry *inquiry, guint index)
+{
+    struct harm *harm = harm_at(inquiry, index);
+    int64_t settled_ns = harm_settled_ns(harm, inquiry->experiment->scenario);
+    const GArray *occurrences = inquiry->proof->occurrences;
+    inquiry->harm = index;
+    while (harm->suspects < occurrences->len && occurrence_at(inquiry, harm->suspects)->begin_ns <= settled_ns)
+        harm->suspects++;
+    harm->faults = g_array_new(FALSE, FALSE, sizeof(guint));
+    harm->busy = NAN;
+    if (inquiry->proof->run->measures->fault_spans->len < SPANS_MAX) /* otherwise, later faults are not known */
+        harm->finding = cause_find(inquiry, harm);
+    if (harm->finding == FINDING_UNPROVED)
+        g_array_set_size(harm->faults, 0);
+    g_array_sort(harm->faults, index_order);
+}
+
+static guint64 events_allowed(const struct experiment *experiment)
+{
+    guint64 events = 0;
+    for (guint i = 0; i < experiment->results->len; i++)
+        events += ((const struct run_result *)experiment->results->pdata[i])->totals.events;
+    return MAX(experiment->results->len == 1 ? EVENTS_PER_EVENT * events : events / 100 * EVENTS_PERCENT, EVENTS_LEAST);
+}
+
+void experiment_prove(struct experiment *experiment)
+{
+    struct proof *proof = experiment->proof = g_new0(struct proof, 1);
+    proof->run = experiment_telling_run(experiment);
+    proof->occurrences = occurrences_of(experiment->scenario, proof->run->measures);
+    proof->harms = harms_of(experiment->scenario, proof->run->measures);
+    g_autoptr(GArray) repetitions = g_array_new(FALSE, FALSE, sizeof(struct repetition));
+    g_array_set_clear_func(repetitions, repetition_clear);
+    g_autofree bool *omitted = g_new0(bool, proof->occurrences->len + 1);
+    struct inquiry inquiry = {.experiment = experiment,
+                              .proof = proof,
+                              .repetitions = repetitions,
+                              .events_max = events_allowed(experiment),
+                              .omitted = omitted};
+    for (guint i = 0; i < proof->harms->len; i++)
+        harm_prove(&inquiry, i);
+}
+
+void proof_free(struct proof *proof)
+{
+    if (proof == NULL)
+        return;
+    for (guint i = 0; i < proof->harms->len; i++)
+        g_array_unref(g_array_index(proof->harms, struct harm, i).faults);
+    g_array_unref(proof->harms);
+    g_array_unref(proof->occurrences);
+    g_free(proof);
+}
