@@ -3,6 +3,7 @@
 #define CRASHQ_PAGE_DOOR_H
 
 #include "analysis/report/bounds.h"
+#include "analysis/report/causes.h"
 #include "analysis/report/chapters.h"
 #include "analysis/report/conclusion.h"
 #include "analysis/report/film.h"

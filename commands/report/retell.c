@@ -155,6 +155,8 @@ static void retell_run(const struct subject *subject, const char *of)
     guint64 seed;
     struct scenario *scenario = reproducer_open(subject, REPRO_TIMED, &seed);
     bool told = scenario != NULL && scenario_retell(subject, scenario, seed, of);
+    if (told && lost && *of != '\0' && field(subject->result, "summary.proof") == NULL && scenario->guest == NULL)
+        retell_loss_cause(subject, scenario, seed);
     const char *reason = scenario == NULL ? "The folder has no usable repro.yaml"
                                           : "With this repro.yaml, crashq " CRASHQ_VERSION
                                             " simulates other events than those of the stored run";

@@ -9,6 +9,8 @@ extern const struct reteller reteller;
 
 /* NULL: there is none that this release loads. The stored numbers still make a report. */
 struct scenario *reproducer_open(const struct subject *subject, enum repro_scheduler scheduler, guint64 *ret_seed);
+/* States the cause of the largest loss of this run. */
+void retell_loss_cause(const struct subject *subject, const struct scenario *scenario, guint64 seed);
 char *retell_actions(const struct subject *subject, struct json_object *trace);
 
 #endif
