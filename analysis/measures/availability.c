@@ -169,6 +169,13 @@ static struct cause outage_cause(const struct availability *availability, int64_
     return found;
 }
 
+void availability_blame(const struct availability *availability, struct outage *outage)
+{
+    struct cause cause = outage_cause(availability, outage->start_ns);
+    outage->cause = cause.fault == NULL ? "none" : cause.fault;
+    outage->cause_since_ns = cause.since_ns;
+}
+
 static void queue_outages(const struct availability *queue, GArray *outages)
 {
     const struct common alone = {.queues = &queue, .count = 1};

@@ -22,6 +22,9 @@ void availability_failure(struct availability *availability, int64_t intended_ns
 /* Outages that begin from now on have this cause. Times must not decrease. */
 void availability_cause(struct availability *availability, int64_t now_ns, struct cause cause);
 
+/* Sets the cause of an outage from the faults that were active when it began. */
+void availability_blame(const struct availability *availability, struct outage *outage);
+
 struct availability_report {
     uint64_t attempted, succeeded;
     double requests; /* share of successful requests; NAN: there were none */

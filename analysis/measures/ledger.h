@@ -34,6 +34,7 @@ struct ledger_hold {
 
 struct ledger_entry {
     int64_t intended_ns;
+    int64_t waits_since_ns[2]; /* for its confirm, and for its first delivery (outages.h); NS_NEVER: it is over */
     int64_t delivered_ns;      /* to `consumer` */
     uint16_t consumer;         /* the actor that has it and has not processed it; 0: none */
     uint16_t flags;            /* enum ledger_flag; 0: no such message */

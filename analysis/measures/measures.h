@@ -89,6 +89,7 @@ struct measures {
     GArray *lists;           /* struct measure_entries */
     GHashTable *witnesses;   /* path or beginning of a path -> struct witness */
     GArray *outages;              /* struct outages that are not empty, by queue; OUTAGES_OF_ALL is the last one */
+    GArray *failed_windows;       /* the same for the series of failed windows of `availability` */
     GArray *lost;                 /* struct lost_message, in no order */
     GArray *failovers;            /* struct failover */
     GArray *timeline;             /* struct timeline_row */
@@ -131,8 +132,11 @@ const struct measure *measures_find(const struct measures *measures, const char 
 /* The values (double) of a list, such as failover.recovery or availability.publish.outages.start. Entries that did not
  * happen are INFINITY. NULL: there is no such list. */
 const GArray *measures_entries(const struct measures *measures, const char *path);
-/* Each struct outage of one side of a queue, or of all queues together (OUTAGES_OF_ALL). Never NULL. */
+/* Each struct outage of one side of a queue, or of all queues together (OUTAGES_OF_ALL): of very many, the longest
+ * ones. Never NULL. */
 const GArray *measures_outages(const struct measures *measures, uint32_t queue, bool delivery);
+/* The same for availability.SIDE.outages. Not for compact measures. */
+const GArray *measures_failed_windows(const struct measures *measures, uint32_t queue, bool delivery);
 /* NULL: there is no example. */
 const struct witness *measures_witness(const struct measures *measures, const char *path);
 

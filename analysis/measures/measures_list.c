@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "analysis/measures/letters.h"
+#include "analysis/measures/outages.h"
 #include "models/base/check.h"
 
 static const char *const latency_names[LATENCY_KINDS] = {"confirm", "delivery", "completion", "confirm_during_faults",
@@ -176,7 +177,8 @@ static bool row_is_among(const struct measure_row *row, const char *const *begin
 static bool row_is_visible(const struct measure_row *row, enum recorder_view view)
 {
     static const char *const of_clients[] = {"messages.", "error_rate.", "availability.publish", "latency.",
-                                             "throughput.", "consumers.", "system.", "time.", "queues.*.wait_", NULL};
+                                             "throughput.", "consumers.", "system.", "time.", "queues.*.wait_",
+                                             "outage.", NULL};
     static const char *const of_rest[] = {"messages.lost", "messages.kept", "messages.unprocessed",
                                           "messages.exhausted", "messages.expired", "messages.discarded",
                                           "messages.dead_", "messages.removed", NULL};
@@ -257,14 +259,19 @@ static void run_measure(struct measures *measures, struct measured_run *run, con
 
 /* ---- outages ---- */
 
+static void outages_keep(GArray *kept, struct outages outages)
+{
+    if (outages.list->len > 0)
+        g_array_append_val(kept, outages);
+    else
+        g_array_unref(outages.list);
+}
+
 static void outages_add(struct measures *measures, uint32_t queue, const struct queue_traffic *traffic)
 {
     for (int side = 0; side < 2; side++) {
-        struct outages outages = {.queue = queue, .delivery = side == 1, .list = traffic->availability[side].outages};
-        if (outages.list->len > 0)
-            g_array_append_val(measures->outages, outages);
-        else
-            g_array_unref(outages.list);
+        outages_keep(measures->outages, (struct outages){queue, side == 1, traffic->outage[side].list});
+        outages_keep(measures->failed_windows, (struct outages){queue, side == 1, traffic->availability[side].outages});
     }
 }
 
@@ -339,6 +346,8 @@ static void witnesses_add(struct measures *measures, const char *beginning, cons
     for (int side = 0; side < 2; side++) {
         struct witness witness = outages_witness(traffic->availability[side].outages);
         witness_add(measures, beginning, "availability", side == 1 ? "delivery" : "publish", &witness);
+        witness = outages_witness(traffic->outage[side].list);
+        witness_add(measures, beginning, "outage", side == 1 ? "delivery" : "publish", &witness);
     }
 }
 
@@ -373,6 +382,8 @@ static struct measures *measures_new(bool named)
     g_array_set_clear_func(measures->lists, entries_clear);
     measures->outages = g_array_new(FALSE, TRUE, sizeof(struct outages));
     g_array_set_clear_func(measures->outages, outages_clear);
+    measures->failed_windows = g_array_new(FALSE, TRUE, sizeof(struct outages));
+    g_array_set_clear_func(measures->failed_windows, outages_clear);
     measures->by_path = g_hash_table_new(g_str_hash, g_str_equal);
     measures->witnesses = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     return measures;
@@ -396,6 +407,8 @@ static void traffic_judge(const struct recorder *recorder, struct queue_traffic 
     availability_judge(delivery, count, &all->availability[1]);
 }
 
+enum { OUTAGES_LISTED = 1000, OUTAGES_LISTED_OF_MANY_RUNS = 100 };
+
 /* Measures that are not named have no paths, lists or witnesses. */
 static struct measures *measures_make(struct recorder *recorder, const struct history_totals *totals, bool named)
 {
@@ -408,6 +421,7 @@ static struct measures *measures_make(struct recorder *recorder, const struct hi
     letters_close(recorder, NULL);
     service_changed(recorder, recorder->end_ns);
     traffic_judge(recorder, &all);
+    outages_judge(recorder, &all, named ? OUTAGES_LISTED : OUTAGES_LISTED_OF_MANY_RUNS);
     all.risk = recorder->risk;
     cluster_watched(recorder, recorder->end_ns);
     run_measure(measures, &run, "");
@@ -448,6 +462,7 @@ void measures_free(struct measures *measures)
     g_clear_pointer(&measures->lists, g_array_unref);
     g_clear_pointer(&measures->outages, g_array_unref);
     g_clear_pointer(&measures->lost, g_array_unref);
+    g_clear_pointer(&measures->failed_windows, g_array_unref);
     g_clear_pointer(&measures->failovers, g_array_unref);
     g_clear_pointer(&measures->timeline, g_array_unref);
     g_clear_pointer(&measures->fault_spans, g_array_unref);
@@ -502,13 +517,23 @@ static int outages_compare(const void *a, const void *b)
     return one->queue != other->queue ? (one->queue > other->queue ? 1 : -1) : one->delivery - other->delivery;
 }
 
-const GArray *measures_outages(const struct measures *measures, uint32_t queue, bool delivery)
+static const GArray *outages_find(GArray *all, uint32_t queue, bool delivery)
 {
     const struct outages wanted = {.queue = queue, .delivery = delivery};
     guint at;
-    if (!g_array_binary_search(measures->outages, &wanted, outages_compare, &at))
+    if (!g_array_binary_search(all, &wanted, outages_compare, &at))
         return no_outages();
-    return g_array_index(measures->outages, struct outages, at).list;
+    return g_array_index(all, struct outages, at).list;
+}
+
+const GArray *measures_outages(const struct measures *measures, uint32_t queue, bool delivery)
+{
+    return outages_find(measures->outages, queue, delivery);
+}
+
+const GArray *measures_failed_windows(const struct measures *measures, uint32_t queue, bool delivery)
+{
+    return outages_find(measures->failed_windows, queue, delivery);
 }
 
 const struct witness *measures_witness(const struct measures *measures, const char *path)

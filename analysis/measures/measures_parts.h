@@ -28,6 +28,12 @@ double measured_two_primaries(const struct measured_run *run);
 double measured_failover_elected(const struct measured_run *run);
 double measured_failover_time(const struct measured_run *run);
 
+/* outages.c */
+double measured_outage_length(const struct measured_run *run);
+double measured_outage_count(const struct measured_run *run);
+double measured_outage_time(const struct measured_run *run);
+double measured_outage_min_length(const struct measured_run *run);
+
 /* measures_rules.c */
 double measured_expired(const struct measured_run *run);
 double measured_discarded(const struct measured_run *run);

@@ -1,5 +1,6 @@
 /* Counts the messages that are still open at the end of the run. */
 #include "analysis/measures/letters.h"
+#include "analysis/measures/outages.h"
 #include "analysis/measures/rules.h"
 
 struct open_messages {
@@ -51,6 +52,7 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool unprocessed = delivered && (entry->flags & LEDGER_COMPLETED) == 0 && !held &&
                        (removed || !letter_stood_in(open->recorder, open->record, sequence));
     bool routed = open->queue < open->recorder->scenario->queue_count;
+    outages_message_open(open->recorder, open->traffic, entry, held);
     counts->kept += kept;
     counts->lost += lost;
     if (lost)

@@ -4,7 +4,7 @@
  * Message counts include the warm-up, so that no loss is hidden. Latency, availability and throughput begin after
  * it. */
 #include "analysis/measures/letters.h"
-#include "analysis/measures/recorder.h"
+#include "analysis/measures/outages.h"
 #include "analysis/measures/rules.h"
 #include "sim/world/models.h"
 
@@ -69,8 +69,10 @@ struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, u
     recorder->queues = g_new0(struct queue_length, scenario->queue_count + 1);
     recorder->completed_by = g_new0(uint64_t, clients + 1);
     recorder->traffic = g_new0(struct queue_traffic, scenario->queue_count + 1);
-    for (uint32_t queue = 0; queue <= scenario->queue_count; queue++)
+    for (uint32_t queue = 0; queue <= scenario->queue_count; queue++) {
         traffic_init(&recorder->traffic[queue], scenario);
+        recorder->traffic[queue].serving.min_length_ns = outage_min_length_ns(scenario, queue);
+    }
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
         const struct queue_rules *rules = &scenario->queues[queue].rules;
         recorder->traffic[queue].ranked = rules->max_priority > 0 || rules->fair_priorities;
@@ -179,6 +181,7 @@ static void recorder_attempted(struct recorder *recorder, struct producer_record
         entry->flags |= LEDGER_NO_CONFIRM;
     if (recorder->active_faults->len > 0 || (late_ns > 0 && recorder->view == VIEW_ALL)) /* real timers are late */
         entry->flags |= LEDGER_IN_FAULT;
+    outages_waits_begin(recorder, traffic, entry, now_ns);
     traffic->counts.attempted++;
     traffic->counts.asked += !producer->without_confirms;
     timeline_offered(recorder->timeline, now_ns);
@@ -207,6 +210,7 @@ static void recorder_answered(struct recorder *recorder, struct producer_record 
     if ((seen->flags & FRAME_NEGATIVE) != 0) {
         entry->flags |= LEDGER_REJECTED;
         traffic->counts.rejected++;
+        outages_failed(recorder, producer, entry, now_ns);
         traffic_witness(traffic, WITNESS_REJECTED, now_ns, &seen->message);
         if (recorder_counts(recorder, entry->intended_ns))
             availability_failure(traffic->publish, entry->intended_ns);
@@ -214,6 +218,7 @@ static void recorder_answered(struct recorder *recorder, struct producer_record 
     }
     entry->flags |= LEDGER_ACKNOWLEDGED;
     traffic->counts.acknowledged++;
+    outages_published(recorder, producer, entry, now_ns);
     continuity_answer(&traffic->continuity[0], now_ns);
     traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_DELIVERED) != 0;
     timeline_confirmed(recorder->timeline, now_ns, now_ns - entry->intended_ns);
@@ -264,6 +269,7 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
         return; /* a redelivery */
     entry->flags |= LEDGER_DELIVERED;
     traffic->counts.delivered++;
+    outages_wait_ends(recorder, traffic, entry, SIDE_DELIVERY, now_ns);
     continuity_answer(&traffic->continuity[1], now_ns);
     traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
     bool ordered = !letter || seen->message.route == producer->queue; /* there is no order between queues */
@@ -355,6 +361,22 @@ static void recorder_appended(struct recorder *recorder, const struct observatio
         intervals_add(&producer->appended[seen->actor], seen->message.sequence);
 }
 
+/* A producer gives a message up, or sends one that needs no confirm. The guest reports this for its first queue. */
+static void recorder_let_go(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    uint32_t client = seen->message.producer - recorder->nodes;
+    const struct producer_record *first = &recorder->producers[client];
+    for (uint32_t position = 0; position <= first->scenario->further_count; position++) {
+        struct producer_record *producer = &recorder->producers[position == 0 ? client : first->further + position - 1];
+        struct ledger_entry *entry =
+            producer->ledger == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
+        if (entry != NULL && seen->kind == OBSERVE_ABANDONED)
+            outages_failed(recorder, producer, entry, now_ns);
+        else if (entry != NULL && (entry->flags & LEDGER_NO_CONFIRM) != 0)
+            outages_published(recorder, producer, entry, now_ns);
+    }
+}
+
 /* The guest reports each queue of a message by itself, and chooses confirms for each message. */
 static void guest_published(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
@@ -387,14 +409,18 @@ static void recorder_published(struct recorder *recorder, const struct history_e
 }
 
 /* A connection counts as lost only if it has served its client. Otherwise each redirect and each vain attempt would. */
-static void recorder_connection(struct recorder *recorder, const struct observation *seen)
+static void recorder_connection(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
     uint32_t index = seen->actor - recorder->nodes;
     if (index >= recorder->clients)
         return;
     if (index == recorder->guest) { /* its connections belong to no queue */
-        if (seen->kind == OBSERVE_OPENED && seen->value != 0 && seen->queue < recorder->scenario->queue_count)
-            recorder->traffic[seen->queue].consumed = true;
+        struct queue_traffic *traffic = &recorder->traffic[MIN(seen->queue, recorder->scenario->queue_count)];
+        if (seen->kind == OBSERVE_OPENED && seen->value != 0 && seen->queue < recorder->scenario->queue_count &&
+            !traffic->consumed) {
+            traffic->consumed = true;
+            traffic->serving.subscribed_ns = now_ns;
+        }
         return;
     }
     if ((seen->kind == OBSERVE_OPENED || seen->kind == OBSERVE_LOST) && seen->value != 0)
@@ -413,6 +439,19 @@ static void recorder_connection(struct recorder *recorder, const struct observat
     client->used &= (uint16_t)~node;
 }
 
+static void recorder_crashed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    holdings_crashed(recorder, seen);
+    cluster_crashed(recorder, now_ns, seen);
+    queue_length_crashed(recorder, now_ns, seen);
+    outages_consumer(recorder, now_ns, seen);
+    if (seen->actor < recorder->nodes) {
+        recorder->serving &= (uint16_t) ~(1u << seen->actor);
+        rules_crashed(recorder, now_ns, seen->actor);
+    }
+    service_changed(recorder, now_ns);
+}
+
 static void recorder_observed(struct recorder *recorder, const struct history_event *event)
 {
     const struct observation *seen = event->observation;
@@ -425,19 +464,29 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
         recorder_published(recorder, event);
         break;
     case OBSERVE_SENT:
-        if (seen->tag == 0) /* no confirm will come */
-            recorder_connection(recorder, seen);
+        if (seen->tag != 0) /* a confirm will come */
+            break;
+        recorder_connection(recorder, now_ns, seen);
+        /* fall through */
+    case OBSERVE_ABANDONED:
+        recorder_let_go(recorder, now_ns, seen);
         break;
+    case OBSERVE_LOST:
+        outages_consumer(recorder, now_ns, seen);
+        /* fall through */
     case OBSERVE_ANSWER:
     case OBSERVE_OPENED:
-    case OBSERVE_LOST:
-        recorder_connection(recorder, seen);
+        recorder_connection(recorder, now_ns, seen);
         break;
     case OBSERVE_DELIVERED:
-        recorder_connection(recorder, seen);
+        recorder_connection(recorder, now_ns, seen);
         recorder_delivered(recorder, now_ns, seen);
+        /* fall through */
+    case OBSERVE_ACKED:
+        outages_consumer(recorder, now_ns, seen);
         break;
     case OBSERVE_COMPLETED:
+        outages_consumer(recorder, now_ns, seen);
         recorder_completed(recorder, now_ns, seen);
         break;
     case OBSERVE_RETURNED:
@@ -469,14 +518,7 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
         service_changed(recorder, now_ns);
         break;
     case OBSERVE_CRASHED:
-        holdings_crashed(recorder, seen);
-        cluster_crashed(recorder, now_ns, seen);
-        queue_length_crashed(recorder, now_ns, seen);
-        if (seen->actor < recorder->nodes) {
-            recorder->serving &= (uint16_t) ~(1u << seen->actor);
-            rules_crashed(recorder, now_ns, seen->actor);
-        }
-        service_changed(recorder, now_ns);
+        recorder_crashed(recorder, now_ns, seen);
         break;
     case OBSERVE_ROLE:
         cluster_role(recorder, now_ns, seen);

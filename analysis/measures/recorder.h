@@ -79,6 +79,32 @@ enum service_state {
     SERVICE_STATES
 };
 
+enum side { SIDE_PUBLISH, SIDE_DELIVERY };
+
+struct consumer_work {
+    uint64_t sequence; /* with `producer`, the last message that it received; 0: it has finished or lost all of them */
+    uint32_t producer;
+    bool works; /* it has a message, and does not hang */
+};
+
+struct serving { /* how a queue serves its clients; see outages.h */
+    int64_t min_length_ns;
+    GArray *outages[2];       /* by side: struct outage, in ascending order and with gaps between them; NULL: none */
+    bool asked;               /* a message came due after the warm-up */
+    uint32_t working;         /* number of consumers */
+    int64_t idle_since_ns;    /* valid while none works */
+    int64_t long_idle_end_ns; /* the end of the last period of at least min_length_ns in which none worked */
+    int64_t subscribed_ns;    /* if only the guest consumes: the time of its first request */
+    struct consumer_work guest;
+};
+
+struct outage_report {
+    bool measured;
+    uint64_t count;
+    int64_t longest_ns, total_ns;
+    GArray *list; /* struct outage: the longest ones, in ascending order */
+};
+
 /* The messages to one queue, to no queue, or (merged at the end of the run) all of them. */
 struct queue_traffic {
     struct message_counts counts;
@@ -95,6 +121,8 @@ struct queue_traffic {
     uint64_t active;                            /* 1 + its single active consumer; 0: none yet */
     uint16_t risky;                             /* bit per leader that has fallen back */
     struct spell risk;
+    struct serving serving;
+    struct outage_report outage[2]; /* by side; computed at the end of the run */
 };
 
 struct queue_length { /* of the serving node; for an active queue, of the longest replica */
@@ -156,6 +184,9 @@ struct producer_record {
     bool without_confirms;                 /* the producer does not use confirms */
     uint32_t hangs;                        /* of a consumer: active faults that keep it from working */
     int64_t hung_ns, resumed_ns;           /* the latest period with such faults */
+    struct consumer_work work;             /* of a consumer */
+    bool failing;                          /* its last message was rejected or given up */
+    int64_t failing_since_ns;              /* then: the earliest begin of a wait that failed since the last confirm */
 };
 
 struct recorder {

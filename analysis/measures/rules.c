@@ -1,6 +1,7 @@
 #include "analysis/measures/rules.h"
 
 #include "analysis/measures/letters.h"
+#include "analysis/measures/outages.h"
 
 static struct queue_traffic *traffic_of(const struct recorder *recorder, uint32_t queue)
 {
@@ -95,8 +96,10 @@ void rules_removed(struct recorder *recorder, int64_t now_ns, const struct messa
     if (entry != NULL && !repeated && !passes &&
         (entry->flags & (LEDGER_ATTEMPTED | LEDGER_DELIVERED)) == LEDGER_ATTEMPTED)
         traffic_of(recorder, message->route)->counts.withdrawn++;
-    if (entry != NULL && !letter)
+    if (entry != NULL && !letter) {
         entry->flags |= LEDGER_REMOVED;
+        outages_wait_ends(recorder, recorder_record(recorder, message)->traffic, entry, SIDE_DELIVERY, now_ns);
+    }
     if (entry != NULL && !repeated)
         entry->flags = (uint16_t)(entry->flags % (1u << LEDGER_CAUSE_SHIFT) | causes[reason] << LEDGER_CAUSE_SHIFT);
     recorder->may_undo |= quorum_watch(recorder, message->route) != NULL;
@@ -195,6 +198,7 @@ void rules_observed(struct recorder *recorder, int64_t now_ns, const struct obse
         break;
     case OBSERVE_CANCELLED:
         traffic->counts.consumers_cancelled++;
+        outages_consumer(recorder, now_ns, seen);
         break;
     default:
         break;

@@ -1,6 +1,6 @@
 /* A message is stuck if it waits for longer than the deadline at a consumer that hangs. It counts as delivered, so no
  * outage shows it. The wait ends when the consumer resumes, or when the broker takes the message back. */
-#include "analysis/measures/recorder.h"
+#include "analysis/measures/outages.h"
 
 /* A slow consumer still works, and the broker notices a dead process or a reset at once. */
 static bool fault_hangs(const struct scenario_fault *fault)
@@ -20,6 +20,7 @@ void stuck_fault(struct recorder *recorder, const struct history_event *event)
     } else if (consumer->hangs++ == 0) {
         consumer->hung_ns = event->time_ns;
     }
+    outages_consumer_hangs(consumer, event->time_ns);
 }
 
 void stuck_release(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,

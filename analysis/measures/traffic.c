@@ -20,6 +20,8 @@ void traffic_clear(struct queue_traffic *traffic)
         histogram_free(traffic->latency[kind]);
     availability_free(traffic->publish);
     availability_free(traffic->delivery);
+    for (int side = 0; side < 2; side++)
+        g_clear_pointer(&traffic->serving.outages[side], g_array_unref);
 }
 
 /* Thousands of queues may be idle, so a histogram is created when it is first used. */
@@ -49,6 +51,7 @@ void traffic_merge(struct queue_traffic *traffic, const struct queue_traffic *ot
         all->gap_max_ns = MAX(all->gap_max_ns, other->continuity[side].gap_max_ns);
         all->connections_lost += other->continuity[side].connections_lost;
     }
+    traffic->serving.min_length_ns = MAX(traffic->serving.min_length_ns, other->serving.min_length_ns);
     for (int state = 0; state < SERVICE_STATES; state++)
         traffic->service_ns[state] += other->service_ns[state];
     for (int kind = 0; kind < WITNESS_SLOWEST; kind++)

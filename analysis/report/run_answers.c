@@ -49,7 +49,7 @@ static GArray *shares_find(struct json_object *result, const char *measure, doub
     return shares;
 }
 
-static bool has_several_queues(struct json_object *result)
+bool has_several_queues(struct json_object *result)
 {
     g_autoptr(GPtrArray) names = field_keys(result, "queues");
     return names->len > 1;
@@ -174,98 +174,4 @@ void loss_answer_add(const struct subject *subject)
         unprocessed_append(text, result);
     }
     chapter_add(subject->chapter, BLOCK_ANSWER, "%s", text->str);
-}
-
-/* ---- for how long is a queue away? ---- */
-
-static double outage_length(struct json_object *outage)
-{
-    return round((field_number(outage, "end") - field_number(outage, "start")) * 1e9) / 1e9;
-}
-
-static void longest_append(GString *text, struct json_object *result, const char *side, double count)
-{
-    struct json_object *outage, *longest = NULL;
-    for (guint i = 0; (outage = field_item(result, "summary.outages", i)) != NULL; i++)
-        if (field_is(outage, "of", side) && (longest == NULL || outage_length(outage) > outage_length(longest)))
-            longest = outage;
-    g_autofree char *length = value_words(MEASURE_SECONDS, outage_length(longest));
-    if (count == 1)
-        g_string_append_printf(text, " had an outage of %s", length);
-    else
-        g_string_append_printf(text, " had %.0f outages, the longest of %s", count, length);
-    if (has_several_queues(result) || field_is(longest, "queue", "no queue"))
-        g_string_append_printf(text, " (%s)", field_text(longest, "queue"));
-    bool lasts = field_number(longest, "end") >= field_number(result, "time.load");
-    g_string_append_printf(text, " from %.6g s on%s.", field_number(longest, "start"),
-                           lasts ? ", to the end of the load phase" : "");
-    outage_cause_append(text, result, longest);
-}
-
-/* Because of the deadline, an outage can be shorter than the time for which clients waited. */
-static void slowest_append(GString *text, struct json_object *result, bool delivery, double outage)
-{
-    struct over_runs slowest = summary_over(result, delivery ? "latency.delivery.max" : "latency.confirm.max");
-    double window = fmax(0, field_number(result, "summary.settings.window"));
-    if (slowest.hits == 0 || (outage > 0 && slowest.most <= outage + window))
-        return;
-    g_autofree char *time = value_words(MEASURE_SECONDS, slowest.most);
-    g_string_append_printf(text, " The slowest %s took %s", delivery ? "delivery" : "confirm", time);
-    if (slowest.runs > 1)
-        g_string_append_printf(text, " (seed %" G_GUINT64_FORMAT ")", slowest.seed);
-    g_string_append_c(text, '.');
-}
-
-static bool side_is_measured(struct json_object *result, bool delivery)
-{
-    return summary_over(result, delivery ? "availability.delivery.requests" : "availability.publish.requests")
-               .measured > 0;
-}
-
-static void side_answer_add(const struct subject *subject, bool delivery)
-{
-    struct json_object *result = subject->result;
-    const char *side = delivery ? "delivery" : "publish";
-    struct json_object *counts = field(field(result, "summary"), side);
-    struct over_runs longest = summary_entry(result, field(counts, "longest"));
-    g_autoptr(GString) text = g_string_new(delivery ? "Delivery" : "Publishing");
-    if (longest.runs == 1 && field_number(counts, "outages") > 0) {
-        longest_append(text, result, side, field_number(counts, "outages"));
-    } else if (longest.hits > 0) {
-        g_string_append_printf(text, " had outages in %.0f of %.0f runs, the longest ", longest.hits, longest.runs);
-        over_runs_append(text, &longest, MEASURE_SECONDS);
-        largest_cause_append(g_string_append_c(text, '.'), result, side);
-    } else {
-        g_string_append(text, " had no outage.");
-    }
-    slowest_append(text, result, delivery, longest.most);
-    chapter_add(subject->chapter, BLOCK_ANSWER, "%s", text->str);
-}
-
-void outage_answers_add(const struct subject *subject)
-{
-    struct json_object *result = subject->result, *early = field(result, "summary.first_run.fault_in_warm_up");
-    bool delivers = !setting_is_on(result, "keeps_messages");
-    if (!(total(result, "messages.attempted") > 0))
-        return;
-    if (!side_is_measured(result, delivers)) {
-        if (side_is_measured(result, false)) /* a journal of an earlier release */
-            side_answer_add(subject, false);
-        else
-            chapter_add(subject->chapter, BLOCK_ANSWER,
-                        "Outages are unknown, because no message was due after the warm-up.");
-    } else if (side_is_measured(result, false)) {
-        side_answer_add(subject, false);
-    } else {
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "Outages of publishing are unknown, because the producers do not wait for confirms.");
-    }
-    if (delivers && side_is_measured(result, true))
-        side_answer_add(subject, true);
-    g_autofree char *warm_up = value_words(MEASURE_SECONDS, field_number(result, "summary.settings.warm_up"));
-    if (early != NULL)
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "Note: %s struck at " MOMENT " of seed %s. Outages in the warm-up of %s are not measured.",
-                    field_text(early, "fault"), field_number(early, "start"), field_text(result, "summary.first_seed"),
-                    warm_up);
 }

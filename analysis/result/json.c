@@ -134,15 +134,17 @@ static double seconds(int64_t ns)
     return (double)ns / (double)NS_PER_S;
 }
 
-static void json_outages(struct json *json, const GArray *outages)
+/* The causes of `periods` are in the summary. */
+static void json_outages(struct json *json, const GArray *outages, bool windows)
 {
-    json_open(json, "outages", '[');
+    json_open(json, windows ? "outages" : "periods", '[');
     for (guint i = 0; i < outages->len; i++) {
         const struct outage *outage = &g_array_index(outages, struct outage, i);
         json_open(json, NULL, '{');
         json_number(json, "start", seconds(outage->start_ns));
         json_number(json, "end", seconds(outage->end_ns));
-        json_string(json, "cause", outage->cause);
+        if (windows)
+            json_string(json, "cause", outage->cause);
         json_close(json, '}');
     }
     json_close(json, ']');
@@ -189,10 +191,14 @@ static void json_close_object(struct json *json, const struct measures *measures
                               GPtrArray *open)
 {
     const char *name = open->pdata[open->len - 1];
-    if ((open->len == 2 || open->len == 4) && strcmp(open->pdata[open->len - 2], "availability") == 0 &&
-        (strcmp(name, "publish") == 0 || strcmp(name, "delivery") == 0))
-        json_outages(
-            json, measures_outages(measures, open->len == 2 ? OUTAGES_OF_ALL : queue, strcmp(name, "delivery") == 0));
+    bool delivery = strcmp(name, "delivery") == 0;
+    if ((open->len == 2 || open->len == 4) && (delivery || strcmp(name, "publish") == 0)) {
+        queue = open->len == 2 ? OUTAGES_OF_ALL : queue;
+        if (strcmp(open->pdata[open->len - 2], "availability") == 0)
+            json_outages(json, measures_failed_windows(measures, queue, delivery), true);
+        else if (strcmp(open->pdata[open->len - 2], "outage") == 0)
+            json_outages(json, measures_outages(measures, queue, delivery), false);
+    }
     if (open->len == 1 && strcmp(name, "time") == 0 && !isnan(wall_s))
         json_wall(json, measures, wall_s);
     json_close(json, '}');

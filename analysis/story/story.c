@@ -19,6 +19,7 @@ struct story {
     GArray **records;      /* [node], of struct waiting */
     bool hears_fsyncs;     /* otherwise no record is added, because it would wait forever */
     bool tells_fsyncs;     /* ... when they start */
+    bool tells_waits;
     bool wiped;            /* the present action destroys a disk */
     GArray *held;          /* of struct event: a crash and its consequences, until the fault that caused it is known */
     struct role_seen *roles; /* by role_index() */
@@ -144,6 +145,21 @@ static void place_note(struct story *story, const struct observation *seen, stru
         g_hash_table_remove(story->places, &key);
 }
 
+void story_tell_waits(struct story *story)
+{
+    story->tells_waits = true;
+}
+
+static void tell_wait(struct story *story, const struct observation *seen)
+{
+    if (seen->kind == OBSERVE_ATTEMPTED)
+        tell_message(story, event_new(EVENT_DUE, seen->actor), &seen->message);
+    else if (seen->kind == OBSERVE_ANSWERED && (seen->flags & FRAME_NEGATIVE) != 0)
+        tell_message(story, event_new(EVENT_DECLINED, seen->actor), &seen->message);
+    else if (seen->kind == OBSERVE_LOST && story->shape->actors[seen->actor].kind == CLIENT_CONSUMER)
+        tell(story, event_new(EVENT_UNSUBSCRIBED, seen->actor));
+}
+
 static void tell_observation(struct story *story, const struct observation *seen, const struct world *world)
 {
     struct event events[EVENTS_OF_OBSERVATION];
@@ -155,6 +171,8 @@ static void tell_observation(struct story *story, const struct observation *seen
             hold_crash(story, events[i]);
         else
             tell(story, events[i]);
+    if (story->tells_waits)
+        tell_wait(story, seen);
     if (seen->kind == OBSERVE_APPENDED)
         record_add(story, seen);
     else if (seen->kind == OBSERVE_SYNCED)

@@ -16,6 +16,8 @@ struct story;
 typedef void (*story_listener)(void *context, const struct event *event);
 struct story *story_new(const struct world_shape *shape, story_listener listener, void *context);
 void story_free(struct story *story);
+/* From now on, also the events from which a reader can compute the outages. */
+void story_tell_waits(struct story *story);
 /* After each action of the world. */
 void story_applied(struct story *story, int64_t time_ns, const struct action *action, const struct world *world,
                    const struct world_effects *effects);

@@ -127,8 +127,10 @@ static bool request_read(struct trace_request *request)
 {
     const struct trace_options *options = request->options;
     request->filter.scope = options->all ? TRACE_ALL : request->listed ? TRACE_SETTLED : TRACE_CLUSTER;
-    return (options->as == NULL || format_read(options->as, &request->format)) &&
-           (options->files->len < 2 || message_read(request, options->files->pdata[1])) &&
+    if (options->as != NULL && !format_read(options->as, &request->format))
+        return false;
+    request->filter.waits = options->all && request->format == TRACE_JSONL && !request->listed;
+    return (options->files->len < 2 || message_read(request, options->files->pdata[1])) &&
            (options->around == NULL || around_read(request, options->around)) &&
            (options->only == NULL || only_read(request, options->only));
 }

@@ -479,6 +479,8 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
         source->shape->oracle.followed_sequence = filter->message.sequence;
     }
     player.story = story_new(source->shape, selection_event, &player.selection);
+    if (filter->waits)
+        story_tell_waits(player.story);
     char *failure = source->recorded != NULL  ? play_recorded(&player, source)
                     : source->actions != NULL ? play_actions(&player, source)
                                               : play_run(&player, source);

@@ -23,6 +23,7 @@ struct trace_filter {
     uint32_t queue; /* 1 + the only queue whose events are selected; 0: all */
     int64_t from_ns, to_ns;
     char **only; /* names of nodes and clients, or of groups of clients; NULL: all. Failures are always selected */
+    bool waits;  /* see story_tell_waits() */
 };
 
 struct trace_listener {

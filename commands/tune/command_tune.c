@@ -112,7 +112,7 @@ static int tune_scenario(const struct scenario *scenario, const struct tune_opti
                *written = maximize ? options->maximize : options->minimize;
     guint64 seed = request_seed(request, scenario);
     const struct measure_row *row = NULL;
-    g_autofree char *problem = NULL, *path = measure_find(written, &row, &problem);
+    g_autofree char *problem = NULL, *path = measure_find_as(written, scenario->sets_deadline, &row, &problem);
     if (scenario->point_count == 0)
         cli_say(stderr, "crashq: tune needs candidates: add for example --vary cluster.detector.timeout=1s,2s,5s\n");
     else if (path == NULL)

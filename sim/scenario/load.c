@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "models/base/limits.h"
+#include "models/base/units.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/formats.h"
 #include "sim/scenario/load_profile.h"
@@ -86,6 +87,14 @@ static bool section_fits(struct loading *loading, const struct tree_node *root, 
     return false;
 }
 
+/* The default is `auto` and not a time, so that a file with all defaults keeps the meaning of max-outage. */
+static void deadline_settle(struct scenario *scenario)
+{
+    scenario->sets_deadline = scenario->deadline_ns != 0;
+    if (!scenario->sets_deadline)
+        scenario->deadline_ns = 5 * NS_PER_S;
+}
+
 static void sections_read(struct loading *loading, const struct tree_node *root)
 {
     if (root->kind != TREE_MAP) {
@@ -97,6 +106,7 @@ static void sections_read(struct loading *loading, const struct tree_node *root)
         !section_fits(loading, root, "bindings", BINDINGS_MAX))
         return;
     bind_fields(loading, IN_SCENARIO, root, loading->scenario);
+    deadline_settle(loading->scenario);
     name_read(loading, root);
     load_cluster(loading, root);
     load_queues(loading, root);

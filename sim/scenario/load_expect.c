@@ -300,7 +300,8 @@ static void expectation_read(struct loading *loading, const struct tree_node *na
     const struct measure_row *row = NULL;
     struct subject subject = {.name = name, .list = list_read(&written)};
     char *problem = strlen(written) > 400 ? g_strdup("the path is too long") : NULL;
-    g_autofree char *path = problem ? NULL : measure_find(written, &row, &problem);
+    bool windowed = loading->scenario->sets_deadline;
+    g_autofree char *path = problem ? NULL : measure_find_as(written, windowed, &row, &problem);
     if (path)
         problem = list_check(subject.list, row, written);
     if (problem) {

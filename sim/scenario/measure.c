@@ -12,6 +12,8 @@
 #include "sim/scenario/problem.h"
 #include "sim/scenario/tables.h"
 
+#define WINDOWED_OUTAGE "availability.publish.max_outage"
+
 const struct measure_short measure_shorts[] = {
     {"lost", "messages.lost", NULL},
     {"missing", "messages.missing", NULL},
@@ -20,7 +22,7 @@ const struct measure_short measure_shorts[] = {
     {"duplicated", "messages.duplicated", NULL},
     {"reordered", "messages.reordered", NULL},
     {"availability", "availability.publish.requests", "of publishing"},
-    {"max-outage", "availability.publish.max_outage", "of publishing"},
+    {"max-outage", "outage.publish.longest", "with measures.deadline, " WINDOWED_OUTAGE},
     {"confirm.", "latency.confirm.", NULL},
     {"delivery.", "latency.delivery.", NULL},
     {"completion.", "latency.completion.", NULL},
@@ -148,8 +150,10 @@ static char *unknown(const char *written, const GArray *parts)
 }
 
 /* Replaces a short name by its path. */
-static char *spell_out(const char *written)
+static char *spell_out(const char *written, bool windowed)
 {
+    if (windowed && path_names_equal("max-outage", written))
+        return g_strdup(WINDOWED_OUTAGE);
     for (const struct measure_short *row = measure_shorts; row->name; row++) {
         if (path_names_equal(row->name, written))
             return g_strdup(row->path);
@@ -160,15 +164,15 @@ static char *spell_out(const char *written)
 }
 
 /* Splits a path into parts, after replacing a short name at its beginning or after `queues.NAME.`. */
-static GArray *measure_split(const char *written, char **ret_problem)
+static GArray *measure_split(const char *written, bool windowed, char **ret_problem)
 {
     uint32_t offset;
-    g_autofree char *path = spell_out(written);
+    g_autofree char *path = spell_out(written, windowed);
     GArray *parts = path_split(path, &offset, ret_problem);
     if (!parts || queue_parts(parts) == 0)
         return parts;
     const char *measure = g_utf8_offset_to_pointer(path, path_at(parts, 2)->offset);
-    g_autofree char *queue = g_strndup(path, (size_t)(measure - path)), *spelled = spell_out(measure);
+    g_autofree char *queue = g_strndup(path, (size_t)(measure - path)), *spelled = spell_out(measure, windowed);
     g_autofree char *full = g_strconcat(queue, spelled, NULL);
     g_array_unref(parts);
     return path_split(full, &offset, ret_problem);
@@ -191,7 +195,12 @@ static char *canonical(const GArray *parts)
 
 char *measure_find(const char *written, const struct measure_row **ret_row, char **ret_problem)
 {
-    g_autofree char *path = spell_out(written);
+    return measure_find_as(written, false, ret_row, ret_problem);
+}
+
+char *measure_find_as(const char *written, bool windowed, const struct measure_row **ret_row, char **ret_problem)
+{
+    g_autofree char *path = spell_out(written, windowed);
     if (strstr(path, "[]")) {
         g_auto(GStrv) around = g_strsplit(path, "[]", -1);
         g_autofree char *plain = g_strjoinv("", around), *shown = problem_shown(plain);
@@ -201,7 +210,7 @@ char *measure_find(const char *written, const struct measure_row **ret_row, char
                 : g_strdup_printf("remove '[]', and write 'all %s', 'any %s' or 'count %s'", shown, shown, shown);
         return NULL;
     }
-    g_autoptr(GArray) parts = measure_split(written, ret_problem);
+    g_autoptr(GArray) parts = measure_split(written, windowed, ret_problem);
     if (!parts)
         return NULL;
     for (const struct measure_row *row = scenario_tables.measures; row->pattern; row++) {

@@ -41,7 +41,7 @@ enum measure_list measure_list(const struct measure_row *row);
 static inline bool measure_is_of_queues(const struct measure_row *row)
 {
     return strncmp(row->pattern, "messages.", 9) == 0 || strncmp(row->pattern, "availability.", 13) == 0 ||
-           strncmp(row->pattern, "latency.", 8) == 0;
+           strncmp(row->pattern, "latency.", 8) == 0 || strncmp(row->pattern, "outage.", 7) == 0;
 }
 
 struct measure_short {
@@ -58,5 +58,7 @@ extern const struct measure_row measure_rows[];
 /* Returns the full path of a measure in a scenario, and its row. Queues and consumers in the path may not exist. NULL:
  * there is no such measure, and `ret_problem` is the message. The caller frees the path and the message. */
 char *measure_find(const char *written, const struct measure_row **ret_row, char **ret_problem);
+/* The same, but with `windowed`, max-outage is availability.publish.max_outage, as with measures.deadline. */
+char *measure_find_as(const char *written, bool windowed, const struct measure_row **ret_row, char **ret_problem);
 
 #endif

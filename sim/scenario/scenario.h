@@ -421,6 +421,8 @@ struct scenario {
     int64_t duration_ns, warm_up_ns, drain_ns;
     bool heal; /* drain.heal: all (true) or none */
     int64_t window_ns, deadline_ns; /* measures */
+    bool sets_deadline;             /* otherwise deadline_ns is the default */
+    int64_t min_outage_ns;          /* 0: it follows from the latencies of the scenario */
     uint32_t threshold_ppm;
 
     struct scenario_node *nodes;

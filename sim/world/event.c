@@ -100,6 +100,13 @@ const struct event_row event_rows[EVENT_KINDS] = {
                      "a node is short of memory or disk space"},
     [EVENT_ALARM_CLEARED] = {"alarm-cleared", ABOUT_ACTOR, FAULT_NODES, "clears its %z alarm",
                              "a node has enough memory or disk space again"},
+
+    [EVENT_DUE] = {"due", ABOUT_MESSAGE, 0, "wants to publish %m",
+                   "a message came due at its producer; only in 'trace --all --as jsonl'"},
+    [EVENT_DECLINED] = {"declined", ABOUT_MESSAGE, 0, "learned that %m is rejected",
+                        "a producer received a rejection; only in 'trace --all --as jsonl'"},
+    [EVENT_UNSUBSCRIBED] = {"unsubscribed", ABOUT_ACTOR, 0, "is no longer subscribed",
+                            "a consumer lost or closed a connection; only in 'trace --all --as jsonl'"},
 };
 /* clang-format on */
 

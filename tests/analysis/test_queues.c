@@ -176,8 +176,8 @@ static void a_busy_queue_does_not_hide_the_outage_of_another(void **state)
     assert_value(tale, "queues.\"mail.eu\".availability.publish.max_outage", 3);
     assert_value(tale, "availability.publish.max_outage", 3);
     assert_value(tale, "availability.publish.requests", 906.0 / 909);
-    assert_int_equal(measures_outages(measures(tale), ORDERS, false)->len, 0);
-    const GArray *outages = measures_outages(measures(tale), MAIL, false);
+    assert_int_equal(measures_failed_windows(measures(tale), ORDERS, false)->len, 0);
+    const GArray *outages = measures_failed_windows(measures(tale), MAIL, false);
     assert_int_equal(outages->len, 1);
     assert_int_equal(g_array_index(outages, struct outage, 0).start_ns, 4 * NS_PER_S);
 }
@@ -190,9 +190,9 @@ static void messages_to_no_queue_have_outages_of_their_own(void **state)
     at(tale, 210, OBSERVE_ANSWERED, LOGS, 1);
     assert_value(tale, "messages.lost", 1);
     assert_value(tale, "queues.orders.messages.lost", 0);
-    assert_int_equal(measures_outages(measures(tale), ORDERS, true)->len, 0);
-    assert_int_equal(measures_outages(measures(tale), QUEUES, true)->len, 1);
-    assert_int_equal(measures_outages(measures(tale), OUTAGES_OF_ALL, true)->len, 1);
+    assert_int_equal(measures_failed_windows(measures(tale), ORDERS, true)->len, 0);
+    assert_int_equal(measures_failed_windows(measures(tale), QUEUES, true)->len, 1);
+    assert_int_equal(measures_failed_windows(measures(tale), OUTAGES_OF_ALL, true)->len, 1);
 }
 
 static void fault(struct tale *tale, int64_t time_ms, uint32_t fault, uint32_t actor)
@@ -209,8 +209,8 @@ static void an_outage_is_not_put_down_to_the_client_of_another_queue(void **stat
     fault(tale, 1100, HOLD, WORKER);
     at(tale, 2000, OBSERVE_ATTEMPTED, WEB, 1);
     at(tale, 2000, OBSERVE_ATTEMPTED, POST, 1);
-    const GArray *orders = measures_outages(measures(tale), ORDERS, true);
-    const GArray *mail = measures_outages(measures(tale), MAIL, true);
+    const GArray *orders = measures_failed_windows(measures(tale), ORDERS, true);
+    const GArray *mail = measures_failed_windows(measures(tale), MAIL, true);
     assert_string_equal(g_array_index(orders, struct outage, 0).cause, "hold");
     assert_string_equal(g_array_index(mail, struct outage, 0).cause, "kill");
     assert_int_equal(g_array_index(mail, struct outage, 0).cause_since_ns, NS_PER_S);

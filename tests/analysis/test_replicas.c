@@ -701,8 +701,8 @@ static void an_outage_of_publishing_is_not_put_down_to_a_consumer(void **state)
     node(tale, 3500, PRODUCER, OBSERVE_ATTEMPTED, 1, 0);
     fault(tale, 4000, HISTORY_FAULT_BEGINS, CRASH, N1);
     fault(tale, 4000, HISTORY_FAULT_ENDS, CRASH, N1);
-    const GArray *publish = measures_outages(measures(tale), OUTAGES_OF_ALL, false);
-    const GArray *delivery = measures_outages(measures(tale), OUTAGES_OF_ALL, true);
+    const GArray *publish = measures_failed_windows(measures(tale), OUTAGES_OF_ALL, false);
+    const GArray *delivery = measures_failed_windows(measures(tale), OUTAGES_OF_ALL, true);
     /* sent before the fault, the message failed because of it */
     assert_string_equal(g_array_index(publish, struct outage, 0).cause, "kill");
     assert_string_equal(g_array_index(delivery, struct outage, 0).cause, "hold");
@@ -717,7 +717,7 @@ static void an_outage_is_not_put_down_to_the_cut_links_of_a_dead_node(void **sta
     fault(tale, 2500, HISTORY_FAULT_ENDS, CRASH, N1);
     publish(tale, 3000, 2, ALL);
     node(tale, 4500, PRODUCER, OBSERVE_ATTEMPTED, 3, 0);
-    const GArray *outages = measures_outages(measures(tale), OUTAGES_OF_ALL, false);
+    const GArray *outages = measures_failed_windows(measures(tale), OUTAGES_OF_ALL, false);
     assert_int_equal(outages->len, 2);
     assert_string_equal(g_array_index(outages, struct outage, 0).cause, "kill");
     assert_string_equal(g_array_index(outages, struct outage, 1).cause, "split");

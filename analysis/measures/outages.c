@@ -1,0 +1,252 @@
+#include "analysis/measures/outages.h"
+
+#include "analysis/measures/measures_parts.h"
+#include "sim/world/models.h"
+
+/* ---- the minimum length ---- */
+
+#define MIN_LENGTH_LEAST_NS (50 * NS_PER_MS)
+
+static int64_t variate_p999_ns(const struct variate *variate)
+{
+    return MIN(variate_at(variate, UINT64_MAX - UINT64_MAX / 1000), 3600 * NS_PER_S);
+}
+
+/* A message that finds no connection needs about eight trips and three fsyncs, and it can wait for each kind of batch
+ * that the scenario sets. */
+static int64_t ordinary_wait_ns(const struct scenario *scenario, uint32_t index)
+{
+    int64_t linger_ns = 0,
+            wait_ns = 8 * variate_p999_ns(&scenario->latency) + 3 * variate_p999_ns(&scenario->disk_fsync);
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        if (scenario->producers[i].linger_ns > linger_ns && scenario_producer_enters(&scenario->producers[i], index))
+            linger_ns = scenario->producers[i].linger_ns;
+    if (index == scenario->queue_count)
+        return wait_ns;
+    const struct scenario_queue *queue = &scenario->queues[index];
+    if (queue->replication == REPLICATION_PASSIVE &&
+        (queue->confirm_after != CONFIRM_AFTER_PRIMARY || queue->delivers_committed))
+        wait_ns += queue->ship_every_ns + queue->ship_delay_ns;
+    if (queue->fsync == FSYNC_GROUP)
+        wait_ns += queue->fsync_interval_ns;
+    return wait_ns + linger_ns;
+}
+
+int64_t outage_min_length_ns(const struct scenario *scenario, uint32_t queue)
+{
+    if (scenario->min_outage_ns > 0)
+        return scenario->min_outage_ns;
+    return MAX(MIN_LENGTH_LEAST_NS, (ordinary_wait_ns(scenario, queue) + NS_PER_MS - 1) / NS_PER_MS * NS_PER_MS);
+}
+
+/* ---- waits ---- */
+
+/* No period of the list ends after `end_ns`. */
+static void union_add(GArray *list, int64_t start_ns, int64_t end_ns)
+{
+    guint kept = list->len;
+    for (; kept > 0 && g_array_index(list, struct outage, kept - 1).end_ns >= start_ns; kept--)
+        start_ns = MIN(start_ns, g_array_index(list, struct outage, kept - 1).start_ns);
+    g_array_set_size(list, kept + 1);
+    g_array_index(list, struct outage, kept) = (struct outage){.start_ns = start_ns, .end_ns = end_ns, .cause = "none"};
+}
+
+static bool delivery_is_measured(const struct recorder *recorder, const struct queue_traffic *traffic)
+{
+    return traffic->consumed && !models[recorder->scenario->model].facts.keeps_messages;
+}
+
+/* Whether the wait had no period of the minimum length in which no consumer worked. Only the last such period of the
+ * queue can overlap a wait that ends now by that much, or the present one. */
+static bool consumers_were_busy(const struct serving *serving, int64_t since_ns, int64_t now_ns)
+{
+    bool idle = serving->working == 0 && now_ns - MAX(since_ns, serving->idle_since_ns) >= serving->min_length_ns;
+    return !idle && serving->long_idle_end_ns - since_ns < serving->min_length_ns;
+}
+
+void outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
+                           int64_t since_ns, int64_t now_ns)
+{
+    struct serving *serving = &traffic->serving;
+    if (side == SIDE_DELIVERY) {
+        since_ns = MAX(since_ns, serving->subscribed_ns);
+        if (!delivery_is_measured(recorder, traffic) || now_ns - since_ns < serving->min_length_ns ||
+            (now_ns - since_ns <= recorder->scenario->deadline_ns && consumers_were_busy(serving, since_ns, now_ns)))
+            return;
+    }
+    if (serving->outages[side] == NULL)
+        serving->outages[side] = g_array_new(FALSE, FALSE, sizeof(struct outage));
+    union_add(serving->outages[side], since_ns, now_ns);
+}
+
+/* A rejection can come at once, so the failures of a producer without a confirm between them form one wait. */
+void outages_failed(const struct recorder *recorder, struct producer_record *producer, struct ledger_entry *entry,
+                    int64_t now_ns)
+{
+    int64_t *since_ns = &entry->waits_since_ns[SIDE_PUBLISH];
+    if (*since_ns != NS_NEVER) {
+        *since_ns = producer->failing_since_ns =
+            MIN(*since_ns, producer->failing ? producer->failing_since_ns : NS_NEVER);
+        producer->failing = true;
+    }
+    outages_wait_ends(recorder, producer->traffic, entry, SIDE_PUBLISH, now_ns);
+    outages_wait_ends(recorder, producer->traffic, entry, SIDE_DELIVERY, now_ns);
+}
+
+/* A message that was published and is in no queue is lost, so its wait does not count. */
+void outages_message_open(const struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
+                          bool held)
+{
+    if (held || entry->waits_since_ns[SIDE_PUBLISH] != NS_NEVER)
+        outages_wait_ends(recorder, traffic, entry, SIDE_DELIVERY, recorder->end_ns);
+    outages_wait_ends(recorder, traffic, entry, SIDE_PUBLISH, recorder->end_ns);
+}
+
+/* ---- consumers at work ----
+ *
+ * A consumer processes its messages in order, so it has work until it has finished the last one that it received. */
+
+static void work_set(struct serving *serving, struct consumer_work *work, bool hangs, int64_t now_ns)
+{
+    bool works = work->sequence != 0 && !hangs;
+    if (works == work->works)
+        return;
+    work->works = works;
+    if (!works)
+        serving->idle_since_ns = --serving->working == 0 ? now_ns : serving->idle_since_ns;
+    else if (serving->working++ == 0 && now_ns - serving->idle_since_ns >= serving->min_length_ns)
+        serving->long_idle_end_ns = now_ns;
+}
+
+static void work_observed(struct serving *serving, struct consumer_work *work, bool hangs, int64_t now_ns,
+                          const struct observation *seen)
+{
+    bool finishes = seen->kind == OBSERVE_COMPLETED || seen->kind == OBSERVE_ACKED;
+    if (finishes && (seen->message.sequence != work->sequence || seen->message.producer != work->producer))
+        return;
+    work->sequence = seen->kind == OBSERVE_DELIVERED ? seen->message.sequence : 0;
+    work->producer = seen->message.producer;
+    work_set(serving, work, hangs, now_ns);
+}
+
+/* The real program of `crashq serve` counts as one consumer of each queue. */
+static void guest_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    bool all = seen->kind == OBSERVE_LOST && seen->value == 0;
+    uint32_t count = recorder->scenario->queue_count;
+    for (uint32_t queue = all ? 0 : seen->queue; queue < count && (all || queue == seen->queue); queue++) {
+        struct serving *serving = &recorder->traffic[queue].serving;
+        work_observed(serving, &serving->guest, false, now_ns, seen);
+    }
+}
+
+void outages_consumer(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    uint32_t index = seen->actor - recorder->nodes;
+    if (index == recorder->guest && seen->actor >= recorder->nodes) {
+        guest_observed(recorder, now_ns, seen);
+    } else if (index >= recorder->producing && index < recorder->clients) {
+        struct producer_record *consumer = &recorder->producers[index];
+        work_observed(&consumer->traffic->serving, &consumer->work, consumer->hangs > 0, now_ns, seen);
+    }
+}
+
+void outages_consumer_hangs(struct producer_record *consumer, int64_t now_ns)
+{
+    work_set(&consumer->traffic->serving, &consumer->work, consumer->hangs > 0, now_ns);
+}
+
+/* ---- the end of the run ---- */
+
+static gint earlier_end_first(gconstpointer a, gconstpointer b)
+{
+    const struct outage *one = a, *other = b;
+    return one->end_ns < other->end_ns ? -1 : one->end_ns > other->end_ns;
+}
+
+static gint longer_first(gconstpointer a, gconstpointer b)
+{
+    const struct outage *one = a, *other = b;
+    int64_t more_ns = (one->end_ns - one->start_ns) - (other->end_ns - other->start_ns);
+    return more_ns > 0 ? -1 : more_ns < 0;
+}
+
+/* Counts the outages of the list, and then keeps the longest ones. */
+static void report_count(struct outage_report *report, guint listed_max)
+{
+    report->count = report->list->len;
+    for (guint i = 0; i < report->list->len; i++) {
+        const struct outage *outage = &g_array_index(report->list, struct outage, i);
+        report->total_ns += outage->end_ns - outage->start_ns;
+        report->longest_ns = MAX(report->longest_ns, outage->end_ns - outage->start_ns);
+    }
+    if (report->list->len <= listed_max)
+        return;
+    GArray *all = report->list;
+    g_array_sort(all, longer_first);
+    report->list = g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(struct outage)), all->data, listed_max);
+    g_array_sort(report->list, earlier_end_first);
+    g_array_unref(all);
+}
+
+static void side_judge(const struct recorder *recorder, struct outage_report *all, enum side side, guint listed_max)
+{
+    g_autoptr(GArray) of_queues = g_array_new(FALSE, FALSE, sizeof(struct outage));
+    int64_t longest_ns = 0;
+    for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++) {
+        struct queue_traffic *traffic = &recorder->traffic[queue];
+        struct outage_report *report = &traffic->outage[side];
+        GArray *list = g_steal_pointer(&traffic->serving.outages[side]);
+        report->list = list != NULL ? list : g_array_new(FALSE, FALSE, sizeof(struct outage));
+        report->measured = report->list->len > 0 || (traffic->serving.asked &&
+                                                     (side == SIDE_PUBLISH || delivery_is_measured(recorder, traffic)));
+        for (guint i = 0; i < report->list->len; i++)
+            availability_blame(side == SIDE_PUBLISH ? traffic->publish : traffic->delivery,
+                               &g_array_index(report->list, struct outage, i));
+        g_array_append_vals(of_queues, report->list->data, report->list->len);
+        report_count(report, listed_max);
+        all->measured |= report->measured;
+        longest_ns = MAX(longest_ns, report->longest_ns);
+    }
+    g_array_sort(of_queues, earlier_end_first);
+    all->list = g_array_new(FALSE, FALSE, sizeof(struct outage));
+    for (guint i = 0; i < of_queues->len; i++)
+        union_add(all->list, g_array_index(of_queues, struct outage, i).start_ns,
+                  g_array_index(of_queues, struct outage, i).end_ns);
+    report_count(all, listed_max);
+    all->longest_ns = longest_ns; /* no client waits for two outages that overlap in different queues */
+}
+
+void outages_judge(const struct recorder *recorder, struct queue_traffic *all, guint listed_max)
+{
+    side_judge(recorder, &all->outage[SIDE_PUBLISH], SIDE_PUBLISH, listed_max);
+    side_judge(recorder, &all->outage[SIDE_DELIVERY], SIDE_DELIVERY, listed_max);
+}
+
+/* ---- measures ---- */
+
+double measured_outage_length(const struct measured_run *run)
+{
+    const struct outage_report *report = &run->traffic->outage[run->subject];
+    return report->measured ? seconds(run->name == 0 ? report->longest_ns : report->total_ns) : NAN;
+}
+
+double measured_outage_count(const struct measured_run *run)
+{
+    const struct outage_report *report = &run->traffic->outage[run->subject];
+    return report->measured ? (double)report->count : NAN;
+}
+
+double measured_outage_time(const struct measured_run *run)
+{
+    const GArray *list = run->traffic->outage[run->subject].list;
+    if (run->entry == list->len)
+        return NAN;
+    const struct outage *outage = &g_array_index(list, struct outage, run->entry);
+    return seconds(run->name == 0 ? outage->start_ns : outage->end_ns);
+}
+
+double measured_outage_min_length(const struct measured_run *run)
+{
+    return seconds(run->traffic->serving.min_length_ns);
+}

@@ -1,0 +1,67 @@
+/* Outages: the periods in which clients were not served. docs/reference/measures.md has the definition.
+ *
+ * Each message has two waits, which begin when it comes due: for its confirm and for its first delivery. The outages of
+ * a queue are the union of the waits that last at least a minimum length. A wait is judged when it ends, so the waits
+ * arrive in the order of their ends, and a new one can only join the last outages of the list:
+ *
+ *     message 1   |--|                                  too short
+ *     message 2        |----------------|
+ *     message 3              |-----------|
+ *     message 4                        |--|             too short
+ *     outage           |-----------------|
+ *
+ * A message costs a subtraction and a comparison for each wait. Only an outage needs memory. */
+#ifndef CRASHQ_OUTAGES_H
+#define CRASHQ_OUTAGES_H
+
+#include "analysis/measures/recorder.h"
+
+/* The length below which a wait in this queue is ordinary latency. */
+int64_t outage_min_length_ns(const struct scenario *scenario, uint32_t queue);
+
+void outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
+                           int64_t since_ns, int64_t now_ns);
+
+/* The message has come due. */
+static inline void outages_waits_begin(const struct recorder *recorder, struct queue_traffic *traffic,
+                                       struct ledger_entry *entry, int64_t now_ns)
+{
+    entry->waits_since_ns[SIDE_PUBLISH] = entry->waits_since_ns[SIDE_DELIVERY] =
+        MAX(now_ns, recorder->scenario->warm_up_ns);
+    traffic->serving.asked |= now_ns >= recorder->scenario->warm_up_ns;
+}
+
+/* Has no effect if this wait has already ended. */
+static inline void outages_wait_ends(const struct recorder *recorder, struct queue_traffic *traffic,
+                                     struct ledger_entry *entry, enum side side, int64_t now_ns)
+{
+    int64_t since_ns = entry->waits_since_ns[side];
+    entry->waits_since_ns[side] = NS_NEVER;
+    if (now_ns - since_ns >= traffic->serving.min_length_ns)
+        outages_wait_was_long(recorder, traffic, side, since_ns, now_ns);
+}
+
+/* The producer has received the confirm, or has sent a message that needs none. */
+static inline void outages_published(const struct recorder *recorder, struct producer_record *producer,
+                                     struct ledger_entry *entry, int64_t now_ns)
+{
+    producer->failing = false;
+    outages_wait_ends(recorder, producer->traffic, entry, SIDE_PUBLISH, now_ns);
+}
+
+/* The broker has rejected the message, or its producer has given it up. */
+void outages_failed(const struct recorder *recorder, struct producer_record *producer, struct ledger_entry *entry,
+                    int64_t now_ns);
+
+/* An observation by a client, or its crash, which can begin or end the work of a consumer. */
+void outages_consumer(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
+/* The member `hangs` of this consumer has changed. */
+void outages_consumer_hangs(struct producer_record *consumer, int64_t now_ns);
+
+/* At the end of the run: for each open message, of which `held` says whether a queue still has it; then once, which
+ * sets `outage` of each queue and of `all`. */
+void outages_message_open(const struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
+                          bool held);
+void outages_judge(const struct recorder *recorder, struct queue_traffic *all, guint listed_max);
+
+#endif

@@ -1,0 +1,118 @@
+/* The statements about outages. Results without the measures `outage` have only series of failed windows, which miss
+ * each outage below the deadline. */
+#include <math.h>
+
+#include "analysis/report/causes.h"
+#include "analysis/report/run_answers.h"
+
+static bool is_exact(struct json_object *result)
+{
+    return field(result, "outage") != NULL;
+}
+
+static double outage_length(struct json_object *outage)
+{
+    return round((field_number(outage, "end") - field_number(outage, "start")) * 1e9) / 1e9;
+}
+
+static const char *ending_words(struct json_object *result, struct json_object *outage)
+{
+    double end = field_number(outage, "end"), load = field_number(result, "time.load");
+    if (!is_exact(result))
+        return end >= load ? ", to the end of the load phase" : "";
+    if (end >= field_number(result, "time.simulated"))
+        return ", which had not ended when the run did";
+    return end >= load && field_number(outage, "start") < load ? ", beyond the end of the load phase" : "";
+}
+
+static void longest_append(GString *text, struct json_object *result, const char *side, double count, double seconds)
+{
+    struct json_object *outage, *longest = NULL;
+    for (guint i = 0; (outage = field_item(result, "summary.outages", i)) != NULL; i++)
+        if (field_is(outage, "of", side) && (longest == NULL || outage_length(outage) > outage_length(longest)))
+            longest = outage;
+    g_autofree char *length = value_words(MEASURE_SECONDS, seconds);
+    if (count == 1)
+        g_string_append_printf(text, " had an outage of %s", length);
+    else
+        g_string_append_printf(text, " had %.0f outages, the longest of %s", count, length);
+    if (has_several_queues(result) || field_is(longest, "queue", "no queue"))
+        g_string_append_printf(text, " (%s)", field_text(longest, "queue"));
+    g_string_append_printf(text, " from %.6g s on%s.", field_number(longest, "start"), ending_words(result, longest));
+    outage_cause_append(text, result, longest);
+}
+
+/* A wait can be longer than each outage: behind busy consumers, or in the drain of a result that is not exact. */
+static void slowest_append(GString *text, struct json_object *result, bool delivery, double outage)
+{
+    struct over_runs slowest = summary_over(result, delivery ? "latency.delivery.max" : "latency.confirm.max");
+    double window = is_exact(result) ? outage / 1000 : fmax(0, field_number(result, "summary.settings.window"));
+    if (!delivery && summary_over(result, "error_rate.publish").measured == 0) {
+        g_string_append(text, " Without confirms, this covers only the time until a message was sent.");
+        return;
+    }
+    if (slowest.measured == 0 && !(outage > 0))
+        g_string_append(text, delivery ? " No delivery was measured." : " No confirm was measured.");
+    if (slowest.measured == 0 || (outage > 0 && slowest.most <= outage + window))
+        return;
+    g_autofree char *time = value_words(MEASURE_SECONDS, slowest.most);
+    g_string_append_printf(text, " The slowest %s took %s", delivery ? "delivery" : "confirm", time);
+    if (slowest.runs > 1)
+        g_string_append_printf(text, " (seed %" G_GUINT64_FORMAT ")", slowest.seed);
+    g_string_append_c(text, '.');
+}
+
+static bool side_is_measured(struct json_object *result, bool delivery)
+{
+    static const char *const paths[2][2] = {{"availability.publish.requests", "availability.delivery.requests"},
+                                            {"outage.publish.longest", "outage.delivery.longest"}};
+    return summary_over(result, paths[is_exact(result)][delivery]).measured > 0;
+}
+
+static void side_answer_add(const struct subject *subject, bool delivery)
+{
+    struct json_object *result = subject->result;
+    const char *side = delivery ? "delivery" : "publish";
+    struct json_object *counts = field(field(result, "summary"), side);
+    struct over_runs longest = summary_entry(result, field(counts, "longest"));
+    g_autoptr(GString) text = g_string_new(delivery ? "Delivery" : "Publishing");
+    if (longest.runs == 1 && field_number(counts, "outages") > 0) {
+        longest_append(text, result, side, field_number(counts, "outages"), longest.most);
+    } else if (longest.hits > 0) {
+        g_string_append_printf(text, " had outages in %.0f of %.0f runs, the longest ", longest.hits, longest.runs);
+        over_runs_append(text, &longest, MEASURE_SECONDS);
+        largest_cause_append(g_string_append_c(text, '.'), result, side);
+    } else {
+        g_string_append(text, is_exact(result) ? " had no outage." : " had no outage beyond measures.deadline.");
+    }
+    slowest_append(text, result, delivery, longest.most);
+    chapter_add(subject->chapter, BLOCK_ANSWER, "%s", text->str);
+}
+
+void outage_answers_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *early = field(result, "summary.first_run.fault_in_warm_up");
+    bool publish = side_is_measured(result, false), delivery = side_is_measured(result, true);
+    if (!(summary_over(result, "messages.attempted").sum > 0))
+        return;
+    if (publish)
+        side_answer_add(subject, false);
+    else if (delivery)
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "Outages of publishing are unknown, because the producers do not wait for confirms.");
+    else
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "Outages are unknown, because no message was due after the warm-up.");
+    bool delivers = !field_is(result, "summary.settings.keeps_messages", "true");
+    if (delivers && delivery)
+        side_answer_add(subject, true);
+    else if (delivers && publish && is_exact(result))
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "Outages of delivery are not measured, because no message went to a queue with consumers.");
+    g_autofree char *warm_up = value_words(MEASURE_SECONDS, field_number(result, "summary.settings.warm_up"));
+    if (early != NULL)
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "Note: %s struck at " MOMENT " of seed %s. Outages in the warm-up of %s are not measured.",
+                    field_text(early, "fault"), field_number(early, "start"), field_text(result, "summary.first_seed"),
+                    warm_up);
+}
