@@ -38,6 +38,10 @@ struct outages { /* of one side of a queue */
     GArray *list;   /* struct outage */
 };
 #define OUTAGES_OF_ALL UINT32_MAX
+enum { OUTAGES_LISTED = 1000, OUTAGES_LISTED_OF_MANY_RUNS = 100 }; /* the longest ones of each list */
+
+/* The length below which a wait in this queue is ordinary latency. */
+int64_t outage_min_length_ns(const struct scenario *scenario, uint32_t queue);
 
 struct lost_message { /* counted in messages.lost */
     int64_t due_ns;

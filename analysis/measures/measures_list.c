@@ -407,7 +407,6 @@ static void traffic_judge(const struct recorder *recorder, struct queue_traffic 
     availability_judge(delivery, count, &all->availability[1]);
 }
 
-enum { OUTAGES_LISTED = 1000, OUTAGES_LISTED_OF_MANY_RUNS = 100 };
 
 /* Measures that are not named have no paths, lists or witnesses. */
 static struct measures *measures_make(struct recorder *recorder, const struct history_totals *totals, bool named)

@@ -16,9 +16,6 @@
 
 #include "analysis/measures/recorder.h"
 
-/* The length below which a wait in this queue is ordinary latency. */
-int64_t outage_min_length_ns(const struct scenario *scenario, uint32_t queue);
-
 void outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
                            int64_t since_ns, int64_t now_ns);
 

@@ -124,13 +124,16 @@ int64_t harm_amount_in(const struct harm *harm, const struct measures *measures)
         const struct outage *outage = &g_array_index(outages, struct outage, i);
         amount += MAX(MIN(outage->end_ns, harm->end_ns) - MAX(outage->start_ns, harm->start_ns), 0);
     }
-    return amount;
+    return outages->len < OUTAGES_LISTED || amount == harm->amount ? amount : AMOUNT_UNKNOWN;
 }
 
-/* A message can be lost long after it was due. An outage is known when the deadlines of its messages have passed. */
+/* A message can be lost long after it was due. A wait counts for an outage once it has lasted long enough. */
 int64_t harm_settled_ns(const struct harm *harm, const struct scenario *scenario)
 {
-    return harm->kind == HARM_LOSS ? NS_NEVER : ns_later(harm->end_ns, scenario->deadline_ns);
+    if (harm->kind == HARM_LOSS)
+        return NS_NEVER;
+    int64_t behind_consumers_ns = harm->kind == HARM_DELIVERY ? scenario->deadline_ns + 1 : 0;
+    return ns_later(harm->end_ns, MAX(outage_min_length_ns(scenario, harm->queue), behind_consumers_ns));
 }
 
 double harm_busy_share(const struct harm *harm, const struct scenario *scenario, const struct busy_times *busy)

@@ -1,4 +1,4 @@
-/* The search for the cause of each harm. Its suspects are the occurrences of faults that began before it was settled.
+/* The search for the cause of each harm. Its suspects are the occurrences of faults that began before it was over.
  *
  *   1. Omit all suspects. If most of the harm remains, no fault is its cause, and a slow resource is sought instead.
  *      Otherwise, the part that went away is to be explained.
@@ -22,7 +22,6 @@ enum {
     EVENTS_LEAST = 2000000, /* the repetitions may always have this many events, */
     EVENTS_PER_EVENT = 4,   /* or this many for each event of a single run, */
     EVENTS_PERCENT = 2,     /* or this share of the events of several runs */
-    UNKNOWN = -1,           /* instead of an amount: the repetition was not possible */
 };
 #define BUSY_SATURATED 0.95
 
@@ -159,7 +158,8 @@ static const struct repetition *repetition_get(struct inquiry *inquiry, enum res
     made.amounts = g_new(int64_t, proof->harms->len);
     made.busy = g_new(double, proof->harms->len);
     for (guint i = 0; i < proof->harms->len; i++) {
-        made.amounts[i] = result->measures != NULL ? harm_amount_in(harm_at(inquiry, i), result->measures) : UNKNOWN;
+        made.amounts[i] =
+            result->measures != NULL ? harm_amount_in(harm_at(inquiry, i), result->measures) : AMOUNT_UNKNOWN;
         made.busy[i] = harm_busy_share(harm_at(inquiry, i), scenario, result->busy);
     }
     run_result_free(result);
@@ -167,14 +167,14 @@ static const struct repetition *repetition_get(struct inquiry *inquiry, enum res
     return &g_array_index(inquiry->repetitions, struct repetition, inquiry->repetitions->len - 1);
 }
 
-/* The amount of the current harm that remains in this repetition, or UNKNOWN. */
+/* The amount of the current harm that remains in this repetition, or AMOUNT_UNKNOWN. */
 static int64_t remaining(struct inquiry *inquiry, enum resource quick)
 {
     const struct harm *harm = harm_at(inquiry, inquiry->harm);
     if (quick == RESOURCES && memchr(inquiry->omitted, true, harm->suspects) == NULL)
         return harm->amount;
     const struct repetition *repetition = repetition_get(inquiry, quick);
-    return repetition != NULL ? repetition->amounts[inquiry->harm] : UNKNOWN;
+    return repetition != NULL ? repetition->amounts[inquiry->harm] : AMOUNT_UNKNOWN;
 }
 
 static void omit_all(const struct inquiry *inquiry, bool omitted)
@@ -198,7 +198,7 @@ static void resources_find(struct inquiry *inquiry, struct harm *harm)
     }
     for (enum resource resource = RESOURCE_CONSUMERS; resource < RESOURCES; resource++) {
         int64_t left = remaining(inquiry, resource);
-        if (left != UNKNOWN && left <= harm->remaining / 10)
+        if (left != AMOUNT_UNKNOWN && left <= harm->remaining / 10)
             harm->resources |= 1u << resource;
     }
 }
@@ -225,7 +225,7 @@ static bool needed_find(struct inquiry *inquiry, struct harm *harm, const GArray
         omit_all(inquiry, false);
         inquiry->omitted[suspect] = true;
         int64_t left = remaining(inquiry, RESOURCES);
-        if (left == UNKNOWN)
+        if (left == AMOUNT_UNKNOWN)
             return false;
         if (left <= inquiry->gone) {
             g_array_append_val(harm->faults, suspect);
@@ -245,14 +245,14 @@ static enum finding group_find(struct inquiry *inquiry, struct harm *harm, const
             inquiry->omitted[g_array_index(nearest, guint, count)] = true;
         harm->remaining = remaining(inquiry, RESOURCES);
     }
-    if (harm->remaining == UNKNOWN)
+    if (harm->remaining == AMOUNT_UNKNOWN)
         return FINDING_UNPROVED;
     enum finding finding = FINDING_EACH;
     while (count-- > 0) {
         guint suspect = g_array_index(nearest, guint, count);
         inquiry->omitted[suspect] = false;
         int64_t left = remaining(inquiry, RESOURCES);
-        if (left == UNKNOWN)
+        if (left == AMOUNT_UNKNOWN)
             return FINDING_UNPROVED;
         if (left <= inquiry->gone) {
             harm->remaining = left;
@@ -275,7 +275,7 @@ static enum finding cause_find(struct inquiry *inquiry, struct harm *harm)
 {
     omit_all(inquiry, true);
     int64_t faultless = remaining(inquiry, RESOURCES);
-    if (faultless == UNKNOWN)
+    if (faultless == AMOUNT_UNKNOWN)
         return FINDING_UNPROVED;
     if (faultless > harm->amount / 2) {
         harm->remaining = faultless;
@@ -296,10 +296,10 @@ static enum finding cause_find(struct inquiry *inquiry, struct harm *harm)
 static void harm_prove(struct inquiry *inquiry, guint index)
 {
     struct harm *harm = harm_at(inquiry, index);
-    int64_t settled_ns = harm_settled_ns(harm, inquiry->experiment->scenario);
+    int64_t over_ns = harm->kind == HARM_LOSS ? NS_NEVER : harm->end_ns;
     const GArray *occurrences = inquiry->proof->occurrences;
     inquiry->harm = index;
-    while (harm->suspects < occurrences->len && occurrence_at(inquiry, harm->suspects)->begin_ns <= settled_ns)
+    while (harm->suspects < occurrences->len && occurrence_at(inquiry, harm->suspects)->begin_ns <= over_ns)
         harm->suspects++;
     harm->faults = g_array_new(FALSE, FALSE, sizeof(guint));
     harm->busy = NAN;

@@ -7,6 +7,8 @@
 
 #include "commands/experiment/experiment.h"
 
+#define AMOUNT_UNKNOWN (-1)
+
 enum harm_kind { HARM_LOSS, HARM_PUBLISH, HARM_DELIVERY };
 
 enum finding {
@@ -24,7 +26,7 @@ struct harm {
     uint32_t queue;
     int64_t start_ns, end_ns; /* of a loss: when its first and its last message were due */
     int64_t amount;           /* messages, or nanoseconds */
-    guint suspects;           /* the first occurrences, which began before it was settled */
+    guint suspects;           /* the first occurrences, which began before it was over */
     enum finding finding;
     int64_t remaining;  /* the most that remains without the faults of the finding; for NO_FAULT, without any fault */
     GArray *faults;     /* guint: indexes of occurrences, ascending */
@@ -49,7 +51,7 @@ GArray *occurrences_of(const struct scenario *scenario, const struct measures *m
 /* The harms of a run (struct harm) without findings. Messages to no queue, and the delivery of a queue without
  * consumers, need no proof and are left out. */
 GArray *harms_of(const struct scenario *scenario, const struct measures *measures);
-/* How much of a harm another run has, at most its amount. */
+/* How much of a harm another run has, at most its amount. AMOUNT_UNKNOWN: not all its outages are listed. */
 int64_t harm_amount_in(const struct harm *harm, const struct measures *measures);
 /* The time after which nothing can change this amount; NS_NEVER: the end of the run. */
 int64_t harm_settled_ns(const struct harm *harm, const struct scenario *scenario);
