@@ -17,6 +17,12 @@ static bool is_proved(struct json_object *harm)
     return harm != NULL && !field_is(harm, "finding", "unproved");
 }
 
+/* Without a harmless fault, single messages can still take a little more or less time. */
+static bool remains_whole(struct json_object *harm)
+{
+    return field_number(harm, "remaining") >= 0.99 * field_number(harm, "amount");
+}
+
 static char *amount_words(struct json_object *harm, const char *key)
 {
     double amount = field_number(harm, key);
@@ -76,7 +82,7 @@ static void proved_append(GString *text, struct json_object *harm, const char *a
     }
     g_autofree char *remaining = amount_words(harm, "remaining");
     g_string_append(text, g_str_has_prefix(active, NO_FAULT) ? active : NO_FAULT);
-    if (field_number(harm, "remaining") < field_number(harm, "amount"))
+    if (!remains_whole(harm))
         g_string_append_printf(text, " for %s of it", remaining);
     if (field_count(harm, "too_slow") > 0)
         resources_append(g_string_append(text, "; "), harm);
@@ -95,7 +101,7 @@ static void proved_sentences_append(GString *text, struct json_object *harm, con
     const char *noun = is_loss(harm) ? "loss" : "outage";
     if (*which != '\0')
         g_string_append_printf(text, " Cause%s: " NO_FAULT ".", which);
-    if (field_number(harm, "remaining") < field_number(harm, "amount"))
+    if (!remains_whole(harm))
         g_string_append_printf(text, " Most of this %s (%s) also occurs without any fault", noun, remaining);
     else
         g_string_append_printf(text, " The same %s occurs without any fault", noun);
