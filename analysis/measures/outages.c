@@ -64,7 +64,7 @@ static bool consumers_were_busy(const struct serving *serving, int64_t since_ns,
     return !idle && serving->long_idle_end_ns - since_ns < serving->min_length_ns;
 }
 
-void outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
+bool outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
                            int64_t since_ns, int64_t now_ns)
 {
     struct serving *serving = &traffic->serving;
@@ -72,11 +72,25 @@ void outages_wait_was_long(const struct recorder *recorder, struct queue_traffic
         since_ns = MAX(since_ns, serving->subscribed_ns);
         if (!delivery_is_measured(recorder, traffic) || now_ns - since_ns < serving->min_length_ns ||
             (now_ns - since_ns <= recorder->scenario->deadline_ns && consumers_were_busy(serving, since_ns, now_ns)))
-            return;
+            return false;
     }
     if (serving->outages[side] == NULL)
         serving->outages[side] = g_array_new(FALSE, FALSE, sizeof(struct outage));
     union_add(serving->outages[side], since_ns, now_ns);
+    return true;
+}
+
+void outages_overtaken(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                       int64_t now_ns)
+{
+    for (uint64_t earlier = producer->delivered_max + 1; earlier < sequence; earlier++) {
+        const struct ledger_entry *entry = ledger_find(producer->ledger, earlier);
+        if (entry != NULL && entry->waits_since_ns[SIDE_DELIVERY] != NS_NEVER) {
+            outages_wait_was_long(recorder, producer->traffic, SIDE_DELIVERY, entry->waits_since_ns[SIDE_DELIVERY],
+                                  now_ns);
+            return;
+        }
+    }
 }
 
 /* A rejection can come at once, so the failures of a producer without a confirm between them form one wait. */

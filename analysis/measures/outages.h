@@ -16,7 +16,8 @@
 
 #include "analysis/measures/recorder.h"
 
-void outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
+/* Returns whether the wait counts. */
+bool outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
                            int64_t since_ns, int64_t now_ns);
 
 /* The message has come due. */
@@ -28,14 +29,14 @@ static inline void outages_waits_begin(const struct recorder *recorder, struct q
     traffic->serving.asked |= now_ns >= recorder->scenario->warm_up_ns;
 }
 
-/* Has no effect if this wait has already ended. */
-static inline void outages_wait_ends(const struct recorder *recorder, struct queue_traffic *traffic,
+/* Returns whether the wait counts. Has no effect if it has already ended. */
+static inline bool outages_wait_ends(const struct recorder *recorder, struct queue_traffic *traffic,
                                      struct ledger_entry *entry, enum side side, int64_t now_ns)
 {
     int64_t since_ns = entry->waits_since_ns[side];
     entry->waits_since_ns[side] = NS_NEVER;
-    if (now_ns - since_ns >= traffic->serving.min_length_ns)
-        outages_wait_was_long(recorder, traffic, side, since_ns, now_ns);
+    return now_ns - since_ns >= traffic->serving.min_length_ns &&
+           outages_wait_was_long(recorder, traffic, side, since_ns, now_ns);
 }
 
 /* The producer has received the confirm, or has sent a message that needs none. */
@@ -45,6 +46,11 @@ static inline void outages_published(const struct recorder *recorder, struct pro
     producer->failing = false;
     outages_wait_ends(recorder, producer->traffic, entry, SIDE_PUBLISH, now_ns);
 }
+
+/* The wait for the delivery of this message counts. The earlier ones that it overtakes have waited until now, too, even
+ * if they are lost. */
+void outages_overtaken(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                       int64_t now_ns);
 
 /* The broker has rejected the message, or its producer has given it up. */
 void outages_failed(const struct recorder *recorder, struct producer_record *producer, struct ledger_entry *entry,

@@ -269,7 +269,8 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
         return; /* a redelivery */
     entry->flags |= LEDGER_DELIVERED;
     traffic->counts.delivered++;
-    outages_wait_ends(recorder, traffic, entry, SIDE_DELIVERY, now_ns);
+    if (outages_wait_ends(recorder, traffic, entry, SIDE_DELIVERY, now_ns) && !letter)
+        outages_overtaken(recorder, producer, seen->message.sequence, now_ns);
     continuity_answer(&traffic->continuity[1], now_ns);
     traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
     bool ordered = !letter || seen->message.route == producer->queue; /* there is no order between queues */

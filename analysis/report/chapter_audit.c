@@ -17,7 +17,7 @@ static const struct harm {
     {"expired", "expired", "expired", MEASURE_COUNT, "messages that a rule of the queue removed for good"},
     {"rejected", "rejected", "rejected", MEASURE_COUNT, "publishes with a negative answer, or with none"},
     {"publish_outage", "publish outage", "without publishing", MEASURE_SECONDS,
-     "the longest period in which publishes failed or were late"},
+     "the longest time in which publishes failed or waited for a confirm"},
     {"delivery_outage", "delivery outage", "without delivery", MEASURE_SECONDS, "the same for deliveries"},
     {"duplicated", "duplicated", "processed twice", MEASURE_COUNT, "messages that were processed again"},
     {"stuck", "stuck", "stuck", MEASURE_COUNT, "messages that the hanging consumer held"},

@@ -98,7 +98,7 @@ static void figures_add(const struct subject *subject)
 {
     chapter_add(subject->chapter, BLOCK_SECTION, "Figures");
     if (results_differ(subject->results, "messages.lost") ||
-        results_differ(subject->results, "availability.publish.max_outage"))
+        results_differ(subject->results, outage_path(subject->result, false)))
         figure_add(subject, (struct figure_wish){.kind = "tradeoff", .lead = "Losses and outages against latency."});
     figure_add(subject, (struct figure_wish){.kind = "latency", .lead = "Confirm latency by percentile."});
     figure_add(subject, (struct figure_wish){.kind = "compare", .lead = "Each variant against the first."});

@@ -114,7 +114,7 @@ static GPtrArray *main_measures(const struct swept_chapter *sweep)
 {
     char *usual[] = {sweep->paths->len > 0 ? sweep->paths->pdata[0] : "messages.lost",
                      "messages.lost",
-                     "availability.publish.max_outage",
+                     (char *)outage_path(sweep->subject->result, false),
                      "latency.confirm.p50",
                      "latency.completion.p99",
                      "messages.duplicated"};

@@ -5,9 +5,9 @@
 #include "analysis/report/bounds.h"
 #include "analysis/result/door.h"
 
-/* Less is better in each of them. */
-static const char *const ranked[][2] = {{"availability.publish.max_outage", "The longest outage of publishing"},
-                                        {"latency.confirm.p50", "The median confirm latency"},
+/* Less is better in each of them, and in the outage. */
+#define OUTAGE_RANKED "The longest outage of publishing"
+static const char *const ranked[][2] = {{"latency.confirm.p50", "The median confirm latency"},
                                         {"latency.completion.p99", "The p99 of the completion latency"}};
 
 /* An entry is a variant of a comparison, or a point of a sweep. */
@@ -145,6 +145,7 @@ GPtrArray *conclusion_of_comparison(struct json_object *result)
     struct json_object *variants = field(result, "variants");
     variants_verdicts(sentences, variants);
     variants_losses(sentences, variants);
+    variants_rank(sentences, variants, outage_path(result, false), OUTAGE_RANKED);
     for (size_t i = 0; i < G_N_ELEMENTS(ranked); i++)
         variants_rank(sentences, variants, ranked[i][0], ranked[i][1]);
     return sentences;
@@ -325,6 +326,7 @@ GPtrArray *conclusion_of_sweep(struct json_object *result)
     struct grid grid = {field(result, "points"), variants, field_count(result, "points") / MAX(variants->len, 1)};
     points_verdicts(sentences, &grid);
     points_losses(sentences, &grid);
+    points_rank(sentences, &grid, outage_path(result, false), OUTAGE_RANKED);
     for (size_t i = 0; i < G_N_ELEMENTS(ranked); i++)
         points_rank(sentences, &grid, ranked[i][0], ranked[i][1]);
     return sentences;

@@ -72,7 +72,7 @@ static void queues_choose(struct film *film, struct json_object *queues)
         struct json_object *stored = field(queues, film->shape->scenario->queues[queue].name);
         struct shown_queue shown = {.queue = queue,
                                     .lost = fmax(0, field_number(stored, "messages.lost")),
-                                    .outage = fmax(0, field_number(stored, "availability.publish.max_outage"))};
+                                    .outage = fmax(0, field_number(stored, outage_path(stored, false)))};
         g_array_append_val(film->queues, shown);
     }
     if (film->queues->len > QUEUES_SHOWN) {

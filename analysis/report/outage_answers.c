@@ -5,11 +5,6 @@
 #include "analysis/report/causes.h"
 #include "analysis/report/run_answers.h"
 
-static bool is_exact(struct json_object *result)
-{
-    return field(result, "outage") != NULL;
-}
-
 static double outage_length(struct json_object *outage)
 {
     return round((field_number(outage, "end") - field_number(outage, "start")) * 1e9) / 1e9;
@@ -18,7 +13,7 @@ static double outage_length(struct json_object *outage)
 static const char *ending_words(struct json_object *result, struct json_object *outage)
 {
     double end = field_number(outage, "end"), load = field_number(result, "time.load");
-    if (!is_exact(result))
+    if (!outages_are_exact(result))
         return end >= load ? ", to the end of the load phase" : "";
     if (end >= field_number(result, "time.simulated"))
         return ", which had not ended when the run did";
@@ -46,7 +41,8 @@ static void longest_append(GString *text, struct json_object *result, const char
 static void slowest_append(GString *text, struct json_object *result, bool delivery, double outage)
 {
     struct over_runs slowest = summary_over(result, delivery ? "latency.delivery.max" : "latency.confirm.max");
-    double window = is_exact(result) ? outage / 1000 : fmax(0, field_number(result, "summary.settings.window"));
+    double window =
+        outages_are_exact(result) ? outage / 1000 : fmax(0, field_number(result, "summary.settings.window"));
     if (!delivery && summary_over(result, "error_rate.publish").measured == 0) {
         g_string_append(text, " Without confirms, this covers only the time until a message was sent.");
         return;
@@ -64,9 +60,7 @@ static void slowest_append(GString *text, struct json_object *result, bool deliv
 
 static bool side_is_measured(struct json_object *result, bool delivery)
 {
-    static const char *const paths[2][2] = {{"availability.publish.requests", "availability.delivery.requests"},
-                                            {"outage.publish.longest", "outage.delivery.longest"}};
-    return summary_over(result, paths[is_exact(result)][delivery]).measured > 0;
+    return summary_over(result, outage_path(result, delivery)).measured > 0;
 }
 
 static void side_answer_add(const struct subject *subject, bool delivery)
@@ -83,7 +77,8 @@ static void side_answer_add(const struct subject *subject, bool delivery)
         over_runs_append(text, &longest, MEASURE_SECONDS);
         largest_cause_append(g_string_append_c(text, '.'), result, side);
     } else {
-        g_string_append(text, is_exact(result) ? " had no outage." : " had no outage beyond measures.deadline.");
+        g_string_append(text,
+                        outages_are_exact(result) ? " had no outage." : " had no outage beyond measures.deadline.");
     }
     slowest_append(text, result, delivery, longest.most);
     chapter_add(subject->chapter, BLOCK_ANSWER, "%s", text->str);
@@ -106,7 +101,7 @@ void outage_answers_add(const struct subject *subject)
     bool delivers = !field_is(result, "summary.settings.keeps_messages", "true");
     if (delivers && delivery)
         side_answer_add(subject, true);
-    else if (delivers && publish && is_exact(result))
+    else if (delivers && publish && outages_are_exact(result))
         chapter_add(subject->chapter, BLOCK_ANSWER,
                     "Outages of delivery are not measured, because no message went to a queue with consumers.");
     g_autofree char *warm_up = value_words(MEASURE_SECONDS, field_number(result, "summary.settings.warm_up"));

@@ -63,6 +63,14 @@ void outages_fill(struct page_table *table, struct json_object *result, const ch
 
 void outages_note_add(const struct subject *subject)
 {
+    if (outages_are_exact(subject->result)) {
+        g_autofree char *least = value_words(MEASURE_SECONDS, field_number(subject->result, "outage.min_length"));
+        chapter_add(subject->chapter, BLOCK_NOTE,
+                    "An outage is a time in which messages waited for their confirm or their delivery. Waits below %s "
+                    "do not count, and waits behind busy consumers count only if they exceed the deadline.",
+                    least);
+        return;
+    }
     g_autofree char *window = setting_words(subject, "window", MEASURE_SECONDS);
     g_autofree char *deadline = setting_words(subject, "deadline", MEASURE_SECONDS);
     g_autofree char *threshold = setting_words(subject, "threshold", MEASURE_SHARE);
@@ -186,12 +194,12 @@ static void sides_add(const struct subject *subject)
     struct chapter *chapter = subject->chapter;
     g_autofree char *deadline = setting_words(subject, "deadline", MEASURE_SECONDS);
     g_autofree char *title = g_strconcat("Availability within ", deadline, NULL);
-    group_fill(means_table(subject, title, "k:of|n:requests|n:time|n:worst 1 s|n:longest outage|n:longest gap"),
+    group_fill(means_table(subject, title, "k:of|n:requests|n:time|n:worst 1 s|n:longest failed|n:longest gap"),
                subject->result, "availability", "publish delivery", "requests time windowed.1s max_outage max_gap");
     chapter_last(chapter)->detail = true;
     chapter_add(chapter, BLOCK_NOTE,
                 "The share of the messages that were confirmed, or delivered, within the deadline; the share of the "
-                "windows without an outage; and the share of the messages in the worst second. A gap is the time "
+                "windows that did not fail; and the share of the messages in the worst second. A gap is the time "
                 "between two confirms, or two first deliveries, of one queue.");
     static const char columns[] = "k:until|n:mean|n:p50|n:p90|n:p99|n:p999|n:max",
                       members[] = "mean p50 p90 p99 p999 max";
@@ -244,8 +252,8 @@ static GArray *queues_listed(struct json_object *result, const GPtrArray *names)
         struct over_runs attempted = summary_of_queue(result, name, "messages.attempted");
         struct listed_queue queue = {name, summary_of_queue(result, name, "messages.lost").hits > 0, false,
                                      attempted.sum};
-        queue.disturbed = queue.lost || summary_of_queue(result, name, "availability.publish.max_outage").hits > 0 ||
-                          summary_of_queue(result, name, "availability.delivery.max_outage").hits > 0;
+        queue.disturbed = queue.lost || summary_of_queue(result, name, outage_path(result, false)).hits > 0 ||
+                          summary_of_queue(result, name, outage_path(result, true)).hits > 0;
         if (attempted.measured > 0)
             g_array_append_val(listed, queue);
     }
@@ -257,16 +265,11 @@ static GArray *queues_listed(struct json_object *result, const GPtrArray *names)
 static void queues_fill(struct page_table *table, struct json_object *result, const struct listed_queue *queues,
                         guint count)
 {
-    static const char *const paths[] = {"messages.attempted",
-                                        "messages.lost",
-                                        "messages.kept",
-                                        "messages.rejected",
-                                        "messages.duplicated",
-                                        "availability.publish.requests",
-                                        "availability.publish.max_outage",
-                                        "availability.delivery.requests",
-                                        "availability.delivery.max_outage",
-                                        "latency.confirm.p99"};
+    const char *const paths[] = {"messages.attempted",       "messages.lost",
+                                 "messages.kept",            "messages.rejected",
+                                 "messages.duplicated",      "availability.publish.requests",
+                                 outage_path(result, false), "availability.delivery.requests",
+                                 outage_path(result, true),  "latency.confirm.p99"};
     cell_take(table, count == 1 ? g_strdup(queues[0].name) : g_strdup_printf("%u others", count));
     for (size_t i = 0; i < G_N_ELEMENTS(paths); i++) {
         enum measure_unit unit = measure_unit_at(paths[i]);

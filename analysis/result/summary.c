@@ -49,6 +49,20 @@ struct over_runs summary_of_queue(struct json_object *result, const char *queue,
 
 /* ---- earlier releases ---- */
 
+bool outages_are_exact(struct json_object *result)
+{
+    struct json_object *entry = field_item(result, field(result, "points") != NULL ? "points" : "variants", 0);
+    return field(result, "outage") != NULL ||
+           json_object_object_get_ex(field(entry, "measures"), "outage.publish.longest", NULL);
+}
+
+const char *outage_path(struct json_object *result, bool delivery)
+{
+    static const char *const paths[2][2] = {{"availability.publish.max_outage", "availability.delivery.max_outage"},
+                                            {"outage.publish.longest", "outage.delivery.longest"}};
+    return paths[outages_are_exact(result)][delivery];
+}
+
 static struct json_object *put(struct json_object *object, const char *key, struct json_object *value)
 {
     if (key != NULL)

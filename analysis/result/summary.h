@@ -16,6 +16,10 @@ double summary_runs(struct json_object *result);
 struct over_runs summary_over(struct json_object *result, const char *path);
 /* The same for a measure of one queue, such as "messages.lost". */
 struct over_runs summary_of_queue(struct json_object *result, const char *queue, const char *measure);
+/* The path of the longest outage in the result of a run, a comparison or a sweep. Results of release 5a858b3 and
+ * earlier have only the longest series of failed windows. */
+const char *outage_path(struct json_object *result, bool delivery);
+bool outages_are_exact(struct json_object *result);
 /* An entry as over_runs_json() wrote it. */
 struct over_runs summary_entry(struct json_object *result, struct json_object *entry);
 

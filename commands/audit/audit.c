@@ -20,8 +20,9 @@ static double tolerated_s(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->expectation_count; i++) {
         const struct scenario_expectation *expectation = &scenario->expectations[i];
-        if (g_str_equal(expectation->path, "availability.publish.max_outage") &&
-            (expectation->condition == CONDITION_AT_MOST || expectation->condition == CONDITION_LESS))
+        bool of_outage = g_str_equal(expectation->path, "outage.publish.longest") ||
+                         g_str_equal(expectation->path, "availability.publish.max_outage");
+        if (of_outage && (expectation->condition == CONDITION_AT_MOST || expectation->condition == CONDITION_LESS))
             return expectation->low;
     }
     return TOLERATED_S;

@@ -159,11 +159,11 @@ static void figures_read(const struct reading *reading)
         return;
     figure_offer(reading, HARM_REJECTED, rejected);
     figure_offer(reading, HARM_DUPLICATED, measure_of(reading, "messages.duplicated"));
-    figure_offer(reading, HARM_PUBLISH_OUTAGE, measure_of(reading, "availability.publish.max_outage"));
+    figure_offer(reading, HARM_PUBLISH_OUTAGE, measure_of(reading, "outage.publish.longest"));
     if (reading->source->backlog)
         return;
     figure_offer(reading, HARM_EXPIRED, expired + discarded);
-    figure_offer(reading, HARM_DELIVERY_OUTAGE, measure_of(reading, "availability.delivery.max_outage"));
+    figure_offer(reading, HARM_DELIVERY_OUTAGE, measure_of(reading, "outage.delivery.longest"));
     figure_offer(reading, HARM_STUCK, measure_of(reading, "messages.stuck"));
 }
 

@@ -9,6 +9,8 @@
 static const char *const usual_paths[] = {"messages.lost",
                                           "messages.missing",
                                           "messages.duplicated",
+                                          "outage.publish.longest",
+                                          "outage.delivery.longest",
                                           "availability.publish.requests",
                                           "availability.delivery.requests",
                                           "availability.publish.max_outage",

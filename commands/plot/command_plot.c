@@ -107,13 +107,13 @@ static GStrv measures_split(const char *written)
 }
 
 /* The full paths of the measures. NULL: one does not exist; an error was printed. */
-static GStrv measures_parse(const char *written)
+static GStrv measures_parse(const char *written, bool windowed)
 {
     g_auto(GStrv) paths = measures_split(written);
     for (guint i = 0; paths[i] != NULL; i++) {
         const struct measure_row *row;
         g_autofree char *problem = NULL;
-        char *full = measure_find(paths[i], &row, &problem);
+        char *full = measure_find_as(paths[i], windowed, &row, &problem);
         if (full == NULL) {
             cli_say(stderr, "crashq: --measure: %s\n", problem);
             return NULL;
@@ -170,9 +170,13 @@ static int plot_results(const struct plot_options *options)
                               .along = options->along,
                               .panels = options->panels,
                               .against = options->against};
-    if (options->measure != NULL && (drawing.measures = measures_parse(options->measure)) == NULL)
+    if (options->measure != NULL && (drawing.measures = measures_parse(options->measure, false)) == NULL)
         return EXIT_USAGE;
     struct results *results = results_read(options->files, options->only, &status);
+    if (options->measure != NULL && results != NULL && !outages_are_exact(results->trees->pdata[0])) {
+        g_strfreev(drawing.measures);
+        drawing.measures = measures_parse(options->measure, true);
+    }
     drawing.script = g_string_new(NULL);
     drawing.table = g_string_new(NULL);
     drawing.caption = g_string_new(NULL);
