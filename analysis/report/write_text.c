@@ -155,7 +155,7 @@ static void table_write(GString *out, const struct page_block *block, gsize room
 {
     const struct page_table *table = &block->table;
     guint rows = page_table_rows(table);
-    if (rows < 2)
+    if (rows < 2 || table->aligns->len == 0)
         return;
     g_autoptr(GArray) list = g_array_new(FALSE, FALSE, sizeof(struct column));
     g_array_set_clear_func(list, column_clear);
