@@ -133,6 +133,7 @@ static void variants_add(const struct subject *subject)
                 "A variant holds if it meets its expectations and keeps the promises of its configuration, which may "
                 "permit losses.");
     guint details = chapter->blocks->len;
+    bool played = false; /* the first variant that lost a message has the player */
     struct page_table *outages =
         chapter_table(chapter, "The longest outages that each variant has stored.", "k:variant|" OUTAGE_COLUMNS);
     for (guint i = 0, stories = 0; (variant = field_item(subject->result, "variants", i)) != NULL; i++) {
@@ -147,8 +148,9 @@ static void variants_add(const struct subject *subject)
         if (i == 0)
             outages_note_add(&run);
         guint blocks = chapter->blocks->len;
-        run.wishes.slider = false;
-        if (stories < STORIES_MAX && subject->wishes.retell != NULL)
+        run.wishes.slider = subject->wishes.slider && !played && field_number(run.result, "messages.lost") > 0;
+        played |= run.wishes.slider;
+        if ((stories < STORIES_MAX || run.wishes.slider) && subject->wishes.retell != NULL)
             subject->wishes.retell->run(&run, of);
         stories += chapter->blocks->len > blocks;
         subject_close(&run);

@@ -9,7 +9,8 @@
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
 
-enum { QUEUES_SHOWN = 12, FILM_BYTES_MAX = 1200000, CHANGE_BYTES = 40 };
+enum { QUEUES_SHOWN = 12, CLIENTS_SHOWN = 4, OUTAGES_SHOWN = 2000, FILM_BYTES_MAX = 1200000, CHANGE_BYTES = 40 };
+enum shown_role { SHOWN_NONE, SHOWN_LEADER, SHOWN_CANDIDATE, SHOWN_FOLLOWER };
 
 struct change {
     double time;
@@ -20,7 +21,7 @@ struct change {
 
 struct shown_queue {
     uint32_t queue;
-    uint32_t leaders; /* bits of nodes */
+    uint8_t roles[NODES_MAX]; /* enum shown_role */
     uint64_t ready, held;
     double lost, outage;
 };
@@ -28,11 +29,14 @@ struct shown_queue {
 struct film {
     const struct world_shape *shape; /* NULL: a stored film */
     const struct recorder *recorder;
-    GArray *queues;     /* struct shown_queue */
-    GArray *changes;    /* struct change */
-    GHashTable *known;  /* text of a fault with its target -> 1 + its index */
-    struct json faults; /* entries of the list */
-    uint32_t *stopping; /* by actor: 1 + the index of the fault that lasts until its restart */
+    GArray *queues;         /* struct shown_queue */
+    uint32_t worst;         /* the queue with the most harm */
+    bool *drawn;            /* by actor: a client that the player shows */
+    struct film_logs *logs; /* NULL: none */
+    GArray *changes;        /* struct change */
+    GHashTable *known;      /* text of a fault with its target -> 1 + its index */
+    struct json faults;     /* entries of the list */
+    uint32_t *stopping;     /* by actor: 1 + the index of the fault that lasts until its restart */
     gsize bytes;
     double full_at; /* later changes did not fit; INFINITY: all did */
 };
@@ -74,11 +78,29 @@ static void queues_choose(struct film *film, struct json_object *queues)
                                     .lost = fmax(0, field_number(stored, "messages.lost")),
                                     .outage = fmax(0, field_number(stored, outage_path(stored, false)))};
         g_array_append_val(film->queues, shown);
+        if (harm_compare(&shown, &g_array_index(film->queues, struct shown_queue, film->worst)) < 0)
+            film->worst = queue;
     }
     if (film->queues->len > QUEUES_SHOWN) {
         g_array_sort(film->queues, harm_compare);
         g_array_set_size(film->queues, QUEUES_SHOWN);
     }
+}
+
+/* Some producers and some consumers, those of the worst queue first. */
+static void clients_choose(struct film *film)
+{
+    const struct world_shape *shape = film->shape;
+    guint counts[2] = {0};
+    for (int round = 0; round < 2; round++)
+        for (uint32_t actor = shape->node_count; actor < shape->actor_count; actor++) {
+            bool consumes = shape->actors[actor].kind == CLIENT_CONSUMER;
+            uint16_t group = shape->actors[actor].group;
+            uint32_t queue =
+                consumes ? shape->scenario->consumers[group].queue : shape->scenario->producers[group].queue;
+            if ((queue == film->worst) == (round == 0) && actor != shape->guest)
+                film->drawn[actor] = counts[consumes]++ < CLIENTS_SHOWN;
+        }
 }
 
 struct film *film_new(const struct subject *subject, const struct world_shape *shape, const struct recorder *recorder)
@@ -91,10 +113,13 @@ struct film *film_new(const struct subject *subject, const struct world_shape *s
                           .known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
                           .faults = {.text = g_string_new(NULL), .depth = 1, .first = TRUE, .one_line = TRUE},
                           .stopping = g_new0(uint32_t, shape != NULL ? shape->actor_count : 0),
+                          .drawn = g_new0(bool, shape != NULL ? shape->actor_count : 0),
                           .full_at = INFINITY};
     g_array_set_clear_func(film->changes, change_clear);
-    if (shape != NULL && recorder != NULL)
+    if (shape != NULL && recorder != NULL) {
         queues_choose(film, field(subject->result, "queues"));
+        clients_choose(film);
+    }
     return film;
 }
 
@@ -104,7 +129,9 @@ void film_free(struct film *film)
     g_array_unref(film->changes);
     g_hash_table_unref(film->known);
     g_string_free(film->faults.text, TRUE);
+    g_clear_pointer(&film->logs, film_logs_free);
     g_free(film->stopping);
+    g_free(film->drawn);
     g_free(film);
 }
 
@@ -122,10 +149,17 @@ void film_sample(struct film *film, int64_t time_ns)
     }
 }
 
+void film_observed(struct film *film, int64_t time_ns, const struct observation *seen)
+{
+    if ((seen->kind == OBSERVE_OPENED || seen->kind == OBSERVE_LOST) && seen->value == 0 && film->drawn[seen->actor])
+        change_add(film, (struct change){in_seconds(time_ns), "link", seen->actor, seen->connection,
+                                         seen->kind == OBSERVE_OPENED, NULL});
+}
+
 /* ---- events ---- */
 
 struct strike {
-    const char *text, *word;
+    const char *name, *text, *word;
     double actor, peer; /* -1: none */
     bool cuts, one_way;
 };
@@ -138,6 +172,7 @@ static guint strike_index(struct film *film, struct strike strike)
     number = g_hash_table_size(film->known) + 1;
     g_hash_table_insert(film->known, g_strdup(strike.text), GUINT_TO_POINTER(number));
     json_open(&film->faults, NULL, '{');
+    json_string(&film->faults, "name", strike.name);
     json_string(&film->faults, "text", strike.text);
     json_string(&film->faults, "word", strike.word);
     json_number(&film->faults, "actor", strike.actor);
@@ -160,8 +195,8 @@ static void fault_note(struct film *film, const struct event *event)
         link ? g_strdup_printf("'%s': link %s %s %s is %s", fault->name, actor, fault->one_way ? "→" : "↔",
                                shape->actors[event->peer].name, cuts ? "cut" : "degraded")
              : g_strdup_printf("'%s': %s of %s", fault->name, word, actor);
-    guint index = strike_index(
-        film, (struct strike){text, word, event->actor, link ? (double)event->peer : -1, cuts, fault->one_way});
+    guint index = strike_index(film, (struct strike){fault->name, text, word, event->actor,
+                                                     link ? (double)event->peer : -1, cuts, fault->one_way});
     double time = in_seconds(event->time_ns);
     uint32_t *stopping = &film->stopping[event->actor];
     if ((fault_effects(fault) & FAULT_CRASHES) != 0) {
@@ -180,29 +215,32 @@ static void process_note(struct film *film, const struct event *event)
         change_add(film, (struct change){time, "fault", film->stopping[event->actor] - 1, 0, 0, NULL});
         film->stopping[event->actor] = 0;
     }
-    if (!shape_is_node(film->shape, event->actor))
-        return;
-    change_add(film, (struct change){time, "down", event->actor, 0, down, NULL});
-    for (guint i = 0; i < film->queues->len && down; i++)
-        g_array_index(film->queues, struct shown_queue, i).leaders &= ~(1U << event->actor);
+    bool node = shape_is_node(film->shape, event->actor);
+    if (node || film->drawn[event->actor])
+        change_add(film, (struct change){time, "down", event->actor, 0, down, NULL});
+    for (guint i = 0; i < film->queues->len && node && down; i++)
+        g_array_index(film->queues, struct shown_queue, i).roles[event->actor] = SHOWN_NONE;
 }
 
-/* Returns whether a node began or ceased to lead a queue that the film shows. */
+/* Returns whether the role of a node changed in a queue that the film shows. */
 static bool role_note(struct film *film, const struct event *event)
 {
-    bool leads = event->kind == EVENT_ELECTED;
+    enum shown_role role = event->kind == EVENT_ELECTED     ? SHOWN_LEADER
+                           : event->kind == EVENT_CANDIDATE ? SHOWN_CANDIDATE
+                           : event->kind == EVENT_FOLLOWS   ? SHOWN_FOLLOWER
+                                                            : SHOWN_NONE;
     for (guint i = 0; i < film->queues->len; i++) {
         struct shown_queue *shown = &g_array_index(film->queues, struct shown_queue, i);
-        if (shown->queue != event->queue || (shown->leaders >> event->actor & 1) == leads)
+        if (shown->queue != event->queue || shown->roles[event->actor] == role)
             continue;
-        shown->leaders ^= 1U << event->actor;
-        change_add(film, (struct change){in_seconds(event->time_ns), "leads", i, event->actor, leads, NULL});
+        shown->roles[event->actor] = (uint8_t)role;
+        change_add(film, (struct change){in_seconds(event->time_ns), "role", i, event->actor, role, NULL});
         return true;
     }
     return false;
 }
 
-/* Returns whether the event is worth a stop of the slider. */
+/* Returns whether the event is worth a stop of the player. */
 static bool event_note(struct film *film, const struct event *event)
 {
     bool caused = event->fault < film->shape->scenario->fault_count;
@@ -283,6 +321,17 @@ static void names_write(struct json *json, const struct film *film)
     for (uint32_t node = 0; shape != NULL && node < shape->node_count; node++)
         json_string(json, NULL, shape->actors[node].name);
     json_close(json, ']');
+    json_open(json, "clients", '[');
+    for (uint32_t actor = 0; shape != NULL && actor < shape->actor_count; actor++) {
+        if (!film->drawn[actor])
+            continue;
+        json_open(json, NULL, '{');
+        json_number(json, "actor", actor);
+        json_string(json, "name", shape->actors[actor].name);
+        json_bool(json, "consumes", shape->actors[actor].kind == CLIENT_CONSUMER);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
     json_open(json, "queues", '[');
     if (shape == NULL)
         queue_write(json, "all queues", "unknown");
@@ -298,6 +347,41 @@ static void names_write(struct json *json, const struct film *film)
     json_close(json, ']');
 }
 
+/* Results of earlier releases have only the outages of `availability`, in whole windows. */
+static void outages_write(struct json *json, struct json_object *result)
+{
+    static const char *const sides[] = {"publish", "delivery"};
+    bool exact = field(result, "outage") != NULL;
+    struct json_object *outage;
+    json_bool(json, "exact", exact);
+    json_open(json, "outages", '[');
+    for (size_t side = 0; side < G_N_ELEMENTS(sides); side++) {
+        struct json_object *stored = field(field(result, exact ? "outage" : "availability"), sides[side]);
+        for (guint i = 0; i < OUTAGES_SHOWN && (outage = field_item(stored, exact ? "periods" : "outages", i)) != NULL;
+             i++) {
+            json_open(json, NULL, '[');
+            json_number(json, NULL, field_number(outage, "start"));
+            json_number(json, NULL, field_number(outage, "end"));
+            json_string(json, NULL, sides[side]);
+            json_close(json, ']');
+        }
+    }
+    json_close(json, ']');
+}
+
+static bool change_elects(const struct change *change)
+{
+    return g_strcmp0(change->kind, "role") == 0 && change->value == SHOWN_LEADER;
+}
+
+double film_last_election(const struct film *film)
+{
+    guint after = film->changes->len;
+    while (after > 0 && !change_elects(&g_array_index(film->changes, struct change, after - 1)))
+        after--;
+    return after > 0 ? g_array_index(film->changes, struct change, after - 1).time : 0;
+}
+
 /* The first failover, or else the first fault. */
 static double film_start(const struct film *film)
 {
@@ -306,10 +390,17 @@ static double film_start(const struct film *film)
         const struct change *change = &g_array_index(film->changes, struct change, i);
         if (isnan(start) && g_strcmp0(change->kind, "fault") == 0)
             start = change->time;
-        if (!isnan(start) && g_strcmp0(change->kind, "leads") == 0 && change->value > 0)
+        if (!isnan(start) && change_elects(change))
             return change->time;
     }
     return fmax(start, 0);
+}
+
+struct film_logs *film_logs_begin(struct film *film)
+{
+    if (film->queues->len > 0)
+        film->logs = film_logs_new(film->shape, film->worst, (int64_t)(film_start(film) * (double)NS_PER_S));
+    return film->logs;
 }
 
 static gint times_compare(gconstpointer a, gconstpointer b)
@@ -318,7 +409,7 @@ static gint times_compare(gconstpointer a, gconstpointer b)
     return (one->time > other->time) - (one->time < other->time);
 }
 
-void film_add(const struct film *film, const struct subject *subject)
+void film_add(const struct film *film, const struct subject *subject, const char *of)
 {
     g_autoptr(GString) text = g_string_new(NULL);
     struct json json = {.text = text, .one_line = TRUE};
@@ -326,18 +417,31 @@ void film_add(const struct film *film, const struct subject *subject)
     double last = film->changes->len > 0 ? g_array_index(film->changes, struct change, film->changes->len - 1).time : 0;
     double end = fmin(ceil(fmax(last, field_number(subject->result, "time.load"))),
                       fmax(last, field_number(subject->result, "time.simulated")));
+    double lost = field_number(subject->result, "messages.lost");
+    double moment = film->logs != NULL ? film_logs_moment(film->logs) : NAN;
+    end = fmax(fmin(fmax(end, moment), film->full_at), 1e-9);
     json_open(&json, NULL, '{');
-    json_number(&json, "start", fmin(film_start(film), film->full_at));
-    json_number(&json, "end", fmax(fmin(end, film->full_at), 1e-9));
+    json_number(&json, "start", moment <= end ? moment : fmin(film_start(film), end));
+    json_number(&json, "end", end);
+    json_number(&json, "lost", lost);
+    g_autofree char *run = g_strconcat("Seed ", field_text(subject->result, "seed"), of, NULL);
+    json_string(&json, "run", run);
+    outages_write(&json, subject->result);
+    if (film->logs != NULL)
+        film_logs_write(film->logs, &json, lost, end);
     names_write(&json, film);
     g_string_append_printf(text, ", \"faults\": [%s]", film->faults.text->str);
     changes_write(&json, film, false);
     changes_write(&json, film, true);
     json_close(&json, '}');
+    if (moment <= end) {
+        g_autofree char *sentence = film_logs_sentence(film->logs, lost, of);
+        chapter_add(subject->chapter, BLOCK_POSTER, "%s", sentence);
+    }
     chapter_add(subject->chapter, BLOCK_FILM, "%s", text->str);
     if (isfinite(film->full_at))
         chapter_add(subject->chapter, BLOCK_NOTE,
-                    "The slider ends at %.3f s, because the run has too many events. 'crashq trace' lists all.",
+                    "The player ends at %.3f s, because the run has too many events. 'crashq trace' lists all.",
                     film->full_at);
     if (film->queues->len > 0 && film->queues->len < film->shape->scenario->queue_count)
         chapter_add(subject->chapter, BLOCK_NOTE,
@@ -355,7 +459,7 @@ static const char *stored_fault(void *film, const struct csv_row *row)
                  column < row->fields->len;
     g_autofree char *text =
         g_strdup_printf("'%s'%s%s", name, aimed ? ": " : "", aimed ? (const char *)row->fields->pdata[column] : "");
-    guint index = strike_index(film, (struct strike){.text = text, .word = "", .actor = -1, .peer = -1});
+    guint index = strike_index(film, (struct strike){.name = name, .text = text, .word = "", .actor = -1, .peer = -1});
     for (int begins = 1; begins >= 0; begins--) {
         double time = row->numbers[begins ? FAULTS_BEGIN : FAULTS_END];
         change_add(film, (struct change){time, "fault", index, 0, begins, NULL});
@@ -389,6 +493,6 @@ void film_add_stored(const struct subject *subject)
     film->bytes /= 2; /* leaves room for the lengths during these faults */
     subject_fail(subject, stored_csv_read(subject->directory, format, &timeline_layout, stored_window,
                                           &(struct windows){.film = film, .shown = -1}));
-    film_add(film, subject);
+    film_add(film, subject, "");
     film_free(film);
 }

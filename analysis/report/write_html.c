@@ -10,6 +10,7 @@ struct html {
     guint level;           /* of the heading of a chapter */
     guint chapter;         /* from 1 */
     guint tables, figures; /* written so far */
+    guint poster;          /* the last chapter whose poster is written */
 };
 
 static void element(GString *out, const char *before, const char *text, const char *after)
@@ -114,7 +115,7 @@ static void figure_write(struct html *html, const struct page_block *block)
 static void film_write(GString *out, const char *json)
 {
     g_autofree char *valid = g_utf8_make_valid(json, -1);
-    g_string_append(out, "<div class=\"film\"><noscript><p class=\"note\">The slider needs JavaScript.</p></noscript>"
+    g_string_append(out, "<div class=\"film\"><noscript><p class=\"note\">The player needs JavaScript.</p></noscript>"
                          "<script type=\"application/json\">");
     for (const char *at = valid; *at != '\0'; at++)
         if (*at == '<')
@@ -122,6 +123,19 @@ static void film_write(GString *out, const char *json)
         else
             g_string_append_c(out, *at);
     g_string_append(out, "</script></div>\n");
+}
+
+/* The script draws the picture from the film of chapter `number`. */
+static void poster_write(struct html *html, const struct chapter *chapter, guint number)
+{
+    for (guint i = 0; i < chapter->blocks->len && html->poster < number; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind != BLOCK_POSTER)
+            continue;
+        html->poster = number;
+        g_string_append_printf(html->out, "<div class=\"poster\" data-chapter=\"r%u\">", number);
+        element(html->out, "<p class=\"lead\">", block->text, "</p></div>\n");
+    }
 }
 
 static void block_write(struct html *html, const struct page_block *block)
@@ -182,6 +196,7 @@ static void chapter_write(struct html *html, const struct chapter *chapter)
     g_string_append(out, "\n<p class=\"origin\">");
     verdict_write(out, chapter);
     element(out, "", chapter->origin, "</p>\n");
+    poster_write(html, chapter, html->chapter);
     conclusion_write(html, chapter);
     for (guint i = 0; i < chapter->blocks->len; i++) {
         const struct page_block *block = chapter->blocks->pdata[i];
@@ -199,9 +214,11 @@ static void chapter_write(struct html *html, const struct chapter *chapter)
     g_string_append_printf(out, "%s</article>\n", end);
 }
 
-static void contents_write(GString *out, const GPtrArray *chapters, const char *title)
+static void contents_write(struct html *html, const GPtrArray *chapters, const char *title)
 {
+    GString *out = html->out;
     heading(out, 1, title);
+    poster_write(html, chapters->pdata[0], 1);
     g_string_append(out, "\n<nav class=\"contents\" aria-label=\"Results\"><ol>\n");
     for (guint i = 0; i < chapters->len; i++) {
         const struct chapter *chapter = chapters->pdata[i];
@@ -245,7 +262,7 @@ bool page_html(GString *out, const GPtrArray *chapters)
     element(out, "<title>", title, " · crashq</title>\n");
     g_string_append_printf(out, "<style>\n%s</style></head>\n<body><main>\n", style);
     if (chapters->len > 1)
-        contents_write(out, chapters, title);
+        contents_write(&html, chapters, title);
     for (guint i = 0; i < chapters->len; i++)
         chapter_write(&html, chapters->pdata[i]);
     g_string_append_printf(out, "</main>\n<script type=\"module\">%s</script></body></html>\n", script);

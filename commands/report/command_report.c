@@ -122,7 +122,7 @@ static const char about[] =
     "Writes a report of results directories of any command and any release: the conclusion in words, figures,\n"
     "outages with their causes, the story of the first lost message, tables, and the command that repeats it.\n"
     "\n"
-    "HTML is one file that needs no network. For a run, it has a time slider that shows the cluster. Markdown is for\n"
+    "HTML is one file that needs no network. For a run, it has a player that shows the cluster. Markdown is for\n"
     "pull requests, and JUnit XML for CI. The exit status is 0 if the report was written, whatever the verdicts are.";
 
 #define OPTIONS struct report_options

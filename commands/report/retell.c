@@ -31,6 +31,8 @@ static void repetition_recorded(void *context, const struct history_event *event
     struct repetition *repetition = context;
     recorder_sink(repetition->recorder, event);
     story_recorded(repetition->story, event);
+    if (event->kind == HISTORY_OBSERVED)
+        film_observed(repetition->film, event->time_ns, event->observation);
     if (event->kind == HISTORY_BREACH && repetition->violated == 0) {
         repetition->violated = event->verdict->violated;
         repetition->message = event->verdict->violation;
@@ -120,12 +122,14 @@ static bool scenario_retell(const struct subject *subject, const struct scenario
     }
     if (same && subject->wishes.slider) {
         g_autofree char *step = value_words(MEASURE_SECONDS, (double)repetition.step_ns / (double)NS_PER_S);
-        chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING);
-        film_add(repetition.film, subject);
+        logs_retell(repetition.film, &source, repetition.recorder, lost ? &repetition.message : &(struct message){0});
+        chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING "%s", of);
+        film_add(repetition.film, subject, of);
         chapter_add(subject->chapter, BLOCK_NOTE,
                     "Seed %" G_GUINT64_FORMAT ", simulated again with the stored fingerprint. Each node that considers "
                     "itself a leader is shown as one. Lengths are those that the newest leader, or the fullest active "
-                    "replica, reported last; they are sampled every %s and at each event.",
+                    "replica, reported last; they are sampled every %s and at each event. The "
+                    "log of a quorum queue shows the entries that the replica has applied.",
                     seed, step);
     }
     film_free(repetition.film);
@@ -161,11 +165,11 @@ static void retell_run(const struct subject *subject, const char *of)
                                           : "With this repro.yaml, crashq " CRASHQ_VERSION
                                             " simulates other events than those of the stored run";
     g_clear_pointer(&scenario, scenario_free);
-    if (!told && subject->wishes.slider) {
+    if (!told && subject->wishes.slider && subject->results != NULL) { /* not for a variant inside a comparison */
         chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING);
         film_add_stored(subject);
         chapter_add(subject->chapter, BLOCK_NOTE,
-                    "%s. So the slider shows only the stored faults, and the stored length at the end of each window.",
+                    "%s. So the player shows only the stored faults, and the stored length at the end of each window.",
                     reason);
     }
     if (!told && lost) {
@@ -187,7 +191,7 @@ static void history_retell(const struct subject *subject, struct world_shape *sh
     }
     if (subject->wishes.slider) {
         chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING);
-        film_add(film, subject);
+        film_add(film, subject, "");
         chapter_add(subject->chapter, BLOCK_NOTE,
                     "The recorded events of seed %s. They do not include leaders and the lengths of queues.",
                     field_text(subject->result, "seed"));

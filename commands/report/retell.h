@@ -13,4 +13,12 @@ struct scenario *reproducer_open(const struct subject *subject, enum repro_sched
 void retell_loss_cause(const struct subject *subject, const struct scenario *scenario, guint64 seed);
 char *retell_actions(const struct subject *subject, struct json_object *trace);
 
+struct film;
+struct message;
+struct recorder;
+struct trace_source;
+/* `film` and `recorder` have seen the whole run. `lost` is its first lost message, or has the sequence 0. */
+void logs_retell(struct film *film, const struct trace_source *source, struct recorder *recorder,
+                 const struct message *lost);
+
 #endif

@@ -1,18 +1,37 @@
-// The time slider of `crashq report`, which copies this file into each page. analysis/report/film.h describes the data.
-// Names come from users, so they enter the page only as text nodes.
+// The player of `crashq report`, which copies this file into each page. analysis/report/film.h and film_logs.h describe
+// the data. Names come from users, so they enter the page only as text nodes.
 
 /**
  * @typedef {[time: number, kind: string, subject: number, detail: number, value: number]} Change
- * @typedef {{text: string, word: string, actor: number, peer: number, cuts: boolean, one_way: boolean}} Fault
- * @typedef {{name: string, leader: string}} Queue
- * @typedef {{end: number, start: number, nodes: string[], queues: Queue[], faults: Fault[], changes: Change[],
- *            events: [time: number, text: string][]}} Film
- * @typedef {{down: Set<number>, faults: Set<number>, leaders: Set<number>[], ready: number[], held: number[]}} State
+ * @typedef {{name: string, text: string, word: string, actor: number, peer: number, cuts: boolean,
+ *            one_way: boolean}} Fault
+ * @typedef {{actor: number, name: string, consumes: boolean}} Client
+ * @typedef {[name: string, lost: number, steps: [time: number, row: number, cell: number][]]} Message
+ * @typedef {{queue: string, replicas: number, until: number | null, more: boolean, followed: string | null,
+ *            messages: Message[]}} Logs
+ * @typedef {[sent: number, ended: number, from: number, to: number, arrived: boolean, followed: boolean,
+ *            text: string]} Flight
+ * @typedef {{end: number, start: number, run: string, nodes: string[], clients: Client[], faults: Fault[],
+ *            queues: {name: string, leader: string}[], changes: Change[], events: [time: number, text: string][],
+ *            outages: [start: number, end: number, side: string][], exact: boolean, lost: number | null, logs?: Logs,
+ *            flights?: Flight[], losses?: [from: number, to: number, count: number][]}} Film
+ * @typedef {{time: number, down: Set<number>, faults: Fault[], roles: number[][], slots: Set<number>[],
+ *            ready: number[], held: number[]}} State
+ * @typedef {{x: number, y: number}} Point
+ * @typedef {{from: number, to: number, text: string}} Mark
  */
 
 const STEPS = 1000;
 const LIST_MAX = 12;
-const EVENTS_SHOWN = 4;
+const EVENTS_SHOWN = 5;
+const FAULT_LANES = 4;
+const PLAY_SECONDS = 15; // for a run without events
+const STOP_SECONDS = 0.9; // between two events, however close they are
+const STOPS_SECONDS = 90; // for all events together
+const ROLES = ["up", "leader", "candidate", "follower"];
+const CELLS = ["empty", "held", "removed", "discarded"];
+const LEADER = 1;
+const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
 /**
  * @template {Element} T
@@ -50,6 +69,12 @@ function seconds(time) {
   return `${time.toFixed(6).replace(/000$/, "")} s`;
 }
 
+/** @param {string} name @param {number} most */
+function shortened(name, most) {
+  const letters = [...name];
+  return letters.length > most ? `…${letters.slice(2 - most).join("")}` : name;
+}
+
 /** @param {Set<number>} set @param {number} member @param {number} present */
 function toggle(set, member, present) {
   if (present) set.add(member);
@@ -59,79 +84,249 @@ function toggle(set, member, present) {
 /** @param {Film} film @param {number} time */
 function stateAt(film, time) {
   /** @type {State} */
-  const state = { down: new Set(), faults: new Set(), leaders: film.queues.map(() => new Set()), ready: [], held: [] };
+  const state = { time, down: new Set(), faults: [], roles: film.queues.map(() => []), slots: [], ready: [], held: [] };
+  const faults = new Set();
   for (const [at, kind, subject, detail, value] of film.changes) {
     if (at > time) break;
     if (kind === "down") {
       toggle(state.down, subject, value);
-      if (value) state.leaders.forEach((nodes) => nodes.delete(subject));
-    } else if (kind === "leads") {
-      toggle(state.leaders[subject], detail, value);
+      if (value) state.roles.forEach((roles) => { roles[subject] = 0; });
+      if (value) state.slots[subject]?.clear();
+    } else if (kind === "role") {
+      state.roles[subject][detail] = value;
+    } else if (kind === "link") {
+      toggle(state.slots[subject] ??= new Set(), detail, value);
     } else if (kind === "fault") {
-      toggle(state.faults, subject, value);
+      toggle(faults, subject, value);
     } else {
       state.ready[subject] = value;
       state.held[subject] = detail;
     }
   }
-  return state;
+  return { ...state, faults: [...faults].map((index) => film.faults[index]) };
 }
 
-/** The centre of a node; all nodes lie on a circle. @param {number} node @param {number} count */
-function place(node, count) {
-  const radius = count === 1 ? 0 : Math.max(105, 13 * count);
-  const angle = 2 * Math.PI * (node / count - (count === 2 ? 0.5 : 0.25));
-  return { x: radius * Math.cos(angle), y: radius * Math.sin(angle) };
+/** The role in the queue whose logs are shown. @param {Film} film @param {State} state @param {number} node */
+function roleOf(film, state, node) {
+  const queue = film.queues.findIndex(({ name }) => name === film.logs?.queue);
+  return state.down.has(node) ? "down" : ROLES[state.roles[queue]?.[node] ?? 0];
 }
 
-/** @param {Film} film @param {State} state @param {Fault[]} faults @param {number} from @param {number} to */
-function linkView(film, state, faults, from, to) {
-  const [a, b] = [from, to].map((node) => place(node, film.nodes.length));
-  const own = faults.filter(({ actor, peer }) => (actor === from && peer === to) || (actor === to && peer === from));
+// ---- the cluster ----
+
+/** By actor. The nodes lie on a circle, with producers to its left and consumers to its right. @param {Film} film */
+function placesOf(film) {
+  const count = film.nodes.length;
+  const radius = count === 1 ? 0 : Math.max(76, 19 * count);
+  const places = film.nodes.map((_, node) => {
+    const angle = 2 * Math.PI * (node / count - 0.25);
+    return { x: radius * Math.cos(angle), y: radius * Math.sin(angle) };
+  });
+  for (const side of [-1, 1]) {
+    const clients = film.clients.filter(({ consumes }) => consumes === (side > 0));
+    clients.forEach(({ actor }, index) => {
+      places[actor] = { x: side * (Math.max(radius, 50) + 80), y: 46 * (index - (clients.length - 1) / 2) - radius / 2 };
+    });
+  }
+  return places;
+}
+
+/** @param {State} state @param {Point[]} places @param {number} from @param {number} to @param {string} kind */
+function linkView(state, places, from, to, kind) {
+  const [a, b] = [places[from], places[to]];
+  const own = state.faults.filter(({ actor, peer }) => (actor === from && peer === to) || (actor === to && peer === from));
   const cuts = own.filter((fault) => fault.cuts);
   const idle = state.down.has(from) || state.down.has(to);
-  const kind = cuts.length > 0 ? "cut" : own.length > 0 ? "slow" : idle ? "idle" : "";
-  const line = svg("line", { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: kind });
-  if (own.length === 0 || film.nodes.length > 5) return [line];
+  const health = cuts.length > 0 ? "cut" : own.length > 0 ? "slow" : idle ? "idle" : "";
+  const line = svg("line", { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: `${kind} ${health}` });
+  if (own.length === 0 || state.faults.length > 8) return [line];
   const oneWay = cuts.every((fault) => fault.one_way && fault.actor === cuts[0].actor);
-  const sign = cuts.length === 0 ? "degraded" : oneWay ? "cut one way" : "cut";
+  const sign = cuts.length === 0 ? "degraded" : oneWay ? "one way" : "cut";
   return [line, svg("text", { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 + 4, class: "sign" }, sign)];
 }
 
-/** @param {Film} film @param {State} state @param {Fault[]} faults @param {number} node */
-function nodeView(film, state, faults, node) {
-  const { x, y } = place(node, film.nodes.length);
-  const role = state.down.has(node) ? "down" : state.leaders.some((nodes) => nodes.has(node)) ? "leader" : "up";
-  const fault = role === "down" ? undefined : faults.find(({ actor, peer }) => actor === node && peer < 0);
-  const name = [...film.nodes[node]];
-  const view = svg("g", { class: fault ? `${role} hit` : role },
+/** @param {State} state @param {number} actor */
+function faultOf(state, actor) {
+  return state.down.has(actor) ? undefined : state.faults.find((fault) => fault.actor === actor && fault.peer < 0);
+}
+
+/** @param {Film} film @param {State} state @param {Point} place @param {number} node */
+function nodeView(film, state, { x, y }, node) {
+  const role = roleOf(film, state, node);
+  const fault = faultOf(state, node);
+  const view = svg("g", { class: `node ${role}${fault ? " hit" : ""}` },
     svg("title", {}, film.nodes[node]),
-    svg("circle", { cx: x, cy: y, r: 34 }),
-    svg("text", { x, y: y - 2, class: "name" }, name.length > 8 ? `…${name.slice(-6).join("")}` : name.join("")),
+    svg("circle", { cx: x, cy: y, r: 32 }),
+    svg("text", { x, y: y - 2, class: "name" }, shortened(film.nodes[node], 8)),
     svg("text", { x, y: y + 13, class: "role" }, fault?.word ?? role));
   return { view, text: `${film.nodes[node]}: ${role}${fault ? ` (${fault.word})` : ""}` };
 }
 
-/** @param {Film} film @param {State} state @param {Fault[]} faults */
-function clusterView(film, state, faults) {
+/** @param {Film} film @param {State} state @param {Point[]} places @param {Client} client */
+function clientView(film, state, places, { actor, name, consumes }) {
+  const { x, y } = places[actor];
+  const nodes = [...new Set([...state.slots[actor] ?? []].map((slot) => slot >> 1))].sort();
+  const fault = faultOf(state, actor);
+  const word = state.down.has(actor) ? "down" : fault?.word ?? (consumes ? "consumer" : "producer");
+  const text = `${name}: ${nodes.length > 0 ? "connected to " : "not connected"}${
+    nodes.map((node) => film.nodes[node]).join(" and ")}`;
+  const view = svg("g", { class: `client${state.down.has(actor) ? " down" : ""}${fault ? " hit" : ""}` },
+    svg("title", {}, text),
+    svg("rect", { x: x - 37, y: y - 18, width: 74, height: 36, rx: 6 }),
+    svg("text", { x, y: y - 2, class: "name" }, shortened(name, 9)),
+    svg("text", { x, y: y + 12, class: "role" }, word));
+  return { view, text, links: nodes.flatMap((node) => linkView(state, places, actor, node, "connection")) };
+}
+
+/** The frames on their way, and the followed message at each node that has it.
+ * @param {Film} film @param {State} state @param {Point[]} places */
+function tokensView(film, { time }, places) {
+  /** @param {Point} place @param {boolean} followed @param {string} kind @param {string} text */
+  const token = ({ x, y }, followed, kind, text) =>
+    svg("g", { class: `token ${kind}${followed ? " followed" : ""}`, transform: `translate(${x} ${y})` },
+      followed ? svg("path", { d: "M-11-8h22v16h-22zM11-8L0 2L-11-8" }) : svg("circle", { r: 6 }),
+      svg("text", { y: -12 }, text));
+  const flying = (film.flights ?? []).filter(([sent, ended, from, to]) =>
+    sent <= time && time < ended && places[from] && places[to]);
+  const message = film.logs?.messages.find(([name]) => name === film.logs?.followed);
+  const cells = message && time < (film.logs?.until ?? Infinity) ? cellsAt(message, time) : [];
+  return [
+    ...film.nodes.flatMap((_, node) => cells[node] === "held"
+      ? [token({ x: places[node].x + 26, y: places[node].y - 24 }, true, "kept", "")] : []),
+    ...flying.map(([sent, ended, from, to, arrived, followed, text], index) => {
+      const [a, b] = [places[from], places[to]];
+      const margin = 32 / Math.hypot(a.x - b.x, a.y - b.y);
+      const share = margin + (1 - 2 * margin) * (time - sent) / (ended - sent) * (arrived ? 1 : 0.6);
+      const place = { x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share };
+      return token(place, followed && text.includes(film.logs?.followed ?? ""), "flying", index === 0 ? text : "");
+    })];
+}
+
+/** @param {Film} film @param {State} state */
+function clusterView(film, state) {
+  const places = placesOf(film);
   const indices = [...film.nodes.keys()];
-  const nodes = indices.map((node) => nodeView(film, state, faults, node));
-  const links = indices.flatMap((to) => indices.slice(0, to).flatMap((from) => linkView(film, state, faults, from, to)));
-  const places = indices.map((node) => place(node, indices.length));
-  const right = Math.max(105, ...places.map(({ x }) => x)) + 40;
-  const top = Math.min(...places.map(({ y }) => y)) - 40;
-  const bottom = Math.max(...places.map(({ y }) => y)) + 40;
-  const label = nodes.map(({ text }) => text).join(", ");
+  const nodes = indices.map((node) => nodeView(film, state, places[node], node));
+  const clients = film.clients.map((client) => clientView(film, state, places, client));
+  const links = indices.flatMap((to) => indices.slice(0, to).flatMap((from) => linkView(state, places, from, to, "")));
+  const all = Object.values(places);
+  const right = Math.max(150, ...all.map(({ x }) => Math.abs(x))) + 41;
+  const top = Math.min(...all.map(({ y }) => y)) - 38;
+  const bottom = Math.max(...all.map(({ y }) => y)) + 36;
+  const label = [...nodes, ...clients].map(({ text }) => text).join(", ");
   const viewBox = `${-right} ${top} ${2 * right} ${bottom - top}`;
   return svg("svg", { class: "cluster", viewBox, role: "img", "aria-label": label },
-    ...links, ...nodes.map(({ view }) => view));
+    ...links, ...clients.flatMap((client) => client.links), ...[...nodes, ...clients].map(({ view }) => view),
+    ...tokensView(film, state, places));
+}
+
+// ---- the logs ----
+
+/** By row. @param {Message} message @param {number} time */
+function cellsAt([, , steps], time) {
+  /** @type {string[]} */
+  const cells = [];
+  for (const [at, row, cell] of steps) if (at <= time) cells[row] = CELLS[cell];
+  return cells;
+}
+
+/** The newest messages at this time. At the moment of a loss, the last one is a lost message.
+ * @param {Film} film @param {Logs} logs @param {number} time */
+function messagesAt(film, logs, time) {
+  const begun = (/** @type {number} */ at) => logs.messages.filter(([, , steps]) => steps[0]?.[0] <= at);
+  const lost = begun(film.start).filter(([, isLost]) => isLost).length;
+  const width = Math.min(Math.max(18, Math.ceil(1.5 * lost)), 48);
+  const messages = begun(time);
+  const lastLost = time === film.start ? messages.map(([, isLost]) => isLost).lastIndexOf(1) : -1;
+  const end = lastLost >= 0 && lastLost < messages.length - width / 2 ? lastLost + 1 : messages.length;
+  return { width, shown: messages.slice(Math.max(0, end - width), end) };
+}
+
+/** A label above the last series of lost messages. @param {Message[]} messages */
+function braceView(messages) {
+  const lost = messages.map((message) => message[1]);
+  const end = lost.lastIndexOf(1) + 1;
+  const first = lost.slice(0, end).lastIndexOf(0) + 1;
+  return end === 0 ? "" : html("b", { style: `grid-column: ${first + 1} / ${end + 1}` }, "lost");
+}
+
+/** @param {Film} film @param {Logs} logs @param {State} state */
+function logsView(film, logs, state) {
+  const { width, shown } = messagesAt(film, logs, state.time);
+  const recorded = state.time < (logs.until ?? Infinity) && shown.length > 0;
+  const columns = recorded ? shown.map((message) => ({ message, cells: cellsAt(message, state.time) })) : [];
+  const count = film.nodes.length;
+  /** @param {number} row @param {string} name @param {string} role @param {string} kind */
+  function rowView(row, name, role, kind) {
+    const cells = columns.map(({ message: [title, lost], cells: own }) => {
+      const cell = own[row] ?? "empty";
+      const lacks = cell === "empty" && row < count && own[count] && lost;
+      return html("i", { class: `${lacks ? "lacks" : cell}${lost ? " lost" : ""}`, title });
+    });
+    const held = columns.filter((column) => column.cells[row] === "held").length;
+    return html("div", { class: `log ${kind}`, role: "img", "aria-label": `${name} ${role}: ${held} of ${cells.length}` },
+      html("span", {}, html("b", {}, name), ` ${role}`), html("div", {}, ...cells));
+  }
+  const replicas = [...film.nodes.keys()].filter((node) => logs.replicas >> node & 1).map((node) => {
+    const role = roleOf(film, state, node);
+    return rowView(node, film.nodes[node], role, `replica ${role}`);
+  });
+  const stale = logs.more && shown[shown.length - 1] === logs.messages[logs.messages.length - 1];
+  const range = !recorded ? "none is recorded at this time"
+    : `${shown[0][0]} to ${shown[shown.length - 1][0]}${stale ? "; later ones are not recorded" : ""}`;
+  const keys = [["held", "stored"], ["removed", "done"], ["discarded", "discarded"], ["held lost", "lost in the end"],
+    ["lacks", "no copy"]].filter(([kind], index) => index === 0 || columns.some(({ message, cells }) =>
+    index > 2 ? message[1] : cells.includes(kind)));
+  return html("div", { class: "logs", style: `--columns: ${width}` },
+    html("p", {}, html("b", {}, `Messages of ${logs.queue}`), `: ${range}`),
+    html("div", { class: "log brace" }, html("span", {}), html("div", {}, braceView(columns.map(({ message }) => message)))),
+    rowView(count, "confirmed", "", "answer"), ...replicas, rowView(count + 1, "delivered", "", "answer"),
+    html("p", { class: "keys" }, ...keys.map(([kind, text]) => html("span", {}, html("i", { class: kind }), text))));
+}
+
+/** @param {Film} film @param {State} state */
+function sceneView(film, state) {
+  return [film.nodes.length > 0 ? clusterView(film, state) : "", film.logs ? logsView(film, film.logs, state) : ""];
+}
+
+// ---- the facts in words ----
+
+/** @param {Film} film @param {number} actor */
+function actorName(film, actor) {
+  return film.nodes[actor] ?? film.clients.find((client) => client.actor === actor)?.name ?? "a client";
+}
+
+/** Adds the losses, and what happens to the followed message, to the events. @param {Film} film */
+function eventsOf(film) {
+  const name = film.logs?.followed;
+  const steps = film.logs?.messages.find((message) => message[0] === name)?.[2] ?? [];
+  const verbs = ["restarts without", "has", "removed", "discarded"];
+  /** @type {[number, string][]} */
+  const events = [...film.events];
+  for (const [at, row, cell] of steps) {
+    const restores = steps.some((step) => step[0] === at && step[1] === row && step[2] > 0);
+    if (row === film.nodes.length) events.push([at, `${name} is confirmed`]);
+    else if (row < film.nodes.length && (cell > 0 || !restores)) events.push([at, `${film.nodes[row]} ${verbs[cell]} ${name}`]);
+  }
+  for (const [sent, , from, to, , followed, text] of film.flights ?? []) {
+    if (followed) events.push([sent, `${actorName(film, from)} → ${actorName(film, to)}: ${text}`]);
+  }
+  for (const [from, to, count] of film.losses ?? []) {
+    events.push([from, `${lossText(count)}${to > from ? ` until ${seconds(to)}` : from === film.end ? " by the end" : ""}`]);
+  }
+  return events.filter(([at]) => at <= film.end).sort((a, b) => a[0] - b[0]);
+}
+
+/** @param {number} count */
+function lossText(count) {
+  return count === 1 ? "1 confirmed message is lost" : `${count} confirmed messages are lost`;
 }
 
 /** @param {Film} film @param {State} state @param {number} longest */
 function queuesView(film, state, longest) {
   const heads = ["queue", "leader", "waiting", "unacked"].map((text) => html("th", { scope: "col" }, text));
   const rows = film.queues.map((queue, index) => {
-    const leaders = [...state.leaders[index]].map((node) => film.nodes[node]).join(" and ");
+    const leaders = film.nodes.filter((_, node) => state.roles[index][node] === LEADER).join(" and ");
     const ready = state.ready[index] ?? 0;
     return html("tr", {},
       html("td", {}, queue.name),
@@ -149,52 +344,223 @@ function listView(kind, title, texts) {
   return [html("p", {}, title), html("ul", { class: kind }, ...shown.map((text) => html("li", {}, text)))];
 }
 
-/** @param {Film} film @param {number} time @param {number} longest */
-function stageView(film, time, longest) {
-  const state = stateAt(film, time);
-  const faults = [...state.faults].map((index) => film.faults[index]);
-  const events = film.events.filter(([at]) => at <= time).slice(-EVENTS_SHOWN);
-  const facts = html("div", {},
-    film.queues.length > 0 ? queuesView(film, state, longest) : "",
-    ...listView("faults", "Active faults", faults.map(({ text }) => text)),
-    ...listView("events", "Latest events", events.map(([at, text]) => `${seconds(at)}: ${text}`)));
-  return film.nodes.length > 0 ? [clusterView(film, state, faults), facts] : [facts];
+/** @param {Film} film @param {State} state @param {number} longest */
+function factsView(film, state, longest) {
+  const events = film.events.filter(([at]) => at <= state.time).slice(-EVENTS_SHOWN);
+  return [
+    html("div", {}, ...listView("events", "Latest events", events.map(([at, text]) => `${seconds(at)}: ${text}`))),
+    html("div", {}, film.queues.length > 0 ? queuesView(film, state, longest) : "",
+      ...listView("faults", "Active faults", state.faults.map(({ text }) => text)))];
 }
 
-/** @param {Element} box @param {Film} film */
-function sliderAdd(box, film) {
+// ---- the timeline ----
+
+/** The periods of each fault, by its name. @param {Film} film */
+function faultMarks(film) {
+  /** @type {Map<string, Mark[]>} */
+  const lanes = new Map();
+  /** @type {Map<number, Mark>} */
+  const open = new Map();
+  const many = new Set(film.faults.map(({ name }) => name)).size > FAULT_LANES;
+  for (const [at, kind, subject, , value] of film.changes) {
+    if (kind !== "fault" || Boolean(value) === open.has(subject)) continue;
+    const mark = open.get(subject) ?? { from: at, to: film.end, text: film.faults[subject].text };
+    const name = many ? "faults" : `fault ${film.faults[subject].name}`;
+    if (open.delete(subject)) {
+      mark.to = at;
+    } else {
+      open.set(subject, mark);
+      (lanes.get(name) ?? lanes.set(name, []).get(name))?.push(mark);
+    }
+  }
+  return lanes;
+}
+
+/** @param {Film} film @returns {[kind: string, name: string, marks: Mark[]][]} */
+function lanesOf(film) {
+  const outages = (/** @type {string} */ side) => film.outages.filter((outage) => outage[2] === side)
+    .map(([from, to]) => ({ from, to, text: `${side} outage${film.exact ? "" : ", in whole windows"}` }));
+  const elections = film.changes.filter(([at, kind, , , value]) => kind === "role" && value === LEADER && at > 0)
+    .map(([at, , queue, node]) => ({ from: at, to: at, text: `${film.nodes[node]} leads ${film.queues[queue].name}` }));
+  const losses = (film.losses ?? (film.lost ? [[film.end, film.end, film.lost]] : []))
+    .map(([from, to, count]) => ({ from, to, text: `${lossText(count)}${from === film.end ? " by the end" : ""}` }));
+  /** @type {[string, string, Mark[]][]} */
+  const lanes = [["publish", "publish outage", outages("publish")], ["delivery", "delivery outage", outages("delivery")],
+    ["election", "new leader", elections], ["loss", "lost messages", losses]];
+  lanes.unshift(...[...faultMarks(film)].map(([name, marks]) => /** @type {typeof lanes[0]} */ (["fault", name, marks])));
+  return lanes.filter(([, , marks]) => marks.some(({ from }) => from <= film.end));
+}
+
+/** The waiting messages of the shown queues: the highest number in each step of the slider. @param {Film} film */
+function waitingView(film) {
+  const ready = film.queues.map(() => 0);
+  const highest = Array(STEPS + 1).fill(0);
+  let step = 0;
+  let sum = 0;
+  for (const [at, kind, queue, , value] of film.changes) {
+    if (kind !== "length" || at > film.end) continue;
+    while (step < Math.floor(STEPS * at / film.end)) highest[++step] = sum;
+    sum += value - ready[queue];
+    ready[queue] = value;
+    highest[step] = Math.max(highest[step], sum);
+  }
+  const most = Math.max(...highest.fill(sum, step + 1));
+  const d = `M0 0${highest.map((count, x) => `V${-count}H${Math.min(x + 1, STEPS)}`).join("")}V0z`;
+  return most === 0 ? [] : [html("span", {}, "waiting", html("small", {}, `up to ${most}`)),
+    svg("svg", { class: "waiting", viewBox: `0 ${-most} ${STEPS} ${most}`, preserveAspectRatio: "none" },
+      svg("path", { d }))];
+}
+
+/** @param {Film} film @param {ReturnType<typeof lanesOf>} lanes @param {Element} over lies on the lanes */
+function timelineView(film, lanes, over) {
+  const percent = (/** @type {number} */ time) => `${(100 * Math.min(time, film.end) / film.end).toFixed(2)}%`;
+  const rows = lanes.flatMap(([kind, name, marks]) => {
+    const apart = new Map(marks.filter(({ from }) => from <= film.end)
+      .map((mark) => [[mark.from, mark.to].map((at) => Math.round(STEPS * at / film.end)).join(), mark]));
+    const label = `${name}: ${marks.slice(0, LIST_MAX).map(({ from, to, text }) =>
+      `${text} ${from === to ? "at" : "from"} ${seconds(from)}${from === to ? "" : ` to ${seconds(to)}`}`).join("; ")}`;
+    return [html("span", {}, name), html("div", { class: `lane ${kind}`, role: "img", "aria-label": label },
+      ...[...apart.values()].map(({ from, to }) =>
+        html("i", { style: `left: ${percent(from)}; width: ${percent(Math.min(to, film.end) - from)}` })))];
+  });
+  const power = 10 ** Math.floor(Math.log10(film.end / 5));
+  const step = power * ([1, 2, 5].find((factor) => film.end / power / factor <= 6) ?? 10);
+  const ticks = Array.from({ length: Math.floor(0.95 * film.end / step) + 1 }, (_, index) =>
+    html("span", { style: `left: ${percent(index * step)}` }, `${Number((index * step).toPrecision(6))} s`));
+  return html("div", { class: "timeline" }, ...waitingView(film), ...rows, html("span", {}),
+    html("div", { class: "axis", "aria-hidden": "true" }, ...ticks), over);
+}
+
+// ---- playing ----
+
+/** Returns a function that gives the time of the run after some seconds of playing. The way from one stop to the next
+ * takes a least time, and is slowest at its ends. @param {number[]} stops ascending, from 0 to the end */
+function pace(stops) {
+  const end = stops[stops.length - 1];
+  const least = Math.min(STOP_SECONDS, STOPS_SECONDS / stops.length);
+  return (/** @type {number} */ time, /** @type {number} */ played) => {
+    let now = time;
+    let left = played;
+    for (let next = stops.findIndex((at) => at > time); next > 0 && next < stops.length; next++) {
+      const [from, gap] = [stops[next - 1], stops[next] - stops[next - 1]];
+      const lasts = least + PLAY_SECONDS * gap / end;
+      const done = lasts * Math.acos(1 - 2 * (now - from) / gap) / Math.PI + left;
+      if (done < lasts) return from + gap * (1 - Math.cos(Math.PI * done / lasts)) / 2;
+      [now, left] = [stops[next], done - lasts];
+    }
+    return end;
+  };
+}
+
+/** @param {number} speed seconds of the run in a second */
+function speedText(speed) {
+  const factor = Number((speed < 1 ? 1 / speed : speed).toPrecision(1));
+  return factor === 1 || !isFinite(factor) ? "" : `${factor.toLocaleString("en")} × ${speed < 1 ? "slower" : "faster"}`;
+}
+
+/** Returns a function that plays from a time. @param {Element} box @param {Film} film */
+function playerAdd(box, film) {
   const times = film.events.map(([at]) => at);
+  const flights = (film.flights ?? []).flatMap(([sent, ended]) => [sent, ended]).filter((at) => at < film.end);
+  const after = pace([...new Set([0, ...times, ...flights, film.end])].sort((a, b) => a - b));
   const longest = film.changes.reduce((most, change) => Math.max(most, change[4]), 1);
+  const lanes = lanesOf(film);
   const clock = html("output", {});
+  const speed = html("span", { class: "speed" });
   const slider = html("input", { type: "range", min: 0, max: STEPS, "aria-label": "Time in the run" });
-  const previous = html("button", { type: "button" }, "Previous event");
-  const next = html("button", { type: "button" }, "Next event");
-  const stage = html("div", { class: "stage" });
-  const ticks = [...new Set(times.map((at) => `${(100 * at / film.end).toFixed(1)}%`))];
+  const [play, previous, next] = ["Play", "Previous event", "Next event"].map((text) =>
+    html("button", { type: "button" }, text));
+  const [scene, facts, head] = ["scene", "facts", "head"].map((name) => html("div", { class: name }));
   let now = 0;
+  let frame = 0; // 0: paused
 
   /** @param {number} time */
   function show(time) {
-    now = time;
+    const state = stateAt(film, now = time);
     clock.value = `${seconds(time)} of ${film.end} s`;
     slider.valueAsNumber = Math.round(STEPS * time / film.end);
     slider.setAttribute("aria-valuetext", seconds(time));
+    head.style.left = `${100 * time / film.end}%`;
     previous.setAttribute("aria-disabled", String(!times.some((at) => at < time)));
     next.setAttribute("aria-disabled", String(!times.some((at) => at > time)));
-    stage.replaceChildren(...stageView(film, time, longest));
+    scene.replaceChildren(...sceneView(film, state));
+    facts.replaceChildren(...factsView(film, state, longest));
   }
 
-  slider.addEventListener("input", () => show(Number((film.end * slider.valueAsNumber / STEPS).toFixed(9))));
-  previous.addEventListener("click", () => show(times.filter((at) => at < now).pop() ?? now));
-  next.addEventListener("click", () => show(times.find((at) => at > now) ?? now));
-  box.append(html("div", { class: "controls" }, clock, previous, next), slider,
-    svg("svg", { class: "ticks", "aria-hidden": "true" }, ...ticks.map((x) => svg("line", { x1: x, x2: x, y2: "100%" }))),
-    stage);
-  show(film.start);
+  /** @param {number} time */
+  function pause(time) {
+    cancelAnimationFrame(frame);
+    frame = 0;
+    play.textContent = "Play";
+    speed.textContent = "";
+    clock.removeAttribute("aria-live");
+    show(time);
+  }
+
+  /** With reduced motion, it shows only the events, one after the other. @param {number} time */
+  function start(time) {
+    let last = performance.now();
+    const tick = () => {
+      const played = (performance.now() - last) / 1000;
+      frame = requestAnimationFrame(tick);
+      if (played < (calm.matches ? 1.5 * STOP_SECONDS : 0.01)) return;
+      const step = Math.min(played, 0.1); // a hidden page gets no frames
+      const later = calm.matches ? times.find((at) => at > now) ?? film.end : after(now, step);
+      last = performance.now();
+      speed.textContent = calm.matches ? "" : speedText((later - now) / step);
+      (later < film.end ? show : pause)(later);
+    };
+    pause(time < film.end ? time : 0);
+    play.textContent = "Pause";
+    clock.setAttribute("aria-live", "off");
+    frame = requestAnimationFrame(tick);
+  }
+
+  play.addEventListener("click", () => (frame ? pause : start)(now));
+  previous.addEventListener("click", () => pause(times.filter((at) => at < now).pop() ?? now));
+  next.addEventListener("click", () => pause(times.find((at) => at > now) ?? now));
+  slider.addEventListener("input", () => pause(Number((film.end * slider.valueAsNumber / STEPS).toFixed(9))));
+  slider.addEventListener("click", (event) => { // a click beside a mark means the mark
+    const { top, width } = slider.getBoundingClientRect();
+    const rows = [...box.querySelectorAll(".lane")].map((lane) => lane.getBoundingClientRect());
+    const marks = lanes[rows.findIndex((row) => event.clientY >= Math.max(top, row.top) && event.clientY <= row.bottom)];
+    const near = (marks?.[2] ?? []).flatMap(({ from, to }) => [from, to])
+      .filter((at) => at <= film.end && Math.abs(at - now) < 8 * film.end / width);
+    pause(near.sort((a, b) => Math.abs(a - now) - Math.abs(b - now))[0] ?? now);
+  });
+  slider.addEventListener("keydown", (event) => {
+    const button = { " ": play, PageUp: previous, PageDown: next }[event.key];
+    button?.click();
+    if (button) event.preventDefault();
+  });
+  addEventListener("beforeprint", () => pause(now));
+  box.append(scene, html("div", { class: "controls" }, play, previous, next, speed, clock),
+    timelineView(film, lanes, html("div", { class: "over" }, slider, head)), facts);
+  pause(film.start);
+  return (/** @type {number} */ time) => {
+    box.scrollIntoView();
+    play.focus({ preventScroll: true });
+    start(time);
+  };
+}
+
+/** @param {Element} poster @param {Film} film @param {(time: number) => void} playFrom */
+function posterFill(poster, film, playFrom) {
+  const watch = html("button", { type: "button" }, "Watch it happen");
+  const sent = (film.flights ?? []).filter((flight) => flight[5]).map(([at]) => at);
+  watch.addEventListener("click", () => playFrom(Math.min(film.start, ...sent)));
+  poster.append(html("div", { class: "scene" }, ...sceneView(film, stateAt(film, film.start))),
+    html("div", { class: "controls" }, watch,
+      html("span", { class: "note" }, `${film.run}, paused at ${seconds(film.start)}. Each column is one message.`)));
 }
 
 for (const box of document.querySelectorAll(".film")) {
-  sliderAdd(box, JSON.parse(box.querySelector("script")?.text ?? ""));
+  /** @type {Film} */
+  const film = JSON.parse(box.querySelector("script")?.text ?? "");
+  film.events = eventsOf(film);
+  const playFrom = playerAdd(box, film);
+  const poster = document.querySelector(`.poster[data-chapter="${box.closest("article")?.id}"]`);
+  if (poster) posterFill(poster, film, playFrom);
 }
 
 // Paper cannot unfold a section.

@@ -6,7 +6,7 @@ const { pathToFileURL } = require("node:url");
 const axe = require("axe-core");
 const { chromium } = require("playwright-core");
 
-const DESKTOP = { width: 1100, height: 900 };
+const DESKTOP = { width: 1280, height: 800 };
 const PHONE = { width: 360, height: 740 };
 const PAPER = { width: 680, height: 1000 }; // A4 without its margins
 const OFFLINE = [
@@ -43,12 +43,12 @@ function pageTest(name, file, body) {
   });
 }
 
-async function assertReadable(page) {
+async function assertReadable(page, options = {}) {
   await page.evaluate(axe.source);
-  const findings = await page.evaluate(async () => {
-    const { violations } = await window.axe.run({ resultTypes: ["violations"] });
+  const findings = await page.evaluate(async (more) => {
+    const { violations } = await window.axe.run({ resultTypes: ["violations"], ...more });
     return violations.map(({ id, nodes }) => `${id}: ${nodes[0].html.slice(0, 200)}`);
-  });
+  }, options);
   assert.deepEqual(findings, []);
   await page.evaluate(() => Promise.all([...document.images].map((image) => image.decode())));
 }
@@ -77,6 +77,8 @@ for (const file of files(".html")) {
     await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
     assert.equal(await page.locator("details:not([open])").count(), 0);
     await assertReadable(page);
+    await page.emulateMedia({ colorScheme: "dark" });
+    await assertReadable(page, { runOnly: ["color-contrast"] });
     await page.emulateMedia({ media: "print" });
     await assertFits(page, PAPER);
   });
@@ -86,15 +88,18 @@ for (const file of files(".html")) {
 async function clusterAt(page, time) {
   const end = Number((await page.locator("output").innerText()).match(/of ([\d.]+)/)[1]);
   await page.locator(".film input").fill(String(Math.ceil(1000 * time / end - 1e-9)));
-  const [, leader, waiting] = await page.locator(".stage td").allTextContents();
+  const [, leader, waiting] = await page.locator(".facts td").allTextContents();
   return {
     leader,
     waiting: Number(waiting),
-    down: await page.locator(".cluster .down .name").allTextContents(),
-    cut: await page.locator(".cluster .cut").count(),
+    down: await page.locator(".film .node.down .name").allTextContents(),
+    cut: await page.locator(".film .cluster .cut").count(),
     faults: await page.locator(".faults li").allTextContents(),
   };
 }
+
+const clusterText = (page) => page.locator(".film .cluster").getAttribute("aria-label");
+const clockOf = async (page) => parseFloat(await page.locator("output").innerText());
 
 // The length at the end of the window that begins at this time.
 function storedLength(time) {
@@ -102,20 +107,21 @@ function storedLength(time) {
   return Number(rows.find((row) => Number(row[1]) === time)[head.indexOf("queue_length")]);
 }
 
-pageTest("the slider shows leaders, dead nodes, cut links and lengths", "run.html", async (page) => {
+pageTest("the player shows leaders, dead nodes, cut links and lengths", "run.html", async (page) => {
   const stalled = await clusterAt(page, 1.4);
   assert.ok(stalled.waiting > 10);
   assert.deepEqual(stalled, { leader: "n1", waiting: storedLength(1.3), down: [], cut: 0, faults: ["'backlog': stall of c.1"] });
 
   await page.getByText("Next event").click();
   assert.match(await page.locator("output").innerText(), /^1\.500 s/);
-  assert.equal(await page.locator(".cluster").getAttribute("aria-label"), "n1: down, n2: up, n3: up");
+  assert.match(await clusterText(page), /^n1: down, n2: follower, n3: follower,/);
   await page.getByText("Previous event").click();
-  assert.equal(await page.locator(".cluster").getAttribute("aria-label"), "n1: leader, n2: up, n3: up");
+  assert.match(await clusterText(page), /^n1: leader, n2: follower, n3: follower, p.1: connected to n1, c.1: connected to n1$/);
 
   const replaced = await clusterAt(page, 2.4);
   assert.match(replaced.leader, /^n[23]$/);
   assert.deepEqual([replaced.down, replaced.faults], [["n1"], ["'death': kill of n1"]]);
+  assert.match(await clusterText(page), /p.1: connected to n[23], c.1: connected to n[23]$/);
   const cut = await clusterAt(page, 3.2);
   assert.deepEqual([cut.down, cut.cut, cut.faults], [[], 1, ["'wire': link n2 → n3 is cut"]]);
   await assertReadable(page);
@@ -123,12 +129,163 @@ pageTest("the slider shows leaders, dead nodes, cut links and lengths", "run.htm
   assert.deepEqual([healed.cut, healed.faults], [0, ["none"]]);
 });
 
-pageTest("without a repetition, the slider shows only stored values", "stored.html", async (page) => {
-  assert.deepEqual(await clusterAt(page, 1.4),
-    { leader: "unknown", waiting: storedLength(1.3), down: [], cut: 0, faults: ["'backlog': c.1"] });
+const result = JSON.parse(fs.readFileSync("run/result.json", "utf8"));
+const trace = fs.readFileSync("run.jsonl", "utf8").trim().split("\n").map((line) => JSON.parse(line));
+const traced = (kind) => trace.filter(({ event }) => event === kind);
+const named = (kind) => new Set(traced(kind).map(({ message }) => message));
+const lostNames = [...named("answered")].filter((name) => !named("delivered").has(name));
+const killed = traced("killed")[0].time;
+const elected = traced("elected").find(({ time }) => time > killed);
+
+// The messages that a node has at a time, or had when it crashed.
+function tracedLog(node, at) {
+  const log = new Set();
+  for (const { event, message } of trace.filter(({ time, actor }) => time <= at && actor === node)) {
+    if (["appended", "replicated", "recovered"].includes(event)) log.add(message);
+    else if (["removed", "discarded"].includes(event)) log.delete(message);
+    else if (event === "restarted") log.clear();
+  }
+  return log;
+}
+
+const titles = (cells) => cells.evaluateAll((all) => all.map(({ title }) => title));
+
+async function assertLogs(box, time) {
+  const columns = await titles(box.locator(".replica").first().locator("i"));
+  assert.ok(columns.length >= 18);
+  for (const [row, node] of ["n1", "n2", "n3"].entries()) {
+    const log = tracedLog(node, time);
+    assert.deepEqual(await titles(box.locator(".replica").nth(row).locator(".held")), columns.filter((name) => log.has(name)));
+  }
+  for (const [row, kind] of ["confirmed", "delivered"].entries()) {
+    const done = traced(kind).filter((event) => event.time <= time).map(({ message }) => message);
+    assert.deepEqual(await titles(box.locator(".answer").nth(row).locator(".held")), columns.filter((name) => done.includes(name)));
+  }
+}
+
+pageTest("the logs of the replicas are those of the trace", "run.html", async (page) => {
+  for (const time of [0.6, 1.2, 1.48, 1.6, 2.2, 2.6, 3.2, 4]) {
+    await clusterAt(page, time);
+    await assertLogs(page.locator(".film"), await clockOf(page));
+  }
 });
 
-pageTest("the slider of a real run follows its history", "live.html", async (page) => {
+for (const [file, begin] of [["run.html", "The"], ["comparison.html", "With lazy, the"], ["several.html", "With lazy, the"]]) {
+  pageTest(`the first screen of ${file} shows the moment of the loss`, file, async (page) => {
+    const poster = page.locator(".poster").first();
+    assert.equal(lostNames.length, result.messages.lost);
+    assert.equal(await poster.locator(".lead").innerText(), `${begin} leader n1 was killed after it had confirmed ` +
+      `${lostNames.length} messages that no follower had yet; ${elected.actor} took over without them, so they are lost.`);
+    await assertLogs(poster, killed);
+    assert.deepEqual(await titles(poster.locator(".replica.down .held.lost")), lostNames);
+    assert.deepEqual(await titles(poster.locator(".follower .lacks")), [...lostNames, ...lostNames]);
+    for (const [name, viewport] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
+      await page.setViewportSize(viewport);
+      const { y, height } = await poster.locator(".replica").last().boundingBox();
+      assert.ok(y + height < viewport.height);
+      if (SHOTS) await page.screenshot({ path: `${SHOTS}/${file}-first-${name}.png` });
+    }
+  });
+}
+
+pageTest("a run without a loss has logs, and no picture of a loss", "runs.html", async (page) => {
+  assert.equal(await page.locator(".poster, .lost, .lacks, .lane.loss, .token.followed").count(), 0);
+  assert.ok(await page.locator(".replica.leader .held").count() > 10);
+});
+
+// Clicks a button with the clock of the page stopped, and returns what the player shows in each tenth of a second.
+async function watch(page, button, tenths) {
+  const seen = [];
+  await page.clock.install({ time: 0 });
+  await page.clock.pauseAt(3600000);
+  await button.dispatchEvent("click");
+  while (seen.length < tenths) {
+    seen.push(await page.locator(".film").evaluate((film) => ({
+      time: parseFloat(film.querySelector("output").value),
+      head: parseFloat(film.querySelector(".head").style.left),
+      candidate: film.querySelector(".node.candidate .name")?.textContent,
+      flying: film.querySelector(".flying text")?.textContent ?? "",
+      letter: film.querySelector(".flying.followed")?.getAttribute("transform"),
+    })));
+    await page.clock.runFor(100);
+  }
+  return seen;
+}
+
+pageTest("playing shows the lost message on its way, and slows down for the election", "run.html", async (page) => {
+  const seen = await watch(page, page.getByText("Watch it happen"), 200);
+  const [published, appended] = ["published", "appended"].map((kind) => traced(kind).find(({ message }) => message === lostNames[0]));
+  const travelling = seen.filter(({ letter }) => letter);
+  assert.ok(new Set(travelling.map(({ letter }) => letter)).size >= 5);
+  assert.ok(travelling.every(({ time, flying }) =>
+    flying.includes(lostNames[0]) && time >= published.time - 1e-6 && time <= appended.time + 1e-6));
+  assert.ok(elected.time - killed < 0.005);
+  assert.ok(seen.filter(({ candidate }) => candidate === elected.actor).length >= 10);
+  assert.ok(seen.some(({ flying }) => flying === "votes for it"));
+  assert.ok(seen.every(({ time, head }, i) => time >= (seen[i - 1]?.time ?? 0) && Math.abs(head - 25 * time) < 0.01));
+
+  await page.getByRole("button", { name: "Pause" }).dispatchEvent("click");
+  const paused = await clockOf(page);
+  await page.clock.runFor(1000);
+  assert.equal(await clockOf(page), paused);
+  await assertLogs(page.locator(".film"), paused);
+});
+
+pageTest("the keyboard steps and plays, and playing stops at the end", "run.html", async (page) => {
+  const slider = page.locator(".film input");
+  await slider.press("PageDown");
+  assert.ok(Math.abs(await clockOf(page) - traced("leaderless")[0].time) < 1e-6);
+  await slider.press("PageUp");
+  assert.equal(await clockOf(page), killed);
+  await slider.press("End");
+  await slider.press("ArrowLeft");
+  assert.equal(await clockOf(page), 3.996);
+  await page.clock.install({ time: 0 });
+  await page.clock.pauseAt(3600000);
+  await slider.press(" ");
+  assert.equal(await page.locator(".film button").first().innerText(), "Pause");
+  await page.clock.runFor(2000);
+  assert.deepEqual([await clockOf(page), await page.locator(".film button").first().innerText()], [4, "Play"]);
+});
+
+pageTest("with reduced motion, playing shows only events", "run.html", async (page) => {
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  const times = new Set((await watch(page, page.getByText("Play", { exact: true }), 60)).map(({ time }) => time));
+  assert.equal(times.size, 5);
+  for (const time of times) assert.ok(trace.some((event) => Math.abs(event.time - time) < 1e-6));
+});
+
+pageTest("the timeline marks faults, outages, elections and losses, and a click seeks", "run.html", async (page) => {
+  const marks = (kind) => page.locator(`.lane.${kind} i`).evaluateAll((all) =>
+    all.map(({ style }) => [parseFloat(style.left), parseFloat(style.width)].map((share) => Math.round(share * 4))));
+  const hundredths = (start, end) => [Math.round(100 * start), Math.round(100 * (end - start))];
+  assert.deepEqual(await marks("fault"), [[100, 100], [150, 100], [300, 50]]);
+  assert.deepEqual(await marks("election"), [hundredths(elected.time, elected.time)]);
+  assert.ok(result.outage.delivery.periods.length > 0);
+  for (const side of ["publish", "delivery"]) {
+    assert.deepEqual(await marks(side), result.outage[side].periods.map(({ start, end }) => hundredths(start, end)));
+  }
+  assert.equal(await page.locator(".lane.loss").getAttribute("aria-label"),
+    `lost messages: ${lostNames.length} confirmed messages are lost at 1.500 s`);
+  const lane = page.locator(".lane.election");
+  await lane.scrollIntoViewIfNeeded();
+  const { x, y, width } = await lane.boundingBox();
+  await page.mouse.click(x + 0.7 * width, y + 5);
+  assert.ok(Math.abs(await clockOf(page) - 2.8) < 0.01);
+  await page.mouse.click(x + width * elected.time / 4 + 4, y + 5);
+  assert.ok(Math.abs(await clockOf(page) - elected.time) < 1e-6);
+  await assertLogs(page.locator(".film"), elected.time);
+});
+
+pageTest("without a repetition, the player shows only stored values", "stored.html", async (page) => {
+  assert.deepEqual(await clusterAt(page, 1.4),
+    { leader: "unknown", waiting: storedLength(1.3), down: [], cut: 0, faults: ["'backlog': c.1"] });
+  assert.equal(await page.locator(".poster, .logs").count(), 0);
+  assert.equal(await page.locator(".lane.fault").count(), 3);
+  assert.ok((await watch(page, page.getByText("Play", { exact: true }), 20)).pop().time > 1.5);
+});
+
+pageTest("the player of a real run follows its history", "live.html", async (page) => {
   assert.deepEqual((await clusterAt(page, 2)).down, ["n1"]);
   assert.deepEqual((await clusterAt(page, 3)).down, []);
 });
@@ -138,6 +295,7 @@ pageTest("hostile names stay text", "hostile.html", async (page) => {
   assert.ok((await page.title()).startsWith(HOSTILE));
   assert.ok((await page.locator("td").allTextContents()).includes(HOSTILE));
   assert.deepEqual((await clusterAt(page, 2.4)).faults, [`'${HOSTILE}': kill of n1`]);
+  assert.ok((await page.locator(".timeline > span").allTextContents()).includes(`fault ${HOSTILE}`));
 });
 
 for (const file of files(".svg")) {
