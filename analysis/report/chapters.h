@@ -3,7 +3,7 @@
  * The command that makes a result passes the text of its result.json, and `crashq report` passes its directory. So
  * each fact that the terminal shows must be in result.json. Only figures and details may need the other files.
  *
- * Every number comes from the stored files. Only stories and the slider simulate again, and they appear only if the
+ * Every number comes from the stored files. Only stories and the player simulate again, and they appear only if the
  * fingerprint equals the stored one. A chapter never names its directory, so equal results give equal bytes. */
 #ifndef CRASHQ_CHAPTERS_H
 #define CRASHQ_CHAPTERS_H
@@ -16,7 +16,7 @@ struct subject;
 
 /* A result does not store the events of its runs, and analysis never simulates. The command repeats the runs. */
 struct reteller {
-    /* Adds the slider, if it is wished, and the story of the first lost message or broken promise. `of` continues the
+    /* Adds the player, if it is wished, and the story of the first lost message or broken promise. `of` continues the
      * heading of the story, such as " with async". */
     void (*run)(const struct subject *subject, const char *of);
     void (*live)(const struct subject *subject);

@@ -8,7 +8,7 @@ struct page_format {
     const char *name, *ending; /* for --as; of the file after -o */
     bool (*write)(GString *out, const GPtrArray *chapters);
     bool stories;  /* it shows them, so the command must repeat runs */
-    bool pictures; /* it shows figures and the slider */
+    bool pictures; /* it shows figures and the player */
 };
 
 extern const struct page_format page_formats[]; /* ends with a NULL name */

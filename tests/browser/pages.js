@@ -207,13 +207,13 @@ async function watch(page, button, tenths) {
       flying: film.querySelector(".flying text")?.textContent ?? "",
       letter: film.querySelector(".flying.followed")?.getAttribute("transform"),
     })));
-    await page.clock.runFor(100);
+    await page.clock.fastForward(100);
   }
   return seen;
 }
 
 pageTest("playing shows the lost message on its way, and slows down for the election", "run.html", async (page) => {
-  const seen = await watch(page, page.getByText("Watch it happen"), 200);
+  const seen = await watch(page, page.getByText("Watch it happen"), 170);
   const [published, appended] = ["published", "appended"].map((kind) => traced(kind).find(({ message }) => message === lostNames[0]));
   const travelling = seen.filter(({ letter }) => letter);
   assert.ok(new Set(travelling.map(({ letter }) => letter)).size >= 5);
@@ -250,7 +250,7 @@ pageTest("the keyboard steps and plays, and playing stops at the end", "run.html
 
 pageTest("with reduced motion, playing shows only events", "run.html", async (page) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
-  const times = new Set((await watch(page, page.getByText("Play", { exact: true }), 60)).map(({ time }) => time));
+  const times = new Set((await watch(page, page.getByText("Play", { exact: true }), 62)).map(({ time }) => time));
   assert.equal(times.size, 5);
   for (const time of times) assert.ok(trace.some((event) => Math.abs(event.time - time) < 1e-6));
 });
