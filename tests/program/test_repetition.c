@@ -1,8 +1,9 @@
 /* A repetition without one occurrence of a fault changes nothing else about the faults. */
-#include <cmocka.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
+
+#include <cmocka.h>
 
 #include <string.h>
 
