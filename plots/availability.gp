@@ -1,12 +1,12 @@
-# Faults and outages over time. Each variant has three lanes: its faults, and the outages of publishing and delivery in the colour of the
-# fault during which they began.
+# Faults and outages over time. Each variant has three lanes: its faults, and the outages of publishing and delivery. An outage has the
+# colour of its proved cause, or is grey.
 #   row[], cause[], share[], axis, time_max
 #   $bars   lane (from 0) cause begin end
 
 entry_count = cause_count
 array entry[cause_count > 0 ? cause_count : 1]
 do for [i = 1:cause_count] { entry[i] = cause[i] }
-entry_colour(i) = cause_count > 0 && cause[i] eq "none" ? "#7F7F7F" : colour(i)
+entry_colour(i) = cause_count > 0 && cause[i] eq "cause not proved" ? "#555555" : colour(i)
 eval measure_legend
 array lanes[3] = ["faults", "publishing", "delivery"]
 names = wide("publishing")

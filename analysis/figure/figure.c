@@ -1,20 +1,21 @@
 /* The table of all kinds of figures. */
 #include "analysis/figure/figure.h"
 
+#include <math.h>
 #include <string.h>
 
 const struct figure_kind figure_kinds[] = {
-    {"tradeoff", "lost messages and longest outage against confirm latency, one point for each variant",
+    {"tradeoff", "the measures that differ, the worst harm first, against latency; one point for each variant",
      figure_tradeoff, false},
     {"compare", "differences to the first variant, seed by seed, with their intervals", figure_compare, false},
     {"seeds", "distribution of measures over the seeds", figure_seeds, false},
     {"sweep", "measures over the parameters that 'vary' lists", figure_sweep, false},
     {"detector", "detection time against mistakes, while a timeout varies", figure_detector, false},
     {"failover", "time from a fault until detection, election, first confirm and recovery", figure_failover, true},
-    {"availability", "outages over time, in the colour of the fault active at their start", figure_availability, true},
+    {"availability", "faults and outages over time, with the causes that were proved", figure_availability, true},
     {"latency", "confirm latency by percentile, from 10 % to 99.99 %", figure_latency, false},
     {"cdf", "share of confirms within a latency", figure_latency, false},
-    {"timeline", "offered and confirmed rate, confirm latency and waiting messages over time, with shaded faults",
+    {"timeline", "faults, lost and rejected messages, outages, elections, rates and latency of a run over time",
      figure_timeline, true},
     {"live", "predicted beside measured, for a result of 'crashq live'", figure_live, true},
     {NULL, NULL, NULL, false},
@@ -35,12 +36,29 @@ const struct figure_kind *figure_kind_fitting(const struct results *results)
     if (results->variants->len == 1 &&
         field(((const struct result_variant *)results->variants->pdata[0])->result, "live.broker") != NULL)
         return figure_kind_find("live");
-    if (results->variants->len > 1 &&
-        (results_differ(results, "messages.lost") || results_differ(results, "availability.publish.max_outage")))
+    if (tradeoff_has_harm(results))
         return figure_kind_find("tradeoff");
     if (results->comparisons->len == 1 && results->variants->len > 1)
         return figure_kind_find("compare");
     return figure_kind_find(results_seeds(results) > 1 ? "seeds" : "timeline");
+}
+
+bool variants_all_have(const struct results *results, const char *path)
+{
+    for (guint i = 0; i < results->variants->len; i++)
+        if (isnan(result_interval(results->variants->pdata[i], path).centre))
+            return false;
+    return true;
+}
+
+const char *figure_measure(const struct results *results, const char *path)
+{
+    static const char *const older[][2] = {{"outage.publish.longest", "availability.publish.max_outage"},
+                                           {"outage.delivery.longest", "availability.delivery.max_outage"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(older); i++)
+        if (strcmp(path, older[i][0]) == 0 && !variants_all_have(results, "outage.min_length"))
+            return older[i][1];
+    return path;
 }
 
 guint text_index(GPtrArray *texts, const char *text)

@@ -48,6 +48,12 @@ int figure_detector(struct drawing *drawing, const struct results *results);
 int figure_live(struct drawing *drawing, const struct results *results);
 int figure_latency(struct drawing *drawing, const struct results *results);
 
+bool variants_all_have(const struct results *results, const char *path);
+/* The measure to draw for a default path: results of earlier releases have outages only in whole windows. */
+const char *figure_measure(const struct results *results, const char *path);
+/* Whether the variants differ in a harm. */
+bool tradeoff_has_harm(const struct results *results);
+
 /* The position of a text in a list, which gets a copy if it lacks the text. */
 guint text_index(GPtrArray *texts, const char *text);
 

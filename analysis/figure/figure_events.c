@@ -93,13 +93,37 @@ static void lane_bar(struct lanes *lanes, guint lane, const char *kind, const ch
     axis_value(&lanes->axis, end);
 }
 
+#define UNPROVED "cause not proved"
+
+/* The cause that repetitions of the run proved for an outage, such as "kill + stall". Outages of several queues can
+ * form one outage, which then has no single proof. The caller frees the text. */
+static char *outage_cause(struct json_object *result, const char *side, struct json_object *outage)
+{
+    struct json_object *harm, *fault;
+    bool of_this_run = field_is(result, "summary.proof.seed", field_text(result, "seed"));
+    for (guint i = 0; of_this_run && (harm = field_item(result, "summary.proof.harms", i)) != NULL; i++) {
+        if (!field_is(harm, "of", side) || field_number(harm, "start") != field_number(outage, "start") ||
+            field_number(harm, "end") != field_number(outage, "end") || field_is(harm, "finding", "unproved"))
+            continue;
+        g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+        for (guint at = 0; (fault = field_item(harm, "faults", at)) != NULL; at++)
+            text_index(names, field_text(fault, "name"));
+        g_ptr_array_add(names, NULL);
+        return names->len == 1 ? g_strdup("no fault") : g_strjoinv(" + ", (char **)names->pdata);
+    }
+    return g_strdup(UNPROVED);
+}
+
+/* Results of earlier releases have only the windows in which requests failed. */
 static void outages_write(struct lanes *lanes, struct json_object *result)
 {
+    bool exact = field(result, "outage") != NULL;
     for (guint side = 0; side < G_N_ELEMENTS(sides); side++) {
-        struct json_object *of_side = field(field(result, "availability"), sides[side]), *outage;
-        for (guint i = 0; (outage = field_item(of_side, "outages", i)) != NULL; i++)
-            lane_bar(lanes, side + 1, sides[side], field_text(outage, "cause"), field_number(outage, "start"),
-                     field_number(outage, "end"));
+        struct json_object *of_side = field(field(result, exact ? "outage" : "availability"), sides[side]), *outage;
+        for (guint i = 0; (outage = field_item(of_side, exact ? "periods" : "outages", i)) != NULL; i++) {
+            g_autofree char *cause = outage_cause(result, sides[side], outage);
+            lane_bar(lanes, side + 1, sides[side], cause, field_number(outage, "start"), field_number(outage, "end"));
+        }
     }
 }
 
@@ -147,9 +171,7 @@ int figure_availability(struct drawing *drawing, const struct results *results)
     script_number(drawing->script, lanes.axis.most);
     g_string_append(drawing->script, "\naxis = ");
     script_axis(drawing->script, 'x', &lanes.axis);
-    g_string_append(
-        drawing->caption,
-        "Faults, and outages in the colour of the fault during which they began. Right: requests that succeeded "
-        "within the deadline.");
+    g_string_append(drawing->caption, "Faults and outages. An outage has the colour of a fault only if the result "
+                                      "proves this cause. Right: requests that succeeded within the deadline.");
     return status == EXIT_HELD ? rows_check(drawing, names, LANES_MAX) : status;
 }

@@ -1,4 +1,4 @@
-/* Figures of measures over several variants and seeds: trade-offs, paired differences and distributions. */
+/* Figures of measures over several variants and seeds: paired differences and distributions. */
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
@@ -7,7 +7,6 @@
 #include "analysis/result/door.h"
 #include "analysis/text/say.h"
 
-#define STYLES 8 /* colours and marks that a reader can tell apart */
 #define PANELS_MAX 4
 #define ROWS_MAX 50 /* of all panels together: a page */
 
@@ -20,105 +19,6 @@ static int not_measured(const struct drawing *drawing, const char *path)
 {
     figure_refuse(drawing, "the results have no values of %s", path);
     return EXIT_USAGE;
-}
-
-/* ---- tradeoff ---- */
-
-enum { TRADE_PRICE, TRADE_LOSS, TRADE_OUTAGE, TRADES };
-static const char *const trade_paths[] = {"latency.confirm.p50", "messages.lost", "availability.publish.max_outage",
-                                          NULL};
-
-struct trade {
-    struct interval values[TRADES];
-    guint style; /* from 1; 0: grey, because another variant is at least as good in everything */
-};
-
-static bool trade_is_worse(const struct trade *trade, const struct trade *other)
-{
-    bool worse = false;
-    for (size_t i = 0; i < TRADES; i++) {
-        if (!(other->values[i].centre <= trade->values[i].centre))
-            return false;
-        worse = worse || other->values[i].centre < trade->values[i].centre;
-    }
-    return worse;
-}
-
-/* Gives each variant a mark. If there are too many, only those get one that no other variant beats. Returns the number
- * of marks. */
-static guint trades_style(struct trade *trades, guint count)
-{
-    guint styles = 0;
-    for (guint i = 0; i < count; i++) {
-        bool beaten = isnan(trades[i].values[TRADE_PRICE].centre);
-        for (guint other = 0; other < count && count > STYLES; other++)
-            beaten = beaten || trade_is_worse(&trades[i], &trades[other]);
-        trades[i].style = beaten || styles == STYLES ? 0 : ++styles;
-    }
-    return styles;
-}
-
-static void trades_legend(struct drawing *drawing, const struct results *results, const struct trade *trades,
-                          guint styles)
-{
-    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; i < results->variants->len; i++)
-        if (trades[i].style > 0)
-            g_ptr_array_add(names, g_strdup(variant_at(results, i)->label));
-    if (styles < results->variants->len)
-        g_ptr_array_add(names, g_strdup_printf("%u others", results->variants->len - styles));
-    script_strings(drawing->script, "entry", names);
-    g_string_append_printf(drawing->script, "styles = %u\n", styles);
-}
-
-int figure_tradeoff(struct drawing *drawing, const struct results *results)
-{
-    const char *const *paths = drawing->measures != NULL ? (const char *const *)drawing->measures : trade_paths;
-    guint count = results->variants->len;
-    if (g_strv_length((char **)(guintptr)paths) != TRADES) {
-        figure_refuse(drawing, "a figure of the kind tradeoff shows three measures: --measure %s,%s,%s",
-                      trade_paths[0], trade_paths[1], trade_paths[2]);
-        return EXIT_USAGE;
-    }
-    g_autofree struct trade *trades = g_new0(struct trade, count + 1);
-    struct axis axes[TRADES] = {{0}};
-    for (size_t i = 0; i < TRADES; i++) {
-        axes[i].unit = measure_unit_at(paths[i]);
-        axes[i].floating = i == TRADE_PRICE;
-        for (guint variant = 0; variant < count; variant++) {
-            trades[variant].values[i] = result_interval(variant_at(results, variant), paths[i]);
-            axis_interval(&axes[i], &trades[variant].values[i]);
-        }
-        if (!axes[i].values)
-            return not_measured(drawing, paths[i]);
-    }
-    trades_legend(drawing, results, trades, trades_style(trades, count));
-    g_autoptr(GString) head = g_string_new("variant");
-    static const char *const ends[] = {"", ".low", ".high"};
-    for (size_t i = 0; i < TRADES; i++)
-        for (size_t end = 0; end < G_N_ELEMENTS(ends); end++) {
-            g_autofree char *name = g_strconcat(paths[i], ends[end], NULL);
-            csv_append(g_string_append_c(head, ','), name);
-        }
-    table_begin(drawing, "points", head->str);
-    for (guint variant = 0; variant < count; variant++) {
-        table_text(drawing, variant_at(results, variant)->name);
-        table_position(drawing, trades[variant].style);
-        for (size_t i = 0; i < TRADES; i++)
-            table_interval(drawing, &trades[variant].values[i]);
-        table_row_end(drawing);
-    }
-    table_end(drawing);
-    g_string_append(drawing->script, "array axis[3]\narray caption[3]\n");
-    for (guint i = 0; i < TRADES; i++) {
-        g_autofree char *title = measure_title(paths[i], &axes[i]);
-        g_string_append_printf(drawing->script, "caption[%u] = ", i + 1);
-        script_string(drawing->script, title);
-        g_string_append_printf(drawing->script, "axis[%u] = ", i + 1);
-        script_axis(drawing->script, i == TRADE_PRICE ? 'x' : 'y', &axes[i]);
-    }
-    g_string_append(drawing->caption, "Means over the seeds (median for percentiles), with 95 % intervals.");
-    return EXIT_HELD;
 }
 
 /* ---- panels: a measure each, with a row for each variant ---- */
@@ -155,10 +55,10 @@ static guint panels_fitting(const struct drawing *drawing, guint rows, guint wan
 static const char *const compare_paths[] = {"messages.lost",
                                             "messages.missing",
                                             "messages.duplicated",
-                                            "availability.publish.max_outage",
+                                            "outage.publish.longest",
                                             "latency.confirm.p50",
                                             "latency.confirm.p99",
-                                            "availability.delivery.max_outage",
+                                            "outage.delivery.longest",
                                             "latency.completion.p99",
                                             "cost.frames_per_message",
                                             NULL};
@@ -192,16 +92,18 @@ static struct axis differences_axis(struct json_object *comparison, const char *
 }
 
 /* Measures without any difference are omitted, unless --measure names them. */
-static GPtrArray *compare_choose(const struct drawing *drawing, struct json_object *comparison, const GPtrArray *names)
+static GPtrArray *compare_choose(const struct drawing *drawing, const struct results *results, const GPtrArray *names)
 {
+    struct json_object *comparison = results->comparisons->pdata[0];
     GPtrArray *chosen = g_ptr_array_new();
     for (guint i = 0; drawing->measures != NULL && drawing->measures[i] != NULL; i++)
         g_ptr_array_add(chosen, drawing->measures[i]);
     for (guint i = 0; drawing->measures == NULL && compare_paths[i] != NULL && chosen->len < PANELS_MAX; i++) {
-        struct axis axis = differences_axis(comparison, compare_paths[i], names);
+        const char *path = figure_measure(results, compare_paths[i]);
+        struct axis axis = differences_axis(comparison, path, names);
         bool repeats = i == 1 && chosen->len == 1; /* all missing messages are usually lost ones */
         if (axis.values && axis.smallest > 0 && !repeats)
-            g_ptr_array_add(chosen, (char *)(guintptr)compare_paths[i]);
+            g_ptr_array_add(chosen, (char *)(guintptr)path);
     }
     if (chosen->len == 0)
         g_ptr_array_add(chosen, (char *)(guintptr)compare_paths[0]);
@@ -244,7 +146,7 @@ int figure_compare(struct drawing *drawing, const struct results *results)
         figure_refuse(drawing, "there is no other variant to compare with %s", base != NULL ? base : "the first");
         return EXIT_USAGE;
     }
-    g_autoptr(GPtrArray) paths = compare_choose(drawing, comparison, names);
+    g_autoptr(GPtrArray) paths = compare_choose(drawing, results, names);
     guint panels = panels_fitting(drawing, names->len, paths->len);
     if (panels == 0)
         return EXIT_USAGE;
@@ -268,8 +170,8 @@ int figure_compare(struct drawing *drawing, const struct results *results)
 /* ---- seeds ---- */
 
 static const char *const seeds_paths[] = {"messages.lost",          "messages.missing",
-                                          "messages.duplicated",    "availability.publish.max_outage",
-                                          "latency.confirm.p99",    "availability.delivery.max_outage",
+                                          "messages.duplicated",    "outage.publish.longest",
+                                          "latency.confirm.p99",    "outage.delivery.longest",
                                           "latency.completion.p99", NULL};
 
 static struct axis seeds_axis(const struct results *results, const char *path)
@@ -294,10 +196,11 @@ static GPtrArray *seeds_choose(const struct drawing *drawing, const struct resul
     for (guint i = 0; drawing->measures != NULL && drawing->measures[i] != NULL; i++)
         g_ptr_array_add(chosen, drawing->measures[i]);
     for (guint i = 0; drawing->measures == NULL && seeds_paths[i] != NULL && chosen->len < 3; i++) {
-        struct axis axis = seeds_axis(results, seeds_paths[i]);
+        const char *path = figure_measure(results, seeds_paths[i]);
+        struct axis axis = seeds_axis(results, path);
         bool repeats = i == 1 && chosen->len == 1;
         if (axis.values && axis.most > axis.least && !repeats)
-            g_ptr_array_add(chosen, (char *)(guintptr)seeds_paths[i]);
+            g_ptr_array_add(chosen, (char *)(guintptr)path);
     }
     if (chosen->len == 0)
         g_ptr_array_add(chosen, (char *)(guintptr) "latency.confirm.p99");

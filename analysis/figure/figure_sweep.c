@@ -12,10 +12,10 @@
 
 static const char *const sweep_paths[] = {"messages.lost",
                                           "messages.duplicated",
-                                          "availability.publish.max_outage",
+                                          "outage.publish.longest",
                                           "latency.confirm.p99",
                                           "latency.completion.p99",
-                                          "availability.delivery.max_outage",
+                                          "outage.delivery.longest",
                                           "cost.frames_per_message",
                                           NULL};
 
@@ -129,8 +129,9 @@ static GPtrArray *sweep_choose(const struct drawing *drawing, const struct resul
     for (guint i = 0; drawing->measures != NULL && drawing->measures[i] != NULL; i++)
         g_ptr_array_add(chosen, drawing->measures[i]);
     for (guint i = 0; drawing->measures == NULL && sweep_paths[i] != NULL && chosen->len < PANELS_MAX; i++) {
-        if (results_differ(results, sweep_paths[i]))
-            g_ptr_array_add(chosen, (char *)(guintptr)sweep_paths[i]);
+        const char *path = figure_measure(results, sweep_paths[i]);
+        if (results_differ(results, path))
+            g_ptr_array_add(chosen, (char *)(guintptr)path);
     }
     if (chosen->len == 0)
         g_ptr_array_add(chosen, (char *)(guintptr)sweep_paths[0]);

@@ -21,6 +21,7 @@ static void column_free(gpointer data)
     g_free(column->variant);
     g_array_unref(column->rows);
     g_array_unref(column->faults);
+    g_array_unref(column->marks);
     g_free(column);
 }
 
@@ -50,6 +51,7 @@ static struct timeline_column *column_make(const struct timeline_reading *readin
     column->variant = g_strdup(variant);
     column->rows = g_array_new(FALSE, FALSE, sizeof(struct timeline_point));
     column->faults = g_array_new(FALSE, FALSE, sizeof(struct timeline_fault));
+    column->marks = g_array_new(FALSE, FALSE, sizeof(struct lane_mark));
     g_array_set_clear_func(column->faults, fault_clear);
     g_ptr_array_add(reading->columns, column);
     return column;
@@ -66,13 +68,15 @@ static const char *timeline_row(void *context, const struct csv_row *row)
     struct timeline_point point;
     if (!reading_wants(reading, row->texts[TIMELINE_VARIANT]))
         return NULL;
-    memcpy(point.values, &row->numbers[TIMELINE_NUMBERS], sizeof point.values);
-    GArray *rows = column_make(reading, row->texts[TIMELINE_VARIANT])->rows;
+    memcpy(point.values, &row->numbers[TIMELINE_NUMBERS], ROW_DELIVERED * sizeof *point.values);
+    point.values[ROW_DELIVERED] = row_added_number(row, "delivered");
+    struct timeline_column *column = column_make(reading, row->texts[TIMELINE_VARIANT]);
+    GArray *rows = column->rows;
     double time = point.values[ROW_TIME];
     if (rows->len == 0 ? time != 0 : time <= g_array_index(rows, struct timeline_point, rows->len - 1).values[ROW_TIME])
         return "is not in the order of time, which begins at 0 for each variant";
     g_array_append_val(rows, point);
-    return NULL;
+    return marks_read(column, row);
 }
 
 static const char *faults_row(void *context, const struct csv_row *row)
@@ -125,7 +129,7 @@ static double panel_px(const struct figure_size *size, guint columns)
 {
     double em = text_px(size);
     if (size->width_px > 0)
-        return (size->width_px - (6.8 + 1.3) * em - 1.7 * em * (columns - 1)) / columns;
+        return (size->width_px - (7.6 + 1.3) * em - 1.7 * em * (columns - 1)) / columns;
     return (columns == 1 ? 34.3 : columns == 2 ? 22.2 : 16.5) * em;
 }
 
@@ -153,13 +157,15 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
                       columns->len, COLUMNS_MAX);
         return EXIT_USAGE;
     }
-    if (panel_px(&drawing->size, columns->len) < 9 * text_px(&drawing->size)) {
+    if (panel_px(&drawing->size, columns->len) < (9 - 0.8 / columns->len) * text_px(&drawing->size)) {
         figure_refuse(drawing,
                       "%u variants are too many for this --width: use a larger one, or choose variants with --only "
                       "a,b",
                       columns->len);
         return EXIT_USAGE;
     }
+    for (guint i = 0; i < columns->len; i++)
+        marks_complete(columns->pdata[i], results);
     g_autofree char *title = timeline_title(results);
     timeline_script(drawing, columns, title);
     return EXIT_HELD;
@@ -167,17 +173,28 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
 
 /* ---- the script for gnuplot: ranges ---- */
 
-/* Confirms above this multiple of the offered rate are cut off, and the figure shows their highest rate as a number. */
+/* Rates above this multiple of the offered rate are cut off, and the figure shows the highest one as a number. */
 #define BURST_MAX 2
 
 struct ranges {
     double time, time_step, window, offered, rate, latency_min, latency_max, queue;
 };
 
+/* Older results do not record deliveries. Their figures show the processed messages instead. */
+static double row_delivered(const struct timeline_point *row)
+{
+    return row->values[isnan(row->values[ROW_DELIVERED]) ? ROW_CONSUMED : ROW_DELIVERED];
+}
+
+static double row_served(const struct timeline_point *row)
+{
+    return fmax(row->values[ROW_CONFIRMED], row_delivered(row));
+}
+
 static gboolean row_has_events(const struct timeline_point *row)
 {
     const double *values = row->values;
-    return values[ROW_OFFERED] > 0 || values[ROW_CONFIRMED] > 0 || values[ROW_CONSUMED] > 0 || values[ROW_WAITING] > 0;
+    return values[ROW_OFFERED] > 0 || row_served(row) > 0 || values[ROW_CONSUMED] > 0 || values[ROW_WAITING] > 0;
 }
 
 static void ranges_widen(struct ranges *ranges, const struct timeline_point *row)
@@ -185,7 +202,7 @@ static void ranges_widen(struct ranges *ranges, const struct timeline_point *row
     const double *values = row->values;
     if (row_has_events(row))
         ranges->time = fmax(ranges->time, values[ROW_TIME] + ranges->window);
-    ranges->rate = fmax(ranges->rate, fmax(values[ROW_OFFERED], values[ROW_CONFIRMED]));
+    ranges->rate = fmax(ranges->rate, fmax(values[ROW_OFFERED], row_served(row)));
     ranges->offered = fmax(ranges->offered, values[ROW_OFFERED]);
     ranges->queue = fmax(ranges->queue, values[ROW_WAITING]);
     if (values[ROW_P50] > 0) {
@@ -201,12 +218,15 @@ static double tick_step(double length)
     return power * (rest <= 1.25 ? 1 : rest <= 2.5 ? 2 : rest <= 6 ? 5 : 10);
 }
 
-/* The latency axis covers whole powers of ten. The time axis ends with the last activity. */
+/* The latency axis covers whole powers of ten. The time axis ends with the last activity or mark. */
 static struct ranges figure_ranges(const GPtrArray *columns)
 {
     struct ranges ranges = {.window = 1, .rate = 1, .latency_min = INFINITY, .queue = 5};
     for (guint i = 0; i < columns->len; i++) {
-        const GArray *rows = ((const struct timeline_column *)columns->pdata[i])->rows;
+        const struct timeline_column *column = columns->pdata[i];
+        const GArray *rows = column->rows;
+        for (guint mark = 0; mark < column->marks->len; mark++)
+            ranges.time = fmax(ranges.time, g_array_index(column->marks, struct lane_mark, mark).end);
         if (rows->len > 1)
             ranges.window = g_array_index(rows, struct timeline_point, 1).values[ROW_TIME];
         for (guint row = 0; row < rows->len; row++)
@@ -217,6 +237,10 @@ static struct ranges figure_ranges(const GPtrArray *columns)
     ranges.latency_min = pow(10, floor(log10(ranges.latency_min)));
     ranges.latency_max = pow(10, floor(log10(ranges.latency_max)) + 1);
     ranges.time = fmax(ranges.time, ranges.window);
+    for (guint i = 0; i < columns->len; i++) { /* a much later end of the load would leave no room for the rest */
+        double load_end = ((const struct timeline_column *)columns->pdata[i])->load_end;
+        ranges.time = load_end <= 2 * ranges.time ? fmax(ranges.time, 1.03 * load_end) : ranges.time;
+    }
     if (ranges.offered > 0) /* the burst after an outage would flatten everything else */
         ranges.rate = fmin(ranges.rate, BURST_MAX * ranges.offered);
     ranges.time_step = tick_step(ranges.time);
@@ -265,7 +289,7 @@ static char *column_name(const GPtrArray *columns, const struct timeline_column 
 /* Marks the rows with the least and the greatest of each value among `count` rows, so no dip or peak is lost. */
 static void extremes_mark(const struct timeline_point *rows, guint count, bool *kept)
 {
-    static const int values[] = {ROW_CONFIRMED, ROW_P99, ROW_WAITING};
+    static const int values[] = {ROW_CONFIRMED, ROW_P99, ROW_WAITING, ROW_DELIVERED};
     for (size_t i = 0; i < G_N_ELEMENTS(values); i++) {
         guint least = 0, most = 0;
         for (guint row = 1; row < count; row++) {
@@ -307,6 +331,30 @@ static void script_rows(GString *script, const struct timeline_column *column, c
     g_string_append(script, "\n\n");
 }
 
+/* The corners of the area under the rate of deliveries. */
+static void script_deliveries(GString *script, const struct timeline_column *column, const struct ranges *ranges,
+                              bool coarse)
+{
+    g_autofree bool *kept = rows_choose(column->rows, ranges, coarse);
+    double before = 0, end = 0;
+    g_string_append(script, "0 0\n");
+    for (guint row = 0; row <= column->rows->len; row++) {
+        const struct timeline_point *point = &g_array_index(column->rows, struct timeline_point, row);
+        bool last = row == column->rows->len;
+        if (!last && !kept[row])
+            continue;
+        double time = last ? end : point->values[ROW_TIME], rate = last ? 0 : fmin(row_delivered(point), ranges->rate);
+        for (int corner = 0; corner < 2 && (last || rate != before); corner++) {
+            script_number(script, fmin(time, ranges->time));
+            script_number(script, corner == 0 ? before : rate);
+            g_string_append_c(script, '\n');
+        }
+        before = rate;
+        end = time + ranges->window;
+    }
+    g_string_append(script, "\n\n");
+}
+
 /* The highest rate of a column if the axis ends below it. The first row is invisible; gnuplot does not accept an empty
  * data set. */
 static void script_peak(GString *script, const struct timeline_column *column, const struct ranges *ranges)
@@ -314,13 +362,13 @@ static void script_peak(GString *script, const struct timeline_column *column, c
     const struct timeline_point *peak = NULL;
     for (guint row = 0; row < column->rows->len; row++) {
         const struct timeline_point *point = &g_array_index(column->rows, struct timeline_point, row);
-        if (point->values[ROW_CONFIRMED] > (peak != NULL ? peak->values[ROW_CONFIRMED] : ranges->rate))
+        if (row_served(point) > (peak != NULL ? row_served(peak) : ranges->rate))
             peak = point;
     }
     g_string_append(script, "-9 0\n");
     if (peak != NULL) {
         script_number(script, peak->values[ROW_TIME]);
-        script_number(script, peak->values[ROW_CONFIRMED]);
+        script_number(script, row_served(peak));
         g_string_append_c(script, '\n');
     }
     g_string_append(script, "\n\n");
@@ -384,10 +432,11 @@ static struct label *labels_place(const struct timeline_column *column, double t
 }
 
 /* A fault without duration is drawn as a thin line. The first row is invisible; gnuplot does not accept an empty data
- * set. */
-static void script_faults(GString *script, const struct timeline_column *column, double time_max, double panel)
+ * set. Returns the number of lines that the names need. */
+static guint script_faults(GString *script, const struct timeline_column *column, double time_max, double panel)
 {
     g_autofree struct label *labels = labels_place(column, time_max, panel);
+    guint lines = 0;
     g_string_append(script, "\"\" -9 -9 0 0\n");
     for (guint i = 0; i < column->faults->len; i++) {
         const struct timeline_fault *fault = &g_array_index(column->faults, struct timeline_fault, i);
@@ -396,8 +445,11 @@ static void script_faults(GString *script, const struct timeline_column *column,
         script_number(script, fault->begin);
         script_number(script, fmin(time_max, fmax(fault->end, fault->begin + time_max / 300)));
         g_string_append_printf(script, "%u %d\n", labels[i].line, labels[i].leftwards);
+        if (labels[i].placed)
+            lines = MAX(lines, labels[i].to - labels[i].from > time_max ? LABEL_LINES : labels[i].line + 1);
     }
     g_string_append(script, "\n\n");
+    return lines;
 }
 
 /* ---- the whole script ---- */
@@ -405,17 +457,28 @@ static void script_faults(GString *script, const struct timeline_column *column,
 /* The rows of timeline.csv, for the CSV file of the figure. */
 static void table_points(GString *table, const GPtrArray *columns)
 {
-    g_string_append(table, "variant,time,offered,confirmed,consumed,confirm_p50,confirm_p99,queue_length\n");
+    g_string_append(table, "variant,time,offered,confirmed,consumed,confirm_p50,confirm_p99,queue_length");
+    bool marks = false; /* older results keep their columns */
+    for (guint i = 0; i < columns->len; i++)
+        marks = marks || !((const struct timeline_column *)columns->pdata[i])->older;
+    if (marks)
+        marks_table_head(g_string_append(table, ",delivered"));
+    g_string_append_c(table, '\n');
     for (guint i = 0; i < columns->len; i++) {
         const struct timeline_column *column = columns->pdata[i];
+        const struct timeline_point *rows = &g_array_index(column->rows, struct timeline_point, 0);
+        guint next_mark = 0;
         for (guint row = 0; row < column->rows->len; row++) {
             csv_append(table, column->variant);
-            for (guint value = 0; value < ROW_VALUES; value++) {
-                double number = g_array_index(column->rows, struct timeline_point, row).values[value];
+            for (guint value = 0; value < (marks ? ROW_VALUES : ROW_DELIVERED); value++) {
+                double number = rows[row].values[value];
                 char digits[G_ASCII_DTOSTR_BUF_SIZE];
                 g_string_append_printf(table, ",%s",
                                        isnan(number) ? "" : g_ascii_formatd(digits, sizeof digits, "%.9g", number));
             }
+            double end = row + 1 < column->rows->len ? rows[row + 1].values[ROW_TIME] : INFINITY;
+            if (marks)
+                marks_table_row(table, column, end, &next_mark);
             g_string_append_c(table, '\n');
         }
     }
@@ -442,12 +505,19 @@ void timeline_script(struct drawing *drawing, const GPtrArray *columns, const ch
     g_string_append(script, "$rows << END_OF_DATA\n");
     for (guint i = 0; i < count; i++)
         script_rows(script, columns->pdata[i], &ranges, drawing->coarse);
+    g_string_append(script, "END_OF_DATA\n$deliveries << END_OF_DATA\n");
+    for (guint i = 0; i < count; i++)
+        script_deliveries(script, columns->pdata[i], &ranges, drawing->coarse);
     g_string_append(script, "END_OF_DATA\n$peaks << END_OF_DATA\n");
     for (guint i = 0; i < count; i++)
         script_peak(script, columns->pdata[i], &ranges);
     g_string_append(script, "END_OF_DATA\n$faults << END_OF_DATA\n");
-    for (guint i = 0; i < count; i++)
-        script_faults(script, columns->pdata[i], ranges.time, panel / em);
-    g_string_append(script, "END_OF_DATA\n");
+    guint name_lines = 0;
+    for (guint i = 0; i < count; i++) {
+        guint lines = script_faults(script, columns->pdata[i], ranges.time, panel / em);
+        name_lines = MAX(name_lines, lines);
+    }
+    g_string_append_printf(script, "END_OF_DATA\nname_lines = %u\n", name_lines);
+    marks_script(drawing, columns, ranges.time, ranges.time * em / panel);
     table_points(drawing->table, columns);
 }

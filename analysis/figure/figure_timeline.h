@@ -1,10 +1,10 @@
-/* The data of a timeline figure: the rows and faults of each variant. */
+/* The data of a timeline figure: the rows, faults and marks of each variant. */
 #ifndef CRASHQ_FIGURE_TIMELINE_H
 #define CRASHQ_FIGURE_TIMELINE_H
 
 #include "analysis/figure/figure.h"
 
-enum { ROW_TIME, ROW_OFFERED, ROW_CONFIRMED, ROW_CONSUMED, ROW_P50, ROW_P99, ROW_WAITING, ROW_VALUES };
+enum { ROW_TIME, ROW_OFFERED, ROW_CONFIRMED, ROW_CONSUMED, ROW_P50, ROW_P99, ROW_WAITING, ROW_DELIVERED, ROW_VALUES };
 
 struct timeline_point {
     double values[ROW_VALUES]; /* NAN: not measured */
@@ -15,11 +15,38 @@ struct timeline_fault {
     double begin, end;
 };
 
+/* The lines of marks above the curves, the worst harm first. */
+enum mark_lane { LANE_LOST, LANE_UNPROCESSED, LANE_REJECTED, LANE_PUBLISH, LANE_DELIVERY, LANE_ELECTION, LANE_COUNT };
+
+struct lane_mark { /* an outage, or the events of one window at the time of the first */
+    enum mark_lane lane;
+    double begin, end, count;
+};
+
 struct timeline_column {
     char *directory, *variant;
     GArray *rows;   /* struct timeline_point */
     GArray *faults; /* struct timeline_fault */
+    GArray *marks;  /* struct lane_mark; those of a lane are in the order of time */
+    guint recorded; /* bit per lane that the result records */
+    bool older;     /* timeline.csv has no marks; `marks` has the outages and failovers of result.json, if any */
+    double lost;    /* according to result.json; NAN: it describes another seed */
+    double load_end;
 };
+
+/* The number in a column of timeline.csv that older results lack. NAN: there is none. */
+double row_added_number(const struct csv_row *row, const char *name);
+/* Adds the marks of a row of timeline.csv. Returns NULL, or why the row is wrong. */
+const char *marks_read(struct timeline_column *column, const struct csv_row *row);
+/* Adds what result.json records about the run of the column, after its rows were read. */
+void marks_complete(struct timeline_column *column, const struct results *results);
+/* Writes the lanes for plots/timeline.gp, and explains them in the caption. `em_s` is the time that is as wide as the
+ * text is high. */
+void marks_script(struct drawing *drawing, const GPtrArray *columns, double time_max, double em_s);
+/* The columns of the marks in the CSV file of the figure: their names, and the values of the marks from the index
+ * *next until the time `to`. *next advances past them. */
+void marks_table_head(GString *table);
+void marks_table_row(GString *table, const struct timeline_column *column, double to, guint *next);
 
 /* Writes the variables and data for plots/timeline.gp. `columns` has struct timeline_column. */
 void timeline_script(struct drawing *drawing, const GPtrArray *columns, const char *title);

@@ -134,6 +134,8 @@ static void watch_primary(struct recorder *recorder, int64_t now_ns, const struc
     if (first)
         return;
     recorder->elections_held += newer;
+    if (newer)
+        timeline_mark(recorder->timeline, now_ns, MARK_ELECTION);
 }
 
 /* Whether all replicas are in sync. In a quorum queue, they always count as in sync, so they must follow the primary.

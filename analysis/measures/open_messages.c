@@ -61,6 +61,8 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     counts->unprocessed += unprocessed;
     counts->discarded += unprocessed && removed;
     counts->unroutable += !routed;
+    if (lost || unprocessed)
+        timeline_mark(open->recorder->timeline, entry->intended_ns, lost ? MARK_LOST : MARK_UNPROCESSED);
     if (routed && open->blames && !ledger_travels(entry))
         open->lost_from[open->queue] += lost || (acknowledged && unprocessed && !removed && !open->auto_ack);
     const struct {

@@ -211,6 +211,7 @@ static void recorder_answered(struct recorder *recorder, struct producer_record 
         entry->flags |= LEDGER_REJECTED;
         traffic->counts.rejected++;
         outages_failed(recorder, producer, entry, now_ns);
+        timeline_mark(recorder->timeline, now_ns, MARK_REJECTED);
         traffic_witness(traffic, WITNESS_REJECTED, now_ns, &seen->message);
         if (recorder_counts(recorder, entry->intended_ns))
             availability_failure(traffic->publish, entry->intended_ns);
@@ -271,6 +272,7 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
     traffic->counts.delivered++;
     if (outages_wait_ends(recorder, traffic, entry, SIDE_DELIVERY, now_ns) && !letter)
         outages_overtaken(recorder, producer, seen->message.sequence, now_ns);
+    timeline_delivered(recorder->timeline, now_ns);
     continuity_answer(&traffic->continuity[1], now_ns);
     traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
     bool ordered = !letter || seen->message.route == producer->queue; /* there is no order between queues */

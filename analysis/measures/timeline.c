@@ -2,6 +2,7 @@
 
 #include <gsl/gsl_statistics_long.h>
 
+#include "analysis/measures/measures.h"
 #include "analysis/text/csv.h"
 #include "analysis/text/digits.h"
 #include "models/base/units.h"
@@ -90,6 +91,22 @@ void timeline_consumed(struct timeline *timeline, int64_t now_ns)
     timeline->open.consumed++;
 }
 
+void timeline_delivered(struct timeline *timeline, int64_t now_ns)
+{
+    timeline_advance(timeline, now_ns);
+    timeline->open.delivered++;
+}
+
+void timeline_mark(struct timeline *timeline, int64_t time_ns, enum timeline_mark mark)
+{
+    timeline_advance(timeline, time_ns);
+    guint index = (guint)(MAX(time_ns, 0) / timeline->row_ns);
+    struct timeline_row *row =
+        index < timeline->rows->len ? &g_array_index(timeline->rows, struct timeline_row, index) : &timeline->open;
+    row->first_mark_ns[mark] = row->marks[mark] == 0 ? time_ns : MIN(row->first_mark_ns[mark], time_ns);
+    row->marks[mark]++;
+}
+
 void timeline_waiting(struct timeline *timeline, int64_t now_ns, uint64_t messages)
 {
     timeline_advance(timeline, now_ns);
@@ -138,7 +155,10 @@ void timeline_target(struct timeline *timeline, uint32_t fault, struct fault_tar
 void timeline_end(struct timeline *timeline, int64_t now_ns, GArray **ret_rows, GArray **ret_spans)
 {
     timeline_advance(timeline, now_ns);
-    if (now_ns > timeline->ends_ns - timeline->row_ns)
+    bool marked = false;
+    for (guint mark = 0; mark < TIMELINE_MARKS; mark++)
+        marked = marked || timeline->open.marks[mark] > 0;
+    if (marked || now_ns > timeline->ends_ns - timeline->row_ns)
         timeline_close(timeline);
     for (guint i = 0; i < timeline->spans->len; i++) {
         struct fault_span *span = &g_array_index(timeline->spans, struct fault_span, i);
@@ -155,12 +175,13 @@ static void csv_number(GString *text, double number)
     digits_append(g_string_append_c(text, ','), number);
 }
 
-static void csv_latency(GString *text, int64_t latency_ns)
+/* Empty for a negative time. */
+static void csv_seconds(GString *text, int64_t time_ns)
 {
-    if (latency_ns < 0)
+    if (time_ns < 0)
         g_string_append_c(text, ',');
     else
-        csv_number(text, (double)latency_ns / (double)NS_PER_S);
+        csv_number(text, (double)time_ns / (double)NS_PER_S);
 }
 
 /* The names of the active faults, separated by spaces. Names can contain spaces: faults.csv has one in a row. */
@@ -172,12 +193,28 @@ static void csv_faults(GString *text, const struct scenario *scenario, uint64_t 
             g_string_append_printf(names, "%s%s", names->len > 0 ? " " : "", scenario->faults[fault].name);
     g_string_append_c(text, ',');
     csv_append(text, names->str);
-    g_string_append_c(text, '\n');
 }
 
-void timeline_csv(GString *text, const char *variant, const struct scenario *scenario, const GArray *rows)
+/* Those that begin in this period, such as "10..10.25 10.5..12". */
+static void csv_outages(GString *text, const GArray *outages, int64_t from_ns, int64_t to_ns)
 {
-    double row_s = (double)timeline_row_ns(scenario) / (double)NS_PER_S;
+    const char *separator = "";
+    g_string_append_c(text, ',');
+    for (guint i = 0; i < outages->len; i++) {
+        const struct outage *outage = &g_array_index(outages, struct outage, i);
+        if (outage->start_ns < from_ns || outage->start_ns >= to_ns)
+            continue;
+        digits_append(g_string_append(text, separator), (double)outage->start_ns / (double)NS_PER_S);
+        digits_append(g_string_append(text, ".."), (double)outage->end_ns / (double)NS_PER_S);
+        separator = " ";
+    }
+}
+
+void timeline_csv(GString *text, const char *variant, const struct scenario *scenario, const GArray *rows,
+                  const GArray *const outages[2])
+{
+    int64_t row_ns = timeline_row_ns(scenario);
+    double row_s = (double)row_ns / (double)NS_PER_S;
     for (guint i = 0; i < rows->len; i++) {
         const struct timeline_row *row = &g_array_index(rows, struct timeline_row, i);
         csv_append(text, variant);
@@ -185,10 +222,18 @@ void timeline_csv(GString *text, const char *variant, const struct scenario *sce
         csv_number(text, row->offered / row_s);
         csv_number(text, row->confirmed / row_s);
         csv_number(text, row->consumed / row_s);
-        csv_latency(text, row->confirm_p50_ns);
-        csv_latency(text, row->confirm_p99_ns);
+        csv_seconds(text, row->confirm_p50_ns);
+        csv_seconds(text, row->confirm_p99_ns);
         csv_number(text, (double)row->waiting);
         csv_faults(text, scenario, row->faults);
+        csv_number(text, row->delivered / row_s);
+        for (guint mark = 0; mark < TIMELINE_MARKS; mark++) {
+            csv_number(text, row->marks[mark]);
+            csv_seconds(text, row->marks[mark] > 0 ? row->first_mark_ns[mark] : -1);
+        }
+        for (guint side = 0; side < 2; side++)
+            csv_outages(text, outages[side], i * row_ns, i + 1 < rows->len ? (i + 1) * row_ns : INT64_MAX);
+        g_string_append_c(text, '\n');
     }
 }
 

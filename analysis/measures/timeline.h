@@ -1,5 +1,6 @@
-/* The course of a run in windows: rates, latency of the messages confirmed in the window, queue length at its end, and
- * active faults. An event belongs to the window in which it happened. Latencies are stored only for the open window. */
+/* The course of a run in windows: rates, latency of the messages confirmed in the window, queue length at its end,
+ * active faults, and marks. An event belongs to the window in which it happened. Latencies are stored only for the open
+ * window. */
 #ifndef CRASHQ_TIMELINE_H
 #define CRASHQ_TIMELINE_H
 
@@ -7,8 +8,13 @@
 
 #include "sim/scenario/scenario.h"
 
+/* A lost or unprocessed message has the time at which it was due to be published. */
+enum timeline_mark { MARK_LOST, MARK_UNPROCESSED, MARK_REJECTED, MARK_ELECTION, TIMELINE_MARKS };
+
 struct timeline_row {
-    uint32_t offered, confirmed, consumed;
+    uint32_t offered, confirmed, consumed, delivered;
+    uint32_t marks[TIMELINE_MARKS];
+    int64_t first_mark_ns[TIMELINE_MARKS];  /* valid if there is a mark */
     uint64_t waiting;                       /* in all queues, at the end of the window */
     uint64_t faults;                        /* bit per fault, for the first 64 of the scenario */
     int64_t confirm_p50_ns, confirm_p99_ns; /* -1: nothing was confirmed */
@@ -33,6 +39,9 @@ void timeline_free(struct timeline *timeline);
 void timeline_offered(struct timeline *timeline, int64_t now_ns);
 void timeline_confirmed(struct timeline *timeline, int64_t now_ns, int64_t latency_ns);
 void timeline_consumed(struct timeline *timeline, int64_t now_ns);
+void timeline_delivered(struct timeline *timeline, int64_t now_ns);
+/* The time may lie in a window that is closed, because a loss is known only at the end of the run. */
+void timeline_mark(struct timeline *timeline, int64_t time_ns, enum timeline_mark mark);
 void timeline_waiting(struct timeline *timeline, int64_t now_ns, uint64_t messages);
 void timeline_fault(struct timeline *timeline, int64_t now_ns, uint32_t fault, bool begins);
 /* Adds a target to the latest span of a fault, unless the span has it. */
@@ -45,9 +54,14 @@ void timeline_end(struct timeline *timeline, int64_t now_ns, GArray **ret_rows, 
 int64_t timeline_row_ns(const struct scenario *scenario);
 
 /* The first lines and the rows of timeline.csv and faults.csv. */
-#define TIMELINE_CSV_HEAD "variant,time,offered,confirmed,consumed,confirm_p50,confirm_p99,queue_length,faults\n"
+#define TIMELINE_CSV_HEAD                                                                                              \
+    "variant,time,offered,confirmed,consumed,confirm_p50,confirm_p99,queue_length,faults,delivered,"                   \
+    "lost,lost_at,unprocessed,unprocessed_at,rejected,rejected_at,elections,elections_at,"                            \
+    "publish_outages,delivery_outages\n"
 #define FAULTS_CSV_HEAD "variant,fault,begin,end,targets\n"
-void timeline_csv(GString *text, const char *variant, const struct scenario *scenario, const GArray *rows);
+/* `outages` has each struct outage of publishing, and of delivery. An outage is in the row in which it begins. */
+void timeline_csv(GString *text, const char *variant, const struct scenario *scenario, const GArray *rows,
+                  const GArray *const outages[2]);
 void faults_csv(GString *text, const char *variant, const struct scenario *scenario, const GArray *spans);
 /* Appends the nodes and clients that a fault hit, such as "n2, n3", "n1 <-> n2", or "n1 | n2, n3" for a partition. */
 void fault_targets_text(GString *text, const struct scenario *scenario, const struct fault_span *span,

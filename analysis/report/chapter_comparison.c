@@ -1,4 +1,5 @@
 /* The chapter of `crashq compare`. */
+#include "analysis/figure/door.h"
 #include "analysis/report/bounds.h"
 #include "analysis/report/conclusion.h"
 #include "analysis/report/parts.h"
@@ -97,9 +98,8 @@ static void shares_add(const struct subject *subject)
 static void figures_add(const struct subject *subject)
 {
     chapter_add(subject->chapter, BLOCK_SECTION, "Figures");
-    if (results_differ(subject->results, "messages.lost") ||
-        results_differ(subject->results, outage_path(subject->result, false)))
-        figure_add(subject, (struct figure_wish){.kind = "tradeoff", .lead = "Losses and outages against latency."});
+    if (tradeoff_has_harm(subject->results))
+        figure_add(subject, (struct figure_wish){.kind = "tradeoff", .lead = "The harms that differ, worst first."});
     figure_add(subject, (struct figure_wish){.kind = "latency", .lead = "Confirm latency by percentile."});
     figure_add(subject, (struct figure_wish){.kind = "compare", .lead = "Each variant against the first."});
     seeds_figure_add(subject);

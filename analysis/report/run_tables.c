@@ -115,8 +115,7 @@ void outage_tables_add(const struct subject *subject)
     struct json_object *result = subject->result;
     bool several = summary_runs(result) > 1, of_one = field_is(result, "summary.lists_of_one_run", "true");
     chapter_add(subject->chapter, BLOCK_SECTION, "Outages")->detail = true;
-    g_autofree char *lead = g_strdup_printf(
-        "Rates, confirm latency and waiting messages in seed %s. Faults are shaded.", field_text(result, "seed"));
+    g_autofree char *lead = g_strdup_printf("The run with seed %s over time.", field_text(result, "seed"));
     figure_add(subject, (struct figure_wish){.kind = "timeline", .wide = true, .lead = lead});
     struct page_table *table = chapter_table(subject->chapter,
                                              of_one    ? "Outages of the stored run."

@@ -76,7 +76,9 @@ void result_runs_csv(FILE *to, const void *experiments)
 
 void result_timeline_csv(GString *text, const struct experiment *experiment, const struct run_result *result)
 {
-    timeline_csv(text, experiment_variant(experiment), experiment->scenario, result->measures->timeline);
+    const GArray *outages[] = {measures_outages(result->measures, OUTAGES_OF_ALL, false),
+                               measures_outages(result->measures, OUTAGES_OF_ALL, true)};
+    timeline_csv(text, experiment_variant(experiment), experiment->scenario, result->measures->timeline, outages);
 }
 
 void result_faults_csv(GString *text, const struct experiment *experiment, const struct run_result *result)

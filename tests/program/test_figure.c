@@ -18,6 +18,7 @@ static GPtrArray *columns_with(struct timeline_column *column, const struct time
     column->rows = g_array_new(FALSE, FALSE, sizeof row);
     g_array_append_val(column->rows, row);
     column->faults = g_array_new(FALSE, FALSE, sizeof *faults);
+    column->marks = g_array_new(FALSE, FALSE, sizeof(struct lane_mark));
     if (count > 0)
         g_array_append_vals(column->faults, faults, count);
     GPtrArray *columns = g_ptr_array_new();
@@ -28,7 +29,8 @@ static GPtrArray *columns_with(struct timeline_column *column, const struct time
 /* The lines of the script that contain the faults. */
 static char *faults_told(const GPtrArray *columns)
 {
-    struct drawing drawing = {.script = g_string_new(NULL), .table = g_string_new(NULL)};
+    g_autoptr(GString) caption = g_string_new(NULL);
+    struct drawing drawing = {.script = g_string_new(NULL), .table = g_string_new(NULL), .caption = caption};
     timeline_script(&drawing, columns, "title");
     const char *begin = strstr(drawing.script->str, "$faults << END_OF_DATA\n\"\" -9 -9 0 0\n");
     assert_non_null(begin);
@@ -49,6 +51,7 @@ static void told(const struct timeline_fault *faults, guint count, const char *e
     g_ptr_array_unref(columns);
     g_array_unref(column.rows);
     g_array_unref(column.faults);
+    g_array_unref(column.marks);
 }
 
 static void a_name_without_room_to_its_right_ends_at_its_fault(void **state)
@@ -83,7 +86,8 @@ static void a_burst_after_an_outage_does_not_flatten_the_rates(void **state)
     GPtrArray *columns = columns_with(&column, NULL, 0);
     struct timeline_point burst = {{[ROW_TIME] = 12, [ROW_OFFERED] = 200, [ROW_CONFIRMED] = 50000}};
     g_array_append_val(column.rows, burst);
-    struct drawing drawing = {.script = g_string_new(NULL), .table = g_string_new(NULL)};
+    g_autoptr(GString) caption = g_string_new(NULL);
+    struct drawing drawing = {.script = g_string_new(NULL), .table = g_string_new(NULL), .caption = caption};
     timeline_script(&drawing, columns, "title");
     assert_non_null(strstr(drawing.script->str, "\nrate_max = 400 \n"));
     assert_non_null(strstr(drawing.script->str, "$peaks << END_OF_DATA\n-9 0\n12 50000 \n"));
@@ -92,6 +96,7 @@ static void a_burst_after_an_outage_does_not_flatten_the_rates(void **state)
     g_ptr_array_unref(columns);
     g_array_unref(column.rows);
     g_array_unref(column.faults);
+    g_array_unref(column.marks);
 }
 
 /* The commands for an axis with these values. */

@@ -1,0 +1,266 @@
+/* The figure of a trade-off: a panel for each measure in which the variants differ, above a price such as the confirm
+ * latency, with one point for each variant. */
+#include <math.h>
+
+#include "analysis/figure/figure.h"
+#include "analysis/result/door.h"
+#include "analysis/text/numbers.h"
+
+#define STYLES 8 /* colours and marks that a reader can tell apart */
+#define PANELS_MAX 4
+
+/* No measure has this name: the messages that were delivered, but neither processed nor removed. */
+#define UNFINISHED "unfinished messages"
+
+/* The worst first, as in the conclusions of reports. */
+static const char *const harms[] = {"messages.lost",
+                                    "messages.unprocessed",
+                                    "messages.dead_letters_lost",
+                                    "messages.expired",
+                                    UNFINISHED,
+                                    "messages.kept",
+                                    "messages.stuck",
+                                    "messages.rejected",
+                                    "messages.unanswered",
+                                    "messages.duplicated",
+                                    "outage.publish.longest",
+                                    "outage.delivery.longest"};
+
+static const char *const prices[] = {"latency.confirm.p50",    "latency.confirm.p99",     "latency.delivery.p99",
+                                     "latency.completion.p99", "cost.frames_per_message", "cost.fsyncs"};
+
+static const struct result_variant *variant_at(const struct results *results, guint index)
+{
+    return results->variants->pdata[index];
+}
+
+static struct interval trade_interval(const struct result_variant *variant, const char *path)
+{
+    const GArray *delivered = g_hash_table_lookup(variant->measures, "messages.delivered");
+    if (!g_str_equal(path, UNFINISHED) || delivered == NULL)
+        return result_interval(variant, path);
+    static const char *const ended[] = {"messages.consumed", "messages.unprocessed"};
+    g_autoptr(GArray) rest = g_array_new(FALSE, FALSE, sizeof(struct run_value));
+    g_array_append_vals(rest, delivered->data, delivered->len);
+    for (size_t i = 0; i < G_N_ELEMENTS(ended); i++) {
+        const GArray *part = g_hash_table_lookup(variant->measures, ended[i]);
+        for (guint run = 0; part != NULL && run < MIN(part->len, rest->len); run++) {
+            double *value = &g_array_index(rest, struct run_value, run).value;
+            *value = fmax(0, *value - g_array_index(part, struct run_value, run).value);
+        }
+    }
+    g_autoptr(GHashTable) measures = g_hash_table_new(g_str_hash, g_str_equal);
+    g_hash_table_insert(measures, (char *)(guintptr) "messages.delivered", rest);
+    return result_interval(&(struct result_variant){.measures = measures}, "messages.delivered");
+}
+
+static enum measure_unit trade_unit(const char *path)
+{
+    return g_str_equal(path, UNFINISHED) ? MEASURE_COUNT : measure_unit_at(path);
+}
+
+/* The range of the means or medians of the variants. */
+static struct axis centres_axis(const struct results *results, const char *path)
+{
+    struct axis axis = {.unit = trade_unit(path)};
+    for (guint i = 0; i < results->variants->len; i++)
+        axis_value(&axis, trade_interval(variant_at(results, i), path).centre);
+    return axis;
+}
+
+/* ---- the choice of measures ---- */
+
+struct choice {
+    const char *paths[1 + PANELS_MAX]; /* the price, NULL if there is none, and the measure of each panel */
+    guint panels;
+};
+
+/* The paths of the harms that differ. The caller frees the array. */
+static GPtrArray *harms_differing(const struct results *results)
+{
+    GPtrArray *paths = g_ptr_array_new();
+    for (size_t i = 0; i < G_N_ELEMENTS(harms); i++) {
+        const char *path = figure_measure(results, harms[i]);
+        struct axis axis = centres_axis(results, path);
+        if (axis.most > axis.least)
+            g_ptr_array_add(paths, (char *)(guintptr)path);
+    }
+    return paths;
+}
+
+bool tradeoff_has_harm(const struct results *results)
+{
+    g_autoptr(GPtrArray) paths = harms_differing(results);
+    return paths->len > 0;
+}
+
+/* Whether the durations of a measure differ so little that a panel would show the spread of the seeds. */
+static bool differs_slightly(const struct results *results, const char *path)
+{
+    struct axis axis = centres_axis(results, path);
+    return axis.unit == MEASURE_SECONDS && axis.least > 0.95 * axis.most;
+}
+
+/* Gives the panels to the first measures, and names the others in the caption. */
+static void panels_assign(struct choice *choice, const struct results *results, const GPtrArray *paths,
+                          GString *caption)
+{
+    guint clear = 0, omitted = 0;
+    for (guint i = 0; i < paths->len; i++)
+        clear += !differs_slightly(results, paths->pdata[i]);
+    for (guint i = 0; i < paths->len; i++) {
+        bool slight = clear > 0 && differs_slightly(results, paths->pdata[i]);
+        g_autofree char *name = measure_name(paths->pdata[i]);
+        if (choice->panels < PANELS_MAX && !slight)
+            choice->paths[++choice->panels] = paths->pdata[i];
+        else
+            g_string_append_printf(caption, "%s%s%s", omitted++ == 0 ? " The variants also differ in: " : "; ", name,
+                                   slight ? " (by less than 5 %)" : "");
+    }
+    g_string_append(caption, omitted > 0 ? "." : "");
+}
+
+/* A variant without the price would have no point, so all variants must have it. */
+static struct choice choice_make(const struct results *results, GString *caption)
+{
+    struct choice choice = {0};
+    g_autoptr(GPtrArray) paths = harms_differing(results);
+    bool harmful = paths->len > 0;
+    for (size_t i = 0; i < G_N_ELEMENTS(prices); i++) {
+        if (!results_differ(results, prices[i]))
+            continue;
+        if (choice.paths[0] == NULL && variants_all_have(results, prices[i]))
+            choice.paths[0] = prices[i];
+        else if (!harmful && paths->len < 2)
+            g_ptr_array_add(paths, (char *)(guintptr)prices[i]);
+    }
+    if (paths->len == 0 && choice.paths[0] != NULL)
+        g_ptr_array_add(paths, (char *)(guintptr)g_steal_pointer(&choice.paths[0]));
+    if (!harmful && paths->len > 0)
+        g_string_append(caption, " The variants do not differ in harm.");
+    panels_assign(&choice, results, paths, caption);
+    return choice;
+}
+
+/* ---- points ---- */
+
+struct trade {
+    struct interval values[1 + PANELS_MAX]; /* as the paths of the choice */
+    guint style;                            /* from 1; 0: grey, because another variant is as good in everything */
+};
+
+static bool trade_is_worse(const struct trade *trade, const struct trade *other, const struct choice *choice)
+{
+    bool worse = false;
+    for (guint i = choice->paths[0] == NULL; i <= choice->panels; i++) {
+        if (!(other->values[i].centre <= trade->values[i].centre))
+            return false;
+        worse = worse || other->values[i].centre < trade->values[i].centre;
+    }
+    return worse;
+}
+
+/* Gives each variant a mark. If there are too many, only those get one that no other variant beats. Returns the number
+ * of marks. */
+static guint trades_style(struct trade *trades, guint count, const struct choice *choice)
+{
+    guint styles = 0;
+    for (guint i = 0; i < count; i++) {
+        bool beaten = isnan(trades[i].values[0].centre);
+        for (guint other = 0; other < count && count > STYLES; other++)
+            beaten = beaten || trade_is_worse(&trades[i], &trades[other], choice);
+        trades[i].style = beaten || styles == STYLES ? 0 : ++styles;
+    }
+    return styles;
+}
+
+static void trades_legend(struct drawing *drawing, const struct results *results, const struct trade *trades,
+                          guint styles)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < results->variants->len; i++)
+        if (trades[i].style > 0)
+            g_ptr_array_add(names, g_strdup(variant_at(results, i)->label));
+    if (styles < results->variants->len)
+        g_ptr_array_add(names, g_strdup_printf("%u others", results->variants->len - styles));
+    script_strings(drawing->script, "entry", names);
+    g_string_append_printf(drawing->script, "styles = %u\n", styles);
+}
+
+static void trades_table(struct drawing *drawing, const struct results *results, const struct trade *trades,
+                         const struct choice *choice)
+{
+    g_autoptr(GString) head = g_string_new("variant");
+    static const char *const ends[] = {"", ".low", ".high"};
+    guint first = choice->paths[0] == NULL;
+    for (guint i = first; i <= choice->panels; i++)
+        for (size_t end = 0; end < G_N_ELEMENTS(ends); end++) {
+            g_autofree char *name = g_strconcat(choice->paths[i], ends[end], NULL);
+            csv_append(g_string_append_c(head, ','), name);
+        }
+    table_begin(drawing, "points", head->str);
+    for (guint variant = 0; variant < results->variants->len; variant++) {
+        table_text(drawing, variant_at(results, variant)->name);
+        table_position(drawing, trades[variant].style);
+        for (size_t end = 0; first > 0 && end < G_N_ELEMENTS(ends); end++)
+            table_position(drawing, variant + 1);
+        for (guint i = first; i <= choice->panels; i++)
+            table_interval(drawing, &trades[variant].values[i]);
+        table_row_end(drawing);
+    }
+    table_end(drawing);
+}
+
+/* Without a price, the points are side by side in the order of the variants, above `instead`. */
+static void trades_axes(GString *script, const struct choice *choice, const struct axis *axes, guint variants,
+                        const char *instead)
+{
+    g_string_append_printf(script, "panels = %u\narray axis[panels + 1]\narray caption[panels + 1]\n", choice->panels);
+    for (guint i = 0; i <= choice->panels; i++) {
+        g_autofree char *title = choice->paths[i] != NULL ? measure_title(choice->paths[i], &axes[i]) : NULL;
+        g_string_append_printf(script, "caption[%u] = ", i + 1);
+        script_string(script, title != NULL ? title : instead);
+        g_string_append_printf(script, "axis[%u] = ", i + 1);
+        if (title != NULL)
+            script_axis(script, i == 0 ? 'x' : 'y', &axes[i]);
+        else
+            g_string_append_printf(script, "'to_x(v) = v; unset xtics; set xrange [0.5:%u.5]'\n", variants);
+    }
+}
+
+int figure_tradeoff(struct drawing *drawing, const struct results *results)
+{
+    guint count = results->variants->len, given = drawing->measures != NULL ? g_strv_length(drawing->measures) : 0;
+    if (drawing->measures != NULL && (given < 2 || given > 1 + PANELS_MAX)) {
+        figure_refuse(drawing,
+                      "a figure of the kind tradeoff shows 2 to %d measures, the first on the horizontal axis: "
+                      "--measure confirm.p50,lost,duplicated",
+                      1 + PANELS_MAX);
+        return EXIT_USAGE;
+    }
+    g_string_append(drawing->caption, "Means over the seeds (median for percentiles), with 95 % intervals.");
+    struct choice choice = given == 0 ? choice_make(results, drawing->caption) : (struct choice){.panels = given - 1};
+    for (guint i = 0; i < given; i++)
+        choice.paths[i] = drawing->measures[i];
+    g_autofree struct trade *trades = g_new0(struct trade, count + 1);
+    struct axis axes[1 + PANELS_MAX] = {{0}};
+    for (guint i = choice.paths[0] == NULL; i <= choice.panels; i++) {
+        axes[i] = (struct axis){.unit = trade_unit(choice.paths[i]), .floating = i == 0};
+        axes[i].ticks = i > 0 && choice.panels > 2 ? 3 : 0;
+        for (guint variant = 0; variant < count; variant++) {
+            trades[variant].values[i] = trade_interval(variant_at(results, variant), choice.paths[i]);
+            axis_interval(&axes[i], &trades[variant].values[i]);
+        }
+        if (!axes[i].values) {
+            figure_refuse(drawing, "the results have no values of %s", choice.paths[i]);
+            return EXIT_USAGE;
+        }
+    }
+    if (choice.panels == 0)
+        g_string_assign(drawing->caption, count > 1 ? "The variants do not differ in harm, latency or cost."
+                                                    : "There is no other variant to compare with.");
+    trades_legend(drawing, results, trades, trades_style(trades, count, &choice));
+    trades_table(drawing, results, trades, &choice);
+    trades_axes(drawing->script, &choice, axes, count, choice.panels > 0 ? "variant" : drawing->caption->str);
+    return EXIT_HELD;
+}
