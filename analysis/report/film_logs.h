@@ -30,7 +30,8 @@ bool film_logs_are_complete(const struct film_logs *logs);
 
 /* The moment in seconds since which the queue cannot deliver the followed message; NAN: it is not known. */
 double film_logs_moment(const struct film_logs *logs);
-/* What happened at that moment. `lost` is the number for the whole run; `of` is "" or such as " with async". The caller frees the sentence. */
+/* What happened at that moment. `lost` is the number for the whole run;
+ * `of` is "" or such as " with async". The caller frees the sentence. */
 char *film_logs_sentence(const struct film_logs *logs, double lost, const char *of);
 /* Lost messages without a known moment are counted at `end`. */
 void film_logs_write(const struct film_logs *logs, struct json *json, double lost, double end);

@@ -125,7 +125,8 @@ function placesOf(film) {
   for (const side of [-1, 1]) {
     const clients = film.clients.filter(({ consumes }) => consumes === (side > 0));
     clients.forEach(({ actor }, index) => {
-      places[actor] = { x: side * (Math.max(radius, 50) + 80), y: 46 * (index - (clients.length - 1) / 2) - radius / 2 };
+      places[actor] = { x: side * (Math.max(radius, 50) + 80),
+        y: 46 * (index - (clients.length - 1) / 2) - radius / 2 };
     });
   }
   return places;
@@ -134,7 +135,8 @@ function placesOf(film) {
 /** @param {State} state @param {Point[]} places @param {number} from @param {number} to @param {string} kind */
 function linkView(state, places, from, to, kind) {
   const [a, b] = [places[from], places[to]];
-  const own = state.faults.filter(({ actor, peer }) => (actor === from && peer === to) || (actor === to && peer === from));
+  const own = state.faults.filter(({ actor, peer }) =>
+    (actor === from && peer === to) || (actor === to && peer === from));
   const cuts = own.filter((fault) => fault.cuts);
   const idle = state.down.has(from) || state.down.has(to);
   const health = cuts.length > 0 ? "cut" : own.length > 0 ? "slow" : idle ? "idle" : "";
@@ -264,7 +266,8 @@ function logsView(film, logs, state) {
       return html("i", { class: `${lacks ? "lacks" : cell}${lost ? " lost" : ""}`, title });
     });
     const held = columns.filter((column) => column.cells[row] === "held").length;
-    return html("div", { class: `log ${kind}`, role: "img", "aria-label": `${name} ${role}: ${held} of ${cells.length}` },
+    return html("div",
+      { class: `log ${kind}`, role: "img", "aria-label": `${name} ${role}: ${held} of ${cells.length}` },
       html("span", {}, html("b", {}, name), ` ${role}`), html("div", {}, ...cells));
   }
   const replicas = [...film.nodes.keys()].filter((node) => logs.replicas >> node & 1).map((node) => {
@@ -279,7 +282,8 @@ function logsView(film, logs, state) {
     index > 2 ? message[1] : cells.includes(kind)));
   return html("div", { class: "logs", style: `--columns: ${width}` },
     html("p", {}, html("b", {}, `Messages of ${logs.queue}`), `: ${range}`),
-    html("div", { class: "log brace" }, html("span", {}), html("div", {}, braceView(columns.map(({ message }) => message)))),
+    html("div", { class: "log brace" }, html("span", {}),
+      html("div", {}, braceView(columns.map(({ message }) => message)))),
     rowView(count, "confirmed", "", "answer"), ...replicas, rowView(count + 1, "delivered", "", "answer"),
     html("p", { class: "keys" }, ...keys.map(([kind, text]) => html("span", {}, html("i", { class: kind }), text))));
 }
@@ -306,13 +310,15 @@ function eventsOf(film) {
   for (const [at, row, cell] of steps) {
     const restores = steps.some((step) => step[0] === at && step[1] === row && step[2] > 0);
     if (row === film.nodes.length) events.push([at, `${name} is confirmed`]);
-    else if (row < film.nodes.length && (cell > 0 || !restores)) events.push([at, `${film.nodes[row]} ${verbs[cell]} ${name}`]);
+    else if (row < film.nodes.length && (cell > 0 || !restores))
+      events.push([at, `${film.nodes[row]} ${verbs[cell]} ${name}`]);
   }
   for (const [sent, , from, to, , followed, text] of film.flights ?? []) {
     if (followed) events.push([sent, `${actorName(film, from)} → ${actorName(film, to)}: ${text}`]);
   }
   for (const [from, to, count] of film.losses ?? []) {
-    events.push([from, `${lossText(count)}${to > from ? ` until ${seconds(to)}` : from === film.end ? " by the end" : ""}`]);
+    events.push([from,
+      `${lossText(count)}${to > from ? ` until ${seconds(to)}` : from === film.end ? " by the end" : ""}`]);
   }
   return events.filter(([at]) => at <= film.end).sort((a, b) => a[0] - b[0]);
 }
@@ -385,9 +391,11 @@ function lanesOf(film) {
   const losses = (film.losses ?? (film.lost ? [[film.end, film.end, film.lost]] : []))
     .map(([from, to, count]) => ({ from, to, text: `${lossText(count)}${from === film.end ? " by the end" : ""}` }));
   /** @type {[string, string, Mark[]][]} */
-  const lanes = [["publish", "publish outage", outages("publish")], ["delivery", "delivery outage", outages("delivery")],
+  const lanes = [["publish", "publish outage", outages("publish")],
+    ["delivery", "delivery outage", outages("delivery")],
     ["election", "new leader", elections], ["loss", "lost messages", losses]];
-  lanes.unshift(...[...faultMarks(film)].map(([name, marks]) => /** @type {typeof lanes[0]} */ (["fault", name, marks])));
+  lanes.unshift(...[...faultMarks(film)]
+    .map(([name, marks]) => /** @type {typeof lanes[0]} */ (["fault", name, marks])));
   return lanes.filter(([, , marks]) => marks.some(({ from }) => from <= film.end));
 }
 
@@ -523,7 +531,8 @@ function playerAdd(box, film) {
   slider.addEventListener("click", (event) => { // a click beside a mark means the mark
     const { top, width } = slider.getBoundingClientRect();
     const rows = [...box.querySelectorAll(".lane")].map((lane) => lane.getBoundingClientRect());
-    const marks = lanes[rows.findIndex((row) => event.clientY >= Math.max(top, row.top) && event.clientY <= row.bottom)];
+    const marks = lanes[rows.findIndex((row) =>
+      event.clientY >= Math.max(top, row.top) && event.clientY <= row.bottom)];
     const near = (marks?.[2] ?? []).flatMap(({ from, to }) => [from, to])
       .filter((at) => at <= film.end && Math.abs(at - now) < 8 * film.end / width);
     pause(near.sort((a, b) => Math.abs(a - now) - Math.abs(b - now))[0] ?? now);
