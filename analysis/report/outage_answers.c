@@ -31,6 +31,10 @@ static void longest_append(GString *text, struct json_object *result, const char
         g_string_append_printf(text, " had an outage of %s", length);
     else
         g_string_append_printf(text, " had %.0f outages, the longest of %s", count, length);
+    if (longest == NULL) {
+        g_string_append_c(text, '.');
+        return;
+    }
     if (has_several_queues(result) || field_is(longest, "queue", "no queue"))
         g_string_append_printf(text, " (%s)", field_text(longest, "queue"));
     g_string_append_printf(text, " from %.6g s on%s.", field_number(longest, "start"), ending_words(result, longest));
