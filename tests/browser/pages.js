@@ -234,7 +234,7 @@ pageTest("playing shows the lost message on its way, and slows down for the elec
 pageTest("the keyboard steps and plays, and playing stops at the end", "run.html", async (page) => {
   const slider = page.locator(".film input");
   await slider.press("PageDown");
-  assert.ok(Math.abs(await clockOf(page) - traced("leaderless")[0].time) < 1e-6);
+  assert.ok(Math.abs(await clockOf(page) - traced("leaderless").find(({ time }) => time > killed).time) < 1e-6);
   await slider.press("PageUp");
   assert.equal(await clockOf(page), killed);
   await slider.press("End");
