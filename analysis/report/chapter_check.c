@@ -119,6 +119,7 @@ static void counterexample_add(const struct subject *subject, struct json_object
         trace_is_bug(trace) ? g_strdup("the check fails") : g_strconcat(field_text(trace, "property"), " breaks", NULL);
     g_autofree char *caption = g_strdup_printf("%s after %u action%s:", breaks, count, plural_ending(count));
     chapter_add(chapter, BLOCK_SECTION, "How %s", breaks);
+    mismatch_add(chapter, story);
     struct page_table *table =
         chapter_table(chapter, caption, story != NULL ? "n:step|k:action|t:events" : "n:step|t:action");
     if (story == NULL) {
@@ -131,6 +132,8 @@ static void counterexample_add(const struct subject *subject, struct json_object
         if (!isnan(field_number(subject->result, "bounds.from")))
             start_add(table, subject->result, story);
         story_fill(table, trace, story);
+        if (subject->wishes.figures && subject->wishes.retell != NULL)
+            subject->wishes.retell->diagram(subject, trace, table);
     }
     row_mark(table, count > 0);
     if (field_number(trace, "replay_differs_at") > 0)

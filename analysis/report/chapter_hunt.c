@@ -45,6 +45,13 @@ static void answers_add(const struct subject *subject, double failed, double und
                 field_text(subject->result, "seed"));
     if (causes->len > 0)
         chapter_add(chapter, BLOCK_ANSWER, "The cause%s: %s.", plural_ending(causes->len), list);
+    struct json_object *group;
+    for (guint i = 0; (group = field_item(subject->result, "causes", i)) != NULL && i < REDUCED_MAX; i++) {
+        g_autofree char *mismatch = mismatch_words(group);
+        if (*mismatch != '\0')
+            chapter_add(chapter, BLOCK_ANSWER, "Seed %s: %s. %s", field_text(group, "first"),
+                        field_text(group, "cause"), mismatch);
+    }
     if (undecided > 0)
         chapter_add(chapter, BLOCK_ANSWER, "%.0f seed%s gave no verdict.", undecided, plural_ending(undecided));
     g_autofree char *bound = bound_sentence(subject->result, "a failure");
@@ -99,8 +106,10 @@ void chapter_of_hunt(struct subject *subject)
     for (guint i = 0; (group = field_item(subject->result, "causes", i)) != NULL; i++) {
         const char *cause = field_text(group, "cause");
         bool fails = hunt_cause_is_failure(cause);
-        g_autofree char *message = g_strdup_printf("in %s of the seeds, first in seed %s", field_text(group, "seeds"),
-                                                   field_text(group, "first"));
+        g_autofree char *mismatch = mismatch_words(group);
+        g_autofree char *message =
+            g_strdup_printf("in %s of the seeds, first in seed %s%s%s", field_text(group, "seeds"),
+                            field_text(group, "first"), *mismatch != '\0' ? ". " : "", mismatch);
         *(fails ? &failed : &undecided) += fmax(1, field_number(group, "seeds"));
         cell_add(table, field_text(group, "seeds"));
         cell_add(table, field_text(group, "first"));

@@ -71,6 +71,7 @@ static void actions_add(const struct subject *subject)
                   g_strconcat(field(action, "breaks") != NULL ? "breaks " : "", field_text(action, "breaks"), NULL));
         row_mark(table, field(action, "breaks") != NULL);
     }
+    mismatch_add(subject->chapter, subject->result);
 }
 
 static void run_add(const struct subject *subject)
@@ -85,6 +86,11 @@ static void run_add(const struct subject *subject)
         cell_take(table, g_strdup_printf(EVENT_MOMENT, field_number(item, "time")));
         cell_add(table, field_text(item, "subject"));
     }
+    for (guint i = 0; (item = field_item(result, "breaches", i)) != NULL; i++)
+        if (field_is(item, "property", field_text(result, "replayed.property")))
+            mismatch_add(subject->chapter, item);
+    if (subject->wishes.retell != NULL)
+        subject->wishes.retell->run(subject, "");
     if (field(result, "ended_early") != NULL)
         chapter_add(subject->chapter, BLOCK_TEXT, "The run stopped at " EVENT_MOMENT ": %s.",
                     field_number(result, "ended_early.time"), field_text(result, "ended_early.reason"));

@@ -22,6 +22,8 @@ struct reteller {
     void (*live)(const struct subject *subject);
     /* The JSON of the `story` of a trace of a check. NULL: the repetition differs. The caller frees it. */
     char *(*actions)(const struct subject *subject, struct json_object *trace);
+    /* Gives the table of a trace of a check its diagram, if the repetition is the same. */
+    void (*diagram)(const struct subject *subject, struct json_object *trace, struct page_table *table);
 };
 
 struct page_wishes {

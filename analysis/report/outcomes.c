@@ -40,14 +40,32 @@ const char *property_meaning(const char *name)
     return "";
 }
 
+char *mismatch_words(struct json_object *broken)
+{
+    if (field(broken, "expected") == NULL)
+        return g_strdup("");
+    return g_strdup_printf("Expected: %s. Seen: %s.", field_text(broken, "expected"), field_text(broken, "seen"));
+}
+
+void mismatch_add(struct chapter *chapter, struct json_object *broken)
+{
+    if (field(broken, "expected") == NULL)
+        return;
+    chapter_add(chapter, BLOCK_TEXT, "Expected: %s.", field_text(broken, "expected"));
+    chapter_add(chapter, BLOCK_TEXT, "Seen: %s.", field_text(broken, "seen"));
+}
+
 char *run_failures(struct json_object *run)
 {
     GString *text = g_string_new(NULL);
     struct json_object *item;
-    for (guint i = 0; (item = field_item(run, "broken", i)) != NULL; i++)
+    for (guint i = 0; (item = field_item(run, "broken", i)) != NULL; i++) {
+        g_autofree char *mismatch = mismatch_words(i == 0 ? item : NULL); /* the others may be its consequences */
         if (field_is(item, "violation", "true"))
-            g_string_append_printf(text, "The promised property %s broke in seed %s. ", field_text(item, "property"),
-                                   field_text(item, "seed"));
+            g_string_append_printf(text, "The promised property %s broke in seed %s. %s%s",
+                                   field_text(item, "property"), field_text(item, "seed"), mismatch,
+                                   *mismatch != '\0' ? " " : "");
+    }
     for (guint i = 0; (item = field_item(run, "expectations", i)) != NULL; i++) {
         g_autofree char *got = expectation_got(item);
         if (expectation_outcome(item) == CASE_FAILED)
@@ -135,6 +153,13 @@ void findings_add(const struct subject *subject)
                               "k:outcome|k:property|t:first breach|d:definition"),
                 subject->result, false);
     chapter_last(subject->chapter)->detail = true;
+    struct json_object *broken;
+    for (guint i = 0; (broken = field_item(subject->result, "broken", i)) != NULL; i++) {
+        g_autofree char *mismatch = mismatch_words(broken);
+        if (!field_is(broken, "violation", "true") && *mismatch != '\0')
+            chapter_add(subject->chapter, BLOCK_NOTE, "The first breach of %s. %s", field_text(broken, "property"),
+                        mismatch);
+    }
 }
 
 void expectations_add(const struct subject *subject)
@@ -155,6 +180,17 @@ void expectations_add(const struct subject *subject)
         cell_add(table, got);
         row_mark(table, outcome != CASE_PASSED);
     }
+}
+
+/* Of the first breach; "" if it is unknown. The caller frees it. */
+static char *property_mismatch(struct json_object *result, const char *name)
+{
+    bool of_run = field(result, "broken") != NULL;
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(result, of_run ? "broken" : "traces", i)) != NULL; i++)
+        if (field_is(item, "property", name) && field_is(item, "violation", "true"))
+            return mismatch_words(of_run ? item : field(item, "story"));
+    return g_strdup("");
 }
 
 /* A run lists it in `broken`, and a check in `traces`. A check of format 1 has only its verdict. */
@@ -187,7 +223,9 @@ void properties_add(const struct subject *subject)
         bool violated = property_is_violated(result, property), tested = field_number(tests, "") > 0;
         if (!field_is(property, "promised", "true") && !violated)
             continue;
-        g_autofree char *message = g_strconcat(violated ? "violated: " : "untested: ", property_meaning(name), NULL);
+        g_autofree char *mismatch = property_mismatch(result, name);
+        g_autofree char *message = g_strconcat(violated ? "violated: " : "untested: ", property_meaning(name),
+                                               *mismatch != '\0' ? ". " : "", mismatch, NULL);
         enum case_outcome outcome = violated ? CASE_FAILED : tested ? CASE_PASSED : CASE_SKIPPED;
         chapter_case(subject->chapter, outcome, message, "property %s", name);
         if (outcome == CASE_SKIPPED)

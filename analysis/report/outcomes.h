@@ -6,6 +6,10 @@
 
 /* The broken promises and failed expectations of a run or a variant in sentences; "" if there are none. The caller
  * frees the text. */
+/* "Expected: ... Seen: ..." of a broken property; "" if an earlier release has not stored them. The caller frees it. */
+char *mismatch_words(struct json_object *broken);
+/* Adds the two sentences as blocks. */
+void mismatch_add(struct chapter *chapter, struct json_object *broken);
 char *run_failures(struct json_object *run);
 /* The same as a table, with the time and the message of each failure. */
 void failure_table_add(const struct subject *subject);

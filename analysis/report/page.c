@@ -9,6 +9,10 @@ static void block_free(void *data)
         g_ptr_array_unref(block->table.cells);
         g_string_free(block->table.aligns, TRUE);
         g_array_unref(block->table.marked);
+        if (block->table.diagram != NULL) {
+            g_string_free(block->table.diagram, TRUE);
+            g_string_free(block->table.narrow_diagram, TRUE);
+        }
     } else if (block->kind == BLOCK_FIGURE) {
         g_string_free(block->figure.narrow, TRUE);
         if (block->figure.wide != NULL)

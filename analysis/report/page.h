@@ -33,6 +33,8 @@ struct page_table {
     guint64 omitted;  /* cells after TABLE_ROWS_MAX rows */
     bool folds;       /* a name and a number in each row: the terminal puts several rows on a line */
     bool flush;       /* the terminal does not indent it */
+    /* SVG of the same events, for wide and narrow screens. HTML shows it, and folds the table. NULL or empty: none */
+    GString *diagram, *narrow_diagram;
 };
 
 struct page_block {

@@ -112,6 +112,22 @@ static void figure_write(struct html *html, const struct page_block *block)
     element(out, "", block->text, "</figcaption></figure>\n");
 }
 
+static void diagram_write(struct html *html, const struct page_block *block)
+{
+    GString *out = html->out;
+    g_string_append(out, "<figure class=\"diagram\"><picture>");
+    image_write(out, "<source media=\"screen and (max-width: 40em)\" srcset", block->table.narrow_diagram);
+    image_write(out, "><img src", block->table.diagram);
+    g_string_append_printf(out,
+                           " alt=\"Sequence diagram of the events that the next table lists\"></picture>\n"
+                           "<figcaption><b>Figure %u.</b> ",
+                           ++html->figures);
+    element(out, "", block->text, "</figcaption></figure>\n");
+    g_string_append(out, "<details class=\"events\"><summary>The events as a table</summary>\n");
+    table_write(html, block);
+    g_string_append(out, "</details>\n");
+}
+
 static void film_write(GString *out, const char *json)
 {
     g_autofree char *valid = g_utf8_make_valid(json, -1);
@@ -144,6 +160,8 @@ static void block_write(struct html *html, const struct page_block *block)
         sentence(html->out, block->kind == BLOCK_NOTE ? "<p class=\"note\">" : "<p>", block, "</p>\n");
     else if (block->kind == BLOCK_CODE)
         element(html->out, "<pre><code>", block->text, "</code></pre>\n");
+    else if (block->kind == BLOCK_TABLE && block->table.diagram != NULL && block->table.diagram->len > 0)
+        diagram_write(html, block);
     else if (block->kind == BLOCK_TABLE)
         table_write(html, block);
     else if (block->kind == BLOCK_FIGURE)

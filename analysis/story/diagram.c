@@ -296,7 +296,7 @@ static void draw_transfer(struct diagram *diagram, const struct transfer *transf
                            y1, x2, y2);
     if (!arrived)
         draw_cross(diagram, "cross", x2, y2, 4);
-    if (diagram->crowded)
+    if (diagram->crowded || diagram->narrow)
         diagram->used |= 1u << arrow.style;
     else
         label_place(diagram, arrow.label, arrived, x1, y1, x2, y2);
@@ -352,7 +352,7 @@ static char *pause_text(const struct diagram *diagram, int64_t time_ns)
 static void draw_pause(struct diagram *diagram, const struct moment *moment, int64_t since_ns)
 {
     g_autofree char *text = pause_text(diagram, since_ns);
-    draw_text(diagram, "later", TIME_WIDTH, moment->pause_y + 4, text);
+    draw_text(diagram, "later", diagram->narrow ? diagram->width - 8 : TIME_WIDTH, moment->pause_y + 4, text);
     for (uint32_t actor = 0; actor < diagram->shape->actor_count; actor++) {
         double x = diagram->x[actor], y = moment->pause_y;
         if (x <= 0)
@@ -371,6 +371,8 @@ static void draw_times(struct diagram *diagram)
         const struct moment *moment = moment_at(diagram, i);
         if (moment->pause_y > 0)
             draw_pause(diagram, moment, moment->time_ns - moment_at(diagram, i - 1)->time_ns);
+        if (diagram->narrow)
+            continue;
         double next_y = diagram->bottom;
         for (guint next = i + 1; next < diagram->moments->len && next_y >= diagram->bottom; next++)
             next_y = moment_at(diagram, next)->rows > 0 ? moment_at(diagram, next)->y : next_y;
@@ -385,10 +387,16 @@ static void draw_times(struct diagram *diagram)
 
 static void draw_names(struct diagram *diagram)
 {
-    draw_text(diagram, "later", TIME_WIDTH, TOP - 26, diagram->listed ? "action" : "time");
-    for (uint32_t actor = 0; actor < diagram->shape->actor_count; actor++)
+    if (!diagram->narrow)
+        draw_text(diagram, "later", TIME_WIDTH, TOP - 26, diagram->listed ? "action" : "time");
+    for (uint32_t actor = 0; actor < diagram->shape->actor_count; actor++) {
+        guint column = 0;
+        for (uint32_t other = 0; other < diagram->shape->actor_count; other++)
+            column += diagram->x[other] > 0 && diagram->x[other] < diagram->x[actor];
         if (diagram->x[actor] > 0)
-            draw_text(diagram, "name", diagram->x[actor], TOP - 26, diagram->shape->actors[actor].name);
+            draw_text(diagram, "name", diagram->x[actor], TOP - 26 - (diagram->narrow && column % 2 == 0 ? 14 : 0),
+                      diagram->shape->actors[actor].name);
+    }
 }
 
 /* ---- the legend ---- */
@@ -447,9 +455,9 @@ static const char style[] =
     ".fault{fill:url(#hatch);stroke:#999;stroke-width:.6}.has{fill:#9dc3e6}.disk{fill:#fff;stroke:#4a86b8}\n"
     ".up,.leads{fill:#000}.down{fill:#bbb}.gap{fill:#fff}.start{fill:#fff;stroke:#000;stroke-width:1.5}\n";
 
-static void diagram_print(const struct diagram *diagram, FILE *to)
+static void diagram_print(const struct diagram *diagram, GString *to)
 {
-    fprintf(to,
+    g_string_append_printf(to,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%.0f\" height=\"%.0f\" viewBox=\"0 0 %.0f %.0f\">\n"
             "<style>%s</style>\n"
             "<defs><marker id=\"head\" markerWidth=\"9\" markerHeight=\"8\" refX=\"8.5\" refY=\"4\" orient=\"auto\" "
@@ -489,7 +497,7 @@ static void diagram_free(struct diagram *diagram)
     g_free(diagram);
 }
 
-bool diagram_end(struct diagram *diagram, FILE *to)
+static bool diagram_finish(struct diagram *diagram, GString *to)
 {
     bool fits = diagram_lay_out(diagram);
     if (fits && diagram->rows->len > 0) {
@@ -498,4 +506,22 @@ bool diagram_end(struct diagram *diagram, FILE *to)
     }
     diagram_free(diagram);
     return fits;
+}
+
+bool diagram_end(struct diagram *diagram, FILE *to)
+{
+    g_autoptr(GString) svg = g_string_new(NULL);
+    bool fits = diagram_finish(diagram, svg);
+    fputs(svg->str, to);
+    return fits;
+}
+
+void diagram_end_both(struct diagram *diagram, GString *wide, GString *narrow)
+{
+    struct diagram *copy = diagram_new(diagram->shape, diagram->listed);
+    copy->narrow = true;
+    g_array_append_vals(copy->events, diagram->events->data, diagram->events->len);
+    g_array_append_vals(copy->transfers, diagram->transfers->data, diagram->transfers->len);
+    diagram_finish(diagram, wide);
+    diagram_finish(copy, narrow);
 }

@@ -18,4 +18,8 @@ void diagram_transfer(struct diagram *diagram, const struct transfer *transfer);
 /* Writes the diagram, and frees it. False: there were too many events, and nothing was written. */
 bool diagram_end(struct diagram *diagram, FILE *to);
 
+/* The same for a report: appends the SVG, and another one for a narrow screen. Both stay empty if there are no events
+ * or too many. */
+void diagram_end_both(struct diagram *diagram, GString *wide, GString *narrow);
+
 #endif

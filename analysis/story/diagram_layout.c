@@ -13,14 +13,14 @@
 
 /* ---- rows ---- */
 
-static char **text_wrap(const char *text)
+static char **text_wrap(const char *text, gsize width)
 {
     g_auto(GStrv) words = g_strsplit(text, " ", -1);
     GString *wrapped = g_string_new(NULL);
     gsize letters = 0;
     for (guint i = 0; words[i] != NULL; i++) {
         gsize length = (gsize)g_utf8_strlen(words[i], -1);
-        bool full = letters > 0 && letters + 1 + length > TEXT_LETTERS;
+        bool full = letters > 0 && letters + 1 + length > width;
         g_string_append_printf(wrapped, "%s%s", i == 0 ? "" : full ? "\n" : " ", words[i]);
         letters = full ? length : letters + 1 + length;
     }
@@ -64,7 +64,12 @@ static void rows_write(struct diagram *diagram)
         g_autofree char *text = trace_line_text(&row->line, diagram->shape);
         bool named = actors[0] != '\0' && !event_is_failure(&row->line.event);
         g_autofree char *whole = g_strdup_printf("%s%s%s", named ? actors : "", named ? ": " : "", text);
-        row->text = text_wrap(whole);
+        int64_t time_ns = row->line.event.time_ns;
+        g_autofree char *time = i > 0 && row_at(diagram, i - 1)->line.event.time_ns == time_ns ? g_strdup("")
+                                : diagram->listed ? g_strdup_printf("[%" G_GINT64_FORMAT "] ", time_ns)
+                                                  : g_strdup_printf("[%.4f s] ", (double)time_ns / (double)NS_PER_S);
+        g_autofree char *timed = g_strconcat(time, whole, NULL);
+        row->text = diagram->narrow ? text_wrap(timed, NARROW_LETTERS) : text_wrap(whole, TEXT_LETTERS);
     }
 }
 
@@ -141,7 +146,7 @@ static void actors_use(struct diagram *diagram)
 static void columns_place(struct diagram *diagram)
 {
     const struct world_shape *shape = diagram->shape;
-    double x = TIME_WIDTH, last_half = 0;
+    double x = diagram->narrow ? 0 : TIME_WIDTH, last_half = 0;
     actors_use(diagram);
     for (int side = 0; side < 3; side++)
         for (uint32_t actor = 0; actor < shape->actor_count; actor++) {
@@ -149,12 +154,14 @@ static void columns_place(struct diagram *diagram)
             if (own != side || diagram->x[actor] <= 0)
                 continue;
             double half = NAME_LETTER * (double)g_utf8_strlen(shape->actors[actor].name, -1) / 2;
-            double least = last_half > 0 ? COLUMN_MIN : 24;
-            x += MAX(least, last_half + half + 8);
+            if (diagram->narrow)
+                x += last_half > 0 ? MAX(NARROW_COLUMN, MAX(last_half, half) + 2) : MAX(half + 2, NARROW_COLUMN / 2);
+            else
+                x += MAX(last_half > 0 ? COLUMN_MIN : 24, last_half + half + 8);
             diagram->x[actor] = x;
             last_half = half;
         }
-    diagram->text_x = x + MAX(TEXT_GAP, last_half + 8);
+    diagram->text_x = x + (diagram->narrow ? NARROW_COLUMN * 0.6 : MAX(TEXT_GAP, last_half + 8));
 }
 
 static void moments_add(struct diagram *diagram, int64_t time_ns)

@@ -21,6 +21,8 @@
 #define NAME_LETTER 8.2
 #define LABEL_LETTER 5.7
 #define TEXT_LETTERS 46 /* longer texts are wrapped */
+#define NARROW_COLUMN 32.0
+#define NARROW_LETTERS 30
 
 struct row {
     struct trace_line line;
@@ -43,6 +45,7 @@ struct box {
 struct diagram {
     const struct world_shape *shape;
     bool listed;
+    bool narrow;       /* times are a part of the texts, names take two lines, and arrows have no labels */
     GArray *events;    /* struct event */
     GArray *transfers; /* struct transfer */
     GArray *rows;      /* struct row */

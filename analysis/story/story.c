@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "analysis/story/protocol.h"
 #include "models/base/check.h"
 
 /* A publish that waits for its confirm, or a record that waits for an fsync. */
@@ -25,6 +26,9 @@ struct story {
     struct role_seen *roles; /* by role_index() */
     uint32_t *stops;         /* by actor: 1 + the fault that is stopping it; 0: none */
     GHashTable *places;      /* place and queue -> struct message, in queues with a consumer timeout */
+    struct protocol *protocol; /* NULL: its steps are not told */
+    mismatch_listener mismatch_listener;
+    void *mismatch_context;
 };
 
 static void waiting_free(gpointer array)
@@ -67,6 +71,17 @@ struct story *story_new(const struct world_shape *shape, story_listener listener
     story->stops = g_new0(uint32_t, shape->actor_count);
     story->places = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
     return story;
+}
+
+void story_tell_protocol(struct story *story)
+{
+    story->protocol = protocol_new(story->shape);
+}
+
+void story_tell_mismatches(struct story *story, mismatch_listener listener, void *context)
+{
+    story->mismatch_listener = listener;
+    story->mismatch_context = context;
 }
 
 /* ---- events ---- */
@@ -173,6 +188,8 @@ static void tell_observation(struct story *story, const struct observation *seen
             tell(story, events[i]);
     if (story->tells_waits)
         tell_wait(story, seen);
+    if (story->protocol != NULL && protocol_observed(story->protocol, seen, events))
+        tell(story, events[0]);
     if (seen->kind == OBSERVE_APPENDED)
         record_add(story, seen);
     else if (seen->kind == OBSERVE_SYNCED)
@@ -200,6 +217,9 @@ static void tell_breaches(struct story *story, const struct observation *seen, u
 static void tell_verdict(struct story *story, const struct observation *seen, const struct verdict *verdict)
 {
     uint32_t found = verdict->breached & ~verdict->violated;
+    for (uint64_t i = 0; story->mismatch_listener != NULL && i < verdict->mismatch_count; i++)
+        if (verdict->mismatches[i].violated || (verdict->violated >> verdict->mismatches[i].property & 1) == 0)
+            story->mismatch_listener(story->mismatch_context, &verdict->mismatches[i]);
     tell_breaches(story, seen, verdict->violated, verdict->violations, &verdict->violation);
     if (verdict->breaches > verdict->violations)
         tell_breaches(story, seen, found != 0 ? found : verdict->breached, verdict->breaches - verdict->violations,
@@ -245,6 +265,8 @@ static void tell_pending(struct story *story, const struct pending *pending, con
         else if (event.kind != EVENT_FSYNC_STARTED || story->tells_fsyncs)
             tell(story, event);
     }
+    if (story->protocol != NULL && protocol_sent(story->protocol, pending, &event))
+        tell(story, event);
     if (pending->kind != PENDING_FRAME || pending->frame->kind != FRAME_PUBLISH || pending->frame->tag == 0)
         return;
     struct waiting publish = {.position = pending->frame->tag, .message = pending->frame->message};
@@ -321,6 +343,7 @@ void story_free(struct story *story)
     for (uint32_t node = 0; node < story->shape->node_count; node++)
         g_array_unref(story->records[node]);
     g_free(story->records);
+    protocol_free(story->protocol);
     g_free(story->roles);
     g_free(story->stops);
     g_hash_table_unref(story->places);

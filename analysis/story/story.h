@@ -18,6 +18,11 @@ struct story *story_new(const struct world_shape *shape, story_listener listener
 void story_free(struct story *story);
 /* From now on, also the events from which a reader can compute the outages. */
 void story_tell_waits(struct story *story);
+/* From now on, the story also has the steps of replication (protocol.h). */
+void story_tell_protocol(struct story *story);
+/* From now on, this listener gets the mismatch of each broken property, before its event. */
+typedef void (*mismatch_listener)(void *context, const struct mismatch *mismatch);
+void story_tell_mismatches(struct story *story, mismatch_listener listener, void *context);
 /* After each action of the world. */
 void story_applied(struct story *story, int64_t time_ns, const struct action *action, const struct world *world,
                    const struct world_effects *effects);
@@ -32,6 +37,9 @@ const struct message *frame_message(const struct frame *frame);
 char *frame_text(const struct world_shape *shape, const struct frame *frame);
 /* "web.1/1988", the 1988th message of this producer; "web.1+2/7" after it was restarted twice. */
 char *message_name(const struct world_shape *shape, const struct message *message);
+/* "n1, n3" for bits of nodes, and "entry 7 of term 2" for a position (protocol.h). Free them with g_free(). */
+char *nodes_text(const struct world_shape *shape, uint64_t nodes);
+char *position_text(uint64_t position);
 /* False: the text is not the name of a message. */
 gboolean message_parse(const struct world_shape *shape, const char *name, struct message *ret_message);
 static inline gboolean message_same(const struct message *a, const struct message *b)

@@ -1,6 +1,7 @@
 /* The words of a story: the texts of events and frames, and the names of messages. */
 #include <string.h>
 
+#include "analysis/story/protocol.h"
 #include "analysis/story/rule_text.h"
 #include "analysis/story/story.h"
 #include "models/contract/quorum_entry.h"
@@ -135,6 +136,20 @@ static void put_nodes(GString *text, const struct world_shape *shape, uint64_t n
         }
 }
 
+char *nodes_text(const struct world_shape *shape, uint64_t nodes)
+{
+    GString *text = g_string_new(NULL);
+    put_nodes(text, shape, nodes);
+    return g_string_free(text, FALSE);
+}
+
+char *position_text(uint64_t position)
+{
+    if ((uint32_t)position == 0)
+        return g_strdup("entry 0");
+    return g_strdup_printf("entry %u of term %u", (uint32_t)position, (uint32_t)(position >> 32));
+}
+
 static void put_fault(GString *text, const struct world_shape *shape, const struct event *event)
 {
     if (event->fault == UINT32_MAX)
@@ -252,6 +267,8 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
         g_string_append(text, event->value ? "rejected" : "acknowledged");
     } else if (strchr(RULE_ITEMS, item) != NULL) {
         rule_put_item(text, event, item);
+    } else if (item == 't') {
+        protocol_put(text, shape, event);
     } else if (item == 'o') {
         put_subject(text, shape, event);
     } else if (item == 'l') {

@@ -43,7 +43,8 @@ bool trace_line_has(const struct trace_line *line, uint32_t actor)
 static bool is_same_apart_from_actors(const struct event *a, const struct event *b, int64_t apart_ns)
 {
     return a->kind == b->kind && a->queue == b->queue && a->fault == b->fault && a->value == b->value &&
-           message_same(&a->message, &b->message) && b->time_ns - a->time_ns < MAX(apart_ns, 1);
+           memcmp(&a->details, &b->details, sizeof a->details) == 0 && message_same(&a->message, &b->message) &&
+           b->time_ns - a->time_ns < MAX(apart_ns, 1);
 }
 
 bool trace_line_add(struct trace_line *line, const struct event *event, int64_t apart_ns)

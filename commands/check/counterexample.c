@@ -17,6 +17,8 @@ struct effects { /* of one action */
 struct reader {
     const struct world_shape *shape;
     struct effects *effects; /* of the current action */
+    uint32_t property;
+    struct mismatch mismatch; /* the last one of this property */
 };
 
 /* ---- the effects of an action ---- */
@@ -24,13 +26,29 @@ struct reader {
 static gboolean event_is_calm(const struct event *event)
 {
     return event->kind == EVENT_CANDIDATE || event->kind == EVENT_ELECTED || event->kind == EVENT_FOLLOWS ||
-           event->kind == EVENT_LEADERLESS || event->kind == EVENT_IN_SYNC || event->kind == EVENT_CONNECTED;
+           event->kind == EVENT_LEADERLESS || event->kind == EVENT_IN_SYNC || event->kind == EVENT_CONNECTED ||
+           event_is_step(event, STEP_ASKS) || event_is_step(event, STEP_VOTES) || event_is_step(event, STEP_COMMITS);
+}
+
+/* Its action names the frame of each entry. */
+static gboolean step_is_told(const struct event *event)
+{
+    return event->value < STEP_SENDS || event->value == STEP_COMMITS;
+}
+
+static void mismatch_keep(void *context, const struct mismatch *mismatch)
+{
+    struct reader *reader = context;
+    if (mismatch->property == reader->property && mismatch->violated >= reader->mismatch.violated)
+        reader->mismatch = *mismatch;
 }
 
 static void effects_add(void *context, const struct event *event)
 {
     const struct reader *reader = context;
     struct effects *effects = reader->effects;
+    if (event->kind == EVENT_PROTOCOL && !step_is_told(event))
+        return;
     gboolean named =
         event->actor < reader->shape->actor_count && event->kind != EVENT_LOST && event->kind != EVENT_BROKEN;
     g_autofree char *text = event_text(reader->shape, event);
@@ -83,14 +101,16 @@ static void effects_clear(void *effects)
 /* The effects (struct effects) of the first actions of a counterexample. They are unknown from the action on at which
  * the replay differs. Those of the last action include the properties that are broken in the quiet state after it. */
 static GArray *effects_of(const struct world_shape *shape, struct world *world, const struct check_trace *trace,
-                          guint count)
+                          guint count, struct mismatch *ret_mismatch)
 {
     const struct action *actions = trace->actions;
     g_autofree char *stopped = NULL;
     GArray *all = g_array_new(FALSE, FALSE, sizeof(struct effects));
     g_array_set_clear_func(all, effects_clear);
-    struct reader reader = {.shape = shape};
+    struct reader reader = {.shape = shape, .property = trace->property};
     struct story *story = story_new(shape, effects_add, &reader);
+    story_tell_protocol(story);
+    story_tell_mismatches(story, mismatch_keep, &reader);
     for (guint i = 0; i < count; i++) {
         const struct world_effects *seen = NULL;
         bool known = stopped == NULL && (trace->differs == 0 || i < trace->differs);
@@ -112,6 +132,7 @@ static GArray *effects_of(const struct world_shape *shape, struct world *world, 
         g_array_append_val(all, effects);
     }
     story_free(story);
+    *ret_mismatch = reader.mismatch;
     return all;
 }
 
@@ -167,7 +188,9 @@ static void steps_json(struct json *json, const struct world_shape *shape, struc
                        const struct check_trace *trace)
 {
     bool failed = trace->property == PROPERTY_COUNT; /* the last action cannot be executed */
-    g_autoptr(GArray) all = effects_of(shape, world, trace, trace->length - (failed ? 1 : 0));
+    struct mismatch mismatch;
+    g_autoptr(GArray) all = effects_of(shape, world, trace, trace->length - (failed ? 1 : 0), &mismatch);
+    mismatch_json(json, shape, &mismatch);
     guint settled = MIN(trace->settled, trace->length - 1);
     json_open(json, "steps", '[');
     if (settled > 0)

@@ -15,6 +15,7 @@ struct breach {      /* the first violation of a property; without one, its firs
     int64_t time_ns; /* NS_NEVER: no breach */
     struct message message;
     guint64 violations; /* of this property in the whole run */
+    struct mismatch mismatch;
 };
 
 struct skipped_fault { /* the first occurrence without effect */

@@ -1,3 +1,4 @@
+#include "analysis/story/door.h"
 #include "commands/experiment/experiment_json.h"
 
 #include <math.h>
@@ -109,6 +110,7 @@ static void broken_json(struct json *json, const struct experiment *experiment, 
                     shape->actors[about->producer].name);
     json_string(json, "queue",
                 about->route < shape->scenario->queue_count ? shape->scenario->queues[about->route].name : NULL);
+    mismatch_json(json, shape, &breach.mismatch);
     json_close(json, '}');
 }
 

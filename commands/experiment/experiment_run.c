@@ -32,12 +32,12 @@ static void observer_note(struct observer *observer, const struct history_event 
             continue;
         struct breach *first = run_breach_entry(observer->result, property);
         bool violated = (event->verdict->violated >> property & 1) != 0;
-        if (violated && first->violations == 0)
-            *first = (struct breach){.time_ns = event->time_ns, .message = event->verdict->violation};
+        if (violated ? first->violations == 0 : first->time_ns == NS_NEVER)
+            *first = (struct breach){.time_ns = event->time_ns,
+                                     .message = violated ? event->verdict->violation : event->verdict->message,
+                                     .mismatch = verdict_mismatch(event->verdict, property, violated)};
         if (violated)
             first->violations += event->verdict->violations;
-        else if ((event->verdict->breached >> property & 1) != 0 && first->time_ns == NS_NEVER)
-            *first = (struct breach){.time_ns = event->time_ns, .message = event->verdict->message};
     }
 }
 

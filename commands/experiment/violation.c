@@ -26,6 +26,8 @@ static struct breach loss_of_analysis(const struct experiment *experiment, const
             breach.message = witness->message;
     }
     breach.message.route = queue;
+    breach.mismatch =
+        (struct mismatch){.kind = MISMATCH_NEVER_PROCESSED, .message = message_key(&breach.message), .queue = queue};
     return breach;
 }
 

@@ -4,6 +4,7 @@
 #include "analysis/report/door.h"
 #include "commands/cli/door.h"
 #include "commands/replay/door.h"
+#include "commands/trace/door.h"
 #include "sim/scenario/load.h"
 
 struct replay_options {
@@ -26,7 +27,8 @@ static int replay_file(const char *file, const struct replay_options *options)
         if (options->json)
             cli_print(json);
         else
-            chapter_print(chapter_of_json(json, (struct page_wishes){.directory = file}));
+            chapter_print(chapter_of_json(
+                json, (struct page_wishes){.retell = &replay_reteller, .scenario = scenario, .directory = file}));
     }
     replay_clear(&replay);
     if (scenario != NULL)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "analysis/result/door.h"
+#include "analysis/story/door.h"
 #include "commands/cli/door.h"
 #include "commands/experiment/door.h"
 #include "commands/replay/check_start.h"
@@ -29,6 +30,18 @@ static guint32 effects_violated(const struct world_effects *effects)
     return violated;
 }
 
+/* Keeps the first violation of each property; without one, its first breach. */
+static void mismatches_note(struct mismatch *by_property, const struct world_effects *effects)
+{
+    for (uint32_t i = 0; i < effects->observation_count; i++)
+        for (uint64_t nth = 0; nth < effects->verdicts[i].mismatch_count; nth++) {
+            const struct mismatch *mismatch = &effects->verdicts[i].mismatches[nth];
+            struct mismatch *kept = &by_property[mismatch->property];
+            if (kept->kind == MISMATCH_NONE || mismatch->violated > kept->violated)
+                *kept = *mismatch;
+        }
+}
+
 /* Chooses the property to report: the recorded one if it was broken again, otherwise a promised one, otherwise any. */
 static guint32 breached_choose(const struct replay *replay, guint32 breached, guint32 promised)
 {
@@ -52,6 +65,7 @@ static gboolean actions_have_fault(const struct action *actions, guint count)
 static void replay_actions(struct replay *replay, struct world *world, const struct action *actions)
 {
     guint32 breached = 0;
+    struct mismatch mismatches[PROPERTY_COUNT] = {0};
     /* The loop below adds the properties that were promised when they were broken. */
     const struct scenario *scenario = world_shape(world)->scenario;
     guint32 promised = properties_expected(scenario);
@@ -68,6 +82,7 @@ static void replay_actions(struct replay *replay, struct world *world, const str
         }
         breached |= effects_breached(effects);
         promised |= effects_violated(effects);
+        mismatches_note(mismatches, effects);
         replay->broke[i] = breached_name(effects_breached(effects));
         replay->steps++;
     }
@@ -76,10 +91,15 @@ static void replay_actions(struct replay *replay, struct world *world, const str
     if (g_strcmp0(replay->recorded->property, breached_name(chosen)) != 0 && !world_has_suspicion(world)) {
         world_judge_quiet(world, &effects); /* liveness properties are broken in the quiet state at the end */
         promised |= effects_violated(effects);
+        mismatches_note(mismatches, effects);
         chosen = breached_choose(replay, breached | effects_breached(effects), promised);
     }
     replay->property = breached_name(chosen);
     replay->violated = (chosen & promised) != 0;
+    if (chosen == 0)
+        return;
+    replay->expected = mismatch_expected(world_shape(world), &mismatches[__builtin_ctz(chosen)]);
+    replay->seen = mismatch_seen(world_shape(world), &mismatches[__builtin_ctz(chosen)]);
 }
 
 struct playing {
@@ -236,6 +256,8 @@ void replay_clear(struct replay *replay)
     g_free(replay->actions);
     g_free(replay->broke);
     g_free(replay->outdated);
+    g_free(replay->expected);
+    g_free(replay->seen);
     if (replay->search.actions != NULL)
         g_ptr_array_unref(replay->search.actions);
 }

@@ -21,6 +21,7 @@ struct replay {
     const GPtrArray *texts;   /* LISTED: char*, the stored actions or those of the search */
     struct action *actions;   /* LISTED: the first `steps` of them were applied */
     const char **broke;       /* LISTED: for each action, the property that it broke, or NULL */
+    char *expected, *seen;    /* LISTED: of the broken property */
     char *outdated;           /* LISTED: why the stored actions no longer apply; NULL: there was no search */
     struct new_search search; /* valid with `outdated` */
 };

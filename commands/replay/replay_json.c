@@ -1,6 +1,7 @@
 /* The result of a replay. */
 #include "analysis/report/door.h"
 #include "analysis/result/json.h"
+#include "analysis/story/door.h"
 #include "commands/experiment/door.h"
 #include "commands/replay/replay.h"
 #include "models/base/units.h"
@@ -42,6 +43,8 @@ static void json_search(struct json *json, const struct replay *replay)
 
 static void json_actions(struct json *json, const struct replay *replay)
 {
+    json_string(json, "expected", replay->expected);
+    json_string(json, "seen", replay->seen);
     json_open(json, "actions", '[');
     for (guint i = 0; i < replay->steps; i++) {
         json_open(json, NULL, '{');
@@ -55,6 +58,7 @@ static void json_actions(struct json *json, const struct replay *replay)
 static void json_run(struct json *json, const struct experiment *experiment)
 {
     const struct run_result *result = experiment->results->pdata[0];
+    const struct scenario *scenario = experiment->scenario;
     json_unsigned(json, "seed", result->seed);
     json_open(json, "breaches", '[');
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
@@ -62,10 +66,17 @@ static void json_run(struct json *json, const struct experiment *experiment)
         if (first->time_ns == NS_NEVER)
             continue;
         g_autofree char *subject = violation_subject(experiment->shape, &first->message);
+        g_autofree char *message =
+            first->message.sequence != 0 ? message_name(experiment->shape, &first->message) : NULL;
+        uint16_t queue = first->message.route;
         json_open(json, NULL, '{');
         json_string(json, "property", property_name((enum property)property));
         json_decimal(json, "time", first->time_ns, 9);
         json_string(json, "subject", subject);
+        json_bool(json, "violation", first->violations > 0);
+        json_string(json, "message", message);
+        json_string(json, "queue", queue < scenario->queue_count ? scenario->queues[queue].name : NULL);
+        mismatch_json(json, experiment->shape, &first->mismatch);
         json_close(json, '}');
     }
     json_close(json, ']');

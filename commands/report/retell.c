@@ -220,4 +220,5 @@ static void retell_live(const struct subject *subject)
     scenario_free(scenario);
 }
 
-const struct reteller reteller = {.run = retell_run, .live = retell_live, .actions = retell_actions};
+const struct reteller reteller = {
+    .run = retell_run, .live = retell_live, .actions = retell_actions, .diagram = retell_diagram};

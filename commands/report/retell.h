@@ -12,6 +12,7 @@ struct scenario *reproducer_open(const struct subject *subject, enum repro_sched
 /* States the cause of the largest loss of this run. */
 void retell_loss_cause(const struct subject *subject, const struct scenario *scenario, guint64 seed);
 char *retell_actions(const struct subject *subject, struct json_object *trace);
+void retell_diagram(const struct subject *subject, struct json_object *trace, struct page_table *table);
 
 struct film;
 struct message;

@@ -8,6 +8,7 @@
 #include "commands/folder/door.h"
 #include "commands/search/door.h"
 #include "commands/shards/door.h"
+#include "commands/trace/door.h"
 #include "models/base/digest.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -71,6 +72,29 @@ static void next_add(struct chapter *chapter, const struct hunt *hunt, const str
     chapter_labelled(chapter, BLOCK_CODE, "next", "%s", line->str);
 }
 
+/* The story of the promise that the reduced scenario of a group breaks. */
+static void story_of_group_add(struct chapter *chapter, const struct hunt *hunt, const struct group *group)
+{
+    int status = EXIT_HELD;
+    g_autofree char *directory = group_directory(hunt, group);
+    g_autofree char *parent = g_path_get_dirname(directory), *name = g_path_get_basename(directory);
+    struct repro *repro = group->expected != NULL ? repro_load(directory, &status) : NULL;
+    if (repro == NULL)
+        return;
+    struct scenario *scenario = repro_scenario(repro);
+    struct subject subject =
+        subject_inside(&(struct subject){.chapter = chapter, .directory = parent, .status = &status}, name);
+    g_autofree char *failures = run_failures(subject.result);
+    if (scenario != NULL && *failures != '\0') {
+        chapter_add(chapter, BLOCK_SECTION, "The reduced scenario");
+        chapter_add(chapter, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " was reduced. %s", group->first, failures);
+        failure_stories_add(&subject, scenario, "");
+    }
+    subject_close(&subject);
+    scenario_free(scenario);
+    repro_free(repro);
+}
+
 static void hunt_print(const struct hunt *hunt, const char *json, double runs_per_s)
 {
     const struct request *request = hunt->request;
@@ -79,6 +103,8 @@ static void hunt_print(const struct hunt *hunt, const char *json, double runs_pe
     for (guint i = 0; i < hunt->groups->len && reduced == NULL; i++)
         if (group_is_reduced(hunt, &g_array_index(hunt->groups, struct group, i)))
             reduced = &g_array_index(hunt->groups, struct group, i);
+    if (reduced != NULL)
+        story_of_group_add(chapter, hunt, reduced);
     if (request->shards.merged == NULL && !request->shards.slurm)
         chapter_labelled(chapter, BLOCK_TEXT, "speed", "%.1f runs per second and core",
                          runs_per_s / (request->jobs != 0 ? request->jobs : g_get_num_processors()))

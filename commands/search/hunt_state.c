@@ -3,6 +3,8 @@
 
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
+#include "analysis/story/door.h"
+#include "commands/search/failure.h"
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
 #include "commands/search/hunt.h"
@@ -16,6 +18,8 @@
 static void group_clear(void *group)
 {
     g_free(((struct group *)group)->cause);
+    g_free(((struct group *)group)->expected);
+    g_free(((struct group *)group)->seen);
 }
 
 GArray *hunt_groups_new(void)
@@ -134,6 +138,28 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
     risk_json(json, scenario, risk);
 }
 
+static void group_repeat(const struct hunt *hunt, struct group *group)
+{
+    group->repeated = true;
+    struct scenario *drawn = hunt->swarm != NULL ? swarm_draw(hunt->swarm, &group->recipe) : NULL;
+    if (hunt->swarm != NULL && drawn == NULL)
+        return;
+    struct world_shape *shape = failure_shape(drawn != NULL ? drawn : hunt->shape->scenario);
+    struct run_result *result =
+        run_one_bounded(shape, group->first, drawn != NULL ? swarm_events_max(drawn) : G_MAXUINT64);
+    struct failure failure = {0};
+    if (failure_find(shape, result, FALSE, &failure))
+        for (enum property property = 0; property < PROPERTY_COUNT; property++)
+            if (g_strcmp0(failure.property, property_name(property)) == 0) {
+                group->expected = mismatch_expected(shape, &run_breach(result, property)->mismatch);
+                group->seen = mismatch_seen(shape, &run_breach(result, property)->mismatch);
+            }
+    failure_clear(&failure);
+    run_result_free(result);
+    shape_free(shape);
+    scenario_free(drawn);
+}
+
 char *hunt_json(const struct hunt *hunt)
 {
     struct json json = json_result(hunt->name);
@@ -150,11 +176,15 @@ char *hunt_json(const struct hunt *hunt)
         json_bool(&json, "unfinished", TRUE);
     json_open(&json, "causes", '[');
     for (guint i = 0; i < hunt->groups->len; i++) {
-        const struct group *group = &g_array_index(hunt->groups, struct group, i);
+        struct group *group = &g_array_index(hunt->groups, struct group, i);
+        if (!group->repeated && hunt_cause_is_failure(group->cause))
+            group_repeat(hunt, group);
         json_open(&json, NULL, '{');
         json_string(&json, "cause", group->cause);
         json_unsigned(&json, "seeds", group->seeds);
         json_unsigned(&json, "first", group->first);
+        json_string(&json, "expected", group->expected);
+        json_string(&json, "seen", group->seen);
         json_recipe(&json, &group->recipe);
         json_close(&json, '}');
     }

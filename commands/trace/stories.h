@@ -13,5 +13,7 @@ bool failure_stories_add(const struct subject *subject, const struct scenario *s
 
 /* For a command that has just run wishes.scenario. It adds only the stories of failures. */
 extern const struct reteller failure_reteller;
+/* The same for the result of a replay. */
+extern const struct reteller replay_reteller;
 
 #endif

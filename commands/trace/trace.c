@@ -235,39 +235,13 @@ static void leaders_note(struct selection *selection, const struct event *event)
 
 /* ---- the state before the first event ---- */
 
-/* Whether `event` ends the effect of an earlier one. */
-static bool event_ends(const struct event *event, const struct event *earlier)
-{
-    bool role = event->kind == EVENT_ELECTED || event->kind == EVENT_FOLLOWS || event->kind == EVENT_LEADERLESS;
-    bool crash = event->kind == EVENT_KILLED || event->kind == EVENT_LOST_POWER;
-    switch (earlier->kind) {
-    case EVENT_FAULT_BEGAN:
-        return event->kind == EVENT_FAULT_ENDED && event->fault == earlier->fault && event->actor == earlier->actor;
-    case EVENT_ELECTED:
-        return role && event->queue == earlier->queue &&
-               (event->actor == earlier->actor || event->kind == EVENT_ELECTED);
-    case EVENT_ACTIVATED:
-        return event->kind == EVENT_ACTIVATED && event->queue == earlier->queue;
-    case EVENT_ALARM:
-    case EVENT_FALL_BACK:
-        return event->actor == earlier->actor && (crash || event->queue == earlier->queue) &&
-               (crash || role || event->kind == EVENT_CAUGHT_UP ||
-                (event->kind == EVENT_ALARM_CLEARED && event->value == earlier->value));
-    default:
-        return event->kind == EVENT_RESTARTED && event->actor == earlier->actor;
-    }
-}
-
 static void earlier_add(struct selection *selection, const struct event *event)
 {
     const struct trace_filter *filter = selection->filter;
     for (guint i = selection->earlier->len; i > 0; i--)
         if (event_ends(event, &g_array_index(selection->earlier, struct event, i - 1)))
             g_array_remove_index(selection->earlier, i - 1);
-    bool lasts = event->kind == EVENT_FAULT_BEGAN || event->kind == EVENT_ELECTED || event->kind == EVENT_KILLED ||
-                 event->kind == EVENT_LOST_POWER || event->kind == EVENT_ALARM || event->kind == EVENT_FALL_BACK ||
-                 event->kind == EVENT_ACTIVATED;
-    if (!lasts || (filter->scope == TRACE_MESSAGE && !event_explains(selection, event)))
+    if (!event_lasts(event) || (filter->scope == TRACE_MESSAGE && !event_explains(selection, event)))
         return;
     struct event earlier = *event;
     earlier.earlier = true;
@@ -340,7 +314,8 @@ static bool transfer_is_wanted(const struct selection *selection, const struct t
         return false;
     if (filter->scope == TRACE_PERIOD && (transfer->ended_ns < filter->from_ns || transfer->sent_ns >= filter->to_ns))
         return false;
-    return transfer->followed || vote || (filter->message.sequence == 0 && filter->scope != TRACE_CLUSTER);
+    return transfer->followed || vote || filter->protocol ||
+           (filter->message.sequence == 0 && filter->scope != TRACE_CLUSTER);
 }
 
 static void selection_transfer(void *context, const struct transfer *transfer)
@@ -481,6 +456,10 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
     player.story = story_new(source->shape, selection_event, &player.selection);
     if (filter->waits)
         story_tell_waits(player.story);
+    if (filter->protocol)
+        story_tell_protocol(player.story);
+    if (listener->mismatch != NULL)
+        story_tell_mismatches(player.story, listener->mismatch, listener->context);
     char *failure = source->recorded != NULL  ? play_recorded(&player, source)
                     : source->actions != NULL ? play_actions(&player, source)
                                               : play_run(&player, source);

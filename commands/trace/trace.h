@@ -24,12 +24,14 @@ struct trace_filter {
     int64_t from_ns, to_ns;
     char **only; /* names of nodes and clients, or of groups of clients; NULL: all. Failures are always selected */
     bool waits;  /* see story_tell_waits() */
+    bool protocol; /* with the steps of replication, and all transfers */
 };
 
 struct trace_listener {
     void (*event)(void *context, const struct event *event);
     void (*transfer)(void *context, const struct transfer *transfer); /* NULL: only events are needed */
     void *context;
+    mismatch_listener mismatch; /* NULL: not needed */
 };
 
 /* A run, or a counterexample of a check, in which the time is the number of the action, from 1. */

@@ -69,7 +69,7 @@ static void publish_entered(struct judgement *judgement)
     const struct message *message = &judgement->seen->message;
     uint32_t first = omap_get(&oracle->arena, &rules_state(oracle)->barred, message->producer - oracle->config.nodes);
     if (first != 0 && message->sequence < ONE_DEATH)
-        rules_judge(judgement, PROPERTY_ALARM, message->sequence < first);
+        rules_judge(judgement, PROPERTY_ALARM, message->sequence < first, MISMATCH(ALARM_IGNORED, 0));
 }
 
 /* ---- alarms ---- */
@@ -83,7 +83,9 @@ static void alarms_changed(struct judgement *judgement)
     judge_exercise(judgement, PROPERTY_ALARM);
     if ((seen->value & ~(due | node->own)) != 0 || (node->forced & ~seen->value) != 0 ||
         (seen->value & ~seen->tag) != 0)
-        judge_breach(judgement, PROPERTY_ALARM, &of_nodes);
+        judge_breach(judgement, PROPERTY_ALARM, &of_nodes,
+                     (seen->value & ~seen->tag) != 0 ? MISMATCH(ALARMS_UNKNOWN, seen->actor, seen->value, seen->tag)
+                                                     : MISMATCH(ALARMS, seen->actor, due, seen->value));
     rules_mark(judgement, MARK_ALARM_SPREADS, seen->tag != seen->value);
     rules_mark(judgement, MARK_ALARM_ENDS, node->own != 0 && seen->value == 0);
     node->own = (uint8_t)seen->value;
@@ -111,7 +113,9 @@ static void alarms_review(struct judgement *judgement)
         bool late = node->wrong_ns != 0 && node->wrong_ns + check_ns < rules_state(oracle)->calm_ns &&
                     !(judgement->seen->flags & REVIEW_LAST);
         if (rules_overdue(judgement, &node->overdue, works && node->known != all) || late)
-            judge_breach(judgement, PROPERTY_ALARM, &of_nodes);
+            judge_breach(judgement, PROPERTY_ALARM, &of_nodes,
+                         late ? MISMATCH(ALARMS, number, alarms_due(judgement, node), node->own)
+                              : MISMATCH(ALARMS_UNKNOWN, number, all, node->known));
     }
 }
 

@@ -34,7 +34,7 @@ void one_answer_answer(struct judgement *judgement)
     uint32_t length;
     judge_exercise(judgement, PROPERTY_ONE_ANSWER);
     if (!seqset_has(&oracle->arena, &link->unanswered, seen->tag))
-        judge_breach(judgement, PROPERTY_ONE_ANSWER, &message);
+        judge_breach(judgement, PROPERTY_ONE_ANSWER, &message, MISMATCH(ANSWER, seen->tag, seen->connection / 2U));
     answered(oracle, link, seen->tag);
     while ((seen->flags & FRAME_MULTIPLE) != 0 && !oracle->full &&
            omap_ceiling(&oracle->arena, &link->unanswered.runs, 0, &lowest, &length) && lowest < seen->tag)
@@ -104,7 +104,8 @@ void routing_appended(struct judgement *judgement)
         (queue_state(oracle, message->route)->config.replication == REPLICATION_NONE &&
          has_entered(oracle, producer, message) &&
          !seqset_has(&oracle->arena, &message_sender(oracle, message)->sent, SENT_AGAIN + message->sequence)))
-        judge_breach(judgement, PROPERTY_ROUTING, message);
+        judge_breach(judgement, PROPERTY_ROUTING, message,
+                     producer == NULL ? MISMATCH(NOT_BOUND, 0) : MISMATCH(ROUTED_TWICE, 0));
 }
 
 /* Removes the message from those that must be returned. Returns false when it was not among them. */
@@ -124,7 +125,7 @@ void routing_returned(struct judgement *judgement)
 {
     judge_exercise(judgement, PROPERTY_ROUTING);
     if (!unreturned_remove(judgement))
-        judge_breach(judgement, PROPERTY_ROUTING, &judgement->seen->message);
+        judge_breach(judgement, PROPERTY_ROUTING, &judgement->seen->message, MISMATCH(RETURNED, 0));
 }
 
 /* Whether a message for an exchange was confirmed, but never entered the queue that its route names. */
@@ -145,6 +146,7 @@ bool routing_answered(struct judgement *judgement)
     judge_exercise(judgement, PROPERTY_ROUTING);
     bool missing = is_missing(judgement);
     if (unreturned_remove(judgement) || missing)
-        judge_breach(judgement, PROPERTY_ROUTING, message);
+        judge_breach(judgement, PROPERTY_ROUTING, message,
+                     missing ? MISMATCH(NOT_ROUTED, 0) : MISMATCH(NOT_RETURNED, 0));
     return !missing;
 }

@@ -88,18 +88,19 @@ static void client_opened(const struct judgement *judgement)
  * Two leaders in one term need a second vote and two candidates at the right moment, which few runs contain. So the
  * second vote alone breaks single-leader, and so does a restart in a term before the node's last vote. */
 
-static void vote_judge(struct judgement *judgement, bool kept)
+static void vote_breach(struct judgement *judgement, const struct mismatch *mismatch)
 {
     uint16_t queue = judgement->seen->queue;
-    if (!kept && audit_judges(judgement->oracle, queue, PROPERTY_SINGLE_LEADER))
-        judge_breach(judgement, PROPERTY_SINGLE_LEADER, &(struct message){.route = queue});
+    if (audit_judges(judgement->oracle, queue, PROPERTY_SINGLE_LEADER))
+        judge_breach(judgement, PROPERTY_SINGLE_LEADER, &(struct message){.route = queue}, mismatch);
 }
 
 static void vote_sent(struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
     struct audit_replica *replica = audit_replica(judgement->oracle, seen->queue, seen->actor);
-    vote_judge(judgement, seen->tag != replica->vote_term || seen->position == replica->vote);
+    if (seen->tag == replica->vote_term && seen->position != replica->vote)
+        vote_breach(judgement, MISMATCH(SECOND_VOTE, seen->tag, replica->vote, seen->position));
     replica->vote_term = (uint32_t)seen->tag;
     replica->vote = (uint8_t)seen->position;
 }
@@ -110,7 +111,8 @@ static void role_changed(struct judgement *judgement)
     const struct observation *seen = judgement->seen;
     struct audit_queue *queue = audit_queue(oracle, seen->queue);
     struct audit_replica *replica = audit_replica(oracle, seen->queue, seen->actor);
-    vote_judge(judgement, seen->tag >= replica->vote_term);
+    if (seen->tag < replica->vote_term)
+        vote_breach(judgement, MISMATCH(TERM_FORGOTTEN, replica->vote_term, replica->vote, seen->tag));
     if (seen->tag == 0 && audit_of(oracle)->crashed[seen->actor] != 0 && replica->term <= 1 && oracle->config.nodes > 1)
         node_view(oracle, seen->actor)->blank = 1; /* a crash took its first record of this queue, like a lost disk */
     bool continues = replica->term == seen->tag && replica->role == ROLE_PRIMARY && seen->value == ROLE_PRIMARY;

@@ -110,7 +110,9 @@ static void judge_matching(struct judgement *judgement, const struct log_view *v
     struct log_entry_ref at = {omap_get(&oracle->arena, &view->entries, judgement->seen->value)};
     for (; at.at != 0; at = log_entry_at(oracle, at)->next)
         if (log_entry_at(oracle, at) != entry && log_entry_at(oracle, at)->term == entry->term)
-            judge_breach(judgement, PROPERTY_LOG_MATCHING, &subject);
+            judge_breach(judgement, PROPERTY_LOG_MATCHING, &subject,
+                         MISMATCH(LOGS_DIFFER, entry->term << 32 | (uint32_t)judgement->seen->value,
+                                  log_entry_at(oracle, at)->nodes));
 }
 
 /* The first index at which the earlier reports of a node may no longer hold. A power loss can bring back entries that
@@ -161,8 +163,12 @@ void consensus_led(struct judgement *judgement)
         return;
     const struct log_entry *entry = entry_of(oracle, view, view->committed, state->primary);
     judge_exercise(judgement, PROPERTY_LEADER_COMPLETENESS);
-    if (view->last[state->primary] < view->committed || (entry != NULL && entry->digest != view->committed_digest))
-        judge_breach(judgement, PROPERTY_LEADER_COMPLETENESS, &subject);
+    uint64_t last = view->last[state->primary];
+    if (last < view->committed || (entry != NULL && entry->digest != view->committed_digest))
+        judge_breach(judgement, PROPERTY_LEADER_COMPLETENESS, &subject,
+                     entry == NULL ? MISMATCH(LEADER_SHORT, state->primary, state->epoch, view->committed, last)
+                                   : MISMATCH(LEADER_DIFFERS, state->primary, state->epoch, view->committed,
+                                              entry->term));
 }
 
 /* ---- state-machine ---- */
@@ -177,7 +183,9 @@ static void judge_applied(struct judgement *judgement, const struct log_view *vi
         struct log_entry_ref at = {omap_get(&oracle->arena, &view->entries, index)};
         for (; at.at != 0; at = log_entry_at(oracle, at)->next)
             if (log_entry_at(oracle, at)->applied && log_entry_at(oracle, at) != entry)
-                judge_breach(judgement, PROPERTY_STATE_MACHINE, &subject);
+                judge_breach(judgement, PROPERTY_STATE_MACHINE, &subject,
+                             MISMATCH(APPLIED, index, log_entry_at(oracle, at)->nodes, log_entry_at(oracle, at)->term,
+                                      entry->term));
         if (entry->applied) {
             judge_exercise(judgement, PROPERTY_STATE_MACHINE);
             return;
@@ -198,7 +206,7 @@ void consensus_applied(struct judgement *judgement)
     if (entry != NULL)
         entry_review(judgement, view, seen->value, entry);
     else if (seen->value == view->committed && seen->position != view->committed_digest)
-        judge_breach(judgement, PROPERTY_STATE_MACHINE, &subject);
+        judge_breach(judgement, PROPERTY_STATE_MACHINE, &subject, MISMATCH(APPLIED_DIGEST, seen->value));
     if (seen->value <= view->committed)
         return;
     view->committed = seen->value;

@@ -37,12 +37,21 @@ void contents_changed(const struct judgement *judgement, bool added)
 }
 
 /* The message can be named only while another replica is at the same operation. */
-static struct message subject_find(const struct oracle *oracle, const struct observation *seen)
+static void contents_breach(struct judgement *judgement)
 {
-    for (uint32_t node = 0; node < oracle->config.nodes; node++)
-        if (node != seen->actor && history_views(oracle, seen->queue)[node].last == seen->tag)
-            return difference_find(oracle, seen->queue, node, seen->actor);
-    return (struct message){.route = seen->queue};
+    const struct oracle *oracle = judgement->oracle;
+    const struct observation *seen = judgement->seen;
+    struct message subject = {.route = seen->queue};
+    uint32_t node = 0;
+    while (node < oracle->config.nodes &&
+           (node == seen->actor || history_views(oracle, seen->queue)[node].last != seen->tag))
+        node++;
+    if (node < oracle->config.nodes)
+        subject = difference_find(oracle, seen->queue, node, seen->actor);
+    const struct live *live = subject.sequence != 0 ? message_live(oracle, &subject) : NULL;
+    judge_breach(judgement, PROPERTY_REPLICAS_AGREE, &subject,
+                 live != NULL ? MISMATCH(COPIES, node, copies_at(live, node), seen->actor, copies_at(live, seen->actor))
+                              : MISMATCH(CONTENTS, seen->tag));
 }
 
 void contents_compare(struct judgement *judgement)
@@ -62,7 +71,6 @@ void contents_compare(struct judgement *judgement)
     judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);
     if (replica->contents == (sum->operation == seen->tag ? sum->contents : replica->placed))
         return;
-    struct message subject = subject_find(oracle, seen);
-    judge_breach(judgement, PROPERTY_REPLICAS_AGREE, &subject);
+    contents_breach(judgement);
     queue->uneven = 1;
 }

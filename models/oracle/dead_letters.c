@@ -105,7 +105,7 @@ static void letter_arrived(struct judgement *judgement)
         return;
     }
     bool sent = view != NULL && seqset_has(&judgement->oracle->arena, &view->sent, message->sequence);
-    rules_judge(judgement, PROPERTY_DEAD_LETTER, sent);
+    rules_judge(judgement, PROPERTY_DEAD_LETTER, sent, MISMATCH(LETTER_STRAYS, 0));
     if (sent)
         letter_excused(judgement, view, message);
     rules_mark(judgement, MARK_DEAD_LETTER_REFUSED, judgement->seen->kind == OBSERVE_REFUSED);
@@ -132,7 +132,7 @@ static void letter_confirmed(struct judgement *letter, struct client_view *view,
         sequence <= view->forgotten || queue_state(oracle, view->config.queue)->config.drops)
         durability_answered(letter);
     else
-        judge_breach(letter, PROPERTY_DEAD_LETTER, source);
+        judge_breach(letter, PROPERTY_DEAD_LETTER, source, MISMATCH(LETTER_MISSING, view->config.queue));
 }
 
 /* Two copies of a message can die for different reasons. The route after a rejection includes the other one. */
@@ -142,7 +142,7 @@ static void message_passed_on(struct judgement *judgement)
     const struct live *live = message_live(oracle, &judgement->seen->message);
     if (live == NULL)
         return;
-    rules_judge(judgement, PROPERTY_DEAD_LETTER, live_is_dying(live));
+    rules_judge(judgement, PROPERTY_DEAD_LETTER, live_is_dying(live), MISMATCH(LETTER_WITHOUT_DEATH, 0));
     rules_mark(judgement, MARK_DEAD_LETTER_CONFIRMED, true);
     targets_foreach(judgement, !live->died, letter_confirmed);
 }
@@ -230,7 +230,7 @@ static void target_review(struct judgement *judgement, uint32_t number)
     struct message owed = view_message(oracle, number, owed_first(oracle, view));
     bool same = owed.sequence != 0 && owed.sequence == client->producer.oldest && !client->served;
     if (rules_overdue(judgement, &client->stuck, same && target_answers(judgement, owed.route)))
-        judge_breach(judgement, PROPERTY_DEAD_LETTER, &owed);
+        judge_breach(judgement, PROPERTY_DEAD_LETTER, &owed, MISMATCH(LETTER_OWED, 0));
     client->producer.oldest = owed.sequence;
     client->served = 0;
 }

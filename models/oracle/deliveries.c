@@ -15,12 +15,16 @@ void no_phantom_delivered(struct judgement *judgement)
     judge_exercise(judgement, PROPERTY_NO_PHANTOM);
     bool attempted = producer != NULL && message->sequence >= 1 &&
                      message->sequence <= message_sender(judgement->oracle, message)->attempted;
-    bool same = message->body == message_body(message->producer, message_epoch(message), message->sequence % ONE_DEATH,
-                                              message->size_bytes);
+    uint32_t body =
+        message_body(message->producer, message_epoch(message), message->sequence % ONE_DEATH, message->size_bytes);
+    bool same = message->body == body;
     struct message received = *message; /* the promise of the consumer's queue counts */
     received.route = observer_view(judgement)->config.queue;
     if (!attempted || !same || message->route != producer->config.queue || message->route != received.route)
-        judge_breach(judgement, PROPERTY_NO_PHANTOM, &received);
+        judge_breach(judgement, PROPERTY_NO_PHANTOM, &received,
+                     !attempted ? MISMATCH(NOT_PUBLISHED, 0)
+                     : !same    ? MISMATCH(OTHER_BODY, body, message->body)
+                                : MISMATCH(OTHER_QUEUE, message->route));
 }
 
 /* ---- redelivered ----
@@ -69,7 +73,7 @@ void redelivered_delivered(struct judgement *judgement)
     if (live == NULL || (live->flags & (LIVE_DONE | LIVE_RESENT)) != 0)
         return;
     if (is_repetition(judgement, producer, live) && !is_of_deposed_leader(judgement, live))
-        judge_breach(judgement, PROPERTY_REDELIVERED, &seen->message);
+        judge_breach(judgement, PROPERTY_REDELIVERED, &seen->message, MISMATCH(NO_FLAG, seen->connection / 2U));
 }
 
 /* ---- fifo ----
@@ -119,21 +123,21 @@ static void fifo_give_back(struct judgement *judgement, uint32_t at)
         judgement->oracle->full = 1;
 }
 
-/* Counts this delivery. Returns whether it overtakes a requeued message of the same producer. */
-static bool fifo_count(const struct judgement *judgement, uint32_t producer)
+/* Counts this delivery. Returns the requeued message of the same producer that it overtakes; 0: none. */
+static uint64_t fifo_count(const struct judgement *judgement, uint32_t producer)
 {
     const struct link_view *link = observer_link(judgement);
     uint64_t key = 0;
     uint32_t at;
-    bool overtakes = false;
+    uint64_t overtaken = 0;
     for (; omap_ceiling(&judgement->oracle->arena, &link->returned, key, &key, &at); key++) {
         struct unacked_delivery *returned = unacked_at(judgement->oracle, at);
         if (returned->on_their_way > 0)
             returned->on_their_way--;
-        else
-            overtakes = overtakes || returned->producer == producer;
+        else if (overtaken == 0 && returned->producer == producer)
+            overtaken = returned->sequence;
     }
-    return overtakes;
+    return overtaken;
 }
 
 /* The requeued message was delivered again. */
@@ -184,15 +188,17 @@ void fifo_delivered(struct judgement *judgement)
         return;
     uint32_t view = view_number(oracle, producer);
     fifo_take_back(judgement, view);
-    bool overtakes = fifo_count(judgement, view);
+    uint64_t overtaken = fifo_count(judgement, view);
     if (!seqset_add(&oracle->arena, &producer->delivered, message->sequence, &first))
         oracle->full = 1;
     if (!first || view >= oracle->clients + oracle->config.further)
         return;
     judge_exercise(judgement, PROPERTY_FIFO);
     bool late = message->sequence < producer->delivered_max;
-    if ((late && !fifo_excuses(oracle, producer, message->sequence)) || overtakes)
-        judge_breach(judgement, PROPERTY_FIFO, message);
+    if ((late && !fifo_excuses(oracle, producer, message->sequence)) || overtaken != 0)
+        judge_breach(judgement, PROPERTY_FIFO, message,
+                     overtaken != 0 ? MISMATCH(OVERTAKES, view_message_key(oracle, view, overtaken))
+                                    : MISMATCH(LATE, view_message_key(oracle, view, producer->delivered_max)));
     if (!late)
         producer->delivered_max = message->sequence;
 }
@@ -240,8 +246,12 @@ void delivery_limit_failed(struct judgement *judgement)
         return;
     judge_exercise(judgement, PROPERTY_DELIVERY_LIMIT);
     bool too_many = counted > live->failures + 1u && (live->flags & LIVE_DEPOSED) == 0;
-    if (counted < failures_least(queue, live) || too_many || removed != (counted > queue->config.delivery_limit))
-        judge_breach(judgement, PROPERTY_DELIVERY_LIMIT, &seen->message);
+    uint32_t least = failures_least(queue, live), limit = queue->config.delivery_limit;
+    if (counted < least || too_many || removed != (counted > limit))
+        judge_breach(judgement, PROPERTY_DELIVERY_LIMIT, &seen->message,
+                     counted < least || too_many ? MISMATCH(FAILURES, too_many ? live->failures + 1U : least, counted)
+                     : removed                   ? MISMATCH(REMOVED_EARLY, limit, counted)
+                                                 : MISMATCH(KEPT_BEYOND_LIMIT, limit, counted));
     /* If the histories of the replicas may differ, as after an unclean election, the one with more can return. */
     if (counted < live->failures && queue->config.replication == REPLICATION_PASSIVE &&
         (queue->config.promised >> PROPERTY_REPLICAS_AGREE & 1) == 0)
@@ -258,7 +268,8 @@ void delivery_limit_delivered(struct judgement *judgement)
         return;
     judge_exercise(judgement, PROPERTY_DELIVERY_LIMIT);
     if (seen->message.failures > limit)
-        judge_breach(judgement, PROPERTY_DELIVERY_LIMIT, &seen->message);
+        judge_breach(judgement, PROPERTY_DELIVERY_LIMIT, &seen->message,
+                     MISMATCH(KEPT_BEYOND_LIMIT, limit, seen->message.failures));
 }
 
 /* ---- prefetch ---- */
@@ -332,7 +343,8 @@ void prefetch_delivered(struct judgement *judgement)
         return;
     judge_exercise(judgement, PROPERTY_PREFETCH);
     if (link->unacked.count > consumer->config.prefetch && !queue_state(oracle, consumer->config.queue)->config.retakes)
-        judge_breach(judgement, PROPERTY_PREFETCH, &seen->message);
+        judge_breach(judgement, PROPERTY_PREFETCH, &seen->message,
+                     MISMATCH(PREFETCH, consumer->config.prefetch, link->unacked.count));
 }
 
 bool prefetch_held(const struct judgement *judgement, uint64_t *ret_tag, struct message *ret_message)
@@ -409,7 +421,7 @@ void no_duplicate_completed(struct judgement *judgement)
     if (!seqset_add(&judgement->oracle->arena, completed, judgement->seen->message.sequence % ONE_DEATH, &first))
         judgement->oracle->full = 1;
     else if (!first)
-        judge_breach(judgement, PROPERTY_NO_DUPLICATE, &judgement->seen->message);
+        judge_breach(judgement, PROPERTY_NO_DUPLICATE, &judgement->seen->message, MISMATCH(PROCESSED_TWICE, 0));
 }
 
 void no_duplicate_acked(struct judgement *judgement)
@@ -422,7 +434,7 @@ void no_duplicate_acked(struct judgement *judgement)
         return;
     judge_exercise(judgement, PROPERTY_NO_DUPLICATE);
     if (!seqset_has(&judgement->oracle->arena, completed, seen->message.sequence % ONE_DEATH))
-        judge_breach(judgement, PROPERTY_NO_DUPLICATE, &seen->message);
+        judge_breach(judgement, PROPERTY_NO_DUPLICATE, &seen->message, MISMATCH(NOT_PROCESSED, 0));
 }
 
 void no_duplicate_forget(struct judgement *judgement)

@@ -8,22 +8,24 @@
 
 #define CHECKS_AFTER_THE_LAST_BYTE 3
 
-static void detection_judge(struct judgement *judgement, bool as_it_should)
+static void detection_judge(struct judgement *judgement, bool as_it_should, const struct mismatch *mismatch)
 {
     judge_exercise(judgement, PROPERTY_DETECTION);
     if (!as_it_should)
-        judge_breach(judgement, PROPERTY_DETECTION, &(struct message){.route = UINT16_MAX});
+        judge_breach(judgement, PROPERTY_DETECTION, &(struct message){.route = UINT16_MAX}, mismatch);
 }
 
 /* Heartbeats on a busy connection are allowed. */
 void detection_heartbeat(struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
-    detection_judge(judgement, seen->tag == 0 || seen->value == 1);
+    detection_judge(judgement, seen->tag == 0 || seen->value == 1, MISMATCH(NO_HEARTBEAT, 0));
 }
 
 void detection_check(struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
-    detection_judge(judgement, (seen->tag >= CHECKS_AFTER_THE_LAST_BYTE) == (seen->value == 1));
+    detection_judge(judgement, (seen->tag >= CHECKS_AFTER_THE_LAST_BYTE) == (seen->value == 1),
+                    seen->value == 1 ? MISMATCH(GIVES_UP, CHECKS_AFTER_THE_LAST_BYTE, seen->tag)
+                                     : MISMATCH(HOLDS_ON, CHECKS_AFTER_THE_LAST_BYTE, seen->tag));
 }

@@ -41,15 +41,13 @@ struct live *live_make(struct oracle *oracle, const struct message *message)
 
 bool live_held_by_nodes(const struct oracle *oracle, const struct live *live, uint16_t queue)
 {
-    uint32_t serving = UINT32_MAX, holders = 0;
+    uint32_t serving = UINT32_MAX;
     bool votes = false;
     if (queue < oracle->config.queues && queue_state(oracle, queue)->epoch != 0) {
         serving = queue_state(oracle, queue)->in_sync;
         votes = queue_state(oracle, queue)->config.confirm_after == CONFIRM_AFTER_MAJORITY;
     }
-    for (uint32_t node = 0; node < oracle->config.nodes; node++)
-        holders |= (uint32_t)live_held_by(live, node) << node;
-    holders &= serving;
+    uint32_t holders = live_holders(oracle, live) & serving;
     bool elects_without = votes && 2 * bits_count(serving & ~holders & ~(uint32_t)live->wiped) > bits_count(serving);
     return holders != 0 && !elects_without;
 }
@@ -62,12 +60,23 @@ static bool live_is_over(const struct oracle *oracle, const struct live *live)
     return !held;
 }
 
+static struct mismatch loss_mismatch(const struct oracle *oracle, const struct live *live, uint16_t queue)
+{
+    uint32_t holders = live_holders(oracle, live);
+    if (holders == 0 || queue >= oracle->config.queues)
+        return *MISMATCH(NO_COPY, 0);
+    if (live_held_by_nodes(oracle, live, queue))
+        return *MISMATCH(FEW_COPIES, queue_state(oracle, queue)->config.min_in_sync, holders);
+    return *MISMATCH(NO_ELECTABLE_COPY, holders, queue_state(oracle, queue)->in_sync & ~holders);
+}
+
 static void live_lost(struct judgement *judgement, struct live *live, const struct message *message)
 {
     if ((live->flags & LIVE_LOST) != 0)
         return;
     live->flags |= LIVE_LOST;
-    judge_breach(judgement, PROPERTY_DURABILITY, message);
+    struct mismatch mismatch = loss_mismatch(judgement->oracle, live, message->route);
+    judge_breach(judgement, PROPERTY_DURABILITY, message, &mismatch);
 }
 
 static void live_forget(struct oracle *oracle, struct client_view *producer, const struct live *live, uint64_t sequence)
@@ -441,7 +450,8 @@ void durability_recovered(struct judgement *judgement)
     if (seen->position > node_view(oracle, seen->actor)->log_end)
         return; /* recovery_recovered() reports it */
     bool done = (live->flags & LIVE_DONE) != 0;
-    judge_breach(judgement, done ? PROPERTY_SETTLED_STAYS_SETTLED : PROPERTY_RECOVERY, &seen->message);
+    judge_breach(judgement, done ? PROPERTY_SETTLED_STAYS_SETTLED : PROPERTY_RECOVERY, &seen->message,
+                 done ? MISMATCH(SETTLED, 0) : MISMATCH(NOT_IN_LOG, 0));
 }
 
 /* The copies that were in the log but were not recovered are lost. */

@@ -10,6 +10,12 @@ int64_t expiry_ttl_ns(const struct hearing *hearing)
     return has_own && own_ns < queue_ns ? own_ns : queue_ns;
 }
 
+static uint64_t age_ns(const struct hearing *hearing, const struct item *item)
+{
+    const struct age *age = item_age(hearing->oracle, item);
+    return (uint64_t)(hearing->judgement->circumstances->now_ns - (age->known ? age->first_ns : 0));
+}
+
 static bool is_overdue(const struct hearing *hearing, const struct item *item)
 {
     if (item == NULL || item->ttl_ns == NS_NEVER)
@@ -25,7 +31,9 @@ void expiry_expired(const struct hearing *hearing, const struct item *item)
     const struct age *age = item_age(hearing->oracle, item);
     bool timed = circumstances->ttl_ns >= 0 && circumstances->now_ns != 0;
     bool early = timed && circumstances->now_ns - (age->known ? age->first_ns : 0) < item->ttl_ns;
-    rules_judge(hearing->judgement, PROPERTY_TTL, !early && rank_is_next(hearing, item));
+    rules_judge(hearing->judgement, PROPERTY_TTL, !early && rank_is_next(hearing, item),
+                early ? MISMATCH(EXPIRED_EARLY, (uint64_t)item->ttl_ns, age_ns(hearing, item))
+                      : MISMATCH(REMOVED_NOT_NEXT, ledger_head_key(hearing)));
     hearing->ledger->overdue[CHORE_EXPIRE] = 0;
     rules_mark(hearing->judgement, MARK_EXPIRED, true);
     rules_mark(hearing->judgement, MARK_EXPIRED_AFTER_RETURN, item->returned);
@@ -35,7 +43,8 @@ void expiry_expired(const struct hearing *hearing, const struct item *item)
 void expiry_assigned(const struct hearing *hearing, const struct item *item)
 {
     if (item->ttl_ns != NS_NEVER)
-        rules_judge(hearing->judgement, PROPERTY_TTL, !is_overdue(hearing, item));
+        rules_judge(hearing->judgement, PROPERTY_TTL, !is_overdue(hearing, item),
+                    MISMATCH(EXPIRED_DELIVERED, (uint64_t)item->ttl_ns, age_ns(hearing, item)));
 }
 
 /* Unless the next message is certain, all that can be the next one must be overdue. */
@@ -53,6 +62,7 @@ void expiry_review(const struct hearing *hearing, bool serves)
 {
     const struct item *head = ledger_next(hearing, 0);
     bool certain = hearing->ledger->count[ITEM_UNSURE] == 0 && !hearing->rules->fair_priorities;
-    chore_review(hearing, CHORE_EXPIRE, PROPERTY_TTL,
-                 serves && is_overdue(hearing, head) && (certain || all_are_overdue(hearing)), head);
+    bool open = serves && is_overdue(hearing, head) && (certain || all_are_overdue(hearing));
+    chore_review(hearing, CHORE_EXPIRE, PROPERTY_TTL, open, head,
+                 open ? MISMATCH(NOT_EXPIRED, (uint64_t)head->ttl_ns, age_ns(hearing, head)) : NULL);
 }

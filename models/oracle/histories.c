@@ -25,8 +25,9 @@ static uint64_t operation_digest(const struct observation *seen)
     return digest_u64(seen->tag, digest_u64(message, seen->value));
 }
 
-/* Two replicas have the same last operation. */
-static void history_compare(struct judgement *judgement, struct history_view *one, struct history_view *other)
+/* Two replicas have the same last operation. `other` is that of `node`. */
+static void history_compare(struct judgement *judgement, struct history_view *one, struct history_view *other,
+                            uint16_t node)
 {
     struct message subject = judgement->seen->message;
     subject.route = judgement->seen->queue;
@@ -38,7 +39,7 @@ static void history_compare(struct judgement *judgement, struct history_view *on
         return;
     judge_exercise(judgement, PROPERTY_LOG_MATCHING);
     if (one->digest != other->digest)
-        judge_breach(judgement, PROPERTY_LOG_MATCHING, &subject);
+        judge_breach(judgement, PROPERTY_LOG_MATCHING, &subject, MISMATCH(LOGS_DIFFER, one->last, UINT64_C(1) << node));
 }
 
 void histories_performed(struct judgement *judgement)
@@ -56,7 +57,7 @@ void histories_performed(struct judgement *judgement)
     own->known |= !known && own->last != 0; /* all others will be compared with this replica */
     for (uint16_t node = 0; node < oracle->config.nodes && own->last != 0; node++)
         if (histories[node].last == own->last && node != seen->actor)
-            history_compare(judgement, own, &histories[node]);
+            history_compare(judgement, own, &histories[node], node);
 }
 
 void histories_crashed(struct judgement *judgement)

@@ -149,7 +149,7 @@ static void item_assigned(const struct hearing *hearing, struct item *item)
         ranks_assigned(hearing, item);
     }
     if (item->state == ITEM_DEAD)
-        rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, false);
+        rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, false, MISMATCH(DEAD_DELIVERED, 0));
     item_touch(hearing, item, ITEM_HELD);
     subscribers_assigned(hearing, item);
 }
@@ -165,7 +165,8 @@ static void item_dies(const struct hearing *hearing, struct item *item, uint8_t 
         hearing->ledger->lettered_ns = hearing->judgement->circumstances->now_ns;
     if (reason < REMOVAL_PURGED && hearing->rules->dead_letters != DEAD_LETTERS_NONE) {
         rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER,
-                    stays == queue_state(hearing->oracle, hearing->queue)->config.passes_on);
+                    stays == queue_state(hearing->oracle, hearing->queue)->config.passes_on,
+                    MISMATCH(DEAD_KEPT, stays));
         hearing->ledger->unlettered += !stays;
     }
     if (stays)
@@ -181,7 +182,8 @@ static void letter_published(const struct hearing *hearing, struct item *item)
     ledger->overdue[CHORE_PASS] = 0;
     ledger->lettered_ns = hearing->judgement->circumstances->now_ns;
     if (item == NULL) {
-        rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, ledger->unlettered > 0 || ledger->leftover > 0);
+        rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, ledger->unlettered > 0 || ledger->leftover > 0,
+                    MISMATCH(LETTER_WITHOUT_DEATH, 0));
         if (ledger->unlettered > 0)
             ledger->unlettered--;
         else if (ledger->leftover > 0)
@@ -193,7 +195,7 @@ static void letter_published(const struct hearing *hearing, struct item *item)
         ledger->leftover--;
         return;
     }
-    rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, dead);
+    rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, dead, MISMATCH(LETTER_WITHOUT_DEATH, 0));
     item_touch(hearing, item, ITEM_DEAD);
     item_age(hearing->oracle, item)->lettered = 1;
 }
@@ -260,16 +262,22 @@ static void ledger_restart(const struct hearing *hearing, bool crashed)
     ledger->unlettered = ledger->favoured = ledger->owed = 0;
 }
 
+uint64_t ledger_head_key(const struct hearing *hearing)
+{
+    const struct item *head = ledger_next(hearing, 0);
+    return head == NULL ? 0 : view_message_key(hearing->oracle, head->view, head->sequence);
+}
+
 /* ---- reviews ---- */
 
 void chore_review(const struct hearing *hearing, enum chore chore, enum property property, bool open,
-                  const struct item *item)
+                  const struct item *item, const struct mismatch *mismatch)
 {
     struct message subject = {.route = hearing->queue};
     if (item != NULL)
         subject = view_message(hearing->oracle, item->view, item->sequence);
     if (rules_overdue(hearing->judgement, &hearing->ledger->overdue[chore], open))
-        judge_breach(hearing->judgement, property, &subject);
+        judge_breach(hearing->judgement, property, &subject, mismatch);
 }
 
 static void leftover_review(const struct hearing *hearing, uint32_t node)
@@ -287,7 +295,8 @@ static void ledger_review(const struct hearing *hearing, bool serves)
     if (!serves || ledger->count[ITEM_DEAD] == 0 || !dead_letters_can_pass(hearing->judgement, hearing->queue))
         ledger->lettered_ns = now_ns;
     bool waits = now_ns - ledger->lettered_ns > (retry_ns != 0 ? retry_ns : RETRY_DEFAULT_NS);
-    chore_review(hearing, CHORE_PASS, PROPERTY_DEAD_LETTER, waits || (serves && ledger->unlettered > 0), NULL);
+    chore_review(hearing, CHORE_PASS, PROPERTY_DEAD_LETTER, waits || (serves && ledger->unlettered > 0), NULL,
+                 MISMATCH(LETTERS_WAIT, ledger->count[ITEM_DEAD] + ledger->unlettered));
     expiry_review(hearing, serves);
     lengths_review(hearing, serves);
 }

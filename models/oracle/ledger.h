@@ -96,7 +96,9 @@ struct age *item_age(const struct oracle *oracle, const struct item *item);
 const struct item *ledger_next(const struct hearing *hearing, uint64_t key);
 /* Counts a review that finds the chore undone or not. `item` can be NULL. */
 void chore_review(const struct hearing *hearing, enum chore chore, enum property property, bool open,
-                  const struct item *item);
+                  const struct item *item, const struct mismatch *mismatch);
+/* The message_key() of the first ready message; 0: none. */
+uint64_t ledger_head_key(const struct hearing *hearing);
 
 int64_t expiry_ttl_ns(const struct hearing *hearing); /* of the observed message */
 void expiry_expired(const struct hearing *hearing, const struct item *item);

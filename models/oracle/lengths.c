@@ -31,6 +31,20 @@ static bool exceeds(const struct queue_rules *rules, struct load load)
            (rules->has_max_bytes && load.bytes > rules->max_bytes);
 }
 
+/* Compares the load with the limit of messages, unless only that of bytes exists or is exceeded. */
+static struct mismatch load_mismatch(enum mismatch_kind kind, const struct queue_rules *rules, struct load load)
+{
+    bool bytes = !rules->has_max_length || (load.count <= rules->max_length && exceeds(rules, load));
+    return (struct mismatch){
+        .kind = kind, .values = {bytes ? rules->max_bytes : rules->max_length, bytes ? load.bytes : load.count, bytes}};
+}
+
+static void load_judge(const struct hearing *hearing, struct load load)
+{
+    struct mismatch mismatch = load_mismatch(MISMATCH_OVERFULL, hearing->rules, load);
+    rules_judge(hearing->judgement, PROPERTY_MAX_LENGTH, !exceeds(hearing->rules, load), &mismatch);
+}
+
 static bool stays_closed(const struct queue_rules *rules, struct load load)
 {
     return exceeds(rules, (struct load){(load.count * 100 + OPENS_AT_PERCENT - 1) / OPENS_AT_PERCENT,
@@ -52,9 +66,9 @@ void lengths_published(const struct hearing *hearing)
     if (!rules->has_max_length && !rules->has_max_bytes)
         return;
     if (rules->overflow == OVERFLOW_DROP_HEAD)
-        rules_judge(hearing->judgement, PROPERTY_MAX_LENGTH, !exceeds(rules, load));
+        load_judge(hearing, load);
     else if (!hearing->quorum)
-        rules_judge(hearing->judgement, PROPERTY_MAX_LENGTH, !exceeds(rules, load_with(load, &hearing->seen->message)));
+        load_judge(hearing, load_with(load, &hearing->seen->message));
     else if (exceeds(rules, load))
         ledger->overfilled |= hearing->seen->message.sequence < ONE_DEATH; /* a dead letter need not ask */
     else
@@ -63,9 +77,13 @@ void lengths_published(const struct hearing *hearing)
 
 void lengths_dropped(const struct hearing *hearing, const struct item *item)
 {
-    rules_judge(hearing->judgement, PROPERTY_MAX_LENGTH,
-                hearing->rules->overflow == OVERFLOW_DROP_HEAD && exceeds(hearing->rules, load_most(hearing->ledger)) &&
-                    rank_is_next(hearing, item));
+    bool drops = hearing->rules->overflow == OVERFLOW_DROP_HEAD;
+    bool full = exceeds(hearing->rules, load_most(hearing->ledger));
+    struct mismatch room = load_mismatch(MISMATCH_NOT_FULL, hearing->rules, load_most(hearing->ledger));
+    rules_judge(hearing->judgement, PROPERTY_MAX_LENGTH, drops && full && rank_is_next(hearing, item),
+                !drops  ? MISMATCH(OVERFLOW_RULE, 0)
+                : !full ? &room
+                        : MISMATCH(REMOVED_NOT_NEXT, ledger_head_key(hearing)));
     hearing->ledger->overdue[CHORE_DROP] = 0;
     rules_mark(hearing->judgement, MARK_HEAD_DROPPED, true);
 }
@@ -76,7 +94,9 @@ void lengths_refused(const struct hearing *hearing)
     bool full = !hearing->quorum && exceeds(rules, load_with(load_most(hearing->ledger), &hearing->seen->message));
     for (uint32_t node = 0; node < hearing->oracle->config.nodes; node++)
         full |= ledger_at(hearing->oracle, hearing->queue, node)->closed > 0;
-    rules_judge(hearing->judgement, PROPERTY_MAX_LENGTH, full && rules->overflow != OVERFLOW_DROP_HEAD);
+    struct mismatch room = load_mismatch(MISMATCH_NOT_FULL, rules, load_most(hearing->ledger));
+    rules_judge(hearing->judgement, PROPERTY_MAX_LENGTH, full && rules->overflow != OVERFLOW_DROP_HEAD,
+                rules->overflow == OVERFLOW_DROP_HEAD ? MISMATCH(OVERFLOW_RULE, 1) : &room);
     hearing->ledger->unlettered +=
         !hearing->quorum && rules->overflow == OVERFLOW_REJECT_DEAD_LETTER && rules->dead_letters != DEAD_LETTERS_NONE;
     rules_mark(hearing->judgement, MARK_PUBLISH_REFUSED, true);
@@ -88,8 +108,9 @@ void lengths_review(const struct hearing *hearing, bool serves)
     bool grows = hearing->rules->overflow == OVERFLOW_DROP_HEAD || ledger->overfilled;
     bool together = bits_count((uint32_t)hearing->seen->position) == hearing->oracle->config.nodes &&
                     review_leader(hearing->judgement, hearing->queue) != NODES_MAX;
+    struct mismatch excess = load_mismatch(MISMATCH_OVERFULL, hearing->rules, load_least(ledger));
     chore_review(hearing, CHORE_DROP, PROPERTY_MAX_LENGTH,
-                 serves && grows && exceeds(hearing->rules, load_least(ledger)), ledger_next(hearing, 0));
+                 serves && grows && exceeds(hearing->rules, load_least(ledger)), ledger_next(hearing, 0), &excess);
     ledger->overfilled = 0;
     if (ledger->closed > 0)
         ledger->closed =

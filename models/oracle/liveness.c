@@ -150,9 +150,9 @@ static void live_at_rest(struct judgement *judgement, struct live *live, const s
         return;
     judge_exercise(judgement, PROPERTY_DELIVERED);
     if (live->in_flight > 0) /* no delivery is on its way any more, so this one was lost */
-        judge_breach(judgement, PROPERTY_DURABILITY, message);
+        judge_breach(judgement, PROPERTY_DURABILITY, message, MISMATCH(DELIVERY_LOST, 0));
     else if (live->held == 0 && !successor_may_wait(oracle, message->route))
-        judge_breach(judgement, PROPERTY_DELIVERED, message);
+        judge_breach(judgement, PROPERTY_DELIVERED, message, MISMATCH(UNDELIVERED, live_holders(oracle, live)));
 }
 
 static void exercise_settled(struct judgement *judgement)
@@ -179,7 +179,8 @@ static void link_at_rest(struct judgement *judgement, uint32_t client, const str
         judge_exercise(judgement, PROPERTY_ANSWERED);
     if (link_waits(link, nodes) && !alarms_block(oracle) &&
         !producer_is_held_up(oracle, client_view(oracle, client), nodes, time_outs))
-        judge_breach(judgement, whole ? PROPERTY_ANSWERED : PROPERTY_SERVES, &message);
+        judge_breach(judgement, whole ? PROPERTY_ANSWERED : PROPERTY_SERVES, &message,
+                     MISMATCH(PRODUCER_WAITS, nodes, state != NULL ? queue_servers(state) : 0));
 }
 
 static void answers_at_rest(struct judgement *judgement)
@@ -208,13 +209,13 @@ static void queue_at_rest(struct judgement *judgement, uint16_t queue)
     if (led || queue_can_elect(oracle, state, nodes))
         judge_exercise(judgement, PROPERTY_LEADER_RETURNS);
     if (state->leading == 0 && queue_can_elect(oracle, state, nodes))
-        judge_breach(judgement, PROPERTY_LEADER_RETURNS, &message);
+        judge_breach(judgement, PROPERTY_LEADER_RETURNS, &message, MISMATCH(NO_LEADER, nodes, state->epoch));
     if (led && (state->config.replicas & ~nodes) == 0)
         judge_exercise(judgement, PROPERTY_REPLICAS_AGREE); /* judged in live_at_rest() */
     if (led && (state->config.replicas & ~nodes) == 0 && !time_outs)
         judge_exercise(judgement, PROPERTY_REDUNDANCY_RETURNS);
     if (queue_lacks_replicas(state, nodes) && !time_outs)
-        judge_breach(judgement, PROPERTY_REDUNDANCY_RETURNS, &message);
+        judge_breach(judgement, PROPERTY_REDUNDANCY_RETURNS, &message, MISMATCH(NOT_IN_SYNC, nodes, state->in_sync));
 }
 
 void liveness_quiet(struct judgement *judgement)
@@ -404,7 +405,9 @@ static struct patience patience_with_producers(struct judgement *judgement, uint
 static void obligation_review(struct judgement *judgement, uint16_t queue, enum overdue kind, enum property property,
                               struct patience patience, bool open)
 {
-    uint8_t *overdue = &queue_state(judgement->oracle, queue)->overdue[kind];
+    struct queue_state *state = queue_state(judgement->oracle, queue);
+    uint64_t nodes = judgement->seen->position;
+    uint8_t *overdue = &state->overdue[kind];
     uint32_t before = *overdue, after = before;
     struct message message = {.route = queue};
     judge_exercise(judgement, property);
@@ -418,7 +421,11 @@ static void obligation_review(struct judgement *judgement, uint16_t queue, enum 
     if (after < patience.enough)
         judgement->verdict->pending |= 1u << property;
     else if (before < patience.enough)
-        judge_breach(judgement, property, &message);
+        judge_breach(judgement, property, &message,
+                     kind == OVERDUE_LEADER       ? MISMATCH(NO_LEADER, nodes, state->epoch)
+                     : kind == OVERDUE_ANSWERS    ? MISMATCH(UNANSWERED, nodes, queue_servers(state))
+                     : kind == OVERDUE_DELIVERIES ? MISMATCH(QUEUE_IDLE, nodes, queue_servers(state))
+                                                  : MISMATCH(NOT_IN_SYNC, nodes, state->in_sync));
 }
 
 /* Whether the followers of a Raft group receive entries, and a majority still lacks the leader's last one. */

@@ -7,8 +7,11 @@
 #ifndef CRASHQ_ORACLE_H
 #define CRASHQ_ORACLE_H
 
+#include <stddef.h>
+
 #include "models/base/arena.h"
 #include "models/contract/contract.h"
+#include "models/oracle/mismatch.h"
 
 /* property_description() explains each of them in one line. */
 enum property {
@@ -156,6 +159,8 @@ enum wire_event {
 
 struct oracle; /* begins with a struct arena */
 
+#define VERDICT_MISMATCHES 6
+
 /* Bits of enum property. */
 struct verdict {
     uint32_t exercised; /* properties that this observation tested */
@@ -168,6 +173,9 @@ struct verdict {
      * The followed message precedes the first one */
     struct message message;   /* of the first finding; without one, of the first violation */
     struct message violation; /* of the first violation */
+    /* With `breached`: of the first finding and the first violation of each property, or of the followed message */
+    uint64_t mismatch_count;
+    struct mismatch mismatches[VERDICT_MISMATCHES];
 };
 
 /* Member by member, because gcc clears the whole struct with an instruction that is slow to start. */
@@ -177,8 +185,12 @@ static inline void verdict_clear(struct verdict *verdict)
     verdict->breaches = verdict->violations = 0;
     verdict->message = (struct message){0};
     verdict->violation = (struct message){0};
+    verdict->mismatch_count = 0;
 }
-static_assert(sizeof(struct verdict) == 88, "verdict_clear() knows all members");
+static_assert(offsetof(struct verdict, mismatches) == 96, "verdict_clear() knows all members");
+
+/* Its kind is MISMATCH_NONE if the verdict has none. */
+struct mismatch verdict_mismatch(const struct verdict *verdict, uint32_t property, bool violated);
 
 uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t messages_max);
 void oracle_init(struct oracle *oracle, const struct oracle_config *config, const struct oracle_queue *queues,

@@ -221,7 +221,8 @@ void judge_observation(struct judgement *judgement);
 void judge_exercise(struct judgement *judgement, enum property property);
 /* `message` selects the queue whose promise counts. A queue number beyond all queues selects the promises of the
  * nodes. */
-void judge_breach(struct judgement *judgement, enum property property, const struct message *message);
+void judge_breach(struct judgement *judgement, enum property property, const struct message *message,
+                  const struct mismatch *mismatch);
 
 static inline struct node_view *node_view(const struct oracle *oracle, uint32_t node)
 {
@@ -250,6 +251,12 @@ static inline bool queue_is_there(const struct oracle *oracle, uint16_t queue)
 static inline bool queue_is_quorum(const struct queue_state *state)
 {
     return state->config.replication == REPLICATION_PASSIVE && state->config.confirm_after == CONFIRM_AFTER_MAJORITY;
+}
+
+/* A bit for each node that is responsible for the queue now. */
+static inline uint32_t queue_servers(const struct queue_state *state)
+{
+    return state->config.replication == REPLICATION_PASSIVE ? state->leading : state->config.replicas;
 }
 
 /* Whether each member of the in-sync set must have each confirmed message. */
@@ -340,6 +347,14 @@ static inline bool live_held_by(const struct live *live, uint32_t node)
     return live->at[node].written + live->at[node].memory > 0;
 }
 
+static inline uint32_t live_holders(const struct oracle *oracle, const struct live *live)
+{
+    uint32_t holders = 0;
+    for (uint32_t node = 0; node < oracle->config.nodes; node++)
+        holders |= (uint32_t)live_held_by(live, node) << node;
+    return holders;
+}
+
 /* Whether a node that may serve this message holds it: a member of the newest in-sync set if the queue is replicated
  * passively, any node otherwise. In a Raft group, the replicas without it must also be too few to elect a leader. A
  * replica that lost its disk does not vote for them, because the others tell it how much it had. */
@@ -384,6 +399,18 @@ static inline struct message view_message(const struct oracle *oracle, uint32_t 
     return (struct message){.producer = oracle->config.nodes + view_client(oracle, view),
                             .sequence = sequence,
                             .route = client_view(oracle, view)->config.queue};
+}
+
+static inline uint64_t view_message_key(const struct oracle *oracle, uint32_t view, uint64_t sequence)
+{
+    struct message message = view_message(oracle, view, sequence);
+    return message_key(&message);
+}
+
+/* The client at a slot of a node. */
+static inline uint32_t slot_client(const struct oracle *oracle, uint16_t slot)
+{
+    return oracle->config.nodes + slot / 2U;
 }
 
 struct live *message_live(const struct oracle *oracle, const struct message *message); /* NULL: not live */

@@ -134,12 +134,45 @@ static bool review_is_decided(const struct judgement *judgement, enum property p
     return review && (judgement->verdict->violated & ~(1u << property)) != 0;
 }
 
-void judge_breach(struct judgement *judgement, enum property property, const struct message *message)
+static uint64_t mismatch_index(const struct verdict *verdict, uint32_t property, bool violated)
+{
+    uint64_t i = 0;
+    while (i < verdict->mismatch_count &&
+           (verdict->mismatches[i].property != property || verdict->mismatches[i].violated != violated))
+        i++;
+    return i;
+}
+
+struct mismatch verdict_mismatch(const struct verdict *verdict, uint32_t property, bool violated)
+{
+    uint64_t i = mismatch_index(verdict, property, violated);
+    return i < verdict->mismatch_count ? verdict->mismatches[i] : (struct mismatch){0};
+}
+
+static void mismatch_note(struct judgement *judgement, enum property property, const struct message *message,
+                          struct mismatch mismatch)
+{
+    struct verdict *verdict = judgement->verdict;
+    mismatch.message = message_key(message);
+    mismatch.queue = message->route;
+    mismatch.actor = judgement->seen->actor;
+    mismatch.property = (uint8_t)property;
+    mismatch.violated = is_promised(judgement->oracle, property, message->route);
+    uint64_t i = mismatch_index(verdict, property, mismatch.violated);
+    if (i == VERDICT_MISMATCHES || (i < verdict->mismatch_count && !is_followed(judgement->oracle, message)))
+        return;
+    verdict->mismatches[i] = mismatch;
+    verdict->mismatch_count += i == verdict->mismatch_count;
+}
+
+void judge_breach(struct judgement *judgement, enum property property, const struct message *message,
+                  const struct mismatch *mismatch)
 {
     struct oracle *oracle = judgement->oracle;
     struct verdict *verdict = judgement->verdict;
     if (!judged(oracle, property) || review_is_decided(judgement, property))
         return;
+    mismatch_note(judgement, property, message, *mismatch);
     bool followed = is_followed(oracle, message);
     bool no_finding = verdict->breaches++ == verdict->violations;
     verdict->breached |= 1u << property;

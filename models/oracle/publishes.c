@@ -50,9 +50,13 @@ static void entry_judge(struct judgement *judgement, const struct client_view *v
     uint64_t sequence = seen->message.sequence;
     bool same_term = producer->term == seen->tag >> 32;
     bool late = same_term && producer->first != 0 && producer->first <= sequence && sequence <= producer->entered;
+    uint64_t newest = view_message_key(oracle, view_number(oracle, view), producer->entered);
     judge_exercise(judgement, PROPERTY_ENQUEUED_ONCE);
     if ((late || enters_again(oracle, view, seen)) && !publishes_repeated(oracle, &seen->message))
-        judge_breach(judgement, PROPERTY_ENQUEUED_ONCE, &seen->message);
+        judge_breach(judgement, PROPERTY_ENQUEUED_ONCE, &seen->message,
+                     enters_again(oracle, view, seen)
+                         ? MISMATCH(ENTERS_TWICE, seen->tag)
+                         : MISMATCH(ENTERS_LATE, newest));
 }
 
 void publishes_entered(struct judgement *judgement)

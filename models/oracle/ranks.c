@@ -74,7 +74,12 @@ void ranks_assigned(const struct hearing *hearing, const struct item *item)
         return;
     const struct item *lower = rank_first(hearing, item_rank(hearing, item) + 1);
     bool overtakes = lower != NULL && lower->place < item->place;
+    const struct item *head = ledger_next(hearing, 0);
+    bool next = rank_is_next(hearing, item);
+    uint8_t favoured = hearing->ledger->favoured;
     rules_judge(hearing->judgement, PROPERTY_PRIORITY,
-                rank_is_next(hearing, item) && (!rules->fair_priorities || turn_take(hearing, item, overtakes)));
+                next && (!rules->fair_priorities || turn_take(hearing, item, overtakes)),
+                next ? MISMATCH(UNFAIR, favoured)
+                     : MISMATCH(PRIORITY, ledger_head_key(hearing), head != NULL ? head->priority : 0, item->priority));
     rules_mark(hearing->judgement, MARK_PRIORITY_OVERTAKES, overtakes);
 }

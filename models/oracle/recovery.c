@@ -31,7 +31,8 @@ void recovery_recovered(struct judgement *judgement)
     const struct observation *seen = judgement->seen;
     judge_exercise(judgement, PROPERTY_RECOVERY);
     if (seen->position > node_view(judgement->oracle, seen->actor)->log_end)
-        judge_breach(judgement, PROPERTY_RECOVERY, &seen->message);
+        judge_breach(judgement, PROPERTY_RECOVERY, &seen->message,
+                     MISMATCH(TORN_RECORD, node_view(judgement->oracle, seen->actor)->log_end, seen->position));
 }
 
 void recovery_done(struct judgement *judgement)
@@ -45,7 +46,10 @@ void recovery_done(struct judgement *judgement)
         judge_exercise(judgement, PROPERTY_SETTLED_STAYS_SETTLED);
     }
     if (node->refused || seen->position != node->log_end || seen->tag != 0)
-        judge_breach(judgement, PROPERTY_RECOVERY, &none);
+        judge_breach(judgement, PROPERTY_RECOVERY, &none,
+                     node->refused                     ? MISMATCH(REFUSES, node->log_end)
+                     : seen->position != node->log_end ? MISMATCH(LOG_END, node->log_end, seen->position)
+                                                       : MISMATCH(TORN_END, node->log_end));
     node->log_end = 0;
     node->crashed = 0;
 }
@@ -74,5 +78,6 @@ void bounded_disk_log(struct judgement *judgement)
     struct message none = no_message();
     judge_exercise(judgement, PROPERTY_BOUNDED_DISK);
     if (judgement->seen->value > most)
-        judge_breach(judgement, PROPERTY_BOUNDED_DISK, &none);
+        judge_breach(judgement, PROPERTY_BOUNDED_DISK, &none,
+                     MISMATCH(LOG_SIZE, most, node->written, judgement->seen->value));
 }

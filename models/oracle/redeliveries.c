@@ -117,10 +117,13 @@ static void claim_replace(struct judgement *judgement, struct claim *last, struc
     }
     enum cause cause = cause_find(oracle, seen->queue, last, &next);
     if (cause == CAUSE_NONE)
-        judge_breach(judgement, PROPERTY_REDELIVERY_CAUSE, &seen->message);
+        judge_breach(judgement, PROPERTY_REDELIVERY_CAUSE, &seen->message,
+                     MISMATCH(REDELIVERED, slot_client(oracle, last->slot), last->node,
+                              slot_client(oracle, next.slot)));
     else if (audit_judges(oracle, seen->queue, PROPERTY_DELIVERY_LIMIT) &&
              !failures_fit(oracle, seen->queue, last, &next, cause))
-        judge_breach(judgement, PROPERTY_DELIVERY_LIMIT, &seen->message);
+        judge_breach(judgement, PROPERTY_DELIVERY_LIMIT, &seen->message,
+                     MISMATCH(REDELIVERED_COUNT, last->failures, next.failures));
     *last = next;
     last->shared |= cause == CAUSE_APART;
 }
@@ -179,5 +182,6 @@ void redeliveries_cancelled(struct judgement *judgement)
                 audit_queue(oracle, seen->queue)->changed > end->opened;
     if (audit_judges(oracle, seen->queue, PROPERTY_REDELIVERY_CAUSE) &&
         (!lost || queue_is_quorum(queue_state(oracle, seen->queue))))
-        judge_breach(judgement, PROPERTY_REDELIVERY_CAUSE, &consumer);
+        judge_breach(judgement, PROPERTY_REDELIVERY_CAUSE, &consumer,
+                     MISMATCH(CANCELLED, queue_state(oracle, seen->queue)->primary));
 }

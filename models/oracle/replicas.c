@@ -52,7 +52,9 @@ static void judge_primary(struct judgement *judgement, struct queue_state *state
     struct message subject = {.route = seen->queue};
     judge_exercise(judgement, PROPERTY_SINGLE_LEADER);
     if (second || (seen->tag < state->epoch && !allowed))
-        judge_breach(judgement, PROPERTY_SINGLE_LEADER, &subject);
+        judge_breach(judgement, PROPERTY_SINGLE_LEADER, &subject,
+                     second ? MISMATCH(SECOND_LEADER, seen->tag, state->primary)
+                            : MISMATCH(OLD_LEADER, state->epoch, state->primary, seen->tag));
     if (second || seen->tag < state->epoch)
         return;
     if (seen->tag > state->epoch || seen->position != state->in_sync) /* a pause does not withdraw a proposal */
@@ -107,7 +109,7 @@ void replicas_agree_answered(struct judgement *judgement, struct live *live, con
         if ((state->in_sync >> node & 1) == 0 || live_held_by(live, node))
             continue;
         live->flags |= LIVE_UNEVEN;
-        judge_breach(judgement, PROPERTY_REPLICAS_AGREE, message);
+        judge_breach(judgement, PROPERTY_REPLICAS_AGREE, message, MISMATCH(CONFIRMED_EARLY, state->in_sync, node));
         return;
     }
 }
@@ -125,7 +127,9 @@ void replicas_agree_at_rest(struct judgement *judgement, struct live *live, cons
             copies->written + copies->memory == primary->written + primary->memory)
             continue;
         live->flags |= LIVE_UNEVEN;
-        judge_breach(judgement, PROPERTY_REPLICAS_AGREE, message);
+        judge_breach(judgement, PROPERTY_REPLICAS_AGREE, message,
+                     MISMATCH(COPIES, state->primary, (uint64_t)primary->written + primary->memory, node,
+                              (uint64_t)copies->written + copies->memory));
         return;
     }
 }

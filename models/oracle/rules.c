@@ -13,13 +13,13 @@ uint64_t oracle_marks(const struct oracle *oracle)
     return oracle->rules_table == 0 ? 0 : rules_state(oracle)->marks;
 }
 
-void rules_judge(struct judgement *judgement, enum property property, bool holds)
+void rules_judge(struct judgement *judgement, enum property property, bool holds, const struct mismatch *mismatch)
 {
     struct message subject = judgement->seen->message;
     subject.route = judgement->seen->queue;
     judge_exercise(judgement, property);
     if (!holds)
-        judge_breach(judgement, property, &subject);
+        judge_breach(judgement, property, &subject, mismatch);
 }
 
 /* ---- views ---- */

@@ -70,7 +70,7 @@ static inline void rules_mark(const struct judgement *judgement, enum mark mark,
 }
 
 /* Tests a property with the message of the observation. */
-void rules_judge(struct judgement *judgement, enum property property, bool holds);
+void rules_judge(struct judgement *judgement, enum property property, bool holds, const struct mismatch *mismatch);
 /* Counts a review that finds an obligation open or not. Returns whether it is overdue now. */
 bool rules_overdue(const struct judgement *judgement, uint8_t *reviews, bool open);
 bool review_is_calm(const struct judgement *judgement);

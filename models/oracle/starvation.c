@@ -27,10 +27,10 @@ static uint8_t reviews_count(const struct review *review, uint8_t count, bool op
 
 /* Returns whether the obligation is overdue. One that a single review has found open may be a frame on its way. */
 static bool obligation_judge(const struct review *review, uint32_t reviews, enum property property,
-                             struct message subject)
+                             struct message subject, const struct mismatch *mismatch)
 {
     if (reviews >= REVIEWS)
-        judge_breach(review->judgement, property, &subject);
+        judge_breach(review->judgement, property, &subject, mismatch);
     else if (reviews > 1)
         review->judgement->verdict->pending |= 1U << property;
     return reviews >= REVIEWS;
@@ -61,7 +61,8 @@ static bool replicas_review(const struct review *review, uint16_t number, bool s
         bool behind = replica->operation < queue->operation && replica_must_follow(review, state, node);
         catches_up |= replica->moved && (behind || history_views(oracle, number)[node].last == 0);
         replica->overdue = reviews_count(review, replica->overdue, judged && behind && !replica->moved);
-        if (obligation_judge(review, replica->overdue, PROPERTY_REDUNDANCY_RETURNS, (struct message){.route = number}))
+        if (obligation_judge(review, replica->overdue, PROPERTY_REDUNDANCY_RETURNS, (struct message){.route = number},
+                             MISMATCH(REPLICA_BEHIND, node, newest, replica->operation)))
             replica->overdue = 0;
         if (review->flags & REVIEW_DISTURBED)
             replica->copied = 0;
@@ -110,7 +111,11 @@ static uint32_t client_count(const struct review *review, uint32_t view, bool wa
 static void client_judge(const struct review *review, uint32_t view, uint32_t reviews, enum property property)
 {
     struct audit_client *client = audit_client(review->oracle, view);
-    if (obligation_judge(review, reviews, property, view_message(review->oracle, view, 0)))
+    struct message subject = view_message(review->oracle, view, 0);
+    uint32_t leading = queue_servers(queue_state(review->oracle, subject.route));
+    if (obligation_judge(review, reviews, property, subject,
+                         property == PROPERTY_DELIVERED ? MISMATCH(CONSUMER_IDLE, review->nodes)
+                                                        : MISMATCH(PRODUCER_WAITS, review->nodes, leading)))
         client->overdue = client->steady = client->stuck = 0;
 }
 

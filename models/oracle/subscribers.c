@@ -52,6 +52,11 @@ void subscribers_released(const struct hearing *hearing, const struct item *item
         holder->held--;
 }
 
+static uint32_t name_client(const struct hearing *hearing, uint64_t name)
+{
+    return slot_client(hearing->oracle, (uint16_t)(name >> 32));
+}
+
 /* ---- the single active consumer ---- */
 
 /* Consumers report to a later leader of a quorum queue in any order. subscribers_delivered() judges there. */
@@ -68,9 +73,13 @@ static void single_judge(const struct hearing *hearing, const struct subscriber 
 {
     const struct subscriber *other = NULL;
     bool alone = taker != NULL;
-    for (uint64_t name = 0; alone && (other = subscriber_from(hearing, &name)) != NULL; name++)
+    uint64_t name = 0;
+    for (; alone && (other = subscriber_from(hearing, &name)) != NULL; name += alone)
         alone = other == taker || !must_yield(hearing, taker, other);
-    rules_judge(hearing->judgement, PROPERTY_SINGLE_ACTIVE_CONSUMER, alone);
+    uint32_t client = name_client(hearing, hearing->seen->tag);
+    rules_judge(hearing->judgement, PROPERTY_SINGLE_ACTIVE_CONSUMER, alone,
+                taker == NULL ? MISMATCH(NOT_SUBSCRIBED, client)
+                              : MISMATCH(SECOND_CONSUMER, name_client(hearing, name), client));
 }
 
 bool successor_may_wait(const struct oracle *oracle, uint16_t queue)
@@ -94,7 +103,8 @@ void subscribers_delivered(const struct hearing *hearing)
     bool changes = last->moment != 0 && (last->node != next.node || last->slot != next.slot);
     if (changes && !hearing->rules->consumer_priorities)
         rules_judge(hearing->judgement, PROPERTY_SINGLE_ACTIVE_CONSUMER,
-                    !claim_holder_stays(oracle, hearing->queue, last, &next));
+                    !claim_holder_stays(oracle, hearing->queue, last, &next),
+                    MISMATCH(SECOND_CONSUMER, slot_client(oracle, last->slot), slot_client(oracle, next.slot)));
     rules_mark(hearing->judgement, MARK_STANDBY_ACTIVATED, changes && last->slot / 2 != next.slot / 2);
     *last = next;
 }
@@ -119,9 +129,13 @@ static void priorities_judge(const struct hearing *hearing, const struct subscri
 {
     const struct subscriber *other = NULL;
     bool highest = taker != NULL;
-    for (uint64_t name = 0; highest && (other = subscriber_from(hearing, &name)) != NULL; name++)
+    uint64_t name = 0;
+    for (; highest && (other = subscriber_from(hearing, &name)) != NULL; name += highest)
         highest = other->priority <= taker->priority || !has_room(hearing, name, other);
-    rules_judge(hearing->judgement, PROPERTY_PRIORITY, highest);
+    uint32_t client = name_client(hearing, hearing->seen->tag);
+    rules_judge(hearing->judgement, PROPERTY_PRIORITY, highest,
+                taker == NULL ? MISMATCH(NOT_SUBSCRIBED, client)
+                              : MISMATCH(CONSUMER_PRIORITY, name_client(hearing, name), client));
 }
 
 void subscribers_assigned(const struct hearing *hearing, struct item *item)

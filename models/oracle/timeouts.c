@@ -57,17 +57,20 @@ static void delivery_timed_out(struct judgement *judgement)
     rules_mark(judgement, MARK_DELIVERY_TIMED_OUT, true);
     if (!audit_judges(oracle, subject.route, PROPERTY_CONSUMER_TIMEOUT))
         return;
+    uint64_t timeout_ns = (uint64_t)judged_rules(judgement, subject.route)->consumer_timeout_ns, held_ns = 0;
     if (at != 0) {
         const struct timed_delivery *delivery = arena_at(&oracle->arena, at);
         subject = view_message(oracle, (uint32_t)delivery->view, delivery->sequence);
         early = judgement->circumstances->now_ns != 0 && judgement->circumstances->now_ns < delivery->due_ns;
+        held_ns = (uint64_t)(judgement->circumstances->now_ns - delivery->due_ns) + timeout_ns;
         struct live *live = message_live(oracle, &subject);
         if (live != NULL && queue_state(oracle, subject.route)->config.retakes)
             live_claim(oracle, live)->shared = 1;
     }
     judge_exercise(judgement, PROPERTY_CONSUMER_TIMEOUT);
     if (early && audit_end(oracle, seen->actor, seen->connection)->blocked == 0)
-        judge_breach(judgement, PROPERTY_CONSUMER_TIMEOUT, &subject);
+        judge_breach(judgement, PROPERTY_CONSUMER_TIMEOUT, &subject,
+                     MISMATCH(TIMEOUT_EARLY, timeout_ns, held_ns, slot_client(oracle, seen->connection)));
     if (queue_state(oracle, subject.route)->config.retakes)
         deliveries_forget(oracle, key, key);
 }
@@ -81,9 +84,13 @@ static void deliveries_review(struct judgement *judgement)
     for (uint64_t key = 0; omap_ceiling(&oracle->arena, &rules->deliveries, key, &key, &at); key |= UINT32_MAX, key++) {
         const struct timed_delivery *oldest = arena_at(&oracle->arena, at);
         struct message subject = view_message(oracle, (uint32_t)oldest->view, oldest->sequence);
+        int64_t timeout_ns = judged_rules(judgement, subject.route)->consumer_timeout_ns;
         int64_t slack_ns = judged_rules(judgement, subject.route)->consumer_tick_ns + ROUNDING_NS;
         if ((judgement->seen->position >> (key >> 48) & 1) && ns_later(oldest->due_ns, slack_ns) < rules->calm_ns)
-            judge_breach(judgement, PROPERTY_CONSUMER_TIMEOUT, &subject);
+            judge_breach(judgement, PROPERTY_CONSUMER_TIMEOUT, &subject,
+                         MISMATCH(NO_TIMEOUT, (uint64_t)timeout_ns,
+                                  (uint64_t)(judgement->circumstances->now_ns - oldest->due_ns + timeout_ns),
+                                  slot_client(oracle, (uint16_t)(key >> 32))));
     }
 }
 

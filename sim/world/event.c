@@ -107,6 +107,8 @@ const struct event_row event_rows[EVENT_KINDS] = {
                         "a producer received a rejection; only in 'trace --all --as jsonl'"},
     [EVENT_UNSUBSCRIBED] = {"unsubscribed", ABOUT_ACTOR, 0, "is no longer subscribed",
                             "a consumer lost or closed a connection; only in 'trace --all --as jsonl'"},
+    [EVENT_PROTOCOL] = {"protocol", ABOUT_QUEUE, 0, "%t",
+                        "a vote, an entry, a snapshot or a repair of a log; only told about a broken property"},
 };
 /* clang-format on */
 

@@ -68,6 +68,7 @@ enum event_kind {
     EVENT_DUE,
     EVENT_DECLINED,
     EVENT_UNSUBSCRIBED,
+    EVENT_PROTOCOL, /* analysis/story/protocol.h */
     EVENT_KINDS,
 };
 
@@ -91,6 +92,9 @@ struct event {
     uint64_t value;
     uint32_t lost; /* LOST: number of messages; `message` is the first */
     bool earlier;  /* it happened before the beginning of the trace, and still has an effect */
+    struct {
+        uint64_t term, position, before;
+    } details; /* PROTOCOL */
 };
 #define LOST_MEMORY (UINT64_C(1) << 32)  /* each of them had it only in memory */
 #define LOST_REMOVED (UINT64_C(1) << 33) /* they had removed it before a consumer received it */

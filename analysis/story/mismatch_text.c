@@ -1,0 +1,230 @@
+#include "analysis/story/mismatch_text.h"
+
+#include "analysis/result/json.h"
+#include "analysis/story/story.h"
+#include "analysis/text/numbers.h"
+#include "models/base/units.h"
+
+/* %M is the message of the subject, %C its client, %Q its queue, and %A the actor of the observation. A small letter
+ * and a digit are one of the values, as:
+ *
+ *   n number     c number of copies   l load of a queue   d duration   m message   q queue   a actor   s set of nodes
+ *   t term of an election             i index             p position   z alarms    w one of the words in `choices` */
+static const struct {
+    const char *expected, *seen;
+    const char *choices[2];
+} rows[MISMATCH_KINDS] = {
+#define ROW(name, ...) [MISMATCH_##name] = {__VA_ARGS__}
+#define KEPT "a node keeps the confirmed message %M until a consumer settles it"
+    ROW(NO_COPY, KEPT, "no node has it"),
+    ROW(NO_ELECTABLE_COPY, "each node that can become the leader of %Q has the confirmed message %M",
+        "it is only on %s0, and %s1 can lead without it"),
+    ROW(FEW_COPIES, "%n0 replicas have %M before its confirm (min-in-sync)", "it is only on %s1"),
+    ROW(DELIVERY_LOST, KEPT, "it was removed for a delivery that never arrived"),
+    ROW(NEVER_PROCESSED, KEPT, "the history of the run counts it as lost"),
+    ROW(NOT_PUBLISHED, "%A receives only messages that were published to %Q", "it received %M, which was not"),
+    ROW(OTHER_BODY, "%M arrives as it was published, with the checksum %n0", "%A received the checksum %n1"),
+    ROW(OTHER_QUEUE, "%A receives only messages of %Q", "it received %M as a message of %q0"),
+    ROW(NO_FLAG, "each further delivery of %M has the redelivered flag", "%A received it from %a0 without the flag"),
+    ROW(LATE, "%M is delivered before %m0", "%A received it after %m0"),
+    ROW(OVERTAKES, "the requeued message %m0 is delivered before %M", "%A received %M first"),
+    ROW(PREFETCH, "%A holds at most %n0 unacknowledged messages", "it holds %n1 with %M"),
+    ROW(PROCESSED_TWICE, "%A processes %M once", "it processed it a second time"),
+    ROW(NOT_PROCESSED, "%A processes %M before it acknowledges it", "it acknowledged it as a duplicate"),
+    ROW(FAILURES, "the count of failed deliveries of %M becomes %n0", "%A counted %n1"),
+    ROW(REMOVED_EARLY, "%M stays until its failed deliveries exceed %n0", "%A removed it at the count %n1"),
+    ROW(KEPT_BEYOND_LIMIT, "%M is removed when its failed deliveries exceed %n0", "it stays at the count %n1"),
+    ROW(REDELIVERED_COUNT, "the count of failed deliveries of %M, %n0 so far, rises exactly if a delivery has failed",
+        "%A delivered it again with the count %n1"),
+    ROW(REDELIVERED, "%M is delivered again only if %a0 gives it back, or its subscription at %a1 ends",
+        "%A delivered it again, to %a2, without such a cause"),
+    ROW(CANCELLED, "the subscription of %C to %Q continues, with the leader %a0", "%A cancelled it"),
+    ROW(ANSWER, "%A gets one answer to each of its open publishes", "%a1 answered publish %n0, which is not open"),
+    ROW(ENTERS_TWICE, "%M enters %Q once, because it was published once", "%A appended it again, as %p0"),
+    ROW(ENTERS_LATE, "%M enters %Q once, and before later messages", "%A appended it after %m0"),
+    ROW(NOT_BOUND, "%M enters only the queues that its bindings select", "%A appended it to %Q"),
+    ROW(ROUTED_TWICE, "%M enters %Q once, because it was published once", "%A appended it a second time"),
+    ROW(RETURNED, "only a mandatory message without a queue is returned, and only once", "%A got %M back"),
+    ROW(NOT_RETURNED, "the mandatory message %M is returned, because no queue takes it",
+        "%A received its confirm without a return"),
+    ROW(NOT_ROUTED, "%M enters %Q before its confirm, because a binding selects this queue",
+        "%A received the confirm, and the message never entered %Q"),
+    ROW(SECOND_VOTE, "%A votes for one candidate in term %t0", "it voted for %a1, and then for %a2"),
+    ROW(TERM_FORGOTTEN, "%A remembers its vote for %a1 in term %t0", "it is back in term %n2"),
+    ROW(SECOND_LEADER, "%a1 is the only leader of %Q in term %t0", "%A leads in term %t0, too"),
+    ROW(OLD_LEADER, "no older leader commits after %a1 leads %Q in term %t0", "%A committed as the leader of term %t2"),
+    ROW(LOGS_DIFFER, "the logs of %A and %s1 are equal up to %p0, because they all have this entry",
+        "they differ in it or in an earlier one"),
+    ROW(LEADER_SHORT, "%a0, the leader of term %t1, has the committed entry %i2", "its log ends at entry %n3"),
+    ROW(LEADER_DIFFERS, "%a0, the leader of term %t1, has the committed entry %i2",
+        "it has another entry there, of term %n3"),
+    ROW(APPLIED, "%A applies entry %i0 of term %n2, which is committed and in the log of %s1",
+        "it applied another entry %i0, of term %n3"),
+    ROW(APPLIED_DIGEST, "%A applies the committed entries up to entry %i0", "it applied other ones"),
+    ROW(CONFIRMED_EARLY, "the in-sync replicas (%s0) have %M before its confirm", "it is confirmed, and %a1 lacks it"),
+    ROW(COPIES, "%a0 and %a2 have the same messages in %Q", "%a0 has %c1 of %M, and %a2 has %c3"),
+    ROW(CONTENTS, "at %p0, %A has the messages that a replica of %Q had at this entry before", "it has other ones"),
+    ROW(TORN_RECORD, "%A recovers only whole records, which end at byte %n0",
+        "it recovered %M from a record that ends at byte %n1"),
+    ROW(REFUSES, "%A starts with its undamaged log of %n0 bytes", "it refused to start"),
+    ROW(LOG_END, "%A recovers its whole records, which end at byte %n0", "it accepted its log up to byte %n1"),
+    ROW(TORN_END, "%A cuts its log at byte %n0, behind the last whole record", "the log on its disk ends elsewhere"),
+    ROW(NOT_IN_LOG, "%A recovers only the messages in its log", "it recovered a copy of %M that it had removed"),
+    ROW(SETTLED, "%M stays removed from %A, because its settlement was on the disk", "%A recovered it"),
+    ROW(LOG_SIZE, "the log of %A has at most %n0 bytes for its %n1 messages", "it has %n2 bytes"),
+    ROW(NO_HEARTBEAT, "%A sends a heartbeat after an interval without traffic", "it sent none"),
+    ROW(GIVES_UP, "%A gives a connection up at check %n0 after the last byte", "it did so at check %n1"),
+    ROW(HOLDS_ON, "%A gives a connection up at check %n0 after the last byte", "it still keeps it at check %n1"),
+    ROW(UNDELIVERED, "a consumer of %Q receives %M", "it waits on %s0, and nothing more happens"),
+    ROW(CONSUMER_IDLE, "%C receives waiting messages of %Q, because it has room",
+        "it received none in the time that a recovery may take (working: %s0)"),
+    ROW(QUEUE_IDLE, "%Q delivers its waiting messages",
+        "it delivered none in the time that a recovery may take (working: %s0; leader: %s1)"),
+    ROW(UNANSWERED, "%Q answers its open publishes",
+        "it answered none in the time that a recovery may take (working: %s0; leader: %s1)"),
+    ROW(PRODUCER_WAITS, "each publish of %C to %Q gets an answer", "%C still waits (working: %s0; leader: %s1)"),
+    ROW(NO_LEADER, "the working nodes (%s0) elect a leader of %Q", "none leads it; the last leader had term %n1"),
+    ROW(NOT_IN_SYNC, "the replicas of %Q on the working nodes (%s0) are in sync again", "the in-sync set stays %s1"),
+    ROW(REPLICA_BEHIND, "%a0 catches up with the leader of %Q, which is at %p1", "it stays at %p2"),
+    ROW(EXPIRED_EARLY, "%M stays for its TTL of %d0", "%A removed it after %d1"),
+    ROW(EXPIRED_DELIVERED, "%M expires after its TTL of %d0", "%A delivered it at the age of %d1"),
+    ROW(NOT_EXPIRED, "%M expires after its TTL of %d0", "it is still at the head of %Q at the age of %d1"),
+    ROW(REMOVED_NOT_NEXT, "a rule removes only the head of %Q, which is %m0", "%A removed %M"),
+    ROW(OVERFULL, "at most %l0 wait in %Q", "it holds %l1"),
+    ROW(NOT_FULL, "%Q takes and keeps messages up to its limit of %l0", "%A refused or dropped %M at %l1"),
+    ROW(OVERFLOW_RULE, "%Q %w0 when it is full", "%A did the opposite with %M",
+        {"refuses publishes", "drops its head"}),
+    ROW(PRIORITY, "%m0 (priority %n1) is delivered next", "%A delivered %M (priority %n2)"),
+    ROW(UNFAIR, "an older normal message gets each third turn in %Q", "%A delivered %M after %n0 high ones in a row"),
+    ROW(CONSUMER_PRIORITY, "%M goes to %a0, which has room and a higher priority", "%A gave it to %a1"),
+    ROW(NOT_SUBSCRIBED, "%M goes to a consumer of %Q", "%A gave it to %a0, which is not subscribed"),
+    ROW(SECOND_CONSUMER, "%a0 is the single active consumer of %Q", "%A gave %M to %a1"),
+    ROW(TIMEOUT_EARLY, "%a2 may hold %M for %d0", "%A took it back after %d1"),
+    ROW(NO_TIMEOUT, "the delivery of %M to %a2 times out after %d0", "it is still open after %d1"),
+    ROW(DEAD_DELIVERED, "the dead message %M only waits for the confirm of its dead letter", "%A delivered it"),
+    ROW(DEAD_KEPT, "%Q treats the dead message %M as its dead-letter strategy says", "%A %w0",
+        {"removed it before its dead letter was confirmed", "kept it"}),
+    ROW(LETTER_WITHOUT_DEATH, "each dead letter of %Q follows one death", "%A passed %M on without one"),
+    ROW(LETTER_STRAYS, "a dead letter enters only the queues of its route", "%A appended %M to %Q"),
+    ROW(LETTER_MISSING, "%M stays in %Q until its dead letter is in %q0", "%A removed it, and %q0 lacks it"),
+    ROW(LETTER_OWED, "the dead letter of %M enters %Q", "it is still missing, although %Q works"),
+    ROW(LETTERS_WAIT, "%Q publishes its dead letters", "it keeps %n0 of them back, although their targets work"),
+    ROW(ALARM_IGNORED, "an alarm blocks the publishes of %C", "%A appended %M"),
+    ROW(ALARMS, "%a0 has %z1", "it has %z2"),
+    ROW(ALARMS_UNKNOWN, "%a0 knows that the cluster has %z1", "it knows of %z2"),
+#undef ROW
+};
+
+static bool has_words(const struct mismatch *mismatch)
+{
+    return mismatch->kind < MISMATCH_KINDS && rows[mismatch->kind].expected != NULL;
+}
+
+/* Reads the item behind a %, and leaves `at` on its last character. A capital becomes the letter of its kind. */
+static char item_read(const struct mismatch *mismatch, const char **at, uint64_t *ret_value)
+{
+    char letter = *++*at;
+    *ret_value = letter == 'M'   ? mismatch->message
+                 : letter == 'C' ? mismatch->message >> 32
+                 : letter == 'Q' ? mismatch->queue
+                 : letter == 'A' ? mismatch->actor
+                                 : mismatch->values[*++*at - '0'];
+    return letter == 'C' ? 'a' : g_ascii_tolower(letter);
+}
+
+static char *item_text(const struct world_shape *shape, const struct mismatch *mismatch, char letter, uint64_t value)
+{
+    static const char *const alarms[] = {"no alarm", "a memory alarm", "a disk alarm", "a memory and a disk alarm"};
+    const struct scenario *scenario = shape->scenario;
+    struct message message = {.producer = (uint32_t)(value >> 32), .sequence = (uint32_t)value};
+    switch (letter) {
+    case 'm':
+        return message.sequence != 0 ? message_name(shape, &message) : g_strdup("a message");
+    case 'a':
+        return g_strdup(value < shape->actor_count ? shape->actors[value].name : "a client");
+    case 'q':
+        return g_strdup(value < scenario->queue_count ? scenario->queues[value].name : "no queue");
+    case 's':
+        return value != 0 ? nodes_text(shape, value) : g_strdup("none");
+    case 'p':
+        return position_text(value);
+    case 'd':
+        return value_words(MEASURE_SECONDS, (double)value / (double)NS_PER_S);
+    case 'z':
+        return g_strdup(alarms[value % G_N_ELEMENTS(alarms)]);
+    case 'w':
+        return g_strdup(rows[mismatch->kind].choices[value != 0]);
+    case 'c':
+        return value == 0 ? g_strdup("no copy")
+                          : g_strdup_printf("%" G_GUINT64_FORMAT " cop%s", value, value == 1 ? "y" : "ies");
+    case 'l':
+        return g_strdup_printf("%" G_GUINT64_FORMAT " %s%s", value, mismatch->values[2] != 0 ? "byte" : "message",
+                               value == 1 ? "" : "s");
+    default:
+        return g_strdup_printf("%" G_GUINT64_FORMAT, value);
+    }
+}
+
+static char *row_text(const struct world_shape *shape, const struct mismatch *mismatch, const char *row)
+{
+    GString *text = g_string_new(NULL);
+    for (const char *at = row; *at != '\0'; at++) {
+        if (*at != '%') {
+            g_string_append_c(text, *at);
+            continue;
+        }
+        uint64_t value;
+        char letter = item_read(mismatch, &at, &value);
+        g_autofree char *item = item_text(shape, mismatch, letter, value);
+        g_string_append(text, item);
+    }
+    return g_string_free(text, FALSE);
+}
+
+char *mismatch_expected(const struct world_shape *shape, const struct mismatch *mismatch)
+{
+    return has_words(mismatch) ? row_text(shape, mismatch, rows[mismatch->kind].expected) : NULL;
+}
+
+char *mismatch_seen(const struct world_shape *shape, const struct mismatch *mismatch)
+{
+    return has_words(mismatch) ? row_text(shape, mismatch, rows[mismatch->kind].seen) : NULL;
+}
+
+void mismatch_json(struct json *json, const struct world_shape *shape, const struct mismatch *mismatch)
+{
+    g_autofree char *expected = mismatch_expected(shape, mismatch), *seen = mismatch_seen(shape, mismatch);
+    json_string(json, "expected", expected);
+    json_string(json, "seen", seen);
+}
+
+static void concern_add(struct concern *concern, const struct world_shape *shape, char letter, uint64_t value)
+{
+    if (letter == 'm' && (uint32_t)value != 0 && value != concern->messages[0])
+        concern->messages[concern->messages[0] != 0] = value;
+    else if (letter == 'a' && value < shape->node_count)
+        concern->nodes |= UINT32_C(1) << value;
+    else if (letter == 'a' && value != concern->clients[0])
+        concern->clients[concern->clients[0] != 0] = (uint32_t)value;
+    else if (letter == 's')
+        concern->nodes |= (uint32_t)value;
+    else if (letter == 't' && value != concern->terms[0])
+        concern->terms[concern->terms[0] != 0] = value;
+    else if (letter == 'i' || letter == 'p')
+        concern->index = (uint32_t)value;
+}
+
+struct concern mismatch_concern(const struct world_shape *shape, const struct mismatch *mismatch)
+{
+    struct concern concern = {0};
+    concern_add(&concern, shape, 'm', mismatch->message);
+    if (!has_words(mismatch))
+        return concern;
+    g_autofree char *both = g_strconcat(rows[mismatch->kind].expected, rows[mismatch->kind].seen, NULL);
+    for (const char *at = both; *at != '\0'; at++) {
+        uint64_t value = 0;
+        char letter = *at == '%' ? item_read(mismatch, &at, &value) : '\0';
+        concern_add(&concern, shape, letter, value);
+    }
+    return concern;
+}

@@ -1,0 +1,243 @@
+#include "analysis/story/protocol.h"
+
+#include "analysis/story/story.h"
+
+struct replica {
+    uint64_t last, committed;   /* a position and an index */
+    uint64_t asked;             /* the last term in which it was a candidate */
+    uint64_t copied[NODES_MAX]; /* messages in its snapshot for each node */
+    bool term_due, log_due;     /* it has crashed, and not told them since */
+};
+
+struct protocol {
+    const struct world_shape *shape;
+    struct replica replicas[]; /* by role_index() */
+};
+
+struct protocol *protocol_new(const struct world_shape *shape)
+{
+    gsize replicas = (gsize)shape->node_count * shape->scenario->queue_count;
+    struct protocol *protocol = g_malloc0(sizeof *protocol + replicas * sizeof(struct replica));
+    protocol->shape = shape;
+    return protocol;
+}
+
+void protocol_free(struct protocol *protocol)
+{
+    g_free(protocol);
+}
+
+/* NULL: there is no such node or queue. */
+static struct replica *replica_of(struct protocol *protocol, uint32_t node, uint32_t queue)
+{
+    const struct world_shape *shape = protocol->shape;
+    bool exists = shape_is_node(shape, node) && queue < shape->scenario->queue_count;
+    return exists ? &protocol->replicas[role_index(shape->scenario, node, queue)] : NULL;
+}
+
+static uint64_t position_of(uint64_t term, uint64_t index)
+{
+    return term << 32 | (uint32_t)index;
+}
+
+static bool step_is(struct event *event, enum protocol_step step, uint64_t position, uint64_t before)
+{
+    event->value = step;
+    event->details.position = position;
+    event->details.before = before;
+    return true;
+}
+
+/* ---- reports of a node ---- */
+
+static bool log_changed(struct replica *replica, uint64_t last, struct event *event)
+{
+    uint64_t before = replica->last;
+    bool restarted = replica->log_due;
+    replica->last = last;
+    replica->log_due = false;
+    if (restarted)
+        return step_is(event, STEP_HAS_LOG, last, before != last ? before : 0);
+    return last != before &&
+           step_is(event, (uint32_t)last > (uint32_t)before ? STEP_STORES : STEP_REPLACES, last, before);
+}
+
+/* A Raft group reports its log apart from the operations that it performs. */
+static bool operation_performed(const struct protocol *protocol, struct replica *replica,
+                                const struct observation *seen, struct event *event)
+{
+    bool installed = seen->kind == OBSERVE_PLACED && seen->value == PLACED_BY_COPY && !replica->log_due;
+    bool raft = protocol->shape->oracle.groups && !protocol->shape->oracle.histories;
+    bool changed = !raft && seen->tag != 0 && log_changed(replica, seen->tag, event);
+    return installed ? step_is(event, STEP_INSTALLED, seen->tag, 0) : changed;
+}
+
+bool protocol_observed(struct protocol *protocol, const struct observation *seen, struct event *ret)
+{
+    struct replica *replica;
+    for (uint32_t queue = 0; seen->kind == OBSERVE_CRASHED && (replica = replica_of(protocol, seen->actor, queue));
+         queue++)
+        *replica = (struct replica){.last = replica->last, .term_due = true, .log_due = true};
+    if ((replica = replica_of(protocol, seen->actor, seen->queue)) == NULL)
+        return false;
+    *ret = event_new(EVENT_PROTOCOL, seen->actor);
+    ret->queue = seen->queue;
+    uint64_t committed = replica->committed;
+    bool term_due = replica->term_due;
+    switch (seen->kind) {
+    case OBSERVE_ROLE:
+        replica->term_due = false;
+        ret->details.term = seen->tag;
+        return term_due && seen->value != ROLE_ALONE && step_is(ret, STEP_KNOWS_TERM, 0, 0);
+    case OBSERVE_LOGGED:
+        return log_changed(replica, position_of(seen->tag, seen->value), ret);
+    case OBSERVE_APPLIED:
+        replica->committed = seen->value;
+        ret->details.term = seen->tag;
+        return step_is(ret, STEP_COMMITS, seen->value, committed);
+    case OBSERVE_APPENDED:
+    case OBSERVE_SETTLED:
+    case OBSERVE_DROPPED:
+    case OBSERVE_EXHAUSTED:
+    case OBSERVE_FAILED:
+    case OBSERVE_PLACED:
+        return operation_performed(protocol, replica, seen, ret);
+    default:
+        return false;
+    }
+}
+
+/* ---- frames between nodes ---- */
+
+static bool snapshot_sent(struct replica *replica, const struct frame *frame, struct event *event)
+{
+    uint64_t *copied = &replica->copied[event->peer];
+    if ((frame->flags & FRAME_LAST) != 0)
+        return step_is(event, STEP_SNAPSHOT_ENDS,
+                       position_of(frame->count != 0 ? frame->count : frame->term, frame->tag), *copied);
+    *copied = (frame->flags & FRAME_FIRST) != 0 ? 0 : *copied + 1;
+    return step_is(event, *copied == 0 ? STEP_SNAPSHOT_BEGINS : STEP_COPIES, 0, 0);
+}
+
+/* A candidate asks all nodes at once, which is one event. */
+static bool votes_asked(struct replica *replica, uint64_t position, struct event *event)
+{
+    bool first = replica->asked != event->details.term;
+    replica->asked = event->details.term;
+    event->peer = UINT32_MAX;
+    return first && step_is(event, STEP_ASKS, position, 0);
+}
+
+static bool frame_sent(struct replica *replica, const struct frame *frame, struct event *event)
+{
+    uint64_t named = position_of(frame->term - frame->count, frame->tag);
+    uint64_t reported = position_of(frame->view.data_epoch, frame->view.data_index);
+    switch (frame->kind) {
+    case FRAME_ASK_VOTE:
+        return votes_asked(replica, reported, event);
+    case FRAME_RAFT_VOTE:
+        return votes_asked(replica, named, event);
+    case FRAME_VOTE:
+        return (frame->flags & FRAME_NEGATIVE) == 0 && step_is(event, STEP_VOTES, reported, 0);
+    case FRAME_RAFT_VOTED:
+        return step_is(event, STEP_VOTES, replica->last, 0);
+    case FRAME_JOIN:
+        event->peer = UINT32_MAX;
+        return replica->log_due && log_changed(replica, reported, event);
+    case FRAME_SHIP: /* without an index, it is a part of a snapshot */
+        return frame->tag != 0 && step_is(event, STEP_SENDS, named, 0);
+    case FRAME_RAFT_ENTRY:
+        return step_is(event, STEP_SENDS, position_of(frame->term - (frame->hint >> 32), frame->tag + 1), named);
+    case FRAME_SHIPPED:
+    case FRAME_RAFT_APPENDED:
+        return step_is(event, STEP_ACKS, frame->tag, 0);
+    case FRAME_RAFT_MISMATCH:
+        return step_is(event, STEP_REJECTS, named, 0);
+    case FRAME_REWIND:
+        return step_is(event, STEP_UNDO, position_of(frame->hint, frame->tag), 0);
+    case FRAME_COPY:
+        return snapshot_sent(replica, frame, event);
+    case FRAME_RESUMED:
+        return step_is(event, STEP_RESUMED, 0, frame->count);
+    case FRAME_FORWARD:
+        return step_is(event, STEP_FORWARDS, 0, 0);
+    case FRAME_DELIVER:
+        return step_is(event, STEP_RELAYS, 0, 0);
+    case FRAME_HELD:
+        return step_is(event, STEP_HELD, 0, 0);
+    default:
+        return false;
+    }
+}
+
+bool protocol_sent(struct protocol *protocol, const struct pending *pending, struct event *ret)
+{
+    if (pending->kind != PENDING_FRAME)
+        return false;
+    const struct frame *frame = pending->frame;
+    *ret = event_new(EVENT_PROTOCOL, shape_actor_at(protocol->shape, pending->connection, 1U - pending->end));
+    ret->peer = shape_actor_at(protocol->shape, pending->connection, pending->end);
+    ret->queue = frame->queue;
+    ret->details.term = (uint32_t)frame->term;
+    struct replica *replica = replica_of(protocol, ret->actor, frame->queue);
+    if (replica == NULL || !shape_is_node(protocol->shape, ret->peer))
+        return false;
+    if (frame_message(frame) != NULL)
+        ret->message = frame->message;
+    return frame_sent(replica, frame, ret);
+}
+
+/* ---- words ---- */
+
+/* %p peer, %m message, %t term, %e and %b `position` and `before` as entries, %i and %n as numbers. A text ends at |
+ * if `before` is 0. */
+static const char *const texts[] = {
+    [STEP_ASKS] = "asks for votes in term %t; its log ends at %e",
+    [STEP_VOTES] = "votes for %p in term %t; its own log ends at %e",
+    [STEP_KNOWS_TERM] = "has recovered term %t",
+    [STEP_HAS_LOG] = "has recovered its log up to %e|; it had ended at %b",
+    [STEP_REPLACES] = "cuts its log, which ended at %b, and now ends at %e",
+    [STEP_REJECTS] = "rejects entries of %p; their logs can be equal only up to %e",
+    [STEP_UNDO] = "tells %p to undo everything after %e",
+    [STEP_SNAPSHOT_BEGINS] = "begins a snapshot for %p",
+    [STEP_SNAPSHOT_ENDS] = "ends the snapshot for %p at %e; messages sent: %n",
+    [STEP_INSTALLED] = "is at %e after a snapshot or an undo",
+    [STEP_RESUMED] = "tells %p how many of its publishes have entered: %n",
+    [STEP_SENDS] = "sends %e%m to %p|, to follow %b",
+    [STEP_STORES] = "extends its log to %e|, from %b",
+    [STEP_ACKS] = "tells %p that it has stored the log up to entry %i",
+    [STEP_COMMITS] = "applies the log up to entry %i, as committed in term %t",
+    [STEP_COPIES] = "sends %m to %p in the snapshot",
+    [STEP_FORWARDS] = "forwards %m to %p (term %t)",
+    [STEP_RELAYS] = "passes %m to %p for a consumer (term %t)",
+    [STEP_HELD] = "tells %p that its consumer still holds %m",
+};
+
+static char *item_text(const struct world_shape *shape, const struct event *event, char item)
+{
+    if (item == 'p')
+        return g_strdup(shape->actors[event->peer].name);
+    if (item == 'e' || item == 'b')
+        return position_text(item == 'e' ? event->details.position : event->details.before);
+    if (item == 'm' && event->message.sequence == 0)
+        return g_strdup(event->value == STEP_SENDS ? "" : "a message");
+    if (item == 'm') {
+        g_autofree char *name = message_name(shape, &event->message);
+        return event->value == STEP_SENDS ? g_strdup_printf(" (%s)", name) : g_steal_pointer(&name);
+    }
+    return g_strdup_printf("%" G_GUINT64_FORMAT, item == 't'   ? event->details.term
+                                                 : item == 'i' ? event->details.position
+                                                               : event->details.before);
+}
+
+void protocol_put(GString *text, const struct world_shape *shape, const struct event *event)
+{
+    for (const char *at = texts[event->value]; *at != '\0' && (*at != '|' || event->details.before != 0); at++) {
+        if (*at == '%') {
+            g_autofree char *item = item_text(shape, event, *++at);
+            g_string_append(text, item);
+        } else if (*at != '|') {
+            g_string_append_c(text, *at);
+        }
+    }
+}
