@@ -60,7 +60,7 @@ static double in_seconds(int64_t time_ns)
     return (double)time_ns / (double)NS_PER_S;
 }
 
-static uint64_t message_key(const struct message *message)
+static uint64_t film_key(const struct message *message)
 {
     return message->sequence << 16 | (uint16_t)message->producer;
 }
@@ -107,7 +107,7 @@ void film_logs_gone(void *logs, const struct message *message)
     struct film_logs *own = logs;
     uint32_t queue = message->route < own->shape->scenario->queue_count ? message->route : own->queue;
     struct gone *gone = g_new(struct gone, 1);
-    *gone = (struct gone){.key = message_key(message), .queue = queue, .turn.kind = EVENT_KINDS};
+    *gone = (struct gone){.key = film_key(message), .queue = queue, .turn.kind = EVENT_KINDS};
     gone->next = g_hash_table_lookup(own->gone_of, &gone->key);
     g_hash_table_replace(own->gone_of, &gone->key, gone);
     g_ptr_array_add(own->gone, gone);
@@ -115,7 +115,7 @@ void film_logs_gone(void *logs, const struct message *message)
 
 void film_logs_follow(struct film_logs *logs, const struct message *message)
 {
-    uint64_t key = message_key(message);
+    uint64_t key = film_key(message);
     logs->followed = g_hash_table_lookup(logs->gone_of, &key);
     if (logs->followed == NULL)
         return;
@@ -328,7 +328,7 @@ static struct column *column_add(struct film_logs *logs, const struct event *eve
         g_hash_table_remove(logs->column_of, &oldest->key);
     }
     struct column *column = g_new(struct column, 1);
-    *column = (struct column){.key = message_key(&event->message),
+    *column = (struct column){.key = film_key(&event->message),
                               .message = event->message,
                               .steps = g_array_new(FALSE, FALSE, sizeof(struct step))};
     g_queue_push_tail(&logs->columns, column);
@@ -338,7 +338,7 @@ static struct column *column_add(struct film_logs *logs, const struct event *eve
 
 static void message_note(struct film_logs *logs, const struct event *event)
 {
-    uint64_t key = message_key(&event->message);
+    uint64_t key = film_key(&event->message);
     bool adds = event_adds(event), removes = event_removes(event) || event->kind == EVENT_DISCARDED;
     struct gone *gone = gone_find(logs, key, event->queue);
     if (gone != NULL && (adds || removes))
