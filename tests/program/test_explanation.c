@@ -64,7 +64,7 @@ static void expect_text(const char *text, const char *pattern, bool present)
 
 static bool sends(const struct broker_output *output, enum frame_kind kind)
 {
-    return output->kind == OUTPUT_SEND && output->frame.kind == kind;
+    return output->kind == OUTPUT_SEND && output->u.frame.kind == kind;
 }
 
 #define QUORUM "duration: 8s\ncluster: {nodes: 3}\nqueues: {orders: {replication: quorum}}\n"
@@ -77,7 +77,7 @@ static int step_with_two_votes(struct node *node, const struct broker_input *in,
     for (int i = count - 1; i >= 0; i--)
         if (sends(&ret_outputs[i], FRAME_RAFT_VOTE)) {
             ret_outputs[count] = ret_outputs[i];
-            ret_outputs[count].frame = (struct frame){.kind = FRAME_RAFT_VOTED, .term = ret_outputs[i].frame.term};
+            ret_outputs[count].u.frame = (struct frame){.kind = FRAME_RAFT_VOTED, .term = ret_outputs[i].u.frame.term};
             return count + 1;
         }
     return count;
@@ -124,7 +124,7 @@ static int step_without_the_flag(struct node *node, const struct broker_input *i
     int count = broker_step(node, in, ret_outputs);
     for (int i = 0; i < count; i++)
         if (sends(&ret_outputs[i], FRAME_DELIVER))
-            ret_outputs[i].frame.flags &= (uint8_t)~FRAME_REDELIVERED;
+            ret_outputs[i].u.frame.flags &= (uint8_t)~FRAME_REDELIVERED;
     return count;
 }
 
@@ -133,7 +133,7 @@ static void a_missing_flag_is_told_with_both_deliveries_and_the_requeue(void **s
     (void)state;
     g_autofree char *story =
         explained("duration: 4s\nqueues: {orders: {}}\n" PRODUCER "consumers: {app: {queue: orders, service: 20ms}}\n"
-                  "faults: [{at: 1s, kill: app, restart: 100ms}]",
+                  "faults: [{at: 1s, kill: consumer app, restart: 100ms}]",
                   step_without_the_flag, PROPERTY_REDELIVERED);
     expect_text(story,
                 "^expected each further delivery of (web.1/\\d+) has the redelivered flag\n"
@@ -147,7 +147,7 @@ static int step_that_stops_confirming(struct node *node, const struct broker_inp
 {
     int count = broker_step(node, in, ret_outputs), kept = 0;
     for (int i = 0; i < count; i++)
-        if (!sends(&ret_outputs[i], FRAME_CONFIRM) || ret_outputs[i].frame.tag < 7)
+        if (!sends(&ret_outputs[i], FRAME_CONFIRM) || ret_outputs[i].u.frame.tag < 7)
             ret_outputs[kept++] = ret_outputs[i];
     return kept;
 }
