@@ -6,7 +6,7 @@
 
 enum { DETAILED_QUEUES_MAX = 4, NAMES_SHOWN_MAX = 4, FAILURES_MAX = 32 };
 
-/* The worst comes first. */
+/* The columns. Each key is that of a harm_kind. */
 static const struct harm {
     const char *key, *head, *words;
     enum measure_unit unit;
@@ -23,6 +23,11 @@ static const struct harm {
     {"stuck", "stuck", "stuck", MEASURE_COUNT, "messages that the hanging consumer held"},
 };
 #define HARMS G_N_ELEMENTS(harms)
+
+static enum severity harm_severity(const struct harm *harm)
+{
+    return harm_kind_named(harm->key)->severity;
+}
 
 struct figure {
     double value;
@@ -149,6 +154,11 @@ static char *cell_key(struct json_object *entry)
     return g_strconcat(field_text(entry, "queue"), "\n", field_text(entry, "failure"), NULL);
 }
 
+static gint worse_risk_first(gconstpointer a, gconstpointer b)
+{
+    return (gint)harm_severity(((const struct risk *)b)->harm) - (gint)harm_severity(((const struct risk *)a)->harm);
+}
+
 static GArray *risks_read(const struct subject *subject)
 {
     GArray *risks = g_array_new(FALSE, FALSE, sizeof(struct risk));
@@ -173,6 +183,7 @@ static GArray *risks_read(const struct subject *subject)
         risk.after = figure_read(after, risk.harm);
         g_array_append_val(risks, risk);
     }
+    g_array_sort(risks, worse_risk_first);
     return risks;
 }
 
@@ -329,8 +340,8 @@ static void group_add(const struct subject *subject, const struct group *group, 
     for (guint i = 0; i < group->members->len; i++)
         members_tell(subject, text, group->members, i);
     if (worst)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "The worst risk: %c%s%s", g_ascii_tolower(*text->str),
-                    text->str + 1, remedy);
+        chapter_harm(subject->chapter, harm_severity(risk->harm), "The worst risk: %c%s%s",
+                     g_ascii_tolower(*text->str), text->str + 1, remedy);
     bool example = risk->remedy != NULL && group->members->len > 1;
     chapter_add(subject->chapter, BLOCK_TEXT, "%s%s%s%s%s", text->str, remedy, example ? " For " : "",
                 example ? risk->queue : "", example ? ":" : "");
@@ -407,8 +418,8 @@ static void answers_add(const struct subject *subject, const GArray *queues)
                                         : g_strdup_printf("%u of %u queue%s lost messages", losing, queues->len,
                                                           plural_ending(queues->len));
     g_autofree char *tolerated = value_words(MEASURE_SECONDS, field_number(result, "tolerated_outage"));
-    chapter_add(subject->chapter, BLOCK_ANSWER, "%s.%s", lost,
-                *note != '\0' ? " The notes list the limits of this audit." : "");
+    chapter_harm(subject->chapter, losing > 0 ? SEVERITY_LOST : SEVERITY_NONE, "%s.%s", lost,
+                 *note != '\0' ? " The notes list the limits of this audit." : "");
     chapter_add(subject->chapter, BLOCK_ANSWER,
                 "The audit found %u risk%s, in %u of %u pairs of a queue and a failure. An outage counts above %s.",
                 risks, plural_ending(risks), pairs_count(result, "risks"), pairs_count(result, "cells"), tolerated);
@@ -417,6 +428,24 @@ static void answers_add(const struct subject *subject, const GArray *queues)
     if (risks > 0 && field_is(result, "verdict", "held"))
         chapter_labelled(subject->chapter, BLOCK_ANSWER, "verdict",
                          "held; risks do not change the verdict, even if 'expect' forbids them");
+}
+
+/* Each harm other than losses, also an outage that is tolerated. */
+static void harms_add(const struct subject *subject, const GArray *queues)
+{
+    for (size_t harm = 1; harm < HARMS; harm++) {
+        struct figure worst = {0};
+        guint harmed = 0;
+        for (guint i = 0; i < queues->len; i++) {
+            worst = figure_worst(worst, g_array_index(queues, struct row, i).figures[harm]);
+            harmed += g_array_index(queues, struct row, i).figures[harm].value > 0;
+        }
+        g_autofree char *words = figure_words(worst, &harms[harm]);
+        if (harmed > 0)
+            chapter_harm(subject->chapter, harm_severity(&harms[harm]), "%s in %u of %u queue%s, at worst %s.",
+                         harm_kind_named(harms[harm].key)->sentence, harmed, queues->len, plural_ending(queues->len),
+                         words);
+    }
 }
 
 void chapter_of_audit(struct subject *subject)
@@ -431,6 +460,7 @@ void chapter_of_audit(struct subject *subject)
     cells_add(subject, queues);
     if (risks->len > 0)
         risks_add(subject, risks);
+    harms_add(subject, queues);
     limits_add(subject);
     if (risks->len > 0 && subject->wishes.directory != NULL) {
         g_autofree char *run = run_words(&g_array_index(risks, struct risk, 0), subject->wishes.directory);

@@ -27,6 +27,18 @@ static bool trace_is_bug(struct json_object *trace)
     return field_is(trace, "property", "check");
 }
 
+/* The violation, or else the finding with the worst harm. */
+static struct json_object *trace_leading(struct json_object *result)
+{
+    struct json_object *leading = trace_at(result, 0), *trace;
+    for (guint i = 0; (trace = trace_at(result, i)) != NULL; i++)
+        if (trace_is_violation(result, trace) || trace_is_bug(trace) ||
+            property_harm(field_text(trace, "property")).severity >
+                property_harm(field_text(leading, "property")).severity)
+            leading = trace;
+    return leading;
+}
+
 /* ---- counterexamples ---- */
 
 static void found_add(const struct subject *subject, struct json_object *trace)
@@ -39,6 +51,10 @@ static void found_add(const struct subject *subject, struct json_object *trace)
                                                   : " where this configuration does not promise it";
     else if (unpromised)
         why = field_is(trace, "expected", "true") ? ", although the scenario expects it" : " without any fault";
+    struct property_harm harm = property_harm(field_text(trace, "property"));
+    if (harm.severity != SEVERITY_NONE)
+        chapter_harm(subject->chapter, harm.severity, "%s%s.", harm.sentence,
+                     violation ? "" : ", and this configuration permits it");
     if (!trace_is_bug(trace))
         chapter_labelled(subject->chapter, BLOCK_ANSWER, violation ? "VIOLATED" : "finding", "%s can break%s",
                          field_text(trace, "property"), why);
@@ -291,7 +307,10 @@ void chapter_of_check(struct subject *subject)
     struct json_object *result = subject->result, *trace, *last = NULL;
     for (guint i = 0; (trace = trace_at(result, i)) != NULL; i++, last = trace) {
         found_add(subject, trace);
+        guint first = chapter->blocks->len;
         counterexample_add(subject, trace);
+        if (trace != trace_leading(result))
+            chapter_details_from(chapter, first);
     }
     const char *verdict = conclusion_add(subject, last);
     left_out_add(subject);
@@ -307,8 +326,10 @@ void chapter_of_check(struct subject *subject)
     chapter_labelled(chapter, BLOCK_TEXT, "verdict", "%s", verdict);
     bounds_add(subject);
     properties_add(subject);
+    g_autofree char *file = g_strconcat(field_text(trace_leading(result), "property"), ".yaml", NULL);
+    bool is_main = trace_leading(result) == (field_is(result, "verdict", "violated") ? last : trace_at(result, 0));
     if (last != NULL)
-        next_command_add(subject, "trace", "", "");
+        next_command_add(subject, "trace", is_main ? "" : file, "");
     repeat_add(subject, subject->source != NULL ? command_begin(subject, "check", subject_variant(subject))
                                                 : g_string_new("crashq replay ."));
 }

@@ -171,9 +171,7 @@ static GString *comparison_command(const struct subject *subject)
 
 void chapter_of_comparison(struct subject *subject)
 {
-    g_autoptr(GPtrArray) sentences = conclusion_of_comparison(subject->result);
-    for (guint i = 0; i < sentences->len; i++)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "%s", (const char *)sentences->pdata[i]);
+    conclusion_of_comparison(subject->chapter, subject->result);
     seeds_origin_add(subject, "seed");
     idle_answer_add(subject);
     precision_answer_add(subject);

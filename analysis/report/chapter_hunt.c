@@ -59,6 +59,19 @@ static void answers_add(const struct subject *subject, double failed, double und
         chapter_add(chapter, BLOCK_ANSWER, "%s", bound);
 }
 
+/* Earlier releases counted only the seeds with a loss. A swarm counts none, because its scenarios provoke harm. */
+static void harms_add(const struct subject *subject)
+{
+    struct json_object *risk = field(subject->result, "at_risk");
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        double seeds = kind == harm_kind_named("lost") ? field_number(risk, "runs_with_loss")
+                                                       : field_number(field(risk, "runs_with_harm"), kind->key);
+        if (seeds > 0)
+            chapter_harm(subject->chapter, kind->severity, "%s in %.0f of %s seeds.", kind->sentence, seeds,
+                         field_text(risk, "runs"));
+    }
+}
+
 static void missed_add(const struct subject *subject, const GPtrArray *marks)
 {
     guint reached = 0, missed = field_count(subject->result, "marks_missed");
@@ -121,6 +134,7 @@ void chapter_of_hunt(struct subject *subject)
             reduced_add(subject, cause, causes->len);
     }
     answers_add(subject, failed, undecided, causes);
+    harms_add(subject);
     idle_answer_add(subject);
     marks_add(subject);
     bool fixed = subject_has(subject, "fixed.yaml");

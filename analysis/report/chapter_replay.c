@@ -1,4 +1,5 @@
 /* The chapter of `crashq replay`, from the text of its --json. */
+#include "analysis/report/entries.h"
 #include "analysis/report/parts.h"
 
 /* Such as "durability broken, expectation 'lost = 0' failed", or "nothing broken". */
@@ -57,6 +58,20 @@ static void outcome_add(const struct subject *subject)
     }
 }
 
+static void harms_add(const struct subject *subject)
+{
+    struct property_harm broken = property_harm(field_text(subject->result, "replayed.property"));
+    if (field(subject->result, "harm") == NULL && broken.severity != SEVERITY_NONE)
+        chapter_harm(subject->chapter, broken.severity, "%s.", broken.sentence);
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        double amount = entry_harm(subject->result, kind).centre;
+        g_autofree char *words = harm_amount_words(kind, amount);
+        if (amount > 0)
+            chapter_harm(subject->chapter, kind->severity, "%s: %s%s.", kind->sentence,
+                         kind->severity == SEVERITY_UNAVAILABLE ? "up to " : "", words);
+    }
+}
+
 static void actions_add(const struct subject *subject)
 {
     guint count = field_count(subject->result, "actions");
@@ -112,6 +127,7 @@ static void events_add(const struct subject *subject, const char *outcome)
 void chapter_of_replay(struct subject *subject)
 {
     outcome_add(subject);
+    harms_add(subject);
     if (field_is(subject->result, "changed", "true"))
         change_add(subject);
     if (field_is(subject->result, "scheduler", "timed"))

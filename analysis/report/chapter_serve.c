@@ -7,7 +7,10 @@ void program_failures_add(const struct subject *subject)
     struct json_object *failure = field_item(program, "failures", 0), *undecided = field_item(program, "undecided", 0);
     if (program == NULL)
         return;
+    guint first = subject->chapter->blocks->len;
     answers_copy(subject, "program.failures", "The program FAILED: ");
+    if (failure != NULL && field(program, "first_lost") != NULL)
+        ((struct page_block *)subject->chapter->blocks->pdata[first])->severity = SEVERITY_LOST;
     answers_copy(subject, "program.undecided", "Undecided: ");
     enum case_outcome outcome = failure != NULL ? CASE_FAILED : undecided != NULL ? CASE_UNDECIDED : CASE_PASSED;
     if (outcome != CASE_PASSED || field_number(program, "connections") > 0)

@@ -245,15 +245,13 @@ static GString *sweep_command(const struct swept_chapter *sweep)
 void chapter_of_sweep(struct subject *subject)
 {
     struct json_object *first = field_item(subject->result, "points", 0);
-    g_autoptr(GPtrArray) sentences = conclusion_of_sweep(subject->result);
     g_autoptr(GPtrArray) variants = sweep_variant_names(subject->result);
     g_autoptr(GPtrArray) parameters = field_keys(first, "values"), paths = field_keys(first, "measures");
     struct swept_chapter sweep = {subject, variants, parameters, paths,
                                   field_count(subject->result, "points") / MAX(variants->len, 1)};
     origin_add(subject, "%u combinations", field_count(subject->result, "points"));
     seeds_origin_add(subject, "seed");
-    for (guint i = 0; i < sentences->len; i++)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "%s", (const char *)sentences->pdata[i]);
+    conclusion_of_sweep(subject->chapter, subject->result);
     idle_answer_add(subject);
     precision_answer_add(subject);
     evidence_answers_add(subject, "points");

@@ -1,6 +1,7 @@
 /* The chapter of `crashq tune`. */
 #include "analysis/report/bounds.h"
 #include "analysis/report/conclusion.h"
+#include "analysis/report/entries.h"
 #include "analysis/report/parts.h"
 
 enum { SHORT_TABLE_ROWS = 16, SHOWN_OF_EACH_OUTCOME = 4 /* in a longer table */ };
@@ -31,6 +32,15 @@ static void winner_say(const struct subject *subject, struct json_object *winner
         SAY(subject, "All expectations held. %s", bound);
     else
         SAY(subject, "The scenario has no 'expect', so the winner may be much worse in other measures.");
+}
+
+static void harms_say(const struct subject *subject, struct json_object *winner)
+{
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        g_autofree char *amount = entry_harm_words(winner, kind);
+        if (entry_harm(winner, kind).centre > 0)
+            chapter_harm(subject->chapter, kind->severity, "%s with the best candidate (%s).", kind->sentence, amount);
+    }
 }
 
 static void before_say(const struct subject *subject, struct json_object *winner, const char *path)
@@ -72,6 +82,7 @@ static void conclusion_add(const struct subject *subject, struct json_object *wi
         SAY(subject, "BUG: an internal check of crashq failed in an untested candidate. Please report it.");
     if (winner != NULL) {
         winner_say(subject, winner, path);
+        harms_say(subject, winner);
         before_say(subject, winner, path);
         rivals_say(subject, winner, untested);
     } else if (untested > 0) {

@@ -209,16 +209,6 @@ void seeds_origin_add(const struct subject *subject, const char *path)
         origin_add(subject, "seed %" G_GUINT64_FORMAT, first);
 }
 
-/* A loss comes before the reason why the result is incomplete. */
-static void vacuous_answer_add(const struct subject *subject, bool after_loss)
-{
-    struct json_object *result = subject->result;
-    bool lost =
-        field_number(result, "messages.lost") > 0 || field_interval(result, "intervals.messages.lost").centre > 0;
-    if (field(result, "vacuous") != NULL && lost == after_loss)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "Not fully tested: %s.", field_text(result, "vacuous"));
-}
-
 static void head_write(const struct subject *subject, const struct result_kind *kind)
 {
     struct chapter *chapter = subject->chapter;
@@ -237,7 +227,8 @@ static void head_write(const struct subject *subject, const struct result_kind *
                         runs < asked ? "" : "early, ", runs, of);
         chapter_case(chapter, CASE_UNDECIDED, cut->text, "all runs finished");
     }
-    vacuous_answer_add(subject, false);
+    if (field(result, "vacuous") != NULL)
+        chapter_add(chapter, BLOCK_ANSWER, "Not fully tested: %s.", field_text(result, "vacuous"));
     if (field(result, "stopped") != NULL)
         chapter_add(chapter, BLOCK_ANSWER, "The run stopped early: %s.", field_text(result, "stopped"));
     if (field(result, "evidence") != NULL && field(result, "live") == NULL)
@@ -248,11 +239,11 @@ static void head_write(const struct subject *subject, const struct result_kind *
     }
 }
 
-/* The stored verdict is a case of its own, so a failed result always fails in CI. */
+/* The stored verdict is a case of its own, so a failed result always fails in CI. Its message is the first statement
+ * before their ranking, which names the failure. */
 static void tail_write(const struct subject *subject)
 {
     struct chapter *chapter = subject->chapter;
-    vacuous_answer_add(subject, true);
     struck_answer_add(subject);
     next_command_add(subject, "report", "", "report.html");
     origin_add(subject, "crashq %s", field_text(subject->result, "crashq"));
@@ -262,7 +253,10 @@ static void tail_write(const struct subject *subject)
         if (((const struct page_case *)chapter->cases->pdata[i])->outcome == CASE_FAILED) {
             g_free(chapter->verdict);
             chapter->verdict = g_strdup("violated");
+            chapter_labelled(chapter, BLOCK_TEXT, "verdict",
+                             "VIOLATED in a variant; the exit status is 0, because only 'expect' fails a comparison");
         }
+    chapter_rank(chapter);
     if (!field_is(subject->result, "crashq", CRASHQ_VERSION))
         chapter_add(chapter, BLOCK_ANSWER, "These are the numbers that crashq %s stored. crashq %s may measure others.",
                     field_text(subject->result, "crashq"), CRASHQ_VERSION);

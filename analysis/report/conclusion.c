@@ -3,32 +3,19 @@
 #include <math.h>
 
 #include "analysis/report/bounds.h"
-#include "analysis/result/door.h"
+#include "analysis/report/entries.h"
 
-/* Less is better in each of them, and in the outage. */
-#define OUTAGE_RANKED "The longest outage of publishing"
-static const char *const ranked[][2] = {{"latency.confirm.p50", "The median confirm latency"},
-                                        {"latency.completion.p99", "The p99 of the completion latency"}};
-
-/* An entry is a variant of a comparison, or a point of a sweep. */
-static struct interval entry_interval(struct json_object *entry, const char *path)
-{
-    return field_interval(field(entry, "measures"), path);
-}
+/* All are times, and less is better. */
+static const struct ranked_measure {
+    const char *path, *subject;
+} ranked[] = {{"outage.publish.longest", "The longest outage of publishing"},
+              {"outage.delivery.longest", "The longest outage of delivery"},
+              {"latency.confirm.p50", "The median confirm latency"},
+              {"latency.completion.p99", "The p99 of the completion latency"}};
 
 static char *entry_words(struct json_object *entry, const char *path)
 {
-    return value_words(measure_unit_at(path), entry_interval(entry, path).centre);
-}
-
-static char *entry_name(struct json_object *entry)
-{
-    return (char *)field_text(entry, field(entry, "name") != NULL ? "name" : "variant");
-}
-
-static bool entry_is_decided(struct json_object *entry)
-{
-    return field_is(entry, "verdict", "held") || field_is(entry, "verdict", "violated");
+    return value_words(MEASURE_SECONDS, entry_interval(entry, path).centre);
 }
 
 static bool entry_is_ranked(struct json_object *entry, const char *path)
@@ -36,17 +23,12 @@ static bool entry_is_ranked(struct json_object *entry, const char *path)
     return entry_is_decided(entry) && !isnan(entry_interval(entry, path).centre);
 }
 
-/* Runs with little chance in them have intervals so narrow that a trifle would separate them. */
-static bool is_clearly_above(struct interval upper, struct interval lower)
-{
-    return upper.low > lower.high && upper.centre > 1.02 * lower.centre;
-}
-
-static void names_say(GPtrArray *sentences, const char *before, const GPtrArray *names, const char *after)
+static void names_say(struct chapter *chapter, enum severity severity, const char *before, const GPtrArray *names,
+                      const char *after)
 {
     g_autofree char *list = list_words(names);
     if (names->len > 0)
-        g_ptr_array_add(sentences, g_strconcat(before, list, after, NULL));
+        chapter_harm(chapter, severity, "%s %s%s", before, list, after);
 }
 
 struct ranking {
@@ -76,53 +58,131 @@ static struct ranking entries_rank(struct json_object *list, guint first, guint 
     return ranking;
 }
 
+static enum severity ranking_severity(const struct ranking *ranking, const char *path)
+{
+    const struct harm_kind *harm = harm_kind_at(path);
+    return harm != NULL && entry_interval(ranking->highest, path).centre > 0 ? harm->severity : SEVERITY_NONE;
+}
+
+/* The range of a measure as a share of its highest value; below 0 if nothing is ranked. */
+static double measure_spread(struct json_object *entries, const char *path)
+{
+    struct ranking ranking = entries_rank(entries, 0, 1, path);
+    g_ptr_array_unref(ranking.rivals);
+    double high = entry_interval(ranking.highest, path).centre;
+    return ranking.count == 0 ? -1 : high > 0 ? 1 - entry_interval(ranking.lowest, path).centre / high : 0;
+}
+
+static gint wider_first(gconstpointer a, gconstpointer b, gpointer entries)
+{
+    double one = measure_spread(entries, ((const struct ranked_measure *)a)->path);
+    double other = measure_spread(entries, ((const struct ranked_measure *)b)->path);
+    return one > other ? -1 : one < other;
+}
+
+/* struct ranked_measure: those that differ most come first. */
+static GArray *ranked_ordered(struct json_object *entries)
+{
+    GArray *order = g_array_new(FALSE, FALSE, sizeof *ranked);
+    g_array_sort_with_data(g_array_append_vals(order, ranked, G_N_ELEMENTS(ranked)), wider_first, entries);
+    return order;
+}
+
+/* The rankings tell the outages of the entries that have a verdict. */
+static bool harm_is_told(struct json_object *entry, const struct harm_kind *kind)
+{
+    return entry_harm(entry, kind).centre > 0 && (kind->severity != SEVERITY_UNAVAILABLE || !entry_is_decided(entry));
+}
+
+/* Earlier releases did not store why messages were missing. */
+static bool has_unexplained_missing(struct json_object *entry)
+{
+    return field(entry, "harm") == NULL && entry_interval(entry, "messages.lost").centre == 0 &&
+           entry_interval(entry, "messages.missing").centre > 0;
+}
+
 /* ---- comparisons ---- */
 
-static void variants_verdicts(GPtrArray *sentences, struct json_object *variants)
+static void variants_verdicts(struct chapter *chapter, struct json_object *variants)
 {
     g_autoptr(GPtrArray) failed = g_ptr_array_new(), open = g_ptr_array_new();
     struct json_object *variant;
     for (guint i = 0; (variant = field_item(variants, "", i)) != NULL; i++)
         if (!field_is(variant, "verdict", "held"))
             g_ptr_array_add(entry_is_decided(variant) ? failed : open, entry_name(variant));
-    names_say(sentences, "An expectation or a promised property failed with ", failed, ".");
-    names_say(sentences, "Not fully tested, and therefore not ranked: ", open, ".");
+    names_say(chapter, SEVERITY_NONE, "An expectation or a promised property failed with", failed, ".");
+    names_say(chapter, SEVERITY_NONE, "Not fully tested, and therefore not ranked:", open, ".");
 }
 
-static void variants_losses(GPtrArray *sentences, struct json_object *variants)
+static gint more_harm_first(gconstpointer a, gconstpointer b, gpointer kind)
 {
-    g_autoptr(GPtrArray) lossy = g_ptr_array_new_with_free_func(g_free), safe = g_ptr_array_new();
+    double one = entry_harm(*(struct json_object *const *)a, kind).centre;
+    double other = entry_harm(*(struct json_object *const *)b, kind).centre;
+    return one > other ? -1 : one < other;
+}
+
+/* Harm that is alike in all variants decides nothing. It follows the harm that differs, unless it is the worst. */
+static void variants_harm(struct chapter *chapter, struct json_object *variants, const struct harm_kind *kind)
+{
+    g_autoptr(GPtrArray) harmed = g_ptr_array_new(), names = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < field_count(variants, ""); i++)
+        if (harm_is_told(field_item(variants, "", i), kind))
+            g_ptr_array_add(harmed, field_item(variants, "", i));
+    g_ptr_array_sort_with_data(harmed, more_harm_first, (gpointer)(guintptr)kind);
+    g_autoptr(GHashTable) amounts = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    for (guint i = 0; i < harmed->len; i++) {
+        char *amount = entry_harm_words(harmed->pdata[i], kind);
+        g_ptr_array_add(names, g_strdup_printf("%s (%s)", entry_name(harmed->pdata[i]), amount));
+        g_hash_table_add(amounts, amount);
+    }
+    if (harmed->len < field_count(variants, "") || g_hash_table_size(amounts) != 1) {
+        g_autofree char *before = g_strconcat(kind->sentence, " with", NULL);
+        names_say(chapter, kind->severity, before, names, ".");
+        return;
+    }
+    g_autofree char *amount = entry_harm_words(harmed->pdata[0], kind);
+    chapter_harm(chapter, chapter_severity(chapter) > kind->severity ? SEVERITY_NONE : kind->severity,
+                 "%s with each variant (%s).", kind->sentence, amount);
+}
+
+static void variants_harms(struct chapter *chapter, struct json_object *variants)
+{
     g_autoptr(GPtrArray) missing = g_ptr_array_new_with_free_func(g_free);
     struct json_object *variant;
-    g_autoptr(GPtrArray) bounded = g_ptr_array_new();
+    for (size_t kind = 0; kind < HARM_KINDS; kind++)
+        variants_harm(chapter, variants, &harm_kinds[kind]);
     for (guint i = 0; (variant = field_item(variants, "", i)) != NULL; i++) {
-        struct json_object *runs = field(variant, "runs_with.messages.lost");
-        g_autofree char *lost = entry_words(variant, "messages.lost"), *gone = entry_words(variant, "messages.missing");
-        if (field_number(runs, "hits") > 0) {
-            g_ptr_array_add(lossy, g_strdup_printf("%s (in %s of %s runs, %s per run)", entry_name(variant),
-                                                   field_text(runs, "hits"), field_text(runs, "runs"), lost));
-        } else if (entry_is_ranked(variant, "messages.lost")) {
-            g_ptr_array_add(safe, entry_name(variant));
-            g_ptr_array_add(bounded, variant);
-            if (entry_interval(variant, "messages.missing").centre > 0)
-                g_ptr_array_add(missing, g_strdup_printf("%s (%s per run)", entry_name(variant), gone));
-        }
+        g_autofree char *gone = value_words(MEASURE_COUNT, entry_interval(variant, "messages.missing").centre);
+        if (has_unexplained_missing(variant))
+            g_ptr_array_add(missing, g_strdup_printf("%s (%s per run)", entry_name(variant), gone));
     }
-    g_autofree char *bound = bound_sentence_of_all(bounded, "a loss"), *limit = g_strconcat(". ", bound, NULL);
-    names_say(sentences, "Confirmed messages were lost with ", lossy, ".");
-    names_say(sentences, "No run lost a confirmed message with ", safe, limit);
-    names_say(sentences, "Some messages still never reached a consumer with ", missing, ".");
+    names_say(chapter, SEVERITY_UNFINISHED, "Some messages never reached a consumer with", missing, ".");
 }
 
-static void variants_rank(GPtrArray *sentences, struct json_object *variants, const char *path, const char *subject)
+static void variants_without_loss(struct chapter *chapter, struct json_object *variants)
+{
+    g_autoptr(GPtrArray) safe = g_ptr_array_new(), bounded = g_ptr_array_new();
+    struct json_object *variant;
+    for (guint i = 0; (variant = field_item(variants, "", i)) != NULL; i++) {
+        if (!entry_is_decided(variant) || entry_interval(variant, "messages.lost").centre != 0)
+            continue;
+        g_ptr_array_add(safe, entry_name(variant));
+        g_ptr_array_add(bounded, variant);
+    }
+    g_autofree char *bound = bound_sentence_of_all(bounded, "a loss"), *limit = g_strconcat(". ", bound, NULL);
+    names_say(chapter, SEVERITY_NONE, "No run lost a confirmed message with", safe, limit);
+}
+
+static void variants_rank(struct chapter *chapter, struct json_object *variants, const char *path, const char *subject)
 {
     struct ranking ranking = entries_rank(variants, 0, 1, path);
     g_autoptr(GPtrArray) rivals = ranking.rivals;
-    if (ranking.count < 2)
+    enum severity severity = ranking_severity(&ranking, path);
+    if (ranking.count < 2 && severity == SEVERITY_NONE)
         return;
     g_autofree char *low = entry_words(ranking.lowest, path), *high = entry_words(ranking.highest, path);
     g_autofree char *others = list_words(rivals);
-    GString *text = g_string_new(subject);
+    g_autoptr(GString) text = g_string_new(subject);
     if (g_str_equal(low, high)) {
         g_string_append_printf(text, " is %s with %u of %u variants.", low, ranking.count, field_count(variants, ""));
     } else if (rivals->len + 1 == ranking.count) {
@@ -136,19 +196,21 @@ static void variants_rank(GPtrArray *sentences, struct json_object *variants, co
         g_string_append_printf(text, " is %s with %s, and not clearly higher with %s. It reaches %s with %s.", low,
                                entry_name(ranking.lowest), others, high, entry_name(ranking.highest));
     }
-    g_ptr_array_add(sentences, g_string_free(text, FALSE));
+    chapter_harm(chapter, severity, "%s", text->str);
 }
 
-GPtrArray *conclusion_of_comparison(struct json_object *result)
+void conclusion_of_comparison(struct chapter *chapter, struct json_object *result)
 {
-    GPtrArray *sentences = g_ptr_array_new_with_free_func(g_free);
     struct json_object *variants = field(result, "variants");
-    variants_verdicts(sentences, variants);
-    variants_losses(sentences, variants);
-    variants_rank(sentences, variants, outage_path(result, false), OUTAGE_RANKED);
-    for (size_t i = 0; i < G_N_ELEMENTS(ranked); i++)
-        variants_rank(sentences, variants, ranked[i][0], ranked[i][1]);
-    return sentences;
+    g_autoptr(GArray) order = ranked_ordered(variants);
+    variants_verdicts(chapter, variants);
+    variants_harms(chapter, variants);
+    for (guint i = 0; i < order->len; i++) {
+        const struct ranked_measure *measure = &g_array_index(order, struct ranked_measure, i);
+        variants_rank(chapter, variants, measure->path, measure->subject);
+    }
+    advice_add(chapter, variants);
+    variants_without_loss(chapter, variants);
 }
 
 /* ---- sweeps: the points of each variant follow each other, with the same settings in the same order ---- */
@@ -180,7 +242,7 @@ struct grid {
     guint settings;
 };
 
-static void points_verdicts(GPtrArray *sentences, const struct grid *grid)
+static void points_verdicts(struct chapter *chapter, const struct grid *grid)
 {
     guint failed = 0, open = 0, count = field_count(grid->points, "");
     for (guint i = 0; i < count; i++) {
@@ -188,45 +250,63 @@ static void points_verdicts(GPtrArray *sentences, const struct grid *grid)
         open += !entry_is_decided(field_item(grid->points, "", i));
     }
     if (failed > 0)
-        g_ptr_array_add(sentences, g_strdup_printf("An expectation or a promised property failed in %u of %u "
-                                                   "combinations.",
-                                                   failed, count));
+        chapter_add(chapter, BLOCK_ANSWER, "An expectation or a promised property failed in %u of %u combinations.",
+                    failed, count);
     if (open > 0)
-        g_ptr_array_add(sentences, g_strdup_printf("Not fully tested, and therefore not ranked: %u of %u combinations.",
-                                                   open, count));
+        chapter_add(chapter, BLOCK_ANSWER, "Not fully tested, and therefore not ranked: %u of %u combinations.", open,
+                    count);
 }
 
-static void points_losses(GPtrArray *sentences, const struct grid *grid)
+static struct json_object *grid_point(const struct grid *grid, guint variant, guint setting)
 {
-    g_autoptr(GPtrArray) lossy = g_ptr_array_new_with_free_func(g_free), safe = g_ptr_array_new();
-    g_autoptr(GPtrArray) missing = g_ptr_array_new(), bounded = g_ptr_array_new();
+    return field_item(grid->points, "", variant * grid->settings + setting);
+}
+
+static char *grid_name(const struct grid *grid, guint variant)
+{
+    return grid->variants->len > 1 ? grid->variants->pdata[variant] : "this scenario";
+}
+
+static void points_harm(struct chapter *chapter, const struct grid *grid, const struct harm_kind *kind)
+{
+    g_autoptr(GPtrArray) harmed = g_ptr_array_new_with_free_func(g_free);
     for (guint variant = 0; variant < grid->variants->len; variant++) {
-        char *name = grid->variants->len > 1 ? grid->variants->pdata[variant] : "this scenario";
-        guint hits = 0, tested = 0, incomplete = 0;
+        guint hits = 0;
         double most = 0;
-        for (guint i = 0; i < grid->settings; i++) {
-            struct json_object *point = field_item(grid->points, "", variant * grid->settings + i);
-            most = fmax(most, entry_interval(point, "messages.lost").centre);
-            hits += entry_interval(point, "messages.lost").centre > 0;
-            incomplete += entry_interval(point, "messages.missing").centre > 0;
-            tested += entry_is_ranked(point, "messages.lost");
-        }
-        g_autofree char *lost = value_words(MEASURE_COUNT, most);
+        for (guint i = 0; i < grid->settings; i++)
+            if (harm_is_told(grid_point(grid, variant, i), kind)) {
+                most = fmax(most, entry_harm(grid_point(grid, variant, i), kind).centre);
+                hits++;
+            }
+        g_autofree char *amount = harm_amount_words(kind, most);
         if (hits > 0)
-            g_ptr_array_add(lossy, g_strdup_printf("%s (in %u of %u settings, up to %s per run on average)", name, hits,
-                                                   grid->settings, lost));
-        else if (tested == grid->settings)
-            g_ptr_array_add(safe, name);
-        for (guint i = 0; hits == 0 && tested == grid->settings && i < grid->settings; i++)
-            g_ptr_array_add(bounded, field_item(grid->points, "", variant * grid->settings + i));
-        if (hits == 0 && incomplete > 0)
-            g_ptr_array_add(missing, name);
+            g_ptr_array_add(harmed, g_strdup_printf("%s (in %u of %u settings, up to %s per run on average)",
+                                                    grid_name(grid, variant), hits, grid->settings, amount));
     }
-    g_autofree char *bound = bound_sentence_of_all(bounded, "a loss");
-    g_autofree char *limit = g_strconcat(". ", bound, NULL);
-    names_say(sentences, "Confirmed messages were lost with ", lossy, ".");
-    names_say(sentences, "No run lost a confirmed message with ", safe, limit);
-    names_say(sentences, "Some messages still never reached a consumer with ", missing, ".");
+    g_autofree char *before = g_strconcat(kind->sentence, " with", NULL);
+    names_say(chapter, kind->severity, before, harmed, ".");
+}
+
+static void points_without_loss(struct chapter *chapter, const struct grid *grid)
+{
+    g_autoptr(GPtrArray) safe = g_ptr_array_new(), missing = g_ptr_array_new(), bounded = g_ptr_array_new();
+    for (guint variant = 0; variant < grid->variants->len; variant++) {
+        bool lossless = true, incomplete = false;
+        for (guint i = 0; i < grid->settings; i++) {
+            struct json_object *point = grid_point(grid, variant, i);
+            lossless = lossless && entry_is_decided(point) && entry_interval(point, "messages.lost").centre == 0;
+            incomplete = incomplete || has_unexplained_missing(point);
+        }
+        if (lossless)
+            g_ptr_array_add(safe, grid_name(grid, variant));
+        for (guint i = 0; lossless && i < grid->settings; i++)
+            g_ptr_array_add(bounded, grid_point(grid, variant, i));
+        if (incomplete)
+            g_ptr_array_add(missing, grid_name(grid, variant));
+    }
+    g_autofree char *bound = bound_sentence_of_all(bounded, "a loss"), *limit = g_strconcat(". ", bound, NULL);
+    names_say(chapter, SEVERITY_NONE, "No run lost a confirmed message with", safe, limit);
+    names_say(chapter, SEVERITY_UNFINISHED, "Some messages never reached a consumer with", missing, ".");
 }
 
 static void winners_append(GString *text, const struct grid *grid, const char *path)
@@ -296,7 +376,7 @@ static void strongest_append(GString *text, const struct grid *grid, const char 
         g_string_append_printf(text, " Of the varied parameters, %s changes it most.", strongest);
 }
 
-static void points_rank(GPtrArray *sentences, const struct grid *grid, const char *path, const char *subject)
+static void points_rank(struct chapter *chapter, const struct grid *grid, const char *path, const char *subject)
 {
     struct ranking ranking = entries_rank(grid->points, 0, 1, path);
     g_ptr_array_unref(ranking.rivals);
@@ -304,7 +384,7 @@ static void points_rank(GPtrArray *sentences, const struct grid *grid, const cha
         return;
     g_autofree char *low = entry_words(ranking.lowest, path), *high = entry_words(ranking.highest, path);
     g_autofree char *best = sweep_setting(ranking.lowest, NULL), *worst = sweep_setting(ranking.highest, NULL);
-    GString *text = g_string_new(subject);
+    g_autoptr(GString) text = g_string_new(subject);
     if (g_str_equal(low, high)) {
         g_string_append_printf(text, " is %s in %u of %u combinations.", low, ranking.count,
                                field_count(grid->points, ""));
@@ -316,20 +396,22 @@ static void points_rank(GPtrArray *sentences, const struct grid *grid, const cha
     }
     if (!g_str_equal(low, high))
         strongest_append(text, grid, path);
-    g_ptr_array_add(sentences, g_string_free(text, FALSE));
+    chapter_harm(chapter, ranking_severity(&ranking, path), "%s", text->str);
 }
 
-GPtrArray *conclusion_of_sweep(struct json_object *result)
+void conclusion_of_sweep(struct chapter *chapter, struct json_object *result)
 {
-    GPtrArray *sentences = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GPtrArray) variants = sweep_variant_names(result);
     struct grid grid = {field(result, "points"), variants, field_count(result, "points") / MAX(variants->len, 1)};
-    points_verdicts(sentences, &grid);
-    points_losses(sentences, &grid);
-    points_rank(sentences, &grid, outage_path(result, false), OUTAGE_RANKED);
-    for (size_t i = 0; i < G_N_ELEMENTS(ranked); i++)
-        points_rank(sentences, &grid, ranked[i][0], ranked[i][1]);
-    return sentences;
+    g_autoptr(GArray) order = ranked_ordered(grid.points);
+    points_verdicts(chapter, &grid);
+    for (size_t kind = 0; kind < HARM_KINDS; kind++)
+        points_harm(chapter, &grid, &harm_kinds[kind]);
+    for (guint i = 0; i < order->len; i++) {
+        const struct ranked_measure *measure = &g_array_index(order, struct ranked_measure, i);
+        points_rank(chapter, &grid, measure->path, measure->subject);
+    }
+    points_without_loss(chapter, &grid);
 }
 
 /* ---- evidence ---- */

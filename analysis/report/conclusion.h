@@ -5,11 +5,13 @@
 #ifndef CRASHQ_CONCLUSION_H
 #define CRASHQ_CONCLUSION_H
 
+#include "analysis/report/page.h"
 #include "analysis/result/door.h"
 
-/* Sentences (char*). The caller frees the array. */
-GPtrArray *conclusion_of_comparison(struct json_object *result);
-GPtrArray *conclusion_of_sweep(struct json_object *result);
+void conclusion_of_comparison(struct chapter *chapter, struct json_object *result);
+void conclusion_of_sweep(struct chapter *chapter, struct json_object *result);
+/* advice.c: says which of a list of variants to choose for which aim. */
+void advice_add(struct chapter *chapter, struct json_object *list);
 /* Each different `evidence` of a list of variants or points, after their names unless all have the same. */
 GPtrArray *conclusion_evidence(struct json_object *entries);
 

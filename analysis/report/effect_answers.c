@@ -71,7 +71,9 @@ static void effect_add(const struct subject *subject, const GPtrArray *queues, c
     /* A publish, or a connection of its producer, counts for each queue that it feeds. */
     bool of_producers = g_str_equal(effect->count, "messages.rejected") || strstr(effect->count, ".publish.") != NULL;
     bool repeats = of_producers && field_is(result, "summary.settings.fans_out", "true");
-    chapter_add(subject->chapter, BLOCK_ANSWER, "%s%s.", text->str, repeats ? ", counted once for each queue" : "");
+    const struct harm_kind *harm = harm_kind_at(effect->count);
+    chapter_harm(subject->chapter, harm != NULL ? harm->severity : SEVERITY_NONE, "%s%s.", text->str,
+                 repeats ? ", counted once for each queue" : "");
 }
 
 static void priorities_add(const struct subject *subject, const char *queue)

@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "analysis/result/json.h"
 #include "analysis/text/words.h"
 #include "models/base/units.h"
 

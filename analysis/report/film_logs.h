@@ -11,10 +11,10 @@
 #ifndef CRASHQ_FILM_LOGS_H
 #define CRASHQ_FILM_LOGS_H
 
-#include "analysis/result/json.h"
 #include "analysis/story/door.h"
 
 struct film_logs;
+struct json;
 
 /* The messages of `queue` around this time, unless film_logs_follow() chooses others. */
 struct film_logs *film_logs_new(const struct world_shape *shape, uint32_t queue, int64_t around_ns);

@@ -85,7 +85,7 @@ static void side_answer_add(const struct subject *subject, bool delivery)
                         outages_are_exact(result) ? " had no outage." : " had no outage beyond measures.deadline.");
     }
     slowest_append(text, result, delivery, longest.most);
-    chapter_add(subject->chapter, BLOCK_ANSWER, "%s", text->str);
+    chapter_harm(subject->chapter, longest.hits > 0 ? SEVERITY_UNAVAILABLE : SEVERITY_NONE, "%s", text->str);
 }
 
 void outage_answers_add(const struct subject *subject)

@@ -73,6 +73,44 @@ struct page_block *chapter_labelled(struct chapter *chapter, enum block_kind kin
     return block;
 }
 
+void chapter_harm(struct chapter *chapter, enum severity severity, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    chapter_add(chapter, BLOCK_ANSWER, "%s", text)->severity = severity;
+}
+
+static gint worse_first(gconstpointer a, gconstpointer b)
+{
+    return (gint)(*(struct page_block *const *)b)->severity - (gint)(*(struct page_block *const *)a)->severity;
+}
+
+void chapter_rank(struct chapter *chapter)
+{
+    g_ptr_array_sort(chapter->blocks, worse_first); /* which is stable */
+}
+
+enum severity chapter_severity(const struct chapter *chapter)
+{
+    enum severity worst = SEVERITY_NONE;
+    for (guint i = 0; i < chapter->blocks->len; i++)
+        worst = MAX(worst, ((const struct page_block *)chapter->blocks->pdata[i])->severity);
+    return worst;
+}
+
+bool chapter_permits_harm(const struct chapter *chapter)
+{
+    return g_strcmp0(chapter->verdict, "held") == 0 && chapter_severity(chapter) != SEVERITY_NONE;
+}
+
+char *chapter_badge(const struct chapter *chapter)
+{
+    return chapter_permits_harm(chapter) ? g_strconcat("harm: ", severity_words(chapter_severity(chapter)), NULL)
+                                         : g_strdup(chapter->verdict);
+}
+
 struct page_block *chapter_last(const struct chapter *chapter)
 {
     return chapter->blocks->pdata[chapter->blocks->len - 1];

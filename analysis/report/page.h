@@ -11,6 +11,8 @@
 #include <glib.h>
 #include <stdbool.h>
 
+#include "analysis/text/severity.h"
+
 enum block_kind {
     BLOCK_ANSWER,  /* a statement of the conclusion, which is written first */
     BLOCK_SECTION, /* a heading */
@@ -42,6 +44,7 @@ struct page_block {
     char *text; /* of a table or figure: the caption */
     /* A word such as "repeat", for a statement, text or code of one line. The terminal ends with these lines. */
     const char *label;
+    enum severity severity; /* of the harm that a statement tells */
     /* The flags of a heading apply to its section, except for the blocks with a label. */
     bool detail;    /* the terminal shows it only with --verbose */
     bool page_only; /* the terminal never shows it */
@@ -76,6 +79,15 @@ struct page_block *chapter_add(struct chapter *chapter, enum block_kind kind, co
     G_GNUC_PRINTF(3, 4);
 struct page_block *chapter_labelled(struct chapter *chapter, enum block_kind kind, const char *label,
                                     const char *format, ...) G_GNUC_PRINTF(4, 5);
+/* Adds a statement of the conclusion that tells harm. With SEVERITY_NONE, it is like any other statement. */
+void chapter_harm(struct chapter *chapter, enum severity severity, const char *format, ...) G_GNUC_PRINTF(3, 4);
+/* Moves the statements that tell harm before all others, the worst first. */
+void chapter_rank(struct chapter *chapter);
+enum severity chapter_severity(const struct chapter *chapter);
+/* Whether it held although harm occurred. Such a result has a colour of its own. */
+bool chapter_permits_harm(const struct chapter *chapter);
+/* The verdict, or "harm: lost messages" if the chapter permits harm. The caller frees it. */
+char *chapter_badge(const struct chapter *chapter);
 struct page_block *chapter_last(const struct chapter *chapter);
 /* Makes details of the blocks from this index on, except for the statements of the conclusion. */
 void chapter_details_from(struct chapter *chapter, guint first);

@@ -125,28 +125,69 @@ static void lost_append(GString *text, struct json_object *result)
     g_string_append_c(text, '.');
 }
 
-/* The other messages that no consumer has processed. */
-static void unprocessed_append(GString *text, struct json_object *result)
+static double total_of(const void *result, const char *path)
 {
-    double kept = total(result, "messages.kept"), expired = total(result, "messages.expired");
-    const struct {
-        double count;
-        bool present;
-        const char *fate;
-    } fates[] = {/* A rejected message can be lost as a dead letter. */
-                 {total(result, "messages.unprocessed") - total(result, "messages.discarded"), false,
-                  setting_is_on(result, "dead_letters") ? "lost after a delivery" : "lost during processing"},
-                 {expired, false, "expired, dropped or purged"},
-                 {total(result, "messages.exhausted"), false, "removed by the delivery limit"},
-                 {kept, true, setting_is_on(result, "keeps_messages") ? "in the journal" : "still in a queue"},
-                 {total(result, "messages.missing") - total(result, "messages.lost") - kept - expired, false,
-                  "neither confirmed nor delivered"}};
-    for (size_t i = 0; i < G_N_ELEMENTS(fates); i++) {
-        static const char *const verbs[2][2] = {{"s were", " was"}, {"s are", " is"}};
-        if (fates[i].count > 0)
-            g_string_append_printf(text, " %s%.0f message%s %s.", summary_runs(result) > 1 ? TOGETHER : "",
-                                   fates[i].count, verbs[fates[i].present][fates[i].count == 1], fates[i].fate);
+    struct over_runs over = summary_over((struct json_object *)(guintptr)result, path);
+    return over.measured == 0 ? NAN : measure_unit_at(path) == MEASURE_COUNT ? over.sum : over.sum / over.measured;
+}
+
+/* In all runs together. Earlier releases have only the measures. */
+static double harm_total(struct json_object *result, const char *key)
+{
+    struct json_object *harms = field(result, "summary.harm"), *harm = field(harms, key);
+    if (harms == NULL)
+        return harm_amount(harm_kind_named(key), total_of, result);
+    return harm != NULL ? round(field_number(harm, "mean") * field_number(harm, "runs")) : 0;
+}
+
+/* `verbs` are those for several messages and for one. */
+static void fate_add(const struct subject *subject, enum severity severity, double count, const char *verbs,
+                     const char *fate)
+{
+    g_auto(GStrv) verb = g_strsplit(verbs, " ", 2);
+    if (count > 0)
+        chapter_harm(subject->chapter, severity, "%s%.0f message%s %s %s.",
+                     summary_runs(subject->result) > 1 ? TOGETHER : "", count, plural_ending(count), verb[count == 1],
+                     fate);
+}
+
+static void harm_fate_add(const struct subject *subject, const char *key, const char *verbs, const char *fate)
+{
+    fate_add(subject, harm_kind_named(key)->severity, harm_total(subject->result, key), verbs, fate);
+}
+
+/* The messages that no consumer has processed, other than those that never reached one because they were lost. */
+static void fates_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result;
+    double unfinished = harm_total(result, "unfinished");
+    harm_fate_add(subject, "unanswered", "were was", "never confirmed or rejected");
+    if (setting_is_on(result, "keeps_messages")) {
+        fate_add(subject, SEVERITY_NONE, total(result, "messages.kept"), "are is", "in the journal");
+        return;
     }
+    /* A rejected message can be lost as a dead letter. */
+    harm_fate_add(subject, "lost_after_delivery", "were was",
+                  setting_is_on(result, "dead_letters") ? "lost after a delivery" : "lost during processing");
+    harm_fate_add(subject, "expired", "were was", "expired, dropped or purged");
+    harm_fate_add(subject, "discarded", "were was", "discarded after a delivery");
+    if (unfinished > 0)
+        chapter_harm(subject->chapter, harm_kind_named("unfinished")->severity,
+                     "%s%.0f of %.0f messages %s never finished, although a consumer received %s.",
+                     summary_runs(result) > 1 ? TOGETHER : "", unfinished, total(result, "messages.attempted"),
+                     unfinished == 1 ? "was" : "were", unfinished == 1 ? "it" : "them");
+    harm_fate_add(subject, "kept", "are is", "still in a queue");
+    fate_add(subject, SEVERITY_NONE, total(result, "messages.exhausted"), "were was", "removed by the delivery limit");
+}
+
+/* These are no more than failed publishes, unless their producers expected no answer. */
+static void unconfirmed_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result;
+    double count = total(result, "messages.missing") - total(result, "messages.lost") - total(result, "messages.kept") -
+                   total(result, "messages.expired");
+    const char *key = harm_total(result, "undelivered") > 0 ? "undelivered" : "unanswered";
+    fate_add(subject, harm_kind_named(key)->severity, count, "were was", "neither confirmed nor delivered");
 }
 
 void loss_answer_add(const struct subject *subject)
@@ -154,6 +195,7 @@ void loss_answer_add(const struct subject *subject)
     struct json_object *result = subject->result;
     struct over_runs missing = summary_over(result, "messages.missing");
     g_autoptr(GString) text = g_string_new(NULL);
+    const char *key = "undelivered";
     if (!(total(result, "messages.attempted") > 0)) {
         g_string_append(text, "No message was published.");
     } else if (summary_over(result, "error_rate.publish").measured == 0 && missing.measured > 0 &&
@@ -168,10 +210,17 @@ void loss_answer_add(const struct subject *subject)
         g_string_append(text, ". They were published without confirms.");
     } else if (summary_over(result, "messages.lost").measured == 0) {
         g_string_append(text, "Losses were not measured.");
+        if (missing.sum > 0)
+            g_string_append_printf(text, " %.0f of %.0f messages were not delivered.", missing.sum,
+                                   total(result, "messages.attempted"));
     } else {
         lost_append(text, result);
         largest_cause_append(text, result, "loss");
-        unprocessed_append(text, result);
+        key = "lost";
     }
-    chapter_add(subject->chapter, BLOCK_ANSWER, "%s", text->str);
+    chapter_harm(subject->chapter, harm_total(result, key) > 0 ? harm_kind_named(key)->severity : SEVERITY_NONE, "%s",
+                 text->str);
+    fates_add(subject);
+    if (g_str_equal(key, "lost"))
+        unconfirmed_add(subject);
 }

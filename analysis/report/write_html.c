@@ -173,11 +173,13 @@ static void block_write(struct html *html, const struct page_block *block)
 static void verdict_write(GString *out, const struct chapter *chapter)
 {
     enum case_outcome outcome = verdict_outcome(chapter->verdict);
+    g_autofree char *badge = chapter_badge(chapter);
     g_string_append_printf(out, "<span class=\"verdict %s\">",
-                           outcome == CASE_PASSED   ? "good"
-                           : outcome == CASE_FAILED ? "bad"
-                                                    : "open");
-    element(out, "", chapter->verdict, "</span> ");
+                           chapter_permits_harm(chapter) ? "permitted"
+                           : outcome == CASE_PASSED      ? "good"
+                           : outcome == CASE_FAILED      ? "bad"
+                                                         : "open");
+    element(out, "", badge, "</span> ");
 }
 
 static void conclusion_write(const struct html *html, const struct chapter *chapter)
@@ -190,9 +192,9 @@ static void conclusion_write(const struct html *html, const struct chapter *chap
     for (char **statement = statements; *statement != NULL; statement++)
         element(out, "<li>", *statement, "</li>\n");
     g_string_append(out, "</ul>");
-    if (verdict_outcome(chapter->verdict) == CASE_PASSED)
-        g_string_append(out, "<p class=\"note\">'Held' means that no tested expectation or promise failed. "
-                             "A configuration can permit losses and outages.</p>");
+    if (chapter_permits_harm(chapter))
+        g_string_append(out, "<p class=\"note\">The verdict is 'held', because this harm broke no promise of the "
+                             "configuration and no tested expectation.</p>");
     g_string_append_printf(out, "</section>\n<nav class=\"sections\" aria-label=\"Sections of result %u\">",
                            html->chapter);
     for (guint i = 0; i < chapter->blocks->len; i++) {

@@ -82,7 +82,8 @@ static void chapter_write(GString *out, const struct chapter *chapter)
 {
     const char *end = "\n";
     text_write(out, "## ", chapter->title, "\n\n");
-    text_write(out, "**", chapter->verdict, "** · ");
+    g_autofree char *badge = chapter_badge(chapter);
+    text_write(out, "**", badge, chapter_permits_harm(chapter) ? "** (held, because it is permitted) · " : "** · ");
     text_write(out, "", chapter->origin, "\n\n");
     g_auto(GStrv) statements = chapter_conclusion(chapter);
     for (char **statement = statements; *statement != NULL; statement++)

@@ -182,6 +182,14 @@ static void label_write(GString *out, const char *label, gsize width)
     g_string_append_printf(out, "%-*s ", (int)width, label);
 }
 
+/* `words` begin with the verdict. */
+static void verdict_write(GString *out, const struct chapter *chapter, const char *words)
+{
+    g_autofree char *badge = chapter_badge(chapter);
+    g_autofree char *line = chapter_permits_harm(chapter) ? g_strdup_printf("%s; permitted %s", words, badge) : NULL;
+    line_write(out, line != NULL ? line : words);
+}
+
 static void labelled_write(GString *out, const struct chapter *chapter, const GPtrArray *shown)
 {
     gsize width = LABEL_WIDTH;
@@ -195,16 +203,15 @@ static void labelled_write(GString *out, const struct chapter *chapter, const GP
         bool held = verdict_outcome(chapter->verdict) == CASE_PASSED;
         g_autofree char *verdict = held ? g_strdup(chapter->verdict) : g_ascii_strup(chapter->verdict, -1);
         label_write(out, "verdict", width);
-        line_write(out, verdict);
+        verdict_write(out, chapter, verdict);
     }
     for (guint i = 0; i < shown->len; i++) {
         const struct page_block *block = shown->pdata[i];
         if (block->label == NULL)
             continue;
         label_write(out, block->label, width);
-        g_autofree char *line = text_escaped(block->text, "");
-        if (block->kind == BLOCK_CODE)
-            line_end(g_string_append(out, line));
+        if (g_str_equal(block->label, "verdict"))
+            verdict_write(out, chapter, block->text);
         else
             line_write(out, block->text);
     }

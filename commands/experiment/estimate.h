@@ -15,6 +15,11 @@ void estimate_json(struct json *json, const char *key, const struct interval *in
 /* The intervals of one experiment with several runs. Nothing for a single run. */
 void estimate_json_all(struct json *json, const struct experiment *experiment);
 
+/* harm_json.c: the amount of harm_kinds[kind] in a run, or NAN; the member `harm`, with each harm that occurred or was
+ * not measured. */
+double run_harm(const struct scenario *scenario, const struct run_result *run, size_t kind);
+void harm_json(struct json *json, const struct experiment *experiment);
+
 /* Whether --precision applies to one of the scenarios. False: an error was printed. */
 gboolean estimate_possible(const GPtrArray *scenarios);
 struct estimate_widest {

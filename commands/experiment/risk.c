@@ -1,9 +1,11 @@
-/* A word has one letter for the run, and then one for each queue. */
+/* A word has one letter for the run, one for each queue, a colon, and the bits of its harm_kinds in hexadecimal. */
 #include "commands/experiment/risk.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "analysis/result/json.h"
+#include "commands/experiment/estimate.h"
 
 enum { LOSS = 'L', NO_LOSS = 'N', SPARED = '-', EMPTY = 'e', WAITING = 'w' };
 
@@ -27,16 +29,23 @@ static char queue_letter(const char *name, const struct measures *measures)
 
 char *risk_word(const struct scenario *scenario, const struct run_result *result)
 {
-    char *word = g_malloc0(scenario->queue_count + 2);
+    g_autofree char *word = g_malloc0(scenario->queue_count + 2);
+    unsigned harms = 0;
     word[0] = measures_get(result->measures, "messages.lost").value > 0 ? LOSS : NO_LOSS;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
         word[queue + 1] = queue_letter(scenario->queues[queue].name, result->measures);
-    return word;
+    for (size_t kind = 0; kind < HARM_KINDS; kind++)
+        harms |= run_harm(scenario, result, kind) > 0 ? 1u << kind : 0;
+    return g_strdup_printf("%s:%x", word, harms);
 }
 
 void risk_add(struct risk *risk, const char *word)
 {
+    const char *colon = strchr(word, ':');
+    guint64 harms = colon != NULL ? g_ascii_strtoull(colon + 1, NULL, 16) : 0;
     risk->runs++;
+    for (size_t kind = 0; kind < HARM_KINDS; kind++)
+        risk->runs_with_harm[kind] += harms >> kind & 1;
     risk->runs_with_loss += word[0] == LOSS;
     for (uint32_t queue = 0; queue < risk->queue_count && word[queue] != '\0'; queue++) {
         risk->queues[queue].struck += word[queue + 1] == EMPTY || word[queue + 1] == WAITING;

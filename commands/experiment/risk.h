@@ -1,7 +1,8 @@
-/* Counts the runs in which a queue had no confirmed message to lose when a fault struck. */
+/* Counts the runs in which a queue had no confirmed message to lose when a fault struck, and those with harm. */
 #ifndef CRASHQ_EXPERIMENT_RISK_H
 #define CRASHQ_EXPERIMENT_RISK_H
 
+#include "analysis/text/severity.h"
 #include "commands/experiment/experiment.h"
 
 struct json;
@@ -13,6 +14,7 @@ struct queue_risk {
 
 struct risk {
     guint64 runs, runs_with_loss;
+    guint64 runs_with_harm[HARM_KINDS];
     uint32_t queue_count;
     struct queue_risk queues[];
 };

@@ -3,6 +3,7 @@
 
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
+#include "commands/experiment/estimate.h"
 #include "commands/experiment/experiment_json.h"
 #include "models/base/units.h"
 #include "sim/world/models.h"
@@ -119,6 +120,7 @@ void summary_json(struct json *json, const struct experiment *experiment)
     json_unsigned(json, "runs", experiment->results->len);
     json_unsigned(json, "first_seed", ((const struct run_result *)experiment->results->pdata[0])->seed);
     settings_json(json, experiment->scenario);
+    harm_json(json, experiment);
     outages_json(json, experiment);
     proof_json(json, experiment);
     faults_json(json, experiment);

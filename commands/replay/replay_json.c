@@ -86,6 +86,7 @@ static void json_run(struct json *json, const struct experiment *experiment)
         json_string(json, "reason", result->failure);
         json_close(json, '}');
     }
+    harm_json(json, experiment);
     conduct_json(json, result->conduct);
 }
 
@@ -124,8 +125,10 @@ void replay_change_say(const struct replay *replay)
         return;
     g_autofree char *json = replay_json(replay);
     struct chapter *chapter = chapter_of_json(json, (struct page_wishes){0});
-    g_auto(GStrv) statements = chapter_conclusion(chapter);
-    for (char **statement = statements; *statement != NULL; statement++)
-        cli_say(stderr, "crashq: %s\n", *statement);
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind == BLOCK_ANSWER && block->severity == SEVERITY_NONE)
+            cli_say(stderr, "crashq: %s\n", block->text);
+    }
     chapter_free(chapter);
 }

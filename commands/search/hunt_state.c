@@ -125,6 +125,10 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
     json_open(json, "at_risk", '{');
     json_unsigned(json, "runs", risk->runs);
     json_unsigned(json, "runs_with_loss", risk->runs_with_loss);
+    json_open(json, "runs_with_harm", '{');
+    for (size_t kind = 0; kind < HARM_KINDS; kind++)
+        json_unsigned(json, harm_kinds[kind].key, risk->runs_with_harm[kind]);
+    json_close(json, '}');
     json_open(json, "queues", '[');
     for (uint32_t queue = 0; queue < risk->queue_count; queue++) {
         json_open(json, NULL, '{');
@@ -312,6 +316,10 @@ static gboolean risk_read(struct risk *risk, struct json_object *tree)
             !number_read(entry, "empty", &risk->queues[queue].empty))
             return FALSE;
     }
+    struct json_object *harms = field(tree, "at_risk.runs_with_harm");
+    for (size_t kind = 0; harms != NULL && kind < HARM_KINDS; kind++)
+        if (!number_read(harms, harm_kinds[kind].key, &risk->runs_with_harm[kind]))
+            return FALSE;
     return number_read(tree, "at_risk.runs", &risk->runs) &&
            number_read(tree, "at_risk.runs_with_loss", &risk->runs_with_loss);
 }

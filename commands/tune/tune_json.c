@@ -116,6 +116,7 @@ static void json_winner(struct json *json, const struct tune *tune)
     estimate_json(json, "difference", &difference);
     json_unsigned(json, "expectations", point->expectation_count);
     json_rivals(json, tune);
+    harm_json(json, tune->confirmed);
     json_open(json, "changes", '[');
     for (const struct scenario_varied *varied = point->varied; varied < point->varied + point->varied_count; varied++) {
         g_autofree char *present = present_value(tune->scenario, varied->path);

@@ -16,18 +16,28 @@
     "}"
 #define VARIANT(name, verdict, value, width)                                                                           \
     "{'name': '" name "', 'verdict': '" verdict "', " MEASURES(value, width) "},"
+#define HARM(key, mean, width) "'" key "': {'mean': " #mean ", 'half_width': " #width "},"
+#define HARMED(name, verdict, harms, latency)                                                                          \
+    "{'name': '" name "', 'verdict': '" verdict "', 'harm': {" harms "}, " MEASURES(latency, 0) "},"
 #define POINT(name, x, y, value)                                                                                       \
     "{'variant': '" name "', 'verdict': 'held', 'values': {'x': " #x ", 'y': " #y "}, " MEASURES(value, 1) "},"
 
-static void assert_says(const char *list, const char *entries, const char *words)
+static char *conclusion_words(const char *list, const char *entries)
 {
     g_autofree char *json = g_strdelimit(g_strdup_printf("{'%s': [%s]}", list, entries), "'", '"');
     struct json_object *result = json_tokener_parse(json);
-    g_autoptr(GPtrArray) sentences =
-        g_str_equal(list, "points") ? conclusion_of_sweep(result) : conclusion_of_comparison(result);
+    struct chapter *chapter = chapter_new();
+    (g_str_equal(list, "points") ? conclusion_of_sweep : conclusion_of_comparison)(chapter, result);
     json_object_put(result);
-    g_ptr_array_add(sentences, NULL);
-    g_autofree char *text = g_strjoinv(" ", (char **)sentences->pdata);
+    chapter_rank(chapter);
+    g_auto(GStrv) sentences = chapter_conclusion(chapter);
+    chapter_free(chapter);
+    return g_strjoinv(" ", sentences);
+}
+
+static void assert_says(const char *list, const char *entries, const char *words)
+{
+    g_autofree char *text = conclusion_words(list, entries);
     if (strstr(text, words) == NULL)
         fail_msg("'%s' is not in: %s", words, text);
 }
@@ -53,8 +63,46 @@ static void an_untested_variant_is_neither_safe_nor_lowest(void **state)
 {
     (void)state;
     const char *variants = VARIANT("a", "vacuous", 1, 0) VARIANT("b", "held", 2, 0) VARIANT("c", "held", 3, 0);
-    assert_says("variants", variants, "not ranked: a. No run lost a confirmed message with b and c.");
+    assert_says("variants", variants, "not ranked: a.");
+    assert_says("variants", variants, "No run lost a confirmed message with b and c.");
     assert_says("variants", variants, "is lowest with b");
+}
+
+static void advice_needs_intervals_that_are_apart(void **state)
+{
+    (void)state;
+    assert_says("variants", HARMED("a", "held", HARM("lost", 5, 1), 1) HARMED("b", "held", "", 1),
+                "For the fewest lost messages, choose b.");
+    g_autofree char *wide =
+        conclusion_words("variants", HARMED("a", "held", HARM("lost", 5, 6), 1) HARMED("b", "held", "", 1));
+    assert_true(g_str_has_prefix(wide, "Confirmed messages were lost with a"));
+    assert_null(strstr(wide, "choose"));
+}
+
+static void advice_names_no_variant_that_failed_or_was_not_tested_or_had_avoidable_harm(void **state)
+{
+    (void)state;
+    assert_says("variants",
+                HARMED("a", "held", HARM("lost", 5, 1), 1) HARMED("b", "violated", "", 1) HARMED("c", "vacuous", "", 1)
+                    HARMED("d", "held", HARM("lost", 1, 2), 1) HARMED("e", "held", "", 1),
+                "For the fewest lost messages, choose e.");
+}
+
+static void advice_tells_the_cost_of_a_lesser_aim(void **state)
+{
+    (void)state;
+    assert_says("variants",
+                HARMED("a", "held", HARM("lost", 5, 1), 1) HARMED("b", "held", "", 3) HARMED("c", "held", "", 2),
+                "For the fastest confirms, choose a, at the cost of more lost messages; without that cost, choose c.");
+}
+
+static void harm_that_differs_precedes_harm_that_is_alike_but_not_the_worst(void **state)
+{
+    (void)state;
+#define ALIKE HARM("lost", 1, 0) HARM("stuck", 2, 0)
+    assert_says("variants", HARMED("a", "held", ALIKE HARM("duplicated", 3, 0), 1) HARMED("b", "held", ALIKE, 1),
+                "lost with each variant (1 per run). Duplicates were processed with a (3 per run). "
+                "Messages were stuck");
 }
 
 static void a_sweep_counts_clear_wins_and_names_the_strongest_parameter(void **state)
@@ -90,6 +138,10 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_variant_is_lowest_only_below_all_other_intervals),
         cmocka_unit_test(an_untested_variant_is_neither_safe_nor_lowest),
+        cmocka_unit_test(advice_needs_intervals_that_are_apart),
+        cmocka_unit_test(advice_names_no_variant_that_failed_or_was_not_tested_or_had_avoidable_harm),
+        cmocka_unit_test(advice_tells_the_cost_of_a_lesser_aim),
+        cmocka_unit_test(harm_that_differs_precedes_harm_that_is_alike_but_not_the_worst),
         cmocka_unit_test(a_sweep_counts_clear_wins_and_names_the_strongest_parameter),
         cmocka_unit_test(rounding_hides_no_failure),
         cmocka_unit_test(only_the_interval_of_a_difference_reaches_below_zero),

@@ -1,0 +1,55 @@
+#include "analysis/report/entries.h"
+
+#include <math.h>
+
+char *entry_name(struct json_object *entry)
+{
+    return (char *)field_text(entry, field(entry, "name") != NULL ? "name" : "variant");
+}
+
+bool entry_is_decided(struct json_object *entry)
+{
+    return field_is(entry, "verdict", "held") || field_is(entry, "verdict", "violated");
+}
+
+/* `harm` omits a harm that did not occur, and has no value for one that was not measured. Earlier releases have some
+ * of the measures. */
+struct interval entry_harm(struct json_object *entry, const struct harm_kind *kind)
+{
+    struct json_object *harm = field(entry, "harm");
+    if (harm != NULL && field(harm, kind->key) == NULL)
+        return (struct interval){0};
+    if (harm != NULL || kind->parts[0] != NULL)
+        return field_interval(harm, kind->key);
+    return field_interval(field(entry, "measures"), kind->earlier_path != NULL ? kind->earlier_path : kind->path);
+}
+
+struct interval entry_interval(struct json_object *entry, const char *path)
+{
+    const struct harm_kind *kind = harm_kind_at(path);
+    return kind != NULL ? entry_harm(entry, kind) : field_interval(field(entry, "measures"), path);
+}
+
+char *entry_harm_words(struct json_object *entry, const struct harm_kind *kind)
+{
+    struct json_object *runs = field(entry, "harm") != NULL ? field(field(entry, "harm"), kind->key)
+                                                            : field(field(entry, "runs_with"), kind->path);
+    bool outage = kind->severity == SEVERITY_UNAVAILABLE;
+    g_autofree char *mean = harm_amount_words(kind, entry_harm(entry, kind).centre);
+    g_autofree char *amount = g_strdup_printf(outage ? "the longest %s on average" : "%s per run", mean);
+    if (field(runs, "hits") == NULL)
+        return g_steal_pointer(&amount);
+    g_autoptr(GPtrArray) queues = g_ptr_array_new();
+    struct json_object *rarity = kind->parts[0] == NULL ? field(field(entry, "runs_with"), kind->path) : NULL;
+    for (guint i = 0; i < field_count(rarity, "queues"); i++)
+        g_ptr_array_add(queues, (char *)field_text(field_item(rarity, "queues", i), ""));
+    g_autofree char *names = list_words(queues);
+    return g_strdup_printf("in %s of %s runs, %s%s%s", field_text(runs, "hits"), field_text(runs, "runs"), amount,
+                           queues->len > 0 ? ", in " : "", names);
+}
+
+/* Runs with little chance in them have intervals so narrow that a trifle would separate them. */
+bool is_clearly_above(struct interval upper, struct interval lower)
+{
+    return upper.low > lower.high && upper.centre > 1.02 * lower.centre;
+}

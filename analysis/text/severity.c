@@ -1,0 +1,114 @@
+#include "analysis/text/severity.h"
+
+#include <math.h>
+#include <string.h>
+
+#include <glib.h>
+
+#include "analysis/text/numbers.h"
+#include "models/base/check.h"
+
+const char *severity_words(enum severity severity)
+{
+    static const char *const words[] = {[SEVERITY_NONE] = "none",
+                                        [SEVERITY_UNAVAILABLE] = "an outage",
+                                        [SEVERITY_DUPLICATED] = "duplicates",
+                                        [SEVERITY_REJECTED] = "failed publishes",
+                                        [SEVERITY_STUCK] = "stuck messages",
+                                        [SEVERITY_UNFINISHED] = "unfinished messages",
+                                        [SEVERITY_LOST] = "lost messages"};
+    return words[severity];
+}
+
+const struct harm_kind harm_kinds[HARM_KINDS] = {
+    {"lost", SEVERITY_LOST, "lost messages", "Confirmed messages were lost", .path = "messages.lost"},
+    {"lost_after_delivery", SEVERITY_LOST, "messages lost after a delivery", "Messages were lost after a delivery",
+     "messages.unprocessed", .parts = {"messages.discarded"}},
+    {"undelivered", SEVERITY_LOST, "undelivered messages", "Messages were sent and never delivered", "messages.missing",
+     .parts = {"messages.lost", "messages.kept", "messages.expired", "messages.rejected", "messages.unanswered"}},
+    {"dead_letters_lost", SEVERITY_LOST, "lost dead letters", "Dead letters were lost",
+     .path = "messages.dead_letters_lost"},
+    {"expired", SEVERITY_UNFINISHED, "expired messages", "Messages were expired, dropped or purged",
+     .path = "messages.expired"},
+    {"discarded", SEVERITY_UNFINISHED, "discarded messages", "Messages were discarded after a delivery",
+     .path = "messages.discarded"},
+    {"unfinished", SEVERITY_UNFINISHED, "unfinished messages", "Messages were delivered and never finished",
+     "messages.delivered", .parts = {"messages.consumed", "messages.unprocessed"}},
+    {"kept", SEVERITY_UNFINISHED, "messages left in a queue", "Messages were left in a queue at the end",
+     .path = "messages.kept"},
+    {"stuck", SEVERITY_STUCK, "stuck messages", "Messages were stuck at a consumer", .path = "messages.stuck"},
+    {"rejected", SEVERITY_REJECTED, "rejected publishes", "Publishes were rejected", .path = "messages.rejected"},
+    {"unanswered", SEVERITY_REJECTED, "unanswered publishes", "Publishes were never answered",
+     .path = "messages.unanswered"},
+    {"duplicated", SEVERITY_DUPLICATED, "duplicates", "Duplicates were processed", .path = "messages.duplicated"},
+    {"publish_outage", SEVERITY_UNAVAILABLE, "outage of publishing", "Publishing had outages", "outage.publish.longest",
+     .earlier_path = "availability.publish.max_outage"},
+    {"delivery_outage", SEVERITY_UNAVAILABLE, "outage of delivery", "Delivery had outages", "outage.delivery.longest",
+     .earlier_path = "availability.delivery.max_outage"},
+};
+
+const struct harm_kind *harm_kind_named(const char *key)
+{
+    const struct harm_kind *kind = harm_kinds;
+    while (strcmp(kind->key, key) != 0) {
+        kind++;
+        CHECK(kind < harm_kinds + HARM_KINDS);
+    }
+    return kind;
+}
+
+const struct harm_kind *harm_kind_at(const char *path)
+{
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
+        if (kind->parts[0] == NULL && strcmp(kind->path, path) == 0)
+            return kind;
+    return NULL;
+}
+
+char *harm_amount_words(const struct harm_kind *kind, double amount)
+{
+    return value_words(kind->severity == SEVERITY_UNAVAILABLE ? MEASURE_SECONDS : MEASURE_COUNT, amount);
+}
+
+/* messages.unanswered also counts publishes that asked for no confirm. The error rate covers only the others. */
+static double part_value(const char *path, measure_reader *value, const void *source)
+{
+    double count = value(source, path);
+    if (strcmp(path, "messages.unanswered") != 0 || !(count > 0))
+        return count;
+    double rate = value(source, "error_rate.publish");
+    if (isnan(rate) || rate >= 1)
+        return isnan(rate) ? 0 : count;
+    double unconfirmed = round(value(source, "messages.acknowledged") * rate / (1 - rate));
+    return fmin(count, fmax(0, unconfirmed - value(source, "messages.rejected")));
+}
+
+double harm_amount(const struct harm_kind *kind, measure_reader *value, const void *source)
+{
+    double amount = part_value(kind->path, value, source);
+    for (size_t i = 0; i < HARM_PARTS_MAX && kind->parts[i] != NULL && amount > 0; i++)
+        amount -= fmax(0, part_value(kind->parts[i], value, source));
+    return amount < 0 ? 0 : amount;
+}
+
+struct property_harm property_harm(const char *property)
+{
+    static const struct {
+        const char *property;
+        struct property_harm harm;
+    } rows[] = {
+        {"durability", {SEVERITY_LOST, "A confirmed message can be lost"}},
+        {"dead-letter", {SEVERITY_LOST, "A dead letter can miss its queue"}},
+        {"delivered", {SEVERITY_UNFINISHED, "A confirmed message can remain undelivered"}},
+        {"answered", {SEVERITY_REJECTED, "A publish can remain unanswered"}},
+        {"no-duplicate", {SEVERITY_DUPLICATED, "A message can be processed twice"}},
+        {"enqueued-once", {SEVERITY_DUPLICATED, "A message can enter a queue twice, or out of order"}},
+        {"settled-stays-settled", {SEVERITY_DUPLICATED, "A finished message can return"}},
+        {"serves", {SEVERITY_UNAVAILABLE, "Publishing can stop although a majority works"}},
+        {"leader-returns", {SEVERITY_UNAVAILABLE, "A queue can remain without a leader"}},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
+        if (strcmp(rows[i].property, property) == 0)
+            return rows[i].harm;
+    return (struct property_harm){SEVERITY_NONE, NULL};
+}

@@ -1,0 +1,51 @@
+/* The one ranking of harm. Each conclusion begins with the worst harm that occurred, whether or not the configuration
+ * permits it, and a result is green only without any. */
+#ifndef CRASHQ_SEVERITY_H
+#define CRASHQ_SEVERITY_H
+
+#include <stdbool.h>
+
+enum severity {
+    SEVERITY_NONE,
+    SEVERITY_UNAVAILABLE,
+    SEVERITY_DUPLICATED,
+    SEVERITY_REJECTED,
+    SEVERITY_STUCK,
+    SEVERITY_UNFINISHED,
+    SEVERITY_LOST,
+};
+
+/* "lost messages" */
+const char *severity_words(enum severity severity);
+
+enum { HARM_KINDS = 14, HARM_PARTS_MAX = 5 };
+
+/* A harm in a run: a measure, less those of its parts that are other kinds or harmless. */
+struct harm_kind {
+    const char *key; /* in the member `harm` of result.json */
+    enum severity severity;
+    const char *noun, *sentence; /* "lost messages", "Confirmed messages were lost" */
+    const char *path, *parts[HARM_PARTS_MAX];
+    const char *earlier_path; /* for results that lack `path`; NULL: none */
+};
+
+extern const struct harm_kind harm_kinds[HARM_KINDS]; /* the worst first */
+
+const struct harm_kind *harm_kind_named(const char *key);
+/* The harm that is this measure as a whole; NULL: none. */
+const struct harm_kind *harm_kind_at(const char *path);
+/* A number of messages, or the length of an outage. The caller frees it. */
+char *harm_amount_words(const struct harm_kind *kind, double amount);
+/* Returns a measure of `source`, or NAN. */
+typedef double measure_reader(const void *source, const char *path);
+/* NAN: the harm was not measured. */
+double harm_amount(const struct harm_kind *kind, measure_reader *value, const void *source);
+
+/* The harm that a broken property means for clients. */
+struct property_harm {
+    enum severity severity;
+    const char *sentence; /* "A confirmed message can be lost"; NULL with SEVERITY_NONE */
+};
+struct property_harm property_harm(const char *property);
+
+#endif

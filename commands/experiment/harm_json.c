@@ -1,0 +1,44 @@
+/* The member `harm` of a summary, a variant, a point, a winner or a replay (analysis/text/severity.h). */
+#include <math.h>
+
+#include "analysis/result/json.h"
+#include "analysis/text/severity.h"
+#include "commands/experiment/estimate.h"
+#include "sim/world/models.h"
+
+static double value_of_run(const void *run, const char *path)
+{
+    return result_value(run, path);
+}
+
+double run_harm(const struct scenario *scenario, const struct run_result *run, size_t kind)
+{
+    if (models[scenario->model].facts.keeps_messages && harm_kinds[kind].severity == SEVERITY_UNFINISHED)
+        return 0; /* a journal has no consumers */
+    return harm_amount(&harm_kinds[kind], value_of_run, run);
+}
+
+void harm_json(struct json *json, const struct experiment *experiment)
+{
+    guint runs = experiment->results->len;
+    g_autofree double *values = g_new(double, runs + 1);
+    json_open(json, "harm", '{');
+    for (size_t kind = 0; kind < HARM_KINDS; kind++) {
+        guint count = 0, hits = 0;
+        for (guint i = 0; i < runs; i++) {
+            values[count] = run_harm(experiment->scenario, experiment->results->pdata[i], kind);
+            hits += values[count] > 0;
+            count += isnan(values[count]) ? 0 : 1;
+        }
+        if (hits == 0 && count > 0)
+            continue;
+        struct interval mean = statistics_mean(values, count, REPORT_CONFIDENCE);
+        json_open(json, harm_kinds[kind].key, '{');
+        json_unsigned(json, "hits", hits);
+        json_unsigned(json, "runs", count);
+        json_number(json, "mean", mean.centre);
+        json_number(json, "half_width", mean.half_width);
+        json_close(json, '}');
+    }
+    json_close(json, '}');
+}
