@@ -325,7 +325,7 @@ function eventsOf(film) {
 
 /** @param {number} count */
 function lossText(count) {
-  return count === 1 ? "1 confirmed message is lost" : `${count} confirmed messages are lost`;
+  return `${count} confirmed ${count === 1 ? "message is" : "messages are"} lost`;
 }
 
 /** @param {Film} film @param {State} state @param {number} longest */
