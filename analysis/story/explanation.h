@@ -15,8 +15,8 @@ struct explanation;
 /* Of the first breach of `property` from `from_ns` on. `message` is its subject, if that is known; sequence 0: none. */
 struct explanation *explanation_new(const struct world_shape *shape, enum property property, int64_t from_ns,
                                     const struct message *message);
-void explanation_event(void *explanation, const struct event *event);
-void explanation_mismatch(void *explanation, const struct mismatch *mismatch);
+void explanation_event(void *context, const struct event *event);
+void explanation_mismatch(void *context, const struct mismatch *mismatch);
 /* Frees it, and returns at most EXPLANATION_EVENTS struct event, with the breach last. NULL: there was none. */
 GArray *explanation_end(struct explanation *explanation);
 /* Whether one of these events sends or receives the frame. */

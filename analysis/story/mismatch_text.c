@@ -129,7 +129,7 @@ static char item_read(const struct mismatch *mismatch, const char **at, uint64_t
                  : letter == 'Q' ? mismatch->queue
                  : letter == 'A' ? mismatch->actor
                                  : mismatch->values[*++*at - '0'];
-    return letter == 'C' ? 'a' : g_ascii_tolower(letter);
+    return (char)(letter == 'C' ? 'a' : g_ascii_tolower(letter));
 }
 
 static char *item_text(const struct world_shape *shape, const struct mismatch *mismatch, char letter, uint64_t value)
@@ -222,8 +222,10 @@ struct concern mismatch_concern(const struct world_shape *shape, const struct mi
         return concern;
     g_autofree char *both = g_strconcat(rows[mismatch->kind].expected, rows[mismatch->kind].seen, NULL);
     for (const char *at = both; *at != '\0'; at++) {
-        uint64_t value = 0;
-        char letter = *at == '%' ? item_read(mismatch, &at, &value) : '\0';
+        if (*at != '%')
+            continue;
+        uint64_t value;
+        char letter = item_read(mismatch, &at, &value);
         concern_add(&concern, shape, letter, value);
     }
     return concern;
