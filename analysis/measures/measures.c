@@ -508,6 +508,8 @@ const struct measure_row measure_rows[] = {
      "number of times that a node raised this alarm", measured_alarms},
     {"alarms.blocked", MEASURE_SECONDS, BARE_AT_MOST,
      "time in which a node had an alarm, which blocks publishers", measured_blocked},
+    {"alarms.serve_limit", MEASURE_SECONDS, BARE_AT_MOST,
+     "longest time for which 'crashq serve' blocked a publisher at its own limit of memory", measured_limit_block},
     {"elections.held|split", MEASURE_COUNT, BARE_EXACTLY, "elections with a winner; without", measured_elections},
     {"two_primaries", MEASURE_SECONDS, BARE_AT_MOST,
      "time in which two running nodes could serve the same queue as primary", measured_two_primaries},

@@ -32,6 +32,7 @@ double measured_failover_time(const struct measured_run *run);
 double measured_outage_length(const struct measured_run *run);
 double measured_outage_count(const struct measured_run *run);
 double measured_outage_time(const struct measured_run *run);
+double measured_limit_block(const struct measured_run *run);
 double measured_outage_min_length(const struct measured_run *run);
 
 /* measures_rules.c */

@@ -107,6 +107,32 @@ void outages_failed(const struct recorder *recorder, struct producer_record *pro
     outages_wait_ends(recorder, producer->traffic, entry, SIDE_DELIVERY, now_ns);
 }
 
+void outages_let_go(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    uint32_t client = seen->message.producer - recorder->nodes;
+    const struct producer_record *first = &recorder->producers[client];
+    for (uint32_t position = 0; position <= first->scenario->further_count; position++) {
+        struct producer_record *producer = &recorder->producers[position == 0 ? client : first->further + position - 1];
+        struct ledger_entry *entry =
+            producer->ledger == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
+        if (entry != NULL && seen->kind == OBSERVE_ABANDONED)
+            outages_failed(recorder, producer, entry, now_ns);
+        else if (entry != NULL && (seen->kind == OBSERVE_NONE || (entry->flags & LEDGER_NO_CONFIRM) != 0))
+            outages_published(recorder, producer, entry, now_ns);
+    }
+}
+
+/* A real program makes no message while it is blocked or reconnects, so this time is a wait of its own. */
+void outages_guest_waited(struct recorder *recorder, const struct history_event *event)
+{
+    struct queue_traffic *traffic = &recorder->traffic[MIN(event->value, recorder->scenario->queue_count)];
+    int64_t since_ns = MAX(event->time_ns - event->late_ns, recorder->scenario->warm_up_ns);
+    if (event->time_ns - since_ns >= traffic->serving.min_length_ns)
+        outages_wait_was_long(recorder, traffic, SIDE_PUBLISH, since_ns, event->time_ns);
+    if (event->fault != 0)
+        recorder->limit_blocked_ns = MAX(recorder->limit_blocked_ns, event->late_ns);
+}
+
 /* A message that was published and is in no queue is lost, so its wait does not count. */
 void outages_message_open(const struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
                           bool held)
@@ -258,6 +284,11 @@ double measured_outage_time(const struct measured_run *run)
         return NAN;
     const struct outage *outage = &g_array_index(list, struct outage, run->entry);
     return seconds(run->name == 0 ? outage->start_ns : outage->end_ns);
+}
+
+double measured_limit_block(const struct measured_run *run)
+{
+    return run->recorder->guest == UINT32_MAX ? NAN : seconds(run->recorder->limit_blocked_ns);
 }
 
 double measured_outage_min_length(const struct measured_run *run)

@@ -56,6 +56,11 @@ void outages_overtaken(const struct recorder *recorder, const struct producer_re
 void outages_failed(const struct recorder *recorder, struct producer_record *producer, struct ledger_entry *entry,
                     int64_t now_ns);
 
+/* The producer has sent a message that needs no confirm (OBSERVE_SENT), has given it up (OBSERVE_ABANDONED), or has
+ * chosen not to wait for its answer (OBSERVE_NONE). */
+void outages_let_go(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
+void outages_guest_waited(struct recorder *recorder, const struct history_event *event);
+
 /* An observation by a client, or its crash, which can begin or end the work of a consumer. */
 void outages_consumer(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
 /* The member `hangs` of this consumer has changed. */

@@ -364,22 +364,6 @@ static void recorder_appended(struct recorder *recorder, const struct observatio
         intervals_add(&producer->appended[seen->actor], seen->message.sequence);
 }
 
-/* A producer gives a message up, or sends one that needs no confirm. The guest reports this for its first queue. */
-static void recorder_let_go(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
-{
-    uint32_t client = seen->message.producer - recorder->nodes;
-    const struct producer_record *first = &recorder->producers[client];
-    for (uint32_t position = 0; position <= first->scenario->further_count; position++) {
-        struct producer_record *producer = &recorder->producers[position == 0 ? client : first->further + position - 1];
-        struct ledger_entry *entry =
-            producer->ledger == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
-        if (entry != NULL && seen->kind == OBSERVE_ABANDONED)
-            outages_failed(recorder, producer, entry, now_ns);
-        else if (entry != NULL && (entry->flags & LEDGER_NO_CONFIRM) != 0)
-            outages_published(recorder, producer, entry, now_ns);
-    }
-}
-
 /* The guest reports each queue of a message by itself, and chooses confirms for each message. */
 static void guest_published(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
@@ -472,7 +456,7 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
         recorder_connection(recorder, now_ns, seen);
         /* fall through */
     case OBSERVE_ABANDONED:
-        recorder_let_go(recorder, now_ns, seen);
+        outages_let_go(recorder, now_ns, seen);
         break;
     case OBSERVE_LOST:
         outages_consumer(recorder, now_ns, seen);
@@ -565,6 +549,12 @@ void recorder_sink(void *context, const struct history_event *event)
     case HISTORY_PHASE:
         if (event->value == PHASE_END)
             recorder->end_ns = event->time_ns;
+        break;
+    case HISTORY_GUEST_WAITED:
+        outages_guest_waited(recorder, event);
+        break;
+    case HISTORY_GUEST_LEFT:
+        outages_let_go(recorder, event->time_ns, event->observation);
         break;
     case HISTORY_BREACH:
     case HISTORY_FAULT_SKIPPED:

@@ -228,6 +228,7 @@ struct recorder {
     uint8_t alarms[NODES_MAX]; /* enum alarm */
     uint64_t alarms_raised[2]; /* memory, disk */
     struct spell alarmed, risk;
+    int64_t limit_blocked_ns; /* the longest time for which the limit of memory of `crashq serve` blocked the guest */
     int64_t crashed_ns; /* the last crash of a node */
     bool may_undo;      /* a quorum queue has removed a message: see rules_served() */
     uint32_t guest;     /* the client that stands for the real program of `crashq serve`; UINT32_MAX: none */

@@ -111,6 +111,8 @@ void link_written(struct link *link, size_t count);
 bool link_reads(const struct link *link);
 /* True: the client reads too slowly, so hold the frames of the node back, which fills its send window. */
 bool link_is_full(const struct link *link);
+/* Whether a publish of the client waits for the end of an alarm. *ret_by_limit: QUEUED_BYTES_MAX has raised it. */
+bool link_is_blocked(const struct link *link, bool *ret_by_limit);
 /* After the end, the host writes the output if the socket takes it, closes the socket and frees the link. */
 enum link_end link_end(const struct link *link);
 

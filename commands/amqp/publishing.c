@@ -16,6 +16,12 @@ static uint32_t link_alarms(const struct link *link)
            (payloads_are_full(&link->gateway->payloads) ? ALARM_MEMORY : 0);
 }
 
+bool link_is_blocked(const struct link *link, bool *ret_by_limit)
+{
+    *ret_by_limit = payloads_are_full(&link->gateway->payloads);
+    return link->stalled && link_alarms(link) != 0;
+}
+
 bool publishing_may(struct link *link)
 {
     static const char *const reasons[] = {NULL, "low on memory", "low on disk", "low on disk & memory"};

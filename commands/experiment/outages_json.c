@@ -70,6 +70,8 @@ bool queue_has_consumers(const struct scenario *scenario, uint32_t queue)
 /* Rules can stop a queue without a fault. Their counts are those of the whole run. */
 static const char *faultless_text(const struct experiment *experiment, const struct found_outage *found)
 {
+    if (!found->delivery && result_value(found->run, "alarms.serve_limit") >= seconds(found_length(found)) / 2)
+        return "no fault, but the queues reached the memory limit of crashq serve, which blocks publishers";
     if (!found->delivery && result_value(found->run, "alarms.blocked") > 0)
         return "no fault, but the run had an alarm";
     if (found->queue == experiment->scenario->queue_count)

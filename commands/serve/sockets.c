@@ -31,6 +31,7 @@ struct socket {
     bool over;   /* the client has closed it */
     bool heard;  /* frames have arrived, and their bytes are not written yet */
     bool silent, held, touched;
+    enum guest_block block;
     bool lost, dismissed; /* its wire; the client was told with a connection.close */
     enum wire_loss loss;
     int64_t unheard_ns, ended_ns; /* since when; 0: it is not */
@@ -295,6 +296,11 @@ static void socket_report(const struct sockets *sockets, struct socket *socket, 
         stage_input(sockets->stage, GUEST_SILENCE, socket->wire, view->silent);
     if (socket->held != link_is_full(socket->link))
         stage_input(sockets->stage, GUEST_HOLD, socket->wire, !socket->held);
+    bool by_limit, blocked = link_is_blocked(socket->link, &by_limit);
+    enum guest_block block = !blocked ? GUEST_NOT_BLOCKED : by_limit ? GUEST_BLOCKED_BY_LIMIT : GUEST_BLOCKED_BY_ALARM;
+    if (socket->block != block)
+        stage_input(sockets->stage, GUEST_BLOCK, socket->wire, block);
+    socket->block = block;
     socket->touched = false;
     socket->silent = view->silent;
     socket->held = link_is_full(socket->link);

@@ -96,10 +96,26 @@ static void observe_in_queues(struct simulator *sim, struct observation *seen, c
 
 /* ---- publishes ---- */
 
+static void wait_record(struct simulator *sim, uint32_t queue, int64_t since_ns, bool by_limit)
+{
+    struct history_event event = {
+        .kind = HISTORY_GUEST_WAITED, .late_ns = sim->now_ns - since_ns, .value = queue, .fault = by_limit};
+    simulator_record(sim, &event);
+}
+
+void guest_blocked(struct simulator *sim, struct wire *wire, uint32_t block)
+{
+    if (wire->block != GUEST_NOT_BLOCKED)
+        wait_record(sim, wire->queue - (wire->queue > 0), wire->block_ns, wire->block == GUEST_BLOCKED_BY_LIMIT);
+    wire->block = block;
+    wire->block_ns = sim->now_ns;
+}
+
 void guest_published(struct simulator *sim, struct wire *wire, const struct guest_input *input, uint32_t at)
 {
     bool confirms = (input->value & PUBLISH_CONFIRMS) != 0;
     struct observation *seen = observe(sim, OBSERVE_ATTEMPTED, wire->node, &input->frame);
+    wire->queue = input->queue_count > 0 ? 1 + input->queues[0] : wire->queue;
     seen->tag = confirms;
     seen->value = input->value;
     seen->position = input->alike;
@@ -164,9 +180,14 @@ static void consumers_end(struct simulator *sim, struct wire *wire, struct range
 /* `forced_ns`: since when they have not worked; NS_NEVER: the client has closed them. */
 static void channels_end(struct simulator *sim, struct wire *wire, struct range range, int64_t forced_ns)
 {
-    for (uint32_t at; (at = range_pop(sim->wires, &wire->publishes, range)) != 0;)
+    for (uint32_t at; (at = range_pop(sim->wires, &wire->publishes, range)) != 0;) {
+        const struct frame *publish = &wires_recall(sim, at - 1)->frame;
+        struct observation left = {.message = publish->message};
         if (forced_ns != NS_NEVER)
-            observe(sim, OBSERVE_ABANDONED, wire->node, &wires_recall(sim, at - 1)->frame);
+            observe(sim, OBSERVE_ABANDONED, wire->node, publish);
+        else
+            simulator_record(sim, &(struct history_event){.kind = HISTORY_GUEST_LEFT, .observation = &left});
+    }
     for (uint32_t at; (at = range_pop(sim->wires, &wire->deliveries, range)) != 0;)
         wire_parcel_take(sim->wires, at);
     consumers_end(sim, wire, range, forced_ns);
@@ -178,6 +199,10 @@ void guest_left(struct simulator *sim, struct wire *wire, bool forced)
     since_ns = wire->silent_ns != 0 && wire->silent_ns < since_ns ? wire->silent_ns : since_ns;
     if (forced)
         observe(sim, OBSERVE_LOST, wire->node, NULL)->position = (uint64_t)since_ns;
+    if (forced && wire->queue != 0 && sim->wires->cut_queue == 0) {
+        sim->wires->cut_queue = wire->queue;
+        sim->wires->cut_ns = since_ns;
+    }
     channels_end(sim, wire, (struct range){0, UINT64_MAX}, forced ? since_ns : NS_NEVER);
     observations_end(sim);
 }
@@ -186,6 +211,9 @@ void guest_left(struct simulator *sim, struct wire *wire, bool forced)
 
 void guest_opened(struct simulator *sim, const struct wire *wire)
 {
+    if (sim->wires->cut_queue != 0)
+        wait_record(sim, sim->wires->cut_queue - 1, sim->wires->cut_ns, false);
+    sim->wires->cut_queue = 0;
     observe(sim, OBSERVE_OPENED, wire->node, NULL);
     observations_end(sim);
 }

@@ -171,6 +171,7 @@ static void wire_end(struct simulator *sim, struct wire *wire, const struct gues
     bool dead = wire->lost || wire->node_end == NODE_END_GONE || input->value == WIRE_END_TIMED_OUT;
     bool given_up = input->value == WIRE_END_ABRUPT && paced_wire(sim, input->wire).silent;
     wire->client = input->value == WIRE_END_OF_RUN && !dead;
+    guest_blocked(sim, wire, GUEST_NOT_BLOCKED);
     if (!wire->client)
         guest_left(sim, wire, input->value != WIRE_END_ORDERLY && (dead || given_up));
     wire->held = false;
@@ -196,6 +197,8 @@ static void wire_input(struct simulator *sim, struct wire *wire, const struct gu
         wire_flow(sim, wire, TO_CLIENT);
     } else if (input->kind == GUEST_SILENCE) {
         wire->silent_ns = input->value != 0 ? sim->now_ns : 0;
+    } else if (input->kind == GUEST_BLOCK) {
+        guest_blocked(sim, wire, input->value);
     } else if (input->kind == GUEST_TOUCH) {
         wire_send(sim, wire, TO_NODE, &(struct wire_parcel){.kind = PARCEL_TOUCH});
     } else if (input->kind >= GUEST_PUBLISH) {

@@ -40,6 +40,9 @@ struct wire {
     bool held, blocked;
     int64_t gone_ns;   /* of the node's end */
     int64_t silent_ns; /* see GUEST_SILENCE; 0: it is not silent */
+    int64_t block_ns;  /* the time of the last change of `block` */
+    uint32_t block;    /* enum guest_block */
+    uint32_t queue;    /* 1 + the first queue of its last publish; 0: none */
     struct wire_way way[2];
     struct list serving; /* parcels that wait for the node's process */
     uint32_t serving_count;
@@ -57,6 +60,8 @@ struct wires {
     struct guest_input recalled; /* see wires_recall() */
     uint32_t next_at, next_bytes;
     int64_t input_ns;            /* of the last input */
+    int64_t cut_ns;              /* valid with cut_queue: the time at which that connection stopped working */
+    uint32_t cut_queue;          /* `queue` of a publisher that has lost its connection and has no new one; 0: none */
     uint32_t recovered;          /* bit per node */
     struct list news[NODES_MAX]; /* inputs that a node has not taken yet */
     struct wire wire[GUEST_WIRES];
@@ -81,6 +86,7 @@ void wires_tell_news(struct simulator *sim, uint32_t node);
 
 /* wires_client.c: the observations of the guest */
 void guest_opened(struct simulator *sim, const struct wire *wire);
+void guest_blocked(struct simulator *sim, struct wire *wire, uint32_t block);
 void guest_published(struct simulator *sim, struct wire *wire, const struct guest_input *input, uint32_t at);
 void guest_sent(struct simulator *sim, struct wire *wire, const struct frame *frame);
 void guest_received(struct simulator *sim, struct wire *wire, const struct frame *frame);

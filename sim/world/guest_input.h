@@ -30,7 +30,16 @@ enum guest_input_kind {
     GUEST_PURGE,
     GUEST_QOS,
     GUEST_CLOSE,
+    /* ... up to here. Stored inputs contain these numbers */
+    GUEST_BLOCK, /* value: enum guest_block, which holds for `wire` from now on */
     GUEST_KINDS,
+};
+
+/* Why the gateway takes no publishes from a client. */
+enum guest_block {
+    GUEST_NOT_BLOCKED,
+    GUEST_BLOCKED_BY_ALARM,
+    GUEST_BLOCKED_BY_LIMIT, /* of the memory of crashq itself */
 };
 
 enum wire_end {

@@ -24,6 +24,10 @@ enum history_kind {
     HISTORY_CONNECTED,     /* ... has a new connection to the node `value`, and trusts it */
     HISTORY_SUSPECTED,     /* ... suspects it, and keeps the connection. If that is closed later, no GAVE_UP follows */
     HISTORY_TRUSTED,       /* ... trusts it again */
+    /* The guest could not publish to the queue `value` for the last `late_ns`: it was blocked, or had lost its
+     * connection. `fault` is 1 if the limit of the memory of crashq blocked it */
+    HISTORY_GUEST_WAITED,
+    HISTORY_GUEST_LEFT, /* observation: the guest has closed the channel of this message before its answer */
 };
 enum history_phase { PHASE_WARM_UP, PHASE_LOAD, PHASE_DRAIN, PHASE_END };
 
