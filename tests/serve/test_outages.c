@@ -17,7 +17,7 @@ static void assert_reports(const struct play *play, const char *text)
 
 static void a_publisher_that_waits_for_one_confirm_has_an_outage(void **state G_GNUC_UNUSED)
 {
-    struct play *play = play_new("{queues: {q: {}}, cluster: {disk: {fsync: 128ms}}}");
+    struct play *play = play_new("{duration: 10m, queues: {q: {}}, cluster: {disk: {fsync: 128ms}}}");
     uint32_t wire = log_in(play, 0);
     pass_ms(play, 1000);
     strike(play, "{slow-disk: n1, factor: 1000}");
