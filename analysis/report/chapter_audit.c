@@ -340,8 +340,8 @@ static void group_add(const struct subject *subject, const struct group *group, 
     for (guint i = 0; i < group->members->len; i++)
         members_tell(subject, text, group->members, i);
     if (worst)
-        chapter_harm(subject->chapter, harm_severity(risk->harm), "The worst risk: %c%s%s",
-                     g_ascii_tolower(*text->str), text->str + 1, remedy);
+        chapter_harm(subject->chapter, harm_severity(risk->harm), "The worst risk: %c%s%s", g_ascii_tolower(*text->str),
+                     text->str + 1, remedy);
     bool example = risk->remedy != NULL && group->members->len > 1;
     chapter_add(subject->chapter, BLOCK_TEXT, "%s%s%s%s%s", text->str, remedy, example ? " For " : "",
                 example ? risk->queue : "", example ? ":" : "");

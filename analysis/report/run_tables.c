@@ -264,11 +264,16 @@ static GArray *queues_listed(struct json_object *result, const GPtrArray *names)
 static void queues_fill(struct page_table *table, struct json_object *result, const struct listed_queue *queues,
                         guint count)
 {
-    const char *const paths[] = {"messages.attempted",       "messages.lost",
-                                 "messages.kept",            "messages.rejected",
-                                 "messages.duplicated",      "availability.publish.requests",
-                                 outage_path(result, false), "availability.delivery.requests",
-                                 outage_path(result, true),  "latency.confirm.p99"};
+    const char *const paths[] = {"messages.attempted",
+                                 "messages.lost",
+                                 "messages.kept",
+                                 "messages.rejected",
+                                 "messages.duplicated",
+                                 "availability.publish.requests",
+                                 outage_path(result, false),
+                                 "availability.delivery.requests",
+                                 outage_path(result, true),
+                                 "latency.confirm.p99"};
     cell_take(table, count == 1 ? g_strdup(queues[0].name) : g_strdup_printf("%u others", count));
     for (size_t i = 0; i < G_N_ELEMENTS(paths); i++) {
         enum measure_unit unit = measure_unit_at(paths[i]);

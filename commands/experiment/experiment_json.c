@@ -1,5 +1,5 @@
-#include "analysis/story/door.h"
 #include "commands/experiment/experiment_json.h"
+#include "analysis/story/door.h"
 
 #include <math.h>
 

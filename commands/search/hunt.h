@@ -15,7 +15,7 @@
 struct group {
     char *cause;
     guint64 seeds, first;
-    struct recipe recipe; /* --swarm: of the first seed */
+    struct recipe recipe;  /* --swarm: of the first seed */
     char *expected, *seen; /* of the property that it broke, once hunt_json() has repeated it */
     bool repeated;
 };

@@ -37,7 +37,7 @@ void alarms_of_peer(struct step *step, uint16_t peer, uint32_t alarms)
         return;
     broker->alarms = (uint8_t)all;
     observe_or_defer(step,
-                   &(struct observation){.kind = OBSERVE_ALARM, .value = alarms_of(broker, node->node), .tag = all});
+                     &(struct observation){.kind = OBSERVE_ALARM, .value = alarms_of(broker, node->node), .tag = all});
     for (uint16_t slot = 0; slot < broker->peer_slots; slot++)
         if (connection_at(node, slot)->alarms != 0 || connection_at(node, slot)->parked != 0)
             connection_alarm(step, slot);

@@ -351,7 +351,7 @@ static void retry_plan(const struct step *step, uint16_t queue)
 }
 
 struct safety rules_record(struct step *step, uint16_t queue, const struct queue_command *command,
-                            const struct queue_effect *effect)
+                           const struct queue_effect *effect)
 {
     struct safety safety = {0};
     work_add(step->node, WORK_SERVE, queue);

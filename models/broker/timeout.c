@@ -48,11 +48,11 @@ static bool delivery_time_out(struct step *step, struct channel *channel, uint64
     const struct subscription *subscription = subscription_at(node, delivery->subscription);
     bool room = rulebook_of(node)->overdue < node->pool.messages_max;
     observe_or_defer(step, &(struct observation){.kind = OBSERVE_TIMED_OUT,
-                                               .connection = channel->slot,
-                                               .queue = subscription->queue,
-                                               .tag = tag,
-                                               .position = !step_has_room(step, 1),
-                                               .value = delivery->place});
+                                                 .connection = channel->slot,
+                                                 .queue = subscription->queue,
+                                                 .tag = tag,
+                                                 .position = !step_has_room(step, 1),
+                                                 .value = delivery->place});
     node->full |= !room;
     if (!room || !rules_of(&node->pool, subscription->queue)->timeout_redelivers) {
         channel_fail(step, channel, CHANNEL_TIMED_OUT, tag);

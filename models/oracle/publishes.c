@@ -54,9 +54,8 @@ static void entry_judge(struct judgement *judgement, const struct client_view *v
     judge_exercise(judgement, PROPERTY_ENQUEUED_ONCE);
     if ((late || enters_again(oracle, view, seen)) && !publishes_repeated(oracle, &seen->message))
         judge_breach(judgement, PROPERTY_ENQUEUED_ONCE, &seen->message,
-                     enters_again(oracle, view, seen)
-                         ? MISMATCH(ENTERS_TWICE, seen->tag)
-                         : MISMATCH(ENTERS_LATE, newest));
+                     enters_again(oracle, view, seen) ? MISMATCH(ENTERS_TWICE, seen->tag)
+                                                      : MISMATCH(ENTERS_LATE, newest));
 }
 
 void publishes_entered(struct judgement *judgement)

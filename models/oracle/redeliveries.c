@@ -117,9 +117,9 @@ static void claim_replace(struct judgement *judgement, struct claim *last, struc
     }
     enum cause cause = cause_find(oracle, seen->queue, last, &next);
     if (cause == CAUSE_NONE)
-        judge_breach(judgement, PROPERTY_REDELIVERY_CAUSE, &seen->message,
-                     MISMATCH(REDELIVERED, slot_client(oracle, last->slot), last->node,
-                              slot_client(oracle, next.slot)));
+        judge_breach(
+            judgement, PROPERTY_REDELIVERY_CAUSE, &seen->message,
+            MISMATCH(REDELIVERED, slot_client(oracle, last->slot), last->node, slot_client(oracle, next.slot)));
     else if (audit_judges(oracle, seen->queue, PROPERTY_DELIVERY_LIMIT) &&
              !failures_fit(oracle, seen->queue, last, &next, cause))
         judge_breach(judgement, PROPERTY_DELIVERY_LIMIT, &seen->message,
