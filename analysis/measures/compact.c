@@ -78,6 +78,9 @@ struct measures *measures_compact(struct measures *measures, const struct measur
     compact->lists = lists_expected(measures, scenario);
     compact->lost_from = g_steal_pointer(&measures->lost_from);
     compact->outages = g_steal_pointer(&measures->outages);
+    while (compact->outages->len > 0 &&
+           g_array_index(compact->outages, struct outages, compact->outages->len - 1).queue == OUTAGES_OF_ALL)
+        g_array_remove_index(compact->outages, compact->outages->len - 1);
     compact->fault_spans = g_steal_pointer(&measures->fault_spans);
     measures_free(measures);
     return compact;

@@ -111,8 +111,8 @@ struct measures {
 struct measures *recorder_measures(struct recorder *recorder, const struct history_totals *totals);
 void measures_free(struct measures *measures);
 
-/* These functions also work for compact measures, and so does measures_outages(). A measure without a value has the
- * unit MEASURE_NULL and the value NAN. If there is no such path, the path is NULL. */
+/* These functions also work for compact measures, and so does measures_outages() for a queue. A measure without a
+ * value has the unit MEASURE_NULL and the value NAN. If there is no such path, the path is NULL. */
 struct measure measures_get(const struct measures *measures, const char *path);
 struct measure measures_at(const struct measures *measures, guint index);
 guint measures_count(const struct measures *measures);

@@ -124,15 +124,12 @@ static struct json_object *harm_of_outage(struct json_object *result, struct jso
     return NULL;
 }
 
-/* Whether the stored text is true without a repetition: it follows from the scenario, or the run had no fault. */
+/* Whether the stored text is true without a repetition, because the run had no fault. */
 static bool needs_no_proof(struct json_object *result, struct json_object *outage)
 {
-    static const char *const of_scenario[] = {"no binding matches", "no queue has the routing key",
-                                              "the queue has no consumers", NULL};
-    return g_strv_contains(of_scenario, field_text(outage, "cause")) ||
-           (field_number(result, "summary.first_run.fault_count") == 0 &&
-            g_str_has_prefix(field_text(outage, "cause"), NO_FAULT) &&
-            field_is(result, "summary.first_seed", field_text(outage, "seed")));
+    return field_number(result, "summary.first_run.fault_count") == 0 &&
+           g_str_has_prefix(field_text(outage, "cause"), NO_FAULT) &&
+           field_is(result, "summary.first_seed", field_text(outage, "seed"));
 }
 
 char *outage_cause_words(struct json_object *result, struct json_object *outage)

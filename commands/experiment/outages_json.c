@@ -96,11 +96,6 @@ static char *cause_text(const struct experiment *experiment, const struct found_
     const GArray *spans = found->run->measures->fault_spans;
     int64_t since_ns = found->outage.cause_since_ns;
     uint32_t fault = 0;
-    if (found->queue == experiment->scenario->queue_count && found->delivery)
-        return g_strdup(scenario_has_headers(experiment->scenario) ? "no binding matches"
-                                                                   : "no queue has the routing key");
-    if (found->delivery && !queue_has_consumers(experiment->scenario, found->queue))
-        return g_strdup("the queue has no consumers");
     while (fault < experiment->scenario->fault_count &&
            strcmp(experiment->scenario->faults[fault].name, found->outage.cause) != 0)
         fault++;

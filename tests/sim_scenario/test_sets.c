@@ -138,7 +138,8 @@ static void a_wrong_path_is_told_with_its_column(void **state)
     refused("duration.x=5s", "--set:1:10: 'duration' is a single value without keys\n");
     refused("queues.orders.expires=5s",
             "--set:1:15: unknown key 'expires'; 'crashq list keys' prints the valid keys\n");
-    refused("measures.xyzabc=5s", "--set:1:10: unknown key 'xyzabc'; valid keys: window, threshold, deadline\n");
+    refused("measures.xyzabc=5s",
+            "--set:1:10: unknown key 'xyzabc'; valid keys: window, threshold, deadline, min-outage\n");
     refused("queues..ttl=5s",
             "--set:1:8: expected a name; put names with characters other than letters, digits, '_' and '-' in "
             "double quotes\n");
