@@ -12,9 +12,10 @@ struct journey {
     uint64_t sequence; /* its key */
     struct stay *stays;
     int64_t noted_ns;
-    uint16_t deaths;     /* the highest number so far. `fate` is about the copies with this one */
-    bool awaits_confirm; /* in its first queue */
-    uint32_t cycled;     /* 1 + its deaths when it was last dropped to end a cycle; 0: it was not */
+    int64_t waits_since_ns; /* its first death since it was last delivered; NS_NEVER: none */
+    uint16_t deaths;        /* the highest number so far. `fate` is about the copies with this one */
+    bool awaits_confirm;    /* in its first queue */
+    uint32_t cycled;        /* 1 + its deaths when it was last dropped to end a cycle; 0: it was not */
     enum letter_fate fate;
 };
 
@@ -61,6 +62,7 @@ static struct journey *journey_of(struct recorder *recorder, const struct messag
         return journey;
     journey = g_new0(struct journey, 1);
     journey->sequence = message->sequence;
+    journey->waits_since_ns = NS_NEVER;
     g_hash_table_add(producer->journeys, journey);
     struct ledger_entry *entry = ledger_find(producer->ledger, message->sequence);
     if (entry != NULL)
@@ -127,6 +129,17 @@ bool letter_forget(const struct producer_record *producer, uint64_t sequence)
            g_hash_table_remove(producer->journeys, &sequence);
 }
 
+static void journey_wait(struct queue_traffic *traffic, struct journey *journey, bool letter, int64_t now_ns)
+{
+    if (journey->fate == LETTER_UNDER_WAY)
+        journey->waits_since_ns = MIN(journey->waits_since_ns, now_ns);
+    if (journey->fate != LETTER_DELIVERED)
+        return;
+    if (letter && journey->waits_since_ns != NS_NEVER)
+        traffic->letter_wait_ns = MAX(traffic->letter_wait_ns, now_ns - journey->waits_since_ns);
+    journey->waits_since_ns = NS_NEVER;
+}
+
 bool letter_note(struct recorder *recorder, const struct message *message, enum letter_fate fate, int64_t now_ns)
 {
     struct journey *journey = journey_of(recorder, message);
@@ -135,6 +148,7 @@ bool letter_note(struct recorder *recorder, const struct message *message, enum 
     bool changes = journey->fate != fate;
     journey->fate = fate;
     journey->noted_ns = now_ns;
+    journey_wait(recorder_record(recorder, message)->traffic, journey, message_deaths(message) > 0, now_ns);
     return changes;
 }
 

@@ -427,6 +427,8 @@ const struct measure_row measure_rows[] = {
      measured_outage_time},
     {"outage.min_length", MEASURE_SECONDS, BARE_AT_MOST, "shorter waits are no outage (measures.min-outage)",
      measured_outage_min_length},
+    {"outage.dead_letter_wait", MEASURE_SECONDS, BARE_AT_MOST,
+     "the longest time from the death of a message to its delivery as a dead letter", measured_letter_wait},
     {"availability." CLIENT_SIDES ".requests", MEASURE_SHARE, BARE_AT_LEAST,
      "share of messages answered within measures.deadline", availability_requests},
     {"availability." CLIENT_SIDES ".time", MEASURE_SHARE, BARE_AT_LEAST,

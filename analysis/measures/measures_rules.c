@@ -38,6 +38,12 @@ double measured_letters_received(const struct measured_run *run)
     return of_nodes(run, run->traffic->counts.dead_letters_received);
 }
 
+double measured_letter_wait(const struct measured_run *run)
+{
+    int64_t wait_ns = run->traffic->letter_wait_ns;
+    return run->recorder->view == VIEW_ALL && wait_ns > 0 ? seconds(wait_ns) : NAN;
+}
+
 double measured_overflowed(const struct measured_run *run)
 {
     return of_nodes(run, run->traffic->counts.overflowed);

@@ -110,6 +110,7 @@ struct queue_traffic {
     struct message_counts counts;
     struct histogram *latency[LATENCY_KINDS]; /* NULL: empty */
     int64_t slowest_ns[LATENCY_KINDS];
+    int64_t letter_wait_ns; /* the longest one of its dead letters; 0: none was delivered */
     struct availability *publish, *delivery;
     struct continuity continuity[2];            /* of publishing and of delivery */
     bool consumed;                              /* the queue has consumers */

@@ -88,6 +88,49 @@ static void side_answer_add(const struct subject *subject, bool delivery)
     chapter_harm(subject->chapter, longest.hits > 0 ? SEVERITY_UNAVAILABLE : SEVERITY_NONE, "%s", text->str);
 }
 
+/* The `length` of an entry of the summary, such as "12 s" or "12 s (seed 3)". */
+static char *length_words(struct json_object *result, struct json_object *entry)
+{
+    g_autofree char *length = value_words(MEASURE_SECONDS, field_number(entry, "length"));
+    return summary_runs(result) > 1 ? g_strdup_printf("%s (seed %s)", length, field_text(entry, "seed"))
+                                    : g_steal_pointer(&length);
+}
+
+static void unserved_answer_add(const struct subject *subject)
+{
+    struct json_object *unserved = field(subject->result, "summary.unserved");
+    if (unserved == NULL)
+        return;
+    g_autofree char *length = length_words(subject->result, unserved);
+    bool delays = field_is(unserved, "includes_delays", "true");
+    chapter_harm(subject->chapter, delays ? SEVERITY_NONE : SEVERITY_UNAVAILABLE,
+                 "The queue %s was %s for a total of %s. Outages count only the time in which a message waited.",
+                 field_text(unserved, "queue"), delays ? "slowed or unable to serve" : "unable to serve", length);
+}
+
+/* The wait of a message for its delivery can have ended before it became a dead letter. */
+static void letter_wait_answer_add(const struct subject *subject)
+{
+    struct over_runs wait = summary_over(subject->result, "outage.dead_letter_wait");
+    if (wait.measured == 0 || wait.most < summary_over(subject->result, "outage.min_length").most)
+        return;
+    g_autofree char *time = value_words(MEASURE_SECONDS, wait.most);
+    g_autofree char *seed = wait.runs > 1 ? g_strdup_printf(" (seed %" G_GUINT64_FORMAT ")", wait.seed) : g_strdup("");
+    chapter_add(subject->chapter, BLOCK_ANSWER, "The slowest dead letter waited %s%s for its delivery.", time, seed);
+}
+
+static void cut_short_note_add(const struct subject *subject)
+{
+    struct json_object *cut = field(subject->result, "summary.fault_cut_short");
+    if (cut == NULL)
+        return;
+    g_autofree char *length = length_words(subject->result, cut);
+    chapter_add(
+        subject->chapter, BLOCK_ANSWER,
+        "Note: %s lasted only %s, because the drain ends all faults. Raise 'duration', or set 'drain.heal: none'.",
+        field_text(cut, "fault"), length);
+}
+
 void outage_answers_add(const struct subject *subject)
 {
     struct json_object *result = subject->result, *early = field(result, "summary.first_run.fault_in_warm_up");
@@ -108,6 +151,9 @@ void outage_answers_add(const struct subject *subject)
     else if (delivers && publish && outages_are_exact(result))
         chapter_add(subject->chapter, BLOCK_ANSWER,
                     "Outages of delivery are not measured, because no message went to a queue with consumers.");
+    unserved_answer_add(subject);
+    letter_wait_answer_add(subject);
+    cut_short_note_add(subject);
     g_autofree char *warm_up = value_words(MEASURE_SECONDS, field_number(result, "summary.settings.warm_up"));
     if (early != NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER,

@@ -11,13 +11,18 @@ static enum case_outcome expectation_outcome(struct json_object *expectation)
                                                      : CASE_UNDECIDED;
 }
 
-/* Earlier releases stored only the number. The text of an expectation begins with its measure. An expectation about a
- * list may count entries, so it gets no unit. */
-static char *actual_words(struct json_object *expectation)
+/* The text of an expectation begins with its measure. The caller frees it. */
+static char *expectation_measure(struct json_object *expectation)
 {
     const char *text = field_text(expectation, "text");
+    return g_strndup(text, strcspn(text, " :"));
+}
+
+/* Earlier releases stored only the number. An expectation about a list may count entries, so it gets no unit. */
+static char *actual_words(struct json_object *expectation)
+{
     const struct measure_row *row = NULL;
-    g_autofree char *written = g_strndup(text, strcspn(text, " :")), *problem = NULL;
+    g_autofree char *written = expectation_measure(expectation), *problem = NULL;
     g_autofree char *path = measure_find(written, &row, &problem);
     bool single = path != NULL && row != NULL && measure_list(row) == MEASURE_ONE;
     return value_words_precise(single ? row->unit : MEASURE_NUMBER, field_number(expectation, "actual"));
@@ -162,6 +167,24 @@ void findings_add(const struct subject *subject)
     }
 }
 
+/* Adds the row of an expectation that did not fail, with the limits of its measure. */
+static void expectation_row_add(struct page_table *table, struct json_object *result, struct json_object *expectation,
+                                const char *outcome)
+{
+    struct json_object *early = field(result, "summary.first_run.fault_in_warm_up");
+    g_autofree char *measure = expectation_measure(expectation), *got = expectation_got(expectation);
+    bool held = expectation_outcome(expectation) == CASE_PASSED;
+    bool publishing =
+        g_str_has_suffix(g_strdelimit(measure, "_", '-'), "max-outage") && strstr(measure, "availability.") == NULL;
+    bool partly =
+        held && early != NULL && (strstr(measure, "outage") != NULL || strstr(measure, "availability") != NULL);
+    cell_add(table, partly ? "partly tested" : outcome);
+    cell_add(table, field_text(expectation, "text"));
+    cell_take(table, g_strconcat(got, held && publishing ? " (publishing only)" : "",
+                                 partly ? ", without the fault in the warm-up" : "", NULL));
+    row_mark(table, !held || partly);
+}
+
 void expectations_add(const struct subject *subject)
 {
     static const char *const words[] = {
@@ -173,12 +196,8 @@ void expectations_add(const struct subject *subject)
         enum case_outcome outcome = expectation_outcome(expectation);
         g_autofree char *got = expectation_got(expectation), *message = g_strconcat(words[outcome], ", ", got, NULL);
         chapter_case(subject->chapter, outcome, message, "expect %s", field_text(expectation, "text"));
-        if (outcome == CASE_FAILED)
-            continue;
-        cell_add(table, words[outcome]);
-        cell_add(table, field_text(expectation, "text"));
-        cell_add(table, got);
-        row_mark(table, outcome != CASE_PASSED);
+        if (outcome != CASE_FAILED)
+            expectation_row_add(table, subject->result, expectation, words[outcome]);
     }
 }
 

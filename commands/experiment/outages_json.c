@@ -147,6 +147,44 @@ static void side_json(struct json *json, const struct experiment *experiment, bo
     json_close(json, '}');
 }
 
+/* The queue and the run with the most time without service that the outages of publishing do not show. An outage
+ * begins only with the next message, so it may be a tenth shorter. */
+static void unserved_json(struct json *json, const struct experiment *experiment)
+{
+    const struct scenario *scenario = experiment->scenario;
+    const struct run_result *worst = NULL;
+    uint32_t worst_queue = 0;
+    double most_hidden_s = 0, length_s = 0;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        g_autofree char *up = queue_measure_path(scenario, queue, "availability.service.up");
+        g_autofree char *total = queue_measure_path(scenario, queue, "outage.publish.total");
+        g_autofree char *least = queue_measure_path(scenario, queue, "outage.min_length");
+        for (guint i = 0; i < experiment->results->len; i++) {
+            const struct run_result *run = experiment->results->pdata[i];
+            double down_s =
+                (1 - result_value(run, up)) * (result_value(run, "time.load") - seconds(scenario->warm_up_ns));
+            double hidden_s = down_s - fmax(result_value(run, total), 0);
+            if (!(hidden_s > most_hidden_s && hidden_s >= fmax(result_value(run, least), down_s / 10)))
+                continue;
+            worst = run;
+            worst_queue = queue;
+            most_hidden_s = hidden_s;
+            length_s = down_s;
+        }
+    }
+    if (worst == NULL)
+        return;
+    bool delays = false; /* availability.service.up counts a slow node or link as down */
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        delays = delays || (fault_effects(&scenario->faults[i]) & FAULT_DELAYS) != 0;
+    json_open(json, "unserved", '{');
+    json_string(json, "queue", scenario->queues[worst_queue].name);
+    json_unsigned(json, "seed", worst->seed);
+    json_number(json, "length", round(length_s * 1e6) / 1e6);
+    json_bool(json, "includes_delays", delays);
+    json_close(json, '}');
+}
+
 void outages_json(struct json *json, const struct experiment *experiment)
 {
     enum { KEPT_OF_ONE = 100, KEPT_OF_SEVERAL = 5 };
@@ -170,6 +208,7 @@ void outages_json(struct json *json, const struct experiment *experiment)
         json_close(json, '}');
     }
     json_close(json, ']');
+    unserved_json(json, experiment);
 }
 
 static void span_json(struct json *json, const char *key, const struct experiment *experiment,
@@ -197,6 +236,47 @@ static const struct fault_span *span_in_warm_up(const struct scenario *scenario,
     return NULL;
 }
 
+static bool span_is_cut_short(const struct scenario *scenario, const struct fault_span *span)
+{
+    const struct scenario_fault *fault = &scenario->faults[span->fault];
+    return scenario->heal && fault->ends && span->end_ns == scenario->duration_ns &&
+           variate_at(&fault->length, UINT64_MAX) > span->end_ns - span->begin_ns;
+}
+
+/* The first fault that the drain ended early, unless it also struck with its full length; NULL: there is none. */
+static const struct fault_span *span_cut_short(const struct scenario *scenario, const GArray *spans)
+{
+    for (guint i = 0; i < spans->len; i++) {
+        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
+        bool always = span_is_cut_short(scenario, span);
+        for (guint at = 0; at < spans->len && always; at++) {
+            const struct fault_span *other = &g_array_index(spans, struct fault_span, at);
+            always = scenario->faults[other->fault].entry != scenario->faults[span->fault].entry ||
+                     span_is_cut_short(scenario, other);
+        }
+        if (always)
+            return span;
+    }
+    return NULL;
+}
+
+static void cut_short_json(struct json *json, const struct experiment *experiment)
+{
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *run = experiment->results->pdata[i];
+        const struct fault_span *span = span_cut_short(experiment->scenario, run->measures->fault_spans);
+        if (span == NULL)
+            continue;
+        g_autofree char *text = span_text(experiment, span->fault, span);
+        json_open(json, "fault_cut_short", '{');
+        json_string(json, "fault", text);
+        json_unsigned(json, "seed", run->seed);
+        json_number(json, "length", seconds(span->end_ns - span->begin_ns));
+        json_close(json, '}');
+        return;
+    }
+}
+
 void faults_json(struct json *json, const struct experiment *experiment)
 {
     enum { KEPT_MAX = 10 };
@@ -211,4 +291,5 @@ void faults_json(struct json *json, const struct experiment *experiment)
     if (early != NULL)
         span_json(json, "fault_in_warm_up", experiment, early);
     json_close(json, '}');
+    cut_short_json(json, experiment);
 }
