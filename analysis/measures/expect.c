@@ -137,6 +137,11 @@ static void judge_mean(struct expectation_result *result, const struct measures 
            g_strdup_printf("%s%s", mean, inside && !narrow ? ", not precise enough to decide: add runs" : ""));
 }
 
+bool expectation_lacks_confirms(const struct scenario_expectation *expectation, double acknowledged)
+{
+    return acknowledged == 0 && g_str_equal(expectation->path, "messages.lost");
+}
+
 static void result_clear(void *result)
 {
     g_free(((struct expectation_result *)result)->actual);
@@ -146,7 +151,10 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
                      size_t count)
 {
     GArray *results = g_array_new(FALSE, TRUE, sizeof(struct expectation_result));
+    double acknowledged = 0;
     g_array_set_clear_func(results, result_clear);
+    for (size_t run = 0; run < count; run++)
+        acknowledged += measures_get(runs[run], "messages.acknowledged").value;
     for (uint32_t i = 0; i < scenario->expectation_count; i++) {
         struct expectation_result result = {
             .expectation = &scenario->expectations[i], .value = NAN, .half_width = NAN, .seed = seeds[0]};
@@ -155,6 +163,8 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
             judge_mean(&result, runs, seeds, count);
         else
             judge_every_run(&result, runs, seeds, count);
+        if (result.verdict == EXPECTATION_HELD && expectation_lacks_confirms(result.expectation, acknowledged))
+            result.verdict = EXPECTATION_UNTESTED;
         g_array_append_val(results, result);
     }
     return results;

@@ -22,5 +22,7 @@ struct expectation_result {
  * struct expectation_result; free it with g_array_unref(). */
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,
                      size_t count);
+/* Only a confirmed message can be lost, so runs without one do not test an expectation about losses. */
+bool expectation_lacks_confirms(const struct scenario_expectation *expectation, double acknowledged);
 
 #endif

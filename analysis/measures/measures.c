@@ -404,6 +404,8 @@ const struct measure_row measure_rows[] = {
      "acknowledged, not delivered, and removed for good by ttl, max-length, a purge or a cycle", measured_expired},
     {"messages.discarded", MEASURE_COUNT, BARE_EXACTLY,
      "unprocessed, because a consumer rejected them or a rule removed them for good", measured_discarded},
+    {"messages.in_progress", MEASURE_COUNT, BARE_EXACTLY,
+     "unprocessed, because the run ended while a consumer with 'ack: auto' still had them", measured_in_progress},
     {"messages.dead_lettered", MEASURE_COUNT, BARE_EXACTLY,
      "became dead letters; they still count for their first queue", measured_dead_lettered},
     {"messages.dead_letters_kept|dead_letters_lost", MEASURE_COUNT, BARE_EXACTLY,

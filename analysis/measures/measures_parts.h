@@ -38,6 +38,7 @@ double measured_outage_min_length(const struct measured_run *run);
 /* measures_rules.c */
 double measured_expired(const struct measured_run *run);
 double measured_discarded(const struct measured_run *run);
+double measured_in_progress(const struct measured_run *run);
 double measured_removed(const struct measured_run *run);
 double measured_letter_wait(const struct measured_run *run);
 double measured_dead_lettered(const struct measured_run *run);

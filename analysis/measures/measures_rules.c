@@ -33,6 +33,11 @@ double measured_letter_ends(const struct measured_run *run)
     return (double)(run->name == 0 ? counts->dead_letters_kept : counts->dead_letters_lost);
 }
 
+double measured_in_progress(const struct measured_run *run)
+{
+    return of_nodes(run, run->traffic->counts.in_progress);
+}
+
 double measured_letters_received(const struct measured_run *run)
 {
     return of_nodes(run, run->traffic->counts.dead_letters_received);

@@ -2,6 +2,7 @@
 #include "analysis/measures/letters.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/rules.h"
+#include "models/base/after_disconnect.h"
 
 struct open_messages {
     struct recorder *recorder;
@@ -34,6 +35,26 @@ static enum letter_fate open_end(const struct open_messages *open, uint64_t sequ
     return (entry->flags & LEDGER_REMOVED) != 0 ? LETTER_REMOVED : LETTER_LOST;
 }
 
+/* With automatic acknowledgements, the queue has deleted a message that its consumer still works on. */
+static bool open_at_consumer(const struct recorder *recorder, const struct ledger_entry *entry)
+{
+    uint32_t client = entry->consumer - recorder->nodes;
+    if (client >= recorder->clients || client == recorder->guest)
+        return false;
+    const struct producer_record *consumer = &recorder->producers[client];
+    return consumer->consumes != NULL && consumer->consumes->auto_ack && entry->delivered_ns > consumer->dropped_ns;
+}
+
+void consumer_interrupted(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    uint32_t client = seen->actor - recorder->nodes;
+    if (client >= recorder->clients || recorder->producers[client].consumes == NULL)
+        return;
+    struct producer_record *consumer = &recorder->producers[client];
+    if (seen->kind == OBSERVE_CRASHED || consumer->consumes->after_disconnect != AFTER_DISCONNECT_CONTINUE)
+        consumer->dropped_ns = now_ns;
+}
+
 static void open_message(void *context, uint64_t sequence, struct ledger_entry *entry)
 {
     struct open_messages *open = context;
@@ -51,6 +72,7 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool lost = acknowledged && !delivered && !held && !removed;
     bool unprocessed = delivered && (entry->flags & LEDGER_COMPLETED) == 0 && !held &&
                        (removed || !letter_stood_in(open->recorder, open->record, sequence));
+    bool in_progress = unprocessed && !removed && open_at_consumer(open->recorder, entry);
     bool routed = open->queue < open->recorder->scenario->queue_count;
     outages_message_open(open->recorder, open->traffic, entry, held);
     counts->kept += kept;
@@ -60,6 +82,7 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     counts->expired += expired;
     counts->unprocessed += unprocessed;
     counts->discarded += unprocessed && removed;
+    counts->in_progress += in_progress;
     counts->unroutable += !routed;
     if (lost || unprocessed)
         timeline_mark(open->recorder->timeline, entry->intended_ns, lost ? MARK_LOST : MARK_UNPROCESSED);
@@ -76,6 +99,9 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
                 {WITNESS_EXPIRED, expired},
                 {WITNESS_DISCARDED, unprocessed && removed},
                 {WITNESS_UNROUTABLE, !routed},
+                {WITNESS_IN_PROGRESS, in_progress},
+                {WITNESS_LOST_AFTER_DELIVERY, unprocessed && !removed && !in_progress},
+                {WITNESS_UNDELIVERED, !delivered && (entry->flags & LEDGER_NO_CONFIRM) != 0},
                 {WITNESS_UNPROCESSED, unprocessed}};
     struct message message = {.producer = (uint16_t)open->producer, .sequence = sequence};
     if (held)

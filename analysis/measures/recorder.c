@@ -52,8 +52,10 @@ static void clients_begin(struct recorder *recorder)
     for (uint32_t group = 0; group < scenario->consumer_count; group++)
         recorder->traffic[scenario->consumers[group].queue].consumed = true;
     for (uint32_t group = 0; group < scenario->consumer_count; group++)
-        for (uint32_t member = 0; member < scenario->consumers[group].count && client < recorder->clients; member++)
+        for (uint32_t member = 0; member < scenario->consumers[group].count && client < recorder->clients; member++) {
+            recorder->producers[client].consumes = &scenario->consumers[group];
             recorder->producers[client++].traffic = &recorder->traffic[scenario->consumers[group].queue];
+        }
 }
 
 struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, uint32_t clients)
@@ -429,6 +431,7 @@ static void recorder_connection(struct recorder *recorder, int64_t now_ns, const
 static void recorder_crashed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
     holdings_crashed(recorder, seen);
+    consumer_interrupted(recorder, now_ns, seen);
     cluster_crashed(recorder, now_ns, seen);
     queue_length_crashed(recorder, now_ns, seen);
     outages_consumer(recorder, now_ns, seen);
@@ -459,6 +462,7 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
         outages_let_go(recorder, now_ns, seen);
         break;
     case OBSERVE_LOST:
+        consumer_interrupted(recorder, now_ns, seen);
         outages_consumer(recorder, now_ns, seen);
         /* fall through */
     case OBSERVE_ANSWER:

@@ -45,6 +45,9 @@ enum witness_kind {
     WITNESS_MISSING,
     WITNESS_RECOVERED,
     WITNESS_UNPROCESSED,
+    WITNESS_IN_PROGRESS,
+    WITNESS_LOST_AFTER_DELIVERY, /* this and the next one are harms (analysis/text/severity.h), and not measures */
+    WITNESS_UNDELIVERED,
     WITNESS_EXPIRED,
     WITNESS_DISCARDED,
     WITNESS_LETTER_KEPT,
@@ -62,6 +65,7 @@ struct message_counts { /* only members of type uint64_t: see traffic_merge() */
     uint64_t strikes, at_risk;        /* faults of its nodes; the most confirmed messages that waited at one */
     uint64_t removed[REMOVED_CAUSES], dead_lettered, dead_letters_received, overflowed, timed_out;
     uint64_t expired, discarded, dead_letters_kept, dead_letters_lost, unroutable; /* determined at the end */
+    uint64_t in_progress; /* of the unprocessed ones */
     uint64_t withdrawn; /* removed for good before a delivery, so that they no longer wait */
     uint64_t active_changes, consumers_cancelled, fall_backs, can_fall_back;
 };
@@ -173,6 +177,7 @@ struct active_fault {             /* an active fault of an actor, or of the link
  * came from several producers. */
 struct producer_record {
     const struct scenario_producer *scenario; /* NULL: a consumer */
+    const struct scenario_consumer *consumes; /* NULL: no consumer of the scenario */
     uint32_t client;
     uint32_t further; /* the record of its second queue, followed by those of the other queues; 0: it has one queue */
     struct ledger *ledger;
@@ -186,6 +191,7 @@ struct producer_record {
     uint32_t hangs;                        /* of a consumer: active faults that keep it from working */
     int64_t hung_ns, resumed_ns;           /* the latest period with such faults */
     struct consumer_work work;             /* of a consumer */
+    int64_t dropped_ns;                    /* of a consumer: when it last crashed or gave up what it had received */
     bool failing;                          /* its last message was rejected or given up */
     int64_t failing_since_ns;              /* then: the earliest begin of a wait that failed since the last confirm */
 };
@@ -270,6 +276,8 @@ void holdings_recovered(struct recorder *recorder, const struct observation *see
 
 /* open_messages.c; `lost_from` as in struct measures */
 void messages_close(struct recorder *recorder, uint64_t *lost_from);
+/* An actor has crashed or lost a connection. */
+void consumer_interrupted(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
 
 /* stuck.c */
 void stuck_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */

@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "analysis/report/run_answers.h"
 #include "models/oracle/oracle.h"
 
 static enum case_outcome expectation_outcome(struct json_object *expectation)
@@ -136,20 +137,41 @@ void failure_table_add(const struct subject *subject)
     }
 }
 
+struct json_object *durability_finding(struct json_object *run)
+{
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(run, "broken", i)) != NULL; i++)
+        if (field_is(item, "property", property_name(PROPERTY_DURABILITY)) && !field_is(item, "violation", "true"))
+            return item;
+    return NULL;
+}
+
+/* A message of the loss that the conclusion states first; "": none is known. */
+static const char *lost_message(struct json_object *run)
+{
+    static const char *const paths[] = {"program.first_lost", "first_lost.lost", "first_lost.lost_after_delivery",
+                                        "first_lost.undelivered", "first_lost.dead_letters_lost"};
+    if (field(run, "error_rate.publish") == NULL && field(run, "first_lost.undelivered") != NULL)
+        return field_text(run, "first_lost.undelivered"); /* no producer uses confirms */
+    for (size_t i = 0; i < G_N_ELEMENTS(paths); i++)
+        if (*field_text(run, paths[i]) != '\0')
+            return field_text(run, paths[i]);
+    return "";
+}
+
 const char *run_telling_message(struct json_object *run)
 {
-    const char *seed = field_text(run, "seed"), *lost = "";
-    struct json_object *item;
-    for (guint i = 0; (item = field_item(run, "broken", i)) != NULL; i++) {
+    const char *seed = field_text(run, "seed"), *lost = lost_message(run);
+    struct json_object *item, *finding = durability_finding(run);
+    for (guint i = 0; (item = field_item(run, "broken", i)) != NULL; i++)
         if (field_is(item, "seed", seed) && field_is(item, "violation", "true"))
             return field_text(item, "message");
-        if (field_is(item, "seed", seed) && field_is(item, "property", property_name(PROPERTY_DURABILITY)))
-            lost = field_text(item, "message");
-    }
     for (guint i = 0; *lost == '\0' && (item = field_item(run, "expectations", i)) != NULL; i++)
         if (field_is(item, "seed", seed) && field_count(item, "messages") > 0)
             return field_text(field_item(item, "messages", 0), "");
-    return *lost != '\0' ? lost : field_text(run, "program.first_lost");
+    /* A consumer may have processed the message of the finding, so it is no example of a loss. */
+    bool of_finding = *lost == '\0' && field_is(finding, "seed", seed) && !loss_is_counted(run);
+    return of_finding ? field_text(finding, "message") : lost;
 }
 
 void findings_add(const struct subject *subject)
@@ -193,7 +215,10 @@ void expectations_add(const struct subject *subject)
         chapter_table(subject->chapter, "Expectations that did not fail.", "k:outcome|t:expectation|t:value");
     struct json_object *expectation;
     for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
-        enum case_outcome outcome = expectation_outcome(expectation);
+        /* Earlier releases stored as held the expectation that made the run vacuous. */
+        g_autofree char *reason = g_strdup_printf("'%s' was not tested", field_text(expectation, "text"));
+        bool vacuous = g_str_has_suffix(field_text(subject->result, "vacuous"), reason);
+        enum case_outcome outcome = vacuous ? CASE_UNDECIDED : expectation_outcome(expectation);
         g_autofree char *got = expectation_got(expectation), *message = g_strconcat(words[outcome], ", ", got, NULL);
         chapter_case(subject->chapter, outcome, message, "expect %s", field_text(expectation, "text"));
         if (outcome != CASE_FAILED)

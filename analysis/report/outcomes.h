@@ -15,6 +15,8 @@ char *run_failures(struct json_object *run);
 void failure_table_add(const struct subject *subject);
 /* The message of the stored run that shows a broken promise, a loss or a failed expectation; "" if there is none. */
 const char *run_telling_message(struct json_object *run);
+/* The entry of `broken` for durability that is not promised; NULL: none. */
+struct json_object *durability_finding(struct json_object *run);
 /* The properties of a run that broke although the configuration does not promise them. */
 void findings_add(const struct subject *subject);
 /* The test cases of the expectations, and a table of those that did not fail. */

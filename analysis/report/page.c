@@ -107,8 +107,16 @@ bool chapter_permits_harm(const struct chapter *chapter)
 
 char *chapter_badge(const struct chapter *chapter)
 {
-    return chapter_permits_harm(chapter) ? g_strconcat("harm: ", severity_words(chapter_severity(chapter)), NULL)
-                                         : g_strdup(chapter->verdict);
+    if (!chapter_permits_harm(chapter))
+        return g_strdup(chapter->verdict);
+    bool occurred[SEVERITY_LOST + 1] = {false};
+    for (guint i = 0; i < chapter->blocks->len; i++)
+        occurred[((const struct page_block *)chapter->blocks->pdata[i])->severity] = true;
+    GString *badge = g_string_new(NULL);
+    for (enum severity severity = SEVERITY_LOST; severity > SEVERITY_NONE; severity--)
+        if (occurred[severity])
+            g_string_append_printf(badge, "%s%s", badge->len > 0 ? ", " : "harm: ", severity_words(severity));
+    return g_string_free(badge, FALSE);
 }
 
 struct page_block *chapter_last(const struct chapter *chapter)

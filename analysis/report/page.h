@@ -86,7 +86,7 @@ void chapter_rank(struct chapter *chapter);
 enum severity chapter_severity(const struct chapter *chapter);
 /* Whether it held although harm occurred. Such a result has a colour of its own. */
 bool chapter_permits_harm(const struct chapter *chapter);
-/* The verdict, or "harm: lost messages" if the chapter permits harm. The caller frees it. */
+/* The verdict, or "harm: lost messages, an outage" if the chapter permits harm. The caller frees it. */
 char *chapter_badge(const struct chapter *chapter);
 struct page_block *chapter_last(const struct chapter *chapter);
 /* Makes details of the blocks from this index on, except for the statements of the conclusion. */

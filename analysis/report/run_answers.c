@@ -4,6 +4,7 @@
 
 #include "analysis/report/bounds.h"
 #include "analysis/report/causes.h"
+#include "analysis/report/outcomes.h"
 
 void over_runs_append(GString *text, const struct over_runs *over, enum measure_unit unit)
 {
@@ -104,7 +105,8 @@ static void lost_append(GString *text, struct json_object *result)
 {
     struct over_runs lost = summary_over(result, "messages.lost");
     double confirmed = total(result, "messages.acknowledged");
-    const char *when = total(result, "messages.unprocessed") > 0 ? " before its delivery" : "";
+    bool later = total(result, "messages.unprocessed") > total(result, "messages.in_progress");
+    const char *when = later ? " before its delivery" : "";
     if (lost.hits > 0 && lost.runs == 1) {
         g_string_append_printf(text, "%.0f of %.0f confirmed messages %s lost", lost.sum, confirmed,
                                lost.sum == 1 ? "was" : "were");
@@ -161,7 +163,6 @@ static void fates_add(const struct subject *subject)
 {
     struct json_object *result = subject->result;
     double unfinished = harm_total(result, "unfinished");
-    harm_fate_add(subject, "unanswered", "were was", "never confirmed or rejected");
     if (setting_is_on(result, "keeps_messages")) {
         fate_add(subject, SEVERITY_NONE, total(result, "messages.kept"), "are is", "in the journal");
         return;
@@ -176,18 +177,57 @@ static void fates_add(const struct subject *subject)
                      "%s%.0f of %.0f messages %s never finished, although a consumer received %s.",
                      summary_runs(result) > 1 ? TOGETHER : "", unfinished, total(result, "messages.attempted"),
                      unfinished == 1 ? "was" : "were", unfinished == 1 ? "it" : "them");
+    harm_fate_add(subject, "in_progress", "were was", "unfinished at a consumer when the run ended");
     harm_fate_add(subject, "kept", "are is", "still in a queue");
     fate_add(subject, SEVERITY_NONE, total(result, "messages.exhausted"), "were was", "removed by the delivery limit");
 }
 
-/* These are no more than failed publishes, unless their producers expected no answer. */
-static void unconfirmed_add(const struct subject *subject)
+/* The messages without a confirm. They are no more than failed publishes, unless their producers expected no answer.
+ * `missing_told`: another statement has counted those that were not delivered. */
+static void unconfirmed_add(const struct subject *subject, bool missing_told)
 {
     struct json_object *result = subject->result;
-    double count = total(result, "messages.missing") - total(result, "messages.lost") - total(result, "messages.kept") -
-                   total(result, "messages.expired");
-    const char *key = harm_total(result, "undelivered") > 0 ? "undelivered" : "unanswered";
-    fate_add(subject, harm_kind_named(key)->severity, count, "were was", "neither confirmed nor delivered");
+    double missing = total(result, "messages.missing") - total(result, "messages.lost") -
+                     total(result, "messages.kept") - total(result, "messages.expired");
+    double unanswered = harm_total(result, "unanswered"), rejected = total(result, "messages.rejected");
+    bool unasked = harm_total(result, "undelivered") > 0;
+    bool all_unanswered = !unasked && !(rejected > 0) && missing <= unanswered;
+    bool all_rejected = !unasked && !(unanswered > 0) && missing == rejected;
+    const char *counted = setting_is_on(result, "fans_out") ? ", counted once for each queue" : "";
+    g_autoptr(GString) fate = g_string_new("never confirmed or rejected");
+    if (!missing_told && all_unanswered && missing == unanswered)
+        g_string_assign(fate, "never confirmed, rejected or delivered");
+    else if (!missing_told && all_unanswered && missing > 0)
+        g_string_append_printf(fate, " (%.0f of them never delivered)", missing);
+    harm_fate_add(subject, "unanswered", "were was", g_string_append(fate, counted)->str);
+    g_string_printf(fate, "neither confirmed nor delivered%s", counted);
+    if (!missing_told && !all_unanswered && !all_rejected)
+        fate_add(subject, unasked ? SEVERITY_LOST : SEVERITY_REJECTED, missing, "were was", fate->str);
+}
+
+bool loss_is_counted(struct json_object *result)
+{
+    for (size_t i = 0; i < HARM_KINDS; i++)
+        if (harm_kinds[i].severity == SEVERITY_LOST && harm_total(result, harm_kinds[i].key) > 0)
+            return true;
+    return false;
+}
+
+/* The trace of such a message says that the broker has lost it, although no measure counts it. */
+static void breach_without_loss_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *finding = durability_finding(result);
+    double count = field_number(finding, "breaches");
+    if (!(count > 0) || field(finding, "message") == NULL || loss_is_counted(result))
+        return;
+    bool delivered = !(total(result, "messages.kept") + total(result, "messages.expired") > 0);
+    g_autofree char *seed =
+        summary_runs(result) > 1 ? g_strconcat(" in seed ", field_text(finding, "seed"), NULL) : g_strdup("");
+    chapter_add(subject->chapter, BLOCK_ANSWER,
+                "The broker did not keep every confirmed message until a consumer acknowledged it: 'durability', which "
+                "is not promised, broke %.0f time%s, first for %s%s. No such message counts as lost%s.",
+                count, plural_ending(count), field_text(finding, "message"), seed,
+                delivered ? ", because each was delivered" : "");
 }
 
 void loss_answer_add(const struct subject *subject)
@@ -220,7 +260,8 @@ void loss_answer_add(const struct subject *subject)
     }
     chapter_harm(subject->chapter, harm_total(result, key) > 0 ? harm_kind_named(key)->severity : SEVERITY_NONE, "%s",
                  text->str);
-    fates_add(subject);
     if (g_str_equal(key, "lost"))
-        unconfirmed_add(subject);
+        breach_without_loss_add(subject);
+    fates_add(subject);
+    unconfirmed_add(subject, !g_str_equal(key, "lost"));
 }

@@ -7,6 +7,8 @@
 #define TOGETHER "In all runs together, "
 
 void loss_answer_add(const struct subject *subject);
+/* Whether any run has a harm of the rank of lost messages. */
+bool loss_is_counted(struct json_object *result);
 void outage_answers_add(const struct subject *subject);
 void effect_answers_add(const struct subject *subject);
 

@@ -23,7 +23,7 @@ const char *severity_words(enum severity severity)
 const struct harm_kind harm_kinds[HARM_KINDS] = {
     {"lost", SEVERITY_LOST, "lost messages", "Confirmed messages were lost", .path = "messages.lost"},
     {"lost_after_delivery", SEVERITY_LOST, "messages lost after a delivery", "Messages were lost after a delivery",
-     "messages.unprocessed", .parts = {"messages.discarded"}},
+     "messages.unprocessed", .parts = {"messages.discarded", "messages.in_progress"}},
     {"undelivered", SEVERITY_LOST, "undelivered messages", "Messages were sent and never delivered", "messages.missing",
      .parts = {"messages.lost", "messages.kept", "messages.expired", "messages.rejected", "messages.unanswered"}},
     {"dead_letters_lost", SEVERITY_LOST, "lost dead letters", "Dead letters were lost",
@@ -34,6 +34,8 @@ const struct harm_kind harm_kinds[HARM_KINDS] = {
      .path = "messages.discarded"},
     {"unfinished", SEVERITY_UNFINISHED, "unfinished messages", "Messages were delivered and never finished",
      "messages.delivered", .parts = {"messages.consumed", "messages.unprocessed"}},
+    {"in_progress", SEVERITY_UNFINISHED, "messages left at a consumer", "Messages were left at a consumer at the end",
+     .path = "messages.in_progress"},
     {"kept", SEVERITY_UNFINISHED, "messages left in a queue", "Messages were left in a queue at the end",
      .path = "messages.kept"},
     {"stuck", SEVERITY_STUCK, "stuck messages", "Messages were stuck at a consumer", .path = "messages.stuck"},

@@ -204,15 +204,15 @@ static char *vacuous_promise(const struct experiment *experiment, bool pending_t
 /* The expectation is about something that was not measured, or about lost messages although none was acknowledged. */
 static char *vacuous_expectation(const struct experiment *experiment)
 {
-    bool acknowledged = messages_counted(experiment, "messages.acknowledged") > 0;
+    double acknowledged = (double)messages_counted(experiment, "messages.acknowledged");
     for (guint i = 0; i < experiment->expectations->len; i++) {
         const struct expectation_result *result =
             &g_array_index(experiment->expectations, struct expectation_result, i);
         const char *text = result->expectation->text;
+        if (expectation_lacks_confirms(result->expectation, acknowledged))
+            return g_strdup_printf("nothing was acknowledged, so '%s' was not tested", text);
         if (result->verdict == EXPECTATION_UNTESTED)
             return g_strdup_printf("'%s' was not tested", text);
-        if (!acknowledged && g_str_equal(result->expectation->path, "messages.lost"))
-            return g_strdup_printf("nothing was acknowledged, so '%s' was not tested", text);
     }
     return NULL;
 }

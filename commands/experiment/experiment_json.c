@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "analysis/result/json.h"
+#include "analysis/text/severity.h"
 #include "commands/experiment/conduct.h"
 #include "commands/experiment/estimate.h"
 #include "commands/experiment/risk.h"
@@ -154,6 +155,20 @@ static void json_properties(struct json *json, const struct experiment *experime
     json_close(json, ']');
 }
 
+/* For each harm of the rank of lost messages, the first message that counts for it in this run. */
+static void first_lost_json(struct json *json, const struct experiment *experiment, const struct measures *measures)
+{
+    json_open(json, "first_lost", '{');
+    for (size_t i = 0; measures->witnesses != NULL && harm_kinds[i].severity == SEVERITY_LOST; i++) {
+        g_autofree char *path = g_strconcat("messages.", harm_kinds[i].key, NULL);
+        const struct witness *witness = measures_witness(measures, path);
+        g_autofree char *message = witness == NULL ? NULL : report_message(experiment, &witness->message);
+        if (message != NULL)
+            json_string(json, harm_kinds[i].key, message);
+    }
+    json_close(json, '}');
+}
+
 /* A reader compares the files with these numbers. */
 static void rows_json(struct json *json, const struct measures *measures)
 {
@@ -182,6 +197,7 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_unsigned(&json, "asked", experiment->asked); /* larger than the number of runs if interrupted */
     conduct_json(&json, result->conduct);
     failures_json(&json, experiment);
+    first_lost_json(&json, experiment, result->measures);
     json_properties(&json, experiment, result);
     estimate_json_all(&json, experiment);
     json_measures(&json, result->measures, wall ? (double)result->wall_us / 1e6 : NAN);

@@ -29,6 +29,7 @@
 #ifndef CRASHQ_CLIENT_H
 #define CRASHQ_CLIENT_H
 
+#include "models/base/after_disconnect.h"
 #include "models/base/arena.h"
 #include "models/contract/contract.h"
 
@@ -59,14 +60,6 @@ enum client_wait {
     WAIT_BEFORE_ATTEMPT,
     WAIT_BEFORE_ROUND,
     WAIT_AFTER_ROUND, /* the first round begins at once */
-};
-
-/* The work of a consumer after it has lost its connection or subscription. */
-enum after_disconnect {
-    AFTER_DISCONNECT_INTERRUPT, /* none: the running task ends without effect */
-    AFTER_DISCONNECT_ABANDON,   /* the running task */
-    AFTER_DISCONNECT_CONTINUE,  /* the running task and all prefetched messages */
-    AFTER_DISCONNECT_GIVE_UP,   /* the running task, and it never subscribes again */
 };
 
 /* `value` of OBSERVE_LOST and OBSERVE_OPENED if only the subscription ends or begins, and the connection stays. */

@@ -1,0 +1,12 @@
+/* The work of a consumer after it has lost its connection or subscription. */
+#ifndef CRASHQ_AFTER_DISCONNECT_H
+#define CRASHQ_AFTER_DISCONNECT_H
+
+enum after_disconnect {
+    AFTER_DISCONNECT_INTERRUPT, /* none: the running task ends without effect */
+    AFTER_DISCONNECT_ABANDON,   /* the running task */
+    AFTER_DISCONNECT_CONTINUE,  /* the running task and all prefetched messages */
+    AFTER_DISCONNECT_GIVE_UP,   /* the running task, and it never subscribes again */
+};
+
+#endif
