@@ -5,7 +5,7 @@
 
 /* ---- the minimum length ---- */
 
-#define MIN_LENGTH_LEAST_NS (50 * NS_PER_MS)
+#define MIN_LENGTH_LEAST_NS (25 * NS_PER_MS)
 
 static int64_t variate_p999_ns(const struct variate *variate)
 {

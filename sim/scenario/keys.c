@@ -122,7 +122,7 @@ const struct key keys[] = {
     {IN_MEASURES, "deadline", KEY_DURATION, FIELD(scenario, deadline_ns), .min = 1, .zero = "auto", .fallback = "auto",
      .line = "later answers and deliveries count as failures; auto: 5s. With a time, max-outage counts windows"},
     {IN_MEASURES, "min-outage", KEY_DURATION, FIELD(scenario, min_outage_ns), .min = 1, .zero = "auto",
-     .fallback = "auto", .line = "shorter waits are no outage; auto: 50ms, or more if the cluster is slow"},
+     .fallback = "auto", .line = "shorter waits are no outage; auto: 25ms, or more if the cluster is slow"},
 
     {IN_CLUSTER, "nodes", KEY_OWN, .fallback = "1", .line = "a count, or a list of names",
      .range = "5*1|3*2|20*3|4*4|7*5|<6..7>"},
