@@ -426,8 +426,7 @@ static void answers_add(const struct subject *subject, const GArray *queues)
     if (g_str_has_prefix(note, "INTERRUPTED"))
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s.", note);
     if (risks > 0 && field_is(result, "verdict", "held"))
-        chapter_labelled(subject->chapter, BLOCK_ANSWER, "verdict",
-                         "held; risks do not change the verdict, even if 'expect' forbids them");
+        chapter_add(subject->chapter, BLOCK_ANSWER, "Risks do not change the verdict, even if 'expect' forbids them.");
 }
 
 /* Each harm other than losses, also an outage that is tolerated. */
