@@ -197,10 +197,10 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_unsigned(&json, "asked", experiment->asked); /* larger than the number of runs if interrupted */
     conduct_json(&json, result->conduct);
     failures_json(&json, experiment);
-    first_lost_json(&json, experiment, result->measures);
     json_properties(&json, experiment, result);
     estimate_json_all(&json, experiment);
     json_measures(&json, result->measures, wall ? (double)result->wall_us / 1e6 : NAN);
+    first_lost_json(&json, experiment, result->measures);
     idle_json(&json, experiment);
     experiment_struck_json(&json, experiment);
     rows_json(&json, result->measures);
