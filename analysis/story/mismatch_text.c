@@ -14,7 +14,7 @@ static const struct {
     const char *expected, *seen;
     const char *choices[2];
 } rows[MISMATCH_KINDS] = {
-#define ROW(name, ...) [MISMATCH_##name] = {__VA_ARGS__}
+#define ROW(name, ...) [MISMATCH_##name] = {.expected = __VA_ARGS__}
 #define KEPT "a node keeps the confirmed message %M until a consumer settles it"
     ROW(NO_COPY, KEPT, "no node has it"),
     ROW(NO_ELECTABLE_COPY, "each node that can become the leader of %Q has the confirmed message %M",

@@ -95,7 +95,7 @@ static struct run_result *repetition_run(const struct inquiry *inquiry, const st
     if (repetition->quick == RESOURCES)
         return run_repeat(inquiry->experiment->shape, proof->run->seed, occurrences, repetition->until_ns, events_max);
     struct scenario quick = *inquiry->experiment->scenario;
-    g_autofree struct scenario_consumer *consumers = quick.consumers =
+    G_GNUC_UNUSED g_autofree struct scenario_consumer *consumers = quick.consumers =
         g_memdup2(quick.consumers, quick.consumer_count * sizeof *quick.consumers);
     if (!resource_quicken(&quick, repetition->quick))
         return NULL;

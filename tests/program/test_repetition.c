@@ -6,8 +6,6 @@
 
 #include <cmocka.h>
 
-#include <cmocka.h>
-
 #include <string.h>
 
 #include "analysis/measures/timeline.h"
