@@ -223,6 +223,7 @@ mutants: setup
 fuzz:
 	@tests/setup fuzz
 	@$(MAKE) $(PARALLEL) MODE=fuzz CC=clang fuzzers
+	@ln -sfn ../../../../plots build/fuzz/tests/fuzz/plots
 	@tests/fuzz/run build/fuzz
 
 answers: setup

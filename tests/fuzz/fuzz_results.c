@@ -58,11 +58,12 @@ static void report_try(const char *directory)
     g_autoptr(GPtrArray) chapters = g_ptr_array_new_with_free_func(chapter_free);
     g_autoptr(GString) text = g_string_new(NULL);
     g_ptr_array_add(chapters, chapter);
-    page_text(text, chapters);
-    page_html(text, chapters);
+    bool has_templates = page_html(text, chapters);
+    CHECK(has_templates);
     page_junit(text, chapters);
     CHECK(strstr(text->str, "<x") == NULL);
     page_markdown(text, chapters);
+    page_text(text, chapters);
     CHECK(strchr(text->str, '\033') == NULL && g_utf8_validate(text->str, -1, NULL));
 }
 
