@@ -1,4 +1,4 @@
-/* What a broken property expected and what was seen, in words and with the values of the oracle. */
+/* Words the expected and the observed values of a broken property. */
 #ifndef CRASHQ_STORY_MISMATCH_TEXT_H
 #define CRASHQ_STORY_MISMATCH_TEXT_H
 

@@ -64,7 +64,7 @@ enum event_kind {
     EVENT_CAUGHT_UP,
     EVENT_ALARM,
     EVENT_ALARM_CLEARED,
-    /* what a client waits for; only told after story_tell_waits() */
+    /* the waits of clients; told only after story_tell_waits() */
     EVENT_DUE,
     EVENT_DECLINED,
     EVENT_UNSUBSCRIBED,
