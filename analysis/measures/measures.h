@@ -99,7 +99,7 @@ struct measures {
     GArray *timeline;             /* struct timeline_row */
     GArray *fault_spans;          /* struct fault_span */
     GHashTable *by_path;          /* path -> index + 1, except for the measures of queues */
-    GHashTable *of_queues;        /* the same for these; NULL until measures_find() needs one */
+    GHashTable *of_queues;        /* an index of these; NULL until measures_find() needs one */
     /* Acknowledged messages that each queue lost before a consumer had processed them: messages.lost, and with manual
      * acknowledgements also messages.unprocessed. Unroutable messages have no queue. */
     uint64_t *lost_from; /* by queue */
@@ -131,6 +131,7 @@ struct measures *measures_compact(struct measures *measures, const struct measur
 struct measures *recorder_measures_compact(struct recorder *recorder, const struct history_totals *totals,
                                            const struct measure_names *names);
 
+bool measures_path_is_of_a_queue(const char *path);
 /* NULL: there is no such path. */
 const struct measure *measures_find(const struct measures *measures, const char *path);
 /* The values (double) of a list, such as failover.recovery or availability.publish.outages.start. Entries that did not

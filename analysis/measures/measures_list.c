@@ -18,6 +18,7 @@ struct column {
     uint32_t name;
     char *pattern; /* "queues.*.length_max" */
     char **parts;  /* "queues", "*" and "length_max"; the last one can contain further dots */
+    char **subjects; /* the first two parts of its paths; NULL if the scenario has the names */
     bool is_list;
     guint together; /* the first column of a subject: the number of its columns */
     int place[3];  /* in result.json: of its first part, of its first two parts, and of the measure */
@@ -37,6 +38,7 @@ static void column_clear(void *column)
 {
     g_free(((struct column *)column)->pattern);
     g_strfreev(((struct column *)column)->parts);
+    g_strfreev(((struct column *)column)->subjects);
 }
 
 static int column_compare(const void *a, const void *b)
@@ -76,6 +78,20 @@ static void columns_sort(GArray *columns)
     g_array_sort(columns, column_compare);
 }
 
+static char **fixed_subjects(const char *kind, const char *names)
+{
+    if (g_strcmp0(names, "*") == 0)
+        return NULL;
+    if (names == NULL)
+        return g_strsplit(kind, "|", 1);
+    char **subjects = g_strsplit(names, "|", -1);
+    for (char **each = subjects; *each != NULL; each++) {
+        g_autofree char *name = *each;
+        *each = strchr(names, '|') != NULL ? measures_subject(kind, name) : g_strconcat(kind, ".", name, NULL);
+    }
+    return subjects;
+}
+
 static GArray *columns_new(void)
 {
     GArray *columns = g_array_new(FALSE, FALSE, sizeof(struct column));
@@ -87,6 +103,7 @@ static GArray *columns_new(void)
             struct column column = {.row = row, .name = name};
             column.pattern = g_strdup_printf("%.*s%s", (int)(last - row->pattern), row->pattern, names[name]);
             column.parts = g_strsplit(column.pattern, ".", 3);
+            column.subjects = fixed_subjects(column.parts[0], column.parts[1]);
             column.is_list = strstr(column.pattern, "[]") != NULL;
             g_array_append_val(columns, column);
         }
@@ -116,43 +133,22 @@ char *measures_subject(const char *kind, const char *name)
     return g_strdup_printf(plain ? "%s.%s" : "%s.\"%s\"", kind, name);
 }
 
-/* The beginnings of the paths of a column: its first two parts, with each of the names that the second one can have. */
-static GPtrArray *subject_paths(const struct scenario *scenario, const struct column *column)
+/* Appends the first two parts of the paths of a column, with one of the names that the second part can have. */
+static void subject_append(GString *path, const struct scenario *scenario, const struct column *column, guint subject)
 {
-    GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
-    const char *kind = column->parts[0], *names = column->parts[1];
-    if (names == NULL) {
-        g_ptr_array_add(paths, g_strdup(kind));
-    } else if (strpbrk(names, "*|") == NULL) {
-        g_ptr_array_add(paths, g_strconcat(kind, ".", names, NULL));
-    } else if (strcmp(names, "*") != 0) {
-        g_auto(GStrv) each = g_strsplit(names, "|", -1);
-        for (guint i = 0; each[i] != NULL; i++)
-            g_ptr_array_add(paths, measures_subject(kind, each[i]));
-    } else if (strcmp(kind, "queues") == 0) {
-        for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-            g_ptr_array_add(paths, measures_subject(kind, scenario->queues[queue].name));
-    } else {
-        for (uint32_t group = 0; group < scenario->consumer_count; group++)
-            g_ptr_array_add(paths, measures_subject(kind, scenario->consumers[group].name));
-    }
-    return paths;
+    g_autofree char *named = NULL;
+    if (column->subjects == NULL)
+        named = measures_subject(column->parts[0], strcmp(column->parts[0], "queues") == 0
+                                                       ? scenario->queues[subject].name
+                                                       : scenario->consumers[subject].name);
+    g_string_append(path, named != NULL ? named : column->subjects[subject]);
 }
 
 static guint subject_count(const struct scenario *scenario, const struct column *column)
 {
-    const char *names = column->parts[1] != NULL ? column->parts[1] : "";
-    if (strcmp(names, "*") == 0)
-        return strcmp(column->parts[0], "queues") == 0 ? scenario->queue_count : scenario->consumer_count;
-    guint count = 1;
-    for (; *names != '\0'; names++)
-        count += *names == '|';
-    return count;
-}
-
-static bool path_is_of_a_queue(const char *path)
-{
-    return strncmp(path, "queues.", strlen("queues.")) == 0;
+    if (column->subjects != NULL)
+        return g_strv_length(column->subjects);
+    return strcmp(column->parts[0], "queues") == 0 ? scenario->queue_count : scenario->consumer_count;
 }
 
 /* `path` is in measures->paths, or NULL. */
@@ -163,7 +159,7 @@ static void value_add(struct measures *measures, char *path, enum measure_unit u
                               .unit_of_row = unit,
                               .value = isnan(value) ? 0 : value};
     g_array_append_val(measures->list, measure);
-    if (path != NULL && !path_is_of_a_queue(path))
+    if (path != NULL && !measures_path_is_of_a_queue(path))
         g_hash_table_insert(measures->by_path, path, GUINT_TO_POINTER(measures->list->len));
 }
 
@@ -199,7 +195,7 @@ static void entries_add(struct measures *measures, char *path, char *mark, const
     g_array_append_val(measures->lists, entries);
 }
 
-static void run_measure(struct measures *measures, struct measured_run *run, const char *beginning);
+static void run_measure(struct measures *measures, struct measured_run *run, GString *path, bool of_queue);
 
 /* `path` has the subject, and is the same afterwards; NULL: only the value is wanted. */
 static void column_measure(struct measures *measures, struct measured_run *run, GString *path,
@@ -225,36 +221,38 @@ static void column_measure(struct measures *measures, struct measured_run *run, 
     g_string_truncate(path, subject);
 }
 
-/* The measures of a queue are together, and so are those of each other subject. `beginning` is "", or such as
- * "queues.orders." for measures that the whole run has, too. */
-static void columns_measure(struct measures *measures, struct measured_run *run, const char *beginning,
+/* The measures of a queue are together, and so are those of each other subject. `path` is "", or such as
+ * "queues.orders." for measures that the whole run has, too; it is the same afterwards. NULL: only the values. */
+static void columns_measure(struct measures *measures, struct measured_run *run, GString *path,
                             const struct column *columns)
 {
-    g_autoptr(GPtrArray) subjects = measures->paths != NULL ? subject_paths(run->recorder->scenario, columns) : NULL;
-    g_autoptr(GString) path = subjects != NULL ? g_string_new(NULL) : NULL;
+    gsize beginning = path != NULL ? path->len : 0;
     for (guint subject = 0, count = subject_count(run->recorder->scenario, columns); subject < count; subject++) {
         if (path != NULL)
-            g_string_append(g_string_assign(path, beginning), subjects->pdata[subject]);
-        if (strcmp(columns->parts[0], "queues") == 0) {
-            g_autofree char *queue = g_strconcat(path != NULL ? path->str : "queues", ".", NULL);
+            subject_append(path, run->recorder->scenario, columns, subject);
+        if (columns->subjects == NULL && strcmp(columns->parts[0], "queues") == 0) {
             struct measured_run of_queue = *run;
             of_queue.traffic = &run->recorder->traffic[subject];
-            run_measure(measures, &of_queue, queue);
+            run_measure(measures, &of_queue, path != NULL ? g_string_append_c(path, '.') : NULL, true);
+            if (path != NULL)
+                g_string_truncate(path, path->len - 1);
         }
         run->subject = subject;
         for (guint i = 0; i < columns->together; i++)
             column_measure(measures, run, path, &columns[i]);
+        if (path != NULL)
+            g_string_truncate(path, beginning);
     }
 }
 
-/* With a beginning, only the measures that each queue has. */
-static void run_measure(struct measures *measures, struct measured_run *run, const char *beginning)
+/* With `of_queue`, only the measures that each queue has. */
+static void run_measure(struct measures *measures, struct measured_run *run, GString *path, bool of_queue)
 {
     const GArray *columns = columns_all();
     const struct column *column = (const struct column *)(const void *)columns->data;
     for (guint first = 0; first < columns->len; first += column[first].together)
-        if (beginning[0] == '\0' || measure_is_of_queues(column[first].row))
-            columns_measure(measures, run, beginning, &column[first]);
+        if (!of_queue || measure_is_of_queues(column[first].row))
+            columns_measure(measures, run, path, &column[first]);
 }
 
 /* ---- outages ---- */
@@ -426,7 +424,8 @@ static struct measures *measures_make(struct recorder *recorder, const struct hi
     outages_judge(recorder, &all, named ? OUTAGES_LISTED : OUTAGES_LISTED_OF_MANY_RUNS);
     all.risk = recorder->risk;
     cluster_watched(recorder, recorder->end_ns);
-    run_measure(measures, &run, "");
+    g_autoptr(GString) path = named ? g_string_new(NULL) : NULL;
+    run_measure(measures, &run, path, false);
     if (named)
         measures_add_witnesses(measures, recorder, &all);
     measures_add_outages(measures, recorder, &all);
@@ -471,81 +470,4 @@ void measures_free(struct measures *measures)
     g_free(measures->lost_from);
     g_free(measures->values);
     g_free(measures);
-}
-
-static GHashTable *queue_index(const struct measures *measures)
-{
-    GHashTable **index = (GHashTable **)(guintptr)&measures->of_queues;
-    if (g_once_init_enter(index)) {
-        GHashTable *table = g_hash_table_new(g_str_hash, g_str_equal);
-        for (guint i = 0; i < measures->list->len; i++) {
-            char *path = g_array_index(measures->list, struct measure, i).path;
-            if (path_is_of_a_queue(path))
-                g_hash_table_insert(table, path, GUINT_TO_POINTER(i + 1));
-        }
-        g_once_init_leave(index, table);
-    }
-    return *index;
-}
-
-const struct measure *measures_find(const struct measures *measures, const char *path)
-{
-    GHashTable *table = path_is_of_a_queue(path) ? queue_index(measures) : measures->by_path;
-    guint index = GPOINTER_TO_UINT(g_hash_table_lookup(table, path));
-    return index == 0 ? NULL : &g_array_index(measures->list, struct measure, index - 1);
-}
-
-const GArray *measures_entries(const struct measures *measures, const char *path)
-{
-    for (guint i = 0; i < measures->lists->len; i++) {
-        const struct measure_entries *entries = &g_array_index(measures->lists, struct measure_entries, i);
-        if (strcmp(entries->path, path) == 0)
-            return entries->values;
-    }
-    return NULL;
-}
-
-static const GArray *no_outages(void)
-{
-    static GArray *none;
-    if (g_once_init_enter(&none))
-        g_once_init_leave(&none, g_array_new(FALSE, FALSE, sizeof(struct outage)));
-    return none;
-}
-
-static int outages_compare(const void *a, const void *b)
-{
-    const struct outages *one = a, *other = b;
-    return one->queue != other->queue ? (one->queue > other->queue ? 1 : -1) : one->delivery - other->delivery;
-}
-
-static const GArray *outages_find(GArray *all, uint32_t queue, bool delivery)
-{
-    const struct outages wanted = {.queue = queue, .delivery = delivery};
-    guint at;
-    if (!g_array_binary_search(all, &wanted, outages_compare, &at))
-        return no_outages();
-    return g_array_index(all, struct outages, at).list;
-}
-
-const GArray *measures_outages(const struct measures *measures, uint32_t queue, bool delivery)
-{
-    return outages_find(measures->outages, queue, delivery);
-}
-
-const GArray *measures_failed_windows(const struct measures *measures, uint32_t queue, bool delivery)
-{
-    return outages_find(measures->failed_windows, queue, delivery);
-}
-
-const struct witness *measures_witness(const struct measures *measures, const char *path)
-{
-    g_autofree char *beginning = g_strdup(path);
-    for (;;) {
-        const struct witness *witness = g_hash_table_lookup(measures->witnesses, beginning);
-        char *dot = strrchr(beginning, '.');
-        if (witness != NULL || dot == NULL)
-            return witness;
-        *dot = '\0';
-    }
 }

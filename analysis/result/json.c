@@ -8,13 +8,29 @@
 #include "models/base/units.h"
 #include "sim/scenario/version.h"
 
+/* Makes the text longer, and returns the new part. Most calls need no call into glib. */
+static char *json_extend(struct json *json, gsize length)
+{
+    GString *text = json->text;
+    if (text->len + length < text->allocated_len)
+        text->str[text->len += length] = '\0';
+    else
+        g_string_set_size(text, text->len + length);
+    return text->str + text->len - length;
+}
+
+static void json_append(struct json *json, const char *text, gsize length)
+{
+    memcpy(json_extend(json, length), text, length);
+}
+
 static void json_quote(struct json *json, const char *text)
 {
     g_string_append_c(json->text, '"');
     const char *at = text;
     while ((guchar)*at >= 0x20 && *at != '"' && *at != '\\')
         at++;
-    g_string_append_len(json->text, text, at - text);
+    json_append(json, text, (gsize)(at - text));
     for (; *at != '\0'; at++) {
         guchar byte = (guchar)*at;
         if (byte == '"' || byte == '\\')
@@ -29,23 +45,22 @@ static void json_quote(struct json *json, const char *text)
 
 static void json_new_line(struct json *json)
 {
-    g_string_append_c(json->text, '\n');
-    gsize start = json->text->len;
-    g_string_set_size(json->text, start + 2 * json->depth);
-    memset(json->text->str + start, ' ', 2 * json->depth);
+    char *line = json_extend(json, 1 + 2 * json->depth);
+    line[0] = '\n';
+    memset(line + 1, ' ', 2 * json->depth);
 }
 
 static void json_member(struct json *json, const char *key)
 {
     if (json->depth > 0 && !json->first)
-        g_string_append(json->text, json->one_line ? ", " : ",");
+        json_append(json, ", ", json->one_line ? 2 : 1);
     if (json->depth > 0 && !json->one_line)
         json_new_line(json);
     json->first = FALSE;
     if (key == NULL)
         return;
     json_quote(json, key);
-    g_string_append(json->text, ": ");
+    json_append(json, ": ", 2);
 }
 
 void json_open(struct json *json, const char *key, char bracket)
@@ -74,7 +89,7 @@ void json_string(struct json *json, const char *key, const char *value)
     if (value != NULL)
         json_quote(json, value);
     else
-        g_string_append(json->text, "null");
+        json_append(json, "null", 4);
 }
 
 void json_unsigned(struct json *json, const char *key, guint64 value)
@@ -92,7 +107,7 @@ void json_number(struct json *json, const char *key, double value)
     if (isfinite(value))
         digits_append(json->text, value);
     else
-        g_string_append(json->text, "null");
+        json_append(json, "null", 4);
 }
 
 void json_decimal(struct json *json, const char *key, gint64 value, guint digits)

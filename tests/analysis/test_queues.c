@@ -216,6 +216,20 @@ static void an_outage_is_not_put_down_to_the_client_of_another_queue(void **stat
     assert_int_equal(g_array_index(mail, struct outage, 0).cause_since_ns, NS_PER_S);
 }
 
+static void each_measure_is_found_by_its_path_and_by_no_other(void **state)
+{
+    const struct measures *all = measures(*state);
+    for (guint i = 0; i < all->list->len; i++) {
+        const struct measure *measure = &g_array_index(all->list, struct measure, i);
+        assert_ptr_equal(measures_find(all, measure->path), measure);
+    }
+    static const char *const unknown[] = {"queues.",      "queues.orders",   "queues.orders.messages",
+                                          "queues.\"",    "queues.orders.x", "queues.mail.eu.messages.lost",
+                                          "queues..cost", "queues.x.messages.lost"};
+    for (size_t i = 0; i < G_N_ELEMENTS(unknown); i++)
+        assert_null(measures_find(all, unknown[i]));
+}
+
 int main(void)
 {
 #define TALE(test) cmocka_unit_test_setup_teardown(test, begin, finish)
@@ -226,6 +240,7 @@ int main(void)
         TALE(a_busy_queue_does_not_hide_the_outage_of_another),
         TALE(messages_to_no_queue_have_outages_of_their_own),
         TALE(an_outage_is_not_put_down_to_the_client_of_another_queue),
+        TALE(each_measure_is_found_by_its_path_and_by_no_other),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
