@@ -93,13 +93,13 @@ struct consumer_work {
 
 struct serving { /* how a queue serves its clients; see outages.h */
     int64_t min_length_ns;
-    GArray *outages[2];       /* by side: struct outage, in ascending order and with gaps between them; NULL: none */
     bool asked;               /* a message came due after the warm-up */
     uint32_t working;         /* number of consumers */
     int64_t idle_since_ns;    /* valid while none works */
     int64_t long_idle_end_ns; /* the end of the last period of at least min_length_ns in which none worked */
     int64_t subscribed_ns;    /* if only the guest consumes: the time of its first request */
     struct consumer_work guest;
+    GArray *outages[2]; /* by side: struct outage, in ascending order and with gaps between them; NULL: none */
 };
 
 struct outage_report {
@@ -111,22 +111,24 @@ struct outage_report {
 
 /* The messages to one queue, to no queue, or (merged at the end of the run) all of them. */
 struct queue_traffic {
-    struct message_counts counts;
+    /* Each message touches these members and the first counters, so they share cache lines. */
     struct histogram *latency[LATENCY_KINDS]; /* NULL: empty */
-    int64_t slowest_ns[LATENCY_KINDS];
-    int64_t letter_wait_ns; /* the longest one of its dead letters; 0: none was delivered */
+    int64_t slowest_ns[LATENCY_KINDS];        /* -1: none */
     struct availability *publish, *delivery;
-    struct continuity continuity[2];            /* of publishing and of delivery */
-    bool consumed;                              /* the queue has consumers */
+    struct continuity continuity[2]; /* of publishing and of delivery */
+    struct serving serving;
+    bool consumed; /* the queue has consumers */
+    bool ranked;   /* the queue has priorities */
+    struct message_counts counts;
+
+    int64_t letter_wait_ns;                     /* the longest one of its dead letters; 0: none was delivered */
     struct witness witness[WITNESSES];          /* time_ns NS_NEVER: none */
     struct availability_report availability[2]; /* of publishing and of delivery; computed at the end of the run */
     int64_t service_ns[SERVICE_STATES];         /* all 0 for an active queue */
-    bool ranked;                                /* the queue has priorities */
     struct priority_wait waits[2];              /* of the highest one, and of the lowest */
     uint64_t active;                            /* 1 + its single active consumer; 0: none yet */
     uint16_t risky;                             /* bit per leader that has fallen back */
     struct spell risk;
-    struct serving serving;
     struct outage_report outage[2]; /* by side; computed at the end of the run */
 };
 

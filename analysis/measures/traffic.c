@@ -9,6 +9,8 @@ void traffic_init(struct queue_traffic *traffic, const struct scenario *scenario
     *traffic = (struct queue_traffic){0};
     for (int kind = 0; kind < WITNESSES; kind++)
         traffic->witness[kind].time_ns = NS_NEVER;
+    for (int kind = 0; kind < LATENCY_KINDS; kind++)
+        traffic->slowest_ns[kind] = -1;
     int64_t end_ns = scenario->duration_ns;
     traffic->publish = availability_new(scenario->window_ns, scenario->threshold_ppm, scenario->deadline_ns, end_ns);
     traffic->delivery = availability_new(scenario->window_ns, scenario->threshold_ppm, scenario->deadline_ns, end_ns);
@@ -59,10 +61,9 @@ void traffic_merge(struct queue_traffic *traffic, const struct queue_traffic *ot
         if (other->witness[kind].time_ns < traffic->witness[kind].time_ns)
             traffic->witness[kind] = other->witness[kind];
     for (int kind = 0; kind < LATENCY_KINDS; kind++) {
-        struct witness *slowest = &traffic->witness[WITNESS_SLOWEST + kind];
-        if (slowest->time_ns == NS_NEVER || other->slowest_ns[kind] > traffic->slowest_ns[kind]) {
+        if (other->slowest_ns[kind] > traffic->slowest_ns[kind]) {
             traffic->slowest_ns[kind] = other->slowest_ns[kind];
-            *slowest = other->witness[WITNESS_SLOWEST + kind];
+            traffic->witness[WITNESS_SLOWEST + kind] = other->witness[WITNESS_SLOWEST + kind];
         }
         if (other->latency[kind] != NULL)
             histogram_merge(traffic_histogram(traffic, kind), other->latency[kind]);
@@ -80,9 +81,8 @@ void traffic_latency(struct queue_traffic *traffic, enum latency_kind kind, int6
                      const struct message *message)
 {
     histogram_add(traffic_histogram(traffic, (int)kind), latency_ns);
-    struct witness *slowest = &traffic->witness[WITNESS_SLOWEST + kind];
-    if (slowest->time_ns == NS_NEVER || latency_ns > traffic->slowest_ns[kind]) {
+    if (latency_ns > traffic->slowest_ns[kind]) {
         traffic->slowest_ns[kind] = latency_ns;
-        *slowest = (struct witness){.time_ns = intended_ns, .message = *message};
+        traffic->witness[WITNESS_SLOWEST + kind] = (struct witness){.time_ns = intended_ns, .message = *message};
     }
 }
