@@ -90,7 +90,7 @@ static const char *value_read(amqp_pool_t *pool, const struct row *row, const am
 static bool refuse_value(struct channel *channel, const struct named_queue *queue, size_t argument, const char *flaw)
 {
     return refuse(channel, AMQP_PRECONDITION_FAILED, "invalid arg '%s' for " THE_QUEUE ": %s", rows[argument].name,
-                  queue->wish.name, flaw);
+                  queue->target.name, host_of(channel)->name, flaw);
 }
 
 static bool argument_apply(struct channel *channel, struct named_queue *queue, size_t argument,
@@ -198,7 +198,7 @@ static bool quorum_complete(struct channel *channel, struct named_queue *queue, 
                                                   : "non-durable";
     if (queue->auto_delete || !queue->wish.config.durable)
         return refuse(channel, AMQP_PRECONDITION_FAILED, "invalid property '%s' for " THE_QUEUE, property,
-                      queue->wish.name);
+                      queue->target.name, host_of(channel)->name);
     if (rules->overflow == OVERFLOW_REJECT_DEAD_LETTER) {
         rules->overflow = OVERFLOW_DROP_HEAD;
         note_once(gateway_of(channel), channel->link,
@@ -224,7 +224,8 @@ bool arguments_apply(struct channel *channel, struct named_queue *pattern, const
     const amqp_field_value_t *exchange = field_named(arguments, rows[DEAD_EXCHANGE].name);
     if (exchange != NULL && exchange->kind != AMQP_FIELD_KIND_UTF8)
         return refuse(channel, AMQP_PRECONDITION_FAILED, "invalid type '%s' for arg '%s' in " THE_QUEUE,
-                      field_type_name(exchange), rows[DEAD_EXCHANGE].name, pattern->wish.name);
+                      field_type_name(exchange), rows[DEAD_EXCHANGE].name, pattern->target.name,
+                      host_of(channel)->name);
     if (!type_apply(channel, pattern, field_named(arguments, rows[QUEUE_TYPE].name)))
         return false;
     for (size_t i = 0; i < ROWS; i++) {
@@ -236,7 +237,9 @@ bool arguments_apply(struct channel *channel, struct named_queue *pattern, const
         if (field_named(arguments, rows[i].name) != NULL && !row_fits(i, pattern))
             return refuse(channel, AMQP_PRECONDITION_FAILED,
                           "invalid arg '%s' for " THE_QUEUE " of queue type rabbit_%s_queue", rows[i].name,
-                          pattern->wish.name, pattern->wish.quorum ? "quorum" : "classic");
+                          pattern->target.name, host_of(channel)->name, pattern->wish.quorum ? "quorum" : "classic");
+    if (gateway_of(channel)->dialect.denies_deprecated && field_named(arguments, rows[WITHOUT_EFFECT].name) != NULL)
+        return refuse_deprecated(channel, "queue_master_locator");
     unused_note(channel, arguments);
     return !pattern->wish.quorum || quorum_complete(channel, pattern, arguments);
 }
@@ -255,9 +258,7 @@ static amqp_table_t known_of(amqp_pool_t *pool, const amqp_table_t *arguments)
 
 GBytes *arguments_kept(amqp_pool_t *pool, const amqp_table_t *arguments)
 {
-    amqp_bytes_t bytes = codec_properties_bytes(
-        pool, &(amqp_basic_properties_t){._flags = AMQP_BASIC_HEADERS_FLAG, .headers = known_of(pool, arguments)});
-    return g_bytes_new(bytes.bytes, bytes.len);
+    return fields_keep(pool, known_of(pool, arguments));
 }
 
 static bool rules_are_equal(const struct named_queue *a, const struct named_queue *b)
@@ -282,7 +283,8 @@ static bool scenario_agrees(struct channel *channel, const struct named_queue *q
             return refuse(channel, AMQP_PRECONDITION_FAILED,
                           "inequivalent arg '%s' for " THE_QUEUE ": received '%s' but the scenario differs. Change the "
                           "queue there, or remove it from the scenario",
-                          rows[i].name, queue->wish.name, field_shown(pool_of(channel), value));
+                          rows[i].name, queue->target.name, host_of(channel)->name,
+                          field_shown(pool_of(channel), value));
     }
     return true;
 }
@@ -300,12 +302,11 @@ static size_t row_in_turn(const struct named_queue *queue, size_t turn)
 bool arguments_agree(struct channel *channel, const struct named_queue *queue, const amqp_table_t *arguments)
 {
     unused_note(channel, arguments);
-    if (queue->target.of_scenario)
+    if (queue->arguments == NULL)
         return scenario_agrees(channel, queue, arguments);
     amqp_pool_t *pool = pool_of(channel);
-    const char *subject = codec_printf(pool, THE_QUEUE, queue->wish.name);
-    amqp_bytes_t kept = {g_bytes_get_size(queue->arguments), (void *)g_bytes_get_data(queue->arguments, NULL)};
-    amqp_table_t received = known_of(pool, arguments), current = codec_read_properties(pool, kept)->headers;
+    const char *subject = codec_printf(pool, THE_QUEUE, queue->target.name, host_of(channel)->name);
+    amqp_table_t received = known_of(pool, arguments), current = fields_kept(pool, queue->arguments);
     for (size_t turn = 0; turn < ROWS; turn++) {
         size_t i = row_in_turn(queue, turn);
         const amqp_field_value_t *value = field_named(&received, rows[i].name),

@@ -26,8 +26,12 @@ void on_basic_qos(struct channel *channel, const void *arguments)
         refuse(channel, AMQP_NOT_IMPLEMENTED, "prefetch_size!=0 (%u)", qos->prefetch_size);
         return;
     }
-    uint16_t shared = qos->global ? qos->prefetch_count : 0;
-    if (!qos->global)
+    bool global = qos->global && !gateway_of(channel)->dialect.denies_deprecated;
+    uint16_t shared = global ? qos->prefetch_count : 0;
+    if (qos->global && !global)
+        note_once(gateway_of(channel), channel->link,
+                  "`global` of basic.qos has no effect, as in RabbitMQ 4.3: the prefetch applies to each consumer");
+    if (!global)
         channel->prefetch = qos->prefetch_count;
     if (shared == channel->shared_prefetch)
         qos_done(channel, NULL);
@@ -87,13 +91,14 @@ static bool queue_admits(struct channel *channel, const struct named_queue *queu
     if (priority != NULL && !field_is_integer(priority, ret_priority))
         return refuse(channel, AMQP_PRECONDITION_FAILED,
                       "invalid arg 'x-priority' for " THE_QUEUE ": \"expected integer, got %s\"", name,
-                      field_type_name(priority));
+                      host_of(channel)->name, field_type_name(priority));
     if (*ret_priority < INT16_MIN || *ret_priority > INT16_MAX)
         return refuse(channel, AMQP_NOT_IMPLEMENTED, "crashq takes an x-priority from %d to %d", INT16_MIN, INT16_MAX);
     if (queue->wish.quorum && channel->shared_prefetch != 0)
-        return refuse(channel, AMQP_NOT_IMPLEMENTED, THE_QUEUE " does not support global qos", name);
+        return refuse(channel, AMQP_NOT_IMPLEMENTED, THE_QUEUE " does not support global qos", name,
+                      host_of(channel)->name);
     if (queue->one_consumer || (consume->exclusive && shared && !queue->wish.quorum))
-        return refuse(channel, AMQP_ACCESS_REFUSED, THE_QUEUE " in exclusive use", name);
+        return refuse(channel, AMQP_ACCESS_REFUSED, THE_QUEUE " in exclusive use", name, host_of(channel)->name);
     if (consume->exclusive && queue->wish.quorum)
         note_once(gateway_of(channel), channel->link,
                   "a quorum queue ignores `exclusive` of a consumer, as in RabbitMQ");
@@ -237,7 +242,7 @@ void on_basic_get(struct channel *channel, const void *arguments)
         refuse(channel, AMQP_RESOURCE_LOCKED,
                "cannot obtain access to locked " THE_QUEUE
                ". basic.get operations are not supported by <<\"quorum\">> queues with single active consumer",
-               queue->target.name);
+               queue->target.name, host_of(channel)->name);
         return;
     }
     queues_use(gateway_of(channel), queue);

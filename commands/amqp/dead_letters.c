@@ -81,7 +81,7 @@ static void death_record(struct gateway *gateway, const struct payload *payload,
 }
 
 /* A dead letter skips the queues in which it has died since a consumer last rejected it. */
-static void cycles_cut(struct gateway *gateway, amqp_array_t deaths)
+static void cycles_cut(struct gateway *gateway, const struct virtual_host *host, amqp_array_t deaths)
 {
     words_add(gateway->address, WORD_EXCEPT);
     for (int i = 0; i < deaths.num_entries; i++) {
@@ -89,7 +89,7 @@ static void cycles_cut(struct gateway *gateway, amqp_array_t deaths)
         if (field_spells(field_named(death, "reason"), reasons[REMOVAL_REJECTED]))
             return;
         const struct named_queue *queue =
-            directory_queue(&gateway->directory, field_shown(&gateway->pool, field_named(death, "queue")));
+            directory_queue(host, field_shown(&gateway->pool, field_named(death, "queue")));
         if (queue != NULL)
             words_add(gateway->address, queue->target.number);
     }
@@ -138,8 +138,9 @@ void dead_letter_answer(struct gateway *gateway, const struct observation *death
     letter->has_bcc = old->has_bcc;
     letter->one_key = old->one_key || queue->dead_key != NULL;
     letter->has_died = true;
-    letter_address(gateway, letter, &properties->headers);
-    cycles_cut(gateway, field_named(&properties->headers, "x-death")->value.array);
-    letter_post(gateway, NULL, letter, properties, &frame,
-                (struct publication){.dead = &death->message, .node = death->actor});
+    letter_address(gateway, queue->target.host, letter, &properties->headers);
+    cycles_cut(gateway, queue->target.host, field_named(&properties->headers, "x-death")->value.array);
+    letter_post(
+        gateway, NULL, letter, properties, &frame,
+        (struct publication){.virtual_host = queue->target.host->name, .dead = &death->message, .node = death->actor});
 }

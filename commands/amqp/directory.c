@@ -7,15 +7,6 @@
 
 #define ENTRY_BYTES 512U /* an estimate for an exchange or a binding, without its words */
 
-/* Bindings that differ only in arguments without an effect are one binding for the nodes. */
-struct named_binding {
-    struct named_exchange *from;
-    struct target *to;
-    GArray *words;
-    GHashTable *variants; /* digests of the arguments */
-    GList in_from, in_to;
-};
-
 static guint binding_hash(const void *key)
 {
     const struct named_binding *binding = key;
@@ -35,6 +26,7 @@ static gboolean binding_equal(const void *one, const void *other)
 static void binding_free(void *entry)
 {
     struct named_binding *binding = entry;
+    g_free(binding->key);
     g_array_unref(binding->words);
     g_hash_table_unref(binding->variants);
     g_free(binding);
@@ -44,6 +36,7 @@ static void queue_free(void *entry)
 {
     struct named_queue *queue = entry;
     g_free(queue->target.name);
+    g_free((char *)queue->wish.name);
     g_free(queue->dead_exchange);
     g_free(queue->dead_key);
     g_bytes_unref(queue->arguments);
@@ -58,14 +51,31 @@ static void exchange_free(void *entry)
     g_free(exchange);
 }
 
+static void host_clear(void *entry)
+{
+    struct virtual_host *host = entry;
+    g_hash_table_unref(host->queues);
+    g_hash_table_unref(host->exchanges);
+    g_free(host->name);
+}
+
+void virtual_host_release(struct virtual_host *host)
+{
+    g_rc_box_release_full(host, host_clear);
+}
+
+static void host_drop(void *host)
+{
+    virtual_host_release(host);
+}
+
 void directory_init(struct directory *directory, const struct gateway_hooks *hooks, void *host, amqp_pool_t *pool)
 {
     *directory = (struct directory){
         .hooks = hooks,
         .host = host,
         .pool = pool,
-        .queues = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, queue_free),
-        .exchanges = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, exchange_free),
+        .hosts = g_ptr_array_new_with_free_func(host_drop),
         .numbered = g_ptr_array_new(),
         .bindings = g_hash_table_new_full(binding_hash, binding_equal, binding_free, NULL),
     };
@@ -75,15 +85,39 @@ void directory_init(struct directory *directory, const struct gateway_hooks *hoo
 void directory_clear(struct directory *directory)
 {
     g_hash_table_unref(directory->bindings);
-    g_hash_table_unref(directory->queues);
-    g_hash_table_unref(directory->exchanges);
+    g_ptr_array_unref(directory->hosts);
+    g_strfreev(directory->first_hosts);
     g_ptr_array_unref(directory->numbered);
     words_clear(&directory->words);
 }
 
-struct named_queue *directory_queue(const struct directory *directory, const char *name)
+struct virtual_host *directory_host(const struct directory *directory, const char *name)
 {
-    return g_hash_table_lookup(directory->queues, name);
+    for (guint i = 0; i < directory->hosts->len; i++)
+        if (g_str_equal(((struct virtual_host *)directory->hosts->pdata[i])->name, name))
+            return directory->hosts->pdata[i];
+    return NULL;
+}
+
+struct virtual_host *directory_place(const struct directory *directory, const char *label, const char **ret_name)
+{
+    char **hosts = directory->first_hosts;
+    const char *host = hosts[0];
+    *ret_name = label;
+    for (char **each = hosts; hosts[1] != NULL && *each != NULL; each++) {
+        size_t length = strlen(*each);
+        if (g_str_has_prefix(label, *each) && label[length] == ':' && label[length + 1] != '\0' &&
+            label + length >= *ret_name) {
+            host = *each;
+            *ret_name = label + length + 1;
+        }
+    }
+    return directory_host(directory, host);
+}
+
+struct named_queue *directory_queue(const struct virtual_host *host, const char *name)
+{
+    return g_hash_table_lookup(host->queues, name);
 }
 
 struct named_queue *directory_queue_at(const struct directory *directory, uint32_t number)
@@ -91,9 +125,9 @@ struct named_queue *directory_queue_at(const struct directory *directory, uint32
     return number < directory->numbered->len ? directory->numbered->pdata[number] : NULL;
 }
 
-struct named_exchange *directory_exchange(const struct directory *directory, const char *name)
+struct named_exchange *directory_exchange(const struct virtual_host *host, const char *name)
 {
-    return g_hash_table_lookup(directory->exchanges, name);
+    return g_hash_table_lookup(host->exchanges, name);
 }
 
 static bool has_room(const struct directory *directory)
@@ -143,6 +177,11 @@ static struct named_binding binding_spell(struct directory *directory, struct na
     return binding;
 }
 
+static uint64_t variant_bytes(GBytes *arguments)
+{
+    return ENTRY_BYTES + g_bytes_get_size(arguments);
+}
+
 static bool binding_declare(const struct directory *directory, const struct named_binding *binding, bool deletes)
 {
     const struct target *to = binding->to;
@@ -164,7 +203,8 @@ bool directory_bind(struct directory *directory, struct named_exchange *from, st
     struct named_binding *binding = g_hash_table_lookup(directory->bindings, &wanted);
     if (binding == NULL && binding_declare(directory, &wanted, false)) {
         binding = g_memdup2(&wanted, sizeof wanted);
-        binding->variants = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+        binding->key = g_strdup(codec_text(directory->pool, key));
+        binding->variants = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_bytes_unref);
         binding->in_from.data = binding->in_to.data = binding;
         g_queue_push_tail_link(&from->leaving, &binding->in_from);
         g_queue_push_tail_link(&to->bindings, &binding->in_to);
@@ -174,8 +214,11 @@ bool directory_bind(struct directory *directory, struct named_exchange *from, st
         words_release(&directory->words, (uint32_t *)wanted.words->data, wanted.words->len);
         g_array_unref(wanted.words);
     }
-    if (binding != NULL && g_hash_table_add(binding->variants, g_strdup(variant)))
-        directory->bytes += ENTRY_BYTES;
+    if (binding != NULL && !g_hash_table_contains(binding->variants, variant)) {
+        GBytes *kept = fields_keep(directory->pool, *arguments);
+        g_hash_table_insert(binding->variants, g_strdup(variant), kept);
+        directory->bytes += variant_bytes(kept);
+    }
     return binding != NULL;
 }
 
@@ -186,7 +229,9 @@ static void binding_forget(struct directory *directory, struct named_binding *bi
     g_queue_unlink(&from->leaving, &binding->in_from);
     g_queue_unlink(&binding->to->bindings, &binding->in_to);
     words_release(&directory->words, (uint32_t *)binding->words->data, binding->words->len);
-    directory->bytes -= ENTRY_BYTES * g_hash_table_size(binding->variants);
+    g_autoptr(GList) variants = g_hash_table_get_values(binding->variants);
+    for (const GList *at = variants; at != NULL; at = at->next)
+        directory->bytes -= variant_bytes(at->data);
     directory->header_bindings -= from->type == EXCHANGE_HEADERS;
     g_hash_table_remove(directory->bindings, binding);
     if (from->auto_delete && from->leaving.length == 0)
@@ -203,7 +248,7 @@ static void exchange_forget(struct directory *directory, struct named_exchange *
 {
     words_release(&directory->words, (uint32_t[]){exchange->target.number, exchange->alternate_number}, 2);
     directory->bytes -= ENTRY_BYTES;
-    g_hash_table_remove(directory->exchanges, exchange->target.name);
+    g_hash_table_remove(exchange->target.host->exchanges, exchange->target.name);
 }
 
 static void doomed_delete(struct directory *directory, GQueue *doomed)
@@ -240,8 +285,8 @@ void directory_unbind(struct directory *directory, struct named_exchange *from, 
     const char *variant;
     struct named_binding *binding = binding_find(directory, from, to, key, arguments, &variant);
     CHECK(binding != NULL);
+    directory->bytes -= variant_bytes(g_hash_table_lookup(binding->variants, variant));
     g_hash_table_remove(binding->variants, variant);
-    directory->bytes -= ENTRY_BYTES;
     if (g_hash_table_size(binding->variants) > 0)
         return;
     GQueue doomed = G_QUEUE_INIT;
@@ -252,20 +297,37 @@ void directory_unbind(struct directory *directory, struct named_exchange *from, 
 
 /* ---- exchanges ---- */
 
-/* The number of an exchange is the word of its name, so an alternate exchange can be named before it exists. */
+/* The number of an exchange is the word of its name, so an alternate exchange can be named before it exists. Outside
+ * the first virtual host, the word also has a NUL and the serial number of the host. */
+static uint32_t exchange_word(struct directory *directory, const struct virtual_host *host, const char *name,
+                              bool keeps)
+{
+    if (host->serial == 0)
+        return words_number(&directory->words, amqp_cstring_bytes(name), keeps);
+    size_t length = strlen(name) + 1;
+    char *word = codec_allocate(directory->pool, length + sizeof host->serial);
+    memcpy(mempcpy(word, name, length), &host->serial, sizeof host->serial);
+    return words_number(&directory->words, (amqp_bytes_t){length + sizeof host->serial, word}, keeps);
+}
+
+uint32_t directory_exchange_number(struct directory *directory, const struct virtual_host *host, const char *name)
+{
+    return exchange_word(directory, host, name, false);
+}
+
 struct named_exchange *directory_add_exchange(struct directory *directory, const struct named_exchange *pattern)
 {
     if (!has_room(directory))
         return NULL;
     struct named_exchange *exchange = g_memdup2(pattern, sizeof *pattern);
     exchange->target.name = g_strdup(pattern->target.name);
-    exchange->target.number = words_number(&directory->words, amqp_cstring_bytes(pattern->target.name), true);
+    exchange->target.number = exchange_word(directory, pattern->target.host, pattern->target.name, true);
     exchange->target.is_exchange = true;
     exchange->alternate = g_strdup(pattern->alternate);
     exchange->alternate_number = EXCHANGE_NONE;
     if (pattern->alternate != NULL)
-        exchange->alternate_number = words_number(&directory->words, amqp_cstring_bytes(pattern->alternate), true);
-    g_hash_table_insert(directory->exchanges, exchange->target.name, exchange);
+        exchange->alternate_number = exchange_word(directory, pattern->target.host, pattern->alternate, true);
+    g_hash_table_insert(exchange->target.host->exchanges, exchange->target.name, exchange);
     directory->bytes += ENTRY_BYTES;
     if (declare(directory, (struct declaration){.kind = DECLARE_EXCHANGE,
                                                 .type = exchange->type,
@@ -288,19 +350,26 @@ void directory_delete_exchange(struct directory *directory, struct named_exchang
 struct named_queue *directory_add_queue(struct directory *directory, const struct named_queue *pattern)
 {
     uint16_t number = (uint16_t)pattern->target.number;
-    if (!pattern->target.of_scenario && !directory->hooks->queue_new(directory->host, &pattern->wish, &number))
+    struct virtual_host *host = pattern->target.host;
+    struct queue_wish wish = pattern->wish;
+    if (wish.name == NULL && !g_str_equal(host->name, directory->first_hosts[0]))
+        wish.name = codec_printf(directory->pool, "%s:%s", host->name, pattern->target.name);
+    else if (wish.name == NULL)
+        wish.name = pattern->target.name;
+    if (!pattern->target.of_scenario && !directory->hooks->queue_new(directory->host, &wish, &number))
         return NULL;
     struct named_queue *queue = g_memdup2(pattern, sizeof *pattern);
-    queue->wish.name = queue->target.name = g_strdup(pattern->wish.name);
+    queue->target.name = g_strdup(pattern->target.name);
+    queue->wish.name = g_strdup(wish.name);
     queue->target.number = number;
     queue->dead_exchange = g_strdup(pattern->dead_exchange);
     queue->dead_key = g_strdup(pattern->dead_key);
-    g_hash_table_insert(directory->queues, queue->target.name, queue);
+    g_hash_table_insert(host->queues, queue->target.name, queue);
     if (number >= directory->numbered->len)
         g_ptr_array_set_size(directory->numbered, number + 1);
     directory->numbered->pdata[number] = queue;
-    if (directory_bind(directory, directory_exchange(directory, ""), &queue->target,
-                       amqp_cstring_bytes(queue->target.name), &amqp_empty_table))
+    if (directory_bind(directory, directory_exchange(host, ""), &queue->target, amqp_cstring_bytes(queue->target.name),
+                       &amqp_empty_table))
         return queue;
     directory_delete_queue(directory, queue);
     return NULL;
@@ -314,6 +383,49 @@ void directory_delete_queue(struct directory *directory, struct named_queue *que
     declare(directory,
             (struct declaration){.kind = DECLARE_QUEUE, .deletes = true, .queue = (uint16_t)queue->target.number});
     directory->numbered->pdata[queue->target.number] = NULL;
-    g_hash_table_remove(directory->queues, queue->target.name);
+    g_hash_table_remove(queue->target.host->queues, queue->target.name);
     doomed_delete(directory, &doomed);
+}
+
+/* ---- virtual hosts ---- */
+
+struct virtual_host *directory_add_host(struct directory *directory, const char *name)
+{
+    if (directory->hosts->len == VIRTUAL_HOSTS_MAX || directory->next_serial == UINT32_MAX)
+        return NULL;
+    struct virtual_host *host = g_rc_box_new(struct virtual_host);
+    *host = (struct virtual_host){.name = g_strdup(name),
+                                  .serial = directory->next_serial++,
+                                  .queues = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, queue_free),
+                                  .exchanges = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, exchange_free)};
+    g_ptr_array_add(directory->hosts, host);
+    return host;
+}
+
+bool directory_add_standard_exchanges(struct directory *directory, struct virtual_host *host)
+{
+    static const struct {
+        char *name;
+        enum exchange_type type;
+    } standard[] = {{"", EXCHANGE_DIRECT},         {"amq.direct", EXCHANGE_DIRECT},   {"amq.fanout", EXCHANGE_FANOUT},
+                    {"amq.topic", EXCHANGE_TOPIC}, {"amq.headers", EXCHANGE_HEADERS}, {"amq.match", EXCHANGE_HEADERS}};
+    for (size_t i = 0; i < G_N_ELEMENTS(standard); i++) {
+        struct named_exchange pattern = {
+            .target = {.host = host, .name = standard[i].name}, .type = standard[i].type, .durable = true};
+        if (directory_exchange(host, standard[i].name) == NULL && directory_add_exchange(directory, &pattern) == NULL)
+            return false;
+    }
+    return true;
+}
+
+/* Without `auto_delete`, the deletion of an exchange leaves the others in the list. */
+void directory_delete_host(struct directory *directory, struct virtual_host *host)
+{
+    CHECK(g_hash_table_size(host->queues) == 0);
+    g_autoptr(GList) exchanges = g_hash_table_get_values(host->exchanges);
+    for (const GList *at = exchanges; at != NULL; at = at->next)
+        ((struct named_exchange *)at->data)->auto_delete = false;
+    for (const GList *at = exchanges; at != NULL; at = at->next)
+        directory_delete_exchange(directory, at->data);
+    g_ptr_array_remove(directory->hosts, host);
 }

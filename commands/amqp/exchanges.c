@@ -1,14 +1,15 @@
 #include "commands/amqp/exchanges.h"
 
+#include "commands/amqp/access.h"
 #include "commands/amqp/queues.h"
 #include "commands/amqp/replies.h"
 
 #define ALTERNATE "alternate-exchange"
 
-static const char *const type_names[] = {[EXCHANGE_DIRECT] = "direct",
-                                         [EXCHANGE_FANOUT] = "fanout",
-                                         [EXCHANGE_TOPIC] = "topic",
-                                         [EXCHANGE_HEADERS] = "headers"};
+const char *const exchange_type_names[EXCHANGE_HEADERS + 1] = {[EXCHANGE_DIRECT] = "direct",
+                                                               [EXCHANGE_FANOUT] = "fanout",
+                                                               [EXCHANGE_TOPIC] = "topic",
+                                                               [EXCHANGE_HEADERS] = "headers"};
 
 static bool is_not_default(struct channel *channel, const char *name)
 {
@@ -19,9 +20,9 @@ static bool is_not_default(struct channel *channel, const char *name)
 static bool exchange_is_equivalent(struct channel *channel, const struct named_exchange *exchange,
                                    const struct named_exchange *wanted, const amqp_field_value_t *alternate)
 {
-    const char *subject = codec_printf(pool_of(channel), THE_EXCHANGE, exchange->target.name);
-    amqp_field_value_t type = field_of_text(type_names[wanted->type]),
-                       old_type = field_of_text(type_names[exchange->type]);
+    const char *subject = codec_printf(pool_of(channel), THE_EXCHANGE, exchange->target.name, host_of(channel)->name);
+    amqp_field_value_t type = field_of_text(exchange_type_names[wanted->type]),
+                       old_type = field_of_text(exchange_type_names[exchange->type]);
     amqp_field_value_t old_alternate = field_of_text(exchange->alternate != NULL ? exchange->alternate : "");
     bool of_scenario = exchange->target.of_scenario;
     return demand_same(channel, subject, "type", &type, &old_type) &&
@@ -35,28 +36,33 @@ static bool exchange_is_equivalent(struct channel *channel, const struct named_e
 static bool exchange_declare(struct channel *channel, const amqp_exchange_declare_t *declare)
 {
     char *name = name_declared(channel, declare->exchange);
-    const struct named_exchange *exchange = directory_exchange(directory_of(channel), name);
+    const struct named_exchange *exchange = directory_exchange(host_of(channel), name);
     const amqp_field_value_t *alternate = field_named(&declare->arguments, ALTERNATE);
-    struct named_exchange wanted = {.target.name = name,
+    struct named_exchange wanted = {.target = {.host = host_of(channel), .name = name},
                                     .durable = declare->durable,
                                     .auto_delete = declare->auto_delete,
                                     .internal = declare->internal};
     if (declare->passive)
         return exchange != NULL ? is_not_default(channel, name)
-                                : refuse(channel, AMQP_NOT_FOUND, "no " THE_EXCHANGE, name);
-    while (!bytes_spell(declare->type, type_names[wanted.type]))
-        if (++wanted.type == G_N_ELEMENTS(type_names))
-            return refuse(channel, AMQP_PRECONDITION_FAILED, "unknown exchange type '%s'",
+                                : refuse(channel, AMQP_NOT_FOUND, "no " THE_EXCHANGE, name, host_of(channel)->name);
+    while (!bytes_spell(declare->type, exchange_type_names[wanted.type]))
+        if (++wanted.type == G_N_ELEMENTS(exchange_type_names))
+            return refuse(channel, gateway_of(channel)->dialect.unknown_type_error, "unknown exchange type '%s'",
                           codec_text(pool_of(channel), declare->type));
+    if (!is_not_default(channel, name) || !access_exchange(channel, RIGHT_CONFIGURE, name))
+        return false;
     note_unused(channel, "an exchange", &declare->arguments, ALTERNATE);
     if (exchange != NULL)
-        return is_not_default(channel, name) && exchange_is_equivalent(channel, exchange, &wanted, alternate);
+        return exchange_is_equivalent(channel, exchange, &wanted, alternate);
     if (g_str_has_prefix(name, "amq."))
         return refuse(channel, AMQP_ACCESS_REFUSED, "exchange name '%s' contains reserved prefix 'amq.*'", name);
     if (alternate != NULL && !field_is_name(alternate))
         return refuse(channel, AMQP_PRECONDITION_FAILED, "invalid type '%s' for arg '" ALTERNATE "' in " THE_EXCHANGE,
-                      field_type_name(alternate), name);
+                      field_type_name(alternate), name, host_of(channel)->name);
     wanted.alternate = alternate == NULL ? NULL : codec_text(pool_of(channel), alternate->value.bytes);
+    if (wanted.alternate != NULL &&
+        (!access_exchange(channel, RIGHT_READ, name) || !access_exchange(channel, RIGHT_WRITE, wanted.alternate)))
+        return false;
     return directory_add_exchange(directory_of(channel), &wanted) != NULL || refuse_for_room(channel);
 }
 
@@ -69,11 +75,14 @@ void on_exchange_declare(struct channel *channel, const void *arguments)
 
 static bool exchange_delete(struct channel *channel, const char *name, bool if_unused)
 {
-    struct named_exchange *exchange = directory_exchange(directory_of(channel), name);
+    struct named_exchange *exchange = directory_exchange(host_of(channel), name);
     if (g_str_has_prefix(name, "amq."))
-        return refuse(channel, AMQP_ACCESS_REFUSED, "deletion of system " THE_EXCHANGE " not allowed", name);
+        return refuse(channel, AMQP_ACCESS_REFUSED, "deletion of system " THE_EXCHANGE " not allowed", name,
+                      host_of(channel)->name);
+    if (!access_exchange(channel, RIGHT_CONFIGURE, name))
+        return false;
     if (exchange != NULL && if_unused && exchange->leaving.length > 0)
-        return refuse(channel, AMQP_PRECONDITION_FAILED, THE_EXCHANGE " in use", name);
+        return refuse(channel, AMQP_PRECONDITION_FAILED, THE_EXCHANGE " in use", name, host_of(channel)->name);
     if (exchange != NULL)
         directory_delete_exchange(directory_of(channel), exchange);
     return true;
@@ -116,19 +125,23 @@ static bool binding_change(struct channel *channel, struct binding_wish wish)
     const char *name = wish.to_exchange ? name_declared(channel, wish.to) : queues_name(channel, wish.to);
     if (name == NULL || !is_not_default(channel, source) || (wish.to_exchange && !is_not_default(channel, name)))
         return false;
+    if (!(wish.to_exchange ? access_exchange : access_queue)(channel, RIGHT_WRITE, name) ||
+        !access_exchange(channel, RIGHT_READ, source))
+        return false;
     if (wish.to.len == 0 && wish.key.len == 0)
         wish.key = amqp_cstring_bytes(name);
-    struct named_exchange *from = directory_exchange(directory, source);
-    struct named_queue *queue = wish.to_exchange ? NULL : directory_queue(directory, name);
+    struct named_exchange *from = directory_exchange(host_of(channel), source);
+    struct named_queue *queue = wish.to_exchange ? NULL : directory_queue(host_of(channel), name);
     struct target *to =
-        wish.to_exchange ? (struct target *)directory_exchange(directory, name) : (struct target *)queue;
+        wish.to_exchange ? (struct target *)directory_exchange(host_of(channel), name) : (struct target *)queue;
     if (wish.removes &&
         (from == NULL || to == NULL || !directory_binds(directory, from, to, wish.key, &wish.arguments)))
         return true;
     if (from == NULL)
-        return refuse(channel, AMQP_NOT_FOUND, "no " THE_EXCHANGE, source);
+        return refuse(channel, AMQP_NOT_FOUND, "no " THE_EXCHANGE, source, host_of(channel)->name);
     if (to == NULL)
-        return refuse(channel, AMQP_NOT_FOUND, wish.to_exchange ? "no " THE_EXCHANGE : "no " THE_QUEUE, name);
+        return refuse(channel, AMQP_NOT_FOUND, wish.to_exchange ? "no " THE_EXCHANGE : "no " THE_QUEUE, name,
+                      host_of(channel)->name);
     if ((!wish.removes && !binding_is_valid(channel, from, &wish.arguments)) ||
         (queue != NULL && !queues_may_use(channel, queue)))
         return false;

@@ -99,6 +99,21 @@ amqp_field_value_t field_of_bool(bool truth)
     return (amqp_field_value_t){AMQP_FIELD_KIND_BOOLEAN, {.boolean = truth}};
 }
 
+GBytes *fields_keep(amqp_pool_t *pool, amqp_table_t table)
+{
+    amqp_bytes_t bytes =
+        codec_properties_bytes(pool, &(amqp_basic_properties_t){._flags = AMQP_BASIC_HEADERS_FLAG, .headers = table});
+    return g_bytes_new(bytes.bytes, bytes.len);
+}
+
+amqp_table_t fields_kept(amqp_pool_t *pool, GBytes *kept)
+{
+    if (kept == NULL)
+        return amqp_empty_table;
+    amqp_bytes_t bytes = {g_bytes_get_size(kept), (void *)g_bytes_get_data(kept, NULL)};
+    return codec_read_properties(pool, bytes)->headers;
+}
+
 /* The copy has room for one more entry. */
 void field_remove(amqp_pool_t *pool, amqp_table_t *table, const char *name)
 {

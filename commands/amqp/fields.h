@@ -23,6 +23,10 @@ amqp_field_value_t field_of_text(const char *text);
 amqp_field_value_t field_of_integer(int64_t number);
 amqp_field_value_t field_of_bool(bool truth);
 
+/* A copy of a table that outlives the pool, and that table again. `kept` can be NULL for an empty one. */
+GBytes *fields_keep(amqp_pool_t *pool, amqp_table_t table);
+amqp_table_t fields_kept(amqp_pool_t *pool, GBytes *kept);
+
 /* Both leave the old entries of the table unchanged. */
 void field_put(amqp_pool_t *pool, amqp_table_t *table, const char *name, amqp_field_value_t value);
 void field_remove(amqp_pool_t *pool, amqp_table_t *table, const char *name);

@@ -7,13 +7,12 @@
 
 #define POOL_PAGE_BYTES 16384
 
-struct gateway *gateway_new(const struct gateway_hooks *hooks, void *host, const char *user, const char *password)
+struct gateway *gateway_new(const struct gateway_hooks *hooks, void *host, struct accounts *accounts)
 {
     struct gateway *gateway = g_new0(struct gateway, 1);
     gateway->hooks = *hooks;
     gateway->host = host;
-    gateway->user = g_strdup(user);
-    gateway->password = g_strdup(password);
+    gateway->accounts = accounts;
     gateway->address = g_array_new(FALSE, FALSE, sizeof(uint32_t));
     gateway->observations = g_array_new(FALSE, FALSE, sizeof(struct observation));
     gateway->noted = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -28,15 +27,13 @@ void gateway_free(struct gateway *gateway)
     while (gateway->links.length > 0)
         link_free(g_queue_peek_head(&gateway->links));
     CHECK(gateway->staged_bytes == 0);
-    g_queue_clear_full(&gateway->doomed, g_free);
+    g_queue_clear(&gateway->doomed);
     payloads_clear(&gateway->payloads);
     directory_clear(&gateway->directory);
     empty_amqp_pool(&gateway->pool);
     g_hash_table_unref(gateway->noted);
     g_array_unref(gateway->observations);
     g_array_unref(gateway->address);
-    g_free(gateway->user);
-    g_free(gateway->password);
     g_free(gateway);
 }
 

@@ -8,6 +8,7 @@
 
 #include <stddef.h>
 
+#include "commands/amqp/accounts.h"
 #include "models/contract/declaration.h"
 #include "sim/scenario/scenario.h"
 
@@ -16,8 +17,8 @@ struct link; /* a connection of a client to a node */
 
 /* A queue that a client declares. */
 struct queue_wish {
-    const char *name;
-    uint16_t node; /* of the client: the only node of a classic queue, the first leader of a quorum queue */
+    const char *name; /* in results: HOST:NAME, or only NAME in the first virtual host */
+    uint16_t node;    /* of the client: the only node of a classic queue, the first leader of a quorum queue */
     bool quorum;
     uint16_t replicas;          /* of a quorum queue; 0: the default */
     struct queue_config config; /* `durable` and the rules. The host adds replication, fsync and `forwards` */
@@ -26,7 +27,7 @@ struct queue_wish {
 /* A message from a client, or a dead letter. The pointers are valid during the hook. */
 struct publication {
     struct address address;
-    const char *exchange, *routing_key;
+    const char *virtual_host, *exchange, *routing_key;
     const void *id, *body; /* id: the property message-id, or NULL */
     size_t id_bytes, body_bytes;
     const struct message *dead; /* a dead letter: the message that has left the queue `dead->route`; otherwise NULL */
@@ -60,15 +61,17 @@ struct gateway_hooks {
     void (*note)(void *host, void *socket, const char *text);
 };
 
-struct gateway *gateway_new(const struct gateway_hooks *hooks, void *host, const char *user, const char *password);
+/* The accounts must outlive the gateway. */
+struct gateway *gateway_new(const struct gateway_hooks *hooks, void *host, struct accounts *accounts);
 /* Also frees the links. */
 void gateway_free(struct gateway *gateway);
 
-/* Once, before the first link: declares the standard exchanges, and the exchanges and bindings of the scenario. Its
- * queues exist already, with their indexes as numbers and `queues` as their configuration. The scenario must outlive
- * the gateway. False: there is no room. */
+/* Once, before the first link: declares the virtual hosts, and the exchanges and bindings of the scenario. Its queues
+ * exist already, with their indexes as numbers and `queues` as their configuration. If there are several `hosts`, a
+ * name HOST:NAME belongs to that one. All other names belong to the first. The scenario must outlive the gateway.
+ * False: there is no room. */
 bool gateway_define_scenario(struct gateway *gateway, const struct scenario *scenario,
-                             const struct queue_config *queues);
+                             const struct queue_config *queues, const char *const *hosts);
 
 /* Every observation of a node, and OBSERVE_CRASHED of a node, with `actor` set. */
 void gateway_observe(struct gateway *gateway, const struct observation *observation);
@@ -100,8 +103,8 @@ void link_force_close(struct link *link, const char *reason);
 /* The node is gone. Calls publish() at once for each complete publish that waits outside a transaction, so that the
  * host can count it. From then on, the link does nothing else, and the call can be repeated for further bytes. */
 void link_abandon(struct link *link);
-/* As negotiated; 0: none. */
-uint32_t link_heartbeat_s(const struct link *link);
+/* The silence after which the node gives the client up; 0: there are no heartbeats. */
+uint32_t link_patience_s(const struct link *link);
 
 /* The next bytes for the socket, valid until the next call for this gateway. After link_written(), gateway_run() may
  * produce more. */

@@ -6,7 +6,7 @@
 #include "commands/amqp/replies.h"
 #include "sim/scenario/version.h"
 
-static amqp_table_t server_properties(amqp_pool_t *pool)
+static amqp_table_t server_properties(amqp_pool_t *pool, const char *version)
 {
     static const char *const names[] = {
         "publisher_confirms",           "exchange_exchange_bindings", "basic.nack",
@@ -18,7 +18,7 @@ static amqp_table_t server_properties(amqp_pool_t *pool)
     field_put(pool, &properties, "capabilities", (amqp_field_value_t){AMQP_FIELD_KIND_TABLE, {.table = capabilities}});
     /* Clients such as Celery choose their behaviour by these two, and must behave as they do in production. */
     field_put(pool, &properties, "product", field_of_text("RabbitMQ"));
-    field_put(pool, &properties, "version", field_of_text("4.2.5"));
+    field_put(pool, &properties, "version", field_of_text(version));
     field_put(pool, &properties, "cluster_name", field_of_text("crashq"));
     field_put(pool, &properties, "platform", field_of_text("crashq " CRASHQ_VERSION));
     field_put(pool, &properties, "information", field_of_text("This is crashq, a test broker that imitates RabbitMQ."));
@@ -37,39 +37,53 @@ size_t handshake_begin(struct link *link, const uint8_t *bytes, size_t count)
     }
     recycle_amqp_pool(&link->gateway->pool);
     reply(link_channel(link, 0), AMQP_CONNECTION_START_METHOD,
-          &(amqp_connection_start_t){0, 9, server_properties(&link->gateway->pool),
+          &(amqp_connection_start_t){0, 9, server_properties(&link->gateway->pool, link->gateway->dialect.version),
                                      amqp_cstring_bytes("PLAIN AMQPLAIN"), amqp_cstring_bytes("en_US")});
     link->phase = AWAITS_START_OK;
     return sizeof header;
 }
 
-/* Its time does not tell how many bytes are right. */
-static bool password_is(amqp_bytes_t given, const char *password)
-{
-    size_t length = strlen(password), difference = given.len ^ length;
-    for (size_t i = 0; i < given.len; i++)
-        difference |= ((const uint8_t *)given.bytes)[i] ^ (uint8_t)password[i % (length + 1)];
-    return difference == 0;
-}
+struct credentials {
+    const char *user; /* NULL: the response is malformed */
+    amqp_bytes_t password;
+};
 
 /* RFC 4616: an identity, the user and the password, with a NUL between them. */
-static bool plain_admits(const struct gateway *gateway, amqp_bytes_t response)
+static struct credentials plain_read(amqp_bytes_t response)
 {
     char *start = response.bytes, *end = start + response.len;
     char *user = memchr(start, '\0', response.len);
     char *password = user == NULL ? NULL : memchr(user + 1, '\0', (size_t)(end - user - 1));
-    return password != NULL && strcmp(user + 1, gateway->user) == 0 &&
-           password_is((amqp_bytes_t){(size_t)(end - password - 1), password + 1}, gateway->password);
+    if (password == NULL)
+        return (struct credentials){0};
+    return (struct credentials){user + 1, {(size_t)(end - password - 1), password + 1}};
 }
 
-static bool amqplain_admits(struct gateway *gateway, amqp_bytes_t response)
+static struct credentials amqplain_read(amqp_pool_t *pool, amqp_bytes_t response)
 {
     amqp_table_t fields;
-    if (!codec_read_fields(&gateway->pool, response, &fields))
+    if (!codec_read_fields(pool, response, &fields))
+        return (struct credentials){0};
+    const amqp_field_value_t *user = field_named(&fields, "LOGIN"), *password = field_named(&fields, "PASSWORD");
+    if (user == NULL || !field_is_name(user) || password == NULL || password->kind != AMQP_FIELD_KIND_UTF8)
+        return (struct credentials){0};
+    return (struct credentials){field_shown(pool, user), password->value.bytes};
+}
+
+static bool link_logs_in(struct link *link, struct credentials given)
+{
+    struct gateway *gateway = link->gateway;
+    if (given.user == NULL)
         return false;
-    const amqp_field_value_t *password = field_named(&fields, "PASSWORD");
-    return field_spells(field_named(&fields, "LOGIN"), gateway->user) && password != NULL &&
-           password->kind == AMQP_FIELD_KIND_UTF8 && password_is(password->value.bytes, gateway->password);
+    if (accounts_log_in(gateway->accounts, given.user, given.password) != NULL)
+        link->user = g_strdup(given.user);
+    else if (accounts_user(gateway->accounts, given.user) != NULL)
+        note_once(gateway, link, "the password of the user '%s' is wrong. To change it, add --user %s:PASSWORD",
+                  given.user, given.user);
+    else
+        note_once(gateway, link, "there is no user '%.255s'. To permit this login, add --user %.255s:PASSWORD",
+                  given.user, given.user);
+    return link->user != NULL;
 }
 
 static bool client_can(const amqp_connection_start_ok_t *start, const char *capability)
@@ -87,13 +101,14 @@ void on_connection_start_ok(struct channel *channel, const void *arguments)
     bool plain = bytes_spell(start->mechanism, "PLAIN");
     if (!plain && !bytes_spell(start->mechanism, "AMQPLAIN")) {
         link_hang_up(link, LINK_REFUSED, "the client logs in with neither PLAIN nor AMQPLAIN");
-    } else if (plain ? plain_admits(link->gateway, start->response) : amqplain_admits(link->gateway, start->response)) {
+    } else if (link_logs_in(link,
+                            plain ? plain_read(start->response) : amqplain_read(pool_of(channel), start->response))) {
         link->name = name != NULL && field_is_name(name) ? g_strdup(field_shown(pool_of(channel), name)) : NULL;
         link->hears_cancels = client_can(start, "consumer_cancel_notify");
         link->hears_blocks = client_can(start, "connection.blocked");
         link->phase = AWAITS_TUNE_OK;
         reply(channel, AMQP_CONNECTION_TUNE_METHOD,
-              &(amqp_connection_tune_t){CHANNELS_MAX, FRAME_BYTES_MAX, HEARTBEAT_S});
+              &(amqp_connection_tune_t){CHANNELS_MAX, FRAME_BYTES_MAX, link->gateway->dialect.heartbeat_s});
     } else if (client_can(start, "authentication_failure_close")) {
         channel->errand.method = 0;
         refuse(channel, AMQP_ACCESS_REFUSED,
@@ -118,7 +133,7 @@ void on_connection_tune_ok(struct channel *channel, const void *arguments)
 {
     const amqp_connection_tune_ok_t *tune = arguments;
     struct link *link = channel->link;
-    if (!limit_agrees(channel, "frame_max", tune->frame_max, FRAME_BYTES_MIN, FRAME_BYTES_MAX) ||
+    if (!limit_agrees(channel, "frame_max", tune->frame_max, link->gateway->dialect.frame_bytes_min, FRAME_BYTES_MAX) ||
         !limit_agrees(channel, "channel_max", tune->channel_max, 1, CHANNELS_MAX))
         return;
     link->frame_bytes = tune->frame_max;
@@ -127,14 +142,34 @@ void on_connection_tune_ok(struct channel *channel, const void *arguments)
     link->phase = AWAITS_OPEN;
 }
 
+/* NULL: it has refused the command. */
+static struct virtual_host *host_entered(struct channel *channel, const char *name)
+{
+    struct link *link = channel->link;
+    struct virtual_host *host = directory_host(directory_of(channel), name);
+    if (host == NULL) {
+        refuse(channel, AMQP_NOT_ALLOWED, "vhost %s not found", name);
+        if (*name == '\0')
+            note_once(link->gateway, link, "the client names no virtual host. End its URL with /%%2F for '/'");
+        else
+            note_once(link->gateway, link, "there is no virtual host '%s'. To create it, add --vhost %s", name, name);
+    } else if (user_permission(accounts_user(link->gateway->accounts, link->user), name) == NULL) {
+        refuse(channel, AMQP_NOT_ALLOWED, "access to vhost '%s' refused for user '%s'", name, link->user);
+        note_once(link->gateway, link, "to permit this, give the user '%s' permissions for '%s' in the definitions",
+                  link->user, name);
+        return NULL;
+    }
+    return host;
+}
+
 void on_connection_open(struct channel *channel, const void *arguments)
 {
     const amqp_connection_open_t *open = arguments;
     struct link *link = channel->link;
-    if (!bytes_spell(open->virtual_host, "/")) {
-        refuse(channel, AMQP_NOT_ALLOWED, "vhost %s not found", codec_text(pool_of(channel), open->virtual_host));
+    struct virtual_host *host = host_entered(channel, codec_text(pool_of(channel), open->virtual_host));
+    if (host == NULL)
         return;
-    }
+    link->host = g_rc_box_acquire(host);
     link->phase = LINK_RUNS;
     link->due_ns = 0;
     link->gateway->hooks.opened(link->gateway->host, link->socket, link->name);

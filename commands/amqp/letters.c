@@ -26,10 +26,11 @@ static void keys_add(struct gateway *gateway, amqp_array_t keys)
     }
 }
 
-void letter_address(struct gateway *gateway, const struct payload *payload, const amqp_table_t *headers)
+void letter_address(struct gateway *gateway, const struct virtual_host *host, const struct payload *payload,
+                    const amqp_table_t *headers)
 {
     struct words *words = &gateway->directory.words;
-    gateway->exchange = words_number(words, amqp_cstring_bytes(payload->exchange), false);
+    gateway->exchange = directory_exchange_number(&gateway->directory, host, payload->exchange);
     g_array_set_size(gateway->address, 0);
     words_add_key(words, gateway->address, amqp_cstring_bytes(payload->routing_key), false);
     keys_add(gateway, letter_keys(payload, headers, "CC"));
@@ -41,9 +42,9 @@ void letter_address(struct gateway *gateway, const struct payload *payload, cons
         words_add_header(words, &gateway->pool, gateway->address, &headers->entries[i], false);
 }
 
-void letter_address_nowhere(struct gateway *gateway)
+void letter_address_nowhere(struct gateway *gateway, const struct virtual_host *host)
 {
-    gateway->exchange = directory_exchange(&gateway->directory, "")->target.number;
+    gateway->exchange = directory_exchange_number(&gateway->directory, host, "");
     g_array_set_size(gateway->address, 0);
 }
 

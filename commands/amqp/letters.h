@@ -9,13 +9,14 @@ amqp_basic_properties_t *letter_properties(amqp_pool_t *pool, const struct paylo
 amqp_array_t letter_keys(const struct payload *payload, const amqp_table_t *headers, const char *name);
 
 /* Writes the exchange, the keys and the headers into the address of the gateway. */
-void letter_address(struct gateway *gateway, const struct payload *payload, const amqp_table_t *headers);
+void letter_address(struct gateway *gateway, const struct virtual_host *host, const struct payload *payload,
+                    const amqp_table_t *headers);
 /* An address that names its queues: none at first, and one more with each call of the second. */
-void letter_address_nowhere(struct gateway *gateway);
+void letter_address_nowhere(struct gateway *gateway, const struct virtual_host *host);
 void letter_address_queue(struct gateway *gateway, const char *name);
 /* The queues of that address, see gateway_hooks.route. */
 uint32_t letter_route(struct gateway *gateway, uint16_t *ret_queues);
-/* Publishes to that address, and takes the payload. The caller has set `node` and `dead` of the publication. */
+/* Publishes to that address, and takes the payload. The caller has set `virtual_host`, `node` and `dead`. */
 void letter_post(struct gateway *gateway, void *socket, struct payload *payload,
                  const amqp_basic_properties_t *properties, struct frame *frame, struct publication publication);
 

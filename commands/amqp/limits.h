@@ -12,7 +12,7 @@
 #define HANDSHAKE_S 10
 #define EXPIRY_MS_MAX 315360000000LL
 
-#define FRAME_BYTES_MIN 4096U
+#define FRAME_BYTES_MIN 4096U /* of AMQP 0-9-1 */
 #define TABLE_DEPTH_MAX 32
 #define ROUTING_FIELDS_MAX 256 /* keys of a message with CC and BCC; arguments of a binding */
 #define FAREWELL_S 5           /* for a link to end in good order */
@@ -31,5 +31,9 @@
 #define PAYLOAD_BYTES_MAX (512 * MEBIBYTE) /* including messages that have left their queues */
 #define IDLE_PAYLOADS_MAX 100000U
 #define DEFINITION_BYTES_MAX (64 * MEBIBYTE)
+#define VIRTUAL_HOSTS_MAX 1000
+#define USERS_MAX 1000
+#define PERMISSIONS_MAX 10000
+#define PATTERN_BYTES_MAX 1024 /* of a permission */
 
 #endif

@@ -72,6 +72,8 @@ void link_free(struct link *link)
     g_array_unref(link->frames);
     g_byte_array_unref(link->input.bytes);
     g_byte_array_unref(link->output.bytes);
+    g_clear_pointer(&link->host, virtual_host_release);
+    g_free(link->user);
     g_free(link->forced);
     g_free(link->name);
     g_free(link);
@@ -104,9 +106,9 @@ void link_force_close(struct link *link, const char *reason)
     link_wake(link);
 }
 
-uint32_t link_heartbeat_s(const struct link *link)
+uint32_t link_patience_s(const struct link *link)
 {
-    return (uint32_t)(link->heartbeat_ns / SECOND_NS);
+    return link->gateway->dialect.heartbeat_misses * (uint32_t)(link->heartbeat_ns / SECOND_NS);
 }
 
 const uint8_t *link_output(const struct link *link, size_t *ret_count)
@@ -206,7 +208,7 @@ static void timer_begin(struct link *link)
     link->gateway->links_due_ns = MIN(link->gateway->links_due_ns, link->due_ns);
 }
 
-/* As in rabbit_heartbeat.erl: a heartbeat after a silent half of the timeout, and the end after two silent checks, one
+/* As in rabbit_heartbeat.erl: a heartbeat after a silent half of the timeout, and the end after some silent checks, one
  * timeout apart. A client is not silent while the broker does not listen. */
 static void heartbeat_tick(struct link *link)
 {
@@ -218,7 +220,7 @@ static void heartbeat_tick(struct link *link)
     bool listens = !link->stalled && link_reads(link);
     link->misses = link->has_heard || !listens ? 0 : link->misses + 1;
     link->has_heard = false;
-    if (link->misses == 2)
+    if (link->misses == link->gateway->dialect.heartbeat_misses)
         link_hang_up(link, LINK_SILENT, "the client has missed its heartbeats");
 }
 
@@ -290,7 +292,7 @@ static void packet_read(struct link *link, struct packet packet)
     struct channel *zero = link_channel(link, 0);
     bool of_content = packet.type == AMQP_FRAME_HEADER || packet.type == AMQP_FRAME_BODY;
     bool routable = (of_content || packet.type == AMQP_FRAME_METHOD) && packet.channel <= link->channels_max;
-    bool keeps = link->abandoned || link->forced != NULL; /* see link_abandon() */
+    bool keeps = link->host != NULL && (link->abandoned || link->forced != NULL); /* see link_abandon() */
     if (routable && (packet.channel != 0 ? keeps || link->phase == LINK_RUNS
                                          : !of_content && !link->abandoned && link->phase < LINK_LEAVES))
         packet_route(link, packet);

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "commands/amqp/access.h"
 #include "commands/amqp/letters.h"
 #include "commands/amqp/link.h"
 #include "commands/amqp/replies.h"
@@ -99,8 +100,9 @@ void publishing_send(struct channel *channel, struct payload *payload, uint8_t f
     unstage(link, payload);
     channel->frames_sent = ++link->frames_sent;
     if (flags == 0)
-        letter_address(link->gateway, payload, &properties->headers);
-    letter_post(link->gateway, link->socket, payload, properties, &frame, (struct publication){.node = link->node});
+        letter_address(link->gateway, link->host, payload, &properties->headers);
+    letter_post(link->gateway, link->socket, payload, properties, &frame,
+                (struct publication){.virtual_host = link->host->name, .node = link->node});
 }
 
 /* ---- from the client ---- */
@@ -118,11 +120,13 @@ void on_basic_publish(struct channel *channel, const void *arguments)
 
 static bool exchange_accepts(struct channel *channel, const char *name)
 {
-    const struct named_exchange *exchange = directory_exchange(directory_of(channel), name);
+    const struct named_exchange *exchange = directory_exchange(host_of(channel), name);
+    if (!access_exchange(channel, RIGHT_WRITE, name))
+        return false;
     if (exchange == NULL)
-        return refuse(channel, AMQP_NOT_FOUND, "no " THE_EXCHANGE, name);
-    return !exchange->internal ||
-           refuse(channel, AMQP_ACCESS_REFUSED, "cannot publish to internal " THE_EXCHANGE, name);
+        return refuse(channel, AMQP_NOT_FOUND, "no " THE_EXCHANGE, name, host_of(channel)->name);
+    return !exchange->internal || refuse(channel, AMQP_ACCESS_REFUSED, "cannot publish to internal " THE_EXCHANGE, name,
+                                         host_of(channel)->name);
 }
 
 static bool keys_are_valid(struct channel *channel, const amqp_table_t *headers, const char *name)
@@ -143,7 +147,7 @@ static bool wants_fast_reply(const amqp_basic_properties_t *properties)
 static bool properties_are_valid(struct channel *channel, const amqp_basic_properties_t *properties)
 {
     amqp_pool_t *pool = pool_of(channel);
-    const char *user = gateway_of(channel)->user, *flaw = NULL;
+    const char *user = channel->link->user, *flaw = NULL;
     if (wants_fast_reply(properties) && channel->reply_queue == NULL)
         return refuse(channel, AMQP_PRECONDITION_FAILED, "fast reply consumer does not exist");
     if (properties->_flags & AMQP_BASIC_EXPIRATION_FLAG)
@@ -154,6 +158,7 @@ static bool properties_are_valid(struct channel *channel, const amqp_basic_prope
     if (!keys_are_valid(channel, &properties->headers, "CC") || !keys_are_valid(channel, &properties->headers, "BCC"))
         return false;
     return !(properties->_flags & AMQP_BASIC_USER_ID_FLAG) || bytes_spell(properties->user_id, user) ||
+           user_has_tag(accounts_user(gateway_of(channel)->accounts, user), "impersonator") ||
            refuse(channel, AMQP_PRECONDITION_FAILED, "user_id property set to '%s' but authenticated user was '%s'",
                   codec_text(pool, properties->user_id), user);
 }

@@ -1,5 +1,6 @@
 #include "commands/amqp/queues.h"
 
+#include "commands/amqp/access.h"
 #include "commands/amqp/arguments.h"
 #include "commands/amqp/channels.h"
 #include "commands/amqp/readers.h"
@@ -17,7 +18,7 @@ static bool refuse_locked(struct channel *channel, const struct named_queue *que
     return refuse(channel, AMQP_RESOURCE_LOCKED,
                   "cannot obtain exclusive access to locked " THE_QUEUE ". It could be originally declared on another "
                   "connection or the exclusive property value does not match that of the original declaration.",
-                  queue->target.name);
+                  queue->target.name, host_of(channel)->name);
 }
 
 bool queues_may_use(struct channel *channel, const struct named_queue *queue)
@@ -28,24 +29,27 @@ bool queues_may_use(struct channel *channel, const struct named_queue *queue)
 struct named_queue *queues_find(struct channel *channel, amqp_bytes_t name)
 {
     const char *text = queues_name(channel, name);
-    struct named_queue *queue = text == NULL ? NULL : directory_queue(directory_of(channel), text);
-    if (text != NULL && queue == NULL)
-        refuse(channel, AMQP_NOT_FOUND, "no " THE_QUEUE, text);
+    if (text == NULL || !access_queue(channel, RIGHT_READ, text))
+        return NULL;
+    struct named_queue *queue = directory_queue(host_of(channel), text);
+    if (queue == NULL)
+        refuse(channel, AMQP_NOT_FOUND, "no " THE_QUEUE, text, host_of(channel)->name);
     return queue != NULL && queues_may_use(channel, queue) ? queue : NULL;
 }
 
 bool queues_answered(struct channel *channel, const struct frame *answer)
 {
     const char *name = channel->errand.name;
-    const struct named_queue *queue = directory_queue(directory_of(channel), name);
+    const struct named_queue *queue = directory_queue(host_of(channel), name);
     if (!(answer->flags & FRAME_NEGATIVE))
         return true;
     if (queue == NULL)
-        return refuse(channel, AMQP_NOT_FOUND, "no " THE_QUEUE, name);
+        return refuse(channel, AMQP_NOT_FOUND, "no " THE_QUEUE, name, host_of(channel)->name);
     if (queue->wish.quorum || queue->wish.config.replication != REPLICATION_NONE)
-        return refuse(channel, AMQP_NOT_FOUND, "failed to perform operation on " THE_QUEUE " due to timeout", name);
+        return refuse(channel, AMQP_NOT_FOUND, "failed to perform operation on " THE_QUEUE " due to timeout", name,
+                      host_of(channel)->name);
     return refuse(channel, AMQP_NOT_FOUND, "home node '%s' of durable " THE_QUEUE " is down or inaccessible",
-                  gateway_of(channel)->scenario->nodes[queue->wish.node].name, name);
+                  gateway_of(channel)->scenario->nodes[queue->wish.node].name, name, host_of(channel)->name);
 }
 
 /* ---- the end of a queue ---- */
@@ -59,14 +63,16 @@ static void queue_delete(struct gateway *gateway, struct named_queue *queue)
 
 void queues_doom(struct gateway *gateway, const struct named_queue *queue)
 {
-    g_queue_push_tail(&gateway->doomed, g_strdup(queue->target.name));
+    g_queue_push_tail(&gateway->doomed, GUINT_TO_POINTER(queue->target.number));
 }
 
 void queues_bury(struct gateway *gateway)
 {
-    for (char *name; (name = g_queue_pop_head(&gateway->doomed)) != NULL; g_free(name))
-        if (directory_queue(&gateway->directory, name) != NULL)
-            queue_delete(gateway, directory_queue(&gateway->directory, name));
+    while (gateway->doomed.length > 0) {
+        uint32_t number = GPOINTER_TO_UINT(g_queue_pop_head(&gateway->doomed));
+        if (directory_queue_at(&gateway->directory, number) != NULL)
+            queue_delete(gateway, directory_queue_at(&gateway->directory, number));
+    }
 }
 
 void queues_disown(struct link *link)
@@ -123,7 +129,8 @@ void queues_expire(struct gateway *gateway)
 struct named_queue *queues_create(struct channel *channel, const char *name, const amqp_queue_declare_t *declare)
 {
     struct named_queue pattern = {
-        .wish = {.name = name, .node = channel->link->node, .config.durable = declare->durable && !declare->exclusive},
+        .target = {.host = host_of(channel), .name = (char *)name},
+        .wish = {.node = channel->link->node, .config.durable = declare->durable && !declare->exclusive},
         .auto_delete = declare->auto_delete,
         .owner = declare->exclusive ? channel->link : NULL};
     if (!arguments_apply(channel, &pattern, &declare->arguments))
@@ -141,7 +148,7 @@ struct named_queue *queues_create(struct channel *channel, const char *name, con
 static bool queue_is_equivalent(struct channel *channel, const struct named_queue *queue,
                                 const amqp_queue_declare_t *declare)
 {
-    const char *subject = codec_printf(pool_of(channel), THE_QUEUE, queue->target.name);
+    const char *subject = codec_printf(pool_of(channel), THE_QUEUE, queue->target.name, host_of(channel)->name);
     if (queue->owner != (declare->exclusive ? channel->link : NULL))
         return refuse_locked(channel, queue);
     return demand_same_flag(channel, subject, "durable", declare->durable && !declare->exclusive,
@@ -150,24 +157,46 @@ static bool queue_is_equivalent(struct channel *channel, const struct named_queu
            arguments_agree(channel, queue, &declare->arguments);
 }
 
+static bool queue_may_begin(struct channel *channel, const char *name, const amqp_queue_declare_t *declare)
+{
+    const amqp_field_value_t *letters = field_named(&declare->arguments, "x-dead-letter-exchange");
+    if (letters != NULL && field_is_name(letters) &&
+        (!access_queue(channel, RIGHT_READ, name) ||
+         !access_exchange(channel, RIGHT_WRITE, field_shown(pool_of(channel), letters))))
+        return false;
+    return declare->durable || declare->exclusive || !gateway_of(channel)->dialect.denies_deprecated ||
+           refuse_deprecated(channel, "transient_nonexcl_queues");
+}
+
 static struct named_queue *queue_declared(struct channel *channel, const char *name,
                                           const amqp_queue_declare_t *declare)
 {
-    struct named_queue *queue = directory_queue(directory_of(channel), name);
+    struct named_queue *queue = directory_queue(host_of(channel), name);
     bool of_replies = g_str_has_prefix(name, REPLY_QUEUE);
+    const char *final_name = *name == '\0' && !declare->passive ? name_invented(channel, "amq.gen-") : name;
     if ((declare->passive || of_replies) && queue == NULL)
-        refuse(channel, AMQP_NOT_FOUND, "no " THE_QUEUE, name);
+        refuse(channel, AMQP_NOT_FOUND, "no " THE_QUEUE, name, host_of(channel)->name);
     else if (declare->passive || of_replies)
         return of_replies || queues_may_use(channel, queue) ? queue : NULL;
     else if (g_str_has_prefix(name, "amq."))
         refuse(channel, AMQP_ACCESS_REFUSED, "queue name '%s' contains reserved prefix 'amq.*'", name);
+    else if (!access_queue(channel, RIGHT_CONFIGURE, final_name))
+        return NULL;
     else if (queue != NULL)
         return queue_is_equivalent(channel, queue, declare) ? queue : NULL;
     else if (*name == '\0' && field_spells(field_named(&declare->arguments, "x-queue-type"), "quorum"))
         refuse(channel, AMQP_PRECONDITION_FAILED, "Cannot declare a server-named queue for type rabbit_quorum_queue");
-    else
-        return queues_create(channel, *name == '\0' ? name_invented(channel, "amq.gen-") : name, declare);
+    else if (queue_may_begin(channel, final_name, declare))
+        return queues_create(channel, final_name, declare);
     return NULL;
+}
+
+struct named_queue *queues_declare(struct channel *channel, amqp_queue_declare_t declare)
+{
+    if (host_of(channel)->quorum_by_default && declare.durable && !declare.exclusive && !declare.auto_delete &&
+        field_named(&declare.arguments, "x-queue-type") == NULL)
+        field_put(pool_of(channel), &declare.arguments, "x-queue-type", field_of_text("quorum"));
+    return queue_declared(channel, name_declared(channel, declare.queue), &declare);
 }
 
 static void declare_done(struct channel *channel, const struct frame *answer)
@@ -186,7 +215,7 @@ void on_queue_declare(struct channel *channel, const void *arguments)
             reply(channel, AMQP_QUEUE_DECLARE_OK_METHOD, &(amqp_queue_declare_ok_t){declare->queue, 0, 1});
         return;
     }
-    struct named_queue *queue = queue_declared(channel, name_declared(channel, declare->queue), declare);
+    struct named_queue *queue = queues_declare(channel, *declare);
     if (queue == NULL)
         return;
     queues_use(gateway_of(channel), queue);
@@ -218,14 +247,15 @@ static bool queue_may_go(struct channel *channel, const struct named_queue *queu
     if (!queues_may_use(channel, queue) || !queues_answered(channel, count))
         return false;
     if (channel->errand.if_empty && count->count > 0)
-        return refuse(channel, AMQP_PRECONDITION_FAILED, THE_QUEUE " not empty", queue->target.name);
+        return refuse(channel, AMQP_PRECONDITION_FAILED, THE_QUEUE " not empty", queue->target.name,
+                      host_of(channel)->name);
     return !channel->errand.if_unused || count->tag == 0 ||
-           refuse(channel, AMQP_PRECONDITION_FAILED, THE_QUEUE " in use", queue->target.name);
+           refuse(channel, AMQP_PRECONDITION_FAILED, THE_QUEUE " in use", queue->target.name, host_of(channel)->name);
 }
 
 static void delete_counted(struct channel *channel, const struct frame *answer)
 {
-    struct named_queue *queue = directory_queue(directory_of(channel), channel->errand.name);
+    struct named_queue *queue = directory_queue(host_of(channel), channel->errand.name);
     if (queue != NULL && !queue_may_go(channel, queue, answer))
         return;
     if (queue != NULL)
@@ -238,9 +268,9 @@ void on_queue_delete(struct channel *channel, const void *arguments)
 {
     const amqp_queue_delete_t *deletion = arguments;
     const char *name = queues_name(channel, deletion->queue);
-    if (name == NULL)
+    if (name == NULL || !access_queue(channel, RIGHT_CONFIGURE, name))
         return;
-    const struct named_queue *queue = directory_queue(directory_of(channel), name);
+    const struct named_queue *queue = directory_queue(host_of(channel), name);
     channel->errand.nowait = deletion->nowait;
     channel->errand.if_unused = deletion->if_unused;
     channel->errand.if_empty = deletion->if_empty;
@@ -248,7 +278,7 @@ void on_queue_delete(struct channel *channel, const void *arguments)
         refuse(channel, AMQP_NOT_IMPLEMENTED,
                "cannot delete " THE_QUEUE
                ". queue.delete operations with %s flag set are not supported by quorum queues",
-               name, deletion->if_unused ? "if-unused" : "if-empty");
+               name, host_of(channel)->name, deletion->if_unused ? "if-unused" : "if-empty");
     else if (queue != NULL)
         channel_ask_queue(channel, queue, (struct frame){.kind = FRAME_COUNT}, delete_counted);
     else if (!deletion->nowait)

@@ -8,12 +8,15 @@ void on_queue_declare(struct channel *channel, const void *arguments);
 void on_queue_purge(struct channel *channel, const void *arguments);
 void on_queue_delete(struct channel *channel, const void *arguments);
 
-/* If one of these five returns NULL or false, it has refused the command. */
+/* If one of these six returns NULL or false, it has refused the command. */
 /* An empty name stands for the queue that the channel has declared last. */
 const char *queues_name(struct channel *channel, amqp_bytes_t name);
+/* A queue that the client may read. */
 struct named_queue *queues_find(struct channel *channel, amqp_bytes_t name);
 bool queues_may_use(struct channel *channel, const struct named_queue *queue);
 struct named_queue *queues_create(struct channel *channel, const char *name, const amqp_queue_declare_t *declare);
+/* Finds or creates the queue of a queue.declare. */
+struct named_queue *queues_declare(struct channel *channel, amqp_queue_declare_t declare);
 /* Whether the queue itself has answered channel_ask_queue(). */
 bool queues_answered(struct channel *channel, const struct frame *answer);
 

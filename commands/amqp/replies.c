@@ -105,6 +105,16 @@ bool refuse_for_room(struct channel *channel)
     return refuse(channel, AMQP_RESOURCE_ERROR, "crashq has no room for more queues, exchanges or bindings");
 }
 
+bool refuse_deprecated(struct channel *channel, const char *feature)
+{
+    return refuse(channel, AMQP_INTERNAL_ERROR,
+                  "Feature `%s` is deprecated.\nBy default, this feature is not permitted anymore.\nThe feature will "
+                  "be removed from a future major RabbitMQ version, regardless of the configuration; actual version "
+                  "to be determined.\nTo continue using this feature when it is not permitted by default, set the "
+                  "following parameter in your configuration",
+                  feature);
+}
+
 static const char *value_described(amqp_pool_t *pool, const amqp_field_value_t *value, bool with_type)
 {
     if (value == NULL)

@@ -4,16 +4,18 @@
 
 #include "commands/amqp/state.h"
 
-#define THE_QUEUE "queue '%s' in vhost '/'"
-#define THE_EXCHANGE "exchange '%s' in vhost '/'"
+#define THE_QUEUE "queue '%s' in vhost '%s'"
+#define THE_EXCHANGE "exchange '%s' in vhost '%s'"
 
 /* `method` can be NULL if it has no arguments. Nothing follows a connection.close. */
 void reply(struct channel *channel, amqp_method_number_t id, void *method);
 void reply_content(struct channel *channel, amqp_bytes_t properties, amqp_bytes_t body);
 
-/* Closes the channel, or the connection if the code demands it. Both return false. */
+/* Closes the channel, or the connection if the code demands it. All return false. */
 bool refuse(struct channel *channel, uint16_t code, const char *format, ...) G_GNUC_PRINTF(3, 4);
 bool refuse_for_room(struct channel *channel);
+/* `feature` is RabbitMQ's name for it. */
+bool refuse_deprecated(struct channel *channel, const char *feature);
 
 /* Refuses a second declaration of `subject` whose argument differs. The values can be NULL. */
 bool demand_same(struct channel *channel, const char *subject, const char *name, const amqp_field_value_t *received,

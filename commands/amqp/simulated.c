@@ -27,27 +27,40 @@ static amqp_table_t headers_table(amqp_pool_t *pool, const struct scenario_heade
 
 /* ---- definitions ---- */
 
+/* A name of the scenario without its virtual host. */
+static char *name_in_host(const struct directory *directory, const char *label)
+{
+    const char *name;
+    directory_place(directory, label, &name);
+    return text_cut(directory->pool, name);
+}
+
+static struct target target_of(const struct directory *directory, const char *label)
+{
+    const char *name;
+    struct virtual_host *host = directory_place(directory, label, &name);
+    return (struct target){.host = host, .name = (char *)name, .of_scenario = true};
+}
+
+static struct named_exchange *exchange_of(const struct directory *directory, const char *label)
+{
+    struct target target = target_of(directory, label);
+    return directory_exchange(target.host, target.name);
+}
+
 static bool exchanges_define(struct directory *directory, const struct scenario *scenario)
 {
-    static const struct named_exchange standard[] = {
-        {.target.name = "", .type = EXCHANGE_DIRECT, .durable = true},
-        {.target.name = "amq.direct", .type = EXCHANGE_DIRECT, .durable = true},
-        {.target.name = "amq.fanout", .type = EXCHANGE_FANOUT, .durable = true},
-        {.target.name = "amq.topic", .type = EXCHANGE_TOPIC, .durable = true},
-        {.target.name = "amq.headers", .type = EXCHANGE_HEADERS, .durable = true},
-        {.target.name = "amq.match", .type = EXCHANGE_HEADERS, .durable = true},
-    };
     for (uint32_t i = 0; i < scenario->exchange_count; i++) {
         const struct scenario_exchange *exchange = &scenario->exchanges[i];
-        struct named_exchange pattern = {.target = {.name = exchange->name, .of_scenario = true},
-                                         .type = exchange->type};
+        struct named_exchange pattern = {.target = target_of(directory, exchange->name), .type = exchange->type};
         if (exchange->alternate != SCENARIO_NO_EXCHANGE)
-            pattern.alternate = exchange_name(scenario, exchange->alternate);
-        if (directory_add_exchange(directory, &pattern) == NULL)
+            pattern.alternate = name_in_host(directory, exchange_name(scenario, exchange->alternate));
+        if (directory_exchange(pattern.target.host, pattern.target.name) != NULL ||
+            directory_add_exchange(directory, &pattern) == NULL)
             return false;
     }
-    for (size_t i = 0; i < G_N_ELEMENTS(standard); i++)
-        if (!directory_exchange(directory, standard[i].target.name) && !directory_add_exchange(directory, &standard[i]))
+    for (guint i = 0; i < directory->hosts->len; i++)
+        if (!directory_add_standard_exchanges(directory, directory->hosts->pdata[i]))
             return false;
     return true;
 }
@@ -56,27 +69,30 @@ static bool queue_define(struct directory *directory, const struct scenario *sce
                          const struct queue_config *config)
 {
     const struct scenario_queue *queue = &scenario->queues[number];
-    struct named_queue pattern = {.target = {.number = number, .of_scenario = true},
+    struct named_queue pattern = {.target = target_of(directory, queue->name),
                                   .wish = {.name = queue->name,
                                            .node = queue->first,
                                            .quorum = queue->quorum,
                                            .replicas = (uint16_t)__builtin_popcount(queue->replicas),
                                            .config = *config}};
+    pattern.target.number = number;
     if (config->rules.dead_letters != DEAD_LETTERS_NONE) {
-        pattern.dead_exchange = text_cut(directory->pool, exchange_name(scenario, queue->dead_letter_exchange));
+        pattern.dead_exchange = name_in_host(directory, exchange_name(scenario, queue->dead_letter_exchange));
         pattern.dead_key = queue->dead_letter_key == NULL ? NULL : text_cut(directory->pool, queue->dead_letter_key);
+        if (pattern.dead_key != NULL && *pattern.dead_exchange == '\0')
+            pattern.dead_key = name_in_host(directory, queue->dead_letter_key);
     }
-    return directory_add_queue(directory, &pattern) != NULL;
+    return directory_queue(pattern.target.host, pattern.target.name) == NULL &&
+           directory_add_queue(directory, &pattern) != NULL;
 }
 
 static bool binding_define(struct directory *directory, const struct scenario *scenario,
                            const struct scenario_binding *binding)
 {
     recycle_amqp_pool(directory->pool);
-    struct named_exchange *from = directory_exchange(directory, exchange_name(scenario, binding->exchange));
-    struct target *to = binding->to_exchange
-                            ? &directory_exchange(directory, exchange_name(scenario, binding->to))->target
-                            : &directory_queue_at(directory, binding->to)->target;
+    struct named_exchange *from = exchange_of(directory, exchange_name(scenario, binding->exchange));
+    struct target *to = binding->to_exchange ? &exchange_of(directory, exchange_name(scenario, binding->to))->target
+                                             : &directory_queue_at(directory, binding->to)->target;
     amqp_table_t arguments = headers_table(directory->pool, &binding->arguments);
     if (from->type == EXCHANGE_HEADERS)
         field_put(directory->pool, &arguments, "x-match",
@@ -86,11 +102,16 @@ static bool binding_define(struct directory *directory, const struct scenario *s
 }
 
 bool gateway_define_scenario(struct gateway *gateway, const struct scenario *scenario,
-                             const struct queue_config *queues)
+                             const struct queue_config *queues, const char *const *hosts)
 {
     struct directory *directory = &gateway->directory;
-    bool fits = exchanges_define(directory, scenario);
+    bool fits = true;
     gateway->scenario = scenario;
+    gateway->dialect = dialect_of(scenario);
+    directory->first_hosts = g_strdupv((char **)hosts);
+    for (; fits && *hosts != NULL; hosts++)
+        fits = directory_add_host(directory, *hosts) != NULL;
+    fits = fits && exchanges_define(directory, scenario);
     for (uint32_t i = 0; fits && i < scenario->queue_count; i++) {
         recycle_amqp_pool(directory->pool);
         fits = queue_define(directory, scenario, i, &queues[i]);
@@ -129,7 +150,7 @@ struct payload *simulated_payload(struct gateway *gateway, const struct message 
         return NULL;
     const char *key = producer->routing_key != NULL ? producer->routing_key : "";
     if (producer->exchange == SCENARIO_NO_EXCHANGE && producer->queue < scenario->queue_count)
-        key = scenario->queues[producer->queue].name;
+        key = name_in_host(&gateway->directory, scenario->queues[producer->queue].name);
     amqp_basic_properties_t properties = {
         ._flags = AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_DELIVERY_MODE_FLAG |
                   (producer->headers.count > 0 ? AMQP_BASIC_HEADERS_FLAG : 0) |
@@ -141,8 +162,9 @@ struct payload *simulated_payload(struct gateway *gateway, const struct message 
         .headers = headers_table(pool, &producer->headers),
         .priority = message->priority,
         .expiration = amqp_cstring_bytes(codec_printf(pool, "%" PRId64, producer->ttl_ns / MILLISECOND_NS))};
-    struct payload *payload = payload_new(text_cut(pool, exchange_name(scenario, producer->exchange)),
-                                          text_cut(pool, key), codec_properties_bytes(pool, &properties));
+    struct payload *payload =
+        payload_new(name_in_host(&gateway->directory, exchange_name(scenario, producer->exchange)), text_cut(pool, key),
+                    codec_properties_bytes(pool, &properties));
     payload->message = *message;
     payload->message.size_bytes = MIN(message->size_bytes, BODY_BYTES_MAX);
     char *body = g_strnfill(payload->message.size_bytes, ' ');

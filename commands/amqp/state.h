@@ -6,6 +6,7 @@
 #ifndef CRASHQ_AMQP_STATE_H
 #define CRASHQ_AMQP_STATE_H
 
+#include "commands/amqp/dialect.h"
 #include "commands/amqp/directory.h"
 #include "commands/amqp/limits.h"
 #include "commands/amqp/payloads.h"
@@ -28,7 +29,8 @@ static inline size_t backlog_count(const struct backlog *backlog)
 struct gateway {
     struct gateway_hooks hooks;
     void *host;
-    char *user, *password;
+    struct accounts *accounts;
+    struct dialect dialect;
     const struct scenario *scenario;
     amqp_pool_t pool;  /* for one packet, frame or observation */
     GArray *address;   /* the words of one publish */
@@ -38,7 +40,7 @@ struct gateway {
     GQueue links;
     const struct link *running;
     GQueue woken;  /* links with work */
-    GQueue doomed; /* names of queues that have lost their owner, their last consumer or their node */
+    GQueue doomed; /* numbers of queues that have lost their owner, their last consumer or their node */
     GArray *observations;
     GHashTable *noted; /* texts that are said only once */
     uint64_t staged_bytes;
@@ -75,6 +77,10 @@ struct link {
     bool awaits_close_ok;
     char *forced; /* see link_force_close() */
 
+    char *user;                          /* after the login */
+    struct virtual_host *host;           /* from LINK_RUNS on; a reference */
+    const struct permission *permission; /* of the user there, in this revision of the accounts */
+    uint64_t accounts_revision;
     char *name;
     bool hears_cancels, hears_blocks; /* capabilities of the client */
     uint32_t frame_bytes;
@@ -170,6 +176,11 @@ static inline struct gateway *gateway_of(const struct channel *channel)
 static inline struct directory *directory_of(const struct channel *channel)
 {
     return &gateway_of(channel)->directory;
+}
+
+static inline struct virtual_host *host_of(const struct channel *channel)
+{
+    return channel->link->host;
 }
 
 static inline amqp_pool_t *pool_of(const struct channel *channel)

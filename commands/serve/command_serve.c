@@ -16,6 +16,7 @@
 struct serve_options {
     struct request request;
     struct server_options server;
+    struct login_options logins;
 };
 
 /* ---- before the run ---- */
@@ -155,9 +156,7 @@ static int serve_main(const void *parsed)
 {
     const struct serve_options *options = parsed;
     const struct request *request = &options->request;
-    const char *password = g_getenv(SERVER_PASSWORD_VARIABLE);
     struct server_options server = options->server;
-    server.password = password != NULL && *password != '\0' && !g_str_equal(password, "guest") ? password : NULL;
     server.quiet = request->output.quiet;
     server.json = request->output.json;
     if (request->input.files->len > 1 || (server.command != NULL && *server.command == NULL)) {
@@ -166,10 +165,13 @@ static int serve_main(const void *parsed)
         return EXIT_USAGE;
     }
     int status = EXIT_USAGE;
-    struct scenario *scenario = result_directory_available(request) ? serve_load(request, &status) : NULL;
+    server.logins = logins_new(&options->logins, server_is_public(&server) ? server.address : NULL);
+    struct scenario *scenario =
+        server.logins != NULL && result_directory_available(request) ? serve_load(request, &status) : NULL;
     if (scenario != NULL)
         status = serve_scenario(scenario, request, &server);
     scenario_free(scenario);
+    g_clear_pointer(&server.logins, logins_free);
     return status;
 }
 
@@ -208,8 +210,9 @@ static const struct option_row rows[] = {
      PARSED(port_parse, uint16_t, server.port)},
     {"metrics-port", "N", "serve /metrics for Prometheus on this port and the following ones. 0: free ports",
      PARSED(metrics_port_parse, struct server_options, server)},
-    {"listen", "ADDRESS", "instead of loopback; needs your own password in the variable CRASHQ_PASSWORD",
+    {"listen", "ADDRESS", "instead of loopback; needs a password of your own, from CRASHQ_PASSWORD or --user",
      STRING(server.address)},
+    OPTIONS_LOGINS(logins),
     OPTION_SEED(request.seeds),
     OPTIONS_INPUT(request.input),
     OPTIONS_FOLDER(request.output),

@@ -46,15 +46,18 @@ static const char *address_of(const struct server_options *options)
     return options->address == NULL || g_str_equal(options->address, "localhost") ? LOOPBACK : options->address;
 }
 
+bool server_is_public(const struct server_options *options)
+{
+    union port_address address;
+    return port_address_read(address_of(options), &address) && !port_address_is_loopback(&address);
+}
+
 bool server_options_valid(const struct server_options *options, const struct scenario *scenario)
 {
     union port_address address;
     uint32_t most = UINT16_MAX + 1 - scenario->node_count;
     if (!port_address_read(address_of(options), &address))
         cli_say(stderr, "crashq: --listen takes a numeric address, such as 0.0.0.0, not '%s'\n", options->address);
-    else if (!port_address_is_loopback(&address) && options->password == NULL)
-        cli_say(stderr, "crashq: other machines can reach %s: set " SERVER_PASSWORD_VARIABLE " to your own password\n",
-                options->address);
     else if (options->port > most || options->metrics_port > most)
         cli_say(stderr, "crashq: each of the %u nodes needs a port: begin at %u or lower\n", scenario->node_count,
                 most);
@@ -176,12 +179,14 @@ static char *host_text(const struct server *server)
     return g_strdup(g_str_equal(address, "0.0.0.0") ? LOOPBACK : address);
 }
 
-static char **amqp_urls(const struct server *server, const char *password)
+static char **amqp_urls(const struct server *server, bool printed)
 {
-    g_autofree char *host = host_text(server);
+    const struct logins *logins = server->options->logins;
+    g_autofree char *host = host_text(server), *login = logins_in_url(logins, printed);
+    g_autofree char *path = g_uri_escape_string(logins->hosts[0], NULL, FALSE);
     char **urls = g_new0(char *, NODES_MAX + 1);
     for (uint32_t node = 0; node < server->stage->shape->node_count; node++)
-        urls[node] = g_strdup_printf("amqp://guest:%s@%s:%u/%%2F", password, host, server->ports[node].number);
+        urls[node] = g_strdup_printf("amqp://%s@%s:%u/%s", login, host, server->ports[node].number, path);
     return urls;
 }
 
@@ -196,7 +201,7 @@ static char **metrics_urls(const struct server *server)
 
 static void urls_print(const struct server *server, FILE *to)
 {
-    g_auto(GStrv) amqp = amqp_urls(server, server->options->password != NULL ? "$" SERVER_PASSWORD_VARIABLE : "guest");
+    g_auto(GStrv) amqp = amqp_urls(server, true);
     g_auto(GStrv) metrics = metrics_urls(server);
     for (uint32_t node = 0; amqp[node] != NULL; node++)
         cli_say(to, "%s  %s%s%s\n", server->stage->shape->actors[node].name, amqp[node],
@@ -205,15 +210,9 @@ static void urls_print(const struct server *server, FILE *to)
     fflush(to);
 }
 
-static const char *password_of(const struct server_options *options)
-{
-    return options->password != NULL ? options->password : "guest";
-}
-
 static int command_start(struct server *server)
 {
-    g_autofree char *password = g_uri_escape_string(password_of(server->options), NULL, FALSE);
-    g_auto(GStrv) amqp = amqp_urls(server, password), metrics = metrics_urls(server), environment = g_get_environ();
+    g_auto(GStrv) amqp = amqp_urls(server, false), metrics = metrics_urls(server), environment = g_get_environ();
     g_autofree char *all_amqp = g_strjoinv(",", amqp), *all_metrics = g_strjoinv(",", metrics);
     g_autofree char *port = g_strdup_printf("%u", server->ports[0].number);
     environment = g_environ_setenv(environment, "AMQP_URL", amqp[0], TRUE);
@@ -266,7 +265,9 @@ static bool server_open(struct server *server)
 {
     const struct server_options *options = server->options;
     server->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
-    server->sockets = server->timer < 0 ? NULL : sockets_new(server->stage, password_of(options));
+    server->sockets = server->timer < 0 ? NULL
+                                        : sockets_new(server->stage, options->logins->accounts,
+                                                      (const char *const *)options->logins->hosts);
     if (server->sockets == NULL) {
         cli_say(stderr, "crashq: cannot start the cluster: %s\n", g_strerror(errno));
         return false;

@@ -2,16 +2,16 @@
 #ifndef CRASHQ_SERVE_SERVER_H
 #define CRASHQ_SERVE_SERVER_H
 
+#include "commands/serve/logins.h"
 #include "sim/world/guest.h"
 
 #define SERVER_PORT 5672
 #define SERVER_PORT_VARIABLE "CRASHQ_SERVER"
-#define SERVER_PASSWORD_VARIABLE "CRASHQ_PASSWORD"
 
 struct server_options {
     uint64_t seed;
-    const char *address;         /* NULL: loopback */
-    const char *password;        /* NULL: guest */
+    const char *address; /* NULL: loopback */
+    struct logins *logins;
     uint16_t port, metrics_port; /* of the first node; 0: free ones */
     bool metrics;
     bool quiet;
@@ -19,6 +19,8 @@ struct server_options {
     char **command; /* NULL: none */
 };
 
+/* Whether other machines can reach the ports. */
+bool server_is_public(const struct server_options *options);
 /* False: an error was printed. */
 bool server_options_valid(const struct server_options *options, const struct scenario *scenario);
 /* Returns EXIT_HELD; otherwise an error was printed. Sets the end of the guest, unless it has not begun. */

@@ -18,13 +18,12 @@
 #define SENDING_MAX 4096 /* frames in a wire, before its client must wait */
 #define EVENTS_MAX 256
 #define LINGER_NS NS_PER_S /* for the last output of a link */
-#define HEARTBEATS_MISSED 2
 #define NOTES_MAX 100
 
 struct socket {
     int descriptor;    /* -1: closed, but its node may not know */
     struct link *link; /* until it is closed */
-    uint32_t wire, events, heartbeat_s;
+    uint32_t wire, events, patience_s;
     uint16_t node;
     bool listed; /* in sockets.news */
     bool wired;  /* from GUEST_OPEN to GUEST_END */
@@ -71,7 +70,7 @@ static void hook_opened(void *host, void *context, const char *name)
     struct sockets *sockets = host;
     struct socket *socket = context;
     socket->wired = true;
-    socket->heartbeat_s = link_heartbeat_s(socket->link);
+    socket->patience_s = link_patience_s(socket->link);
     stage_input(sockets->stage, GUEST_OPEN, socket->wire, socket->node);
 }
 
@@ -263,11 +262,13 @@ static void socket_dismiss(struct sockets *sockets, struct socket *socket)
     sockets->stirred = socket->dismissed = true;
 }
 
-/* A close with unread bytes would be a reset, and a client that still writes would miss its last reply. */
+/* A close with unread bytes would be a reset, and a client that still writes would miss its last reply. After a
+ * close-ok, RabbitMQ lets the client close the socket first, and some clients take an earlier end for an error. */
 static bool socket_drained(const struct socket *socket)
 {
     char bytes[READ_BYTES];
-    shutdown(socket->descriptor, SHUT_WR);
+    if (link_end(socket->link) != LINK_CLOSED)
+        shutdown(socket->descriptor, SHUT_WR);
     ssize_t count = recv(socket->descriptor, bytes, sizeof bytes, MSG_DONTWAIT);
     return count == 0 || (count < 0 && errno != EAGAIN);
 }
@@ -335,11 +336,10 @@ static void socket_time_out(const struct sockets *sockets, struct socket *socket
     int64_t now_ns = sockets->stage->now_ns;
     if (!unheard || socket->unheard_ns == 0)
         socket->unheard_ns = unheard ? now_ns : 0;
-    if (!unheard || socket->heartbeat_s == 0 ||
-        now_ns < socket->unheard_ns + HEARTBEATS_MISSED * NS_PER_S * socket->heartbeat_s)
+    if (!unheard || socket->patience_s == 0 || now_ns < socket->unheard_ns + NS_PER_S * socket->patience_s)
         return;
     stage_input(sockets->stage, GUEST_GIVE_UP, socket->wire, 0);
-    socket->heartbeat_s = 0;
+    socket->patience_s = 0;
 }
 
 /* A closed socket keeps its number until the node has lost the wire, too. */
@@ -406,7 +406,7 @@ static gboolean sockets_are_ready(int poller, GIOCondition condition, gpointer c
     return G_SOURCE_CONTINUE;
 }
 
-struct sockets *sockets_new(struct stage *stage, const char *password)
+struct sockets *sockets_new(struct stage *stage, struct accounts *accounts, const char *const *hosts)
 {
     static const struct gateway_hooks hooks = {.opened = hook_opened,
                                                .send = hook_send,
@@ -426,9 +426,9 @@ struct sockets *sockets_new(struct stage *stage, const char *password)
     sockets->watch = g_unix_fd_add(poller, G_IO_IN, sockets_are_ready, NULL);
     sockets->news = g_ptr_array_new();
     sockets->visited = g_ptr_array_new();
-    sockets->gateway = gateway_new(&hooks, sockets, "guest", password);
+    sockets->gateway = gateway_new(&hooks, sockets, accounts);
     paced_listen(stage->sim, &(struct wire_listener){.frame = wire_delivers, .lost = wire_is_lost, .context = sockets});
-    if (gateway_define_scenario(sockets->gateway, stage->scenario, stage->shape->queue))
+    if (gateway_define_scenario(sockets->gateway, stage->scenario, stage->shape->queue, hosts))
         return sockets;
     sockets_free(sockets);
     errno = ENOMEM;

@@ -6,8 +6,8 @@
 
 struct sockets;
 
-/* The stage must have its simulator. NULL: see errno. */
-struct sockets *sockets_new(struct stage *stage, const char *password);
+/* The stage must have its simulator. The other arguments are those of the gateway. NULL: see errno. */
+struct sockets *sockets_new(struct stage *stage, struct accounts *accounts, const char *const *hosts);
 /* Ends all connections, with the last inputs for the stage. */
 void sockets_end(struct sockets *sockets);
 void sockets_free(struct sockets *sockets);

@@ -71,6 +71,7 @@ static uint64_t alike_find(struct stage *stage, const struct publication *public
 {
     bool named = publication->id_bytes > 0;
     uint64_t key = digest_bytes(publication->exchange, strlen(publication->exchange), named).low;
+    key = digest_bytes(publication->virtual_host, strlen(publication->virtual_host), key).low;
     key = digest_bytes(publication->routing_key, strlen(publication->routing_key), key).low;
     if (named)
         key = digest_bytes(publication->id, publication->id_bytes, key).low;

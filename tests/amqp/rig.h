@@ -28,6 +28,7 @@ struct rig_input {
 
 struct rig {
     struct gateway *gateway;
+    struct accounts *accounts;
     struct node *node;
     uint64_t block_bytes;
     struct broker_config config;
@@ -264,12 +265,17 @@ static inline struct rig *rig_new(uint64_t messages_max)
         rig->sockets[i] = (struct rig_socket){.slot = i, .heard = g_byte_array_new()};
     rig->now_ns = SECOND_NS;
     rig->notes = g_string_new(NULL);
-    rig->gateway = gateway_new(&hooks, rig, "guest", "guest");
+    rig->accounts = accounts_new();
+    struct password_hash hash = password_hash_of("guest");
+    accounts_permit(rig->accounts,
+                    accounts_put_user(rig->accounts, "guest", &hash, (const char *[]){"administrator", NULL}), "/",
+                    NULL);
+    rig->gateway = gateway_new(&hooks, rig, rig->accounts);
     rig->block_bytes = broker_block_bytes(&rig->config, messages_max);
     rig->node = host_reserve(rig->block_bytes);
     broker_init(rig->node, &rig->config, rig->block_bytes);
     rig_step(rig, (struct broker_input){.kind = INPUT_BOOT, .flags = INPUT_FIRST_BOOT});
-    bool fits = gateway_define_scenario(rig->gateway, &scenario, NULL);
+    bool fits = gateway_define_scenario(rig->gateway, &scenario, NULL, (const char *[]){"/", NULL});
     CHECK(fits);
     rig_settle(rig);
     return rig;
@@ -278,6 +284,7 @@ static inline struct rig *rig_new(uint64_t messages_max)
 static inline void rig_free(struct rig *rig)
 {
     gateway_free(rig->gateway);
+    accounts_free(rig->accounts);
     host_release(rig->node, rig->block_bytes);
     g_queue_clear_full(&rig->wire, g_free);
     for (int i = 0; i < RIG_SOCKETS; i++)
@@ -302,20 +309,26 @@ static inline void rig_method(struct rig *rig, int slot, uint16_t channel, amqp_
     rig_write(rig, slot, bytes->data, bytes->len);
 }
 
-/* Also opens channel 1. */
-static inline void rig_log_in(struct rig *rig, int slot, uint16_t heartbeat_s)
+/* Also opens channel 1. `response` is that of PLAIN. */
+static inline void rig_enter(struct rig *rig, int slot, amqp_bytes_t response, const char *host, uint16_t heartbeat_s)
 {
     amqp_table_entry_t can[] = {{amqp_cstring_bytes("consumer_cancel_notify"), field_of_bool(true)},
                                 {amqp_cstring_bytes("connection.blocked"), field_of_bool(true)}};
     amqp_table_entry_t all = {amqp_cstring_bytes("capabilities"), {AMQP_FIELD_KIND_TABLE, {.table = {2, can}}}};
     rig_write(rig, slot, "AMQP\0\0\11\1", 8);
     rig_method(rig, slot, 0, AMQP_CONNECTION_START_OK_METHOD,
-               &(amqp_connection_start_ok_t){{1, &all}, {5, "PLAIN"}, {12, "\0guest\0guest"}, {5, "en_US"}});
+               &(amqp_connection_start_ok_t){{1, &all}, {5, "PLAIN"}, response, {5, "en_US"}});
     rig_method(rig, slot, 0, AMQP_CONNECTION_TUNE_OK_METHOD,
                &(amqp_connection_tune_ok_t){CHANNELS_MAX, FRAME_BYTES_MAX, heartbeat_s});
-    rig_method(rig, slot, 0, AMQP_CONNECTION_OPEN_METHOD, &(amqp_connection_open_t){.virtual_host = {1, "/"}});
+    rig_method(rig, slot, 0, AMQP_CONNECTION_OPEN_METHOD,
+               &(amqp_connection_open_t){.virtual_host = amqp_cstring_bytes(host)});
     rig_method(rig, slot, 1, AMQP_CHANNEL_OPEN_METHOD, &(amqp_channel_open_t){0});
     rig_settle(rig);
+}
+
+static inline void rig_log_in(struct rig *rig, int slot, uint16_t heartbeat_s)
+{
+    rig_enter(rig, slot, (amqp_bytes_t){12, "\0guest\0guest"}, "/", heartbeat_s);
     g_byte_array_set_size(rig->sockets[slot].heard, 0);
 }
 

@@ -1,0 +1,19 @@
+/* The behaviour that depends on the scenario: its heartbeat, and the version of RabbitMQ that its profile names. */
+#ifndef CRASHQ_AMQP_DIALECT_H
+#define CRASHQ_AMQP_DIALECT_H
+
+#include "sim/scenario/scenario.h"
+
+struct dialect {
+    const char *version;
+    uint16_t heartbeat_s;      /* that the server proposes; 0: none */
+    uint32_t heartbeat_misses; /* silent checks in a row that end a connection */
+    uint32_t frame_bytes_min;
+    uint16_t unknown_type_error; /* for the type of an exchange */
+    bool names_right;            /* a refusal of access begins with "read", "write" or "configure" */
+    bool denies_deprecated;      /* transient shared queues, prefetch for a channel, and x-queue-master-locator */
+};
+
+struct dialect dialect_of(const struct scenario *scenario);
+
+#endif
