@@ -557,6 +557,8 @@ void recorder_sink(void *context, const struct history_event *event)
     case HISTORY_GUEST_WAITED:
         outages_guest_waited(recorder, event);
         break;
+    case HISTORY_GUEST_EVENT:
+        break;
     case HISTORY_GUEST_LEFT:
         outages_let_go(recorder, event->time_ns, event->observation);
         break;

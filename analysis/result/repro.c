@@ -399,8 +399,10 @@ struct scenario *repro_scenario(const struct repro *repro)
     /* Format 1 did not write the bounds of a check if all were defaults. One of its keys selects these defaults. */
     static const char *const old_bounds[] = {"check.crashes=1", NULL};
     bool implied = repro->format == 1 && repro->scheduler == REPRO_LISTED && !strstr(repro->scenario, "\ncheck:");
-    struct scenario *scenario = scenario_load_bytes(repro->file, repro->scenario, strlen(repro->scenario),
-                                                    implied ? old_bounds : NULL, &problems);
+    struct scenario *scenario = repro->served
+                                    ? scenario_load_served_bytes(repro->file, repro->scenario, &problems)
+                                    : scenario_load_bytes(repro->file, repro->scenario, strlen(repro->scenario),
+                                                          implied ? old_bounds : NULL, &problems);
     for (guint i = 0; repro->begins.line > 0 && i < problems->len; i++) {
         struct scenario_problem *problem = problems->pdata[i];
         if (problem->line == 0)

@@ -87,7 +87,7 @@ static char *scenario_unfit(const struct scenario *scenario)
                                    scenario->queues[i].name);
     char *problem = NULL;
     for (uint32_t i = 0; i < scenario->fault_count && problem == NULL; i++)
-        problem = served_check_fault(scenario, &scenario->faults[i]);
+        problem = served_check_fault(&scenario->faults[i]);
     return problem;
 }
 

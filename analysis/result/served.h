@@ -10,6 +10,9 @@
 #define SERVED_PROGRAM_FILE "program.json"
 #define SERVED_INPUTS_FILE "inputs.bin"
 #define SERVED_INPUT_BYTES_MAX (256U << 20) /* a run ends when it has more */
+#define SERVED_NEEDS_COMMAND                                                                                           \
+    "kill, stop and pause of 'program' reach only processes that crashq has started: write 'crashq serve FILE -- "     \
+    "COMMAND', or use 'disconnect: program'"
 
 struct served_queue {
     char *name;
@@ -31,6 +34,7 @@ struct served {
     GHashTable *names;        /* of the scenario's queues */
     struct scenario *samples; /* has a classic queue, and with several nodes a quorum queue */
     int64_t planned_ns;       /* the end of the scenario, after its drain */
+    bool lacks_command;       /* so no injected fault can signal the program */
 };
 
 static inline struct served *served_of(const struct scenario *scenario)
@@ -51,7 +55,7 @@ void served_add_input(struct scenario *scenario, const struct guest_input *input
 bool served_add_queue(struct scenario *scenario, const struct served_queue *queue);
 /* `text` is an entry of `faults` without a time, and can name the first `queues` queues. */
 char *served_add_fault(struct scenario *scenario, const char *text, uint32_t queues);
-char *served_check_fault(const struct scenario *scenario, const struct scenario_fault *fault);
+char *served_check_fault(const struct scenario_fault *fault);
 
 /* Fits the phases to the end of the guest. Events up to that time stay the same. */
 void served_end(struct scenario *scenario);

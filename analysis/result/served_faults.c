@@ -9,13 +9,13 @@
 
 #define FAULT_EXAMPLE "such as 'kill: leader of orders, restart: 2s'"
 
-char *served_check_fault(const struct scenario *scenario, const struct scenario_fault *fault)
+char *served_check_fault(const struct scenario_fault *fault)
 {
-    if (fault->kind->scope != FAULT_OF_ACTORS || fault->kind == &fault_disconnect ||
-        fault->target.kind != SELECT_PRODUCER || fault->target.client != scenario->producer_count - 1)
+    if (fault->kind->scope != FAULT_OF_ACTORS || fault->kind == &fault_disconnect || !fault->target.program ||
+        fault_signals_program(fault))
         return NULL;
-    return g_strdup_printf("the fault '%s' cannot hit the process of '" SERVED_GUEST "', only its connections: use "
-                           "disconnect, isolate, cut, degrade or partition",
+    return g_strdup_printf("the fault '%s' cannot hit '" SERVED_GUEST "': use kill, stop, pause, disconnect, "
+                           "isolate, cut, degrade or partition",
                            fault->name);
 }
 
@@ -27,7 +27,7 @@ static char *problem_first(const GPtrArray *problems)
 /* The braces are optional. The caller frees *ret_entry in any case. */
 static char *entry_read(const char *text, struct tree_node **ret_entry)
 {
-    static const char *const timed[] = {"at", "every", "when", "chaos", "failures"};
+    static const char *const timed[] = {"at", "every", "chaos", "failures"};
     bool bare = text[strspn(text, " ")] != '{' && strchr(text, '\n') == NULL;
     g_autofree char *yaml = bare ? g_strdup_printf("{%s}", text) : g_strdup(text);
     struct problems problems;
@@ -42,11 +42,13 @@ static char *entry_read(const char *text, struct tree_node **ret_entry)
         return g_strdup("write an action and its target, " FAULT_EXAMPLE);
     for (size_t i = 0; i < G_N_ELEMENTS(timed); i++)
         if (tree_get(entry, timed[i]) != NULL)
-            return g_strdup_printf("an injected fault strikes once and now: put faults with '%s' into the scenario",
+            return g_strdup_printf("an injected fault strikes now, or 'when' an event happens: put faults with "
+                                   "'%s' into the scenario",
                                    timed[i]);
     if (strstr(text, "empirical(") != NULL)
         return g_strdup("an injected fault reads no file: replace empirical() by a duration");
-    tree_put(entry, "at", tree_text("0s", entry->at));
+    if (tree_get(entry, "when") == NULL)
+        tree_put(entry, "at", tree_text("0s", entry->at));
     return NULL;
 }
 
@@ -74,36 +76,47 @@ static struct scenario *scenario_with(const struct scenario *scenario, const str
         tree_put(settings, "replication", tree_text(scenario->queues[queue].quorum ? "quorum" : "none", entry->at));
         tree_put(tree_get(root, "queues"), name, settings);
     }
-    struct scenario *loaded = scenario_load_tree(scenario->file, root, NULL, ret_problems);
+    struct scenario *loaded = scenario_load_served(scenario->file, root, NULL, ret_problems);
     tree_free(root);
     return loaded;
 }
 
 /* A name stands for the newest queue that has had it. False: there is none. */
+static bool queue_renumber(uint32_t *queue, const struct scenario *from, const struct scenario *to, uint32_t queues)
+{
+    while (queues > 0 && !g_str_equal(declared_name(to, queues - 1), from->queues[*queue].name))
+        queues--;
+    *queue = queues - 1;
+    return queues > 0;
+}
+
 static bool selector_renumber(struct scenario_selector *selector, const struct scenario *from,
                               const struct scenario *to, uint32_t queues)
 {
-    if (selector->kind != SELECT_PRIMARY && selector->kind != SELECT_BACKUPS && selector->kind != SELECT_REPLICAS)
-        return true;
-    while (queues > 0 && !g_str_equal(declared_name(to, queues - 1), from->queues[selector->queue].name))
-        queues--;
-    selector->queue = queues - 1;
-    return queues > 0;
+    return (selector->kind != SELECT_PRIMARY && selector->kind != SELECT_BACKUPS &&
+            selector->kind != SELECT_REPLICAS) ||
+           queue_renumber(&selector->queue, from, to, queues);
 }
 
 static char *fault_take(struct scenario *scenario, struct scenario *loaded, uint32_t queues, bool named)
 {
     struct scenario_fault *fault = loaded->faults;
+    if (fault_signals_program(fault) && served_of(scenario)->lacks_command)
+        return g_strdup(SERVED_NEEDS_COMMAND);
     bool known = selector_renumber(&fault->target, loaded, scenario, queues) &&
                  selector_renumber(&fault->other, loaded, scenario, queues);
     for (uint32_t group = 0; group < fault->group_count; group++)
         for (uint32_t i = 0; i < fault->groups[group].count; i++)
             known &= selector_renumber(&fault->groups[group].members[i], loaded, scenario, queues);
-    char *problem = known ? served_check_fault(scenario, fault) : g_strdup("there is no such queue");
+    if (fault->when.given && fault->when.queue != UINT32_MAX)
+        known &= queue_renumber(&fault->when.queue, loaded, scenario, queues) &&
+                 selector_renumber(&fault->when.of, loaded, scenario, queues);
+    char *problem = known ? served_check_fault(fault) : g_strdup("there is no such queue");
     if (problem != NULL)
         return problem;
     fault->entry = scenario->fault_count == 0 ? 0 : scenario->faults[scenario->fault_count - 1].entry + 1;
-    fault->at = variate_constant(NS_NEVER); /* an input begins it */
+    if (!fault->when.given)
+        fault->at = variate_constant(NS_NEVER); /* an input begins it */
     if (!named) {
         char *action = g_strndup(fault->name, strlen(fault->name) - strlen("1"));
         g_free(fault->name);

@@ -313,6 +313,11 @@ void story_recorded(struct story *story, const struct history_event *event)
         story->time_ns = event->time_ns;
         tell_verdict(story, event->observation, event->verdict);
     }
+    if (event->kind == HISTORY_GUEST_EVENT) {
+        tell_held(story);
+        story->time_ns = event->time_ns;
+        tell(story, *event->told);
+    }
     if (event->kind != HISTORY_FAULT_BEGINS && event->kind != HISTORY_FAULT_ENDS)
         return;
     story->time_ns = event->time_ns;

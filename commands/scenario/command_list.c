@@ -81,6 +81,8 @@ static void list_faults(struct chapter *chapter)
     entry_add(table, "replicas of Q, minority of Q",
               "nodes that hold the queue; also: majority of Q, 2 random replicas of Q");
     entry_add(table, "producer P [I], consumer C [I]", "clients: a whole group, or number I of it (also: P.I)");
+    entry_add(table, "program, node of program",
+              "in 'crashq serve': the real clients, and a node that they use; also: nodes of program");
 }
 
 static void list_distributions(struct chapter *chapter)
@@ -111,6 +113,7 @@ static void list_events(struct chapter *chapter)
                                          [FAULT_NODES] = "nodes",
                                          [FAULT_PRODUCERS] = "producers",
                                          [FAULT_CONSUMERS] = "consumers",
+                                         [FAULT_PROGRAM] = "program",
                                          [FAULT_NODES | FAULT_CONSUMERS] = "nodes, consumers",
                                          [FAULT_NODES | FAULT_PRODUCERS | FAULT_CONSUMERS] = "nodes, clients"};
     struct page_table *table = chapter_table(chapter, "", "k:|k:|t:");

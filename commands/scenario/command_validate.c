@@ -81,7 +81,7 @@ static GPtrArray *served_problems(const char *file, struct tree_node *root, cons
 {
     g_autoptr(GPtrArray) problems = NULL;
     g_autofree char *problem = served_prepare(root);
-    struct scenario *scenario = problem == NULL ? scenario_load_tree(file, root, sets, &problems) : NULL;
+    struct scenario *scenario = problem == NULL ? scenario_load_served(file, root, sets, &problems) : NULL;
     if (problem == NULL && scenario == NULL)
         return g_steal_pointer(&problems);
     if (scenario != NULL)

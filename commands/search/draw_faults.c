@@ -242,7 +242,7 @@ static bool event_can_happen(const struct drawing *drawing, uint32_t kind)
 static const struct event_row *event_draw(const struct drawing *drawing, struct stream *dice)
 {
     const struct event_row *chosen = &event_rows[EVENT_ELECTED];
-    for (uint32_t kind = 0, sum = 0; kind < EVENT_KINDS; kind++) {
+    for (uint32_t kind = 0, sum = 0; kind < EVENT_SUBSCRIBED; kind++) {
         const struct event_row *event = &event_rows[kind];
         uint32_t of_roles = drawing_nodes(drawing) > 1 ? 6 : 0;
         uint32_t weight = !event_can_happen(drawing, kind) ? 0

@@ -1,64 +1,108 @@
 #include "commands/serve/child.h"
 
+#include <errno.h>
+#include <glib-unix.h>
 #include <signal.h>
-#include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define GRACE_US (5 * G_TIME_SPAN_SECOND)
-#define POLL_US (5 * G_TIME_SPAN_MILLISECOND)
+#include "commands/cli/door.h"
+#include "commands/serve/keeper.h"
 
-struct start {
-    bool grouped, aside;
-};
+#define STATUS_NOT_STARTED 127 /* as in a shell */
 
-static void child_prepare(gpointer context)
+static void child_end(struct child *child, int status)
 {
-    const struct start *start = context;
-    prctl(PR_SET_PDEATHSIG, SIGTERM);
-    if (start->grouped)
-        setpgid(0, 0);
-    if (start->aside)
-        dup2(STDERR_FILENO, STDOUT_FILENO);
+    if (!child->ended)
+        child->status = (uint32_t)status;
+    child->ended = true;
 }
 
-static void child_ended(GPid id, int status, gpointer context)
+/* Returns the value of an answer, or -1 after other news. The command dies with its keeper. A signal may have reached
+ * both crashq and the keeper, and must count once. */
+static int child_hear(struct child *child, int flags)
 {
-    (void)id;
-    struct child *child = context;
-    child->ended = true;
-    child->status = (uint32_t)(WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status));
+    struct keeper_packet packet = {KEEPER_DONE, 0};
+    ssize_t count = recv(child->socket, &packet, sizeof packet, flags);
+    if (count < 0 && (errno == EAGAIN || errno == EINTR))
+        return -1;
+    if (count <= 0) {
+        g_clear_handle_id(&child->watch, g_source_remove);
+        child_end(child, 128 + SIGKILL);
+    } else if (packet.news == KEEPER_EXITED && !child->struck) {
+        child_end(child, packet.value);
+    } else if (packet.news == KEEPER_SIGNALLED && !cli_interrupted()) {
+        raise(packet.value);
+    }
+    child->gone |= packet.news == KEEPER_EMPTY;
+    return packet.news == KEEPER_DONE ? packet.value : -1;
+}
+
+static gboolean child_has_news(int socket, GIOCondition condition, gpointer child)
+{
+    (void)socket, (void)condition;
+    child_hear(child, MSG_DONTWAIT);
+    return G_SOURCE_CONTINUE;
+}
+
+/* Returns the value of the answer. */
+static int child_order(struct child *child, int order)
+{
+    if (child->watch == 0)
+        return 0;
+    send(child->socket, &order, sizeof order, MSG_NOSIGNAL);
+    int answer = -1;
+    while (answer < 0)
+        answer = child_hear(child, 0);
+    return answer;
 }
 
 bool child_start(struct child *child, char **command, char **environment, bool aside, GError **error)
 {
-    struct start start = {.grouped = !isatty(STDIN_FILENO), .aside = aside};
-    GSpawnFlags flags = G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD | G_SPAWN_CHILD_INHERITS_STDIN;
-    if (!g_spawn_async(NULL, command, environment, flags, child_prepare, &start, &child->id, error))
-        return false;
-    child->grouped = start.grouped;
-    g_child_watch_add(child->id, child_ended, child);
-    return true;
+    pid_t keeper = keeper_start(&(struct keeper_command){command, environment, aside}, &child->socket);
+    int number = errno;
+    if (keeper > 0) {
+        child->keeper = keeper;
+        child->watch = g_unix_fd_add(child->socket, G_IO_IN, child_has_news, child);
+        number = child_order(child, KEEPER_START);
+    }
+    if (number != 0)
+        g_set_error(error, G_SPAWN_ERROR, G_SPAWN_ERROR_FAILED, "%s: %s", command[0], g_strerror(number));
+    return number == 0;
 }
 
-static void child_signal(const struct child *child, int number)
+/* If the command has ended by itself just before, the keeper says so before it answers. */
+void child_signal(struct child *child, int number)
 {
-    if (child->id != 0 && (child->grouped || !child->ended))
-        kill(child->grouped ? -child->id : child->id, number);
+    child_order(child, number);
+    child->struck |= number == SIGTERM || number == SIGKILL;
 }
 
-void child_dismiss(const struct child *child)
+void child_restart(struct child *child)
 {
-    child_signal(child, SIGTERM);
+    if (!child->gone || child->ended)
+        return;
+    child->gone = child->struck = false;
+    int number = child_order(child, KEEPER_START);
+    if (number == 0)
+        return;
+    cli_say(stderr, "crashq: cannot start the command again: %s\n", g_strerror(number));
+    child_end(child, STATUS_NOT_STARTED);
+}
+
+void child_dismiss(struct child *child)
+{
+    if (!child->struck)
+        child_signal(child, SIGTERM);
 }
 
 void child_finish(struct child *child)
 {
-    gint64 until_us = g_get_monotonic_time() + GRACE_US;
-    while (child->id != 0 && !child->ended && g_get_monotonic_time() < until_us)
-        if (!g_main_context_iteration(NULL, FALSE))
-            g_usleep(POLL_US);
-    child_signal(child, SIGKILL);
-    while (child->id != 0 && !child->ended)
-        g_main_context_iteration(NULL, TRUE);
+    if (child->keeper == 0)
+        return;
+    g_clear_handle_id(&child->watch, g_source_remove);
+    close(child->socket);
+    while (waitpid(child->keeper, NULL, 0) < 0 && errno == EINTR)
+        continue;
 }

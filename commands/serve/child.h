@@ -1,5 +1,4 @@
-/* The command that `crashq serve` runs. It has a process group of its own, so that its children end with it. On a
- * terminal it stays in the group of crashq, so that it can read the keyboard. */
+/* The command that `crashq serve` runs, with all processes that it starts. A keeper (keeper.h) is their parent. */
 #ifndef CRASHQ_SERVE_CHILD_H
 #define CRASHQ_SERVE_CHILD_H
 
@@ -7,18 +6,26 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* GLib's default main context and the functions below set `ended`, `status` and `gone`. */
 struct child {
-    GPid id; /* 0: there is none */
-    bool grouped;
-    bool ended;      /* GLib's default main context sets it, and `status` */
+    GPid keeper; /* 0: there is no command */
+    int socket;
+    guint watch;     /* 0: the keeper is gone */
+    bool struck;     /* since its start, crashq has sent it SIGTERM or SIGKILL */
+    bool ended;      /* ... and without that, the command has ended */
+    bool gone;       /* none of its processes is left */
     uint32_t status; /* after a signal, 128 + its number */
 };
 
 /* `aside`: its standard output goes to standard error. */
 bool child_start(struct child *child, char **command, char **environment, bool aside, GError **error);
-/* Sends SIGTERM to the group. */
-void child_dismiss(const struct child *child);
-/* Waits five seconds for the command, and kills the rest of the group. */
+/* Returns when all its processes have the signal. Stopped ones continue after SIGTERM. */
+void child_signal(struct child *child, int number);
+/* Starts the command again, if it is `gone` and has not `ended`. After an error, which is printed, it has ended. */
+void child_restart(struct child *child);
+/* Sends SIGTERM, unless a fault has done so. */
+void child_dismiss(struct child *child);
+/* Waits five seconds for the command, and kills the other processes. */
 void child_finish(struct child *child);
 
 #endif

@@ -39,9 +39,10 @@ static const char about[] =
     "FAULT is an entry of 'faults:' without a time, or 'heal', which ends all faults:\n"
     "\n"
     "  crashq fault 'kill: leader of orders, restart: 2s'\n"
+    "  crashq fault 'when: {event: acknowledged, of: program}, kill: program, restart: 1s'\n"
     "\n"
-    "It has struck when the command returns. The exit status is 3 if it had no effect, and 4 if this user runs no\n"
-    "such server.";
+    "It has struck when the command returns; with 'when', it waits for its event from then on. The exit status is 3\n"
+    "if it had no effect, and 4 if this user runs no such server.";
 
 #define OPTIONS struct fault_options
 static const struct option_row rows[] = {

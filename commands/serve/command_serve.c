@@ -32,7 +32,7 @@ static struct scenario *tree_load(const char *file, struct tree_node *root, cons
 {
     g_autoptr(GPtrArray) problems = NULL;
     g_autofree char *problem = served_prepare(root);
-    struct scenario *scenario = problem == NULL ? scenario_load_tree(file, root, sets, &problems) : NULL;
+    struct scenario *scenario = problem == NULL ? scenario_load_served(file, root, sets, &problems) : NULL;
     if (scenario != NULL)
         problem = served_begin(scenario);
     else if (problems != NULL)

@@ -52,6 +52,14 @@ bool server_is_public(const struct server_options *options)
     return port_address_read(address_of(options), &address) && !port_address_is_loopback(&address);
 }
 
+static bool needs_command(const struct scenario *scenario)
+{
+    for (uint32_t fault = 0; fault < scenario->fault_count; fault++)
+        if (fault_signals_program(&scenario->faults[fault]))
+            return true;
+    return false;
+}
+
 bool server_options_valid(const struct server_options *options, const struct scenario *scenario)
 {
     union port_address address;
@@ -61,6 +69,8 @@ bool server_options_valid(const struct server_options *options, const struct sce
     else if (options->port > most || options->metrics_port > most)
         cli_say(stderr, "crashq: each of the %u nodes needs a port: begin at %u or lower\n", scenario->node_count,
                 most);
+    else if (options->command == NULL && needs_command(scenario))
+        cli_say(stderr, "%s: " SERVED_NEEDS_COMMAND "\n", scenario->file);
     else
         return true;
     return false;
@@ -106,6 +116,8 @@ static int64_t server_turn(struct server *server)
     server_advance(server);
     ports_follow(server);
     int64_t due_ns = sockets_run(server->sockets);
+    int64_t kill_ns = strikes_follow(&server->strikes);
+    due_ns = MIN(due_ns, kill_ns);
     strikes_print(&server->strikes);
     return MIN(MIN(due_ns, paced_next_ns(server->stage->sim)), server->stage->now_ns + WAIT_MAX_NS);
 }
@@ -312,7 +324,9 @@ int server_run(struct scenario *scenario, const struct server_options *options)
         listeners.applied_context = server.meter = meter_new(server.stage->shape);
     }
     server.stage->sim = simulator_new(server.stage->shape, &listeners);
-    server.strikes = (struct strikes){.stage = server.stage, .quiet = options->quiet, .line = g_string_new(NULL)};
+    server.strikes = (struct strikes){
+        .stage = server.stage, .quiet = options->quiet, .line = g_string_new(NULL), .child = &server.child};
+    served_of(scenario)->lacks_command = options->command == NULL;
     process_catch_interrupts();
     if (!server_open(&server))
         server.status = EXIT_IO;

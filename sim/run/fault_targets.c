@@ -2,6 +2,7 @@
  * only known then. */
 #include "models/base/check.h"
 #include "sim/run/faults.h"
+#include "sim/run/wires.h"
 
 uint64_t fault_draw(const struct simulator *sim, uint32_t fault, enum fault_question question, uint64_t target)
 {
@@ -50,6 +51,8 @@ static bool selector_has(const struct simulator *sim, const struct scenario_sele
     case SELECT_PRIMARY:
     case SELECT_BACKUPS:
     case SELECT_REPLICAS:
+    case SELECT_PROGRAM_NODE:
+    case SELECT_PROGRAM_NODES:
         return candidate->is_node && (nodes >> actor & 1) != 0;
     case SELECT_PRODUCER:
     case SELECT_CONSUMER: {
@@ -59,6 +62,13 @@ static bool selector_has(const struct simulator *sim, const struct scenario_sele
     }
     }
     check_failed(__FILE__, __LINE__, "a selector");
+}
+
+/* One node is that of the event for which the fault has waited, or else that of the connection that was used last. */
+static uint64_t program_nodes(const struct simulator *sim, uint32_t fault, bool all)
+{
+    uint64_t latest, nodes = wires_nodes(sim, &latest), awaited = nodes & sim->faults[fault].nodes;
+    return all ? nodes : awaited != 0 ? awaited : latest;
 }
 
 static uint64_t selector_nodes(const struct simulator *sim, uint32_t fault, enum fault_question question,
@@ -79,6 +89,9 @@ static uint64_t selector_nodes(const struct simulator *sim, uint32_t fault, enum
                                selector->count);
     case SELECT_REPLICAS:
         return selector_random(sim, fault, question, sim->scenario->queues[selector->queue].replicas, selector->count);
+    case SELECT_PROGRAM_NODE:
+    case SELECT_PROGRAM_NODES:
+        return program_nodes(sim, fault, selector->kind == SELECT_PROGRAM_NODES);
     default:
         return selector->nodes;
     }
@@ -195,11 +208,30 @@ static bool partition_lacks_leader(const struct simulator *sim, uint32_t fault)
     return false;
 }
 
-/* A selector selects nothing only if it needs the leader of a queue that has none. */
+static bool selects_program_nodes(const struct scenario_selector *selector)
+{
+    return selector->kind == SELECT_PROGRAM_NODE || selector->kind == SELECT_PROGRAM_NODES;
+}
+
+static bool fault_lacks_connection(const struct simulator *sim, uint32_t fault)
+{
+    const struct scenario_fault *scenario = &sim->scenario->faults[fault];
+    bool needs = selects_program_nodes(&scenario->target) || selects_program_nodes(&scenario->other);
+    for (uint32_t group = 0; group < scenario->group_count; group++)
+        for (uint32_t i = 0; i < scenario->groups[group].count; i++)
+            needs |= selects_program_nodes(&scenario->groups[group].members[i]);
+    return needs && program_nodes(sim, fault, true) == 0;
+}
+
+/* A selector selects nothing only if it needs the leader of a queue, or a connection of the program. */
 enum fault_skip fault_skip_reason(const struct simulator *sim, uint32_t fault, uint32_t *ret_actor)
 {
     const struct scenario_fault *scenario = &sim->scenario->faults[fault];
     enum fault_scope scope = (enum fault_scope)scenario->kind->scope;
+    if (fault_signals_program(scenario) || fault_lacks_connection(sim, fault)) {
+        *ret_actor = sim->shape->guest;
+        return fault_signals_program(scenario) ? SKIP_DOWN : SKIP_DISCONNECTED;
+    }
     if (scope == FAULT_OF_GROUPS)
         return partition_lacks_leader(sim, fault) ? SKIP_NO_LEADER : SKIP_NO_LINK;
     uint32_t actor = selector_first(sim, fault, ASK_TARGETS, &scenario->target);

@@ -13,6 +13,8 @@
 #include "models/base/units.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/faults.h"
+#include "sim/run/wires.h"
+#include "sim/world/guest.h"
 
 #define PPM INT64_C(1000000)
 
@@ -54,6 +56,7 @@ void faults_init(struct simulator *sim)
         else if (!scenario->when.given)
             fault_push(sim, fault_next(sim, fault), fault);
     }
+    sim->armed = sim->wires != NULL ? sim->scenario->guest->own_faults : sim->scenario->fault_count;
     triggers_update(sim);
 }
 
@@ -145,10 +148,27 @@ static void fault_ends_boot(struct simulator *sim, uint32_t actor)
         simulator_apply(sim, &serve);
 }
 
+/* The time until the restart of a real program counts from the end of its processes. */
+static bool fault_hit_program(struct simulator *sim, uint32_t fault, uint32_t actor)
+{
+    if (guest_is_down(sim))
+        return false;
+    fault_started(sim, fault, actor, actor);
+    if (sim->scenario->faults[fault].kind->effects & FAULT_CRASHES) {
+        guest_crash(sim, fault);
+        fault_end_of_process(sim, actor);
+    } else {
+        fault_ends_later(sim, fault, actor, actor);
+    }
+    return true;
+}
+
 /* Returns false if the fault has no effect on this actor now. */
 static bool fault_hit(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     const struct fault_kind *kind = sim->scenario->faults[fault].kind;
+    if (fault_signals_program(&sim->scenario->faults[fault]))
+        return fault_hit_program(sim, fault, actor);
     if (kind->effects & FAULT_CRASHES)
         fault_ends_boot(sim, actor);
     if (sim->status != SIMULATOR_RUNNING)
@@ -316,7 +336,10 @@ void fault_release(struct simulator *sim, uint32_t actor, uint16_t *holds)
 static void fault_undo(struct simulator *sim, const struct fault_target *target)
 {
     const struct fault_kind *kind = sim->scenario->faults[target->fault].kind;
-    if (kind->scope == FAULT_OF_ACTORS && kind->end != NULL)
+    bool signals = fault_signals_program(&sim->scenario->faults[target->fault]);
+    if (signals && (kind->effects & FAULT_CRASHES))
+        guest_restart(sim);
+    else if (!signals && kind->scope == FAULT_OF_ACTORS && kind->end != NULL)
         kind->end(sim, target->fault, target->actor);
     else if (kind->scope != FAULT_OF_ACTORS)
         fault_change_link(sim, target->fault, target->actor, target->other, false);

@@ -115,6 +115,7 @@ struct fault_state {
     uint64_t struck;        /* occurrences so far: numbers these */
     uint64_t events;        /* `when`: events so far, until the last one that it waits for */
     uint32_t active;        /* number of its active targets */
+    uint32_t nodes;         /* `when`: the bit of the node at which the last event of a guest happened; or 0 */
     uint64_t waiting;       /* in_turn: nodes that it will still hit */
     int64_t quiet_until_ns; /* chaos: end of the last occurrence, and `quiet` */
     int64_t ended_ns;       /* in a repetition: when its current occurrence ended in the earlier run; otherwise 0 */
@@ -142,6 +143,7 @@ struct simulator {
     bool half_open; /* a lane was `forgotten` */
     bool disturbed;        /* a fault began or ended since the last review */
     uint32_t slowed;       /* targets of faults that slow something */
+    uint32_t armed;        /* number of faults that exist by now; a guest injects further ones */
     uint64_t awaited;      /* bit per enum event_kind that a fault waits for */
     struct vector targets; /* struct fault_target, of every fault, in the order in which they were hit */
     struct balancer balancer;
@@ -220,6 +222,7 @@ void reviews_end(struct simulator *sim); /* the run is over, but actions are sti
 
 /* triggers.c: the events that faults wait for */
 void triggers_update(struct simulator *sim); /* finds them again, after a fault began or stopped to wait */
+void triggers_happened(struct simulator *sim, const struct event *event);
 void triggers_applied(struct simulator *sim, const struct action *action, const struct world_effects *effects);
 
 /* faults.c */

@@ -8,13 +8,13 @@ _Static_assert(EVENT_KINDS <= 64, "a bit for each kind of event");
 static bool fault_waits(const struct simulator *sim, uint32_t fault)
 {
     const struct scenario_trigger *when = &sim->scenario->faults[fault].when;
-    return when->given && sim->faults[fault].events < when->nth;
+    return when->given && sim->faults[fault].events / when->nth < (when->times > 0 ? when->times : 1);
 }
 
 void triggers_update(struct simulator *sim)
 {
     sim->awaited = 0;
-    for (uint32_t fault = 0; fault < sim->scenario->fault_count; fault++)
+    for (uint32_t fault = 0; fault < sim->armed; fault++)
         if (fault_waits(sim, fault))
             sim->awaited |= UINT64_C(1) << sim->scenario->faults[fault].when.event;
 }
@@ -46,16 +46,17 @@ static bool event_is_awaited(const struct simulator *sim, uint32_t fault, const 
 }
 
 /* At time 0, the cluster starts: no leader is elected, although each queue gets one. */
-static void event_happened(struct simulator *sim, const struct event *event)
+void triggers_happened(struct simulator *sim, const struct event *event)
 {
     if (sim->now_ns == 0 || (sim->awaited >> event->kind & 1) == 0)
         return;
-    for (uint32_t fault = 0; fault < sim->scenario->fault_count; fault++) {
+    for (uint32_t fault = 0; fault < sim->armed; fault++) {
         if (!fault_waits(sim, fault) || !event_is_awaited(sim, fault, event))
             continue;
-        sim->faults[fault].events++;
-        if (fault_waits(sim, fault))
+        if (++sim->faults[fault].events % sim->scenario->faults[fault].when.nth != 0)
             continue;
+        bool at_node = event->actor == sim->shape->guest && event->peer < sim->shape->node_count;
+        sim->faults[fault].nodes = at_node && sim->wires != NULL ? 1U << event->peer : 0;
         fault_triggered(sim, fault);
         triggers_update(sim);
     }
@@ -65,13 +66,13 @@ void triggers_applied(struct simulator *sim, const struct action *action, const 
 {
     struct event events[EVENTS_OF_OBSERVATION];
     if (event_of_action(sim->shape, action, events))
-        event_happened(sim, events);
+        triggers_happened(sim, events);
     for (uint32_t i = 0; i < effects->observation_count; i++) {
         uint32_t count = events_of_observation(sim->world, sim->roles, &effects->observations[i], events);
         for (uint32_t event = 0; event < count; event++)
-            event_happened(sim, &events[event]);
+            triggers_happened(sim, &events[event]);
     }
     for (uint32_t i = 0; i < effects->pending_count; i++)
         if (event_of_pending(sim->world, &effects->pending[i], events))
-            event_happened(sim, events);
+            triggers_happened(sim, events);
 }

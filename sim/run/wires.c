@@ -140,6 +140,8 @@ static void client_take(struct simulator *sim, struct wire *wire, const struct w
         return;
     if (parcel->kind == PARCEL_FRAME) {
         guest_received(sim, wire, &parcel->frame);
+        if (parcel->frame.kind == FRAME_CANCEL)
+            wire_tell(sim, wire, EVENT_CANCELLED, parcel->frame.queue);
         if (listener->frame != NULL)
             listener->frame(listener->context, wire_number(sim, wire), &parcel->frame);
         return;
@@ -217,11 +219,14 @@ bool wires_break(struct simulator *sim, uint32_t actor)
 {
     bool hit = false;
     for (struct wire *wire = sim->wires->wire; wire < sim->wires->wire + GUEST_WIRES; wire++) {
-        if (wire->node_end != NODE_END_OPEN || wire->ending || (actor != wire->node && actor != sim->shape->guest))
+        if (wire->node_end == NODE_END_GONE || wire->ending || (actor != wire->node && actor != sim->shape->guest))
             continue;
         way_drop(sim->wires, &wire->way[TO_CLIENT]);
         client_notify(sim, wire, WIRE_RESET);
-        wire_task(sim, wire, TASK_LOSS);
+        if (wire->node_end == NODE_END_OPEN)
+            wire_task(sim, wire, TASK_LOSS);
+        else
+            node_end_goes(sim, wire);
         hit = true;
     }
     return hit;
@@ -282,6 +287,8 @@ static void node_take(struct simulator *sim, struct wire *wire)
             wires_step_routed(sim, wires_recall(sim, parcel.input));
         else
             wires_step(sim, wire->node);
+        if (parcel.frame.kind == FRAME_CONSUME && wire->client)
+            wire_tell(sim, wire, EVENT_SUBSCRIBED, parcel.frame.queue);
     }
 }
 
@@ -349,6 +356,11 @@ void wires_applied(struct simulator *sim, const struct action *action, const str
             node_output(sim, &effects->pending[i]);
     for (uint32_t i = 0; i < effects->observation_count; i++) {
         const struct observation *seen = &effects->observations[i];
+        struct event unused[EVENTS_OF_OBSERVATION];
+        /* An injected fault can begin to wait at any time, and then needs the earlier roles and alarms. */
+        if (sim->awaited == 0 &&
+            (seen->kind == OBSERVE_ROLE || seen->kind == OBSERVE_ALARM || seen->kind == OBSERVE_CRASHED))
+            events_of_observation(sim->world, sim->roles, seen, unused);
         if (seen->kind != OBSERVE_RECOVERY_DONE || seen->value != REFUSE_NOTHING)
             continue;
         struct due news = wires_news_token(sim, seen->actor);

@@ -27,4 +27,12 @@ void wires_applied(struct simulator *sim, const struct action *action, const str
 /* Resets the wires of a node, or all wires of the guest. False: there is none. */
 bool wires_break(struct simulator *sim, uint32_t actor);
 
+/* wires_faults.c */
+/* The nodes to which the guest has a connection. *ret_latest: the node of the one that it has used last, or none. */
+uint64_t wires_nodes(const struct simulator *sim, uint64_t *ret_latest);
+/* A `kill` or `stop` of the guest begins, or ends. It is down until the fault has ended and its processes are gone. */
+void guest_crash(struct simulator *sim, uint32_t fault);
+void guest_restart(struct simulator *sim);
+bool guest_is_down(const struct simulator *sim);
+
 #endif

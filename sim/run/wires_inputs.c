@@ -141,7 +141,11 @@ static void fault_inject(struct simulator *sim, uint32_t fault)
     if (injected->loss_ppm > 0 && sim->lossy_lanes == NULL)
         sim->lossy_lanes = table_new(sim->wires, 2 * (uint64_t)sim->shape->connection_count, sizeof *sim->lossy_lanes);
     sim->faults[fault].identity = digest_bytes(injected->name, strlen(injected->name), 0).low;
-    fault_begin(sim, fault);
+    stream_seed(&sim->faults[fault].schedule, sim->options.seed, DRAW_FAULT, sim->faults[fault].identity);
+    sim->armed = fault + 1;
+    triggers_update(sim);
+    if (!injected->when.given)
+        fault_begin(sim, fault);
 }
 
 /* As at the end of the load phase. Before it, each of two faults of a node would leave the restart to the other. */
@@ -160,7 +164,11 @@ static void wire_open(struct simulator *sim, struct wire *wire, uint16_t node)
     if (wire->client || wire->node_end != NODE_END_GONE)
         return;
     *wire = (struct wire){.generation = wire->generation, .node = node, .node_end = NODE_END_AWAITED, .client = true};
+    wire->used_at = sim->wires->next_at;
+    if (wire >= sim->wires->wire + sim->wires->wire_count)
+        sim->wires->wire_count = (uint32_t)(wire - sim->wires->wire) + 1;
     guest_opened(sim, wire);
+    wire_tell_opened(sim, wire);
     wire_send(sim, wire, TO_NODE, &(struct wire_parcel){.kind = PARCEL_OPEN});
 }
 
@@ -170,6 +178,7 @@ static void wire_end(struct simulator *sim, struct wire *wire, const struct gues
 {
     bool dead = wire->lost || wire->node_end == NODE_END_GONE || input->value == WIRE_END_TIMED_OUT;
     bool given_up = input->value == WIRE_END_ABRUPT && paced_wire(sim, input->wire).silent;
+    sim->wires->unreplaced += !wire->replaced && input->value != WIRE_END_ORDERLY && (dead || given_up);
     wire->client = input->value == WIRE_END_OF_RUN && !dead;
     guest_blocked(sim, wire, GUEST_NOT_BLOCKED);
     if (!wire->client)
@@ -202,6 +211,7 @@ static void wire_input(struct simulator *sim, struct wire *wire, const struct gu
     } else if (input->kind == GUEST_TOUCH) {
         wire_send(sim, wire, TO_NODE, &(struct wire_parcel){.kind = PARCEL_TOUCH});
     } else if (input->kind >= GUEST_PUBLISH) {
+        wire->used_at = parcel.input;
         guest_sent(sim, wire, &input->frame);
         if (!wire->lost)
             wire_send(sim, wire, TO_NODE, &parcel);
@@ -236,6 +246,9 @@ void wires_input(struct simulator *sim)
         break;
     case GUEST_HEAL:
         faults_end(sim);
+        break;
+    case GUEST_DOWN:
+        guest_down(sim, input->value != 0);
         break;
     case GUEST_DEAD_LETTER:
         news_add(sim, input->node);

@@ -38,6 +38,8 @@ struct wire {
     bool ending;      /* the news of its end is on the way to the client */
     bool lost;        /* ... has arrived */
     bool held, blocked;
+    bool replaced;     /* it has failed, and the guest has opened another one for it */
+    uint32_t used_at;  /* where its opening or its last frame stands in the inputs */
     int64_t gone_ns;   /* of the node's end */
     int64_t silent_ns; /* see GUEST_SILENCE; 0: it is not silent */
     int64_t block_ns;  /* the time of the last change of `block` */
@@ -63,6 +65,10 @@ struct wires {
     int64_t cut_ns;              /* valid with cut_queue: the time at which that connection stopped working */
     uint32_t cut_queue;          /* `queue` of a publisher that has lost its connection and has no new one; 0: none */
     uint32_t recovered;          /* bit per node */
+    uint32_t wire_count;         /* no wire from this number on was ever opened */
+    uint32_t unreplaced;         /* wires that the guest has lost and closed, without opening new ones */
+    uint32_t ending;             /* 1 + the fault that waits for GUEST_DOWN; 0: none */
+    bool kept_down;              /* a `kill` or `stop` of the guest is active */
     struct list news[NODES_MAX]; /* inputs that a node has not taken yet */
     struct wire wire[GUEST_WIRES];
 };
@@ -83,6 +89,11 @@ const struct guest_input *wires_recall(struct simulator *sim, uint32_t at); /* v
 void wires_step_routed(struct simulator *sim, const struct guest_input *input);
 struct due wires_news_token(const struct simulator *sim, uint32_t node);
 void wires_tell_news(struct simulator *sim, uint32_t node);
+
+/* wires_faults.c */
+void wire_tell(struct simulator *sim, const struct wire *wire, enum event_kind kind, uint16_t queue);
+void wire_tell_opened(struct simulator *sim, const struct wire *wire);
+void guest_down(struct simulator *sim, bool killed); /* GUEST_DOWN */
 
 /* wires_client.c: the observations of the guest */
 void guest_opened(struct simulator *sim, const struct wire *wire);

@@ -424,6 +424,9 @@ const struct key keys[] = {
      .line = "the nodes or clients (S) that it happens to, or its queue: queue Q (default any)"},
     {IN_WHEN, "nth", KEY_COUNT, FIELD(scenario_trigger, nth), .min = 1, .fallback = "1",
      .line = "which of these events, counted since the cluster started (0 s)", .range = "2*1|<1..6>"},
+    {IN_WHEN, "times", KEY_COUNT, FIELD(scenario_trigger, times), .min = 1, .max = 1000000,
+     .line = "crashq serve: the fault strikes at every nth event, this often (once)",
+     .not_drawn = "it needs a real program"},
 
     {IN_JUDGE, "every-run", KEY_OWN, .line = "condition that each run must meet; {lost: 0} is short for it"},
     {IN_JUDGE, "mean", KEY_OWN, .line = "expected mean over the runs, with its tolerance: 2s +- 1%"},

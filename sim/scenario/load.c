@@ -316,10 +316,10 @@ static GPtrArray *one_problem(const char *file, char *message)
 
 /* `repaired`: the first place at which pasted text was repaired, or NULL. */
 static GPtrArray *scenarios_load(const char *file, const char *bytes, gsize length, const char *const *sets,
-                                 const struct place *repaired, GPtrArray **ret_problems)
+                                 const struct place *repaired, bool served, GPtrArray **ret_problems)
 {
     GPtrArray *scenarios = g_ptr_array_new_with_free_func(scenario_release);
-    struct loading loading = {.directory = g_path_get_dirname(file)};
+    struct loading loading = {.directory = g_path_get_dirname(file), .served = served};
     problems_init(&loading.problems, file);
     loading.problems.sets = sets;
     if (repaired)
@@ -362,14 +362,14 @@ static GPtrArray *scenarios_load(const char *file, const char *bytes, gsize leng
 GPtrArray *scenario_load_all_bytes(const char *file, const char *bytes, gsize length, const char *const *sets,
                                GPtrArray **ret_problems)
 {
-    GPtrArray *scenarios = scenarios_load(file, bytes, length, sets, NULL, ret_problems);
+    GPtrArray *scenarios = scenarios_load(file, bytes, length, sets, NULL, false, ret_problems);
     struct place first;
     g_autofree char *text = scenarios ? NULL : text_decode(bytes, length, &length, NULL);
     g_autofree char *repaired = text ? pasted_repaired(text, length, &first) : NULL;
     if (!repaired)
         return scenarios;
     g_autoptr(GPtrArray) remaining = NULL;
-    scenarios = scenarios_load(file, repaired, strlen(repaired), sets, &first, &remaining);
+    scenarios = scenarios_load(file, repaired, strlen(repaired), sets, &first, false, &remaining);
     if (scenarios) {
         g_ptr_array_unref(*ret_problems);
         *ret_problems = g_steal_pointer(&remaining);
@@ -388,6 +388,12 @@ struct scenario *scenario_load_bytes(const char *file, const char *bytes, gsize 
                              GPtrArray **ret_problems)
 {
     g_autoptr(GPtrArray) scenarios = scenario_load_all_bytes(file, bytes, length, sets, ret_problems);
+    return scenarios ? g_ptr_array_steal_index(scenarios, 0) : NULL;
+}
+
+struct scenario *scenario_load_served_bytes(const char *file, const char *bytes, GPtrArray **ret_problems)
+{
+    g_autoptr(GPtrArray) scenarios = scenarios_load(file, bytes, strlen(bytes), NULL, NULL, true, ret_problems);
     return scenarios ? g_ptr_array_steal_index(scenarios, 0) : NULL;
 }
 
@@ -529,10 +535,10 @@ GPtrArray *scenario_read_trees(const char *bytes, gsize length, const char *cons
     return trees;
 }
 
-struct scenario *scenario_load_tree(const char *file, const struct tree_node *root, const char *const *sets,
-                                    GPtrArray **ret_problems)
+static struct scenario *tree_load(const char *file, const struct tree_node *root, const char *const *sets, bool served,
+                                  GPtrArray **ret_problems)
 {
-    struct loading loading = {.directory = g_path_get_dirname(file)};
+    struct loading loading = {.directory = g_path_get_dirname(file), .served = served};
     problems_init(&loading.problems, file);
     loading.problems.sets = sets;
     struct scenario *scenario = scenario_bind(&loading, root, NULL);
@@ -542,4 +548,16 @@ struct scenario *scenario_load_tree(const char *file, const struct tree_node *ro
     problems_clear(&loading.problems);
     g_free(loading.directory);
     return scenario;
+}
+
+struct scenario *scenario_load_tree(const char *file, const struct tree_node *root, const char *const *sets,
+                                    GPtrArray **ret_problems)
+{
+    return tree_load(file, root, sets, false, ret_problems);
+}
+
+struct scenario *scenario_load_served(const char *file, const struct tree_node *root, const char *const *sets,
+                                      GPtrArray **ret_problems)
+{
+    return tree_load(file, root, sets, true, ret_problems);
 }

@@ -56,6 +56,11 @@ GPtrArray *scenario_read_trees(const char *bytes, gsize length, const char *cons
  * the same time, each with a tree of its own. */
 struct scenario *scenario_load_tree(const char *file, const struct tree_node *root, const char *const *sets,
                                     GPtrArray **ret_problems);
+/* As scenario_load_tree() and scenario_load_bytes(), but the producer `program` stands for the real clients of `crashq
+ * serve`. Only then can faults aim at its processes, its nodes and its events as a consumer. */
+struct scenario *scenario_load_served(const char *file, const struct tree_node *root, const char *const *sets,
+                                      GPtrArray **ret_problems);
+struct scenario *scenario_load_served_bytes(const char *file, const char *bytes, GPtrArray **ret_problems);
 
 /* The scenario, or the variant as a scenario of its own, as YAML with every default and this seed. It gives the same
  * run if it is stored in the same directory, because names of trace files stay relative. The caller frees it. */

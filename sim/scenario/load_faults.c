@@ -224,7 +224,20 @@ static void others_refuse(struct loading *loading, const struct tree_node *map, 
 
 bool fault_key_applies(const struct scenario_fault *fault, const struct key *key)
 {
+    if (key->offset == offsetof(struct scenario_fault, grace_ns))
+        return fault->target.program;
+    if (key->offset == offsetof(struct scenario_fault, in_flight))
+        return !fault->target.program;
     return key->offset != offsetof(struct scenario_fault, wipe) || !selector_is_client(&fault->target);
+}
+
+static const char *key_refusal(const struct key *key)
+{
+    if (key->offset == offsetof(struct scenario_fault, grace_ns))
+        return "'grace' works only with 'stop: program'";
+    return key->offset == offsetof(struct scenario_fault, wipe)
+               ? "a client has no disk: remove 'disk'"
+               : "the kernel still sends the data of a real program: remove 'in-flight'";
 }
 
 static void keys_read(struct loading *loading, const struct tree_node *map, struct scenario_fault *fault)
@@ -236,7 +249,7 @@ static void keys_read(struct loading *loading, const struct tree_node *map, stru
         const struct tree_node *node = tree_get(map, key->name);
         bind_field(loading, key, node, (char *)fault + key->offset);
         if (node && !fault_key_applies(fault, key))
-            problem_add(&loading->problems, node->at, "a client has no disk: remove 'disk'");
+            problem_add(&loading->problems, node->at, "%s", key_refusal(key));
         enumerate(own, key->name, !key[1].name, " or ");
         given = given || node;
     }
@@ -314,6 +327,8 @@ static void parts_store(struct loading *loading, struct place at, GHashTable *na
     struct scenario_fault random = scenario->faults[--scenario->fault_count], part;
     for (uint32_t i = 0; random.kind->part(scenario, &random, i, &part); i++) {
         part.random = random.kind;
+        for (const struct key *key = part.kind->keys + 1; part.target.program && key->name; key++)
+            bind_field(loading, key, NULL, (char *)&part + key->offset); /* the default of `grace` */
         struct scenario_fault *stored = fault_append(scenario);
         *stored = part;
         name_take(loading, at, names, stored, part_name(scenario, random.name, &part));

@@ -4,12 +4,12 @@
 #include "sim/scenario/tables.h"
 
 /* "published, appended, ... or in-sync". The caller frees it. */
-static char *events_text(void)
+static char *events_text(bool served)
 {
     g_autoptr(GString) text = g_string_new(NULL);
     const char *last = NULL;
     for (uint32_t kind = 0; kind < scenario_tables.event_count; kind++) {
-        if (scenario_tables.events[kind].triggers == 0)
+        if ((scenario_tables.events[kind].triggers & ~(served ? 0 : FAULT_PROGRAM)) == 0)
             continue;
         if (last)
             g_string_append_printf(text, "%s%s", text->len > 0 ? ", " : "", last);
@@ -31,7 +31,7 @@ static uint32_t event_read(struct loading *loading, const struct tree_node *node
             nearest_offer(&nearest, scenario_tables.events[kind].name);
     if (kind < scenario_tables.event_count && scenario_tables.events[kind].triggers != 0)
         return kind;
-    g_autofree char *shown = problem_shown(text), *all = events_text();
+    g_autofree char *shown = problem_shown(text), *all = events_text(loading->served);
     if (kind < scenario_tables.event_count)
         problem_add(&loading->problems, node->at, "a fault cannot wait for the event '%s', only for %s", shown, all);
     else if (nearest.best)
@@ -82,6 +82,8 @@ static char *trigger_text(const struct scenario_trigger *trigger, const struct t
     }
     if (trigger->nth > 1)
         g_string_append_printf(text, ", number %" G_GUINT64_FORMAT, trigger->nth);
+    if (trigger->times > 1)
+        g_string_append_printf(text, ", %u times", trigger->times);
     return g_string_free(text, FALSE);
 }
 
@@ -100,5 +102,11 @@ void trigger_read(struct loading *loading, const struct tree_node *map, const ch
     ret->anywhere = !of;
     if (of)
         of_read(loading, of, ret);
+    if (!loading->served && scenario_tables.events[kind].triggers == FAULT_PROGRAM)
+        problem_add(&loading->problems, event->at, "only the 'program' of 'crashq serve' has the event '%s'",
+                    event->text);
+    if (ret->times > 0 && !loading->served)
+        problem_add(&loading->problems, tree_key(map, "times")->at,
+                    "'times' works only with the 'program' of 'crashq serve': write a fault for each 'nth'");
     ret->text = trigger_text(ret, of, after);
 }

@@ -20,6 +20,7 @@ struct loading {
     GHashTable *bindings;           /* see binding_index.h; NULL until a producer needs it */
     struct usage *usage;            /* during load_unused() */
     bool profiled;                  /* the scenario, a variant or a combination names a profile or a client */
+    bool served;                    /* the producer `program` stands for the real clients of `crashq serve` */
 };
 
 /* ---- bind.c ---- */

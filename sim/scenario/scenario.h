@@ -152,6 +152,7 @@ struct scenario_producer {
     bool has_ttl;
     int64_t ttl_ns;
     struct scenario_headers headers;
+    char *bodies, *content_type; /* for real consumers: the name of a file, and a property; or NULL */
     uint16_t trail; /* of its messages before their first death; 0: none */
 };
 
@@ -217,6 +218,7 @@ enum fault_targets { /* bits */
     FAULT_NODES = 1,
     FAULT_PRODUCERS = 2,
     FAULT_CONSUMERS = 4,
+    FAULT_PROGRAM = 8, /* the real one of `crashq serve`, which also counts as a producer and a consumer */
 };
 enum fault_effects { /* bits: decide which promises hold, and which outages a fault explains */
     FAULT_CRASHES = 1,     /* its targets are down until the fault ends */
@@ -273,6 +275,8 @@ enum scenario_selector_kind {
     SELECT_PRIMARY,  /* of `queue`: the node that serves it now */
     SELECT_BACKUPS,  /* of `queue`: its other replicas */
     SELECT_REPLICAS, /* of `queue` */
+    SELECT_PROGRAM_NODE,  /* one node to which the real program is connected */
+    SELECT_PROGRAM_NODES, /* all of them */
     SELECT_PRODUCER, /* from here on clients */
     SELECT_CONSUMER,
 };
@@ -284,6 +288,7 @@ struct scenario_selector {
     bool up_to;        /* RANDOM_NODES: the number is random, too: 1 to `count` */
     uint32_t client;   /* PRODUCER, CONSUMER: index of the group */
     uint32_t member;   /* PRODUCER, CONSUMER: 1-based, 0 = all of them */
+    bool program;      /* PRODUCER: the group is the real program of `crashq serve` */
 };
 
 struct scenario_trigger { /* `when`: the event that a fault waits for */
@@ -293,6 +298,7 @@ struct scenario_trigger { /* `when`: the event that a fault waits for */
     struct scenario_selector of;
     uint32_t queue; /* it must concern this queue, if it concerns one; UINT32_MAX: any */
     uint64_t nth;   /* it must happen this often, from 1 */
+    uint32_t times; /* the fault strikes at each `nth` event, so often; 0: once */
     char *text;     /* for reports, with `after`: "1ms after fsync-started of n1, number 3" */
 };
 
@@ -333,6 +339,7 @@ struct scenario_fault {
     uint8_t how;                    /* rolling-restart: index of `ways` */
     bool wait;                      /* ... for all replicas to be in sync before the next node */
     int64_t gap_ns;                 /* ... between the restart of a node and the next node; chaos: `quiet` */
+    int64_t grace_ns;               /* stop of the program: from SIGTERM to SIGKILL */
     bool renews;                    /* failures: the next interval begins when the fault ends */
     bool keep_majority, swarm;      /* chaos */
     uint32_t weights[FAULT_WEIGHTS_MAX]; /* chaos: by action */
@@ -343,6 +350,12 @@ struct scenario_fault {
 static inline uint8_t fault_effects(const struct scenario_fault *fault)
 {
     return fault->kind->ways ? fault->kind->ways[fault->how]->effects : fault->kind->effects;
+}
+
+/* Whether the fault signals the processes of the real program: kill, stop or pause. */
+static inline bool fault_signals_program(const struct scenario_fault *fault)
+{
+    return fault->target.program && (fault->kind->targets & FAULT_PROGRAM) != 0;
 }
 
 enum scenario_condition {

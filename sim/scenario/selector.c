@@ -48,6 +48,9 @@ static bool refused(struct loading *loading, struct place at, char *problem)
 
 /* ---- nodes and clients by name ---- */
 
+#define PROGRAM "program"
+#define PROGRAM_ONLY_SERVED "'" PROGRAM "' is the real program, which only 'crashq serve FILE -- COMMAND' has"
+
 static bool node_read(struct loading *loading, const char *name, struct place at, struct scenario_selector *ret)
 {
     const struct scenario *scenario = loading->scenario;
@@ -67,6 +70,8 @@ static bool node_read(struct loading *loading, const char *name, struct place at
     else if (scenario_consumer_find(scenario, name) != UINT32_MAX)
         problem_add(&loading->problems, at, "there is no node '%s'; for the consumer, write 'consumer %s'", shown,
                     name);
+    else if (g_str_equal(name, PROGRAM))
+        problem_add(&loading->problems, at, PROGRAM_ONLY_SERVED);
     else if (nearest.best)
         problem_add(&loading->problems, at, "there is no node '%s', did you mean '%s'?", shown, nearest.best);
     else
@@ -119,6 +124,7 @@ static bool client_read(struct loading *loading, char **words, struct place at, 
         return refused(loading, at, problem);
     *ret = (struct scenario_selector){
         .kind = producer ? SELECT_PRODUCER : SELECT_CONSUMER, .client = group, .member = (uint32_t)member};
+    ret->program = loading->served && producer && g_str_equal(scenario->producers[group].name, PROGRAM);
     return true;
 }
 
@@ -255,12 +261,16 @@ bool selector_read(struct loading *loading, const char *text, struct place at, s
     bool client = count > 0 && (g_str_equal(words[0], "producer") || g_str_equal(words[0], "consumer"));
     if (client && (count == 2 || count == 3))
         return client_read(loading, words, at, ret);
+    if (words_are(words, "node of " PROGRAM) || words_are(words, "nodes of " PROGRAM)) {
+        ret->kind = g_str_equal(words[0], "node") ? SELECT_PROGRAM_NODE : SELECT_PROGRAM_NODES;
+        return loading->served || refused(loading, at, g_strdup(PROGRAM_ONLY_SERVED));
+    }
     if (count >= 3 && g_str_equal(words[count - 2], "of"))
         return replicas_read(loading, words, at, ret);
     if (is_bare_role(loading->scenario, words, count))
         return bare_role_read(loading, words, count, at, ret);
     /* The real clients of `crashq serve` also consume, so they need no 'producer' before their name. */
-    if (words_are(words, "program") && scenario_producer_find(loading->scenario, words[0]) != UINT32_MAX)
+    if (words_are(words, PROGRAM) && scenario_producer_find(loading->scenario, words[0]) != UINT32_MAX)
         return client_read(loading, (char *[]){(char[]){"producer"}, words[0], NULL}, at, ret);
     if (count == 1)
         return node_read(loading, words[0], at, ret);
@@ -432,13 +442,22 @@ static void groups_read(struct loading *loading, const struct tree_node *node, s
 void selector_check(struct loading *loading, struct place at, const char *name, uint8_t targets,
                     const struct scenario_selector *selector)
 {
-    static const char *const names[] = {"nodes", "producers (producer P)", "consumers (consumer C)"};
-    uint8_t selected = selector->kind == SELECT_PRODUCER   ? FAULT_PRODUCERS
+    static const char *const names[] = {"nodes", "producers (producer P)", "consumers (consumer C)",
+                                        "the '" PROGRAM "' of 'crashq serve'"};
+    uint8_t selected = selector->program                   ? FAULT_PROGRAM | FAULT_PRODUCERS | FAULT_CONSUMERS
+                       : selector->kind == SELECT_PRODUCER ? FAULT_PRODUCERS
                        : selector->kind == SELECT_CONSUMER ? FAULT_CONSUMERS
                                                            : FAULT_NODES;
     if (targets & selected)
         return;
+    if (selected == FAULT_PRODUCERS && (targets & FAULT_PROGRAM) != 0 &&
+        g_str_equal(loading->scenario->producers[selector->client].name, PROGRAM)) {
+        problem_add(&loading->problems, at, PROGRAM_ONLY_SERVED);
+        return;
+    }
     g_autoptr(GString) may = g_string_new(NULL);
+    if (targets != FAULT_PROGRAM)
+        targets &= (uint8_t)~FAULT_PROGRAM;
     for (size_t i = 0; i < G_N_ELEMENTS(names); i++)
         if (targets >> i & 1)
             g_string_append_printf(may, "%s%s", may->len > 0 ? " and " : "", names[i]);

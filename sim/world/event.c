@@ -109,6 +109,11 @@ const struct event_row event_rows[EVENT_KINDS] = {
                             "a consumer lost or closed a connection; only in 'trace --all --as jsonl'"},
     [EVENT_PROTOCOL] = {"protocol", ABOUT_QUEUE, 0, "%t",
                         "a vote, an entry, a snapshot or a repair of a log; only told about a broken property"},
+
+    [EVENT_SUBSCRIBED] = {"subscribed", ABOUT_QUEUE, FAULT_PROGRAM, "subscribed to %q at %p",
+                          "a node received a basic.consume of the program of 'crashq serve'"},
+    [EVENT_RECONNECTED] = {"reconnected", ABOUT_ACTOR, FAULT_PROGRAM, "has a connection again, to %p",
+                           "the program of 'crashq serve' replaced a lost or silent connection"},
 };
 /* clang-format on */
 

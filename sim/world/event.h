@@ -69,6 +69,9 @@ enum event_kind {
     EVENT_DECLINED,
     EVENT_UNSUBSCRIBED,
     EVENT_PROTOCOL, /* analysis/story/protocol.h */
+    /* only of a guest (HISTORY_GUEST_EVENT) */
+    EVENT_SUBSCRIBED,
+    EVENT_RECONNECTED,
     EVENT_KINDS,
 };
 

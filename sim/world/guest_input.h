@@ -32,6 +32,7 @@ enum guest_input_kind {
     GUEST_CLOSE,
     /* ... up to here. Stored inputs contain these numbers */
     GUEST_BLOCK, /* value: enum guest_block, which holds for `wire` from now on */
+    GUEST_DOWN,  /* the processes that a fault ends are gone; value 1: by SIGKILL */
     GUEST_KINDS,
 };
 

@@ -28,6 +28,9 @@ enum history_kind {
      * connection. `fault` is 1 if the limit of the memory of crashq blocked it */
     HISTORY_GUEST_WAITED,
     HISTORY_GUEST_LEFT, /* observation: the guest has closed the channel of this message before its answer */
+    /* told: the guest has SUBSCRIBED or RECONNECTED, or is CANCELLED. After a `kill` or `stop` of it has begun: KILLED,
+     * if its processes needed SIGKILL; RESTARTED, when its command starts again */
+    HISTORY_GUEST_EVENT,
 };
 enum history_phase { PHASE_WARM_UP, PHASE_LOAD, PHASE_DRAIN, PHASE_END };
 
@@ -40,6 +43,7 @@ struct history_event {
     uint32_t value;
     const struct observation *observation; /* OBSERVED, BREACH */
     const struct verdict *verdict;         /* BREACH */
+    const struct event *told;              /* GUEST_EVENT; sim/world/event.h */
 };
 
 typedef void (*history_sink)(void *context, const struct history_event *event);

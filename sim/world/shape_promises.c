@@ -59,7 +59,7 @@ static uint32_t disks_lost(const struct world_shape *shape)
         bool one = !fault->recurring && (fault->target.kind == SELECT_PRIMARY ||
                                          (fault->target.kind == SELECT_NODES && bits_count(fault->target.nodes) == 1) ||
                                          (fault->target.kind == SELECT_RANDOM_NODES && fault->target.count == 1));
-        disks += one ? 1 : scenario->node_count;
+        disks += one && fault->when.times <= 1 ? 1 : scenario->node_count;
     }
     return disks;
 }

@@ -145,7 +145,7 @@ static void faults_wait_for_every_event_and_clusters_have_every_size(void **stat
     }
     assert_int_equal(sizes, 0xfe);
     for (unsigned kind = 0; kind < EVENT_KINDS; kind++)
-        assert_int_equal(events >> kind & 1, event_rows[kind].triggers != 0);
+        assert_int_equal(events >> kind & 1, (event_rows[kind].triggers & ~FAULT_PROGRAM) != 0);
 }
 
 static void some_scenarios_lose_a_minority_for_good(void **state)

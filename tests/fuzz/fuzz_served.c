@@ -23,7 +23,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static const char yaml[] = "{cluster: {nodes: 3}, queues: {orders: {replication: quorum}},"
                                " producers: {program: {queue: orders, rate: 1/s}}}";
     g_autoptr(GPtrArray) notes = NULL;
-    struct scenario *scenario = scenario_load_bytes("fuzz.yaml", yaml, strlen(yaml), NULL, &notes);
+    struct scenario *scenario = scenario_load_served_bytes("fuzz.yaml", yaml, &notes);
     CHECK(served_begin(scenario) == NULL);
     g_autofree char *json = g_strndup((const char *)data, size);
     size_t at = MIN(strlen(json) + 1, size);

@@ -92,7 +92,7 @@ static void a_fault_is_triggered_when_the_trace_tells_its_event(void **state)
 {
     (void)state;
     for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
-        if (event_rows[kind].triggers == 0)
+        if ((event_rows[kind].triggers & ~FAULT_PROGRAM) == 0)
             continue;
         struct seen seen = run_awaiting(kind > EVENT_BROKEN || kind == EVENT_REJECTED ? ruled : replicated, kind);
         if (seen.told_ns == NS_NEVER)

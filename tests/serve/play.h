@@ -47,7 +47,7 @@ static inline struct scenario *scenario_served(const char *yaml)
     struct tree_node *root = tree_read(yaml, strlen(yaml), (struct place){.line = 1, .column = 1}, &problems);
     problems_clear(&problems);
     assert_null(served_prepare(root));
-    struct scenario *scenario = scenario_load_tree("test", root, NULL, &notes);
+    struct scenario *scenario = scenario_load_served("test", root, NULL, &notes);
     tree_free(root);
     if (scenario == NULL)
         cli_problems_print(notes);

@@ -124,6 +124,11 @@ def test_a_killed_node_resets_and_refuses_and_returns_with_its_definitions(serve
     assert server.end()["program"]["reconnect"]["returned"] == 1
 
 
+def test_without_a_command_no_process_gets_a_signal(server):
+    done = crashq("fault", f"--port={server.ports[0]}", "kill: program")
+    assert done.returncode == 2 and "only processes that crashq has started" in done.stderr
+
+
 def test_a_node_that_stops_says_so(server):
     channel = server.channel()
     server.fault("stop: n1")

@@ -178,7 +178,7 @@ static void the_nearest_key_is_within_two_edits(void **state)
         {IN_CONSUMER, "prfthc", "; 'crashq list keys' prints the valid keys"},
         {IN_FAULT, "ta", ", did you mean 'at'?"},
         {IN_FAULT, "xx", "; 'crashq list faults' prints the valid keys"},
-        {IN_WHEN, "elects", "; valid keys: event, of, nth"},
+        {IN_WHEN, "elects", "; valid keys: event, of, nth, times"},
         {IN_QUEUE, "prefetch", ": it is a key of consumers.NAME"},
         {IN_SCENARIO, "restarts", ": it is a key of check"},
     };

@@ -12,6 +12,8 @@
 static const struct key stop_keys[] = {
     {IN_FAULT, "stop", KEY_OWN,
      .line = "graceful shutdown: hands over leadership, completes fsyncs, then closes its connections"},
+    {IN_FAULT, "grace", KEY_DURATION, FAULT_FIELD(grace_ns), .max = 3600 * NS_PER_S, .fallback = "10s",
+     .line = "the program of 'crashq serve': time from SIGTERM to SIGKILL", .not_drawn = "it needs a real program"},
     {.name = NULL},
 };
 
@@ -78,7 +80,7 @@ static void stop_end(struct simulator *sim, uint32_t fault, uint32_t actor)
 
 const struct fault_kind fault_stop = {
     .keys = stop_keys,
-    .targets = FAULT_NODES | FAULT_CONSUMERS,
+    .targets = FAULT_NODES | FAULT_CONSUMERS | FAULT_PROGRAM,
     .effects = FAULT_CRASHES,
     .ends_with = "restart",
     .begin = stop_begin,
