@@ -104,6 +104,9 @@ guint measures_count(const struct measures *measures)
 
 struct measure measures_get(const struct measures *measures, const char *path)
 {
+    for (guint i = 0; measures->program != NULL && i < measures->program->len; i++)
+        if (g_str_equal(g_array_index(measures->program, struct measure, i).path, path))
+            return g_array_index(measures->program, struct measure, i);
     if (measures->values == NULL) {
         const struct measure *found = measures_find(measures, path);
         guint at = found != NULL ? (guint)(found - &g_array_index(measures->list, struct measure, 0)) : 0;

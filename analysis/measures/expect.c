@@ -158,7 +158,8 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
     for (uint32_t i = 0; i < scenario->expectation_count; i++) {
         struct expectation_result result = {
             .expectation = &scenario->expectations[i], .value = NAN, .half_width = NAN, .seed = seeds[0]};
-        CHECK(result.expectation->list != EXPECT_VALUE || measures_get(runs[0], result.expectation->path).path != NULL);
+        CHECK(result.expectation->list != EXPECT_VALUE || g_str_has_prefix(result.expectation->path, "program.") ||
+              measures_get(runs[0], result.expectation->path).path != NULL);
         if (result.expectation->over == EXPECT_MEAN)
             judge_mean(&result, runs, seeds, count);
         else

@@ -10,6 +10,7 @@
 #include <math.h>
 
 #include "analysis/measures/measures_parts.h"
+#include "analysis/measures/measures_program.h"
 
 /* ---- messages ---- */
 
@@ -521,5 +522,6 @@ const struct measure_row measure_rows[] = {
      measured_failover_elected},
     {"failover[].detected|elected|first_confirm|recovery", MEASURE_SECONDS, BARE_AT_MOST,
      "from the fault until detection, election, first confirm, all replicas in sync", measured_failover_time},
+    PROGRAM_MEASURE_ROWS,
     {.pattern = NULL},
 };

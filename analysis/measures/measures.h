@@ -73,7 +73,11 @@ GArray *recorder_letters_lost(struct recorder *recorder);
  * with any answer or none. `route` is its queue; UINT16_MAX: none. */
 void recorder_foreach_gone(struct recorder *recorder, uint32_t actor,
                            void (*visit)(void *context, const struct message *message), void *context);
-/* One of them has no confirm, and the guest has also sent it under another sequence. It counts as no message. */
+/* The same for each message of this producer that a queue holds. */
+void recorder_foreach_kept(struct recorder *recorder, uint32_t actor,
+                           void (*visit)(void *context, const struct message *message), void *context);
+/* A message that is gone has no confirm, and the guest has also sent it under another sequence. It counts as no
+ * message. */
 void recorder_supersede(struct recorder *recorder, const struct message *message);
 /* A consumer has processed this message before, under another sequence number. */
 void recorder_duplicate(struct recorder *recorder, int64_t now_ns, const struct message *message);
@@ -103,6 +107,7 @@ struct measures {
     /* Acknowledged messages that each queue lost before a consumer had processed them: messages.lost, and with manual
      * acknowledgements also messages.unprocessed. Unroutable messages have no queue. */
     uint64_t *lost_from; /* by queue */
+    GArray *program; /* struct measure that owns its path: the findings about a real program; or NULL */
     /* After measures_compact(), only these members, `lists`, `lost_from`, `outages` and `fault_spans` are set. */
     const struct measure_names *names;
     double *values; /* NAN: not measured; NULL: not compact */

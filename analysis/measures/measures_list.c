@@ -97,6 +97,8 @@ static GArray *columns_new(void)
     GArray *columns = g_array_new(FALSE, FALSE, sizeof(struct column));
     g_array_set_clear_func(columns, column_clear);
     for (const struct measure_row *row = measure_rows; row->pattern != NULL; row++) {
+        if (row->get == NULL)
+            continue;
         const char *dot = strrchr(row->pattern, '.'), *last = dot != NULL ? dot + 1 : row->pattern;
         g_auto(GStrv) names = g_strsplit(last, "|", -1);
         for (uint32_t name = 0; names[name] != NULL; name++) {
@@ -467,6 +469,7 @@ void measures_free(struct measures *measures)
     g_clear_pointer(&measures->failovers, g_array_unref);
     g_clear_pointer(&measures->timeline, g_array_unref);
     g_clear_pointer(&measures->fault_spans, g_array_unref);
+    g_clear_pointer(&measures->program, g_array_unref);
     g_free(measures->lost_from);
     g_free(measures->values);
     g_free(measures);

@@ -138,35 +138,46 @@ void messages_close(struct recorder *recorder, uint64_t *lost_from)
     }
 }
 
-struct gone_search {
+struct fate_search {
     struct open_messages open;
+    enum letter_fate fate;
     void (*visit)(void *context, const struct message *message);
     void *context;
 };
 
-static void gone_offer(void *context, uint64_t sequence, struct ledger_entry *entry)
+static void fate_offer(void *context, uint64_t sequence, struct ledger_entry *entry)
 {
-    const struct gone_search *search = context;
+    const struct fate_search *search = context;
     struct message message = {.producer = search->open.producer,
                               .sequence = sequence,
                               .route = (uint16_t)MIN(search->open.queue, UINT16_MAX)};
-    if ((entry->flags & (LEDGER_DELIVERED | LEDGER_DEAD_LETTERED)) == 0 &&
-        open_end(&search->open, sequence, entry) == LETTER_LOST)
+    if ((search->fate == LETTER_KEPT || (entry->flags & (LEDGER_DELIVERED | LEDGER_DEAD_LETTERED)) == 0) &&
+        open_end(&search->open, sequence, entry) == search->fate)
         search->visit(search->context, &message);
+}
+
+static void fates_search(struct recorder *recorder, uint32_t actor, struct fate_search search)
+{
+    for (uint32_t i = 0; i < recorder->records; i++) {
+        const struct producer_record *record = &recorder->producers[i];
+        search.open =
+            (struct open_messages){.recorder = recorder, .record = record, .producer = actor, .queue = record->queue};
+        if (record->ledger != NULL && recorder->nodes + record->client == actor)
+            ledger_foreach_open(record->ledger, fate_offer, &search);
+    }
 }
 
 void recorder_foreach_gone(struct recorder *recorder, uint32_t actor,
                            void (*visit)(void *context, const struct message *message), void *context)
 {
-    for (uint32_t i = 0; i < recorder->records; i++) {
-        const struct producer_record *record = &recorder->producers[i];
-        struct gone_search search = {
-            {.recorder = recorder, .record = record, .producer = actor, .queue = record->queue}, visit, context};
-        if (record->ledger != NULL && recorder->nodes + record->client == actor)
-            ledger_foreach_open(record->ledger, gone_offer, &search);
-    }
+    fates_search(recorder, actor, (struct fate_search){.fate = LETTER_LOST, .visit = visit, .context = context});
 }
 
+void recorder_foreach_kept(struct recorder *recorder, uint32_t actor,
+                           void (*visit)(void *context, const struct message *message), void *context)
+{
+    fates_search(recorder, actor, (struct fate_search){.fate = LETTER_KEPT, .visit = visit, .context = context});
+}
 void recorder_supersede(struct recorder *recorder, const struct message *message)
 {
     const struct producer_record *record = recorder_record(recorder, message);

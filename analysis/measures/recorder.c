@@ -562,6 +562,8 @@ void recorder_sink(void *context, const struct history_event *event)
     case HISTORY_GUEST_LEFT:
         outages_let_go(recorder, event->time_ns, event->observation);
         break;
+    case HISTORY_GUEST_INPUT:
+    case HISTORY_GUEST_HEARD:
     case HISTORY_BREACH:
     case HISTORY_FAULT_SKIPPED:
     case HISTORY_FAULT_TRIGGERED:

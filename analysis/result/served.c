@@ -67,6 +67,7 @@ static void served_free(struct guest *guest)
         g_free(g_array_index(served->faults, struct served_fault, i).text);
     g_array_unref(served->queues);
     g_array_unref(served->faults);
+    g_ptr_array_unref(served->work);
     g_byte_array_unref(served->inputs);
     g_hash_table_unref(served->names);
     scenario_free(served->samples);
@@ -155,6 +156,7 @@ char *served_begin(struct scenario *scenario)
         .inputs = g_byte_array_new(),
         .queues = g_array_new(FALSE, FALSE, sizeof(struct served_queue)),
         .faults = g_array_new(FALSE, FALSE, sizeof(struct served_fault)),
+        .work = g_ptr_array_new_with_free_func(g_free),
         .names = g_hash_table_new(g_str_hash, g_str_equal),
         .samples = samples,
         .planned_ns = scenario->duration_ns + scenario->drain_ns,

@@ -13,6 +13,7 @@
 #define SERVED_NEEDS_COMMAND                                                                                           \
     "kill, stop and pause of 'program' reach only processes that crashq has started: write 'crashq serve FILE -- "     \
     "COMMAND', or use 'disconnect: program'"
+#define SERVED_WORK_NAMES_MAX 100000U /* a result names further work by its number */
 
 struct served_queue {
     char *name;
@@ -31,6 +32,7 @@ struct served {
     GByteArray *inputs;
     GArray *queues;           /* struct served_queue, with escaped names */
     GArray *faults;           /* struct served_fault */
+    GPtrArray *work;          /* the escaped ids of the ledger, from work 1 on; at most SERVED_WORK_NAMES_MAX */
     GHashTable *names;        /* of the scenario's queues */
     struct scenario *samples; /* has a classic queue, and with several nodes a quorum queue */
     int64_t planned_ns;       /* the end of the scenario, after its drain */

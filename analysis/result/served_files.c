@@ -1,5 +1,5 @@
-/* Writes and reads program.json: the end of a guest, its queues and faults, and a checksum of inputs.bin. Numbers that
- * are 0 are left out. */
+/* Writes and reads program.json: the end of a guest, its queues, faults and work, and a checksum of inputs.bin. Numbers
+ * that are 0 are left out. */
 #include <string.h>
 
 #include <glib/gstdio.h>
@@ -8,6 +8,7 @@
 #include "analysis/result/served.h"
 #include "analysis/result/stored.h"
 #include "analysis/result/stored_json.h"
+#include "sim/scenario/text_file.h"
 #include "sim/scenario/version.h"
 
 const char *const served_endings[GUEST_TOO_LONG + 1] = {
@@ -107,6 +108,10 @@ char *served_json(const struct scenario *scenario)
         json_close(&json, '}');
     }
     json_close(&json, ']');
+    json_open(&json, "work", '[');
+    for (guint i = 0; i < served->work->len; i++)
+        json_string(&json, NULL, served->work->pdata[i]);
+    json_close(&json, ']');
     json_close(&json, '}');
     return g_string_free(json.text, FALSE);
 }
@@ -159,6 +164,13 @@ static void fault_read(struct reading *reading, const char *text)
         reading->problem = g_strdup_printf("'%stext' is no valid fault: %s", reading->place, problem);
 }
 
+static void work_read(const struct reading *reading)
+{
+    struct json_object *id = NULL;
+    for (guint i = 0; i < SERVED_WORK_NAMES_MAX && (id = field_item(reading->tree, "work", i)) != NULL; i++)
+        g_ptr_array_add(served_of(reading->scenario)->work, text_escaped(field_text(id, ""), ""));
+}
+
 static void end_read(struct reading *reading)
 {
     struct guest_end *end = &reading->scenario->guest->end;
@@ -194,6 +206,7 @@ char *served_read(struct scenario *scenario, const char *json, const uint8_t *in
         return reading.problem;
     number_read(&reading, "schema", CRASHQ_FORMAT);
     end_read(&reading);
+    work_read(&reading);
     for (guint i = 0; (text = entry_enter(&reading, "queues", i, "name")) != NULL; i++)
         queue_read(&reading, text);
     for (guint i = 0; (text = entry_enter(&reading, "faults", i, "text")) != NULL; i++)

@@ -24,12 +24,20 @@ struct queue_wish {
     struct queue_config config; /* `durable` and the rules. The host adds replication, fsync and `forwards` */
 };
 
-/* A message from a client, or a dead letter. The pointers are valid during the hook. */
+/* The correlation-id of a message, or a header with a text or an integer, as text. */
+struct label {
+    const void *name, *value;
+    size_t name_bytes, value_bytes;
+};
+
+/* A message from a client or a simulated producer, or a dead letter. The pointers are valid during the hook. */
 struct publication {
     struct address address;
     const char *virtual_host, *exchange, *routing_key;
     const void *id, *body; /* id: the property message-id, or NULL */
     size_t id_bytes, body_bytes;
+    const struct label *labels;
+    size_t label_count;
     const struct message *dead; /* a dead letter: the message that has left the queue `dead->route`; otherwise NULL */
     uint16_t node;
     bool confirms; /* the client will learn the answer, by a confirm or a commit */
@@ -59,6 +67,11 @@ struct gateway_hooks {
     /* The gateway has closed a channel or connection with an error, or has accepted a setting that has no effect here.
      * The user must see this line. It is valid UTF-8 without control characters. `socket` can be NULL. */
     void (*note)(void *host, void *socket, const char *text);
+    /* May be NULL. The gateway closes a channel with an error, or with channel 0 the connection. `method` caused it:
+     * class << 16 | method, or 0. */
+    void (*refused)(void *host, void *socket, uint16_t channel, uint16_t code, uint32_t method);
+    /* May be NULL. The gateway has made the body and properties of a message of a simulated producer. */
+    void (*simulated)(void *host, const struct message *message, const struct publication *publication);
 };
 
 /* The accounts must outlive the gateway. */
@@ -103,6 +116,8 @@ void link_force_close(struct link *link, const char *reason);
 /* The node is gone. Calls publish() at once for each complete publish that waits outside a transaction, so that the
  * host can count it. From then on, the link does nothing else, and the call can be repeated for further bytes. */
 void link_abandon(struct link *link);
+/* As negotiated; 0: none. */
+uint32_t link_heartbeat_s(const struct link *link);
 /* The silence after which the node gives the client up; 0: there are no heartbeats. */
 uint32_t link_patience_s(const struct link *link);
 

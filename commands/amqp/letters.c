@@ -1,7 +1,12 @@
 #include "commands/amqp/letters.h"
 
+#include <inttypes.h>
+#include <string.h>
+
 #include "commands/amqp/replies.h"
 #include "commands/amqp/simulated.h"
+
+#define LABELS_MAX 64 /* further headers are not searched for an id */
 
 amqp_basic_properties_t *letter_properties(amqp_pool_t *pool, const struct payload *payload)
 {
@@ -65,6 +70,36 @@ uint32_t letter_route(struct gateway *gateway, uint16_t *ret_queues)
     return gateway->hooks.route(gateway->host, &address, ret_queues);
 }
 
+/* Sets the body, the id and the labels of a publication. */
+static void content_describe(amqp_pool_t *pool, const struct payload *payload,
+                             const amqp_basic_properties_t *properties, struct publication *publication)
+{
+    static const char correlation[] = "correlation-id";
+    int headers = MIN(properties->headers.num_entries, LABELS_MAX);
+    struct label *labels = codec_allocate(pool, sizeof *labels * (size_t)(headers + 1));
+    publication->labels = labels;
+    publication->body = g_bytes_get_data(payload->body, &publication->body_bytes);
+    if (properties->_flags & AMQP_BASIC_MESSAGE_ID_FLAG) {
+        publication->id = properties->message_id.bytes;
+        publication->id_bytes = properties->message_id.len;
+    }
+    if (properties->_flags & AMQP_BASIC_CORRELATION_ID_FLAG)
+        labels[publication->label_count++] = (struct label){correlation, properties->correlation_id.bytes,
+                                                            strlen(correlation), properties->correlation_id.len};
+    for (int i = 0; i < headers; i++) {
+        const amqp_table_entry_t *header = &properties->headers.entries[i];
+        int64_t number = 0;
+        amqp_bytes_t value = amqp_empty_bytes;
+        if (field_is_integer(&header->value, &number))
+            value = amqp_cstring_bytes(codec_printf(pool, "%" PRId64, number));
+        else if (header->value.kind == AMQP_FIELD_KIND_UTF8 || header->value.kind == AMQP_FIELD_KIND_BYTES)
+            value = header->value.value.bytes;
+        if (value.len > 0)
+            labels[publication->label_count++] =
+                (struct label){header->key.bytes, value.bytes, header->key.len, value.len};
+    }
+}
+
 void letter_post(struct gateway *gateway, void *socket, struct payload *payload,
                  const amqp_basic_properties_t *properties, struct frame *frame, struct publication publication)
 {
@@ -72,11 +107,7 @@ void letter_post(struct gateway *gateway, void *socket, struct payload *payload,
     publication.confirms = payload->awaited != 0;
     publication.exchange = payload->exchange;
     publication.routing_key = payload->routing_key;
-    publication.body = g_bytes_get_data(payload->body, &publication.body_bytes);
-    if (properties->_flags & AMQP_BASIC_MESSAGE_ID_FLAG) {
-        publication.id = properties->message_id.bytes;
-        publication.id_bytes = properties->message_id.len;
-    }
+    content_describe(&gateway->pool, payload, properties, &publication);
     gateway->hooks.publish(gateway->host, socket, frame, &publication);
     payload->message = frame->message;
     payloads_add(&gateway->payloads, payload);
@@ -88,6 +119,11 @@ const struct payload *letter_find(struct gateway *gateway, const struct message 
     if (payload != NULL)
         return payload;
     payload = simulated_payload(gateway, message);
+    if (payload != NULL && gateway->hooks.simulated != NULL) {
+        struct publication publication = {0};
+        content_describe(&gateway->pool, payload, letter_properties(&gateway->pool, payload), &publication);
+        gateway->hooks.simulated(gateway->host, message, &publication);
+    }
     if (payload != NULL)
         payloads_add(&gateway->payloads, payload);
     else

@@ -106,9 +106,14 @@ void link_force_close(struct link *link, const char *reason)
     link_wake(link);
 }
 
+uint32_t link_heartbeat_s(const struct link *link)
+{
+    return (uint32_t)(link->heartbeat_ns / SECOND_NS);
+}
+
 uint32_t link_patience_s(const struct link *link)
 {
-    return link->gateway->dialect.heartbeat_misses * (uint32_t)(link->heartbeat_ns / SECOND_NS);
+    return link->gateway->dialect.heartbeat_misses * link_heartbeat_s(link);
 }
 
 const uint8_t *link_output(const struct link *link, size_t *ret_count)

@@ -86,6 +86,9 @@ bool refuse(struct channel *channel, uint16_t code, const char *format, ...)
     va_end(arguments);
     note(link->gateway, link,
          codec_printf(pool_of(channel), "closed a %s: %u %s", whole ? "connection" : "channel", code, text));
+    if (link->gateway->hooks.refused != NULL)
+        link->gateway->hooks.refused(link->gateway->host, link->socket, whole ? 0 : channel->number, code,
+                                     channel->errand.method);
     if (whole) {
         amqp_method_number_t method = channel->errand.method;
         reply(link_channel(link, 0), AMQP_CONNECTION_CLOSE_METHOD,

@@ -1,7 +1,8 @@
 /* The verdict on a real program (sim/world/guest.h): how it dealt with the faults of its broker.
  *
- * A message that the program sends again is still one message, and it is lost
- * only if all its publishes are. */
+ * It is a function of the scenario and the history of the run alone, so each repetition gives the same verdict. A
+ * finding fails the program, is a note, or is undecided because the run ended too soon. docs/reference/verdict.md has
+ * the rules. */
 #ifndef CRASHQ_EXPERIMENT_CONDUCT_H
 #define CRASHQ_EXPERIMENT_CONDUCT_H
 
@@ -20,18 +21,43 @@ enum deed {
     DEED_AUTO_ACK,
     DEED_BROKER, /* it was confirmed, and the program has done nothing wrong */
     DEED_UNROUTABLE,
-    /* others */
+    DEED_PERMITTED, /* its queue may lose messages, or the ledger does not miss it */
+    /* progress */
     DEED_CONSUMER_AWAY,
     DEED_CONNECTION_AWAY,
+    DEED_CONSUMER_STALLED,
+    DEED_PUBLISHER_STALLED,
+    DEED_POLLER_STALLED,
+    DEED_NOT_ROUTED,
+    /* protocol errors */
+    DEED_UNKNOWN_TAG,
+    DEED_FRAME_ORDER,
+    DEED_CLOSED_CHANNEL,
+    /* the ledger */
+    DEED_WANTED,
+    DEED_ACKNOWLEDGED,
+    DEED_DONE_TWICE,
+    /* others */
     DEED_TWICE,
     DEED_UNNAMED, /* different messages with the same body and no message-id */
+    DEED_UNTOUCHED,
     DEEDS,
+};
+
+enum remark_weight { REMARK_FAILED, REMARK_UNDECIDED, REMARK_NOTE };
+
+/* One case of a deed. */
+struct instance {
+    enum remark_weight weight;
+    int64_t time_ns;
+    struct message message; /* `route` is its queue; sequence 0: none */
+    uint32_t work, process; /* 0: none */
 };
 
 struct deed_count {
     uint64_t count;
-    int64_t first_ns;
-    struct message first; /* `route` is its queue; sequence 0: none */
+    uint64_t gravest;      /* the cases with the weight of `first` */
+    struct instance first; /* of the gravest ones */
 };
 
 struct absence {
@@ -39,7 +65,13 @@ struct absence {
     int64_t longest_ns; /* from a loss to its return */
 };
 
-enum remark_weight { REMARK_FAILED, REMARK_UNDECIDED, REMARK_NOTE };
+struct ledger_summary {
+    uint64_t lines, wanted, done;
+    uint64_t bad_lines, first_bad_line;
+    uint64_t unjudged; /* acknowledged messages of queues whose ids the ledger does not use */
+    bool unmatched;    /* wanted work is not done, and no message has an id of the ledger */
+    bool overflows;
+};
 
 struct remark {
     enum remark_weight weight;
@@ -50,11 +82,12 @@ struct remark {
 
 struct conduct {
     const struct world_shape *shape;
-    uint64_t connections, messages, sent_again, nacks, without_confirms, deliveries;
+    uint64_t connections, processes, messages, sent_again, nacks, without_confirms, deliveries;
     struct deed_count deeds[DEEDS];
     struct absence connection, consumer;
+    struct ledger_summary ledger;
     bool struck;           /* a fault has begun */
-    bool work_left;        /* messages waited for a consumer that never returned */
+    bool detailed;         /* the inputs have signs. Older ones keep the rules of their release */
     GArray *remarks;       /* struct remark, by weight; after conduct_end() */
     struct follow *follow; /* until conduct_end() */
 };
@@ -71,6 +104,8 @@ void conduct_free(struct conduct *conduct);
 void conduct_judge(struct conduct *conduct);
 /* The first remark of this weight; NULL: there is none, or no conduct. */
 const struct remark *conduct_remark(const struct conduct *conduct, enum remark_weight weight);
+/* For measures.program. */
+GArray *conduct_measures(const struct conduct *conduct);
 /* Writes the member `program`, unless there is no conduct. */
 void conduct_json(struct json *json, const struct conduct *conduct);
 

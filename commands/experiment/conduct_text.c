@@ -1,7 +1,7 @@
-/* Weighs the deeds of a program, and puts them into words.
+/* Puts the deeds of a program into words and numbers.
  *
- * A deed fails the program only if a fault has struck. If the scenario cut the program off, its last seconds prove
- * nothing: it might still have sent a message again or come back. */
+ * Apart from those of the ledger, a deed fails the program only if a fault has struck. An expectation about a deed
+ * replaces this judgement. */
 #include <math.h>
 #include <string.h>
 
@@ -11,45 +11,78 @@
 #include "commands/experiment/conduct.h"
 #include "models/base/units.h"
 
-#define PATIENCE_NS (2 * NS_PER_S)
+#define MORE_TIME "Give the program more time with duration or drain.for, or end the faults earlier."
 #define BEHIND_NS (100 * NS_PER_MS) /* a shorter delay is the jitter of any machine */
 
 static const struct deed_row {
     const char *key;
-    bool blames, can_mend;
     const char *one, *many, *remedy;
 } deed_rows[DEEDS] = {
-    [DEED_NO_CONFIRM] = {"lost_without_confirms", true, false, "message was published without confirms and was lost",
+    [DEED_NO_CONFIRM] = {"lost_without_confirms", "message was published without confirms and was lost",
                          "messages were published without confirms and were lost",
                          "Turn publisher confirms on, and send each message again until it is confirmed."},
-    [DEED_NACKED] = {"nacked_not_sent_again", true, true, "message was nacked and never sent again",
+    [DEED_NACKED] = {"nacked_not_sent_again", "message was nacked and never sent again",
                      "messages were nacked and never sent again",
                      "A nack means that the broker has not taken the message: send it again."},
-    [DEED_UNANSWERED] = {"unconfirmed_not_sent_again", true, true,
-                         "message got no confirm, was never sent again and was lost",
+    [DEED_UNANSWERED] = {"unconfirmed_not_sent_again", "message got no confirm, was never sent again and was lost",
                          "messages got no confirm, were never sent again and were lost",
                          "Wait for each confirm. After a reconnection, send all unconfirmed messages again."},
-    [DEED_TRANSIENT] = {"lost_transient", true, false, "confirmed message was only in memory and was lost",
+    [DEED_TRANSIENT] = {"lost_transient", "confirmed message was only in memory and was lost",
                         "confirmed messages were only in memory and were lost",
                         "Publish with delivery-mode 2 (persistent), and declare the queue as durable."},
-    [DEED_AUTO_ACK] = {"lost_by_auto_ack", true, false, "message was lost on its way to a consumer with auto-ack",
+    [DEED_AUTO_ACK] = {"lost_by_auto_ack", "message was lost on its way to a consumer with auto-ack",
                        "messages were lost on their way to a consumer with auto-ack",
                        "Turn automatic acknowledgements off, and acknowledge each message after its work."},
-    [DEED_BROKER] = {"lost_after_confirm", false, false, "message was lost after its confirm",
+    [DEED_BROKER] = {"lost_after_confirm", "message was lost after its confirm",
                      "messages were lost after their confirms",
                      "A publisher cannot prevent this. 'expect: {lost: 0}' makes it fail the run."},
-    [DEED_UNROUTABLE] = {"unroutable", false, false, "message reached no queue, and the broker dropped it silently",
+    [DEED_UNROUTABLE] = {"unroutable", "message reached no queue, and the broker dropped it silently",
                          "messages reached no queue, and the broker dropped them silently",
                          "With the flag 'mandatory', the broker returns such messages."},
-    [DEED_CONSUMER_AWAY] = {"consumers_never_returned", true, true, "consumer was cut off and never returned",
+    [DEED_CONSUMER_AWAY] = {"consumers_never_returned", "consumer was cut off and never returned",
                             "consumers were cut off and never returned",
                             "Subscribe again after a lost connection, a closed channel and a basic.cancel."},
-    [DEED_CONNECTION_AWAY] = {"never_reconnected", true, true, "connection was lost and never replaced",
+    [DEED_CONNECTION_AWAY] = {"never_reconnected", "connection was lost and never replaced",
                               "connections were lost and never replaced",
                               "Reconnect in a loop over AMQP_URLS. Only heartbeats reveal a silent node."},
-    [DEED_TWICE] = {"delivered_twice", false, false, "message was delivered twice", "messages were delivered twice",
+    [DEED_PERMITTED] = {"lost_as_permitted", "message was lost that may-lose or the ledger does not miss",
+                        "messages were lost that may-lose or the ledger does not miss", NULL},
+    [DEED_CONSUMER_STALLED] =
+        {"stalled_consumers", "consumer has stopped acknowledging", "consumers have stopped acknowledging",
+         "Acknowledge each delivery on the channel that it came from, and do not swallow errors."},
+    [DEED_PUBLISHER_STALLED] = {"stalled_publishers", "publisher stopped with a fault and did not go on",
+                                "publishers stopped with a fault and did not go on",
+                                "Replace a closed channel, and put a timeout on each wait for a confirm or a reply."},
+    [DEED_POLLER_STALLED] = {"stalled_pollers", "loop of basic.get stopped with a fault and did not go on",
+                             "loops of basic.get stopped with a fault and did not go on",
+                             "Open a new connection and channel after an error, and poll again."},
+    [DEED_NOT_ROUTED] = {"no_longer_routed", "stream of messages has lost its queue and reaches no new one",
+                         "streams of messages have lost their queues and reach no new ones",
+                         "After a reconnection, declare and bind temporary queues again, and use their new names."},
+    [DEED_UNKNOWN_TAG] = {"unknown_delivery_tags", "acknowledgement had an unknown delivery tag",
+                          "acknowledgements had unknown delivery tags",
+                          "A tag is valid once, and only on its channel. Drop the deliveries of a closed channel."},
+    [DEED_FRAME_ORDER] = {"frames_out_of_order", "frame was malformed or out of order",
+                          "frames were malformed or out of order",
+                          "Give each thread its own channel, and carry no buffered bytes over to a new connection."},
+    [DEED_CLOSED_CHANNEL] = {"closed_channel_writes", "command went to a channel in the wrong state",
+                             "commands went to channels in the wrong state",
+                             "A closed channel stays closed. Open a new one, and wait until it is open."},
+    [DEED_WANTED] = {"wanted_not_done", "piece of wanted work is neither done nor in a queue",
+                     "pieces of wanted work are neither done nor in a queue",
+                     "Accept work only after its confirm, or store it and send it until it is confirmed."},
+    [DEED_ACKNOWLEDGED] = {"acknowledged_not_done", "message was acknowledged, but its work was never done",
+                           "messages were acknowledged, but their work was never done",
+                           "Acknowledge a message after its work, and turn automatic acknowledgements off."},
+    [DEED_DONE_TWICE] = {"done_twice", "piece of work was promised once and done twice",
+                         "pieces of work were promised once and done twice",
+                         "Store the id of each message together with its effect, and skip known ids."},
+    [DEED_UNTOUCHED] = {"untouched", NULL, NULL,
+                        "Aim a fault at it, such as {when: {event: connected, of: program}, after: 2s, kill: node of "
+                        "program, restart: 2s}."},
+    [DEED_TWICE] = {"delivered_twice", "message was delivered twice", "messages were delivered twice",
                     "Faults cause this in any broker, so the work on a message must be safe to repeat."},
-    [DEED_UNNAMED] = {"without_identity", false, false, "message has the body of another one and no message-id",
+    [DEED_UNNAMED] = {"without_identity", "message has the body of another one and no message-id",
                       "messages have the body of another one and no message-id",
                       "With a message-id, crashq can tell exactly which ones were sent again."},
 };
@@ -77,42 +110,93 @@ static void remark_clear(gpointer remark)
     g_free(((struct remark *)remark)->text);
 }
 
-/* A program that ends in good order may have had no need to come back. */
+/* NULL: there is none. */
+static const struct scenario_expectation *deed_expectation(const struct conduct *conduct, enum deed deed)
+{
+    const struct scenario *scenario = conduct->shape->scenario;
+    g_autofree char *path = g_strconcat("program.", deed_rows[deed].key, NULL);
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        if (g_str_equal(scenario->expectations[i].path, path))
+            return &scenario->expectations[i];
+    return NULL;
+}
+
 static enum remark_weight deed_weight(const struct conduct *conduct, enum deed deed)
 {
-    const struct guest_end *end = &conduct->shape->scenario->guest->end;
-    bool finished = end->how == GUEST_EXITED || end->how == GUEST_DISMISSED, content = finished && end->status == 0;
-    if (!deed_rows[deed].blames || !conduct->struck)
+    bool of_ledger = deed >= DEED_WANTED && deed <= DEED_DONE_TWICE;
+    if ((!conduct->struck && !of_ledger) || deed_expectation(conduct, deed) != NULL)
         return REMARK_NOTE;
-    if (deed == DEED_CONSUMER_AWAY && content && !conduct->work_left)
-        return REMARK_NOTE;
-    if (deed == DEED_CONNECTION_AWAY && (content || conduct->connection.returns > 0))
-        return REMARK_NOTE;
-    bool recent = conduct->deeds[deed].first_ns > end->time_ns - PATIENCE_NS;
-    return deed_rows[deed].can_mend && !finished && recent ? REMARK_UNDECIDED : REMARK_FAILED;
+    return conduct->deeds[deed].first.weight;
+}
+
+static void instance_describe(const struct conduct *conduct, const struct instance *instance, GString *text)
+{
+    const struct scenario *scenario = conduct->shape->scenario;
+    const GPtrArray *work = served_of(scenario)->work;
+    const struct message *message = &instance->message;
+    g_autofree char *name = message->sequence != 0 ? message_name(conduct->shape, message) : NULL;
+    if (instance->work > work->len)
+        g_string_append_printf(text, "id number %u of the ledger", instance->work);
+    else if (instance->work != 0)
+        g_string_append_printf(text, "id '%s'", (const char *)work->pdata[instance->work - 1]);
+    if (name != NULL)
+        g_string_append_printf(text, "%s%s", instance->work != 0 ? ", " : "", name);
+    else if (instance->work == 0)
+        g_string_append_printf(text, "at " MOMENT " of " MOMENT, seconds(instance->time_ns),
+                               seconds(scenario->guest->end.time_ns));
+    if (message->route < scenario->queue_count)
+        g_string_append_printf(text, ", queue %s", scenario->queues[message->route].name);
+    if (instance->process != 0 && conduct->processes > 1)
+        g_string_append_printf(text, ", process %u of %" G_GUINT64_FORMAT, instance->process, conduct->processes);
 }
 
 static void deed_tell(struct conduct *conduct, enum deed deed)
 {
-    const struct scenario *scenario = conduct->shape->scenario;
     const struct deed_count *count = &conduct->deeds[deed];
     const struct deed_row *row = &deed_rows[deed];
     enum remark_weight weight = deed_weight(conduct, deed);
+    if (deed == DEED_UNTOUCHED) {
+        remark_add(conduct, weight, g_strdup("no fault touched the program"))->remedy = row->remedy;
+        return;
+    }
+    bool early = count->first.weight == REMARK_UNDECIDED && conduct->struck;
     GString *text = g_string_new(NULL);
-    g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->count, count->count == 1 ? row->one : row->many,
-                    count->count == 1 ? "" : "first: ");
-    g_autofree char *example = count->first.sequence != 0 ? message_name(conduct->shape, &count->first) : NULL;
-    if (example != NULL)
-        g_string_append(text, example);
-    else
-        g_string_append_printf(text, "at " MOMENT " of " MOMENT, seconds(count->first_ns),
-                               seconds(scenario->guest->end.time_ns));
-    if (count->first.route < scenario->queue_count)
-        g_string_append_printf(text, ", queue %s", scenario->queues[count->first.route].name);
-    g_string_append(text, weight == REMARK_UNDECIDED ? "), but the run ended soon after" : ")");
+    g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->gravest, count->gravest == 1 ? row->one : row->many,
+                    count->gravest == 1 ? "" : "first: ");
+    instance_describe(conduct, &count->first, text);
+    g_string_append(text, early || weight == REMARK_UNDECIDED ? "), but the run cannot show that this is final" : ")");
     struct remark *remark = remark_add(conduct, weight, g_string_free(text, FALSE));
-    remark->remedy = weight == REMARK_UNDECIDED ? "Give the program more time with drain.for." : row->remedy;
-    remark->example = count->first;
+    remark->remedy = early || weight == REMARK_UNDECIDED ? MORE_TIME : row->remedy;
+    remark->example = count->first.message;
+}
+
+static void ledger_tell(struct conduct *conduct)
+{
+    const struct ledger_summary *ledger = &conduct->ledger;
+    const char *name_id = "Use the message-id as the id, or name its header or JSON field with program.message-id.";
+    if (ledger->bad_lines > 0)
+        remark_add(conduct, REMARK_UNDECIDED,
+                   g_strdup_printf("line %" G_GUINT64_FORMAT " of the ledger is invalid", ledger->first_bad_line))
+            ->remedy = "A line has want, refused, done or once, a space, and an id of at most 255 bytes.";
+    if (ledger->overflows)
+        remark_add(conduct, REMARK_UNDECIDED, g_strdup("there was no room for all lines of the ledger and all ids"))
+            ->remedy = "Shorten the run, or lower the load.";
+    if (ledger->unmatched)
+        remark_add(conduct, deed_expectation(conduct, DEED_WANTED) != NULL ? REMARK_NOTE : REMARK_UNDECIDED,
+                   g_strdup("no message has an id of the ledger, so crashq cannot tell which work the queues hold"))
+            ->remedy = name_id;
+    else if (ledger->unjudged > 0 && ledger->done > 0 && ledger->wanted == 0)
+        remark_add(conduct, REMARK_NOTE,
+                   g_strdup_printf("the ledger has no ids of %" G_GUINT64_FORMAT
+                                   " acknowledged messages, so their work "
+                                   "was not checked",
+                                   ledger->unjudged))
+            ->remedy = name_id;
+    if (conduct->detailed && conduct->struck && ledger->lines == 0 && conduct->messages + conduct->deliveries > 0)
+        remark_add(conduct, REMARK_NOTE,
+                   g_strdup("without a ledger, crashq cannot see work that was never published, acknowledged too "
+                            "early, or done twice"))
+            ->remedy = "Append 'want ID' and 'done ID' to the file $CRASHQ_LEDGER.";
 }
 
 static void absence_tell(struct conduct *conduct, const struct absence *absence, const char *verb)
@@ -149,12 +233,14 @@ static void end_tell(struct conduct *conduct)
 static void gaps_tell(struct conduct *conduct)
 {
     const struct scenario *scenario = conduct->shape->scenario;
-    if (conduct->struck && conduct->without_confirms > 0 && conduct->deeds[DEED_NO_CONFIRM].count == 0)
+    if (conduct->struck && conduct->without_confirms > 0 && conduct->deeds[DEED_NO_CONFIRM].count == 0 &&
+        conduct->ledger.wanted == 0 && scenario->program.may_lose == NULL)
         remark_add(conduct, REMARK_NOTE,
                    g_strdup("the program publishes without confirms, so a fault at another moment can lose messages"));
-    if (conduct->struck && conduct->connections > 0 && conduct->connection.losses == 0)
+    if (conduct->struck && conduct->connections > 0 && conduct->connection.losses == 0 &&
+        conduct->deeds[DEED_UNTOUCHED].count == 0)
         remark_add(conduct, REMARK_NOTE, g_strdup("the program lost no connection, so reconnecting was not tested"));
-    if (conduct->connections == 0 && scenario->producer_count == 1)
+    if (conduct->connections == 0 && (scenario->producer_count == 1 || scenario->consumer_count == 0))
         remark_add(conduct, scenario->guest->own_faults > 0 ? REMARK_UNDECIDED : REMARK_NOTE,
                    g_strdup("no program logged in"));
 }
@@ -168,6 +254,7 @@ void conduct_judge(struct conduct *conduct)
             deed_tell(conduct, deed);
     absence_tell(conduct, &conduct->connection, "reconnected");
     absence_tell(conduct, &conduct->consumer, "subscribed again");
+    ledger_tell(conduct);
     gaps_tell(conduct);
     end_tell(conduct);
 }
@@ -180,6 +267,43 @@ const struct remark *conduct_remark(const struct conduct *conduct, enum remark_w
     return NULL;
 }
 
+/* ---- measures ---- */
+
+static void measure_clear(gpointer measure)
+{
+    g_free(((struct measure *)measure)->path);
+}
+
+static void measure_add(GArray *measures, const char *name, enum measure_unit unit, double value)
+{
+    struct measure measure = {g_strconcat("program.", name, NULL), isnan(value) ? MEASURE_NULL : unit, unit, value};
+    g_array_append_val(measures, measure);
+}
+
+static double absence_longest(const struct absence *absence)
+{
+    return absence->returns > 0 ? seconds(absence->longest_ns) : NAN;
+}
+
+/* An undecided deed has no value, unless its expectation accepts any. */
+GArray *conduct_measures(const struct conduct *conduct)
+{
+    GArray *measures = g_array_new(FALSE, FALSE, sizeof(struct measure));
+    g_array_set_clear_func(measures, measure_clear);
+    for (enum deed deed = 0; deed < DEEDS; deed++) {
+        const struct deed_count *count = &conduct->deeds[deed];
+        const struct scenario_expectation *expectation = deed_expectation(conduct, deed);
+        bool waived = expectation != NULL && expectation->condition == CONDITION_AT_LEAST && expectation->low == 0;
+        bool open = (count->count > 0 && count->first.weight == REMARK_UNDECIDED && deed != DEED_UNTOUCHED) ||
+                    (deed == DEED_WANTED && conduct->ledger.unmatched && count->count == 0) ||
+                    (deed >= DEED_WANTED && deed <= DEED_DONE_TWICE && conduct->ledger.lines == 0);
+        measure_add(measures, deed_rows[deed].key, MEASURE_COUNT, open && !waived ? NAN : (double)count->count);
+    }
+    measure_add(measures, "reconnect.max", MEASURE_SECONDS, absence_longest(&conduct->connection));
+    measure_add(measures, "resubscribe.max", MEASURE_SECONDS, absence_longest(&conduct->consumer));
+    return measures;
+}
+
 /* ---- JSON ---- */
 
 static void absence_json(struct json *json, const char *key, const struct absence *absence)
@@ -187,7 +311,7 @@ static void absence_json(struct json *json, const char *key, const struct absenc
     json_open(json, key, '{');
     json_unsigned(json, "lost", absence->losses);
     json_unsigned(json, "returned", absence->returns);
-    json_number(json, "max", absence->returns > 0 ? seconds(absence->longest_ns) : NAN);
+    json_number(json, "max", absence_longest(absence));
     json_close(json, '}');
 }
 
@@ -231,5 +355,11 @@ void conduct_json(struct json *json, const struct conduct *conduct)
         json_unsigned(json, deed_rows[deed].key, conduct->deeds[deed].count);
     absence_json(json, "reconnect", &conduct->connection);
     absence_json(json, "resubscribe", &conduct->consumer);
+    json_unsigned(json, "processes", conduct->processes);
+    json_open(json, "ledger", '{');
+    json_unsigned(json, "lines", conduct->ledger.lines);
+    json_unsigned(json, "wanted", conduct->ledger.wanted);
+    json_unsigned(json, "done", conduct->ledger.done);
+    json_close(json, '}');
     json_close(json, '}');
 }

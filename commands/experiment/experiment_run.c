@@ -157,6 +157,8 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
             conduct_end(result->conduct, result->failure == NULL);
         result->measures = names != NULL ? recorder_measures_compact(observer.recorder, &result->totals, names)
                                          : recorder_measures(observer.recorder, &result->totals);
+        if (result->conduct != NULL)
+            result->measures->program = conduct_measures(result->conduct);
         result->wall_us = g_get_monotonic_time() - began_us;
     }
     simulator_free(sim);

@@ -16,6 +16,7 @@
 #include "commands/serve/port.h"
 #include "commands/serve/sockets.h"
 #include "commands/serve/strike.h"
+#include "commands/serve/work_ledger.h"
 #include "models/base/units.h"
 
 #define LOOPBACK "127.0.0.1"
@@ -34,6 +35,8 @@ struct server {
     struct metrics_ports *metrics;
     struct strikes strikes;
     struct child child;
+    struct work_ledger *ledger; /* NULL: there is none */
+    const char *ledger_path;
     int timer;
     guint timer_watch;
     gint64 began_us;
@@ -115,6 +118,8 @@ static int64_t server_turn(struct server *server)
 {
     server_advance(server);
     ports_follow(server);
+    if (server->ledger != NULL)
+        work_ledger_follow(server->ledger);
     int64_t due_ns = sockets_run(server->sockets);
     int64_t kill_ns = strikes_follow(&server->strikes);
     due_ns = MIN(due_ns, kill_ns);
@@ -175,6 +180,8 @@ static void server_loop(struct server *server)
         server_wait(server, due_ns);
     child_dismiss(&server->child);
     sockets_end(server->sockets);
+    if (server->ledger != NULL)
+        work_ledger_end(server->ledger, end->how == GUEST_EXITED || end->how == GUEST_DISMISSED);
     end->time_ns = server->stage->now_ns;
     end->status = end->how == GUEST_EXITED ? server->child.status : 0;
     end->behind_ns = server->behind_ns;
@@ -230,6 +237,7 @@ static int command_start(struct server *server)
     environment = g_environ_setenv(environment, "AMQP_URL", amqp[0], TRUE);
     environment = g_environ_setenv(environment, "AMQP_URLS", all_amqp, TRUE);
     environment = g_environ_setenv(environment, SERVER_PORT_VARIABLE, port, TRUE);
+    environment = g_environ_setenv(environment, WORK_LEDGER_VARIABLE, server->ledger_path, TRUE);
     if (server->metrics != NULL)
         environment = g_environ_setenv(environment, "CRASHQ_METRICS_URLS", all_metrics, TRUE);
     g_autoptr(GError) error = NULL;
@@ -299,6 +307,21 @@ static bool server_open(struct server *server)
     return error == NULL;
 }
 
+/* Without a command, only a ledger that the user has named can be known to the clients. */
+static bool ledger_open(struct server *server)
+{
+    const char *variable = g_getenv(WORK_LEDGER_VARIABLE),
+               *path = variable != NULL && *variable != '\0' ? variable : NULL;
+    if (path == NULL && server->options->command == NULL)
+        return true;
+    server->ledger = work_ledger_new(server->stage);
+    server->ledger_path = work_ledger_open(server->ledger, path);
+    if (server->ledger_path == NULL)
+        cli_say(stderr, "crashq: cannot open the ledger %s: %s. Set " WORK_LEDGER_VARIABLE " to a regular file\n",
+                path != NULL ? path : "in the temporary folder", g_strerror(errno));
+    return server->ledger_path != NULL;
+}
+
 static void server_close(struct server *server)
 {
     g_clear_pointer(&server->metrics, metrics_ports_close);
@@ -313,6 +336,7 @@ static void server_close(struct server *server)
     g_string_free(server->strikes.line, TRUE);
     stage_free(server->stage);
     child_finish(&server->child);
+    g_clear_pointer(&server->ledger, work_ledger_free);
 }
 
 int server_run(struct scenario *scenario, const struct server_options *options)
@@ -328,7 +352,7 @@ int server_run(struct scenario *scenario, const struct server_options *options)
         .stage = server.stage, .quiet = options->quiet, .line = g_string_new(NULL), .child = &server.child};
     served_of(scenario)->lacks_command = options->command == NULL;
     process_catch_interrupts();
-    if (!server_open(&server))
+    if (!server_open(&server) || !ledger_open(&server))
         server.status = EXIT_IO;
     else if (options->command != NULL)
         server.status = command_start(&server);

@@ -11,6 +11,7 @@
 #include <sys/epoll.h>
 
 #include "commands/cli/door.h"
+#include "commands/serve/peers.h"
 #include "models/base/units.h"
 
 #define READ_BYTES 65536
@@ -39,6 +40,7 @@ struct socket {
 struct sockets {
     struct stage *stage;
     struct gateway *gateway;
+    struct peers *peers;
     int poller;
     guint watch;
     GPtrArray *news, *visited; /* struct socket */
@@ -71,7 +73,8 @@ static void hook_opened(void *host, void *context, const char *name)
     struct socket *socket = context;
     socket->wired = true;
     socket->patience_s = link_patience_s(socket->link);
-    stage_input(sockets->stage, GUEST_OPEN, socket->wire, socket->node);
+    stage_log_in(sockets->stage, socket->wire, socket->node, peers_process(sockets->peers, socket->descriptor),
+                 link_heartbeat_s(socket->link));
 }
 
 static void hook_send(void *host, void *socket, const struct frame *frame)
@@ -114,6 +117,19 @@ static void hook_note(void *host, void *socket, const char *text)
 {
     (void)socket;
     sockets_note(host, text);
+}
+
+static void hook_refused(void *host, void *context, uint16_t channel, uint16_t code, uint32_t method)
+{
+    const struct socket *socket = context;
+    if (socket != NULL && socket->wired)
+        stage_sign(((struct sockets *)host)->stage, SIGN_ERROR, socket->wire, 0,
+                   (struct frame){.channel = channel, .count = code, .tag = method});
+}
+
+static void hook_simulated(void *host, const struct message *message, const struct publication *publication)
+{
+    message_ids_simulated(((struct sockets *)host)->stage->ids, message, publication);
 }
 
 /* ---- listeners of the simulator ---- */
@@ -416,6 +432,8 @@ struct sockets *sockets_new(struct stage *stage, struct accounts *accounts, cons
                                                .queue_new = hook_queue_new,
                                                .declare = hook_declare,
                                                .changed = hook_changed,
+                                               .refused = hook_refused,
+                                               .simulated = hook_simulated,
                                                .note = hook_note};
     int poller = epoll_create1(EPOLL_CLOEXEC);
     if (poller < 0)
@@ -423,6 +441,7 @@ struct sockets *sockets_new(struct stage *stage, struct accounts *accounts, cons
     struct sockets *sockets = g_new0(struct sockets, 1);
     sockets->stage = stage;
     sockets->poller = poller;
+    sockets->peers = peers_new();
     sockets->watch = g_unix_fd_add(poller, G_IO_IN, sockets_are_ready, NULL);
     sockets->news = g_ptr_array_new();
     sockets->visited = g_ptr_array_new();
@@ -450,6 +469,7 @@ void sockets_free(struct sockets *sockets)
         g_free(sockets->by_wire[wire]);
     g_source_remove(sockets->watch);
     close(sockets->poller);
+    peers_free(sockets->peers);
     g_ptr_array_unref(sockets->news);
     g_ptr_array_unref(sockets->visited);
     g_free(sockets);

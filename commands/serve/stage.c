@@ -1,7 +1,5 @@
 #include "commands/serve/stage.h"
 
-#include <string.h>
-
 #include "analysis/result/door.h"
 #include "models/broker/exchange.h"
 
@@ -20,7 +18,7 @@ struct stage *stage_new(struct scenario *scenario)
     stage->shape->oracle.actors = 0;
     stage->topology = host_reserve(TOPOLOGY_BYTES);
     arena_init(&stage->topology->arena, sizeof *stage->topology, TOPOLOGY_BYTES);
-    stage->first_alike = g_hash_table_new(NULL, NULL);
+    stage->ids = message_ids_new(scenario->program.message_id);
     return stage;
 }
 
@@ -29,7 +27,7 @@ void stage_free(struct stage *stage)
     simulator_free(stage->sim);
     shape_free(stage->shape);
     host_release(stage->topology, TOPOLOGY_BYTES);
-    g_hash_table_unref(stage->first_alike);
+    message_ids_free(stage->ids);
     g_free(stage);
 }
 
@@ -58,6 +56,21 @@ void stage_input(struct stage *stage, enum guest_input_kind kind, uint32_t wire,
     input_add(stage, wire);
 }
 
+void stage_sign(struct stage *stage, enum guest_sign sign, uint32_t wire, uint64_t number, struct frame frame)
+{
+    struct guest_input *input = guest_input_begin(&stage->input, GUEST_SIGN);
+    input->value = sign;
+    input->alike = number;
+    input->frame = frame;
+    input_add(stage, wire);
+}
+
+void stage_log_in(struct stage *stage, uint32_t wire, uint32_t node, uint32_t process, uint32_t heartbeat_s)
+{
+    stage_sign(stage, SIGN_LOGIN, wire, process, (struct frame){.count = heartbeat_s});
+    stage_input(stage, GUEST_OPEN, wire, node);
+}
+
 void stage_send(struct stage *stage, uint32_t wire, const struct frame *frame)
 {
     guest_input_begin(&stage->input, guest_input_kind_of(frame))->frame = *frame;
@@ -65,23 +78,6 @@ void stage_send(struct stage *stage, uint32_t wire, const struct frame *frame)
 }
 
 /* ---- messages ---- */
-
-/* The digests stay in memory, because a short body could be guessed from one. */
-static uint64_t alike_find(struct stage *stage, const struct publication *publication)
-{
-    bool named = publication->id_bytes > 0;
-    uint64_t key = digest_bytes(publication->exchange, strlen(publication->exchange), named).low;
-    key = digest_bytes(publication->virtual_host, strlen(publication->virtual_host), key).low;
-    key = digest_bytes(publication->routing_key, strlen(publication->routing_key), key).low;
-    if (named)
-        key = digest_bytes(publication->id, publication->id_bytes, key).low;
-    else if (publication->body_bytes > 0)
-        key = digest_bytes(publication->body, publication->body_bytes, key).low;
-    uint64_t first = GPOINTER_TO_SIZE(g_hash_table_lookup(stage->first_alike, GSIZE_TO_POINTER(key)));
-    if (first == 0)
-        g_hash_table_insert(stage->first_alike, GSIZE_TO_POINTER(key), GSIZE_TO_POINTER(stage->messages));
-    return first;
-}
 
 uint32_t stage_route(const struct stage *stage, const struct address *address, uint16_t *ret_queues)
 {
@@ -119,8 +115,10 @@ void stage_publish(struct stage *stage, uint32_t wire, struct frame *frame, cons
         message->epoch = 0;
         message->sequence = ++stage->messages;
         message->body = message_body(message->producer, 0, message->sequence, message->size_bytes);
-        input->value = (publication->confirms ? PUBLISH_CONFIRMS : 0) | (publication->id_bytes > 0 ? PUBLISH_NAMED : 0);
-        input->alike = alike_find(stage, publication);
+        struct likeness likeness = message_ids_publish(stage->ids, message, publication);
+        input->value = (publication->confirms ? PUBLISH_CONFIRMS : 0U) | likeness.traits;
+        input->alike = likeness.alike;
+        input->address = likeness.address;
     }
     input->frame = *frame;
     input_route(stage, &publication->address);

@@ -9,6 +9,7 @@
 #include <glib.h>
 
 #include "commands/amqp/door.h"
+#include "commands/serve/message_ids.h"
 #include "sim/run/paced.h"
 
 struct stage {
@@ -19,7 +20,7 @@ struct stage {
     int64_t now_ns, input_ns;
     uint64_t messages;
     struct topology *topology;
-    GHashTable *first_alike; /* digest of a publish -> sequence */
+    struct message_ids *ids;
     struct guest_input input;
 };
 
@@ -30,6 +31,10 @@ void stage_advance(struct stage *stage, int64_t now_ns);
 
 /* An input without a frame. For GUEST_OPEN, `value` is the node. */
 void stage_input(struct stage *stage, enum guest_input_kind kind, uint32_t wire, uint32_t value);
+/* GUEST_OPEN with its SIGN_LOGIN. */
+void stage_log_in(struct stage *stage, uint32_t wire, uint32_t node, uint32_t process, uint32_t heartbeat_s);
+/* `number` is its process or work, and `frame` has its other members. */
+void stage_sign(struct stage *stage, enum guest_sign sign, uint32_t wire, uint64_t number, struct frame frame);
 
 /* The hooks of the gateway. */
 void stage_send(struct stage *stage, uint32_t wire, const struct frame *frame);

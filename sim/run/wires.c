@@ -138,6 +138,10 @@ static void client_take(struct simulator *sim, struct wire *wire, const struct w
     const struct wire_listener *listener = &sim->wires->listener;
     if (!wire->client || wire->lost)
         return;
+    simulator_record(sim, &(struct history_event){.kind = HISTORY_GUEST_HEARD,
+                                                  .fault = parcel->kind != PARCEL_FRAME,
+                                                  .actor = parcel->frame.channel,
+                                                  .value = wire_number(sim, wire)});
     if (parcel->kind == PARCEL_FRAME) {
         guest_received(sim, wire, &parcel->frame);
         if (parcel->frame.kind == FRAME_CANCEL)

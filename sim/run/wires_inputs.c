@@ -233,7 +233,10 @@ void wires_input(struct simulator *sim)
     struct wires *wires = sim->wires;
     const struct guest_input *input = &wires->next;
     sim->now_ns = wires->input_ns = wires_input_ns(sim);
+    simulator_record(sim, &(struct history_event){.kind = HISTORY_GUEST_INPUT, .value = wires->next_at});
     switch (input->kind) {
+    case GUEST_SIGN:
+        break;
     case GUEST_OPEN:
         wire_open(sim, &wires->wire[input->wire], input->node);
         break;

@@ -76,6 +76,7 @@ const char *key_place_name(enum key_place place)
         [IN_WEIGHTS] = "a fault's chaos.weights",
         [IN_EXPECT] = "expect",
         [IN_JUDGE] = "expect.PATH",
+        [IN_PROGRAM] = "program",
         [IN_CHECK] = "check",
     };
     return names[place];

@@ -103,6 +103,8 @@ const struct key keys[] = {
      .not_drawn = "the promised properties judge a drawn scenario"},
     {IN_SCENARIO, "check", KEY_MAP, FIELD(scenario, check), .inner = IN_CHECK, .optional = true,
      .line = "bounds of 'crashq check'", .not_drawn = "a hunt does not use the model checker"},
+    {IN_SCENARIO, "program", KEY_MAP, .inner = IN_PROGRAM, .optional = true,
+     .line = "how 'crashq serve' judges the real program", .not_drawn = "a hunt has no real program"},
     {IN_SCENARIO, "variants", KEY_NAMED, .inner = IN_SCENARIO,
      .line = "variants by name; each lists the keys that differ from the scenario, also as paths",
      .not_drawn = ONE_SCENARIO},
@@ -114,6 +116,12 @@ const struct key keys[] = {
      .line = "time to deliver the remaining messages; undelivered ones then count as missing", .range = "<15..30>s"},
     {IN_DRAIN, "heal", KEY_WORD, FIELD(scenario, heal), .words = "none|all", .fallback = "all",
      .line = "all: faults end and nodes restart after the load phase; none: they stay", .range = "7*-|none"},
+
+    {IN_PROGRAM, "patience", KEY_DURATION, FIELD(scenario, program.patience_ns), .min = MS, .fallback = "10s",
+     .line = "time that the program may take to resume its work after the last fault"},
+    {IN_PROGRAM, "message-id", KEY_TEXT, FIELD(scenario, program.message_id),
+     .line = "header or field of a JSON body with the id of a message, such as order.number"},
+    {IN_PROGRAM, "may-lose", KEY_OWN, .line = "list of queues that may lose messages; * stands for any text"},
 
     {IN_MEASURES, "window", KEY_DURATION, FIELD(scenario, window_ns), .min = MS, .fallback = "1s",
      .line = "availability is measured in windows of this length"},

@@ -43,6 +43,7 @@ enum key_place {
     IN_EXPECT,
     IN_JUDGE,
     IN_CHECK,
+    IN_PROGRAM,
     KEY_PLACES,
 };
 

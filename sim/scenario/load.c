@@ -116,6 +116,7 @@ static void sections_read(struct loading *loading, const struct tree_node *root)
     load_faults(loading, root);
     load_rules(loading, root);
     load_expect(loading, root);
+    load_program(loading, root);
     load_check(loading, root);
     load_unused(loading, root);
     contradictions_check(loading, root);

@@ -145,6 +145,10 @@ static char *condition_read(const char *text, enum measure_unit unit, enum measu
                                     [BARE_AT_LEAST] = CONDITION_AT_LEAST,
                                     [BARE_AT_MOST] = CONDITION_AT_MOST};
     const char *near = strstr(text, "+-"), *between = strstr(text, "..");
+    if (g_str_equal(text, "any")) {
+        *ret = (struct condition){.kind = CONDITION_AT_LEAST};
+        return NULL;
+    }
     if (near)
         return pair_split(text, "+-", near, unit, near_read, ret);
     if (between)

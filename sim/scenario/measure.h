@@ -27,7 +27,7 @@ struct measure_row {
     enum measure_unit unit;
     enum measure_bare bare; /* EXACTLY for counts */
     const char *line;
-    double (*get)(const struct measured_run *run); /* see analysis/measures/recorder.h */
+    double (*get)(const struct measured_run *run); /* see analysis/measures/recorder.h; NULL: of a real program */
 };
 
 enum measure_list {

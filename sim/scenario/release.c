@@ -90,6 +90,8 @@ void scenario_free(struct scenario *scenario)
     g_free(scenario->variant);
     g_free(scenario->description);
     g_free(scenario->evidence);
+    g_free(scenario->program.message_id);
+    g_strfreev(scenario->program.may_lose);
     g_free(scenario->file);
     g_free(scenario);
 }

@@ -418,6 +418,12 @@ struct scenario_varied {
 };
 
 struct tree_node;
+struct scenario_program { /* how `crashq serve` judges the real program */
+    int64_t patience_ns;  /* 0: the section is missing */
+    char *message_id;     /* a header or a field of a JSON body; NULL: none */
+    char **may_lose;      /* patterns of queue names, ending with NULL; or NULL */
+};
+
 struct scenario {
     char *name, *description, *file;
     struct tree_node *tree;   /* as written, with every default: --explain prints it */
@@ -485,6 +491,7 @@ struct scenario {
     struct scenario_expectation *expectations;
     uint32_t expectation_count;
     struct scenario_check check;
+    struct scenario_program program;
     struct scenario_table *tables; /* values of empirical distributions */
     uint32_t table_count;
     /* The real program of `crashq serve` (guest.h), which is the last group of producers; NULL: there is none */

@@ -31,6 +31,7 @@ static const struct field {
     FIELD(frame.hint),
     FIELD(frame.message.priority),
     FIELD(frame.message.epoch),
+    FIELD(address),
 };
 #define FIELDS (sizeof fields / sizeof *fields)
 
@@ -138,8 +139,28 @@ uint32_t guest_input_read(const uint8_t *bytes, uint32_t count, struct guest_inp
 struct so_far {
     uint32_t guest; /* its actor */
     uint32_t queues, faults;
-    uint64_t messages;
+    uint64_t messages, processes, work;
 };
+
+static bool number_suits(uint64_t number, uint64_t *highest)
+{
+    *highest += number == *highest + 1;
+    return number <= *highest;
+}
+
+static bool sign_suits(const struct scenario *scenario, const struct guest_input *input, struct so_far *so_far)
+{
+    const struct message *message = &input->frame.message;
+    if (input->value == SIGN_LOGIN)
+        return number_suits(input->alike, &so_far->processes) && input->frame.count <= UINT16_MAX;
+    if (input->value == SIGN_CARRIES &&
+        (message->producer < scenario->node_count || message->producer > so_far->guest || message->sequence == 0 ||
+         (message->producer == so_far->guest && message->sequence > so_far->messages)))
+        return false;
+    if (input->value >= SIGN_WANT && input->value <= SIGN_CARRIES)
+        return input->alike > 0 && number_suits(input->alike, &so_far->work);
+    return input->value < GUEST_SIGNS;
+}
 
 static bool message_suits(const struct guest_input *input, struct so_far *so_far)
 {
@@ -171,6 +192,8 @@ static bool input_suits(const struct scenario *scenario, const struct guest_inpu
     case GUEST_DEAD_LETTER:
         return message_suits(input, so_far) && input->frame.queue < so_far->queues &&
                input->frame.message.producer >= scenario->node_count;
+    case GUEST_SIGN:
+        return sign_suits(scenario, input, so_far);
     case GUEST_CONSUME:
     case GUEST_GET:
         return input->frame.queue < so_far->queues;

@@ -33,7 +33,23 @@ enum guest_input_kind {
     /* ... up to here. Stored inputs contain these numbers */
     GUEST_BLOCK, /* value: enum guest_block, which holds for `wire` from now on */
     GUEST_DOWN,  /* the processes that a fault ends are gone; value 1: by SIGKILL */
+    GUEST_SIGN,  /* value: enum guest_sign */
     GUEST_KINDS,
+};
+
+/* A fact that only the verdict on the program reads. Processes and work are numbered from 1, in the order in which they
+ * first appear. Such a number is in `alike`. */
+enum guest_sign {
+    SIGN_LOGIN, /* before GUEST_OPEN: the process of `wire`, or 0 if it is unknown; frame.count: its heartbeat in s */
+    SIGN_ERROR, /* the gateway has closed frame.channel of `wire`, or 0: all. frame.count: code; frame.tag: method */
+    SIGN_WANT,  /* the four lines of the ledger, each with its work */
+    SIGN_REFUSED,
+    SIGN_DONE,
+    SIGN_ONCE,
+    SIGN_CARRIES,  /* after all lines: frame.message has the id of this work */
+    SIGN_BAD_LINE, /* frame.tag: the number of a line of the ledger that has none of these forms */
+    SIGN_OVERFLOW, /* there was no room for more lines or ids */
+    GUEST_SIGNS,
 };
 
 /* Why the gateway takes no publishes from a client. */
@@ -53,6 +69,9 @@ enum wire_end {
 enum publish_trait {
     PUBLISH_CONFIRMS = 1, /* the client learns the answer */
     PUBLISH_NAMED = 2,    /* it has a message-id */
+    PUBLISH_SIMILAR =
+        4,              /* `alike` has another message-id or body, but the same body or a field that looks like an id */
+    PUBLISH_DIRECT = 8, /* to the default exchange */
 };
 
 struct guest_input {
@@ -62,7 +81,8 @@ struct guest_input {
     uint32_t value;
     /* Its message has no `body` and no `route`. Each publish has the next sequence, from 1 */
     struct frame frame;
-    uint64_t alike; /* PUBLISH: the first publish with this address and message-id or body; 0: it is the first */
+    uint64_t alike;   /* PUBLISH: the first publish with this address and message-id or body; 0: it is the first */
+    uint32_t address; /* PUBLISH: a number for its exchange and routing key, from 1; 0: unknown */
     uint32_t queue_count;
     uint32_t queues[QUEUES_MAX]; /* of a message, ascending */
 };

@@ -31,6 +31,9 @@ enum history_kind {
     /* told: the guest has SUBSCRIBED or RECONNECTED, or is CANCELLED. After a `kill` or `stop` of it has begun: KILLED,
      * if its processes needed SIGKILL; RESTARTED, when its command starts again */
     HISTORY_GUEST_EVENT,
+    HISTORY_GUEST_INPUT, /* the input at the offset `value` of the guest's inputs is performed now */
+    /* A frame of the channel `actor` reaches the guest on the wire `value`. `fault` is 1 if the end of the wire does */
+    HISTORY_GUEST_HEARD,
 };
 enum history_phase { PHASE_WARM_UP, PHASE_LOAD, PHASE_DRAIN, PHASE_END };
 

@@ -125,12 +125,17 @@ static inline void queue_delete(const struct play *play, uint16_t queue)
     stage_declare(play->stage, &(struct declaration){.kind = DECLARE_QUEUE, .deletes = true, .queue = queue});
 }
 
-static inline uint32_t log_in(struct play *play, uint32_t node)
+static inline uint32_t log_in_as(struct play *play, uint32_t node, uint32_t process, uint32_t heartbeat_s)
 {
     play->clients[play->client_count].open = true;
-    stage_input(play->stage, GUEST_OPEN, play->client_count, node);
+    stage_log_in(play->stage, play->client_count, node, process, heartbeat_s);
     pass_ms(play, 10);
     return play->client_count++;
+}
+
+static inline uint32_t log_in(struct play *play, uint32_t node)
+{
+    return log_in_as(play, node, 0, 0);
 }
 
 static inline void hang_up(struct play *play, uint32_t wire, enum wire_end end)
@@ -146,6 +151,7 @@ static inline void publish(struct play *play, uint32_t wire, uint32_t exchange, 
                           .tag = how & CONFIRMED ? ++play->clients[wire].published : 0,
                           .message = {.size_bytes = 10, .flags = how & TRANSIENT ? 0 : MESSAGE_PERSISTENT}};
     struct publication publication = {.address.exchange = exchange,
+                                      .virtual_host = "/",
                                       .exchange = "",
                                       .routing_key = "",
                                       .id = text,

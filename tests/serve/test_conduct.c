@@ -25,7 +25,7 @@ static void publishes_without_confirms_die_with_their_node(void **state)
     publish(play, first, 0, "b", 0);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
     assert_int_equal(deeds(play, DEED_NO_CONFIRM), 2);
-    assert_int_equal(play->result->conduct->deeds[DEED_NO_CONFIRM].first.sequence, 2);
+    assert_int_equal(play->result->conduct->deeds[DEED_NO_CONFIRM].first.message.sequence, 2);
     play_free(play);
 }
 
@@ -174,7 +174,7 @@ static void a_consumer_that_waits_at_a_dead_machine_has_never_returned(void **st
     uint32_t first = log_in(play, 0);
     consume(play, first, 0, 0);
     strike(play, "power-off: n1");
-    pass_ms(play, 5000);
+    pass_ms(play, 11000);
     assert_int_equal(play_end(play, GUEST_OUTLASTED), EXIT_VIOLATED);
     assert_int_equal(deeds(play, DEED_CONSUMER_AWAY), 1);
     play_free(play);

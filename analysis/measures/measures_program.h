@@ -1,0 +1,26 @@
+/* The rows of the findings about a real program. Its verdict supplies their values (measures.program). */
+#ifndef CRASHQ_MEASURES_PROGRAM_H
+#define CRASHQ_MEASURES_PROGRAM_H
+
+#define FINDING(names, line)                                                                                           \
+    {                                                                                                                  \
+        "program." names, MEASURE_COUNT, BARE_EXACTLY, "serve: " line, NULL                                            \
+    }
+
+#define PROGRAM_MEASURE_ROWS                                                                                           \
+    FINDING("lost_without_confirms|lost_transient|lost_by_auto_ack", "messages that the program lost in these ways"),  \
+        FINDING("nacked_not_sent_again|unconfirmed_not_sent_again", "lost messages that it did not send again"),       \
+        FINDING("lost_after_confirm|lost_as_permitted|unroutable", "lost messages that do not fail it"),               \
+        FINDING("consumers_never_returned|never_reconnected", "consumers and connections that it did not replace"),    \
+        FINDING("stalled_consumers|stalled_publishers|stalled_pollers", "activities that did not resume"),             \
+        FINDING("no_longer_routed", "addresses and producers whose messages no longer reach a queue of the program"),  \
+        FINDING("unknown_delivery_tags|frames_out_of_order|closed_channel_writes", "its protocol errors"),             \
+        FINDING("wanted_not_done|acknowledged_not_done|done_twice", "work, by its ledger"),                            \
+        FINDING("delivered_twice|without_identity", "messages that it received again; that it cannot tell apart"),     \
+        FINDING("untouched", "1 if faults struck, but none of them reached the program"),                              \
+    {                                                                                                                  \
+        "program.reconnect|resubscribe.max", MEASURE_SECONDS, BARE_AT_MOST,                                            \
+            "serve: longest time from the failure of a connection to the next login; subscription", NULL               \
+    }
+
+#endif
