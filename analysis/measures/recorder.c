@@ -140,8 +140,11 @@ struct producer_record *recorder_record(const struct recorder *recorder, const s
 
 static struct producer_record *record_open(const struct recorder *recorder, struct producer_record *producer)
 {
-    if (producer != NULL && producer->ledger == NULL)
-        producer->ledger = (producer->client == recorder->guest ? ledger_new_sparse : ledger_new)(recorder->nodes);
+    if (producer == NULL || producer->ledger != NULL)
+        return producer;
+    struct message any = {.producer = recorder->nodes + producer->client};
+    bool gaps = producer->client == recorder->guest || guest_route(recorder->scenario, &any) != NULL;
+    producer->ledger = (gaps ? ledger_new_sparse : ledger_new)(recorder->nodes);
     return producer;
 }
 
@@ -240,7 +243,10 @@ static void recorder_answered(struct recorder *recorder, struct producer_record 
 /* Only the first return counts: after a reconnect, the message may be sent and returned again. */
 static void recorder_returned(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
-    struct producer_record *producer = recorder_producer(recorder, &seen->message);
+    struct message message = seen->message;
+    if (guest_route(recorder->scenario, &message) != NULL)
+        message.route = UINT16_MAX;
+    struct producer_record *producer = recorder_producer(recorder, &message);
     struct ledger_entry *entry = producer == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
     if (entry == NULL || (entry->flags & LEDGER_RETURNED) != 0)
         return;
@@ -386,7 +392,11 @@ static void recorder_published(struct recorder *recorder, const struct history_e
         guest_published(recorder, event->time_ns, event->observation);
         return;
     }
-    for (uint32_t position = 0; position <= first->scenario->further_count; position++) {
+    const struct reroute *route = guest_route(recorder->scenario, &event->observation->message);
+    uint32_t count = route == NULL ? 1 + first->scenario->further_count : MAX(route->count, 1);
+    for (uint32_t i = 0; i < count; i++) {
+        bool listed = route != NULL && route->count > 0;
+        uint32_t position = listed ? scenario_producer_position(first->scenario, route->queues[i]) : i;
         uint32_t record = position == 0 ? client : first->further + position - 1;
         struct producer_record *producer = record_open(recorder, &recorder->producers[record]);
         if (event->observation->kind == OBSERVE_ATTEMPTED)

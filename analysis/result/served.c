@@ -7,6 +7,7 @@
 #include "sim/scenario/text_file.h"
 
 #define NO_QUEUE "(no queue)"      /* the loader needs one */
+#define NO_QUEUE_YET "(none yet)"  /* ... also beside simulated producers, where results of 5a858b3 keep the other */
 #define TAIL_NS (10 * NS_PER_S)    /* after the guest, so that its last frames arrive */
 #define LOG_SLACK_BYTES (1U << 20) /* the default grows with the room for queues */
 #define QUORUM_REPLICAS 3          /* the default of x-quorum-initial-group-size */
@@ -32,7 +33,7 @@ char *served_prepare(struct tree_node *root)
     if (tree_get(producers, SERVED_GUEST) != NULL || (consumers != NULL && tree_get(consumers, SERVED_GUEST) != NULL))
         return g_strdup("the name '" SERVED_GUEST "' stands for the real clients: give the simulated one another name");
     if (queues->items->len == 0)
-        text_set(section_of(queues, NO_QUEUE), "replication", "none");
+        text_set(section_of(queues, producers->items->len > 0 ? NO_QUEUE_YET : NO_QUEUE), "replication", "none");
     struct tree_node *guest = section_of(producers, SERVED_GUEST);
     text_set(guest, "queue", ((const struct tree_node *)queues->items->pdata[0])->text);
     text_set(guest, "rate", "1/s");
@@ -65,6 +66,9 @@ static void served_free(struct guest *guest)
         g_free(g_array_index(served->queues, struct served_queue, i).name);
     for (guint i = 0; i < served->faults->len; i++)
         g_free(g_array_index(served->faults, struct served_fault, i).text);
+    for (guint i = 0; i < served->routes->len; i++)
+        g_free(g_array_index(served->routes, struct reroute, i).queues);
+    g_array_unref(served->routes);
     g_array_unref(served->queues);
     g_array_unref(served->faults);
     g_ptr_array_unref(served->work);
@@ -134,8 +138,11 @@ static void scenario_open(struct scenario *scenario)
 
 static bool has_only_stand_in(const struct scenario *scenario)
 {
-    return scenario->queue_count == 1 && g_str_equal(scenario->queues[0].name, NO_QUEUE) &&
-           scenario->producer_count == 1 && scenario->consumer_count == 0 && scenario->binding_count == 0;
+    for (uint32_t i = 0; i + 1 < scenario->producer_count; i++)
+        if (scenario->producers[i].queue != SCENARIO_UNROUTABLE)
+            return false;
+    return scenario->queue_count == 1 && scenario->consumer_count == 0 && scenario->binding_count == 0 &&
+           g_str_equal(scenario->queues[0].name, scenario->producer_count > 1 ? NO_QUEUE_YET : NO_QUEUE);
 }
 
 char *served_begin(struct scenario *scenario)
@@ -157,10 +164,12 @@ char *served_begin(struct scenario *scenario)
         .queues = g_array_new(FALSE, FALSE, sizeof(struct served_queue)),
         .faults = g_array_new(FALSE, FALSE, sizeof(struct served_fault)),
         .work = g_ptr_array_new_with_free_func(g_free),
+        .routes = g_array_new(FALSE, FALSE, sizeof(struct reroute)),
         .names = g_hash_table_new(g_str_hash, g_str_equal),
         .samples = samples,
         .planned_ns = scenario->duration_ns + scenario->drain_ns,
     };
+    served->guest.rerouting.reroutes = &served->guest.reroutes;
     scenario->guest = &served->guest;
     scenario->guest_free = served_free;
     fsync_choose(served, scenario);
@@ -244,6 +253,7 @@ void served_end(struct scenario *scenario)
 {
     const struct guest_end *end = &scenario->guest->end;
     letters_note(scenario);
+    served_routes_end(scenario);
     if (end->time_ns >= scenario->duration_ns)
         return;
     scenario->duration_ns = end->time_ns + 1;

@@ -10,6 +10,7 @@
 #define SERVED_PROGRAM_FILE "program.json"
 #define SERVED_INPUTS_FILE "inputs.bin"
 #define SERVED_INPUT_BYTES_MAX (256U << 20) /* a run ends when it has more */
+#define SERVED_ROUTE_NUMBERS_MAX 100000     /* ... entries of `routes` and their queues */
 #define SERVED_NEEDS_COMMAND                                                                                           \
     "kill, stop and pause of 'program' reach only processes that crashq has started: write 'crashq serve FILE -- "     \
     "COMMAND', or use 'disconnect: program'"
@@ -33,6 +34,9 @@ struct served {
     GArray *queues;           /* struct served_queue, with escaped names */
     GArray *faults;           /* struct served_fault */
     GPtrArray *work;          /* the escaped ids of the ledger, from work 1 on; at most SERVED_WORK_NAMES_MAX */
+    GArray *routes;           /* the list of guest.reroutes */
+    uint64_t route_numbers;
+    bool routes_full;
     GHashTable *names;        /* of the scenario's queues */
     struct scenario *samples; /* has a classic queue, and with several nodes a quorum queue */
     int64_t planned_ns;       /* the end of the scenario, after its drain */
@@ -61,6 +65,12 @@ char *served_check_fault(const struct scenario_fault *fault);
 
 /* Fits the phases to the end of the guest. Events up to that time stay the same. */
 void served_end(struct scenario *scenario);
+
+/* ---- served_routes.c ---- */
+
+/* Notes the queues of a simulated producer's newest message, if they have changed. False: there is no room. */
+bool served_add_route(struct scenario *scenario, const struct reroute *route);
+void served_routes_end(struct scenario *scenario); /* for served_end() */
 
 /* ---- served_files.c ---- */
 

@@ -84,6 +84,25 @@ static void queue_write(struct json *json, const struct served_queue *queue)
     json_close(json, '}');
 }
 
+/* The entries with the queues of the file follow from the scenario. */
+static void routes_write(struct json *json, const struct reroutes *table)
+{
+    json_open(json, "routes", '[');
+    for (const struct reroute *route = table->list; route < table->list + table->count; route++) {
+        if (route->from == 0)
+            continue;
+        json_open(json, NULL, '{');
+        json_unsigned(json, "producer", route->producer);
+        json_unsigned(json, "from", route->from);
+        json_open(json, "queues", '[');
+        for (uint32_t i = 0; i < route->count; i++)
+            json_unsigned(json, NULL, route->queues[i]);
+        json_close(json, ']');
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+}
+
 char *served_json(const struct scenario *scenario)
 {
     const struct served *served = served_of(scenario);
@@ -100,6 +119,8 @@ char *served_json(const struct scenario *scenario)
     for (guint i = 0; i < served->queues->len; i++)
         queue_write(&json, &g_array_index(served->queues, struct served_queue, i));
     json_close(&json, ']');
+    if (served->guest.reroutes.count > 0)
+        routes_write(&json, &served->guest.reroutes);
     json_open(&json, "faults", '[');
     for (guint i = 0; i < served->faults->len; i++) {
         json_open(&json, NULL, '{');
@@ -171,6 +192,29 @@ static void work_read(const struct reading *reading)
         g_ptr_array_add(served_of(reading->scenario)->work, text_escaped(field_text(id, ""), ""));
 }
 
+static void route_read(struct reading *reading, guint index)
+{
+    struct scenario *scenario = reading->scenario;
+    uint16_t queues[QUEUES_MAX];
+    entry_enter(reading, "routes", index, "from");
+    struct reroute route = {.producer = (uint32_t)number_read(reading, "producer", guest_actor(scenario) - 1),
+                            .from = number_read(reading, "from", INT64_MAX),
+                            .queues = queues};
+    const struct reroute *last = reroutes_find(&scenario->guest->reroutes, route.producer, UINT64_MAX);
+    bool valid = route.producer >= scenario->node_count && route.from > (last != NULL ? last->from : 0);
+    for (; valid && field_item(reading->entry, "queues", route.count) != NULL; route.count++) {
+        guint64 queue = 0;
+        valid = route.count < scenario->queue_count &&
+                field_whole(field_item(reading->entry, "queues", route.count), "", 0, scenario->queue_count - 1,
+                            &queue) &&
+                (route.count == 0 || queue > queues[route.count - 1]);
+        if (valid)
+            queues[route.count] = (uint16_t)queue;
+    }
+    if (reading->problem == NULL && !(valid && served_add_route(scenario, &route)))
+        reading->problem = g_strdup_printf("'routes.%u' does not suit this run", index);
+}
+
 static void end_read(struct reading *reading)
 {
     struct guest_end *end = &reading->scenario->guest->end;
@@ -211,6 +255,8 @@ char *served_read(struct scenario *scenario, const char *json, const uint8_t *in
         queue_read(&reading, text);
     for (guint i = 0; (text = entry_enter(&reading, "faults", i, "text")) != NULL; i++)
         fault_read(&reading, text);
+    for (guint i = 0; reading.problem == NULL && field_item(tree, "routes", i) != NULL; i++)
+        route_read(&reading, i);
     if (reading.problem == NULL)
         reading.problem = inputs_read(&reading, inputs, input_bytes);
     if (reading.problem == NULL)

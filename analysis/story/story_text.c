@@ -7,6 +7,7 @@
 #include "models/contract/quorum_entry.h"
 #include "models/base/check.h"
 #include "sim/scenario/text_file.h"
+#include "sim/world/guest.h"
 
 /* ---- frames ---- */
 
@@ -254,7 +255,9 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
         const struct scenario_producer *producer = event_producer(shape, event);
         bool by_headers = producer->exchange < shape->scenario->exchange_count &&
                           shape->scenario->exchanges[producer->exchange].type == EXCHANGE_HEADERS;
-        if (producer->queue >= shape->scenario->queue_count && producer->further_count == 0)
+        const struct reroute *route = guest_route(shape->scenario, &event->message);
+        if (route != NULL ? route->count == 0
+                          : producer->queue >= shape->scenario->queue_count && producer->further_count == 0)
             g_string_append_printf(text, " and dropped it, because %s",
                                    by_headers ? "no binding matches its headers" : "no queue has its routing key");
     } else if (item == 'a') {

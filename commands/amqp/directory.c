@@ -185,7 +185,9 @@ static uint64_t variant_bytes(GBytes *arguments)
 static bool binding_declare(const struct directory *directory, const struct named_binding *binding, bool deletes)
 {
     const struct target *to = binding->to;
-    struct address address = {binding->from->target.number, binding->words->len, (uint32_t *)binding->words->data};
+    struct address address = {.exchange = binding->from->target.number,
+                              .count = binding->words->len,
+                              .words = (uint32_t *)binding->words->data};
     return declare(directory, (struct declaration){.kind = to->is_exchange ? DECLARE_EXCHANGE_BINDING : DECLARE_BINDING,
                                                    .deletes = deletes,
                                                    .queue = to->is_exchange ? 0 : (uint16_t)to->number,

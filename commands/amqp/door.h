@@ -2,6 +2,7 @@
 #ifndef CRASHQ_AMQP_DOOR_H
 #define CRASHQ_AMQP_DOOR_H
 
+#include "commands/amqp/bodies.h"
 #include "commands/amqp/gateway.h"
 
 #endif

@@ -6,6 +6,7 @@
 #ifndef CRASHQ_AMQP_GATEWAY_H
 #define CRASHQ_AMQP_GATEWAY_H
 
+#include <glib.h>
 #include <stddef.h>
 
 #include "commands/amqp/accounts.h"
@@ -85,6 +86,11 @@ void gateway_free(struct gateway *gateway);
  * False: there is no room. */
 bool gateway_define_scenario(struct gateway *gateway, const struct scenario *scenario,
                              const struct queue_config *queues, const char *const *hosts);
+
+/* The messages of the scenario's producers get these bodies, from bodies_load(). They must outlive the gateway. */
+void gateway_use_bodies(struct gateway *gateway, const GPtrArray *bodies);
+/* Calls route() for a message of the simulated producer `actor`, and returns its result. Not during gateway_run(). */
+uint32_t gateway_route_simulated(struct gateway *gateway, uint32_t actor, uint16_t *ret_queues);
 
 /* Every observation of a node, and OBSERVE_CRASHED of a node, with `actor` set. */
 void gateway_observe(struct gateway *gateway, const struct observation *observation);

@@ -3,6 +3,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "commands/amqp/bodies.h"
+#include "commands/amqp/letters.h"
+
 static char *exchange_name(const struct scenario *scenario, uint32_t exchange)
 {
     return exchange == SCENARIO_NO_EXCHANGE ? "" : scenario->exchanges[exchange].name;
@@ -140,35 +143,81 @@ static const struct scenario_producer *producer_of(const struct scenario *scenar
     return NULL;
 }
 
-struct payload *simulated_payload(struct gateway *gateway, const struct message *message)
+/* The default exchange has the virtual host of the queue that the key names. *ret_host is NULL if it was deleted. */
+static struct payload *payload_addressed(struct gateway *gateway, const struct scenario_producer *producer,
+                                         amqp_bytes_t properties, struct virtual_host **ret_host)
 {
     const struct scenario *scenario = gateway->scenario;
+    const char *exchange = "", *key = producer->routing_key != NULL ? producer->routing_key : "";
+    if (producer->exchange != SCENARIO_NO_EXCHANGE)
+        *ret_host = directory_place(&gateway->directory, exchange_name(scenario, producer->exchange), &exchange);
+    else if (producer->queue < scenario->queue_count)
+        *ret_host = directory_place(&gateway->directory, scenario->queues[producer->queue].name, &key);
+    else
+        *ret_host = directory_place(&gateway->directory, key, &key);
+    return payload_new(text_cut(&gateway->pool, exchange), text_cut(&gateway->pool, key), properties);
+}
+
+uint32_t gateway_route_simulated(struct gateway *gateway, uint32_t actor, uint16_t *ret_queues)
+{
+    uint32_t member, count = 0;
+    struct virtual_host *host;
+    const struct scenario_producer *producer = producer_of(gateway->scenario, actor, &member);
+    CHECK(producer != NULL);
+    recycle_amqp_pool(&gateway->pool);
+    amqp_table_t headers = headers_table(&gateway->pool, &producer->headers);
+    struct payload *payload = payload_addressed(gateway, producer, amqp_cstring_bytes(""), &host);
+    if (host != NULL) {
+        letter_address(gateway, host, payload, &headers);
+        count = letter_route(gateway, ret_queues);
+    }
+    payload_free(payload);
+    return count;
+}
+
+void gateway_use_bodies(struct gateway *gateway, const GPtrArray *bodies)
+{
+    gateway->bodies = bodies;
+}
+
+/* The clients of a group take the lines of their file in turn. */
+static GBytes *body_make(const struct gateway *gateway, const struct scenario_producer *producer, uint32_t member,
+                         const struct message *message, const char *id)
+{
+    const struct bodies *bodies =
+        gateway->bodies == NULL ? NULL : gateway->bodies->pdata[producer - gateway->scenario->producers];
+    if (bodies != NULL)
+        return bodies_make(bodies, id, (message->sequence - 1) * producer->count + member);
+    size_t size_bytes = MIN(message->size_bytes, BODY_BYTES_MAX);
+    char *body = g_strnfill(size_bytes, ' ');
+    memcpy(body, id, MIN(strlen(id), size_bytes));
+    return g_bytes_new_take(body, size_bytes);
+}
+
+struct payload *simulated_payload(struct gateway *gateway, const struct message *message)
+{
     amqp_pool_t *pool = &gateway->pool;
     uint32_t member;
-    const struct scenario_producer *producer = producer_of(scenario, message->producer, &member);
+    struct virtual_host *host;
+    const struct scenario_producer *producer = producer_of(gateway->scenario, message->producer, &member);
     if (producer == NULL || (message->flags & MESSAGE_DEAD_LETTER))
         return NULL;
-    const char *key = producer->routing_key != NULL ? producer->routing_key : "";
-    if (producer->exchange == SCENARIO_NO_EXCHANGE && producer->queue < scenario->queue_count)
-        key = name_in_host(&gateway->directory, scenario->queues[producer->queue].name);
+    const char *id = codec_printf(pool, "%.200s.%u/%" PRIu64, producer->name, member, message->sequence);
     amqp_basic_properties_t properties = {
         ._flags = AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_DELIVERY_MODE_FLAG |
+                  (producer->content_type != NULL ? AMQP_BASIC_CONTENT_TYPE_FLAG : 0) |
                   (producer->headers.count > 0 ? AMQP_BASIC_HEADERS_FLAG : 0) |
                   (message->priority > 0 ? AMQP_BASIC_PRIORITY_FLAG : 0) |
                   (producer->has_ttl ? AMQP_BASIC_EXPIRATION_FLAG : 0),
-        .message_id =
-            amqp_cstring_bytes(codec_printf(pool, "%.200s.%u/%" PRIu64, producer->name, member, message->sequence)),
+        .content_type = amqp_cstring_bytes(producer->content_type != NULL ? producer->content_type : ""),
+        .message_id = amqp_cstring_bytes(id),
         .delivery_mode = message->flags & MESSAGE_PERSISTENT ? 2 : 1,
         .headers = headers_table(pool, &producer->headers),
         .priority = message->priority,
         .expiration = amqp_cstring_bytes(codec_printf(pool, "%" PRId64, producer->ttl_ns / MILLISECOND_NS))};
-    struct payload *payload =
-        payload_new(name_in_host(&gateway->directory, exchange_name(scenario, producer->exchange)), text_cut(pool, key),
-                    codec_properties_bytes(pool, &properties));
+    struct payload *payload = payload_addressed(gateway, producer, codec_properties_bytes(pool, &properties), &host);
+    payload->body = body_make(gateway, producer, member, message, id);
     payload->message = *message;
-    payload->message.size_bytes = MIN(message->size_bytes, BODY_BYTES_MAX);
-    char *body = g_strnfill(payload->message.size_bytes, ' ');
-    memcpy(body, properties.message_id.bytes, MIN(properties.message_id.len, message->size_bytes));
-    payload->body = g_bytes_new_take(body, payload->message.size_bytes);
+    payload->message.size_bytes = (uint32_t)g_bytes_get_size(payload->body);
     return payload;
 }

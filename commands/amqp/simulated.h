@@ -4,8 +4,8 @@
 
 #include "commands/amqp/state.h"
 
-/* Its message-id is GROUP.MEMBER/SEQUENCE, and its body is that text, cut or filled with spaces to the size of the
- * message. NULL: no simulated producer has published it. */
+/* Its message-id is GROUP.MEMBER/SEQUENCE. Without a file of bodies, its body is that text, cut or filled with spaces
+ * to the size of the message. NULL: no simulated producer has published it. */
 struct payload *simulated_payload(struct gateway *gateway, const struct message *message);
 
 #endif

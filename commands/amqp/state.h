@@ -32,6 +32,7 @@ struct gateway {
     struct accounts *accounts;
     struct dialect dialect;
     const struct scenario *scenario;
+    const GPtrArray *bodies; /* of its producers, see bodies_load(); or NULL */
     amqp_pool_t pool;  /* for one packet, frame or observation */
     GArray *address;   /* the words of one publish */
     uint32_t exchange; /* ... and its exchange */

@@ -3,6 +3,7 @@
 
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
+#include "commands/amqp/door.h"
 #include "commands/cli/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/problem.h"
@@ -62,10 +63,10 @@ static GPtrArray *one_problem(const char *file, const char *message, bool is_not
 
 /* ---- files for `crashq serve` ---- */
 
-static bool lacks_producers(const struct tree_node *root)
+static bool lacks_section(const struct tree_node *root, const char *key)
 {
-    const struct tree_node *producers = tree_get(root, "producers");
-    return producers == NULL || tree_null(producers) || (producers->kind == TREE_MAP && producers->items->len == 0);
+    const struct tree_node *section = tree_get(root, key);
+    return section == NULL || tree_null(section) || (section->kind == TREE_MAP && section->items->len == 0);
 }
 
 static bool names_guest(const GPtrArray *problems)
@@ -74,6 +75,13 @@ static bool names_guest(const GPtrArray *problems)
         if (strstr(((const struct scenario_problem *)problems->pdata[i])->message, "'" SERVED_GUEST "'") != NULL)
             return true;
     return false;
+}
+
+static char *bodies_problem(const struct scenario *scenario)
+{
+    char *problem = NULL;
+    g_autoptr(GPtrArray) bodies = bodies_load(scenario, &problem);
+    return problem;
 }
 
 /* NULL: `crashq serve` takes it. */
@@ -86,21 +94,26 @@ static GPtrArray *served_problems(const char *file, struct tree_node *root, cons
         return g_steal_pointer(&problems);
     if (scenario != NULL)
         problem = served_begin(scenario);
+    if (scenario != NULL && problem == NULL)
+        problem = bodies_problem(scenario);
     scenario_free(scenario);
     return problem == NULL ? NULL : one_problem(file, problem, false);
 }
 
-/* Judges an invalid file again if it has no producers, or names the real clients. Returns whether it is valid. */
+/* Judges an invalid file again if it has no producers or no queues, or names the real clients. Returns whether
+ * it is valid. */
 static bool served_validate(const char *file, GPtrArray *trees, const char *const *sets, GPtrArray **problems)
 {
-    bool idle = trees != NULL && lacks_producers(trees->pdata[0]);
-    if (trees == NULL || (!idle && !names_guest(*problems)))
+    bool idle = trees != NULL && lacks_section(trees->pdata[0], "producers");
+    bool bare = trees != NULL && lacks_section(trees->pdata[0], "queues");
+    if (trees == NULL || (!idle && !bare && !names_guest(*problems)))
         return false;
     GPtrArray *found = NULL;
     for (guint i = 0; found == NULL && i < trees->len; i++)
         found = served_problems(file, trees->pdata[i], sets);
-    const char *note = idle ? "only 'crashq serve' takes this file, because 'crashq run' needs a producer"
-                            : "only 'crashq serve' takes this file, because it names '" SERVED_GUEST "'";
+    const char *note = idle   ? "only 'crashq serve' takes this file, because 'crashq run' needs a producer"
+                       : bare ? "only 'crashq serve' takes this file, because 'crashq run' needs a queue"
+                              : "only 'crashq serve' takes this file, because it names '" SERVED_GUEST "'";
     g_ptr_array_unref(*problems);
     *problems = found != NULL ? found : one_problem(file, note, true);
     return found == NULL;
@@ -120,6 +133,14 @@ static int file_judge(const char *path, const char *const *sets, GPtrArray **ret
     }
     g_autoptr(GPtrArray) scenarios = scenario_load_all_bytes(file, bytes, length, sets, ret_problems);
     g_autoptr(GPtrArray) trees = scenarios == NULL ? scenario_read_trees(bytes, length, sets) : NULL;
+    for (guint i = 0; scenarios != NULL && i < scenarios->len; i++) {
+        g_autofree char *problem = bodies_problem(scenarios->pdata[i]);
+        if (problem == NULL)
+            continue;
+        g_ptr_array_unref(*ret_problems);
+        *ret_problems = one_problem(file, problem, false);
+        return EXIT_USAGE;
+    }
     return scenarios != NULL || served_validate(file, trees, sets, ret_problems) ? EXIT_HELD : EXIT_USAGE;
 }
 

@@ -161,7 +161,7 @@ static enum guest_ending server_ending(const struct server *server)
         return GUEST_EXITED;
     if (server->status != EXIT_HELD || stage->status != SIMULATOR_RUNNING)
         return GUEST_INTERRUPTED;
-    if (stage->scenario->guest->input_bytes > SERVED_INPUT_BYTES_MAX)
+    if (stage->scenario->guest->input_bytes > SERVED_INPUT_BYTES_MAX || served_of(stage->scenario)->routes_full)
         return GUEST_TOO_LONG;
     return stage->now_ns >= served_of(stage->scenario)->planned_ns ? GUEST_OUTLASTED : GUEST_RUNS;
 }
@@ -341,7 +341,14 @@ static void server_close(struct server *server)
 
 int server_run(struct scenario *scenario, const struct server_options *options)
 {
+    g_autofree char *problem = NULL;
+    g_autoptr(GPtrArray) bodies = bodies_load(scenario, &problem);
+    if (bodies == NULL) {
+        cli_say(stderr, "%s: %s\n", scenario->file, problem);
+        return EXIT_USAGE;
+    }
     struct server server = {.options = options, .stage = stage_new(scenario)};
+    server.stage->bodies = bodies;
     struct simulator_options listeners = {.seed = options->seed, .sink = server_recorded, .sink_context = &server};
     if (options->metrics) {
         listeners.applied = meter_applied;

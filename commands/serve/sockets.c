@@ -10,6 +10,7 @@
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
 
+#include "analysis/result/door.h"
 #include "commands/cli/door.h"
 #include "commands/serve/peers.h"
 #include "models/base/units.h"
@@ -156,8 +157,19 @@ static void wire_is_lost(void *context, uint32_t wire, enum wire_loss loss)
     socket_list(sockets, socket);
 }
 
+/* Without room for the route, the run ends. */
+static void message_reroute(const struct sockets *sockets, const struct message *message)
+{
+    uint16_t queues[QUEUES_MAX];
+    struct reroute route = {.producer = message->producer, .from = message->sequence, .queues = queues};
+    route.count = gateway_route_simulated(sockets->gateway, message->producer, queues);
+    served_add_route(sockets->stage->scenario, &route);
+}
+
 void sockets_recorded(struct sockets *sockets, const struct history_event *event)
 {
+    if (stage_reroutes(sockets->stage, event))
+        message_reroute(sockets, &event->observation->message);
     sockets->disturbed |= event->kind == HISTORY_FAULT_BEGINS || event->kind == HISTORY_FAULT_ENDS;
     if (event->kind != HISTORY_OBSERVED || !shape_is_node(sockets->stage->shape, event->observation->actor))
         return;
@@ -446,6 +458,7 @@ struct sockets *sockets_new(struct stage *stage, struct accounts *accounts, cons
     sockets->news = g_ptr_array_new();
     sockets->visited = g_ptr_array_new();
     sockets->gateway = gateway_new(&hooks, sockets, accounts);
+    gateway_use_bodies(sockets->gateway, stage->bodies);
     paced_listen(stage->sim, &(struct wire_listener){.frame = wire_delivers, .lost = wire_is_lost, .context = sockets});
     if (gateway_define_scenario(sockets->gateway, stage->scenario, stage->shape->queue, hosts))
         return sockets;

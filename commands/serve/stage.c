@@ -19,6 +19,7 @@ struct stage *stage_new(struct scenario *scenario)
     stage->topology = host_reserve(TOPOLOGY_BYTES);
     arena_init(&stage->topology->arena, sizeof *stage->topology, TOPOLOGY_BYTES);
     stage->ids = message_ids_new(scenario->program.message_id);
+    stage->routed_at = g_new0(uint64_t, stage->shape->actor_count);
     return stage;
 }
 
@@ -28,6 +29,7 @@ void stage_free(struct stage *stage)
     shape_free(stage->shape);
     host_release(stage->topology, TOPOLOGY_BYTES);
     message_ids_free(stage->ids);
+    g_free(stage->routed_at);
     g_free(stage);
 }
 
@@ -85,6 +87,16 @@ uint32_t stage_route(const struct stage *stage, const struct address *address, u
                            address->count, ret_queues);
 }
 
+bool stage_reroutes(struct stage *stage, const struct history_event *event)
+{
+    const struct observation *seen = event->observation;
+    if (event->kind != HISTORY_OBSERVED || seen->kind != OBSERVE_ATTEMPTED || seen->actor == stage->shape->guest ||
+        stage->routed_at[seen->actor] == stage->changes)
+        return false;
+    stage->routed_at[seen->actor] = stage->changes;
+    return true;
+}
+
 static void input_route(struct stage *stage, const struct address *address)
 {
     uint16_t queues[QUEUES_MAX];
@@ -100,7 +112,7 @@ static bool letter_cycles(const struct stage *stage, const struct address *addre
     uint32_t count = 0;
     while (count < address->count && address->words[count] != WORD_EXCEPT)
         count++;
-    return stage_route(stage, &(struct address){address->exchange, count, address->words}, queues) >
+    return stage_route(stage, &(struct address){address->exchange, count, address->words, NULL}, queues) >
            stage->input.queue_count;
 }
 
@@ -169,6 +181,7 @@ bool stage_declare(struct stage *stage, const struct declaration *declaration)
                                      .to_exchange = to_exchange,
                                      .count = declaration->address.count,
                                      .words = declaration->address.words};
+    stage->changes++;
     if (declaration->kind == DECLARE_QUEUE) {
         CHECK(declaration->deletes);
         exchanges_forget_queue(arena, exchanges, declaration->queue);

@@ -21,6 +21,9 @@ struct stage {
     uint64_t messages;
     struct topology *topology;
     struct message_ids *ids;
+    uint64_t changes;        /* of the topology */
+    uint64_t *routed_at;     /* by actor: `changes` when the producer's last message was routed */
+    const GPtrArray *bodies; /* borrowed; see bodies_load(). NULL: none */
     struct guest_input input;
 };
 
@@ -35,6 +38,10 @@ void stage_input(struct stage *stage, enum guest_input_kind kind, uint32_t wire,
 void stage_log_in(struct stage *stage, uint32_t wire, uint32_t node, uint32_t process, uint32_t heartbeat_s);
 /* `number` is its process or work, and `frame` has its other members. */
 void stage_sign(struct stage *stage, enum guest_sign sign, uint32_t wire, uint64_t number, struct frame frame);
+
+/* Whether this is a new message of a simulated producer, and bindings have changed since its last one. The caller must
+ * then give its queues to served_add_route(), before the simulator continues. */
+bool stage_reroutes(struct stage *stage, const struct history_event *event);
 
 /* The hooks of the gateway. */
 void stage_send(struct stage *stage, uint32_t wire, const struct frame *frame);

@@ -8,6 +8,7 @@
 #include "commands/trace/listed.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
+#include "sim/world/guest.h"
 
 /* ---- selecting events ---- */
 
@@ -200,8 +201,11 @@ static struct copies *copies_new(const struct world_shape *shape, const struct m
     const struct scenario *scenario = shape->scenario;
     const struct scenario_producer *producer = &scenario->producers[shape->actors[message->producer].group];
     struct copies *copies = g_new0(struct copies, scenario->queue_count + 1);
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+    const struct reroute *route = guest_route(scenario, message);
+    for (uint32_t queue = 0; route == NULL && queue < scenario->queue_count; queue++)
         copies[queue].entered = scenario_producer_enters(producer, queue);
+    for (uint32_t i = 0; route != NULL && i < route->count; i++)
+        copies[route->queues[i]].entered = true;
     return copies;
 }
 

@@ -56,7 +56,10 @@ static bool must_be_returned(const struct judgement *judgement)
     const struct message *message = &judgement->seen->message;
     const struct client_view *producer = observer_view(judgement);
     uint16_t queue = producer->config.bound ? producer->config.queue : message->route;
-    return (message->flags & MESSAGE_MANDATORY) != 0 && queue >= judgement->oracle->config.queues;
+    const struct circumstances *given = judgement->circumstances;
+    bool rerouted = given != NULL && given->rerouted;
+    return (message->flags & MESSAGE_MANDATORY) != 0 &&
+           (rerouted ? given->queue_count == 0 : queue >= judgement->oracle->config.queues);
 }
 
 /* The judge does not rely on the number of the attempt, because a check does not count attempts. */

@@ -206,6 +206,9 @@ struct circumstances {
     const struct broker_config *broker; /* of any node */
     int64_t now_ns;                     /* 0: unknown */
     int64_t ttl_ns;                     /* that the producer gave the observed message; NS_NEVER: none; -1: unknown */
+    bool rerouted;                      /* the queues of its producer change, and it has the following ones */
+    uint32_t queue_count;
+    const uint16_t *queues;
 };
 bool oracle_step_ruled(struct oracle *oracle, const struct circumstances *circumstances, const struct observation *seen,
                        struct verdict *ret_verdict);

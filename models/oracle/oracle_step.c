@@ -278,9 +278,17 @@ static void step_answered_all(struct judgement *judgement)
     const struct client_view *producer = observer_view(judgement);
     struct observation one = *judgement->seen;
     struct judgement each = {.oracle = judgement->oracle, .seen = &one, .verdict = judgement->verdict};
+    const struct circumstances *given = judgement->circumstances;
+    bool rerouted = given != NULL && given->rerouted;
+    for (uint32_t i = 0; rerouted && i < given->queue_count; i++) {
+        one.message.route = given->queues[i];
+        step_answered(&each);
+    }
+    if (rerouted && given->queue_count > 0)
+        return;
     one.message.route = producer->config.queue;
     step_answered(&each);
-    for (uint32_t i = 0; i < producer->config.further_count; i++) {
+    for (uint32_t i = 0; !rerouted && i < producer->config.further_count; i++) {
         one.message.route = client_view(judgement->oracle, producer->config.further + i)->config.queue;
         step_answered(&each);
     }

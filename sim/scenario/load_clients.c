@@ -172,6 +172,17 @@ static void arrivals_read(struct loading *loading, const struct tree_node *name,
 
 /* ---- groups ---- */
 
+/* Only real consumers see a body and its type. */
+static void content_check(struct loading *loading, const struct tree_node *node, const char *name, const char *text)
+{
+    if (!text)
+        return;
+    struct place at = tree_get(node, name)->at;
+    if (g_str_equal(name, "content-type") && strlen(text) > BROKER_NAME_MAX_BYTES)
+        problem_add(&loading->problems, at, "'%s' can have at most %d bytes", name, BROKER_NAME_MAX_BYTES);
+    problem_note(&loading->problems, at, !loading->served, "'%s' has no effect outside 'crashq serve'", name);
+}
+
 static void producer_read(struct loading *loading, const struct tree_node *name, const struct tree_node *node)
 {
     struct scenario *scenario = loading->scenario;
@@ -185,6 +196,8 @@ static void producer_read(struct loading *loading, const struct tree_node *name,
     const struct tree_node *key = tree_get(node, "routing-key");
     if (key && producer->routing_key && strlen(producer->routing_key) > BROKER_NAME_MAX_BYTES)
         problem_add(&loading->problems, key->at, "a routing key can have at most %d bytes", BROKER_NAME_MAX_BYTES);
+    content_check(loading, node, "bodies", producer->bodies);
+    content_check(loading, node, "content-type", producer->content_type);
     headers_read(loading, tree_get(node, "headers"), false, &producer->headers);
     if (tree_get(node, "exchange"))
         exchange_read(loading, node, producer);

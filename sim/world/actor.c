@@ -164,12 +164,14 @@ static void actor_input(const struct part_context *context, const struct part_in
     ret_input->tape = context->tape;
     if (in->kind == PART_ACTOR_FRAME || in->kind == PART_ACTOR_DEAD_LETTER)
         ret_input->frame = in->u.frame;
-    if (context->guest_step == NULL)
+    if (context->shape->guest == 0)
         return;
     if (in->kind == PART_ACTOR_DECLARE)
         ret_input->declaration = context->guest_step->declaration;
-    else if (in->flags & INPUT_ADDRESSED)
+    else if (context->guest_step != NULL && (in->flags & INPUT_ADDRESSED))
         ret_input->address = context->guest_step->address;
+    else if (context->shape->scenario->guest->reroutes.count > 0)
+        ret_input->address = &context->shape->scenario->guest->rerouting;
 }
 
 /* ---- outputs ---- */

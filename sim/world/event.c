@@ -1,6 +1,7 @@
 #include "sim/world/event.h"
 
 #include "models/contract/contract.h"
+#include "sim/world/guest.h"
 #include "sim/world/world.h"
 
 #define CLIENTS (FAULT_PRODUCERS | FAULT_CONSUMERS)
@@ -147,7 +148,7 @@ bool event_of_action(const struct world_shape *shape, const struct action *actio
 /* A confirm does not name its queue, but a producer publishes to only one. */
 static uint16_t producer_queue(const struct world_shape *shape, uint32_t producer)
 {
-    uint32_t queue = shape->scenario->producers[shape->actors[producer].group].queue;
+    uint32_t queue = producer_filed_queue(shape->scenario, shape->actors[producer].group);
     return queue < shape->scenario->queue_count ? (uint16_t)queue : EVENT_NO_QUEUE;
 }
 

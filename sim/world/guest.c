@@ -13,6 +13,22 @@ uint32_t guest_actor(const struct scenario *scenario)
     return actors - 1;
 }
 
+const struct reroutes *guest_reroutes(const struct guest *guest)
+{
+    return &guest->reroutes;
+}
+
+uint32_t producer_filed_queue(const struct scenario *scenario, uint32_t group)
+{
+    struct message first = {.producer = scenario->node_count};
+    for (uint32_t i = 0; scenario->guest != NULL && i < group; i++)
+        first.producer += scenario->producers[i].count;
+    const struct reroute *filed = guest_route(scenario, &first);
+    if (filed == NULL)
+        return scenario->producers[group].queue;
+    return filed->count > 0 ? filed->queues[0] : SCENARIO_UNROUTABLE;
+}
+
 /* shape_promise() expects bits of enum guest_use in place of the promises. */
 static void uses_note(const struct world_shape *shape)
 {

@@ -8,6 +8,8 @@
 #ifndef CRASHQ_WORLD_GUEST_H
 #define CRASHQ_WORLD_GUEST_H
 
+#include "models/contract/declaration.h"
+#include "sim/world/history.h"
 #include "sim/world/part.h"
 
 #define GUEST_WIRES 2048U  /* connections at the same time */
@@ -35,11 +37,16 @@ struct guest {
     uint32_t own_queues, own_faults; /* of the scenario's file. The others begin with an input */
     uint8_t fsync;                   /* enum fsync_policy of the other queues */
     int64_t fsync_interval_ns;
+    struct reroutes reroutes; /* of simulated producers */
+    struct address rerouting; /* has only this table */
     struct guest_end end;
     struct digest fingerprint; /* of the latest run, after its latest input */
 };
 
 uint32_t guest_actor(const struct scenario *scenario);
+
+/* The first queue of a group of producers in the file, or SCENARIO_UNROUTABLE. It configures their clients. */
+uint32_t producer_filed_queue(const struct scenario *scenario, uint32_t group);
 
 /* Completes the configurations of nodes and oracle, before their promises. */
 void shape_admit_guest(struct world_shape *shape);

@@ -6,6 +6,7 @@
 
 #include "models/base/digest.h"
 #include "models/contract/contract.h"
+#include "models/contract/reroute.h"
 #include "models/oracle/oracle.h"
 #include "sim/scenario/scenario.h"
 #include "sim/world/action.h"
@@ -65,6 +66,15 @@ struct history_totals { /* kept by the scheduler */
     struct digest fingerprint;
     int64_t simulated_ns;
 };
+
+const struct reroutes *guest_reroutes(const struct guest *guest); /* guest.c */
+/* The queues of a message of a simulated producer; NULL: there is no guest, or they are always those of the file. */
+static inline const struct reroute *guest_route(const struct scenario *scenario, const struct message *message)
+{
+    if (scenario->guest == NULL)
+        return NULL;
+    return reroutes_find(guest_reroutes(scenario->guest), message->producer, message->sequence);
+}
 
 /* The digest of a step's outputs in their order, and the run's fingerprint after that step. */
 struct digest history_outputs(const struct broker_output *outputs, uint32_t count);

@@ -1,6 +1,7 @@
 #include "sim/world/monitor.h"
 
 #include "models/base/units.h"
+#include "sim/world/guest.h"
 
 static int64_t message_ttl_ns(const struct world_shape *shape, const struct message *message)
 {
@@ -16,10 +17,14 @@ static int64_t message_ttl_ns(const struct world_shape *shape, const struct mess
 bool monitor_judge_ruled(const struct world_shape *shape, struct oracle *oracle, const struct observation *seen,
                          int64_t now_ns, struct verdict *ret_verdict)
 {
+    const struct reroute *route = guest_route(shape->scenario, &seen->message);
     const struct circumstances circumstances = {
         .broker = &shape->broker[0],
         .now_ns = seen->kind == OBSERVE_REVIEW ? (int64_t)seen->value : now_ns,
         .ttl_ns = message_ttl_ns(shape, &seen->message),
+        .rerouted = route != NULL,
+        .queue_count = route != NULL ? route->count : 0,
+        .queues = route != NULL ? route->queues : NULL,
     };
     return oracle_step_ruled(oracle, &circumstances, seen, ret_verdict);
 }

@@ -406,7 +406,8 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
     config.first_node =
         config.kind == CLIENT_CONSUMER
             ? first_node(scenario, scenario->consumers[group].first_node, scenario->consumers[group].queue, client)
-            : first_node(scenario, scenario->producers[group].first_node, scenario->producers[group].queue, client);
+            : first_node(scenario, scenario->producers[group].first_node, producer_filed_queue(scenario, group),
+                         client);
     if (config.kind == CLIENT_CONSUMER)
         config.dispatch_hint = dispatch_hint(scenario, &scenario->consumers[group], *actor);
     client_replicate(scenario, &config);
@@ -423,7 +424,8 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
         .once = config.kind == CLIENT_CONSUMER && config.reject_ppm == 0 && config.dedupe_window > 0,
         .prefetch = config.prefetch,
     };
-    if (config.kind == CLIENT_PRODUCER && scenario->producers[group].exchange != SCENARIO_NO_EXCHANGE)
+    bool rerouted = guest_route(scenario, &(struct message){.producer = *actor}) != NULL;
+    if (config.kind == CLIENT_PRODUCER && (scenario->producers[group].exchange != SCENARIO_NO_EXCHANGE || rerouted))
         shape_expect_queues(shape, client, &scenario->producers[group]);
     uint64_t messages = messages_room(shape, RUN_CLIENT_MESSAGES);
     *self = (struct shape_actor){

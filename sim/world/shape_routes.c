@@ -7,6 +7,7 @@
 #include "models/base/host.h"
 #include "models/base/omap.h"
 #include "models/broker/exchange.h"
+#include "sim/world/guest.h"
 #include "sim/world/shape.h"
 
 #define ROUTES_BYTES (UINT64_C(1) << 32) /* committed when it is first used */
@@ -186,7 +187,7 @@ uint16_t route_of(const struct world_shape *shape, uint32_t group)
     uint16_t nowhere = (uint16_t)(scenario_queue_room(shape->scenario) + shape->route_count), route = nowhere;
     if (producer->exchange != SCENARIO_NO_EXCHANGE)
         route = shape->producer_route[group];
-    else if (producer->queue < shape->scenario->queue_count)
-        route = (uint16_t)producer->queue;
+    else if (producer_filed_queue(shape->scenario, group) < shape->scenario->queue_count)
+        route = (uint16_t)producer_filed_queue(shape->scenario, group);
     return route < nowhere ? route : nowhere;
 }

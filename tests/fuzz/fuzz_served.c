@@ -18,10 +18,8 @@ static void inputs_repeat(const uint8_t *data, uint32_t size)
     }
 }
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+static void result_read(const char *yaml, const uint8_t *data, size_t size)
 {
-    static const char yaml[] = "{cluster: {nodes: 3}, queues: {orders: {replication: quorum}},"
-                               " producers: {program: {queue: orders, rate: 1/s}}}";
     g_autoptr(GPtrArray) notes = NULL;
     struct scenario *scenario = scenario_load_served_bytes("fuzz.yaml", yaml, &notes);
     CHECK(served_begin(scenario) == NULL);
@@ -32,5 +30,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     g_free(served_json(scenario));
     inputs_repeat(data + at, (uint32_t)(size - at));
     scenario_free(scenario);
+}
+
+#define CLUSTER "{cluster: {nodes: 3}, queues: {orders: {replication: quorum}}, producers: {"
+#define PROGRAM "program: {queue: orders, rate: 1/s}}}"
+
+/* Only a simulated producer can have routes. */
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    bool routed = size > 0 && g_strstr_len((const char *)data, (gssize)size, "routes") != NULL;
+    result_read(routed ? CLUSTER "web: {queue: orders, rate: 1/s, count: 2}, " PROGRAM : CLUSTER PROGRAM, data, size);
     return 0;
 }

@@ -35,6 +35,7 @@ struct play {
     struct stage *stage;
     struct client clients[GUEST_WIRES];
     uint32_t client_count;
+    history_sink recorded;         /* NULL, or gets the play and each event */
     struct experiment *experiment; /* after play_end() */
     struct run_result *result;
 };
@@ -73,6 +74,13 @@ static inline void client_loses(void *context, uint32_t wire, enum wire_loss los
     ((struct play *)context)->clients[wire].loss = loss;
 }
 
+static inline void play_recorded(void *context, const struct history_event *event)
+{
+    const struct play *play = context;
+    if (play->recorded != NULL)
+        play->recorded(context, event);
+}
+
 static inline void pass_ns(const struct play *play, int64_t ns)
 {
     stage_advance(play->stage, play->stage->now_ns + ns);
@@ -103,7 +111,8 @@ static inline struct play *play_new(const char *yaml)
     play->yaml = yaml;
     play->scenario = scenario_served(yaml);
     play->stage = stage_new(play->scenario);
-    play->stage->sim = simulator_new(play->stage->shape, &(struct simulator_options){.seed = play->scenario->seed});
+    struct simulator_options options = {.seed = play->scenario->seed, .sink = play_recorded, .sink_context = play};
+    play->stage->sim = simulator_new(play->stage->shape, &options);
     paced_listen(play->stage->sim,
                  &(struct wire_listener){.frame = client_receives, .lost = client_loses, .context = play});
     for (uint32_t queue = 0; queue < play->scenario->queue_count; queue++)

@@ -104,6 +104,35 @@ def test_the_programs_of_the_manual_get_their_verdicts(program, status):
     assert ("without confirms and" in crashq("report", "out/latest", "--as=markdown").stdout) == (status == 1)
 
 
+def test_a_simulated_producer_feeds_the_queues_that_a_worker_binds():
+    lines = pathlib.Path("orders.jsonl")
+    lines.write_text(re.search(r"`orders.jsonl` has.*?```json\n(.*?)```", MANUAL.read_text(), re.S)[1])
+    with serving("feed.yaml", "--set=duration=10m") as server:
+        channel = server.channel()
+        channel.exchange_declare("shop", "topic", durable=True)
+        channel.queue_declare("other")
+        channel.queue_bind("other", "shop", "refund.*")
+        for _ in range(2):
+            channel.queue_declare("mail")
+            channel.queue_bind("mail", "shop", "order.*")
+            deliveries = channel.consume("mail", True, inactivity_timeout=30)
+            for method, properties, body in itertools.islice(deliveries, 2):
+                order = json.loads(body)
+                assert order["id"] == properties.message_id == f"web.1/{order['number']}"
+                assert order["item"] == ("tea" if order["number"] % 2 else "coffee")
+                assert (method.routing_key, properties.content_type) == ("order.created", "application/json")
+            channel.cancel()
+            channel.queue_delete("mail")
+        assert channel.queue_declare("other").method.message_count == 0
+        assert server.end()["messages"]["consumed"] >= 4
+    assert crashq("validate", "feed.yaml").returncode == 0
+    lines.unlink()
+    assert "with identical events" in crashq("replay", "result").stdout
+    for command in "serve", "validate":
+        done = crashq(command, "feed.yaml")
+        assert done.returncode == 2 and "orders.jsonl: cannot be read" in done.stderr
+
+
 def test_the_fixture_of_the_manual_works():
     subprocess.run([sys.executable, "-m", "pytest", "-q", "--basetemp=inner", "test_orders.py"], check=True)
 
