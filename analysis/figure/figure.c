@@ -4,6 +4,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "analysis/text/severity.h"
+
 const struct figure_kind figure_kinds[] = {
     {"tradeoff", "the measures that differ, the worst harm first, against latency; one point for each variant",
      figure_tradeoff, false},
@@ -53,11 +55,9 @@ bool variants_all_have(const struct results *results, const char *path)
 
 const char *figure_measure(const struct results *results, const char *path)
 {
-    static const char *const older[][2] = {{"outage.publish.longest", "availability.publish.max_outage"},
-                                           {"outage.delivery.longest", "availability.delivery.max_outage"}};
-    for (size_t i = 0; i < G_N_ELEMENTS(older); i++)
-        if (strcmp(path, older[i][0]) == 0 && !variants_all_have(results, "outage.min_length"))
-            return older[i][1];
+    const struct harm_kind *harm = harm_kind_at(path);
+    if (harm != NULL && harm->earlier_path != NULL && !variants_all_have(results, "outage.min_length"))
+        return harm->earlier_path;
     return path;
 }
 

@@ -5,26 +5,10 @@
 #include "analysis/figure/figure.h"
 #include "analysis/result/door.h"
 #include "analysis/text/numbers.h"
+#include "analysis/text/severity.h"
 
 #define STYLES 8 /* colours and marks that a reader can tell apart */
 #define PANELS_MAX 4
-
-/* No measure has this name: the messages that were delivered, but neither processed nor removed. */
-#define UNFINISHED "unfinished messages"
-
-/* The worst first, as in the conclusions of reports. */
-static const char *const harms[] = {"messages.lost",
-                                    "messages.unprocessed",
-                                    "messages.dead_letters_lost",
-                                    "messages.expired",
-                                    UNFINISHED,
-                                    "messages.kept",
-                                    "messages.stuck",
-                                    "messages.rejected",
-                                    "messages.unanswered",
-                                    "messages.duplicated",
-                                    "outage.publish.longest",
-                                    "outage.delivery.longest"};
 
 static const char *const prices[] = {"latency.confirm.p50",    "latency.confirm.p99",     "latency.delivery.p99",
                                      "latency.completion.p99", "cost.frames_per_message", "cost.fsyncs"};
@@ -34,29 +18,50 @@ static const struct result_variant *variant_at(const struct results *results, gu
     return results->variants->pdata[index];
 }
 
+/* The path of a harm, or its noun if no single measure counts it. */
+static const char *harm_path(const struct harm_kind *kind)
+{
+    return kind->parts[0] != NULL || g_str_equal(kind->key, "unanswered") ? kind->noun : kind->path;
+}
+
+/* NULL: the path is that of a measure. */
+static const struct harm_kind *harm_of_noun(const char *path)
+{
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
+        if (g_str_equal(kind->noun, path))
+            return kind;
+    return NULL;
+}
+
+struct stored_run {
+    const struct result_variant *variant;
+    guint index;
+};
+
+static double stored_value(const void *source, const char *path)
+{
+    const struct stored_run *run = source;
+    const GArray *values = g_hash_table_lookup(run->variant->measures, path);
+    return values != NULL && run->index < values->len ? g_array_index(values, struct run_value, run->index).value : NAN;
+}
+
 static struct interval trade_interval(const struct result_variant *variant, const char *path)
 {
-    const GArray *delivered = g_hash_table_lookup(variant->measures, "messages.delivered");
-    if (!g_str_equal(path, UNFINISHED) || delivered == NULL)
+    const struct harm_kind *kind = harm_of_noun(path);
+    GArray *whole = kind != NULL ? g_hash_table_lookup(variant->measures, kind->path) : NULL;
+    if (whole == NULL)
         return result_interval(variant, path);
-    static const char *const ended[] = {"messages.consumed", "messages.unprocessed"};
-    g_autoptr(GArray) rest = g_array_new(FALSE, FALSE, sizeof(struct run_value));
-    g_array_append_vals(rest, delivered->data, delivered->len);
-    for (size_t i = 0; i < G_N_ELEMENTS(ended); i++) {
-        const GArray *part = g_hash_table_lookup(variant->measures, ended[i]);
-        for (guint run = 0; part != NULL && run < MIN(part->len, rest->len); run++) {
-            double *value = &g_array_index(rest, struct run_value, run).value;
-            *value = fmax(0, *value - g_array_index(part, struct run_value, run).value);
-        }
-    }
+    g_autoptr(GArray) amounts = g_array_copy(whole);
+    for (struct stored_run run = {variant, 0}; run.index < amounts->len; run.index++)
+        g_array_index(amounts, struct run_value, run.index).value = harm_amount(kind, stored_value, &run);
     g_autoptr(GHashTable) measures = g_hash_table_new(g_str_hash, g_str_equal);
-    g_hash_table_insert(measures, (char *)(guintptr) "messages.delivered", rest);
-    return result_interval(&(struct result_variant){.measures = measures}, "messages.delivered");
+    g_hash_table_insert(measures, (char *)(guintptr)kind->path, amounts);
+    return result_interval(&(struct result_variant){.measures = measures}, kind->path);
 }
 
 static enum measure_unit trade_unit(const char *path)
 {
-    return g_str_equal(path, UNFINISHED) ? MEASURE_COUNT : measure_unit_at(path);
+    return harm_of_noun(path) != NULL ? MEASURE_COUNT : measure_unit_at(path);
 }
 
 /* The range of the means or medians of the variants. */
@@ -79,8 +84,8 @@ struct choice {
 static GPtrArray *harms_differing(const struct results *results)
 {
     GPtrArray *paths = g_ptr_array_new();
-    for (size_t i = 0; i < G_N_ELEMENTS(harms); i++) {
-        const char *path = figure_measure(results, harms[i]);
+    for (size_t i = 0; i < HARM_KINDS; i++) {
+        const char *path = figure_measure(results, harm_path(&harm_kinds[i]));
         struct axis axis = centres_axis(results, path);
         if (axis.most > axis.least)
             g_ptr_array_add(paths, (char *)(guintptr)path);

@@ -6,9 +6,8 @@
 #include <string.h>
 
 #include "analysis/figure/figure_timeline.h"
+#include "analysis/measures/measures.h"
 #include "analysis/text/numbers.h"
-
-#define OUTAGES_KEPT 1000 /* of one side of a run */
 
 static const struct {
     const char *title;
@@ -243,7 +242,7 @@ static bool columns_lack_outages(const GPtrArray *columns)
         guint counts[LANE_COUNT] = {0};
         for (guint mark = 0; mark < column->marks->len; mark++)
             counts[mark_at(column, mark)->lane]++;
-        if (counts[LANE_PUBLISH] == OUTAGES_KEPT || counts[LANE_DELIVERY] == OUTAGES_KEPT)
+        if (counts[LANE_PUBLISH] == OUTAGES_LISTED || counts[LANE_DELIVERY] == OUTAGES_LISTED)
             return true;
     }
     return false;
@@ -274,7 +273,7 @@ static void caption_write(GString *caption, const GPtrArray *columns, guint show
             without_outages == older ? "; the outages and elections of this seed are not recorded either"
                                      : ", outages rounded to windows, and only the elections of failovers");
     if (columns_lack_outages(columns))
-        g_string_append_printf(caption, " The result keeps only the %d longest outages of each kind.", OUTAGES_KEPT);
+        g_string_append_printf(caption, " The result keeps only the %d longest outages of each kind.", OUTAGES_LISTED);
     g_autofree char *late = value_words(MEASURE_SECONDS, load_end);
     if (load_end > time_max)
         g_string_append_printf(caption, " The load ends at %s.", late);

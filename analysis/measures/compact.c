@@ -81,6 +81,7 @@ struct measures *measures_compact(struct measures *measures, const struct measur
     while (compact->outages->len > 0 &&
            g_array_index(compact->outages, struct outages, compact->outages->len - 1).queue == OUTAGES_OF_ALL)
         g_array_remove_index(compact->outages, compact->outages->len - 1);
+    compact->downtimes = g_steal_pointer(&measures->downtimes);
     compact->fault_spans = g_steal_pointer(&measures->fault_spans);
     measures_free(measures);
     return compact;

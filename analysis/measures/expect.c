@@ -13,7 +13,7 @@
 
 #define CONFIDENCE 0.999
 
-static bool condition_holds(const struct scenario_expectation *expectation, double value)
+bool expectation_accepts(const struct scenario_expectation *expectation, double value)
 {
     switch ((enum scenario_condition)expectation->condition) {
     case CONDITION_EQUAL:
@@ -58,7 +58,7 @@ static double entries_deciding(const struct scenario_expectation *expectation, c
     double deciding = NAN;
     for (guint i = 0; i < entries->len; i++) {
         deciding = g_array_index(entries, double, i);
-        if (condition_holds(expectation, deciding) == (expectation->list == EXPECT_ANY))
+        if (expectation_accepts(expectation, deciding) == (expectation->list == EXPECT_ANY))
             break;
     }
     return deciding;
@@ -96,9 +96,9 @@ static void judge_every_run(struct expectation_result *result, const struct meas
 {
     for (size_t run = 0; run < count && result->verdict != EXPECTATION_FAILED; run++) {
         double value = run_value(result->expectation, runs[run]);
-        enum expectation_verdict verdict = isnan(value)                                  ? EXPECTATION_UNTESTED
-                                           : condition_holds(result->expectation, value) ? EXPECTATION_HELD
-                                                                                         : EXPECTATION_FAILED;
+        enum expectation_verdict verdict = isnan(value)                                      ? EXPECTATION_UNTESTED
+                                           : expectation_accepts(result->expectation, value) ? EXPECTATION_HELD
+                                                                                             : EXPECTATION_FAILED;
         if (run > 0 && (verdict == EXPECTATION_HELD || verdict == result->verdict))
             continue;
         result->seed = seeds[run];
@@ -137,24 +137,17 @@ static void judge_mean(struct expectation_result *result, const struct measures 
            g_strdup_printf("%s%s", mean, inside && !narrow ? ", not precise enough to decide: add runs" : ""));
 }
 
-bool expectation_lacks_confirms(const struct scenario_expectation *expectation, double acknowledged)
-{
-    return acknowledged == 0 && g_str_equal(expectation->path, "messages.lost");
-}
-
 static void result_clear(void *result)
 {
     g_free(((struct expectation_result *)result)->actual);
+    g_free(((struct expectation_result *)result)->gap);
 }
 
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,
                      size_t count)
 {
     GArray *results = g_array_new(FALSE, TRUE, sizeof(struct expectation_result));
-    double acknowledged = 0;
     g_array_set_clear_func(results, result_clear);
-    for (size_t run = 0; run < count; run++)
-        acknowledged += measures_get(runs[run], "messages.acknowledged").value;
     for (uint32_t i = 0; i < scenario->expectation_count; i++) {
         struct expectation_result result = {
             .expectation = &scenario->expectations[i], .value = NAN, .half_width = NAN, .seed = seeds[0]};
@@ -164,7 +157,9 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
             judge_mean(&result, runs, seeds, count);
         else
             judge_every_run(&result, runs, seeds, count);
-        if (result.verdict == EXPECTATION_HELD && expectation_lacks_confirms(result.expectation, acknowledged))
+        if (result.verdict == EXPECTATION_HELD)
+            result.gap = expectation_gap(scenario, result.expectation, runs, seeds, count);
+        if (result.gap != NULL)
             result.verdict = EXPECTATION_UNTESTED;
         g_array_append_val(results, result);
     }

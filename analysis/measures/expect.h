@@ -7,7 +7,7 @@
 enum expectation_verdict {
     EXPECTATION_HELD,
     EXPECTATION_FAILED,
-    EXPECTATION_UNTESTED, /* neither held nor broken: not measured, or too few runs */
+    EXPECTATION_UNTESTED, /* neither held nor broken: not measured, too few runs, or see `gap` */
 };
 
 struct expectation_result {
@@ -16,13 +16,18 @@ struct expectation_result {
     char *actual;             /* text for the report: "14", "99.88 %", "2.010 +- 0.012 s" */
     double value, half_width; /* the compared value, and for a mean the half-width of its interval; NAN: none */
     uint64_t seed;            /* with EVERY_RUN: the first run that is not held, or the first run */
+    char *gap;                /* why it is untested although its value meets the condition; NULL: no such reason */
 };
 
 /* `runs` and `seeds` have the same order. Each path must be one that recorder_measures() produces. Returns a GArray of
  * struct expectation_result; free it with g_array_unref(). */
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,
                      size_t count);
-/* Only a confirmed message can be lost, so runs without one do not test an expectation about losses. */
-bool expectation_lacks_confirms(const struct scenario_expectation *expectation, double acknowledged);
+bool expectation_accepts(const struct scenario_expectation *expectation, double value);
+
+/* expect_gaps.c: why these runs do not test an expectation whose condition they meet, such as "nothing was
+ * acknowledged". NULL: they test it. The caller frees the text. */
+char *expectation_gap(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                      const struct measures *const *runs, const uint64_t *seeds, size_t count);
 
 #endif

@@ -52,23 +52,30 @@ void holdings_remove(struct recorder *recorder, const struct observation *seen)
         entry->held_by &= (uint16_t) ~(1u << seen->actor);
 }
 
-static void holdings_each(struct recorder *recorder, const struct observation *seen,
+static void holdings_each(struct recorder *recorder, void *context,
                           void (*visit)(void *context, uint64_t sequence, struct ledger_entry *entry))
 {
-    struct observation context = *seen;
     for (uint32_t record = 0; record < recorder->records; record++) {
         if (recorder->producers[record].ledger != NULL)
-            ledger_foreach_open(recorder->producers[record].ledger, visit, &context);
-        letters_foreach(&recorder->producers[record], visit, &context);
+            ledger_foreach_open(recorder->producers[record].ledger, visit, context);
+        letters_foreach(&recorder->producers[record], visit, context);
     }
 }
+
+struct crash {
+    uint32_t actor;
+    uint64_t position;
+    int64_t time_ns;
+};
 
 static void crash_message(void *context, uint64_t sequence, struct ledger_entry *entry)
 {
     (void)sequence;
-    const struct observation *crash = context;
+    const struct crash *crash = context;
     uint16_t node = (uint16_t)(1u << crash->actor);
     uint64_t position = entry->hold[crash->actor].position;
+    if (entry->hold[crash->actor].copies > 0 && (entry->flags & LEDGER_DELIVERED) == 0)
+        entry->delivered_ns = crash->time_ns;
     entry->hold[crash->actor].copies = 0;
     entry->present &= (uint16_t)~node;
     if (position == 0 || position > crash->position)
@@ -76,17 +83,16 @@ static void crash_message(void *context, uint64_t sequence, struct ledger_entry 
 }
 
 /* After a crash, the node no longer holds messages that were only in memory or beyond the end of the surviving log. */
-void holdings_crashed(struct recorder *recorder, const struct observation *seen)
+void holdings_crashed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
     if (seen->actor < recorder->nodes)
-        holdings_each(recorder, seen, crash_message);
+        holdings_each(recorder, &(struct crash){seen->actor, seen->position, now_ns}, crash_message);
 }
 
 static void forget_message(void *context, uint64_t sequence, struct ledger_entry *entry)
 {
     (void)sequence;
-    const struct observation *boot = context;
-    uint16_t node = (uint16_t)(1u << boot->actor);
+    uint16_t node = *(const uint16_t *)context;
     if ((entry->present & node) == 0)
         entry->held_by &= (uint16_t)~node;
 }
@@ -95,7 +101,7 @@ static void forget_message(void *context, uint64_t sequence, struct ledger_entry
 void holdings_recovered(struct recorder *recorder, const struct observation *seen)
 {
     if (seen->value == REFUSE_NOTHING)
-        holdings_each(recorder, seen, forget_message);
+        holdings_each(recorder, &(uint16_t){(uint16_t)(1u << seen->actor)}, forget_message);
 }
 
 /* ---- queue lengths ---- */

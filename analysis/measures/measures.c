@@ -93,6 +93,11 @@ static double stuck_max(const struct measured_run *run)
     return seconds(run->recorder->stuck_max_ns);
 }
 
+static double downtime(const struct measured_run *run)
+{
+    return run->recorder->view == VIEW_ALL ? seconds(run->recorder->downtime_ns) : NAN;
+}
+
 static double messages_at_risk(const struct measured_run *run)
 {
     return run->traffic->counts.strikes == 0 ? NAN : (double)run->traffic->counts.at_risk;
@@ -476,6 +481,8 @@ const struct measure_row measure_rows[] = {
     {"system.little_error", MEASURE_NUMBER, BARE_AT_MOST,
      "relative error of Little's law in a run that ends empty: 0 up to rounding", little_error},
     {"system.stuck_max", MEASURE_SECONDS, BARE_AT_MOST, "longest time for which a message was stuck", stuck_max},
+    {"system.downtime", MEASURE_SECONDS, BARE_AT_MOST,
+     "longest time in which a queue could not serve, if no outage shows it", downtime},
     {"queues.*.leader_changes", MEASURE_COUNT, BARE_EXACTLY, "number of times that another node became the primary",
      leader_changes},
     {"queues.*.in_sync_min", MEASURE_COUNT, BARE_EXACTLY, "fewest nodes in sync, with the primary (passive)",

@@ -43,6 +43,13 @@ enum { OUTAGES_LISTED = 1000, OUTAGES_LISTED_OF_MANY_RUNS = 100 }; /* the longes
 /* The length below which a wait in this queue is ordinary latency. */
 int64_t outage_min_length_ns(const struct scenario *scenario, uint32_t queue);
 
+/* The periods in which a queue with clients could not serve, as far as its outages of publishing do not show them. */
+struct downtime {
+    uint32_t queue;
+    uint32_t has_producers;
+    int64_t longest_ns, total_ns;
+};
+
 struct lost_message { /* counted in messages.lost */
     int64_t due_ns;
     uint32_t queue; /* the number of queues: no queue */
@@ -98,6 +105,7 @@ struct measures {
     GHashTable *witnesses;   /* path or beginning of a path -> struct witness */
     GArray *outages;              /* struct outages that are not empty, by queue; OUTAGES_OF_ALL is the last one */
     GArray *failed_windows;       /* the same for the series of failed windows of `availability` */
+    GArray *downtimes;            /* struct downtime, of the queues that had any; NULL: none */
     GArray *lost;                 /* struct lost_message, in no order */
     GArray *failovers;            /* struct failover */
     GArray *timeline;             /* struct timeline_row */
@@ -108,7 +116,8 @@ struct measures {
      * acknowledgements also messages.unprocessed. Unroutable messages have no queue. */
     uint64_t *lost_from; /* by queue */
     GArray *program; /* struct measure that owns its path: the findings about a real program; or NULL */
-    /* After measures_compact(), only these members, `lists`, `lost_from`, `outages` and `fault_spans` are set. */
+    /* After measures_compact(), only these members, `lists`, `lost_from`, `outages`, `downtimes` and `fault_spans` are
+     * set. */
     const struct measure_names *names;
     double *values; /* NAN: not measured; NULL: not compact */
 };

@@ -422,6 +422,7 @@ static struct measures *measures_make(struct recorder *recorder, const struct hi
     messages_close(recorder, measures->lost_from);
     letters_close(recorder, NULL);
     service_changed(recorder, recorder->end_ns);
+    measures->downtimes = service_downtimes(recorder);
     traffic_judge(recorder, &all);
     outages_judge(recorder, &all, named ? OUTAGES_LISTED : OUTAGES_LISTED_OF_MANY_RUNS);
     all.risk = recorder->risk;
@@ -464,6 +465,7 @@ void measures_free(struct measures *measures)
     g_clear_pointer(&measures->paths, g_string_chunk_free);
     g_clear_pointer(&measures->lists, g_array_unref);
     g_clear_pointer(&measures->outages, g_array_unref);
+    g_clear_pointer(&measures->downtimes, g_array_unref);
     g_clear_pointer(&measures->lost, g_array_unref);
     g_clear_pointer(&measures->failed_windows, g_array_unref);
     g_clear_pointer(&measures->failovers, g_array_unref);

@@ -13,6 +13,7 @@ struct open_messages {
     uint32_t queue;      /* of the producer */
     bool auto_ack;       /* the queue deletes messages when it sends them */
     uint64_t *lost_from; /* by queue */
+    struct lost_series series;
 };
 
 /* A request that is unanswered at the end of the run has failed. */
@@ -74,7 +75,7 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
                        (removed || !letter_stood_in(open->recorder, open->record, sequence));
     bool in_progress = unprocessed && !removed && open_at_consumer(open->recorder, entry);
     bool routed = open->queue < open->recorder->scenario->queue_count;
-    outages_message_open(open->recorder, open->traffic, entry, held);
+    outages_message_open(open->recorder, open->traffic, sequence, entry, held, &open->series);
     counts->kept += kept;
     counts->lost += lost;
     if (lost)
@@ -135,6 +136,7 @@ void messages_close(struct recorder *recorder, uint64_t *lost_from)
         open.record = producer;
         open.blames = recorder->guest == UINT32_MAX && recorder->view != VIEW_CLIENTS;
         ledger_foreach_open(producer->ledger, open_message, &open);
+        outages_series_end(recorder, open.traffic, &open.series);
     }
 }
 

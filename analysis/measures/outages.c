@@ -133,12 +133,51 @@ void outages_guest_waited(struct recorder *recorder, const struct history_event 
         recorder->limit_blocked_ns = MAX(recorder->limit_blocked_ns, event->late_ns);
 }
 
-/* A message that was published and is in no queue is lost, so its wait does not count. */
-void outages_message_open(const struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
-                          bool held)
+/* ---- messages that are open at the end ---- */
+
+/* Adds a period that can end before others of the list. */
+static void union_insert(GArray *list, int64_t start_ns, int64_t end_ns)
 {
-    if (held || entry->waits_since_ns[SIDE_PUBLISH] != NS_NEVER)
+    guint first = list->len;
+    while (first > 0 && g_array_index(list, struct outage, first - 1).start_ns > end_ns)
+        first--;
+    guint after = first;
+    for (; first > 0 && g_array_index(list, struct outage, first - 1).end_ns >= start_ns; first--) {
+        start_ns = MIN(start_ns, g_array_index(list, struct outage, first - 1).start_ns);
+        end_ns = MAX(end_ns, g_array_index(list, struct outage, first - 1).end_ns);
+    }
+    g_array_remove_range(list, first, after - first);
+    g_array_insert_vals(list, first, &(struct outage){.start_ns = start_ns, .end_ns = end_ns, .cause = "none"}, 1);
+}
+
+void outages_series_end(const struct recorder *recorder, struct queue_traffic *traffic, struct lost_series *series)
+{
+    struct serving *serving = &traffic->serving;
+    int64_t since_ns = MAX(series->since_ns, serving->subscribed_ns), until_ns = series->until_ns;
+    bool counts = series->last != 0 && until_ns - since_ns >= serving->min_length_ns;
+    *series = (struct lost_series){0};
+    if (!counts || !delivery_is_measured(recorder, traffic))
+        return;
+    if (serving->outages[SIDE_DELIVERY] == NULL)
+        serving->outages[SIDE_DELIVERY] = g_array_new(FALSE, FALSE, sizeof(struct outage));
+    union_insert(serving->outages[SIDE_DELIVERY], since_ns, until_ns);
+}
+
+/* A message that was published and is in no queue is lost. */
+void outages_message_open(const struct recorder *recorder, struct queue_traffic *traffic, uint64_t sequence,
+                          struct ledger_entry *entry, bool held, struct lost_series *series)
+{
+    int64_t since_ns = entry->waits_since_ns[SIDE_DELIVERY];
+    if (held || entry->waits_since_ns[SIDE_PUBLISH] != NS_NEVER) {
         outages_wait_ends(recorder, traffic, entry, SIDE_DELIVERY, recorder->end_ns);
+    } else if (since_ns != NS_NEVER && (entry->flags & LEDGER_REMOVED) == 0) {
+        if (series->last == 0 || sequence != series->last + 1) {
+            outages_series_end(recorder, traffic, series);
+            series->since_ns = since_ns;
+        }
+        series->last = sequence;
+        series->until_ns = MAX(series->until_ns, MAX(since_ns, entry->delivered_ns));
+    }
     outages_wait_ends(recorder, traffic, entry, SIDE_PUBLISH, recorder->end_ns);
 }
 

@@ -66,10 +66,18 @@ void outages_consumer(struct recorder *recorder, int64_t now_ns, const struct ob
 /* The member `hangs` of this consumer has changed. */
 void outages_consumer_hangs(struct producer_record *consumer, int64_t now_ns);
 
-/* At the end of the run: for each open message, of which `held` says whether a queue still has it; then once, which
- * sets `outage` of each queue and of `all`. */
-void outages_message_open(const struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
-                          bool held);
+/* Lost messages of one producer with consecutive numbers. They form one wait for delivery, which ends when the last one
+ * came due, or later with the last crash of a node that had one of them. */
+struct lost_series {
+    uint64_t last; /* its sequence number; 0: the series is empty */
+    int64_t since_ns, until_ns;
+};
+
+/* At the end of the run: for each open message of a producer, of which `held` says whether a queue still has it; then
+ * once for the producer; then once, which sets `outage` of each queue and of `all`. */
+void outages_message_open(const struct recorder *recorder, struct queue_traffic *traffic, uint64_t sequence,
+                          struct ledger_entry *entry, bool held, struct lost_series *series);
+void outages_series_end(const struct recorder *recorder, struct queue_traffic *traffic, struct lost_series *series);
 void outages_judge(const struct recorder *recorder, struct queue_traffic *all, guint listed_max);
 
 #endif

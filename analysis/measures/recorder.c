@@ -20,6 +20,7 @@ static void producer_begin(const struct recorder *recorder, uint32_t record, uin
     if (producer->queue >= recorder->scenario->queue_count)
         return;
     producer->traffic = &recorder->traffic[producer->queue];
+    recorder->watches[producer->queue].has_producers = true;
     if (recorder->scenario->queues[producer->queue].replication == REPLICATION_ACTIVE)
         producer->appended = g_new0(struct intervals, recorder->nodes);
 }
@@ -80,11 +81,11 @@ struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, u
         recorder->traffic[queue].ranked = rules->max_priority > 0 || rules->fair_priorities;
         recorder->traffic[queue].counts.can_fall_back = scenario->queues[queue].fall_back_ns > 0;
     }
+    recorder->watches = g_new0(struct queue_watch, scenario->queue_count + 1);
     clients_begin(recorder);
     recorder->active_faults = g_array_new(FALSE, FALSE, sizeof(struct active_fault));
     recorder->fault_targets = g_new0(uint32_t, scenario->fault_count + 1);
     recorder->down = g_new0(bool, nodes + clients);
-    recorder->watches = g_new0(struct queue_watch, scenario->queue_count + 1);
     recorder->silences = g_new0(struct silence, 2 * nodes * nodes);
     recorder->lost = g_array_new(FALSE, FALSE, sizeof(struct lost_message));
     recorder->failovers = g_array_new(FALSE, FALSE, sizeof(struct failover));
@@ -117,6 +118,7 @@ void recorder_free(struct recorder *recorder)
     g_free(recorder->silences);
     g_array_unref(recorder->lost);
     g_array_unref(recorder->failovers);
+    g_clear_pointer(&recorder->down_periods, g_array_unref);
     g_free(recorder);
 }
 
@@ -440,7 +442,7 @@ static void recorder_connection(struct recorder *recorder, int64_t now_ns, const
 
 static void recorder_crashed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
-    holdings_crashed(recorder, seen);
+    holdings_crashed(recorder, now_ns, seen);
     consumer_interrupted(recorder, now_ns, seen);
     cluster_crashed(recorder, now_ns, seen);
     queue_length_crashed(recorder, now_ns, seen);

@@ -168,6 +168,9 @@ struct queue_watch {
     guint failover;                                /* index + 1 of the latest failover; 0: none */
     enum service_state service;
     int64_t service_since_ns;
+    bool has_producers, down;
+    int64_t down_since_ns;
+    uint64_t down_confirms; /* the number of confirmed messages at that time */
 };
 
 struct active_fault {             /* an active fault of an actor, or of the link between two actors */
@@ -225,6 +228,8 @@ struct recorder {
     struct silence *silences; /* faults.c */
     GArray *lost;             /* struct lost_message; filled at the end of the run */
     GArray *failovers;        /* struct failover */
+    GArray *down_periods;     /* service.c; NULL: none */
+    int64_t downtime_ns;      /* the longest one of measures.downtimes; set at the end of the run */
     uint64_t elections_held, elections_split, detections, mistakes;
     int64_t detection_sum_ns, detection_max_ns;
     uint16_t mistaken[NODES_MAX];   /* by node: bit per other node that it suspects by mistake */
@@ -273,7 +278,7 @@ struct ledger_entry *holdings_entry(struct recorder *recorder, const struct mess
 bool holdings_keep(const struct recorder *recorder, uint32_t queue, const struct ledger_entry *entry);
 void holdings_add(struct recorder *recorder, const struct observation *seen);
 void holdings_remove(struct recorder *recorder, const struct observation *seen);
-void holdings_crashed(struct recorder *recorder, const struct observation *seen);
+void holdings_crashed(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
 void holdings_recovered(struct recorder *recorder, const struct observation *seen);
 
 /* open_messages.c; `lost_from` as in struct measures */
@@ -310,6 +315,8 @@ void cluster_watched(struct recorder *recorder, int64_t now_ns); /* counts the t
 /* service.c */
 void service_changed(struct recorder *recorder, int64_t now_ns);              /* a node or a fault; also at the end */
 void service_role(struct recorder *recorder, int64_t now_ns, uint32_t queue); /* a role in the queue */
+/* At the end of the run, before outages_judge(). Returns measures.downtimes. */
+GArray *service_downtimes(struct recorder *recorder);
 
 /* holdings.c */
 void queue_length_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen);

@@ -133,6 +133,8 @@ static void alarms_set(struct recorder *recorder, int64_t now_ns, uint32_t node,
     recorder->alarms_raised[1] += (alarms & ~before & ALARM_DISK) != 0;
     recorder->alarms[node] = alarms;
     spell_change(&recorder->alarmed, now_ns, (alarms != 0) - (before != 0));
+    if ((alarms != 0) != (before != 0))
+        service_changed(recorder, now_ns);
 }
 
 static void risk_set(struct recorder *recorder, int64_t now_ns, uint32_t queue, uint32_t node, bool at_risk)

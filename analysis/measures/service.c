@@ -3,7 +3,10 @@
  *
  * A leader can confirm if it reaches a majority of the nodes that vote about the queue: the replicas of a quorum queue,
  * or all nodes for other replicated queues. A queue without replication has one voter, its node. If no node reaches a
- * majority, this is the cause of the down time, and otherwise the queue waits for an election. */
+ * majority, this is the cause of the down time, and otherwise the queue waits for an election.
+ *
+ * Downtime is the time in which no client could have been served. Unlike availability.service, it does not count slow
+ * nodes and links, and it counts an isolated node and an alarm. */
 #include "analysis/measures/recorder.h"
 
 /* Bit per node that votes about the queue. */
@@ -13,30 +16,39 @@ static uint32_t service_voters(const struct recorder *recorder, const struct sce
     return all ? (1u << recorder->nodes) - 1 : queue->replicas;
 }
 
-static bool service_runs(const struct recorder *recorder, uint32_t node)
+static bool service_hears(const struct recorder *recorder, uint32_t speaker, uint32_t listener, bool slowly)
 {
-    return (recorder->serving >> node & 1) != 0 && silence_cause(recorder, node, node) == NULL;
+    return slowly ? !silence_is_total(recorder, speaker, listener) : silence_cause(recorder, speaker, listener) == NULL;
 }
 
-static bool service_reaches_majority(const struct recorder *recorder, const struct scenario_queue *queue, uint32_t node)
+/* With `slowly`, a slow node or link still works. */
+static bool service_runs(const struct recorder *recorder, uint32_t node, bool slowly)
+{
+    return (recorder->serving >> node & 1) != 0 && service_hears(recorder, node, node, slowly);
+}
+
+static bool service_reaches_majority(const struct recorder *recorder, const struct scenario_queue *queue, uint32_t node,
+                                     bool slowly)
 {
     uint32_t voters = service_voters(recorder, queue), reached = 0;
     for (uint32_t peer = 0; peer < recorder->nodes; peer++)
-        if (peer == node || (service_runs(recorder, peer) && silence_cause(recorder, peer, node) == NULL &&
-                             silence_cause(recorder, node, peer) == NULL))
+        if (peer == node || (service_runs(recorder, peer, slowly) && service_hears(recorder, peer, node, slowly) &&
+                             service_hears(recorder, node, peer, slowly)))
             reached += voters >> peer & 1;
     bool ignores = queue->replication == REPLICATION_PASSIVE && !queue->quorum &&
                    recorder->scenario->partition_handling == PARTITION_IGNORE;
     return ignores || 2 * reached > (uint32_t)__builtin_popcount(voters);
 }
 
-static enum service_state service_state_of(const struct recorder *recorder, uint32_t index)
+/* `nodes` has a bit for each node that may lead. */
+static enum service_state service_state_of(const struct recorder *recorder, uint32_t index, uint32_t nodes,
+                                           bool slowly)
 {
     const struct scenario_queue *queue = &recorder->scenario->queues[index];
     enum service_state state = SERVICE_NO_MAJORITY;
     for (uint32_t node = 0; node < recorder->nodes; node++) {
-        if ((queue->replicas >> node & 1) == 0 || !service_runs(recorder, node) ||
-            !service_reaches_majority(recorder, queue, node))
+        if ((nodes >> node & 1) == 0 || !service_runs(recorder, node, slowly) ||
+            !service_reaches_majority(recorder, queue, node, slowly))
             continue;
         if (queue->replication == REPLICATION_NONE || recorder->watches[index].role[node] == ROLE_PRIMARY)
             return SERVICE_UP;
@@ -44,6 +56,113 @@ static enum service_state service_state_of(const struct recorder *recorder, uint
     }
     return state;
 }
+
+/* ---- downtime ---- */
+
+/* Nodes can confirm messages of a queue that is down: with `unavailable: drop`, or until a leader notices that it is
+ * cut off. After this many confirms, the producers count as served. */
+enum { CONFIRMS_OF_SERVICE = 10 };
+
+struct down_period {
+    uint32_t queue;
+    int64_t start_ns, end_ns;
+};
+
+/* Bit per node that can accept publishes, as far as isolation and alarms decide it. */
+static uint32_t nodes_open(const struct recorder *recorder)
+{
+    uint32_t open = recorder->alarmed.holders > 0 ? 0 : UINT32_MAX;
+    for (guint i = 0; i < recorder->active_faults->len; i++) {
+        const struct active_fault *active = &g_array_index(recorder->active_faults, struct active_fault, i);
+        if (recorder->scenario->faults[active->fault].kind->scope == FAULT_OF_BORDER && active->actor < recorder->nodes)
+            open &= ~(1u << active->actor);
+    }
+    return open;
+}
+
+static bool queue_is_down(const struct recorder *recorder, uint32_t index)
+{
+    const struct scenario_queue *queue = &recorder->scenario->queues[index];
+    uint32_t nodes = queue->replicas & nodes_open(recorder);
+    if (queue->replication != REPLICATION_ACTIVE)
+        return service_state_of(recorder, index, nodes, true) != SERVICE_UP;
+    for (uint32_t node = 0; node < recorder->nodes; node++)
+        if ((nodes >> node & 1) != 0 && service_runs(recorder, node, true))
+            return false;
+    return true;
+}
+
+static void down_set(struct recorder *recorder, int64_t now_ns, uint32_t queue, bool down)
+{
+    struct queue_watch *watch = &recorder->watches[queue];
+    if (down == watch->down)
+        return;
+    struct down_period period = {queue, MAX(watch->down_since_ns, recorder->scenario->warm_up_ns),
+                                 MIN(now_ns, recorder->scenario->duration_ns)};
+    uint64_t confirms = recorder->traffic[queue].counts.acknowledged;
+    bool served = confirms - watch->down_confirms >= CONFIRMS_OF_SERVICE;
+    watch->down = down;
+    watch->down_confirms = confirms;
+    watch->down_since_ns = now_ns;
+    if (down || served || period.end_ns - period.start_ns < recorder->traffic[queue].serving.min_length_ns)
+        return;
+    if (recorder->down_periods == NULL)
+        recorder->down_periods = g_array_new(FALSE, FALSE, sizeof period);
+    g_array_append_val(recorder->down_periods, period);
+}
+
+static gint lower_queue_first(gconstpointer a, gconstpointer b)
+{
+    const struct down_period *one = a, *other = b;
+    return one->queue < other->queue ? -1 : one->queue > other->queue;
+}
+
+/* The length of the outages that overlap the period. *next is the first outage that no earlier period has passed. */
+static int64_t period_shown_ns(const struct down_period *period, const GArray *outages, guint *next)
+{
+    int64_t shown_ns = 0;
+    for (guint i = *next; outages != NULL && i < outages->len; i++) {
+        const struct outage *outage = &g_array_index(outages, struct outage, i);
+        if (outage->start_ns > period->end_ns)
+            break;
+        if (outage->end_ns < period->start_ns)
+            *next = i + 1;
+        else
+            shown_ns += outage->end_ns - outage->start_ns;
+    }
+    return shown_ns;
+}
+
+/* An outage begins only with the next message, so it may be a tenth shorter than the period. */
+GArray *service_downtimes(struct recorder *recorder)
+{
+    GArray *periods = recorder->down_periods, *downtimes = NULL;
+    struct downtime *last = NULL;
+    if (periods == NULL)
+        return NULL;
+    g_array_sort(periods, lower_queue_first);
+    for (guint i = 0, next = 0; i < periods->len; i++) {
+        const struct down_period *period = &g_array_index(periods, struct down_period, i);
+        const struct serving *serving = &recorder->traffic[period->queue].serving;
+        int64_t length_ns = period->end_ns - period->start_ns;
+        next = i > 0 && period[-1].queue == period->queue ? next : 0;
+        if (length_ns - period_shown_ns(period, serving->outages[SIDE_PUBLISH], &next) <
+            MAX(serving->min_length_ns, length_ns / 10))
+            continue;
+        if (last == NULL || last->queue != period->queue) {
+            struct downtime first = {period->queue, recorder->watches[period->queue].has_producers, 0, 0};
+            downtimes = downtimes != NULL ? downtimes : g_array_new(FALSE, FALSE, sizeof first);
+            g_array_append_val(downtimes, first);
+            last = &g_array_index(downtimes, struct downtime, downtimes->len - 1);
+        }
+        last->longest_ns = MAX(last->longest_ns, length_ns);
+        last->total_ns += length_ns;
+        recorder->downtime_ns = MAX(recorder->downtime_ns, length_ns);
+    }
+    return downtimes;
+}
+
+/* ---- changes ---- */
 
 /* Only the load phase after the warm-up counts. */
 static void service_count(struct recorder *recorder, int64_t now_ns, uint32_t queue)
@@ -58,8 +177,12 @@ static void service_count(struct recorder *recorder, int64_t now_ns, uint32_t qu
 
 void service_role(struct recorder *recorder, int64_t now_ns, uint32_t queue)
 {
+    struct queue_watch *watch = &recorder->watches[queue];
+    bool over = now_ns >= recorder->scenario->duration_ns || (recorder->end_ns > 0 && now_ns >= recorder->end_ns);
     service_count(recorder, now_ns, queue);
-    recorder->watches[queue].service = service_state_of(recorder, queue);
+    watch->service = service_state_of(recorder, queue, recorder->scenario->queues[queue].replicas, false);
+    if (recorder->view == VIEW_ALL && (watch->has_producers || recorder->traffic[queue].consumed))
+        down_set(recorder, now_ns, queue, !over && queue_is_down(recorder, queue));
 }
 
 void service_changed(struct recorder *recorder, int64_t now_ns)

@@ -97,7 +97,7 @@ void advice_add(struct chapter *chapter, struct json_object *list)
     for (size_t i = 0; i <= HARM_KINDS; i++) {
         const struct harm_kind *harm = i < HARM_KINDS ? &harm_kinds[i] : NULL;
         g_autoptr(GPtrArray) best = best_find(variants, harm);
-        if (best == NULL)
+        if (best == NULL || harm == harm_kind_named("downtime")) /* the others may have it as an outage */
             continue;
         if (first.best == NULL)
             first = (struct aim){harm, g_ptr_array_ref(best)};

@@ -91,7 +91,8 @@ static void struck_say(struct chapter *chapter, struct json_object *entry, const
     if (field_number(rarest, "in_runs") < any)
         g_string_append_printf(text, ", and '%s' in %s", field_text(rarest, "fault"), field_text(rarest, "in_runs"));
     if (rarest != NULL && counted < any)
-        g_string_append_printf(text, ". Bounds count only the complete runs in which every fault struck: %.0f",
+        g_string_append_printf(text, ". Bounds count only the complete runs in which every fault struck%s: %.0f",
+                               field_number(entry, "runs_testing_all") < runs ? ", and that tested 'expect'" : "",
                                counted);
     else if (rarest != NULL && any > 0 && any < runs)
         g_string_append_printf(text, ". Bounds do not count the other %.0f", runs - any);

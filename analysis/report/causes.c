@@ -12,6 +12,16 @@ static bool is_loss(struct json_object *harm)
     return field_is(harm, "of", "loss");
 }
 
+static bool is_outage(struct json_object *harm)
+{
+    return field_is(harm, "of", "publish") || field_is(harm, "of", "delivery");
+}
+
+static const char *harm_noun(struct json_object *harm)
+{
+    return is_loss(harm) ? "loss" : is_outage(harm) ? "outage" : "harm";
+}
+
 static bool is_proved(struct json_object *harm)
 {
     return harm != NULL && !field_is(harm, "finding", "unproved");
@@ -26,8 +36,8 @@ static bool remains_whole(struct json_object *harm)
 static char *amount_words(struct json_object *harm, const char *key)
 {
     double amount = field_number(harm, key);
-    return is_loss(harm) ? g_strdup_printf("%.0f message%s", amount, plural_ending(amount))
-                         : value_words(MEASURE_SECONDS, amount);
+    return is_outage(harm) ? value_words(MEASURE_SECONDS, amount)
+                           : g_strdup_printf("%.0f message%s", amount, plural_ending(amount));
 }
 
 /* ---- proved ---- */
@@ -40,7 +50,7 @@ static void faults_append(GString *text, struct json_object *harm)
     for (guint i = 0; i < count; i++) {
         struct json_object *fault = field_item(harm, "faults", i);
         double start = field_number(fault, "start");
-        bool evident = count == 1 && !is_loss(harm) && fabs(start - field_number(harm, "start")) < 1;
+        bool evident = count == 1 && is_outage(harm) && fabs(start - field_number(harm, "start")) < 1;
         g_ptr_array_add(names, evident ? g_strdup(field_text(fault, "fault"))
                                        : g_strdup_printf("%s at %.6g s", field_text(fault, "fault"), start));
     }
@@ -56,7 +66,7 @@ static void faults_append(GString *text, struct json_object *harm)
                                count == 1 ? "it"
                                : needed   ? "one of them"
                                           : "them",
-                               is_loss(harm) ? "loss" : "outage", remaining);
+                               harm_noun(harm), remaining);
 }
 
 static void resources_append(GString *text, struct json_object *harm)
@@ -98,7 +108,7 @@ static void proved_sentences_append(GString *text, struct json_object *harm, con
         return;
     }
     g_autofree char *remaining = amount_words(harm, "remaining");
-    const char *noun = is_loss(harm) ? "loss" : "outage";
+    const char *noun = harm_noun(harm);
     if (*which != '\0')
         g_string_append_printf(text, " Cause%s: " NO_FAULT ".", which);
     if (!remains_whole(harm))
@@ -185,7 +195,7 @@ void largest_cause_append(GString *text, struct json_object *result, const char 
     g_autofree char *amount = amount_words(harm, "amount");
     if (is_loss(harm) && field_number(harm, "amount") < field_number(result, "messages.lost"))
         g_string_printf(which, " of the largest loss (%s)", amount);
-    else if (!is_loss(harm) && count > 1)
+    else if (is_outage(harm) && count > 1)
         g_string_assign(which, " of the longest one");
     if (summary_runs(result) > 1)
         g_string_append_printf(which, " in seed %s", field_text(result, "summary.proof.seed"));

@@ -54,12 +54,16 @@ static void answers_add(const struct subject *subject, double failed, double und
     }
     if (undecided > 0)
         chapter_add(chapter, BLOCK_ANSWER, "%.0f seed%s gave no verdict.", undecided, plural_ending(undecided));
+    double testing = field_number(subject->result, "runs_testing_all");
+    if (testing > 0 && testing < field_number(subject->result, "struck.of_runs") && !hunt_is_swarm(subject))
+        chapter_add(chapter, BLOCK_ANSWER, "Only %.0f of %s seeds tested all promises and expectations.", testing,
+                    field_text(subject->result, "struck.of_runs"));
     g_autofree char *bound = bound_sentence(subject->result, "a failure");
     if (failed == 0 && tested && !hunt_is_swarm(subject)) /* the seeds of a swarm are not independent */
         chapter_add(chapter, BLOCK_ANSWER, "%s", bound);
 }
 
-/* Earlier releases counted only the seeds with a loss. A swarm counts none, because its scenarios provoke harm. */
+/* Earlier releases counted only the seeds with a loss. Their swarms counted none. */
 static void harms_add(const struct subject *subject)
 {
     struct json_object *risk = field(subject->result, "at_risk");
@@ -70,6 +74,11 @@ static void harms_add(const struct subject *subject)
             chapter_harm(subject->chapter, kind->severity, "%s in %.0f of %s seeds.", kind->sentence, seeds,
                          field_text(risk, "runs"));
     }
+    if (hunt_is_swarm(subject))
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "A swarm also draws settings that permit harm, so only a broken promise or a failed expectation "
+                    "fails a seed.%s",
+                    risk == NULL ? " This result does not record the harm." : "");
 }
 
 static void missed_add(const struct subject *subject, const GPtrArray *marks)

@@ -91,7 +91,10 @@ static GArray *ranked_ordered(struct json_object *entries)
 /* The rankings tell the outages of the entries that have a verdict. */
 static bool harm_is_told(struct json_object *entry, const struct harm_kind *kind)
 {
-    return entry_harm(entry, kind).centre > 0 && (kind->severity != SEVERITY_UNAVAILABLE || !entry_is_decided(entry));
+    bool has_ranking = false;
+    for (size_t i = 0; i < G_N_ELEMENTS(ranked); i++)
+        has_ranking = has_ranking || g_str_equal(ranked[i].path, kind->path);
+    return entry_harm(entry, kind).centre > 0 && (!has_ranking || !entry_is_decided(entry));
 }
 
 /* Earlier releases did not store why messages were missing. */

@@ -1,6 +1,7 @@
 /* Statements about the effects of a run that are neither losses nor outages. */
 #include <math.h>
 
+#include "analysis/report/causes.h"
 #include "analysis/report/run_answers.h"
 
 struct effect {
@@ -72,8 +73,10 @@ static void effect_add(const struct subject *subject, const GPtrArray *queues, c
     bool of_producers = g_str_equal(effect->count, "messages.rejected") || strstr(effect->count, ".publish.") != NULL;
     bool repeats = of_producers && field_is(result, "summary.settings.fans_out", "true");
     const struct harm_kind *harm = harm_kind_at(effect->count);
-    chapter_harm(subject->chapter, harm != NULL ? harm->severity : SEVERITY_NONE, "%s%s.", text->str,
-                 repeats ? ", counted once for each queue" : "");
+    g_string_append(text, repeats ? ", counted once for each queue." : ".");
+    if (harm != NULL)
+        largest_cause_append(text, result, harm->key);
+    chapter_harm(subject->chapter, harm != NULL ? harm->severity : SEVERITY_NONE, "%s", text->str);
 }
 
 static void priorities_add(const struct subject *subject, const char *queue)

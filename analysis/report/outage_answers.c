@@ -102,10 +102,10 @@ static void unserved_answer_add(const struct subject *subject)
     if (unserved == NULL)
         return;
     g_autofree char *length = length_words(subject->result, unserved);
-    bool delays = field_is(unserved, "includes_delays", "true");
-    chapter_harm(subject->chapter, delays ? SEVERITY_NONE : SEVERITY_UNAVAILABLE,
-                 "The queue %s was %s for a total of %s. Outages count only the time in which a message waited.",
-                 field_text(unserved, "queue"), delays ? "slowed or unable to serve" : "unable to serve", length);
+    chapter_harm(subject->chapter, harm_kind_named("downtime")->severity,
+                 "The queue %s was unable to serve for a total of %s. Outages count only the time in which a message "
+                 "waited.",
+                 field_text(unserved, "queue"), length);
 }
 
 /* The wait of a message for its delivery can have ended before it became a dead letter. */
@@ -131,6 +131,17 @@ static void cut_short_note_add(const struct subject *subject)
         field_text(cut, "fault"), length);
 }
 
+static void without_end_note_add(const struct subject *subject)
+{
+    struct json_object *cut = field(subject->result, "summary.fault_without_end");
+    if (cut == NULL)
+        return;
+    g_autofree char *length = length_words(subject->result, cut);
+    chapter_add(subject->chapter, BLOCK_ANSWER,
+                "Note: the drain ended %s after %s. To keep it, set 'drain.heal: none'.", field_text(cut, "fault"),
+                length);
+}
+
 void outage_answers_add(const struct subject *subject)
 {
     struct json_object *result = subject->result, *early = field(result, "summary.first_run.fault_in_warm_up");
@@ -154,6 +165,7 @@ void outage_answers_add(const struct subject *subject)
     unserved_answer_add(subject);
     letter_wait_answer_add(subject);
     cut_short_note_add(subject);
+    without_end_note_add(subject);
     g_autofree char *warm_up = value_words(MEASURE_SECONDS, field_number(result, "summary.settings.warm_up"));
     if (early != NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER,

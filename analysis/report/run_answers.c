@@ -142,20 +142,23 @@ static double harm_total(struct json_object *result, const char *key)
     return harm != NULL ? round(field_number(harm, "mean") * field_number(harm, "runs")) : 0;
 }
 
-/* `verbs` are those for several messages and for one. */
-static void fate_add(const struct subject *subject, enum severity severity, double count, const char *verbs,
-                     const char *fate)
+/* `verbs` are those for several messages and for one. `key` is that of the harm, or NULL. */
+static void fate_add(const struct subject *subject, const char *key, double count, const char *verbs, const char *fate)
 {
     g_auto(GStrv) verb = g_strsplit(verbs, " ", 2);
-    if (count > 0)
-        chapter_harm(subject->chapter, severity, "%s%.0f message%s %s %s.",
-                     summary_runs(subject->result) > 1 ? TOGETHER : "", count, plural_ending(count), verb[count == 1],
-                     fate);
+    g_autoptr(GString) cause = g_string_new(NULL);
+    if (!(count > 0))
+        return;
+    if (key != NULL)
+        largest_cause_append(cause, subject->result, key);
+    chapter_harm(subject->chapter, key != NULL ? harm_kind_named(key)->severity : SEVERITY_NONE,
+                 "%s%.0f message%s %s %s.%s", summary_runs(subject->result) > 1 ? TOGETHER : "", count,
+                 plural_ending(count), verb[count == 1], fate, cause->str);
 }
 
 static void harm_fate_add(const struct subject *subject, const char *key, const char *verbs, const char *fate)
 {
-    fate_add(subject, harm_kind_named(key)->severity, harm_total(subject->result, key), verbs, fate);
+    fate_add(subject, key, harm_total(subject->result, key), verbs, fate);
 }
 
 /* The messages that no consumer has processed, other than those that never reached one because they were lost. */
@@ -164,7 +167,7 @@ static void fates_add(const struct subject *subject)
     struct json_object *result = subject->result;
     double unfinished = harm_total(result, "unfinished");
     if (setting_is_on(result, "keeps_messages")) {
-        fate_add(subject, SEVERITY_NONE, total(result, "messages.kept"), "are is", "in the journal");
+        fate_add(subject, NULL, total(result, "messages.kept"), "are is", "in the journal");
         return;
     }
     /* A rejected message can be lost as a dead letter. */
@@ -172,14 +175,16 @@ static void fates_add(const struct subject *subject)
                   setting_is_on(result, "dead_letters") ? "lost after a delivery" : "lost during processing");
     harm_fate_add(subject, "expired", "were was", "expired, dropped or purged");
     harm_fate_add(subject, "discarded", "were was", "discarded after a delivery");
+    g_autoptr(GString) cause = g_string_new(NULL);
+    largest_cause_append(cause, result, "unfinished");
     if (unfinished > 0)
         chapter_harm(subject->chapter, harm_kind_named("unfinished")->severity,
-                     "%s%.0f of %.0f messages %s never finished, although a consumer received %s.",
+                     "%s%.0f of %.0f messages %s never finished, although a consumer received %s.%s",
                      summary_runs(result) > 1 ? TOGETHER : "", unfinished, total(result, "messages.attempted"),
-                     unfinished == 1 ? "was" : "were", unfinished == 1 ? "it" : "them");
+                     unfinished == 1 ? "was" : "were", unfinished == 1 ? "it" : "them", cause->str);
     harm_fate_add(subject, "in_progress", "were was", "unfinished at a consumer when the run ended");
     harm_fate_add(subject, "kept", "are is", "still in a queue");
-    fate_add(subject, SEVERITY_NONE, total(result, "messages.exhausted"), "were was", "removed by the delivery limit");
+    fate_add(subject, NULL, total(result, "messages.exhausted"), "were was", "removed by the delivery limit");
 }
 
 /* The messages without a confirm. They are no more than failed publishes, unless their producers expected no answer.
@@ -201,8 +206,12 @@ static void unconfirmed_add(const struct subject *subject, bool missing_told)
         g_string_append_printf(fate, " (%.0f of them never delivered)", missing);
     harm_fate_add(subject, "unanswered", "were was", g_string_append(fate, counted)->str);
     g_string_printf(fate, "neither confirmed nor delivered%s", counted);
-    if (!missing_told && !all_unanswered && !all_rejected)
-        fate_add(subject, unasked ? SEVERITY_LOST : SEVERITY_REJECTED, missing, "were was", fate->str);
+    if (missing_told || all_unanswered || all_rejected)
+        return;
+    bool only_unasked = missing == harm_total(result, "undelivered"); /* otherwise, no proof is about all of them */
+    fate_add(subject, only_unasked ? "undelivered" : NULL, missing, "were was", fate->str);
+    if (missing > 0)
+        chapter_last(subject->chapter)->severity = unasked ? SEVERITY_LOST : SEVERITY_REJECTED;
 }
 
 bool loss_is_counted(struct json_object *result)
@@ -248,6 +257,7 @@ void loss_answer_add(const struct subject *subject)
         if (missing.runs > 1 && missing.hits > 0)
             over_runs_append(g_string_append(text, ": missing "), &missing, MEASURE_COUNT);
         g_string_append(text, ". They were published without confirms.");
+        largest_cause_append(text, result, key);
     } else if (summary_over(result, "messages.lost").measured == 0) {
         g_string_append(text, "Losses were not measured.");
         if (missing.sum > 0)

@@ -47,6 +47,8 @@ const struct harm_kind harm_kinds[HARM_KINDS] = {
      .earlier_path = "availability.publish.max_outage"},
     {"delivery_outage", SEVERITY_UNAVAILABLE, "outage of delivery", "Delivery had outages", "outage.delivery.longest",
      .earlier_path = "availability.delivery.max_outage"},
+    {"downtime", SEVERITY_UNAVAILABLE, "unnoticed downtime", "A queue had unnoticed downtime",
+     .path = "system.downtime"},
 };
 
 const struct harm_kind *harm_kind_named(const char *key)

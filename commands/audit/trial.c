@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "analysis/text/severity.h"
 #include "commands/audit/edit.h"
 #include "commands/experiment/door.h"
 #include "models/base/check.h"
@@ -99,8 +100,9 @@ struct reading {
     uint32_t queue;
 };
 
-static double measure_of(const struct reading *reading, const char *name)
+static double measure_of(const void *source, const char *name)
 {
+    const struct reading *reading = source;
     g_autofree char *subject = measures_subject("queues", reading->scenario->queues[reading->queue].name);
     g_autofree char *path = g_strconcat(subject, ".", name, NULL);
     return measures_get(reading->run->measures, path).value;
@@ -154,7 +156,7 @@ static void figures_read(const struct reading *reading)
         lost = fmax(lost, measure_of(reading, "messages.missing") - measure_of(reading, "messages.kept") - rejected -
                               expired);
     }
-    figure_offer(reading, HARM_LOST, lost + measure_of(reading, "messages.unprocessed") - discarded);
+    figure_offer(reading, HARM_LOST, lost + harm_amount(harm_kind_named("lost_after_delivery"), measure_of, reading));
     if (reading->source->unsynced)
         return;
     figure_offer(reading, HARM_REJECTED, rejected);
@@ -191,7 +193,7 @@ static void run_read(struct audit_case *one, const struct experiment *experiment
                       g_strdup_printf("the run stopped, so the table lacks it: %s", run->failure));
         return;
     }
-    if (scenario->fault_count > 0 && run->totals.fault_fired[0] == 0) {
+    if (scenario->fault_count > 0 && !run->faults[0].struck) {
         problem_offer(one, run->seed, EXIT_VACUOUS, g_strdup("the failure never struck, so the table lacks this run"));
         return;
     }

@@ -59,6 +59,18 @@ const char *run_failed_expectation(const struct experiment *experiment, const st
     return conduct_remark(result->conduct, REMARK_FAILED) != NULL ? CONDUCT_EXPECTATION : NULL;
 }
 
+bool run_decides_expectations(const struct scenario *scenario, const struct run_result *result)
+{
+    const struct measures *runs[] = {result->measures};
+    g_autoptr(GArray) judged = expect_judge(scenario, runs, &result->seed, 1);
+    for (guint i = 0; i < judged->len; i++) {
+        const struct expectation_result *one = &g_array_index(judged, struct expectation_result, i);
+        if (one->verdict == EXPECTATION_UNTESTED && one->expectation->over == EXPECT_EVERY_RUN)
+            return false;
+    }
+    return true;
+}
+
 const struct run_result *experiment_telling_run(const struct experiment *experiment)
 {
     const struct run_result *finding = NULL;
@@ -107,7 +119,7 @@ static char *skipped_text(const struct experiment *experiment, guint fault)
 {
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = result_at(experiment, i);
-        const struct skipped_fault *skipped = &result->skipped[fault];
+        const struct fault_outcome *skipped = &result->faults[fault];
         const char *actor = experiment->shape->actors[skipped->actor].name;
         const char *const reasons[] = {[SKIP_ACTIVE] = "it was still active",
                                        [SKIP_DOWN] = "was already down",
@@ -130,6 +142,7 @@ static char *vacuous_fault(const struct experiment *experiment)
 {
     struct struck struck = struck_of(experiment);
     int fault = struck_never(experiment->scenario, &struck);
+    struck_clear(&struck);
     if (fault < 0)
         return NULL;
     g_autofree char *reason = skipped_text(experiment, (guint)fault);
@@ -201,16 +214,15 @@ static char *vacuous_promise(const struct experiment *experiment, bool pending_t
     return pending_too ? vacuous_pending(experiment) : NULL;
 }
 
-/* The expectation is about something that was not measured, or about lost messages although none was acknowledged. */
+/* The expectation is about something that was not measured, or that its measure could not have shown. */
 static char *vacuous_expectation(const struct experiment *experiment)
 {
-    double acknowledged = (double)messages_counted(experiment, "messages.acknowledged");
     for (guint i = 0; i < experiment->expectations->len; i++) {
         const struct expectation_result *result =
             &g_array_index(experiment->expectations, struct expectation_result, i);
         const char *text = result->expectation->text;
-        if (expectation_lacks_confirms(result->expectation, acknowledged))
-            return g_strdup_printf("nothing was acknowledged, so '%s' was not tested", text);
+        if (result->gap != NULL)
+            return g_strdup_printf("%s, so '%s' was not tested", result->gap, text);
         if (result->verdict == EXPECTATION_UNTESTED)
             return g_strdup_printf("'%s' was not tested", text);
     }

@@ -18,11 +18,15 @@ struct breach {      /* the first violation of a property; without one, its firs
     struct mismatch mismatch;
 };
 
-struct skipped_fault { /* the first occurrence without effect */
-    uint32_t reason;   /* enum fault_skip; 0: none */
-    uint32_t actor;
+struct fault_outcome { /* in one run */
+    uint16_t struck;   /* 1: at least once */
+    uint16_t reason;   /* enum fault_skip of the first occurrence without effect; 0: none */
+    uint32_t actor;    /* ... and its target and time */
     int64_t time_ns;
 };
+
+/* Notes an event in the outcome of its fault. `outcomes` is by fault. */
+void fault_outcomes_note(struct fault_outcome *outcomes, const struct history_event *event);
 
 struct run_result { /* run_record.c stores each member for --resume */
     guint64 seed;
@@ -30,7 +34,7 @@ struct run_result { /* run_record.c stores each member for --resume */
     struct history_totals totals;
     uint32_t breached;             /* bits of enum property */
     struct breach *breaches;       /* one for each of these bits; see run_breach() */
-    struct skipped_fault *skipped; /* by fault */
+    struct fault_outcome *faults;  /* by fault */
     char *failure;                 /* why the run stopped early, see run_stopped(); NULL: it did not */
     gboolean broken;               /* ... because a CHECK failed */
     gint64 wall_us;                /* duration of this run */
@@ -112,6 +116,8 @@ gboolean run_lost_promised(const struct experiment *experiment, const struct run
  * first expectation that fails for this run alone. NULL: none. */
 const char *run_broken_property(const struct experiment *experiment, const struct run_result *result);
 const char *run_failed_expectation(const struct experiment *experiment, const struct run_result *result);
+/* Whether each expectation about every run held or failed in this one. */
+bool run_decides_expectations(const struct scenario *scenario, const struct run_result *result);
 /* The most interesting run for the report: the first with a violation, otherwise the first with a finding, otherwise
  * the first. */
 const struct run_result *experiment_telling_run(const struct experiment *experiment);

@@ -22,9 +22,7 @@ struct observer {
 NOT_INLINED
 static void observer_note(struct observer *observer, const struct history_event *event)
 {
-    if (event->kind == HISTORY_FAULT_SKIPPED && observer->result->skipped[event->fault].reason == 0)
-        observer->result->skipped[event->fault] =
-            (struct skipped_fault){.reason = event->value, .actor = event->actor, .time_ns = event->time_ns};
+    fault_outcomes_note(observer->result->faults, event);
     if (event->kind != HISTORY_BREACH)
         return;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
@@ -103,7 +101,7 @@ void run_result_free(struct run_result *result)
     measures_free(result->measures);
     conduct_free(result->conduct);
     g_free(result->breaches);
-    g_free(result->skipped);
+    g_free(result->faults);
     g_free(result->busy);
     g_free(result->failure);
     g_free(result);
@@ -130,7 +128,7 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
     struct run_result *result = g_new0(struct run_result, 1);
     gint64 began_us = g_get_monotonic_time();
     result->seed = seed;
-    result->skipped = g_new0(struct skipped_fault, shape->scenario->fault_count);
+    result->faults = g_new0(struct fault_outcome, shape->scenario->fault_count);
     struct observer observer = {.recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
                                 .result = result};
     result->busy = names == NULL ? g_new0(struct busy_times, shape->scenario->consumer_count) : NULL;

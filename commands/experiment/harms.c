@@ -2,6 +2,8 @@
 #include <math.h>
 
 #include "analysis/measures/timeline.h"
+#include "analysis/text/severity.h"
+#include "commands/experiment/estimate.h"
 #include "commands/experiment/experiment_json.h"
 #include "commands/experiment/proof.h"
 #include "models/base/units.h"
@@ -66,8 +68,25 @@ static void losses_add(GArray *harms, const struct scenario *scenario, const str
     }
 }
 
+/* The worst kind comes first. */
+static void messages_add(GArray *harms, const struct scenario *scenario, const struct run_result *run)
+{
+    for (size_t row = 0; row < HARM_KINDS && run->measures->fault_spans->len > 0; row++) {
+        const struct harm_kind *kind = &harm_kinds[row];
+        double amount = run_harm(scenario, run, row);
+        if (kind == harm_kind_named("lost") || kind->severity == SEVERITY_UNAVAILABLE || !(amount > 0))
+            continue;
+        g_autofree char *path = g_strconcat("messages.", kind->key, NULL);
+        const struct witness *first = measures_witness(run->measures, path);
+        int64_t at_ns = first != NULL ? first->time_ns : 0;
+        struct harm harm = {
+            .kind = HARM_MESSAGES, .row = row, .start_ns = at_ns, .end_ns = at_ns, .amount = (int64_t)amount};
+        g_array_append_val(harms, harm);
+    }
+}
+
 static void outages_add(GArray *harms, const struct scenario *scenario, const struct measures *measures,
-                        enum harm_kind kind)
+                        enum harm_scope kind)
 {
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
         const GArray *outages = measures_outages(measures, queue, kind == HARM_DELIVERY);
@@ -91,12 +110,19 @@ static gint larger_first(gconstpointer a, gconstpointer b)
     return one->amount > other->amount ? -1 : one->amount < other->amount;
 }
 
-GArray *harms_of(const struct scenario *scenario, const struct measures *measures)
+GArray *harms_of(const struct scenario *scenario, const struct run_result *run)
 {
+    const struct measures *measures = run->measures;
     GArray *harms = g_array_new(FALSE, FALSE, sizeof(struct harm));
     guint largest = 0;
-    for (enum harm_kind kind = HARM_LOSS; kind <= HARM_DELIVERY; kind++) {
+    for (enum harm_scope kind = HARM_LOSS; kind <= HARM_DELIVERY; kind++) {
         g_autoptr(GArray) found = g_array_new(FALSE, FALSE, sizeof(struct harm));
+        if (kind == HARM_MESSAGES) {
+            messages_add(found, scenario, run);
+            g_array_insert_vals(harms, largest, found->data, found->len);
+            largest += found->len;
+            continue;
+        }
         if (kind == HARM_LOSS)
             losses_add(found, scenario, measures);
         else
@@ -108,9 +134,12 @@ GArray *harms_of(const struct scenario *scenario, const struct measures *measure
     return harms;
 }
 
-int64_t harm_amount_in(const struct harm *harm, const struct measures *measures)
+int64_t harm_amount_in(const struct harm *harm, const struct scenario *scenario, const struct run_result *run)
 {
+    const struct measures *measures = run->measures;
     int64_t amount = 0;
+    if (harm->kind == HARM_MESSAGES)
+        return (int64_t)fmin(run_harm(scenario, run, harm->row), (double)harm->amount);
     if (harm->kind == HARM_LOSS) {
         for (guint i = 0; i < measures->lost->len; i++) {
             const struct lost_message *message = &g_array_index(measures->lost, struct lost_message, i);
@@ -127,10 +156,26 @@ int64_t harm_amount_in(const struct harm *harm, const struct measures *measures)
     return outages->len < OUTAGES_LISTED || amount == harm->amount ? amount : AMOUNT_UNKNOWN;
 }
 
+struct reach harm_reach_in(const struct harm *harm, const struct scenario *scenario, const struct run_result *run)
+{
+    bool delivery = harm->kind == HARM_DELIVERY;
+    const GArray *outages = measures_outages(run->measures, harm->queue, delivery);
+    g_autofree char *path =
+        queue_measure_path(scenario, harm->queue, delivery ? "messages.delivered" : "messages.acknowledged");
+    struct reach reach = {.served = result_value(run, path)};
+    for (guint i = 0; i < outages->len; i++) {
+        const struct outage *outage = &g_array_index(outages, struct outage, i);
+        if (outage->start_ns < harm->end_ns && outage->end_ns > harm->start_ns)
+            reach.end_ns = outage->end_ns;
+    }
+    reach.endless = reach.end_ns >= run->totals.simulated_ns;
+    return reach;
+}
+
 /* A message can be lost long after it was due. A wait counts for an outage once it has lasted long enough. */
 int64_t harm_settled_ns(const struct harm *harm, const struct scenario *scenario)
 {
-    if (harm->kind == HARM_LOSS)
+    if (!harm_is_period(harm))
         return NS_NEVER;
     int64_t behind_consumers_ns = harm->kind == HARM_DELIVERY ? scenario->deadline_ns + 1 : 0;
     return ns_later(harm->end_ns, MAX(outage_min_length_ns(scenario, harm->queue), behind_consumers_ns));

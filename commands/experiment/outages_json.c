@@ -147,41 +147,26 @@ static void side_json(struct json *json, const struct experiment *experiment, bo
     json_close(json, '}');
 }
 
-/* The queue and the run with the most time without service that the outages of publishing do not show. An outage
- * begins only with the next message, so it may be a tenth shorter. */
+/* The queue and the run with the most downtime. */
 static void unserved_json(struct json *json, const struct experiment *experiment)
 {
-    const struct scenario *scenario = experiment->scenario;
-    const struct run_result *worst = NULL;
-    uint32_t worst_queue = 0;
-    double most_hidden_s = 0, length_s = 0;
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
-        g_autofree char *up = queue_measure_path(scenario, queue, "availability.service.up");
-        g_autofree char *total = queue_measure_path(scenario, queue, "outage.publish.total");
-        g_autofree char *least = queue_measure_path(scenario, queue, "outage.min_length");
-        for (guint i = 0; i < experiment->results->len; i++) {
-            const struct run_result *run = experiment->results->pdata[i];
-            double down_s =
-                (1 - result_value(run, up)) * (result_value(run, "time.load") - seconds(scenario->warm_up_ns));
-            double hidden_s = down_s - fmax(result_value(run, total), 0);
-            if (!(hidden_s > most_hidden_s && hidden_s >= fmax(result_value(run, least), down_s / 10)))
-                continue;
-            worst = run;
-            worst_queue = queue;
-            most_hidden_s = hidden_s;
-            length_s = down_s;
-        }
+    struct downtime worst = {0};
+    guint64 seed = 0;
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *run = experiment->results->pdata[i];
+        const GArray *downtimes = run->measures->downtimes;
+        for (guint at = 0; downtimes != NULL && at < downtimes->len; at++)
+            if (g_array_index(downtimes, struct downtime, at).total_ns > worst.total_ns) {
+                worst = g_array_index(downtimes, struct downtime, at);
+                seed = run->seed;
+            }
     }
-    if (worst == NULL)
+    if (worst.total_ns == 0)
         return;
-    bool delays = false; /* availability.service.up counts a slow node or link as down */
-    for (uint32_t i = 0; i < scenario->fault_count; i++)
-        delays = delays || (fault_effects(&scenario->faults[i]) & FAULT_DELAYS) != 0;
     json_open(json, "unserved", '{');
-    json_string(json, "queue", scenario->queues[worst_queue].name);
-    json_unsigned(json, "seed", worst->seed);
-    json_number(json, "length", round(length_s * 1e6) / 1e6);
-    json_bool(json, "includes_delays", delays);
+    json_string(json, "queue", experiment->scenario->queues[worst.queue].name);
+    json_unsigned(json, "seed", seed);
+    json_number(json, "length", seconds(worst.total_ns));
     json_close(json, '}');
 }
 
@@ -236,23 +221,25 @@ static const struct fault_span *span_in_warm_up(const struct scenario *scenario,
     return NULL;
 }
 
-static bool span_is_cut_short(const struct scenario *scenario, const struct fault_span *span)
+/* With `endless`, only faults without `for` or `restart` count, and otherwise only the others. */
+static bool span_is_cut_short(const struct scenario *scenario, const struct fault_span *span, bool endless)
 {
     const struct scenario_fault *fault = &scenario->faults[span->fault];
-    return scenario->heal && fault->ends && span->end_ns == scenario->duration_ns &&
-           variate_at(&fault->length, UINT64_MAX) > span->end_ns - span->begin_ns;
+    if (!scenario->heal || span->end_ns != scenario->duration_ns || fault->kind->ends_with == NULL)
+        return false;
+    return fault->ends ? !endless && variate_at(&fault->length, UINT64_MAX) > span->end_ns - span->begin_ns : endless;
 }
 
 /* The first fault that the drain ended early, unless it also struck with its full length; NULL: there is none. */
-static const struct fault_span *span_cut_short(const struct scenario *scenario, const GArray *spans)
+static const struct fault_span *span_cut_short(const struct scenario *scenario, const GArray *spans, bool endless)
 {
     for (guint i = 0; i < spans->len; i++) {
         const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
-        bool always = span_is_cut_short(scenario, span);
-        for (guint at = 0; at < spans->len && always; at++) {
+        bool always = span_is_cut_short(scenario, span, endless);
+        for (guint at = 0; at < spans->len && always && !endless; at++) {
             const struct fault_span *other = &g_array_index(spans, struct fault_span, at);
             always = scenario->faults[other->fault].entry != scenario->faults[span->fault].entry ||
-                     span_is_cut_short(scenario, other);
+                     span_is_cut_short(scenario, other, endless);
         }
         if (always)
             return span;
@@ -260,15 +247,15 @@ static const struct fault_span *span_cut_short(const struct scenario *scenario, 
     return NULL;
 }
 
-static void cut_short_json(struct json *json, const struct experiment *experiment)
+static void cut_short_json(struct json *json, const struct experiment *experiment, const char *key, bool endless)
 {
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *run = experiment->results->pdata[i];
-        const struct fault_span *span = span_cut_short(experiment->scenario, run->measures->fault_spans);
+        const struct fault_span *span = span_cut_short(experiment->scenario, run->measures->fault_spans, endless);
         if (span == NULL)
             continue;
         g_autofree char *text = span_text(experiment, span->fault, span);
-        json_open(json, "fault_cut_short", '{');
+        json_open(json, key, '{');
         json_string(json, "fault", text);
         json_unsigned(json, "seed", run->seed);
         json_number(json, "length", seconds(span->end_ns - span->begin_ns));
@@ -291,5 +278,6 @@ void faults_json(struct json *json, const struct experiment *experiment)
     if (early != NULL)
         span_json(json, "fault_in_warm_up", experiment, early);
     json_close(json, '}');
-    cut_short_json(json, experiment);
+    cut_short_json(json, experiment, "fault_cut_short", false);
+    cut_short_json(json, experiment, "fault_without_end", true);
 }

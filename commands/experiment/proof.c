@@ -25,12 +25,16 @@ enum {
 };
 #define BUSY_SATURATED 0.95
 
+enum pace { PACE_INSTANT, PACE_HALF, PACE_LOSSLESS /* only the network: no packet is lost */ };
+
 struct repetition {
-    bool *omitted;       /* by occurrence */
-    enum resource quick; /* the resource that took no time; RESOURCES: none */
+    bool *omitted;          /* by occurrence */
+    enum resource resource; /* the one that had another pace; RESOURCES: none */
+    enum pace pace;
     int64_t until_ns;
-    int64_t *amounts; /* by harm */
-    double *busy;     /* by harm */
+    int64_t *amounts;      /* by harm */
+    double *busy;          /* by harm */
+    struct reach *reaches; /* by harm */
 };
 
 struct inquiry {
@@ -56,30 +60,53 @@ static struct occurrence *occurrence_at(const struct inquiry *inquiry, guint ind
 
 /* ---- repetitions ---- */
 
-static bool variate_clear(struct variate *variate)
+/* These functions change a copy of a scenario. They return false if the resource takes no time anyway. */
+
+static bool variate_pace(struct variate *variate, enum pace pace, GPtrArray *tables)
 {
     bool changes = variate->kind != VARIATE_CONSTANT || variate->a > 0;
-    *variate = (struct variate){.kind = VARIATE_CONSTANT};
+    if (pace == PACE_INSTANT) {
+        *variate = variate_constant(0);
+        return changes;
+    }
+    variate->a = ns_later(variate->a, variate->a);
+    variate->b = ns_later(variate->b, variate->b);
+    if (variate->kind == VARIATE_EMPIRICAL) {
+        int64_t *table = g_new(int64_t, variate->count);
+        for (uint32_t i = 0; i < variate->count; i++)
+            table[i] = ns_later(variate->table[i], variate->table[i]);
+        variate->table = table;
+        g_ptr_array_add(tables, table);
+    }
     return changes;
 }
 
-/* Changes a copy of a scenario so that a resource takes no time. False: it takes none anyway. */
-static bool resource_quicken(struct scenario *scenario, enum resource resource)
+/* A bandwidth of 0 is unlimited. */
+static bool bandwidth_pace(uint64_t *bandwidth, enum pace pace)
+{
+    bool changes = *bandwidth > 0;
+    *bandwidth = pace == PACE_INSTANT ? 0 : *bandwidth - *bandwidth / 2;
+    return changes;
+}
+
+static bool resource_pace(struct scenario *scenario, enum resource resource, enum pace pace, GPtrArray *tables)
 {
     bool changes = false;
     if (resource == RESOURCE_CONSUMERS) {
         for (uint32_t group = 0; group < scenario->consumer_count; group++)
-            changes |= variate_clear(&scenario->consumers[group].service);
+            changes |= variate_pace(&scenario->consumers[group].service, pace, tables);
     } else if (resource == RESOURCE_CPU) {
-        changes = variate_clear(&scenario->cpu) || scenario->connect_ns > 0;
-        scenario->connect_ns = 0;
+        changes = variate_pace(&scenario->cpu, pace, tables) || scenario->connect_ns > 0;
+        scenario->connect_ns = pace == PACE_INSTANT ? 0 : ns_later(scenario->connect_ns, scenario->connect_ns);
     } else if (resource == RESOURCE_DISK) {
-        changes = variate_clear(&scenario->disk_append) || scenario->disk_bandwidth > 0;
-        changes |= variate_clear(&scenario->disk_fsync);
-        scenario->disk_bandwidth = 0;
+        changes = variate_pace(&scenario->disk_append, pace, tables);
+        changes |= variate_pace(&scenario->disk_fsync, pace, tables);
+        changes |= bandwidth_pace(&scenario->disk_bandwidth, pace);
     } else {
-        changes = variate_clear(&scenario->latency) || scenario->bandwidth > 0 || scenario->loss_ppm > 0;
-        scenario->bandwidth = scenario->loss_ppm = 0;
+        changes = pace != PACE_HALF && scenario->loss_ppm > 0;
+        scenario->loss_ppm = pace == PACE_HALF ? scenario->loss_ppm : 0;
+        changes |= pace != PACE_LOSSLESS && variate_pace(&scenario->latency, pace, tables);
+        changes |= pace != PACE_LOSSLESS && bandwidth_pace(&scenario->bandwidth, pace);
     }
     return changes;
 }
@@ -92,14 +119,17 @@ static struct run_result *repetition_run(const struct inquiry *inquiry, const st
     g_autoptr(GArray) occurrences = g_array_copy(proof->occurrences);
     for (guint i = 0; i < occurrences->len; i++)
         g_array_index(occurrences, struct occurrence, i).omitted = repetition->omitted[i];
-    if (repetition->quick == RESOURCES)
+    if (repetition->resource == RESOURCES)
         return run_repeat(inquiry->experiment->shape, proof->run->seed, occurrences, repetition->until_ns, events_max);
-    struct scenario quick = *inquiry->experiment->scenario;
-    G_GNUC_UNUSED g_autofree struct scenario_consumer *consumers = quick.consumers =
-        g_memdup2(quick.consumers, quick.consumer_count * sizeof *quick.consumers);
-    if (!resource_quicken(&quick, repetition->quick))
+    struct scenario changed = *inquiry->experiment->scenario;
+    G_GNUC_UNUSED g_autofree struct scenario_consumer *consumers = changed.consumers =
+        g_memdup2(changed.consumers, changed.consumer_count * sizeof *changed.consumers);
+    g_autoptr(GPtrArray) tables = g_ptr_array_new_with_free_func(g_free);
+    if (repetition->pace == PACE_HALF) /* a slower resource would raise the default */
+        changed.min_outage_ns = outage_min_length_ns(&changed, harm_at(inquiry, inquiry->harm)->queue);
+    if (!resource_pace(&changed, repetition->resource, repetition->pace, tables))
         return NULL;
-    struct world_shape *shape = shape_new(&quick, SHAPE_RUN);
+    struct world_shape *shape = shape_new(&changed, SHAPE_RUN);
     struct run_result *result = run_repeat(shape, proof->run->seed, occurrences, repetition->until_ns, events_max);
     shape_free(shape);
     return result;
@@ -111,7 +141,7 @@ static int64_t repetition_end_ns(const struct inquiry *inquiry)
     const struct scenario *scenario = inquiry->experiment->scenario;
     int64_t own_ns = harm_settled_ns(harm_at(inquiry, inquiry->harm), scenario), end_ns = own_ns;
     for (guint i = inquiry->harm; i < inquiry->proof->harms->len; i++)
-        if (harm_at(inquiry, i)->start_ns < own_ns && harm_at(inquiry, i)->kind != HARM_LOSS)
+        if (harm_at(inquiry, i)->start_ns < own_ns && harm_is_period(harm_at(inquiry, i)))
             end_ns = MAX(end_ns, harm_settled_ns(harm_at(inquiry, i), scenario));
     return end_ns;
 }
@@ -131,21 +161,27 @@ static void repetition_clear(void *data)
     g_free(repetition->omitted);
     g_free(repetition->amounts);
     g_free(repetition->busy);
+    g_free(repetition->reaches);
 }
 
 /* The repetition without the faults in `omitted`, made now or earlier. NULL: there is none. */
-static const struct repetition *repetition_get(struct inquiry *inquiry, enum resource quick)
+static const struct repetition *repetition_get(struct inquiry *inquiry, enum resource resource, enum pace pace)
 {
     struct proof *proof = inquiry->proof;
     const struct scenario *scenario = inquiry->experiment->scenario;
     const struct harm *harm = harm_at(inquiry, inquiry->harm);
+    int64_t longer_ns = pace == PACE_HALF ? harm->amount / 4 : 0; /* the outage is expected to grow */
+    int64_t needed_ns = ns_later(harm_settled_ns(harm, scenario), longer_ns);
     for (guint i = 0; i < inquiry->repetitions->len; i++) {
         const struct repetition *made = &g_array_index(inquiry->repetitions, struct repetition, i);
-        if (made->quick == quick && made->until_ns >= harm_settled_ns(harm, scenario) &&
+        if (made->resource == resource && made->pace == pace && made->until_ns >= needed_ns &&
             memcmp(made->omitted, inquiry->omitted, harm->suspects * sizeof(bool)) == 0)
             return made;
     }
-    struct repetition made = {.omitted = inquiry->omitted, .quick = quick, .until_ns = repetition_end_ns(inquiry)};
+    struct repetition made = {.omitted = inquiry->omitted,
+                              .resource = resource,
+                              .pace = pace,
+                              .until_ns = MAX(repetition_end_ns(inquiry), needed_ns)};
     if (!repetition_fits(inquiry, made.until_ns))
         return NULL;
     guint64 events_max = MIN(inquiry->events_max - proof->events, 2 * proof->run->totals.events + EVENTS_LEAST / 4);
@@ -157,23 +193,26 @@ static const struct repetition *repetition_get(struct inquiry *inquiry, enum res
     made.omitted = g_memdup2(inquiry->omitted, (proof->occurrences->len + 1) * sizeof(bool));
     made.amounts = g_new(int64_t, proof->harms->len);
     made.busy = g_new(double, proof->harms->len);
+    made.reaches = g_new0(struct reach, proof->harms->len);
     for (guint i = 0; i < proof->harms->len; i++) {
-        made.amounts[i] =
-            result->measures != NULL ? harm_amount_in(harm_at(inquiry, i), result->measures) : AMOUNT_UNKNOWN;
-        made.busy[i] = harm_busy_share(harm_at(inquiry, i), scenario, result->busy);
+        const struct harm *each = harm_at(inquiry, i);
+        made.amounts[i] = result->measures != NULL ? harm_amount_in(each, scenario, result) : AMOUNT_UNKNOWN;
+        made.busy[i] = harm_busy_share(each, scenario, result->busy);
+        if (result->measures != NULL && harm_is_period(each))
+            made.reaches[i] = harm_reach_in(each, scenario, result);
     }
     run_result_free(result);
     g_array_append_val(inquiry->repetitions, made);
     return &g_array_index(inquiry->repetitions, struct repetition, inquiry->repetitions->len - 1);
 }
 
-/* The amount of the current harm that remains in this repetition, or AMOUNT_UNKNOWN. */
-static int64_t remaining(struct inquiry *inquiry, enum resource quick)
+/* The amount of the current harm that remains without the faults in `omitted`, or AMOUNT_UNKNOWN. */
+static int64_t remaining(struct inquiry *inquiry)
 {
     const struct harm *harm = harm_at(inquiry, inquiry->harm);
-    if (quick == RESOURCES && memchr(inquiry->omitted, true, harm->suspects) == NULL)
+    if (memchr(inquiry->omitted, true, harm->suspects) == NULL)
         return harm->amount;
-    const struct repetition *repetition = repetition_get(inquiry, quick);
+    const struct repetition *repetition = repetition_get(inquiry, RESOURCES, PACE_INSTANT);
     return repetition != NULL ? repetition->amounts[inquiry->harm] : AMOUNT_UNKNOWN;
 }
 
@@ -184,23 +223,45 @@ static void omit_all(const struct inquiry *inquiry, bool omitted)
 
 /* ---- findings ---- */
 
+static bool pace_removes(struct inquiry *inquiry, enum resource resource, enum pace pace)
+{
+    const struct repetition *repetition = repetition_get(inquiry, resource, pace);
+    int64_t left = repetition != NULL ? repetition->amounts[inquiry->harm] : AMOUNT_UNKNOWN;
+    return left != AMOUNT_UNKNOWN && left <= harm_at(inquiry, inquiry->harm)->remaining / 10;
+}
+
+/* A faster resource can also remove an outage by winning a race, after which a client would have waited for a timer. So
+ * the outage must also grow at half the speed, or serve fewer messages if it cannot grow. */
+static bool resource_is_too_slow(struct inquiry *inquiry, enum resource resource, struct reach usual)
+{
+    if (!pace_removes(inquiry, resource, PACE_INSTANT))
+        return false;
+    if (resource == RESOURCE_NETWORK && pace_removes(inquiry, resource, PACE_LOSSLESS))
+        return true;
+    const struct repetition *repetition = repetition_get(inquiry, resource, PACE_HALF);
+    struct reach slower = repetition != NULL ? repetition->reaches[inquiry->harm] : (struct reach){0};
+    return slower.end_ns - usual.end_ns >= harm_at(inquiry, inquiry->harm)->remaining / 10 ||
+           (slower.endless && slower.served < 0.9 * usual.served);
+}
+
 /* All faults are omitted. Consumers that never rest need no further repetition. */
 static void resources_find(struct inquiry *inquiry, struct harm *harm)
 {
-    if (harm->kind == HARM_LOSS)
+    const struct scenario *scenario = inquiry->experiment->scenario;
+    const struct run_result *run = inquiry->proof->run;
+    if (!harm_is_period(harm))
         return;
-    double busy = harm->suspects > 0 ? repetition_get(inquiry, RESOURCES)->busy[inquiry->harm]
-                                     : harm_busy_share(harm, inquiry->experiment->scenario, inquiry->proof->run->busy);
+    const struct repetition *faultless = harm->suspects > 0 ? repetition_get(inquiry, RESOURCES, PACE_INSTANT) : NULL;
+    double busy = faultless != NULL ? faultless->busy[inquiry->harm] : harm_busy_share(harm, scenario, run->busy);
+    struct reach usual = faultless != NULL ? faultless->reaches[inquiry->harm] : harm_reach_in(harm, scenario, run);
     if (harm->kind == HARM_DELIVERY && busy >= BUSY_SATURATED) {
         harm->resources = 1u << RESOURCE_CONSUMERS;
         harm->busy = busy;
         return;
     }
-    for (enum resource resource = RESOURCE_CONSUMERS; resource < RESOURCES; resource++) {
-        int64_t left = remaining(inquiry, resource);
-        if (left != AMOUNT_UNKNOWN && left <= harm->remaining / 10)
+    for (enum resource resource = RESOURCE_CONSUMERS; resource < RESOURCES; resource++)
+        if (resource_is_too_slow(inquiry, resource, usual))
             harm->resources |= 1u << resource;
-    }
 }
 
 /* Suspects that were active during the harm come first, then those that ended before it, then the later ones. */
@@ -224,7 +285,7 @@ static bool needed_find(struct inquiry *inquiry, struct harm *harm, const GArray
         guint suspect = g_array_index(nearest, guint, i);
         omit_all(inquiry, false);
         inquiry->omitted[suspect] = true;
-        int64_t left = remaining(inquiry, RESOURCES);
+        int64_t left = remaining(inquiry);
         if (left == AMOUNT_UNKNOWN)
             return false;
         if (left <= inquiry->gone) {
@@ -243,7 +304,7 @@ static enum finding group_find(struct inquiry *inquiry, struct harm *harm, const
     for (harm->remaining = harm->amount; harm->remaining > inquiry->gone;) {
         for (guint end = MIN(MAX(2 * count, 2), nearest->len); count < end; count++)
             inquiry->omitted[g_array_index(nearest, guint, count)] = true;
-        harm->remaining = remaining(inquiry, RESOURCES);
+        harm->remaining = remaining(inquiry);
     }
     if (harm->remaining == AMOUNT_UNKNOWN)
         return FINDING_UNPROVED;
@@ -251,7 +312,7 @@ static enum finding group_find(struct inquiry *inquiry, struct harm *harm, const
     while (count-- > 0) {
         guint suspect = g_array_index(nearest, guint, count);
         inquiry->omitted[suspect] = false;
-        int64_t left = remaining(inquiry, RESOURCES);
+        int64_t left = remaining(inquiry);
         if (left == AMOUNT_UNKNOWN)
             return FINDING_UNPROVED;
         if (left <= inquiry->gone) {
@@ -274,7 +335,7 @@ static gint index_order(gconstpointer a, gconstpointer b)
 static enum finding cause_find(struct inquiry *inquiry, struct harm *harm)
 {
     omit_all(inquiry, true);
-    int64_t faultless = remaining(inquiry, RESOURCES);
+    int64_t faultless = remaining(inquiry);
     if (faultless == AMOUNT_UNKNOWN)
         return FINDING_UNPROVED;
     if (faultless > harm->amount / 2) {
@@ -296,7 +357,7 @@ static enum finding cause_find(struct inquiry *inquiry, struct harm *harm)
 static void harm_prove(struct inquiry *inquiry, guint index)
 {
     struct harm *harm = harm_at(inquiry, index);
-    int64_t over_ns = harm->kind == HARM_LOSS ? NS_NEVER : harm->end_ns;
+    int64_t over_ns = harm_is_period(harm) ? harm->end_ns : NS_NEVER;
     const GArray *occurrences = inquiry->proof->occurrences;
     inquiry->harm = index;
     while (harm->suspects < occurrences->len && occurrence_at(inquiry, harm->suspects)->begin_ns <= over_ns)
@@ -323,7 +384,7 @@ void experiment_prove(struct experiment *experiment)
     struct proof *proof = experiment->proof = g_new0(struct proof, 1);
     proof->run = experiment_telling_run(experiment);
     proof->occurrences = occurrences_of(experiment->scenario, proof->run->measures);
-    proof->harms = harms_of(experiment->scenario, proof->run->measures);
+    proof->harms = harms_of(experiment->scenario, proof->run);
     g_autoptr(GArray) repetitions = g_array_new(FALSE, FALSE, sizeof(struct repetition));
     g_array_set_clear_func(repetitions, repetition_clear);
     g_autofree bool *omitted = g_new0(bool, proof->occurrences->len + 1);

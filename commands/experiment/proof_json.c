@@ -1,6 +1,7 @@
 /* The member `summary.proof` of result.json. */
 #include "analysis/measures/timeline.h"
 #include "analysis/result/json.h"
+#include "analysis/text/severity.h"
 #include "commands/experiment/experiment_json.h"
 #include "commands/experiment/proof.h"
 #include "models/base/units.h"
@@ -33,7 +34,7 @@ static void occurrence_json(struct json *json, const struct experiment *experime
 static void finding_json(struct json *json, const struct experiment *experiment, const struct harm *harm)
 {
     static const char *const resources[RESOURCES] = {"consumers", "cpu", "disk", "network"};
-    json_number(json, "remaining", harm->kind == HARM_LOSS ? (double)harm->remaining : seconds(harm->remaining));
+    json_number(json, "remaining", harm_is_period(harm) ? seconds(harm->remaining) : (double)harm->remaining);
     json_open(json, "faults", '[');
     for (guint i = 0; i < harm->faults->len; i++) {
         guint index = g_array_index(harm->faults, guint, i);
@@ -67,11 +68,13 @@ void proof_json(struct json *json, const struct experiment *experiment)
     for (guint i = 0; i < proof->harms->len; i++) {
         const struct harm *harm = &g_array_index(proof->harms, struct harm, i);
         json_open(json, NULL, '{');
-        json_string(json, "of", kinds[harm->kind]);
-        json_string(json, "queue", experiment->scenario->queues[harm->queue].name);
-        json_number(json, "start", seconds(harm->start_ns));
-        json_number(json, "end", seconds(harm->end_ns));
-        json_number(json, "amount", harm->kind == HARM_LOSS ? (double)harm->amount : seconds(harm->amount));
+        json_string(json, "of", harm->kind == HARM_MESSAGES ? harm_kinds[harm->row].key : kinds[harm->kind]);
+        if (harm->kind != HARM_MESSAGES) {
+            json_string(json, "queue", experiment->scenario->queues[harm->queue].name);
+            json_number(json, "start", seconds(harm->start_ns));
+            json_number(json, "end", seconds(harm->end_ns));
+        }
+        json_number(json, "amount", harm_is_period(harm) ? seconds(harm->amount) : (double)harm->amount);
         json_unsigned(json, "suspects", harm->suspects);
         json_string(json, "finding", findings[harm->finding]);
         if (harm->finding != FINDING_UNPROVED)

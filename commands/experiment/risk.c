@@ -9,10 +9,10 @@
 
 enum { LOSS = 'L', NO_LOSS = 'N', SPARED = '-', EMPTY = 'e', WAITING = 'w' };
 
-struct risk *risk_new(const struct scenario *scenario)
+struct risk *risk_new(uint32_t queue_count)
 {
-    struct risk *risk = g_malloc0(sizeof *risk + scenario->queue_count * sizeof *risk->queues);
-    risk->queue_count = scenario->queue_count;
+    struct risk *risk = g_malloc0(sizeof *risk + queue_count * sizeof *risk->queues);
+    risk->queue_count = queue_count;
     return risk;
 }
 
@@ -75,7 +75,7 @@ void risk_json(struct json *json, const struct scenario *scenario, const struct 
 
 void idle_json(struct json *json, const struct experiment *experiment)
 {
-    g_autofree struct risk *risk = risk_new(experiment->scenario);
+    g_autofree struct risk *risk = risk_new(experiment->scenario->queue_count);
     for (guint i = 0; i < experiment->results->len; i++) {
         g_autofree char *word = risk_word(experiment->scenario, experiment->results->pdata[i]);
         risk_add(risk, word);

@@ -20,7 +20,7 @@ struct risk {
 };
 
 /* Free it with g_free(). */
-struct risk *risk_new(const struct scenario *scenario);
+struct risk *risk_new(uint32_t queue_count);
 /* One run as a word, which a journal can hold. Free it with g_free(). */
 char *risk_word(const struct scenario *scenario, const struct run_result *result);
 void risk_add(struct risk *risk, const char *word);

@@ -37,8 +37,9 @@ static void string_put(GString *text, const char *string)
 
 static void array_put(GString *text, GArray *array)
 {
-    word_put(text, array->len);
-    bytes_put(text, array->data, (size_t)array->len * g_array_get_element_size(array));
+    word_put(text, array != NULL ? array->len : 0);
+    if (array != NULL)
+        bytes_put(text, array->data, (size_t)array->len * g_array_get_element_size(array));
 }
 
 static void outages_put(GString *text, const struct outages *outages)
@@ -59,6 +60,7 @@ static void measures_put(GString *text, const struct measures *measures, const s
     bytes_put(text, measures->values, measures_count(measures) * sizeof *measures->values);
     bytes_put(text, measures->lost_from, (scenario->queue_count + 1) * sizeof *measures->lost_from);
     array_put(text, measures->fault_spans);
+    array_put(text, measures->downtimes);
     word_put(text, measures->lists->len);
     for (guint i = 0; i < measures->lists->len; i++) {
         const struct measure_entries *entries = &g_array_index(measures->lists, struct measure_entries, i);
@@ -76,7 +78,7 @@ char *run_record_text(const struct experiment *experiment, const struct run_resu
     bytes_put(text, &result->totals, sizeof result->totals);
     word_put(text, result->breached);
     bytes_put(text, result->breaches, bits_count(result->breached) * sizeof *result->breaches);
-    bytes_put(text, result->skipped, experiment->scenario->fault_count * sizeof *result->skipped);
+    bytes_put(text, result->faults, experiment->scenario->fault_count * sizeof *result->faults);
     string_put(text, result->failure);
     word_put(text, (guint64)result->broken);
     word_put(text, (guint64)result->wall_us);
@@ -189,6 +191,9 @@ static struct measures *measures_take(struct reader *reader, const struct experi
     measures->values = block_take(reader, names_count(experiment->names) * sizeof *measures->values);
     measures->lost_from = block_take(reader, (experiment->scenario->queue_count + 1) * sizeof *measures->lost_from);
     measures->fault_spans = array_take(reader, sizeof(struct fault_span));
+    measures->downtimes = array_take(reader, sizeof(struct downtime));
+    if (measures->downtimes->len == 0)
+        g_clear_pointer(&measures->downtimes, g_array_unref);
     measures->lists = g_array_new(FALSE, FALSE, sizeof(struct measure_entries));
     g_array_set_clear_func(measures->lists, entries_clear);
     for (guint left = count_take(reader, WORD_BYTES); left > 0; left--) {
@@ -212,10 +217,12 @@ static gboolean indexes_fit(const struct experiment *experiment, const struct ru
     const struct measures *measures = result->measures;
     gboolean fit = (guint64)(result->breached | result->totals.violated) >> PROPERTY_COUNT == 0;
     for (uint32_t i = 0; i < scenario->fault_count; i++)
-        fit = fit && result->skipped[i].reason <= SKIP_NO_LINK &&
-              result->skipped[i].actor < experiment->shape->actor_count;
+        fit =
+            fit && result->faults[i].reason <= SKIP_NO_LINK && result->faults[i].actor < experiment->shape->actor_count;
     for (guint i = 0; i < measures->fault_spans->len; i++)
         fit = fit && g_array_index(measures->fault_spans, struct fault_span, i).fault < scenario->fault_count;
+    for (guint i = 0; measures->downtimes != NULL && i < measures->downtimes->len; i++)
+        fit = fit && g_array_index(measures->downtimes, struct downtime, i).queue < scenario->queue_count;
     for (guint i = 0; i < measures->outages->len; i++) {
         uint32_t queue = g_array_index(measures->outages, struct outages, i).queue;
         fit = fit && (queue <= scenario->queue_count || queue == OUTAGES_OF_ALL);
@@ -232,7 +239,7 @@ struct run_result *run_record_read(struct experiment *experiment, guint64 seed, 
     bytes_take(&reader, &result->totals, sizeof result->totals);
     result->breached = (uint32_t)word_take(&reader);
     result->breaches = block_take(&reader, bits_count(result->breached) * sizeof *result->breaches);
-    result->skipped = block_take(&reader, experiment->scenario->fault_count * sizeof *result->skipped);
+    result->faults = block_take(&reader, experiment->scenario->fault_count * sizeof *result->faults);
     result->failure = string_take(&reader);
     if (*result->failure == '\0')
         g_clear_pointer(&result->failure, g_free);

@@ -8,20 +8,17 @@
 struct json;
 struct json_object;
 
-#define STRUCK_FAULTS_MAX G_N_ELEMENTS(((struct history_totals *)0)->fault_fired)
-
-struct run_struck {
-    guint64 faults; /* a bit for each fault that struck, at the position of its first part */
-    bool counts;
-};
-
 struct struck {
-    guint64 runs, any, counted;          /* all; those in which a fault struck; those that count */
-    guint64 by_fault[STRUCK_FAULTS_MAX]; /* the runs with each bit of run_struck.faults */
+    guint64 runs, any, counted; /* all; those in which a fault struck; those that count */
+    GArray *by_fault;           /* guint64: the runs in which each listed fault struck; may end early, or be NULL */
 };
 
-struct run_struck run_struck(const struct scenario *scenario, const struct run_result *result);
-void struck_add(struct struck *struck, struct run_struck run);
+void struck_clear(struct struck *struck);
+
+bool run_counts(const struct scenario *scenario, const struct run_result *result);
+/* One run as a word, which a journal can hold: a digit for each listed fault, 1 if it struck. Free it with g_free(). */
+char *struck_word(const struct scenario *scenario, const struct run_result *result);
+void struck_add(struct struck *struck, const char *word, bool counts);
 struct struck struck_of(const struct experiment *experiment);
 /* The position of the first fault that struck in no run; -1: there is none. */
 int struck_never(const struct scenario *scenario, const struct struck *struck);

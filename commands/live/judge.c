@@ -221,8 +221,6 @@ static void judge_fault(struct judge *judge, const struct history_event *change)
     bool begins = change->kind == HISTORY_FAULT_BEGINS;
     bool kills = fault_applied(fault) == &fault_kill || fault_applied(fault) == &fault_power_off;
     judge->result.totals.disturbed_ns = judge->now_ns;
-    if (begins && change->fault < G_N_ELEMENTS(judge->result.totals.fault_fired))
-        judge->result.totals.fault_fired[change->fault]++;
     if (kills && !begins)
         return;
     struct event *event = judge_tell(judge,

@@ -77,11 +77,11 @@ static void run_keep(struct live_runs *runs, const struct live_plan *plan, const
     *result = (struct run_result){.seed = plan->seed,
                                   .measures = judgement.measures,
                                   .totals = judgement.totals,
-                                  .skipped = g_new0(struct skipped_fault, plan->shape->scenario->fault_count + 1),
+                                  .faults = g_new0(struct fault_outcome, plan->shape->scenario->fault_count + 1),
                                   .failure = log->doubt[0] != '\0' ? g_utf8_make_valid(log->doubt, -1) : NULL};
-    for (uint64_t i = live_log_count(log); i-- > 0;)
-        if (live_log_at(log, i, &event) && event.kind == HISTORY_FAULT_SKIPPED)
-            result->skipped[event.fault] = (struct skipped_fault){event.value, event.actor, event.time_ns};
+    for (uint64_t i = 0; i < live_log_count(log); i++)
+        if (live_log_at(log, i, &event))
+            fault_outcomes_note(result->faults, &event);
     breaches_note(plan, judgement.events, result);
     g_ptr_array_add(runs->experiment->results, result);
     g_array_append_val(runs->machines, log->machine);

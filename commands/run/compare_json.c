@@ -44,7 +44,7 @@ static void json_rarities(struct json *json, const struct comparing *comparing, 
     g_autofree const struct measures **counting = g_new(const struct measures *, comparing->seeds + 1);
     size_t count = 0;
     for (guint run = 0; run < comparing->seeds; run++)
-        if (run_struck(experiment->scenario, experiment->results->pdata[run]).counts)
+        if (run_counts(experiment->scenario, experiment->results->pdata[run]))
             counting[count++] = comparing->runs[variant][run];
     json_open(json, "runs_with", '{');
     for (size_t i = 0; i < G_N_ELEMENTS(rare_paths); i++) {

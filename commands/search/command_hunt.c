@@ -156,8 +156,11 @@ static int hunt_start(struct hunt *hunt, const char *subject)
     digest_text(digest_bytes(subject, strlen(subject), 0), hunt->digest);
     hunt->directory = directory;
     hunt->groups = groups;
+    hunt->risk = risk_new(hunt->swarm == NULL ? hunt->shape->scenario->queue_count : 0);
     int status = hunt->request->shards.number > 0 ? hunt_shard(hunt) : hunt_in_directory(hunt, hunt->request);
     g_free(hunt->untested);
+    g_free(hunt->risk);
+    struck_clear(&hunt->struck);
     return status;
 }
 
@@ -178,9 +181,7 @@ static int hunt_file(const struct hunt_options *options)
     g_autofree char *explained = scenario_explain(scenario, 0);
     g_autoptr(GPtrArray) recordings = resume_recordings(scenario);
     g_autofree char *subject = recordings->len > 0 ? resume_scenario_digest(scenario) : g_strdup(explained);
-    hunt.risk = risk_new(scenario);
     status = hunt_start(&hunt, subject);
-    g_free(hunt.risk);
     shape_free(shape);
     scenario_free(scenario);
     return status;

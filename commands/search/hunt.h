@@ -28,7 +28,7 @@ struct hunt {
     const struct world_shape *shape; /* NULL with --swarm */
     const struct swarm *swarm;       /* NULL without it */
     char digest[33];                 /* of the scenario, or of the fixed keys */
-    struct risk *risk;               /* NULL with --swarm */
+    struct risk *risk;               /* with --swarm, it has no queues */
     struct struck struck;            /* lacks the seeds that an earlier release ran */
     guint64 testing;                 /* of these, the seeds that tested all promises and expectations */
     char *untested;                  /* if none did: the reason, once the search has ended */

@@ -15,10 +15,11 @@
 
 struct outcome {
     char *cause; /* "": the seed did not fail; NULL: it did not run */
-    char *risk;  /* see risk_word(); NULL: a drawn scenario */
+    char *risk;  /* see risk_word(); NULL: no scenario was drawn */
     struct mark_set marks;
     guint64 events;
-    struct run_struck struck;
+    char *struck;   /* see struck_word(); NULL: no scenario was drawn */
+    bool counts;    /* for the bound */
     bool tests;     /* all promises and expectations; a drawn scenario: a fault struck, or it lists none */
     gboolean named; /* a property or an expectation failed */
 };
@@ -47,10 +48,12 @@ static struct outcome outcome_of_run(const struct world_shape *shape, guint64 se
     struct run_result *result = run_one_bounded(shape, seed, drawn ? swarm_events_max(shape->scenario) : G_MAXUINT64);
     struct outcome outcome = {.marks = {result->totals.marks, result->totals.rule_marks},
                               .events = result->totals.events};
-    outcome.risk = drawn ? NULL : risk_word(shape->scenario, result);
-    outcome.struck = run_struck(shape->scenario, result);
+    outcome.risk = risk_word(shape->scenario, result);
+    outcome.struck = struck_word(shape->scenario, result);
     g_autofree char *untested = drawn ? NULL : untested_reason(shape, result);
-    outcome.tests = drawn ? outcome.struck.faults != 0 || shape->scenario->fault_count == 0 : untested == NULL;
+    outcome.tests = drawn ? strchr(outcome.struck, '1') != NULL || shape->scenario->fault_count == 0 : untested == NULL;
+    outcome.counts =
+        run_counts(shape->scenario, result) && (untested == NULL || run_decides_expectations(shape->scenario, result));
     gboolean limit = result->failure != NULL && !result->broken;
     gboolean failed = failure_find(shape, result, FALSE, &failure);
     /* A run that ends early has undelivered messages. Only a violation that the oracle saw counts then. */
@@ -84,15 +87,16 @@ static void outcome_clear(struct outcome *outcome)
 {
     g_clear_pointer(&outcome->cause, g_free);
     g_clear_pointer(&outcome->risk, g_free);
+    g_clear_pointer(&outcome->struck, g_free);
 }
 
 /* A record of the journal is "MARKS EVENTS FAULTS FLAGS RISK CAUSE". A comma separates the two words of MARKS. */
 static char *outcome_record(const struct outcome *outcome)
 {
-    return g_strdup_printf("%" G_GINT64_MODIFIER "x,%" G_GINT64_MODIFIER "x %" G_GUINT64_FORMAT " %" G_GINT64_MODIFIER
-                           "x %s%s%s %s %s",
-                           outcome->marks.of_steps, outcome->marks.of_rules, outcome->events, outcome->struck.faults,
-                           outcome->named ? "n" : "", outcome->struck.counts ? "c" : "", outcome->tests ? "t" : "",
+    return g_strdup_printf("%" G_GINT64_MODIFIER "x,%" G_GINT64_MODIFIER "x %" G_GUINT64_FORMAT " %s %s%s%s %s %s",
+                           outcome->marks.of_steps, outcome->marks.of_rules, outcome->events,
+                           outcome->struck != NULL ? outcome->struck : "", outcome->named ? "n" : "",
+                           outcome->counts ? "c" : "", outcome->tests ? "t" : "",
                            outcome->risk != NULL ? outcome->risk : "", outcome->cause);
 }
 
@@ -111,7 +115,8 @@ static struct outcome outcome_journaled(const struct search *search, guint64 see
     if (g_strv_length(words) == 6)
         return (struct outcome){.marks = marks_read(words[0]),
                                 .events = g_ascii_strtoull(words[1], NULL, 10),
-                                .struck = {g_ascii_strtoull(words[2], NULL, 16), strchr(words[3], 'c') != NULL},
+                                .struck = g_strdup(words[2]),
+                                .counts = strchr(words[3], 'c') != NULL,
                                 .tests = strchr(words[3], 't') != NULL,
                                 .named = strchr(words[3], 'n') != NULL,
                                 .risk = g_strdup(words[4]),
@@ -158,9 +163,8 @@ static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
         one.recipe = guide_recipe(&hunt->guide, seed);
     if (outcome->cause[0] != '\0')
         hunt_group_add(hunt, &one);
-    if (hunt->risk != NULL)
-        risk_add(hunt->risk, outcome->risk);
-    struck_add(&hunt->struck, outcome->struck);
+    risk_add(hunt->risk, outcome->risk != NULL ? outcome->risk : "");
+    struck_add(&hunt->struck, outcome->struck != NULL ? outcome->struck : "", outcome->counts);
     hunt->testing += outcome->tests;
     guide_learn(&hunt->guide, &one.recipe, outcome->marks, outcome->events);
 }

@@ -130,7 +130,7 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
         json_unsigned(json, harm_kinds[kind].key, risk->runs_with_harm[kind]);
     json_close(json, '}');
     json_open(json, "queues", '[');
-    for (uint32_t queue = 0; queue < risk->queue_count; queue++) {
+    for (uint32_t queue = 0; scenario != NULL && queue < risk->queue_count; queue++) {
         json_open(json, NULL, '{');
         json_string(json, "name", scenario->queues[queue].name);
         json_unsigned(json, "struck", risk->queues[queue].struck);
@@ -139,7 +139,8 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
     }
     json_close(json, ']');
     json_close(json, '}');
-    risk_json(json, scenario, risk);
+    if (scenario != NULL)
+        risk_json(json, scenario, risk);
 }
 
 static void group_repeat(const struct hunt *hunt, struct group *group)
@@ -193,8 +194,7 @@ char *hunt_json(const struct hunt *hunt)
         json_close(&json, '}');
     }
     json_close(&json, ']');
-    if (hunt->risk != NULL)
-        json_risk(&json, hunt->shape->scenario, hunt->risk);
+    json_risk(&json, hunt_scenario(hunt), hunt->risk);
     struck_json(&json, hunt_scenario(hunt), &hunt->struck);
     json_unsigned(&json, "runs_testing_all", hunt->testing);
     json_marks_missed(&json, hunt);
@@ -308,7 +308,7 @@ static gboolean marks_read(const struct hunt *hunt, struct json_object *tree, co
 /* Earlier releases did not count these, so the counts have their own number of runs. */
 static gboolean risk_read(struct risk *risk, struct json_object *tree)
 {
-    if (risk == NULL || field(tree, "at_risk.runs") == NULL)
+    if (field(tree, "at_risk.runs") == NULL)
         return TRUE;
     for (uint32_t queue = 0; queue < risk->queue_count; queue++) {
         struct json_object *entry = field_item(tree, "at_risk.queues", queue);

@@ -317,8 +317,6 @@ void fault_begin(struct simulator *sim, uint32_t fault)
     bool allowed = fault_may_begin(sim, fault);
     bool active = sim->faults[fault].active > 0 || sim->faults[fault].waiting != 0;
     bool hit = allowed && !active && fault_strike(sim, fault);
-    if (hit && fault < sizeof sim->totals.fault_fired / sizeof sim->totals.fault_fired[0])
-        sim->totals.fault_fired[fault]++;
     if (!hit && allowed)
         fault_skipped(sim, fault, active);
     if (!hit && scenario->renews)

@@ -157,8 +157,8 @@ const struct key keys[] = {
              "for quorum queues and for messages that enter queues on several nodes",
      .range = "3*-|3*forward|redirect"},
     {IN_CLUSTER, "keep-clients", KEY_BOOL, FIELD(scenario, keeps_clients), .fallback = "false",
-     .line = "a node that forwards keeps its clients when it loses its leadership or its majority, and they wait; "
-             "false: it disconnects them", .range = "-|true"},
+     .line = "a leader that forwards keeps its clients when it loses its leadership or its majority, and they wait; "
+             "false: it disconnects them. Followers always keep theirs", .range = "-|true"},
     {IN_CLUSTER, "notice-kills", KEY_WORD, FIELD(scenario, ignores_kills), .words = "at-once|by-detector",
      .fallback = "at-once",
      .line = "when nodes react to a killed peer; by-detector: after its silence or its restart, as in Kafka",

@@ -60,7 +60,6 @@ struct history_totals { /* kept by the scheduler */
     uint32_t violated; /* bits of enum property: broken where they are promised */
     uint32_t pending;  /* ... obligations still open at the end of the run, too recent to judge */
     int64_t disturbed_ns; /* time at which the last fault began or ended */
-    uint32_t fault_fired[64]; /* for the first 64 faults of the scenario */
     uint64_t marks;           /* bits of enum mark (models/base/marks.h): rare situations that the run reached */
     uint64_t rule_marks;      /* see oracle_marks() */
     struct digest fingerprint;

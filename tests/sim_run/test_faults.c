@@ -235,7 +235,7 @@ static void a_recurring_fault_that_is_due_while_active_is_skipped_and_told(void 
         assert_int_equal(run->told[i].kind, expected[i].kind);
         assert_int_equal(run->told[i].time_ns, expected[i].at * MS);
     }
-    assert_int_equal(simulator_totals(run->sim)->fault_fired[0], 3);
+    assert_int_equal(times_told(run, HISTORY_FAULT_BEGINS, 0), 3);
 }
 
 static void a_fault_that_finds_nobody_to_hit_is_skipped_and_told(void **state)
@@ -249,7 +249,6 @@ static void a_fault_that_finds_nobody_to_hit_is_skipped_and_told(void **state)
     for (uint32_t fault = 1; fault <= 2; fault++) {
         assert_int_equal(times_told(run, HISTORY_FAULT_SKIPPED, fault), 1);
         assert_int_equal(times_told(run, HISTORY_FAULT_BEGINS, fault), 0);
-        assert_int_equal(simulator_totals(run->sim)->fault_fired[fault], 0);
     }
     assert_int_equal(when(run, "restart n1", 1), 1020 * MS);
     assert_int_equal(times(run, "restart n1"), 1);

@@ -1,0 +1,204 @@
+/* Some measures are blind to a harm: only a confirmed message counts as lost, and only a waiting message makes an
+ * outage. If such a harm occurred, or could not have shown, a good value of the measure proves nothing. */
+#include <math.h>
+#include <string.h>
+
+#include "analysis/measures/expect.h"
+#include "analysis/measures/measures_parts.h"
+#include "analysis/text/numbers.h"
+#include "analysis/text/severity.h"
+
+struct question {
+    const struct scenario *scenario;
+    const struct scenario_expectation *expectation;
+    char *scope;      /* the beginning of its path: "queues.orders.", or "" for the whole run */
+    const char *name; /* the rest of the path */
+    const struct measures *const *runs;
+    const uint64_t *seeds;
+    size_t count;
+};
+
+struct reading {
+    const char *scope;
+    const struct measures *run;
+};
+
+static double reading_value(const void *source, const char *name)
+{
+    const struct reading *reading = source;
+    g_autofree char *path = g_strconcat(reading->scope, name, NULL);
+    return measures_get(reading->run, path).value;
+}
+
+static double scope_value(const struct question *question, size_t run, const char *name)
+{
+    return reading_value(&(struct reading){question->scope, question->runs[run]}, name);
+}
+
+static bool scope_has(const struct question *question, uint32_t queue)
+{
+    if (*question->scope == '\0' || queue >= question->scenario->queue_count)
+        return *question->scope == '\0';
+    g_autofree char *subject = measures_subject("queues", question->scenario->queues[queue].name);
+    return g_str_has_prefix(question->scope, subject) && g_str_equal(question->scope + strlen(subject), ".");
+}
+
+/* Whether the condition would fail if the measure had at least this value. One run does not decide a mean. */
+static bool would_fail(const struct question *question, size_t run, double value)
+{
+    return question->expectation->over != EXPECT_MEAN && value > scope_value(question, run, question->name) &&
+           !expectation_accepts(question->expectation, value);
+}
+
+static char *seed_words(const struct question *question, size_t run)
+{
+    return question->count > 1 ? g_strdup_printf(" in seed %" G_GUINT64_FORMAT, question->seeds[run]) : g_strdup("");
+}
+
+/* ---- messages without confirms ---- */
+
+static char *no_confirm_gap(const struct question *question)
+{
+    for (size_t run = 0; run < question->count; run++)
+        if (scope_value(question, run, "messages.acknowledged") != 0)
+            return NULL;
+    return g_strdup(*question->scope != '\0' ? "nothing was acknowledged in its queue" : "nothing was acknowledged");
+}
+
+static bool scope_has_producer_without_confirms(const struct question *question)
+{
+    const struct scenario *scenario = question->scenario;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        for (uint32_t at = 0; !producer->confirms && at <= producer->further_count; at++)
+            if (scope_has(question, at == 0 ? producer->queue : producer->further[at - 1]))
+                return true;
+    }
+    return scenario->guest != NULL; /* it chooses for each message */
+}
+
+static bool missing_is_expected(const struct question *question)
+{
+    g_autofree char *own = g_strconcat(question->scope, "messages.missing", NULL);
+    for (uint32_t i = 0; i < question->scenario->expectation_count; i++) {
+        const char *path = question->scenario->expectations[i].path;
+        if (g_str_equal(path, own) || g_str_equal(path, "messages.missing"))
+            return true;
+    }
+    return false;
+}
+
+/* Only the whole run tells unanswered publishes from those that asked for no answer, so it bounds the count. */
+static char *loss_gap(const struct question *question)
+{
+    const struct harm_kind *undelivered = harm_kind_named("undelivered");
+    char *reason = no_confirm_gap(question);
+    if (reason != NULL || !scope_has_producer_without_confirms(question) || missing_is_expected(question))
+        return reason;
+    for (size_t run = 0; run < question->count; run++) {
+        const struct reading own = {question->scope, question->runs[run]}, all = {"", question->runs[run]};
+        double gone =
+            fmin(harm_amount(undelivered, reading_value, &own), harm_amount(undelivered, reading_value, &all));
+        if (!would_fail(question, run, scope_value(question, run, question->name) + gone))
+            continue;
+        g_autofree char *seed = seed_words(question, run);
+        return g_strdup_printf("messages without confirms were not delivered%s, and only 'missing' counts them", seed);
+    }
+    return NULL;
+}
+
+/* ---- outages ---- */
+
+/* The least value of the measure if a message had waited for all of these periods. */
+static double outage_if_waited(const struct question *question, int64_t longest_ns, int64_t total_ns)
+{
+    if (g_str_has_suffix(question->name, ".count"))
+        return 1;
+    if (g_str_has_suffix(question->name, ".max_outage"))
+        return seconds(longest_ns - question->scenario->deadline_ns);
+    return seconds(g_str_has_suffix(question->name, ".total") ? total_ns : longest_ns);
+}
+
+static char *downtime_gap(const struct question *question, size_t run)
+{
+    const GArray *downtimes = question->runs[run]->downtimes;
+    for (guint i = 0; downtimes != NULL && i < downtimes->len; i++) {
+        const struct downtime *down = &g_array_index(downtimes, struct downtime, i);
+        if (!down->has_producers || !scope_has(question, down->queue) ||
+            !would_fail(question, run, outage_if_waited(question, down->longest_ns, down->total_ns)))
+            continue;
+        g_autofree char *length = value_words(MEASURE_SECONDS, seconds(down->longest_ns));
+        g_autofree char *seed = seed_words(question, run);
+        return g_strdup_printf("the queue %s was down for %s%s, but no message waited that long",
+                               question->scenario->queues[down->queue].name, length, seed);
+    }
+    return NULL;
+}
+
+/* The longest fault of a run in which all messages were confirmed, and none was due during a fault; otherwise -1. */
+static int64_t unmet_fault_ns(const struct question *question, size_t run)
+{
+    const GArray *spans = question->runs[run]->fault_spans;
+    int64_t longest_ns = 0;
+    if (scope_value(question, run, "latency.confirm_during_faults.count") != 0 ||
+        scope_value(question, run, "messages.acknowledged") != scope_value(question, run, "messages.attempted"))
+        return -1;
+    for (guint i = 0; spans != NULL && i < spans->len; i++) {
+        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
+        longest_ns = MAX(longest_ns, span->end_ns - MAX(span->begin_ns, question->scenario->warm_up_ns));
+    }
+    return longest_ns;
+}
+
+/* This also covers the faults that stop only some clients. */
+static char *no_message_gap(const struct question *question)
+{
+    bool hidden = false;
+    for (size_t run = 0; run < question->count; run++) {
+        int64_t fault_ns = unmet_fault_ns(question, run);
+        if (fault_ns < 0)
+            return NULL;
+        hidden = hidden || (seconds(fault_ns) >= scope_value(question, run, "outage.min_length") &&
+                            would_fail(question, run, outage_if_waited(question, fault_ns, fault_ns)));
+    }
+    return hidden ? g_strdup("no message was due during a fault") : NULL;
+}
+
+static char *publish_gap(const struct question *question)
+{
+    char *reason = NULL;
+    for (size_t run = 0; run < question->count && reason == NULL; run++)
+        reason = downtime_gap(question, run);
+    return reason != NULL ? reason : no_message_gap(question);
+}
+
+/* The measure counts failed requests. Only as max-outage does it stand for the time without service. */
+static char *windows_gap(const struct question *question)
+{
+    return strstr(question->expectation->text, "availability.") == NULL ? publish_gap(question) : NULL;
+}
+
+char *expectation_gap(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                      const struct measures *const *runs, const uint64_t *seeds, size_t count)
+{
+    static const struct {
+        const char *name;
+        char *(*gap)(const struct question *question);
+    } rows[] = {{"messages.lost", loss_gap},
+                {"messages.expired", no_confirm_gap},
+                {"messages.kept", no_confirm_gap},
+                {"outage.publish.longest", publish_gap},
+                {"outage.publish.total", publish_gap},
+                {"outage.publish.count", publish_gap},
+                {"availability.publish.max_outage", windows_gap},
+                {"outage.delivery.longest", no_message_gap},
+                {"outage.delivery.total", no_message_gap},
+                {"outage.delivery.count", no_message_gap}};
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
+        if (!g_str_has_suffix(expectation->path, rows[i].name))
+            continue;
+        g_autofree char *scope = g_strndup(expectation->path, strlen(expectation->path) - strlen(rows[i].name));
+        return rows[i].gap(&(struct question){scenario, expectation, scope, rows[i].name, runs, seeds, count});
+    }
+    return NULL;
+}
