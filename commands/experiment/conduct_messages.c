@@ -2,11 +2,13 @@
  *
  * Publishes with the same address and message-id are one message. Without an id, an equal body may also be a new
  * message, such as a second "ping". It counts as sent again if an earlier one is in doubt, because it was nacked or its
- * confirm never came. It also does after any lost connection, unless this body was repeated without a reason. A
- * publish that is only similar to an earlier one never counts as sent again after such a repetition. */
+ * confirm never came. It also does after a lost connection, and without confirms after any fault, unless this body was
+ * repeated without a reason. After such a repetition, a publish that is only similar is always a new message. */
 #include <string.h>
 
 #include "commands/experiment/conduct_state.h"
+
+#define RETRY_NS (100 * NS_PER_MS) /* no program waits less for a reply */
 
 enum publish_flag {
     IS_ASKED = 1, /* for a confirm */
@@ -90,7 +92,12 @@ static uint32_t original_find(struct conduct *conduct, const struct history_even
         first->doubted = doubted->next_doubted;
         return doubted->original;
     }
-    if ((first->flags & IS_COMMON) == 0 && conduct->connection.losses >= first->losses + first->sends)
+    const struct follow *follow = conduct->follow;
+    bool may_be_missed = conduct->detailed && (first->flags & IS_ASKED) == 0 &&
+                         event->time_ns - first->time_ns >= RETRY_NS &&
+                         (follow->active > 0 || follow->disturbed_ns > first->time_ns);
+    if ((first->flags & IS_COMMON) == 0 &&
+        (may_be_missed || conduct->connection.losses >= first->losses + first->sends))
         return first->original;
     first->flags |= IS_COMMON;
     if (!similar)

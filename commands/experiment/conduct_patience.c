@@ -9,7 +9,7 @@
 #include "commands/experiment/conduct_state.h"
 
 #define PATIENCE_NS (10 * NS_PER_S)        /* the default of program.patience */
-#define BACKOFF_MAX_NS (60 * NS_PER_S)     /* an outage adds no more */
+#define BACKOFF_MAX_NS (30 * NS_PER_S)     /* an outage adds no more */
 #define LASTING_NS (2 * NS_PER_S)          /* a shorter connection replaces no lost one */
 #define OLD_PATIENCE_NS (2 * NS_PER_S)     /* for inputs without signs */
 #define HEARTBEAT_SLACK_NS (10 * NS_PER_S) /* pika checks twice, each time 5 s later than the timeout */

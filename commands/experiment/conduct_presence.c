@@ -78,7 +78,6 @@ static void subscriptions_end(struct conduct *conduct, struct session *session, 
             struct change loss = {.time_ns = lost_ns, .queue = it.queue, .lost = true, .session = session};
             g_array_append_val(conduct->follow->presence->consumers, loss);
             conduct->consumer.losses++;
-            conduct->follow->queues[it.queue].doomed = true;
         }
         if (which.only_one)
             return;
@@ -220,9 +219,11 @@ void presence_fault(struct conduct *conduct, const struct history_event *event)
     conduct->struck |= begins;
     if (event->time_ns > follow->end->time_ns)
         return;
-    follow->active += step;
-    follow->disturbed_ns = event->time_ns;
-    follow->struck_ns = begins ? event->time_ns : follow->struck_ns;
+    if (kind->effects != FAULT_DELAYS || fault->loss_ppm > 0) {
+        follow->active += step;
+        follow->disturbed_ns = event->time_ns;
+        follow->struck_ns = begins ? event->time_ns : follow->struck_ns;
+    }
     if (event->actor == shape->guest && event->value == shape->guest) {
         bool ends = kind == &fault_kill || kind == &fault_stop || kind == &fault_power_off;
         follow->program_down = ends ? begins : follow->program_down;
@@ -385,6 +386,12 @@ static gint change_compare(gconstpointer one, gconstpointer other)
     return (a->time_ns > b->time_ns) - (a->time_ns < b->time_ns);
 }
 
+static void queue_doom(struct queue_seen *queue, const struct change *loss)
+{
+    queue->doomed = true;
+    queue->lost_ns = MAX(loss->time_ns, 1);
+}
+
 /* Each opening answers the oldest loss. A program can return before it closes a silent connection, and only then is
  * that known to be lost. So they are matched at the end. Takes `changes`, and returns the losses that are left. */
 static GArray *absences_match(struct follow *follow, GArray *changes, struct absence *absence)
@@ -401,7 +408,8 @@ static GArray *absences_match(struct follow *follow, GArray *changes, struct abs
         const struct change *loss = &g_array_index(away, struct change, index);
         absence->returns++;
         absence->longest_ns = MAX(absence->longest_ns, change->time_ns - loss->time_ns);
-        if (loss->queue != UINT16_MAX) {
+        if (loss->queue != UINT16_MAX && loss->queue != change->queue) {
+            queue_doom(&follow->queues[loss->queue], loss);
             follow->queues[loss->queue].resumed_ns = change->time_ns;
             follow->queues[loss->queue].successor = change->queue;
         }
@@ -417,18 +425,23 @@ void presence_match(struct conduct *conduct)
     struct presence *presence = follow->presence;
     presence->consumers = absences_match(follow, presence->consumers, &conduct->consumer);
     presence->connections = absences_match(follow, presence->connections, &conduct->connection);
-    for (guint i = 0; i < presence->consumers->len; i++)
-        follow->queues[g_array_index(presence->consumers, struct change, i).queue].away = true;
+    for (guint i = 0; i < presence->consumers->len; i++) {
+        const struct change *loss = &g_array_index(presence->consumers, struct change, i);
+        follow->queues[loss->queue].away = true;
+        queue_doom(&follow->queues[loss->queue], loss);
+    }
 }
 
-/* A program that ends in good order may have had no need to come back. */
+/* A program that ends in good order may have had no need to come back. A caller needs its queue for replies only with
+ * its next call. */
 static enum remark_weight consumer_weight(const struct conduct *conduct, const struct change *loss)
 {
     const struct follow *follow = conduct->follow;
     const struct queue_seen *queue = &follow->queues[loss->queue];
     bool overdue = patience_due_ns(conduct, loss->session, loss->time_ns) <= follow->end->time_ns;
-    bool work_left = queue->waiting || queue->abandoned;
-    if (loss->session->killed && follow->program_down)
+    bool served_on = conduct->detailed && queue->fed_ns > loss->time_ns + patience_short_ns(conduct);
+    bool work_left = queue->waiting || queue->abandoned || served_on;
+    if ((loss->session->killed && follow->program_down) || (queue->of_replies && !queue->abandoned))
         return REMARK_NOTE;
     if (!program_content(follow))
         return overdue || program_finished(follow) ? REMARK_FAILED : REMARK_UNDECIDED;

@@ -6,8 +6,11 @@
  * can continue the habit, as after a restart. */
 #include "commands/experiment/conduct_state.h"
 
-#define STEADY_COUNT 5 /* a habit with so many messages over so much time has a rhythm */
+#define STEADY_COUNT 3 /* a habit with so many messages over so much time has a rhythm */
 #define STEADY_NS (500 * NS_PER_MS)
+#define PACED_COUNT 10 /* so has one with so many, at least this far apart. A faster one is a burst */
+#define PACED_GAP_NS (3 * NS_PER_MS)
+#define RATE_COUNT 5 /* messages that give a rate */
 #define JITTER_NS (50 * NS_PER_MS)
 #define BRIEF_STRETCHES 3 /* a habit with so many connections opens one when it needs it */
 #define METHOD_BASIC_PUBLISH 0x003C0028
@@ -21,8 +24,9 @@ struct stretch {
     uint64_t count;
     uint64_t since_refusal;
     int64_t first_ns, last_ns;
-    int64_t gaps_ns[2]; /* the two longest ones, the longest first */
-    int64_t refused_ns; /* its last nack or error after a fault; NS_NEVER: none */
+    int64_t confirmed_ns; /* its last confirm; 0: none */
+    int64_t gaps_ns[2];   /* the two longest ones, the longest first */
+    int64_t refused_ns;   /* its last nack or error after a fault; NS_NEVER: none */
 };
 
 struct senders {
@@ -37,6 +41,7 @@ struct habit {
     /* Up to the hit */
     const struct stretch *hit;
     int64_t hit_ns, gap_ns;
+    int64_t slack_ns; /* a longer pause is not part of its rhythm */
     bool steady;
 };
 
@@ -123,15 +128,20 @@ void senders_observed(struct conduct *conduct, const struct history_event *event
 {
     const struct follow *follow = conduct->follow;
     const struct observation *seen = event->observation;
-    bool nacked = seen->kind == OBSERVE_ANSWERED && (seen->flags & FRAME_NEGATIVE) != 0 && seen->queue != UINT16_MAX;
-    if (!nacked && seen->kind != OBSERVE_ABANDONED)
+    if (seen->kind != OBSERVE_ANSWERED && seen->kind != OBSERVE_ABANDONED)
         return;
     struct stretch *stretch =
         g_hash_table_lookup(follow->senders->by_key, stretch_key(follow->session, false, seen->queue));
-    if (nacked)
-        stretch_refuse(conduct, stretch, event->time_ns);
-    else if ((stretch = stretch != NULL ? stretch : stretch_latest(follow, false)) != NULL)
+    if (stretch == NULL && seen->kind == OBSERVE_ABANDONED) /* a message for several queues */
+        stretch = stretch_latest(follow, false);
+    if (stretch == NULL)
+        return;
+    if (seen->kind == OBSERVE_ABANDONED)
         stretch->abandoned = true;
+    else if ((seen->flags & FRAME_NEGATIVE) == 0)
+        stretch->confirmed_ns = event->time_ns;
+    else if (seen->queue != UINT16_MAX)
+        stretch_refuse(conduct, stretch, event->time_ns);
 }
 
 /* ---- the hit ---- */
@@ -157,28 +167,32 @@ static void rhythm_measure(struct habit *habit, int64_t until_ns)
         after_loss = stretch_is_lost(stretch);
     }
     habit->gap_ns = gaps_ns[1];
-    habit->steady = count >= STEADY_COUNT && last_ns - habit->stretches[0]->first_ns >= STEADY_NS;
+    int64_t span_ns = last_ns - habit->stretches[0]->first_ns;
+    habit->slack_ns = habit->gap_ns + habit->gap_ns / 2 + MIN(JITTER_NS, span_ns / 10);
+    habit->steady = (count >= STEADY_COUNT && span_ns >= STEADY_NS) ||
+                    (count >= PACED_COUNT && span_ns / (int64_t)count >= PACED_GAP_NS);
 }
 
-static int64_t slack_ns(const struct habit *habit)
-{
-    return 2 * habit->gap_ns + JITTER_NS;
-}
-
-/* With a connection for each message, a fault can keep the sender from its node without a loss. */
+/* A fault can stop a sender without a loss: it keeps one with a connection for each message from its node, or it delays
+ * the confirm of the last message. */
 static void bar_find(const struct follow *follow, struct habit *habit)
 {
     const struct stretch *last = habit->stretches[habit->count - 1];
     uint32_t nodes = 0;
-    for (guint i = 0; i < habit->count; i++)
+    for (guint i = 0; i < habit->count; i++) {
         nodes |= 1U << habit->stretches[i]->session->node;
-    int64_t barred_ns = presence_barred_ns(follow->presence, nodes, last->last_ns);
+        last = habit->stretches[i]->last_ns > last->last_ns ? habit->stretches[i] : last;
+    }
     rhythm_measure(habit, NS_NEVER);
-    if (habit->count < BRIEF_STRETCHES || !habit->steady || barred_ns > last->last_ns + slack_ns(habit) ||
-        last->session->ended_ns > last->last_ns + slack_ns(habit))
+    int64_t barred_ns = NS_NEVER, paused_ns = last->last_ns + habit->slack_ns;
+    if (habit->count >= BRIEF_STRETCHES && last->session->ended_ns <= paused_ns)
+        barred_ns = presence_barred_ns(follow->presence, nodes, last->last_ns);
+    else if (last->confirmed_ns >= last->last_ns + STEADY_NS && !last->session->orderly)
+        barred_ns = presence_barred_ns(follow->presence, UINT32_MAX, last->last_ns - habit->slack_ns);
+    if (!habit->steady || barred_ns > paused_ns)
         return;
     habit->hit = last;
-    habit->hit_ns = barred_ns;
+    habit->hit_ns = MAX(barred_ns, last->last_ns);
 }
 
 static int64_t stretch_hit_ns(const struct stretch *stretch)
@@ -205,10 +219,14 @@ static void hit_find(const struct follow *follow, struct habit *habit, bool *ret
     habit->hit = hit;
     habit->hit_ns = stretch_hit_ns(hit);
     rhythm_measure(habit, habit->hit_ns);
-    bool recent = habit->steady && hit->last_ns + slack_ns(habit) >= habit->hit_ns;
-    if (!recent && !hit->abandoned && stretch_is_lost(hit)) {
+    bool recent = habit->steady && hit->last_ns + habit->slack_ns >= habit->hit_ns;
+    /* Without confirms, it can finish during a silence, before it knows of the loss. */
+    bool unaware = !hit->polls && hit->last_ns > habit->hit_ns + habit->slack_ns &&
+                   hit->last_ns + habit->slack_ns < MIN(hit->session->told_ns, hit->session->ended_ns) &&
+                   !hit->session->killed;
+    if ((!recent || unaware) && !hit->abandoned && stretch_is_lost(hit)) {
         habit->hit = NULL;
-        *ret_idle |= !hit->polls && last_ns <= habit->hit_ns;
+        *ret_idle |= !hit->polls && last_ns == hit->last_ns;
     }
 }
 
@@ -219,12 +237,13 @@ static bool queue_is_gone(const struct follow *follow, uint16_t queue)
     return queue == UINT16_MAX || follow->queues[queue].deleted;
 }
 
-/* A process that only passes its deliveries on has nothing to send while another one gets them. */
-static bool habit_is_relieved(const struct follow *follow, const struct habit *habit)
+/* A process that only answers its deliveries has nothing to send if it gets none. */
+static bool habit_has_answered(const struct follow *follow, const struct habit *habit, int64_t last_ns)
 {
     const struct process *process = process_of(follow, habit->hit->session);
-    return process->received_ns <= habit->stretches[0]->first_ns && process->last_received_ns <= habit->hit_ns &&
-           process->is_back;
+    return !habit->hit->polls && process->received_ns <= habit->stretches[0]->first_ns &&
+           process->last_received_ns >= habit->hit_ns - 2 * habit->slack_ns &&
+           process->last_received_ns <= MAX(habit->hit_ns + JITTER_NS, last_ns);
 }
 
 static bool stretch_continues(const struct follow *follow, const struct habit *habit, const struct stretch *stretch)
@@ -233,7 +252,7 @@ static bool stretch_continues(const struct follow *follow, const struct habit *h
     if (stretch->polls != hit->polls || (stretch->queue != hit->queue && !queue_is_gone(follow, hit->queue)))
         return false;
     if (stretch->session->process != hit->session->process &&
-        process_of(follow, stretch->session)->first_ns < habit->hit_ns && !habit_is_relieved(follow, habit))
+        process_of(follow, stretch->session)->first_ns < habit->hit_ns)
         return false;
     if (stretch->first_ns > habit->hit_ns)
         return stretch->session->lost_ns > stretch->first_ns;
@@ -268,8 +287,8 @@ static struct sequel sequel_find(const struct follow *follow, const struct habit
         sequel.rate += stretch_rate(stretch);
         sequel.ends_in_order |= stretch->session->orderly;
         /* The rate of a connection that has survived must stem mostly from the time after the hit. */
-        sequel.rate_is_known &= stretch->count >= STEADY_COUNT &&
-                                stretch->last_ns - habit->hit_ns >= 2 * (habit->hit_ns - stretch->first_ns);
+        sequel.rate_is_known &=
+            stretch->count >= RATE_COUNT && stretch->last_ns - habit->hit_ns >= 2 * (habit->hit_ns - stretch->first_ns);
     }
     return sequel;
 }
@@ -282,8 +301,8 @@ static bool habit_has_shrunk(const struct habit *habit, const struct sequel *seq
     double rate = 0;
     for (guint i = 0; i < habit->count; i++) {
         const struct stretch *stretch = habit->stretches[i];
-        if (stretch->first_ns + STEADY_NS > habit->hit_ns || stretch->last_ns + slack_ns(habit) < habit->hit_ns ||
-            stretch->count < STEADY_COUNT)
+        if (stretch->first_ns + STEADY_NS > habit->hit_ns || stretch->last_ns + habit->slack_ns < habit->hit_ns ||
+            stretch->count < RATE_COUNT)
             continue;
         connections++;
         rate += stretch_rate(stretch);
@@ -306,7 +325,8 @@ static enum remark_weight habit_weight(const struct conduct *conduct, const stru
     } else if (sequel.count > 1 && !habit_has_shrunk(habit, &sequel)) {
         return REMARK_NOTE;
     }
-    if (work_is_finished(conduct) || (session->killed && follow->program_down))
+    if (work_is_finished(conduct) || (session->killed && follow->program_down) ||
+        (sequel.count <= 1 && habit_has_answered(follow, habit, sequel.last_ns)))
         return REMARK_NOTE;
     if (patience_due_ns(conduct, session, since_ns) <= end_ns)
         return REMARK_FAILED;

@@ -46,13 +46,15 @@ struct process {
 
 struct queue_seen {
     bool deleted;
-    bool doomed;         /* a fault has led to its deletion */
+    bool doomed;         /* a fault has led to its deletion, or has taken its consumer for good */
     bool waiting, ready; /* it has messages; ... that no consumer holds */
     bool away;           /* at the end: a consumer of it has never returned */
     bool abandoned;      /* ... it was doomed, and the source of its messages has gone on */
+    bool of_replies;     /* ... it was doomed, and publishers named it directly */
     uint16_t leader;
     int64_t used_ns, fed_ns; /* the program's last use of it, and its last delivery to the program; 0: none */
     int64_t deleted_ns;
+    int64_t lost_ns;    /* at the end: it lost a consumer that has not returned to it; 0: none */
     int64_t resumed_ns; /* at the end: a consumer of it has returned; 0: none has */
     uint16_t successor; /* ... to this queue */
 };
@@ -68,7 +70,7 @@ struct follow {
     struct session *by_wire[GUEST_WIRES];
     struct guest_input input; /* the last one */
 
-    /* Faults up to the end of the guest */
+    /* Faults up to the end of the guest, except those that only slow something */
     uint32_t active;
     int64_t struck_ns, disturbed_ns; /* the last one began; the last one began or ended */
     bool touched;

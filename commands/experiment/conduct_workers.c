@@ -257,8 +257,13 @@ static void holder_judge(struct conduct *conduct, const struct holder *holder)
         return;
     const struct delivery *oldest = g_tree_node_value(first);
     const struct worker *worker = &follow->workers->queues[oldest->queue];
-    if (worker->acknowledged_ns == 0 || follow->queues[oldest->queue].deleted)
+    if (follow->queues[oldest->queue].deleted)
         return;
+    if (worker->acknowledged_ns == 0) { /* there is no measure for its delay */
+        if (!program_finished(follow) && end_ns - oldest->time_ns >= patience_ns(conduct))
+            stall_add(conduct, holder->session, oldest->queue, oldest->time_ns, NS_NEVER);
+        return;
+    }
     bool overtaken = holder->answered_tag > GPOINTER_TO_SIZE(g_tree_node_key(first));
     bool full = follow->queues[oldest->queue].ready || (uint32_t)g_tree_nnodes(holder->deliveries) >= worker->batch;
     bool resumed = holder->answered_ns > follow->struck_ns;
@@ -310,12 +315,13 @@ static void source_judge(struct conduct *conduct, const struct source *source)
         struct queue_seen *queue = &follow->queues[number];
         if (!queue->deleted || !queue->doomed)
             continue;
+        queue->of_replies |= source->direct;
         queue->abandoned |= source->recent_ns[MISSED_COUNT - 1] > queue->deleted_ns + BINDING_NS;
         if (queue->away || follow->end->time_ns - queue->deleted_ns <= MOMENT_NS)
             continue;
         missing++;
         example = number;
-        removed_ns = MIN(removed_ns, MIN(queue->deleted_ns, queue->resumed_ns != 0 ? queue->resumed_ns : NS_NEVER));
+        removed_ns = MIN(removed_ns, MIN(queue->deleted_ns, queue->lost_ns != 0 ? queue->lost_ns : NS_NEVER));
         due_ns = MAX(due_ns, replacement_due_ns(conduct, source, queue));
     }
     for (guint i = 0; i < source->queues->len; i++)

@@ -19,10 +19,10 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 
-enum { CONFIRMED = 1, TRANSIENT = 2, NAMED = 4 };
+enum { CONFIRMED = 1, TRANSIENT = 2, NAMED = 4, DIRECT = 8 };
 
 struct client {
-    uint64_t published, confirmed, delivered; /* the last tags */
+    uint64_t published, confirmed, delivered, answered; /* the last tags */
     uint32_t nacks;
     bool open, lost;
     enum wire_loss loss;
@@ -153,22 +153,28 @@ static inline void hang_up(struct play *play, uint32_t wire, enum wire_end end)
     stage_input(play->stage, GUEST_END, wire, end);
 }
 
-static inline void publish(struct play *play, uint32_t wire, uint32_t exchange, const char *text, unsigned how)
+/* `content` has the id, the body and the labels. */
+static inline void publish_content(struct play *play, uint32_t wire, uint32_t exchange, struct publication content,
+                                   unsigned how)
 {
     struct frame frame = {.kind = FRAME_PUBLISH,
                           .channel = 1,
                           .tag = how & CONFIRMED ? ++play->clients[wire].published : 0,
                           .message = {.size_bytes = 10, .flags = how & TRANSIENT ? 0 : MESSAGE_PERSISTENT}};
-    struct publication publication = {.address.exchange = exchange,
-                                      .virtual_host = "/",
-                                      .exchange = "",
-                                      .routing_key = "",
-                                      .id = text,
-                                      .id_bytes = how & NAMED ? strlen(text) : 0,
-                                      .body = text,
-                                      .body_bytes = strlen(text),
-                                      .confirms = how & CONFIRMED};
-    stage_publish(play->stage, wire, &frame, &publication);
+    g_autofree char *name = g_strdup_printf("e%u", exchange);
+    content.address.exchange = exchange;
+    content.virtual_host = "/";
+    content.exchange = how & DIRECT ? "" : name;
+    content.routing_key = how & DIRECT ? name : "";
+    content.id_bytes = content.id != NULL ? strlen(content.id) : 0;
+    content.body_bytes = strlen(content.body);
+    content.confirms = how & CONFIRMED;
+    stage_publish(play->stage, wire, &frame, &content);
+}
+
+static inline void publish(struct play *play, uint32_t wire, uint32_t exchange, const char *text, unsigned how)
+{
+    publish_content(play, wire, exchange, (struct publication){.id = how & NAMED ? text : NULL, .body = text}, how);
 }
 
 static inline void consume(const struct play *play, uint32_t wire, uint16_t queue, uint8_t flags)
@@ -178,10 +184,11 @@ static inline void consume(const struct play *play, uint32_t wire, uint16_t queu
     pass_ms(play, 10);
 }
 
-static inline void answer_all(const struct play *play, uint32_t wire, uint8_t flags)
+static inline void answer_all(struct play *play, uint32_t wire, uint8_t flags)
 {
     struct frame ack = {.kind = FRAME_ACK, .channel = 1, .tag = play->clients[wire].delivered};
     ack.flags = FRAME_MULTIPLE | flags;
+    play->clients[wire].answered = ack.tag;
     if (ack.tag > 0)
         stage_send(play->stage, wire, &ack);
 }
@@ -219,6 +226,14 @@ static inline int play_end(struct play *play, enum guest_ending how)
     stage_free(play->stage);
     scenario_free(live);
     return experiment_status(play->experiment, &vacuous);
+}
+
+/* The program gets a reset, and closes its connection. */
+static inline void notice_loss(struct play *play, uint32_t wire)
+{
+    pass_ms(play, 50);
+    assert_true(play->clients[wire].lost);
+    hang_up(play, wire, WIRE_END_ABRUPT);
 }
 
 static inline uint64_t deeds(const struct play *play, enum deed deed)

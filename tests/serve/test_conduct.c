@@ -251,6 +251,203 @@ static void a_quorum_queue_on_one_node_stores_transient_messages(void **state)
     play_free(play);
 }
 
+/* Publishes a message whose confirm never comes, and then `again` on a new connection. */
+static int status_after_resending(const char *yaml, struct publication first, struct publication again)
+{
+    struct play *play = play_new(yaml);
+    uint32_t wire = log_in(play, 0);
+    publish_content(play, wire, 0, first, CONFIRMED);
+    publish_content(play, fail_over(play, wire, "kill: n1", 1), 0, again, CONFIRMED);
+    pass_ms(play, 100);
+    int status = play_end(play, GUEST_EXITED);
+    assert_int_equal(deeds(play, DEED_UNANSWERED), status == EXIT_VIOLATED);
+    play_free(play);
+    return status;
+}
+
+static int status_with_bodies(const char *yaml, const char *first, const char *again)
+{
+    return status_after_resending(yaml, (struct publication){.body = first}, (struct publication){.body = again});
+}
+
+static void a_usual_field_of_a_json_body_identifies_a_message(void **state)
+{
+    (void)state;
+    assert_int_equal(status_with_bodies(THREE, "{\"id\": 7, \"at\": 1}", "{\"id\": 7, \"at\": 2}"), EXIT_HELD);
+    assert_int_equal(status_with_bodies(THREE, "{\"id\": 7, \"at\": 1}", "{\"id\": 8, \"at\": 1}"), EXIT_VIOLATED);
+    assert_int_equal(
+        status_with_bodies(THREE, " {\"a\": {\"orderId\": \"x\"}, \"at\": 1}", "{\"a\": {\"orderId\": \"x\"}}"),
+        EXIT_HELD);
+    assert_int_equal(
+        status_with_bodies(THREE, "{\"user_id\": 1, \"uuid\": \"a\"}", "{\"user_id\": 1, \"uuid\": \"b\"}"),
+        EXIT_VIOLATED);
+    assert_int_equal(status_with_bodies(THREE, "{\"id\": 7", "{\"id\": 7,"), EXIT_VIOLATED);
+}
+
+static void the_scenario_can_name_the_field_with_the_id(void **state)
+{
+    (void)state;
+    const char *named = "{cluster: {nodes: 3}, queues: {q: {replication: quorum}}, program: {message-id: order.n}}";
+    const char *first = "{\"order\": {\"n\": 7}, \"at\": 1}", *again = "{\"order\": {\"n\": 7}, \"at\": 2}";
+    assert_int_equal(status_with_bodies(THREE, first, again), EXIT_VIOLATED);
+    assert_int_equal(status_with_bodies(named, first, again), EXIT_HELD);
+}
+
+static void a_header_or_the_body_identifies_a_message_whose_id_is_new_each_time(void **state)
+{
+    (void)state;
+    const struct label key = {"X-Idempotency-Key", "k", 17, 1}, trace = {"trace-id", "k", 8, 1};
+    struct publication first = {.id = "a", .body = "same"}, again = {.id = "b", .body = "same"};
+    assert_int_equal(status_after_resending(THREE, first, again), EXIT_HELD);
+    again.body = "other";
+    first.label_count = again.label_count = 1;
+    first.labels = again.labels = &key;
+    assert_int_equal(status_after_resending(THREE, first, again), EXIT_HELD);
+    first.labels = again.labels = &trace;
+    assert_int_equal(status_after_resending(THREE, first, again), EXIT_VIOLATED);
+}
+
+static void a_body_that_many_messages_share_hides_no_loss(void **state)
+{
+    (void)state;
+    struct play *play = play_new(THREE);
+    uint32_t first = log_in(play, 0);
+    publish_content(play, first, 0, (struct publication){.id = "a", .body = "ping"}, CONFIRMED);
+    pass_ms(play, 10);
+    publish_content(play, first, 0, (struct publication){.id = "b", .body = "ping"}, CONFIRMED);
+    publish_content(play, fail_over(play, first, "kill: n1", 1), 0, (struct publication){.id = "c", .body = "ping"},
+                    CONFIRMED);
+    pass_ms(play, 100);
+    assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
+    assert_int_equal(deeds(play, DEED_UNANSWERED), 1);
+    play_free(play);
+}
+
+static void a_request_that_is_repeated_into_a_silence_is_one_message(void **state)
+{
+    (void)state;
+    struct play *play = play_new(THREE);
+    uint32_t first = log_in(play, 0);
+    strike(play, "power-off: n1");
+    for (int attempt = 0; attempt < 3; attempt++) {
+        publish(play, first, 0, "request", 0);
+        pass_ms(play, 1000);
+    }
+    hang_up(play, first, WIRE_END_ABRUPT);
+    publish(play, log_in(play, 1), 0, "request", 0);
+    pass_ms(play, 5000);
+    assert_int_equal(play_end(play, GUEST_EXITED), EXIT_HELD);
+    assert_int_equal(play->result->conduct->messages, 1);
+    play_free(play);
+}
+
+/* Loses one message without a confirm in the queue "statistics", which the program declares. */
+static int status_of_a_careless_publisher(const char *settings)
+{
+    g_autofree char *yaml = g_strdup_printf("{cluster: {nodes: 3}, %s}", settings);
+    struct play *play = play_new(yaml);
+    uint16_t queue = declare(play, (struct queue_wish){.name = "statistics", .quorum = true});
+    uint32_t first = log_in(play, 0);
+    pass_ms(play, 100);
+    publish(play, first, queue, "a", 0);
+    fail_over(play, first, "kill: n1", 1);
+    int status = play_end(play, GUEST_EXITED);
+    assert_int_equal(deeds(play, DEED_NO_CONFIRM) + deeds(play, DEED_PERMITTED), 1);
+    play_free(play);
+    return status;
+}
+
+static void a_queue_may_lose_messages_if_the_scenario_says_so(void **state)
+{
+    (void)state;
+    assert_int_equal(status_of_a_careless_publisher("program: {may-lose: [logs, 'stat*']}"), EXIT_HELD);
+    assert_int_equal(status_of_a_careless_publisher("program: {may-lose: statistics}"), EXIT_HELD);
+    assert_int_equal(status_of_a_careless_publisher("program: {may-lose: [stat]}"), EXIT_VIOLATED);
+}
+
+static void an_expectation_waives_or_tests_a_finding(void **state)
+{
+    (void)state;
+    assert_int_equal(status_of_a_careless_publisher("expect: {program.lost_without_confirms: any}"), EXIT_HELD);
+    assert_int_equal(status_of_a_careless_publisher("expect: {program.lost-without-confirms: at most 1}"), EXIT_HELD);
+    assert_int_equal(status_of_a_careless_publisher("expect: {program.lost_without_confirms: 0}"), EXIT_VIOLATED);
+    assert_int_equal(status_of_a_careless_publisher("expect: {program.lost_transient: any}"), EXIT_VIOLATED);
+    assert_int_equal(status_of_a_careless_publisher("program: {may-lose: '*'}, expect: {program.reconnect.max: 1s}"),
+                     EXIT_VIOLATED);
+    assert_int_equal(status_of_a_careless_publisher("program: {may-lose: '*'}, expect: {program.done_twice: 0}"),
+                     EXIT_VACUOUS);
+}
+
+static void only_the_errors_of_the_program_itself_fail_it(void **state)
+{
+    (void)state;
+    enum { ACK = 0x3C0050, NACK = 0x3C0078, PUBLISH = 0x3C0028, DECLARE = 0x32000A, CLOSE_OK = 0x140029 };
+    static const struct {
+        uint16_t code;
+        uint32_t method;
+        enum deed deed;
+    } errors[] = {{406, ACK, DEED_UNKNOWN_TAG},
+                  {406, NACK, DEED_UNKNOWN_TAG},
+                  {505, PUBLISH, DEED_FRAME_ORDER},
+                  {501, 0, DEED_FRAME_ORDER},
+                  {504, PUBLISH, DEED_CLOSED_CHANNEL},
+                  {504, CLOSE_OK, DEEDS},
+                  {406, 0, DEEDS},
+                  {404, DECLARE, DEEDS}};
+    for (size_t i = 0; i < 2 * G_N_ELEMENTS(errors); i++) {
+        struct play *play = play_new(THREE);
+        bool struck = i % 2 == 0, blames = errors[i / 2].deed != DEEDS;
+        uint32_t wire = struck ? fail_over(play, log_in(play, 0), "kill: n1", 1) : log_in(play, 0);
+        stage_sign(play->stage, SIGN_ERROR, wire, 0,
+                   (struct frame){.channel = 1, .count = errors[i / 2].code, .tag = errors[i / 2].method});
+        assert_int_equal(play_end(play, GUEST_EXITED), struck && blames ? EXIT_VIOLATED : EXIT_HELD);
+        assert_true(!blames || deeds(play, errors[i / 2].deed) == 1);
+        play_free(play);
+    }
+}
+
+/* The program uses n1, and n2 leads its queue. */
+static int status_after_fault(const char *fault, bool early)
+{
+    struct play *play = play_new("{cluster: {nodes: 3}, queues: {other: {}, q: {replication: quorum}}}");
+    if (early) {
+        strike(play, fault);
+        pass_ms(play, 5000);
+    }
+    consume(play, log_in(play, 0), 1, 0);
+    if (!early)
+        strike(play, fault);
+    pass_ms(play, 5000);
+    int status = play_end(play, GUEST_OUTLASTED);
+    assert_int_equal(deeds(play, DEED_UNTOUCHED), status == EXIT_VACUOUS);
+    play_free(play);
+    return status;
+}
+
+static void a_program_that_no_fault_touches_is_not_tested(void **state)
+{
+    (void)state;
+    assert_int_equal(status_after_fault("kill: n1, restart: 1s", true), EXIT_VACUOUS);
+    assert_int_equal(status_after_fault("kill: n3, restart: 1s", false), EXIT_VACUOUS);
+    assert_int_equal(status_after_fault("cut: program <-> n3, for: 1s", false), EXIT_VACUOUS);
+    assert_int_equal(status_after_fault("kill: leader of q, restart: 1s", false), EXIT_HELD);
+    assert_int_equal(status_after_fault("pause: n1, for: 1s", false), EXIT_HELD);
+}
+
+/* A result of an earlier release has no signs. */
+static void stored_inputs_without_signs_keep_their_verdict(void **state)
+{
+    (void)state;
+    struct play *play = play_new(THREE);
+    play->clients[play->client_count++].open = true;
+    stage_input(play->stage, GUEST_OPEN, 0, 0);
+    consume(play, 0, 0, 0);
+    strike(play, "power-off: n1");
+    pass_ms(play, 3000);
+    assert_int_equal(play_end(play, GUEST_OUTLASTED), EXIT_VIOLATED);
+    play_free(play);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -269,6 +466,16 @@ int main(void)
         cmocka_unit_test(the_messages_of_a_deleted_queue_are_not_lost),
         cmocka_unit_test(the_end_of_the_run_loses_no_message),
         cmocka_unit_test(a_quorum_queue_on_one_node_stores_transient_messages),
+        cmocka_unit_test(a_usual_field_of_a_json_body_identifies_a_message),
+        cmocka_unit_test(the_scenario_can_name_the_field_with_the_id),
+        cmocka_unit_test(a_header_or_the_body_identifies_a_message_whose_id_is_new_each_time),
+        cmocka_unit_test(a_body_that_many_messages_share_hides_no_loss),
+        cmocka_unit_test(a_request_that_is_repeated_into_a_silence_is_one_message),
+        cmocka_unit_test(a_queue_may_lose_messages_if_the_scenario_says_so),
+        cmocka_unit_test(an_expectation_waives_or_tests_a_finding),
+        cmocka_unit_test(only_the_errors_of_the_program_itself_fail_it),
+        cmocka_unit_test(a_program_that_no_fault_touches_is_not_tested),
+        cmocka_unit_test(stored_inputs_without_signs_keep_their_verdict),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

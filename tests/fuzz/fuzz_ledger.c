@@ -1,0 +1,40 @@
+/* The ledger of a program, a zero byte, and the body of a message. Any bytes give inputs that a result may contain. */
+#include <string.h>
+
+#include "analysis/result/served.h"
+#include "commands/serve/work_ledger.h"
+#include "sim/scenario/load.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    static const char yaml[] = "{queues: {orders: {}}, producers: {program: {queue: orders, rate: 1/s}},"
+                               " program: {message-id: order.number}}";
+    g_autoptr(GPtrArray) notes = NULL;
+    struct scenario *scenario = scenario_load_bytes("fuzz.yaml", yaml, strlen(yaml), NULL, &notes);
+    CHECK(served_begin(scenario) == NULL);
+    struct stage *stage = stage_new(scenario);
+    stage->sim = simulator_new(stage->shape, &(struct simulator_options){.seed = 1});
+    struct work_ledger *ledger = work_ledger_new(stage);
+    const uint8_t *zero = size > 0 ? memchr(data, 0, size) : NULL;
+    size_t at = zero != NULL ? (size_t)(zero - data) + 1 : size;
+    struct label label = {.name = data + at, .value = data, .name_bytes = size - at, .value_bytes = at};
+    struct publication publication = {.virtual_host = "/",
+                                      .exchange = "",
+                                      .routing_key = "",
+                                      .body = data + at,
+                                      .body_bytes = size - at,
+                                      .labels = &label,
+                                      .label_count = 1};
+    stage_publish(stage, 0, &(struct frame){.kind = FRAME_PUBLISH}, &publication);
+    work_ledger_take(ledger, (const char *)data, size);
+    work_ledger_end(ledger, size % 2 == 0);
+    CHECK(guest_inputs_valid(scenario) == scenario->guest->input_bytes);
+    for (guint i = 0; i < served_of(scenario)->work->len; i++)
+        CHECK(g_utf8_validate(served_of(scenario)->work->pdata[i], -1, NULL));
+    work_ledger_free(ledger);
+    stage_free(stage);
+    scenario_free(scenario);
+    return 0;
+}
