@@ -2,7 +2,7 @@
  *
  * Publishes with the same address and message-id are one message. Without an id, an equal body may also be a new
  * message, such as a second "ping". It counts as sent again if an earlier one is in doubt, because it was nacked or its
- * confirm never came. It also does after a lost connection, and without confirms after any fault, unless this body was
+ * confirm never came. It also does after a lost connection, and after any fault if it has no confirm, unless this body was
  * repeated without a reason. After such a repetition, a publish that is only similar is always a new message. */
 #include <string.h>
 
@@ -93,7 +93,7 @@ static uint32_t original_find(struct conduct *conduct, const struct history_even
         return doubted->original;
     }
     const struct follow *follow = conduct->follow;
-    bool may_be_missed = conduct->detailed && (first->flags & IS_ASKED) == 0 &&
+    bool may_be_missed = conduct->detailed && (first->flags & IS_CONFIRMED) == 0 &&
                          event->time_ns - first->time_ns >= RETRY_NS &&
                          (follow->active > 0 || follow->disturbed_ns > first->time_ns);
     if ((first->flags & IS_COMMON) == 0 &&

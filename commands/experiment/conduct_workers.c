@@ -326,8 +326,10 @@ static void source_judge(struct conduct *conduct, const struct source *source)
     }
     for (guint i = 0; i < source->queues->len; i++)
         missing -= follow->workers->first_fed_ns[g_array_index(source->queues, uint16_t, i)] >= removed_ns;
-    if (missing > 0 && source->recent_ns[MISSED_COUNT - 1] > due_ns)
-        deed_add(conduct, DEED_NOT_ROUTED, (struct instance){.time_ns = removed_ns, .message.route = example});
+    enum remark_weight weight = source->recent_ns[MISSED_COUNT - 1] > due_ns ? REMARK_FAILED : REMARK_UNDECIDED;
+    if (missing > 0 && source->recent_ns[0] > due_ns)
+        deed_add(conduct, DEED_NOT_ROUTED,
+                 (struct instance){.weight = weight, .time_ns = removed_ns, .message.route = example});
 }
 
 void workers_end(struct conduct *conduct)

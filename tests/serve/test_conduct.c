@@ -326,19 +326,21 @@ static void a_body_that_many_messages_share_hides_no_loss(void **state)
 static void a_request_that_is_repeated_into_a_silence_is_one_message(void **state)
 {
     (void)state;
-    struct play *play = play_new(THREE);
-    uint32_t first = log_in(play, 0);
-    strike(play, "power-off: n1");
-    for (int attempt = 0; attempt < 3; attempt++) {
-        publish(play, first, 0, "request", 0);
-        pass_ms(play, 1000);
+    for (unsigned how = 0; how <= CONFIRMED; how++) {
+        struct play *play = play_new(THREE);
+        uint32_t first = log_in(play, 0);
+        strike(play, "power-off: n1");
+        for (const char *const *id = (const char *const[]){"a", "b", "c", NULL}; *id != NULL; id++) {
+            publish_content(play, first, 0, (struct publication){.id = *id, .body = "request"}, how);
+            pass_ms(play, 1000);
+        }
+        hang_up(play, first, WIRE_END_ABRUPT);
+        publish_content(play, log_in(play, 1), 0, (struct publication){.id = "d", .body = "request"}, how);
+        pass_ms(play, 5000);
+        assert_int_equal(play_end(play, GUEST_EXITED), EXIT_HELD);
+        assert_int_equal(play->result->conduct->messages, 1);
+        play_free(play);
     }
-    hang_up(play, first, WIRE_END_ABRUPT);
-    publish(play, log_in(play, 1), 0, "request", 0);
-    pass_ms(play, 5000);
-    assert_int_equal(play_end(play, GUEST_EXITED), EXIT_HELD);
-    assert_int_equal(play->result->conduct->messages, 1);
-    play_free(play);
 }
 
 /* Loses one message without a confirm in the queue "statistics", which the program declares. */

@@ -455,7 +455,11 @@ static void bind_to(const struct play *play, uint32_t exchange, uint16_t queue)
 static void a_subscriber_must_bind_its_new_queue(void **state)
 {
     (void)state;
-    for (int faulty = 0; faulty <= 1; faulty++) {
+    const struct {
+        bool binds;
+        int ms, status;
+    } cases[] = {{true, 3000, EXIT_HELD}, {false, 3000, EXIT_VIOLATED}, {false, 1100, EXIT_VACUOUS}};
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct play *play = play_new(PLAIN);
         uint32_t subscriber = log_in_as(play, 0, 1, 0), sender = log_in_as(play, 2, 2, 0);
         uint16_t old = declare(play, (struct queue_wish){.name = "old"});
@@ -467,11 +471,11 @@ static void a_subscriber_must_bind_its_new_queue(void **state)
         queue_delete(play, old);
         subscriber = log_in_as(play, 1, 1, 0);
         uint16_t new = declare(play, (struct queue_wish){.name = "new", .node = 1});
-        if (!faulty)
+        if (cases[i].binds)
             bind_to(play, 0, new);
         consume(play, subscriber, new, FRAME_AUTO_ACK);
-        send_for(play, sender, 0, 3000);
-        verdict_is(play, GUEST_EXITED, failing(faulty), DEED_NOT_ROUTED);
+        send_for(play, sender, 0, cases[i].ms);
+        verdict_is(play, GUEST_EXITED, cases[i].status, DEED_NOT_ROUTED);
     }
 }
 
