@@ -317,7 +317,7 @@ static void source_judge(struct conduct *conduct, const struct source *source)
             continue;
         queue->of_replies |= source->direct;
         queue->abandoned |= source->recent_ns[MISSED_COUNT - 1] > queue->deleted_ns + BINDING_NS;
-        if (queue->away || follow->end->time_ns - queue->deleted_ns <= MOMENT_NS)
+        if (queue->away || (queue->resumed_ns == 0 && follow->end->time_ns - queue->deleted_ns <= MOMENT_NS))
             continue;
         missing++;
         example = number;

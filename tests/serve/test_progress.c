@@ -458,7 +458,7 @@ static void a_subscriber_must_bind_its_new_queue(void **state)
     const struct {
         bool binds;
         int ms, status;
-    } cases[] = {{true, 3000, EXIT_HELD}, {false, 3000, EXIT_VIOLATED}, {false, 1100, EXIT_VACUOUS}};
+    } cases[] = {{true, 3000, EXIT_HELD}, {false, 3000, EXIT_VIOLATED}, {false, 1200, EXIT_VACUOUS}};
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct play *play = play_new(PLAIN);
         uint32_t subscriber = log_in_as(play, 0, 1, 0), sender = log_in_as(play, 2, 2, 0);
