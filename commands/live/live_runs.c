@@ -69,7 +69,7 @@ static void breaches_note(const struct live_plan *plan, const GArray *events, st
     }
 }
 
-static void run_keep(struct live_runs *runs, const struct live_plan *plan, const struct live_log *log)
+void live_runs_keep(struct live_runs *runs, const struct live_plan *plan, const struct live_log *log)
 {
     struct live_judgement judgement = live_judge(plan->shape, log, plan->broker->unpromised);
     struct run_result *result = g_new(struct run_result, 1);
@@ -130,7 +130,7 @@ static bool run_perform(struct live_runs *runs, struct progress *progress)
     progress_end(progress);
     bool done = log->stage == STAGE_DONE;
     if (done)
-        run_keep(runs, &plan, log);
+        live_runs_keep(runs, &plan, log);
     else
         cli_say(stderr, "crashq: the run of seed %" G_GUINT64_FORMAT " has no result: %s\n", plan.seed,
                 cli_interrupted()         ? "interrupted"
@@ -141,7 +141,7 @@ static bool run_perform(struct live_runs *runs, struct progress *progress)
 }
 
 /* A promise that clients cannot observe does not make the result vacuous. They always observe durability. */
-static void runs_judge(struct live_runs *runs)
+void live_runs_judge(struct live_runs *runs)
 {
     struct experiment *experiment = runs->experiment;
     guint count = experiment->results->len;
@@ -169,6 +169,6 @@ bool live_runs_perform(struct live_runs *runs, const struct request *request)
     while (done && runs->experiment->results->len < request->seeds.runs)
         done = run_perform(runs, &progress);
     if (runs->experiment->results->len > 0)
-        runs_judge(runs);
+        live_runs_judge(runs);
     return done;
 }

@@ -20,6 +20,9 @@ void live_runs_use(struct live_runs *runs, const struct scenario *scenario);
 void live_runs_clear(struct live_runs *runs);
 /* Takes ownership of both texts. */
 void live_runs_add_file(struct live_runs *runs, char *name, char *text);
+/* Adds the run whose log is complete; after the last one, sets the verdicts of the expectations. */
+void live_runs_keep(struct live_runs *runs, const struct live_plan *plan, const struct live_log *log);
+void live_runs_judge(struct live_runs *runs);
 /* Runs until one fails or is interrupted, and judges the finished ones. False: an error was printed. */
 bool live_runs_perform(struct live_runs *runs, const struct request *request);
 
