@@ -31,10 +31,10 @@ struct served_fault {
 struct served {
     struct guest guest;
     GByteArray *inputs;
-    GArray *queues;           /* struct served_queue, with escaped names */
-    GArray *faults;           /* struct served_fault */
-    GPtrArray *work;          /* the escaped ids of the ledger, from work 1 on; at most SERVED_WORK_NAMES_MAX */
-    GArray *routes;           /* the list of guest.reroutes */
+    GArray *queues;  /* struct served_queue, with escaped names */
+    GArray *faults;  /* struct served_fault */
+    GPtrArray *work; /* the escaped ids of the ledger, from work 1 on; at most SERVED_WORK_NAMES_MAX */
+    GArray *routes;  /* the list of guest.reroutes */
     uint64_t route_numbers;
     bool routes_full;
     GHashTable *names;        /* of the scenario's queues */

@@ -204,10 +204,10 @@ static void route_read(struct reading *reading, guint index)
     bool valid = route.producer >= scenario->node_count && route.from > (last != NULL ? last->from : 0);
     for (; valid && field_item(reading->entry, "queues", route.count) != NULL; route.count++) {
         guint64 queue = 0;
-        valid = route.count < scenario->queue_count &&
-                field_whole(field_item(reading->entry, "queues", route.count), "", 0, scenario->queue_count - 1,
-                            &queue) &&
-                (route.count == 0 || queue > queues[route.count - 1]);
+        valid =
+            route.count < scenario->queue_count &&
+            field_whole(field_item(reading->entry, "queues", route.count), "", 0, scenario->queue_count - 1, &queue) &&
+            (route.count == 0 || queue > queues[route.count - 1]);
         if (valid)
             queues[route.count] = (uint16_t)queue;
     }

@@ -4,6 +4,7 @@
 #include <glib/gstdio.h>
 #include <string.h>
 
+#include "sim/scenario/pasted.h"
 #include "sim/scenario/text_file.h"
 
 #define MARK_ID "{{id}}"
@@ -61,6 +62,7 @@ struct bodies *bodies_parse(char *text, gsize length, const char *content_type, 
     *bodies = (struct bodies){.text = text, .lines = g_ptr_array_new()};
     bool json = content_type != NULL && strstr(content_type, "json") != NULL;
     *ret_problem = NULL;
+    pasted_fence_blank(text);
     guint number = 1;
     for (char *line = text, *end; line < text + length && *ret_problem == NULL; line = end + 1, number++) {
         for (end = line; *end != '\0' && *end != '\r' && *end != '\n';)

@@ -190,7 +190,8 @@ static GBytes *body_make(const struct gateway *gateway, const struct scenario_pr
         return bodies_make(bodies, id, (message->sequence - 1) * producer->count + member);
     size_t size_bytes = MIN(message->size_bytes, BODY_BYTES_MAX);
     char *body = g_strnfill(size_bytes, ' ');
-    memcpy(body, id, MIN(strlen(id), size_bytes));
+    for (size_t i = 0; i < size_bytes && id[i] != '\0'; i++)
+        body[i] = id[i];
     return g_bytes_new_take(body, size_bytes);
 }
 

@@ -80,7 +80,8 @@ static bool names_guest(const GPtrArray *problems)
 static char *bodies_problem(const struct scenario *scenario)
 {
     char *problem = NULL;
-    g_autoptr(GPtrArray) bodies = bodies_load(scenario, &problem);
+    GPtrArray *bodies = bodies_load(scenario, &problem);
+    g_clear_pointer(&bodies, g_ptr_array_unref);
     return problem;
 }
 

@@ -23,6 +23,7 @@ struct keeper {
     int socket, signals;
     pid_t group;     /* that the command joins; 0: it leads a new one */
     pid_t id;        /* of the command; 0: it has ended */
+    pid_t leader;    /* the last command, even if it has ended */
     bool populated;  /* the keeper has children */
     bool terminated; /* they have received SIGTERM */
     sigset_t mask;   /* of crashq */
@@ -87,13 +88,15 @@ static void each_signal(GHashTable *ids, int number)
 }
 
 /* All processes stop first, so that none of them sees another one die. The group of the command needs no scan, so it
- * stops at once. */
+ * stops at once. Its id is valid as long as the keeper has a child in it. */
 static void keeper_signal(struct keeper *keeper, int number)
 {
     g_autoptr(GHashTable) found = g_hash_table_new(NULL, NULL);
-    pid_t known = keeper->group == 0 ? -keeper->id : keeper->id;
     if (!keeper->populated)
         return;
+    bool grouped =
+        keeper->group == 0 && waitid(P_PGID, (id_t)keeper->leader, &(siginfo_t){0}, WEXITED | WNOHANG | WNOWAIT) == 0;
+    pid_t known = grouped ? -keeper->leader : keeper->id;
     if (known != 0)
         kill(known, SIGSTOP);
     g_hash_table_add(found, GINT_TO_POINTER(getpid()));
@@ -150,7 +153,7 @@ static int command_start(struct keeper *keeper)
     if (id > 0 && read(errors[0], &error, sizeof error) <= 0)
         error = 0;
     close(errors[0]);
-    keeper->id = MAX(id, 0);
+    keeper->id = keeper->leader = MAX(id, 0);
     keeper->populated = id > 0;
     keeper->terminated = false;
     return error;

@@ -122,8 +122,8 @@ static void no_change_of_bindings_under_faults_breaks_a_promise(void **state)
         "producers: {web: {queue: orders, rate: 20/s, count: 2}}\nconsumers: {c: {queue: orders}}",
         "producers: {web: {routing-key: later, rate: 30/s, mandatory: true}}",
         "exchanges: {e: {type: fanout}}\nproducers: {web: {exchange: e, rate: 30/s, confirms: false}}",
-        "exchanges: {e: {type: fanout}}\nbindings: [{exchange: e, queue: orders}]\n"
-        "producers: {web: {exchange: e, rate: 30/s, persistent: false}}"};
+        ("exchanges: {e: {type: fanout}}\nbindings: [{exchange: e, queue: orders}]\n"
+         "producers: {web: {exchange: e, rate: 30/s, persistent: false}}")};
     for (uint64_t seed = 0; seed < 24; seed++) {
         g_autofree char *yaml = g_strdup_printf(CLUSTER "duration: 20s\ndrain: {for: 5s}\nseed: %u\n%s", (unsigned)seed,
                                                 producers[seed % G_N_ELEMENTS(producers)]);
@@ -185,6 +185,7 @@ static void each_line_is_a_body_and_the_first_follows_the_last(void **state)
         {"a {{id}}\n{\"n\":{{n}}}", "a web.1/7|{\"n\":2}|a web.1/7|"},
         {"\r\n a \r\n \t\r\nb\r\n", " a |b| a |"},
         {"a\rb\r", "a|b|a|"},
+        {"```json\n1\n2\n```\n", "1|2|1|"},
         {"{{other}} {{n}", "{{other}} {{n}|{{other}} {{n}|{{other}} {{n}|"},
         {" \n", ": the file is empty: write a body on each line"},
     };
