@@ -31,7 +31,7 @@ else:
     os.wait()
 note("ids", os.getpid())
 while True:
-    time.sleep(60)
+    time.sleep(0.1)
 """
 
 

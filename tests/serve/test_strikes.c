@@ -125,12 +125,13 @@ static void an_injected_fault_waits_for_a_new_leader_of_a_declared_queue(void **
     declare(play, (struct queue_wish){.name = "jobs", .quorum = true, .node = 2});
     pass_ms(play, 1000);
     strike(play, "when: {event: elected, of: queue jobs}, slow-disk: n1, factor: 2");
+    strike(play, "when: {event: killed, of: leader of other}, slow-disk: n3, factor: 2");
     strike(play, "kill: n2, restart: 10ms");
     pass_ms(play, 10000);
-    history_is(play, &known, "1 begins at 1; 1 ends at 1; ");
+    history_is(play, &known, "2 begins at 1; 1 begins at 2; 2 ends at 1; ");
     strike(play, "kill: n3");
     pass_ms(play, 10000);
-    history_is(play, &known, "2 begins at 2; 0 begins at 0; ");
+    history_is(play, &known, "3 begins at 2; 0 begins at 0; ");
     play_over(play);
 }
 
