@@ -2,8 +2,8 @@
  *
  * Publishes with the same address and message-id are one message. Without an id, an equal body may also be a new
  * message, such as a second "ping". It counts as sent again if an earlier one is in doubt, because it was nacked or its
- * confirm never came. It also does after a lost connection, and after any fault if it has no confirm, unless this body was
- * repeated without a reason. After such a repetition, a publish that is only similar is always a new message. */
+ * confirm never came. It also does after a lost connection, and after any fault if it has no confirm, unless this body
+ * was repeated without a reason. After such a repetition, a publish that is only similar is always a new message. */
 #include <string.h>
 
 #include "commands/experiment/conduct_state.h"

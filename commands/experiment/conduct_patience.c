@@ -40,7 +40,9 @@ static int64_t notice_ns(const struct session *session)
     int64_t heartbeat_ns = session->heartbeat_s * NS_PER_S;
     if (session->noticed)
         return MIN(session->told_ns, session->ended_ns);
-    return session->lost_ns + (heartbeat_ns == 0 ? 0 : MAX(3 * heartbeat_ns, 2 * heartbeat_ns + HEARTBEAT_SLACK_NS));
+    if (heartbeat_ns == 0) /* a connection that its node still has continues with the next retransmission */
+        return session->may_go_on ? NS_NEVER : session->lost_ns;
+    return session->lost_ns + MAX(3 * heartbeat_ns, 2 * heartbeat_ns + HEARTBEAT_SLACK_NS);
 }
 
 /* Sessions come in the order of their logins. */

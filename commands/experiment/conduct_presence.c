@@ -74,7 +74,9 @@ static void subscriptions_end(struct conduct *conduct, struct session *session, 
             (which.consumer != ANY && which.consumer != it.consumer))
             continue;
         g_array_remove_index_fast(session->subscriptions, i);
-        if (lost_ns != NS_NEVER) {
+        const struct queue_seen *queue = &conduct->follow->queues[it.queue];
+        bool obsolete = queue->deleted && queue->deleted_ns < lost_ns - JITTER_NS; /* the deletion has cancelled it */
+        if (lost_ns != NS_NEVER && !obsolete) {
             struct change loss = {.time_ns = lost_ns, .queue = it.queue, .lost = true, .session = session};
             g_array_append_val(conduct->follow->presence->consumers, loss);
             conduct->consumer.losses++;

@@ -329,7 +329,8 @@ static enum remark_weight habit_weight(const struct conduct *conduct, const stru
         (sequel.count <= 1 && habit_has_answered(follow, habit, sequel.last_ns)))
         return REMARK_NOTE;
     if (patience_due_ns(conduct, session, since_ns) <= end_ns)
-        return REMARK_FAILED;
+        return work_ran_out(conduct, habit->hit_ns, follow->disturbed_ns + MOMENT_NS) ? REMARK_UNDECIDED
+                                                                                      : REMARK_FAILED;
     if (follow->end->how == GUEST_DISMISSED || (sequel.count > 0 && program_finished(follow)))
         return REMARK_NOTE;
     bool gave_up = habit->steady && patience_gave_up(follow, session) && conduct->ledger.lines == 0;

@@ -160,5 +160,7 @@ void work_judge(struct conduct *conduct);
 /* After work_judge(): whether the ledger shows that this loss does no harm; that all work is finished. */
 bool work_excuses(const struct conduct *conduct, const struct message *message);
 bool work_is_finished(const struct conduct *conduct);
+/* Whether the program went on refusing work after `from_ns`, and had no more work by `until_ns`. */
+bool work_ran_out(const struct conduct *conduct, int64_t from_ns, int64_t until_ns);
 
 #endif

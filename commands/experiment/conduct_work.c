@@ -40,8 +40,9 @@ struct fate {
 struct work_book {
     GArray *work; /* by number */
     GArray *fates;
-    GHashTable *index;    /* message -> 1 + its place in `fates` */
-    int64_t last_want_ns; /* or `refused` */
+    GHashTable *index;     /* message -> 1 + its place in `fates` */
+    int64_t last_want_ns;  /* or `refused` */
+    int64_t refused_ns[2]; /* the last two lines `refused`, the latest first */
     bool has_wants;
     bool reliable; /* at the end: the ledger can tell which losses do harm */
     bool finished; /* ... all work was known in advance, and is safe */
@@ -106,6 +107,8 @@ static void line_add(struct conduct *conduct, const struct guest_input *input, i
         work->wanted_ns = work->refused ? NS_NEVER : MIN(work->wanted_ns, now_ns);
         book->has_wants = true;
         book->last_want_ns = now_ns;
+        book->refused_ns[1] = work->refused ? book->refused_ns[0] : book->refused_ns[1];
+        book->refused_ns[0] = work->refused ? now_ns : book->refused_ns[0];
         return;
     }
     work->done_ns = MIN(work->done_ns, now_ns);
@@ -335,4 +338,10 @@ bool work_excuses(const struct conduct *conduct, const struct message *message)
 bool work_is_finished(const struct conduct *conduct)
 {
     return conduct->follow->book->finished;
+}
+
+bool work_ran_out(const struct conduct *conduct, int64_t from_ns, int64_t until_ns)
+{
+    const struct work_book *book = conduct->follow->book;
+    return book->refused_ns[1] > from_ns && book->last_want_ns < until_ns;
 }

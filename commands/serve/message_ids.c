@@ -10,7 +10,8 @@
 #define KEPT_MAX (8U << 20) /* of all messages, 16 bytes each */
 #define PLACES_MAX 1024U
 #define ADDRESSES_MAX 65536U
-#define JSON_LEVELS 3 /* of objects that are searched */
+#define JSON_LEVELS 3         /* of objects that are searched */
+#define JSON_HEAD_BYTES 1024U /* of a body, unless the scenario names the field. Parsing all would slow the broker */
 #define NAME_BYTES 128
 
 /* The lower, the more likely it is the id. Between these lie the usual names. */
@@ -139,18 +140,54 @@ static void fields_add(struct candidates *all, struct json_object *object, const
     }
 }
 
+/* Copies the members that end within the first JSON_HEAD_BYTES, and closes their brackets. Returns the length. */
+static size_t head_copy(const char *body, char ret_head[2 * JSON_HEAD_BYTES])
+{
+    char closers[JSON_HEAD_BYTES];
+    size_t depth = 0, length = 0, open = 0;
+    bool quoted = false;
+    for (size_t at = 0; at < JSON_HEAD_BYTES; at++) {
+        if (quoted && body[at] == '\\') {
+            at++;
+        } else if (quoted || body[at] == '"') {
+            quoted ^= body[at] == '"';
+        } else if (body[at] == '{' || body[at] == '[') {
+            closers[depth++] = body[at] == '{' ? '}' : ']';
+        } else if (body[at] == '}' || body[at] == ']') {
+            depth -= depth > 0;
+        } else if (body[at] == ',') {
+            length = at;
+            open = depth;
+        }
+    }
+    memcpy(ret_head, body, length);
+    while (open > 0)
+        ret_head[length++] = closers[--open];
+    return length;
+}
+
+static void json_add(const struct message_ids *ids, struct candidates *all, const char *body, size_t bytes)
+{
+    char head[2 * JSON_HEAD_BYTES];
+    if (bytes > (ids->field != NULL ? MESSAGE_JSON_BYTES_MAX : JSON_HEAD_BYTES)) {
+        bytes = head_copy(body, head);
+        body = head;
+    }
+    json_tokener_reset(ids->tokener);
+    struct json_object *tree = json_tokener_parse_ex(ids->tokener, body, (int)bytes);
+    if (json_object_is_type(tree, json_type_object))
+        fields_add(all, tree, "", 1);
+    json_object_put(tree);
+}
+
 static void body_add(const struct message_ids *ids, struct candidates *all, const char *body, size_t bytes)
 {
-    for (; bytes > 0 && bytes <= MESSAGE_JSON_BYTES_MAX && g_ascii_isspace(*body); bytes--)
+    for (size_t skipped = 0; bytes > 0 && skipped < JSON_HEAD_BYTES && g_ascii_isspace(*body); skipped++, bytes--)
         body++;
-    if (bytes > 0 && bytes <= MESSAGE_JSON_BYTES_MAX && *body == '{') {
-        json_tokener_reset(ids->tokener);
-        struct json_object *tree = json_tokener_parse_ex(ids->tokener, body, (int)bytes);
-        if (json_object_is_type(tree, json_type_object))
-            fields_add(all, tree, "", 1);
-        json_object_put(tree);
+    if (bytes > 0 && *body == '{') {
+        json_add(ids, all, body, bytes);
     } else if (bytes > 0 && bytes <= MESSAGE_ID_BYTES_MAX && ids->kept != NULL) {
-        while (g_ascii_isspace(body[bytes - 1]))
+        while (bytes > 0 && g_ascii_isspace(body[bytes - 1]))
             bytes--;
         size_t word = bytes;
         while (word > 0 && !g_ascii_isspace(body[word - 1]))

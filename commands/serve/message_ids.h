@@ -10,7 +10,7 @@
 #include "commands/amqp/door.h"
 
 #define MESSAGE_ID_BYTES_MAX 255U
-#define MESSAGE_JSON_BYTES_MAX 65536U /* a longer body is not searched */
+#define MESSAGE_JSON_BYTES_MAX (1U << 20) /* of a longer body, only the beginning is searched */
 
 struct message_ids;
 

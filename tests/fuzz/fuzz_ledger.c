@@ -14,6 +14,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     g_autoptr(GPtrArray) notes = NULL;
     struct scenario *scenario = scenario_load_bytes("fuzz.yaml", yaml, strlen(yaml), NULL, &notes);
     CHECK(served_begin(scenario) == NULL);
+    if (size % 4 >= 2)
+        g_clear_pointer(&scenario->program.message_id, g_free);
     struct stage *stage = stage_new(scenario);
     stage->sim = simulator_new(stage->shape, &(struct simulator_options){.seed = 1});
     struct work_ledger *ledger = work_ledger_new(stage);

@@ -167,7 +167,7 @@ static inline void publish_content(struct play *play, uint32_t wire, uint32_t ex
     content.exchange = how & DIRECT ? "" : name;
     content.routing_key = how & DIRECT ? name : "";
     content.id_bytes = content.id != NULL ? strlen(content.id) : 0;
-    content.body_bytes = strlen(content.body);
+    content.body_bytes = content.body != NULL ? strlen(content.body) : 0;
     content.confirms = how & CONFIRMED;
     stage_publish(play->stage, wire, &frame, &content);
 }

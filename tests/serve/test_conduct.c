@@ -284,6 +284,25 @@ static void a_usual_field_of_a_json_body_identifies_a_message(void **state)
     assert_int_equal(status_with_bodies(THREE, "{\"id\": 7", "{\"id\": 7,"), EXIT_VIOLATED);
 }
 
+static void a_long_body_is_searched_to_its_end_only_for_a_named_field(void **state)
+{
+    (void)state;
+    const char *named = "{cluster: {nodes: 3}, queues: {q: {replication: quorum}}, program: {message-id: id}}";
+    g_autofree char *filler = g_strnfill(2000, 'x');
+    char *early[2], *late[2];
+    for (int i = 0; i < 2; i++) {
+        early[i] = g_strdup_printf("{\"id\": 7, \"a\": [{\"b\": \"\\\"],\", \"c\": \"%s,%d\"}]}", filler, i);
+        late[i] = g_strdup_printf("{\"a\": \"%s%d\", \"id\": 7}", filler, i);
+    }
+    assert_int_equal(status_with_bodies(THREE, early[0], early[1]), EXIT_HELD);
+    assert_int_equal(status_with_bodies(THREE, late[0], late[1]), EXIT_VIOLATED);
+    assert_int_equal(status_with_bodies(named, late[0], late[1]), EXIT_HELD);
+    for (int i = 0; i < 2; i++) {
+        g_free(early[i]);
+        g_free(late[i]);
+    }
+}
+
 static void the_scenario_can_name_the_field_with_the_id(void **state)
 {
     (void)state;
@@ -469,6 +488,7 @@ int main(void)
         cmocka_unit_test(the_end_of_the_run_loses_no_message),
         cmocka_unit_test(a_quorum_queue_on_one_node_stores_transient_messages),
         cmocka_unit_test(a_usual_field_of_a_json_body_identifies_a_message),
+        cmocka_unit_test(a_long_body_is_searched_to_its_end_only_for_a_named_field),
         cmocka_unit_test(the_scenario_can_name_the_field_with_the_id),
         cmocka_unit_test(a_header_or_the_body_identifies_a_message_whose_id_is_new_each_time),
         cmocka_unit_test(a_body_that_many_messages_share_hides_no_loss),

@@ -203,6 +203,17 @@ static void a_backoff_may_be_as_long_as_the_patience_or_the_outage(void **state)
     silent_verdict_is(FED, 0, "kill: n1", 41000, EXIT_VACUOUS);
 }
 
+static void a_connection_that_waits_for_a_retransmission_is_undecided(void **state)
+{
+    (void)state;
+    struct play *play = play_new(FED);
+    uint32_t wire = worker_start(play, 0, 1);
+    strike(play, "cut: program <-> n1, for: 53s");
+    stage_input(play->stage, GUEST_SILENCE, wire, 1);
+    pass_ms(play, 85000);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VACUOUS, DEED_CONSUMER_AWAY);
+}
+
 static void a_slow_network_gives_no_more_time(void **state)
 {
     (void)state;
@@ -501,6 +512,20 @@ static void a_queue_for_replies_must_return_only_if_replies_go_on(void **state)
     }
 }
 
+static void the_consumer_of_a_queue_that_the_program_has_deleted_need_not_return(void **state)
+{
+    (void)state;
+    struct play *play = play_new(PLAIN);
+    uint32_t wire = log_in_as(play, 0, 1, 0);
+    uint16_t queue = declare(play, (struct queue_wish){.name = "brief"});
+    consume(play, wire, queue, 0);
+    queue_delete(play, queue);
+    pass_ms(play, 1000);
+    reconnect(play, wire, KILL);
+    pass_ms(play, LONG_MS);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_HELD, DEEDS);
+}
+
 static void a_consumer_must_return_if_its_queue_dies_with_another_node(void **state)
 {
     (void)state;
@@ -527,6 +552,7 @@ int main(void)
         cmocka_unit_test(a_worker_that_empties_the_queue_does_not_hide_a_dead_one),
         cmocka_unit_test(a_client_gets_the_time_of_its_heartbeats_to_notice_a_silent_node),
         cmocka_unit_test(a_backoff_may_be_as_long_as_the_patience_or_the_outage),
+        cmocka_unit_test(a_connection_that_waits_for_a_retransmission_is_undecided),
         cmocka_unit_test(a_slow_network_gives_no_more_time),
         cmocka_unit_test(a_process_that_has_logged_in_again_needs_no_other_node),
         cmocka_unit_test(a_program_that_ends_with_its_connection_fails_even_with_status_0),
@@ -545,6 +571,7 @@ int main(void)
         cmocka_unit_test(a_poller_must_poll_again),
         cmocka_unit_test(a_subscriber_must_bind_its_new_queue),
         cmocka_unit_test(a_queue_for_replies_must_return_only_if_replies_go_on),
+        cmocka_unit_test(the_consumer_of_a_queue_that_the_program_has_deleted_need_not_return),
         cmocka_unit_test(a_consumer_must_return_if_its_queue_dies_with_another_node),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -213,6 +213,25 @@ static void a_publisher_whose_listed_work_is_safe_has_finished(void **state)
     }
 }
 
+static void a_publisher_that_refuses_work_must_publish_again_if_work_still_comes(void **state)
+{
+    (void)state;
+    for (int goes_on = 0; goes_on <= 1; goes_on++) {
+        struct books books = books_open(THREE);
+        for (int i = 0; i < 30; i++)
+            send_body(&books, 0, "order", CONFIRMED);
+        strike(books.play, "kill: n1, restart: 1s");
+        notice_loss(books.play, books.wire);
+        for (int ms = 0; ms < 12000; ms += 200) {
+            note(&books, goes_on || ms < 1000 ? "refused order\n" : "");
+            pass_ms(books.play, 200);
+        }
+        assert_int_equal(books_close(&books, GUEST_EXITED), goes_on ? EXIT_VIOLATED : EXIT_VACUOUS);
+        assert_int_equal(deeds(books.play, DEED_PUBLISHER_STALLED), 1);
+        play_free(books.play);
+    }
+}
+
 static struct ledger_summary summary_of(const char *bytes, size_t count, enum guest_ending how, int status)
 {
     struct books books = books_open(THREE);
@@ -269,6 +288,7 @@ int main(void)
         cmocka_unit_test(the_end_of_the_scenario_leaves_recent_work_in_progress),
         cmocka_unit_test(a_backlog_that_still_shrinks_is_undecided),
         cmocka_unit_test(a_publisher_whose_listed_work_is_safe_has_finished),
+        cmocka_unit_test(a_publisher_that_refuses_work_must_publish_again_if_work_still_comes),
         cmocka_unit_test(lines_may_have_any_usual_form),
         cmocka_unit_test(an_invalid_line_leaves_the_run_undecided),
         cmocka_unit_test(an_id_stays_text_in_the_verdict),
