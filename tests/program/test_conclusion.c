@@ -114,6 +114,24 @@ static void a_sweep_counts_clear_wins_and_names_the_strongest_parameter(void **s
                 "with a in 1 and with b in 2 of the 4 settings. Of the varied parameters, y changes it most");
 }
 
+static void the_measure_that_differs_most_comes_first(void **state)
+{
+    (void)state;
+#define OUTAGES(publish, delivery) HARM("publish_outage", publish, 0) HARM("delivery_outage", delivery, 0)
+    g_autofree char *text =
+        conclusion_words("variants", HARMED("a", "held", OUTAGES(9, 1), 1) HARMED("b", "held", OUTAGES(10, 10), 1));
+    assert_true(g_str_has_prefix(text, "The longest outage of delivery is lowest with a (1 s)"));
+}
+
+static void a_common_bound_is_that_of_the_variant_with_the_fewest_runs_that_count(void **state)
+{
+    (void)state;
+#define STRUCK(name, counted)                                                                                          \
+    "{'name': '" name "', 'verdict': 'held', 'struck': {'of_runs': 100, 'counted': " #counted                          \
+    ", 'faults': [{}]}, " MEASURES(1, 0) "},"
+    assert_says("variants", STRUCK("a", 90) STRUCK("b", 1) STRUCK("c", 100), "in a run with a fault is below 95 %");
+}
+
 static void rounding_hides_no_failure(void **state)
 {
     (void)state;
@@ -143,6 +161,8 @@ int main(void)
         cmocka_unit_test(advice_tells_the_cost_of_a_lesser_aim),
         cmocka_unit_test(harm_that_differs_precedes_harm_that_is_alike_but_not_the_worst),
         cmocka_unit_test(a_sweep_counts_clear_wins_and_names_the_strongest_parameter),
+        cmocka_unit_test(the_measure_that_differs_most_comes_first),
+        cmocka_unit_test(a_common_bound_is_that_of_the_variant_with_the_fewest_runs_that_count),
         cmocka_unit_test(rounding_hides_no_failure),
         cmocka_unit_test(only_the_interval_of_a_difference_reaches_below_zero),
     };

@@ -10,6 +10,7 @@
 
 #include "analysis/measures/timeline.h"
 #include "commands/experiment/proof.h"
+#include "commands/experiment/struck.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 
@@ -128,9 +129,28 @@ static void a_repetition_stops_at_its_time_and_has_no_measures_if_its_events_run
     first_run_clear(&run);
 }
 
+static void only_a_complete_run_with_all_faults_counts_for_a_bound(G_GNUC_UNUSED void **state)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    g_autofree char *text = g_strconcat(cluster, "faults: [{at: 1ms, pause: n2, for: 1ms}]", NULL);
+    struct scenario *scenario = scenario_load_bytes("bound.yaml", text, strlen(text), NULL, &problems);
+    struct experiment *experiment = experiment_new(scenario);
+    const guint64 events[] = {0, 1000, G_MAXUINT64}; /* before the fault, after it, and to the end */
+    for (size_t i = 0; i < G_N_ELEMENTS(events); i++)
+        g_ptr_array_add(experiment->results, run_one_bounded(experiment->shape, 1, events[i]));
+    struct struck struck = struck_of(experiment);
+    assert_int_equal(struck.runs, 3);
+    assert_int_equal(struck.any, 2);
+    assert_int_equal(struck.counted, 1);
+    struck_clear(&struck);
+    experiment_free(experiment);
+    scenario_free(scenario);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_a_complete_run_with_all_faults_counts_for_a_bound),
         cmocka_unit_test(a_repetition_that_omits_nothing_has_the_same_events),
         cmocka_unit_test(the_other_occurrences_keep_their_times_and_targets),
         cmocka_unit_test(a_repetition_stops_at_its_time_and_has_no_measures_if_its_events_run_out),
