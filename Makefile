@@ -70,7 +70,7 @@ PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 PURE  := $(patsubst %/,%,$(sort $(dir $(wildcard models/*/*.c)))) sim/world sim/run sim/run/faults sim/check
 HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*/*.c commands/*/*.c)))))
 HOT   := $(PURE) analysis/statistics analysis/text analysis/measures commands/experiment# tuned by a profile
-LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra librabbitmq libnats
+LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra libevent_openssl openssl librabbitmq libnats
 LIBS_TESTS  := cmocka
 
 PKG_CFLAGS = $(shell pkg-config --cflags $(LIBS_HOSTED) 2>/dev/null)

@@ -131,6 +131,7 @@ void on_basic_consume(struct channel *channel, const void *arguments)
         return;
     struct reader *reader = reader_new(channel, queue, tag);
     reader->no_ack = consume->no_ack;
+    reader->prefetch = channel->prefetch;
     reader->owed_ok = !consume->nowait;
     reader->takes_replies = takes_replies;
     if (takes_replies)

@@ -1,6 +1,6 @@
 /* The differences were read in RabbitMQ 3.10.8, 3.13.7, 4.2.5 and 4.3.5: FRAME-MIN-SIZE in amqp-rabbitmq-0.9.1.json,
- * check_type in rabbit_exchange.erl, check_resource_access in rabbit_access_control.erl, and the attributes
- * rabbit_deprecated_feature. */
+ * max_message_size in deps/rabbit/Makefile, check_type in rabbit_exchange.erl, check_resource_access in
+ * rabbit_access_control.erl, and the attributes rabbit_deprecated_feature. */
 #include "commands/amqp/dialect.h"
 
 #include "commands/amqp/state.h"
@@ -25,6 +25,7 @@ struct dialect dialect_of(const struct scenario *scenario)
                               .heartbeat_s = HEARTBEAT_S,
                               .heartbeat_misses = 2,
                               .frame_bytes_min = FRAME_BYTES_MIN,
+                              .body_bytes_max = BODY_BYTES_MAX,
                               .unknown_type_error = AMQP_PRECONDITION_FAILED,
                               .names_right = true};
     if (chooses_heartbeat(scenario)) {
@@ -37,6 +38,8 @@ struct dialect dialect_of(const struct scenario *scenario)
     dialect.version = profile->version;
     if (profile->from[0] >= 4)
         dialect.frame_bytes_min = 2 * FRAME_BYTES_MIN;
+    else
+        dialect.body_bytes_max = 128 * MEBIBYTE;
     if (profile == &profile_rabbitmq_3_10) {
         dialect.unknown_type_error = AMQP_COMMAND_INVALID;
         dialect.names_right = false;

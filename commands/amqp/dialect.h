@@ -8,7 +8,7 @@ struct dialect {
     const char *version;
     uint16_t heartbeat_s;      /* that the server proposes; 0: none */
     uint32_t heartbeat_misses; /* silent checks in a row that end a connection */
-    uint32_t frame_bytes_min;
+    uint32_t frame_bytes_min, body_bytes_max;
     uint16_t unknown_type_error; /* for the type of an exchange */
     bool names_right;            /* a refusal of access begins with "read", "write" or "configure" */
     bool denies_deprecated;      /* transient shared queues, prefetch for a channel, and x-queue-master-locator */

@@ -6,6 +6,8 @@
 #include "commands/amqp/gateway.h"
 #include "commands/amqp/words.h"
 
+#define VIRTUAL_HOSTS_MAX 1000
+
 /* It has a count of references, because links can outlive its deletion. */
 struct virtual_host {
     char *name;

@@ -4,5 +4,6 @@
 
 #include "commands/amqp/bodies.h"
 #include "commands/amqp/gateway.h"
+#include "commands/amqp/operator.h"
 
 #endif

@@ -73,8 +73,6 @@ static struct credentials amqplain_read(amqp_pool_t *pool, amqp_bytes_t response
 static bool link_logs_in(struct link *link, struct credentials given)
 {
     struct gateway *gateway = link->gateway;
-    if (given.user == NULL)
-        return false;
     if (accounts_log_in(gateway->accounts, given.user, given.password) != NULL)
         link->user = g_strdup(given.user);
     else if (accounts_user(gateway->accounts, given.user) != NULL)
@@ -99,11 +97,19 @@ void on_connection_start_ok(struct channel *channel, const void *arguments)
     struct link *link = channel->link;
     const amqp_field_value_t *name = field_named(&start->client_properties, "connection_name");
     bool plain = bytes_spell(start->mechanism, "PLAIN");
+    struct credentials given = plain ? plain_read(start->response) : amqplain_read(pool_of(channel), start->response);
     if (!plain && !bytes_spell(start->mechanism, "AMQPLAIN")) {
         link_hang_up(link, LINK_REFUSED, "the client logs in with neither PLAIN nor AMQPLAIN");
-    } else if (link_logs_in(link,
-                            plain ? plain_read(start->response) : amqplain_read(pool_of(channel), start->response))) {
+    } else if (given.user == NULL) { /* RabbitMQ also stays silent for some seconds */
+        note_once(link->gateway, link, "closed a connection: its login has no user and password");
+        link->awaits_close_ok = true;
+        link_leave(link, LINK_REFUSED);
+    } else if (link_logs_in(link, given)) {
         link->name = name != NULL && field_is_name(name) ? g_strdup(field_shown(pool_of(channel), name)) : NULL;
+        link->mechanism = plain ? "PLAIN" : "AMQPLAIN";
+        link->properties = fields_keep(pool_of(channel), start->client_properties);
+        if (g_bytes_get_size(link->properties) > PROPERTIES_BYTES_MAX)
+            g_clear_pointer(&link->properties, g_bytes_unref);
         link->hears_cancels = client_can(start, "consumer_cancel_notify");
         link->hears_blocks = client_can(start, "connection.blocked");
         link->phase = AWAITS_TUNE_OK;
@@ -170,6 +176,7 @@ void on_connection_open(struct channel *channel, const void *arguments)
     if (host == NULL)
         return;
     link->host = g_rc_box_acquire(host);
+    link->opened_s = link->gateway->wall_s;
     link->phase = LINK_RUNS;
     link->due_ns = 0;
     link->gateway->hooks.opened(link->gateway->host, link->socket, link->name);

@@ -24,6 +24,7 @@
 #define UNCONFIRMED_MAX 2048U
 #define FRAMES_AHEAD_MAX 1024U /* frames that the node may not have received yet */
 #define CONSUMERS_MAX 4096U
+#define PROPERTIES_BYTES_MAX 8192U /* of a client, which are kept */
 
 /* Of all links together. */
 #define ALL_STAGED_BYTES_MAX (256 * MEBIBYTE)
@@ -31,7 +32,6 @@
 #define PAYLOAD_BYTES_MAX (512 * MEBIBYTE) /* including messages that have left their queues */
 #define IDLE_PAYLOADS_MAX 100000U
 #define DEFINITION_BYTES_MAX (64 * MEBIBYTE)
-#define VIRTUAL_HOSTS_MAX 1000
 #define USERS_MAX 1000
 #define PERMISSIONS_MAX 10000
 #define PATTERN_BYTES_MAX 1024 /* of a permission */

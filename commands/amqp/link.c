@@ -73,6 +73,7 @@ void link_free(struct link *link)
     g_byte_array_unref(link->input.bytes);
     g_byte_array_unref(link->output.bytes);
     g_clear_pointer(&link->host, virtual_host_release);
+    g_bytes_unref(link->properties);
     g_free(link->user);
     g_free(link->forced);
     g_free(link->name);
@@ -250,7 +251,7 @@ static bool link_performs(const struct link *link)
     if (link->abandoned)
         return true;
     return link->phase != LINK_ENDED && !link->stalled &&
-           backlog_count(&link->output) < BODY_BYTES_MAX + 4 * OUTPUT_BYTES_MAX;
+           backlog_count(&link->output) < link->gateway->dialect.body_bytes_max + 4 * OUTPUT_BYTES_MAX;
 }
 
 static void held_perform(struct link *link)

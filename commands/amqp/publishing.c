@@ -198,9 +198,10 @@ static bool header_read(struct channel *channel, struct packet packet)
                       "expected content header for class 60, got one for class %" PRIu64 " instead",
                       codec_number(head, 2));
     uint64_t size_bytes = codec_number(head + 4, 8);
-    if (size_bytes > BODY_BYTES_MAX)
+    uint32_t most = gateway_of(channel)->dialect.body_bytes_max;
+    if (size_bytes > most)
         return refuse(channel, AMQP_PRECONDITION_FAILED,
-                      "message size %" PRIu64 " is larger than configured max size %u", size_bytes, BODY_BYTES_MAX);
+                      "message size %" PRIu64 " is larger than configured max size %u", size_bytes, most);
     amqp_bytes_t bytes = {packet.bytes.len - CONTENT_HEAD_BYTES, head + CONTENT_HEAD_BYTES};
     amqp_basic_properties_t *properties = codec_read_properties(pool_of(channel), bytes);
     if (properties == NULL)

@@ -191,11 +191,19 @@ static struct named_queue *queue_declared(struct channel *channel, const char *n
     return NULL;
 }
 
+amqp_table_t queues_typed_arguments(amqp_pool_t *pool, const struct virtual_host *host,
+                                    const amqp_queue_declare_t *declare)
+{
+    amqp_table_t arguments = declare->arguments;
+    if (host->quorum_by_default && declare->durable && !declare->exclusive && !declare->auto_delete &&
+        field_named(&arguments, "x-queue-type") == NULL)
+        field_put(pool, &arguments, "x-queue-type", field_of_text("quorum"));
+    return arguments;
+}
+
 struct named_queue *queues_declare(struct channel *channel, amqp_queue_declare_t declare)
 {
-    if (host_of(channel)->quorum_by_default && declare.durable && !declare.exclusive && !declare.auto_delete &&
-        field_named(&declare.arguments, "x-queue-type") == NULL)
-        field_put(pool_of(channel), &declare.arguments, "x-queue-type", field_of_text("quorum"));
+    declare.arguments = queues_typed_arguments(pool_of(channel), host_of(channel), &declare);
     return queue_declared(channel, name_declared(channel, declare.queue), &declare);
 }
 

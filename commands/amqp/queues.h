@@ -20,6 +20,10 @@ struct named_queue *queues_declare(struct channel *channel, amqp_queue_declare_t
 /* Whether the queue itself has answered channel_ask_queue(). */
 bool queues_answered(struct channel *channel, const struct frame *answer);
 
+/* The arguments of a declaration, with the default type of the virtual host. They lie in the pool. */
+amqp_table_t queues_typed_arguments(amqp_pool_t *pool, const struct virtual_host *host,
+                                    const amqp_queue_declare_t *declare);
+
 /* Its time of x-expires begins anew. */
 void queues_use(struct gateway *gateway, struct named_queue *queue);
 

@@ -13,6 +13,7 @@ struct reader {
     struct channel *channel;
     struct named_queue *queue; /* NULL: it is deleted, or the node has crashed */
     uint32_t queue_number;
+    uint16_t prefetch;
     uint32_t holds; /* deliveries whose answers were not sent to the node */
     GList in_queue;
     GList in_ended; /* data: NULL until it has ended */

@@ -84,6 +84,13 @@ bool refuse(struct channel *channel, uint16_t code, const char *format, ...)
     va_start(arguments, format);
     g_autofree char *reason = g_strdup_vprintf(format, arguments), *text = error_text(code, reason);
     va_end(arguments);
+    if (link->phase == LINK_OPERATES) {
+        channel->phase = CHANNEL_FAILED;
+        channel->error = code;
+        g_free(channel->error_text);
+        channel->error_text = g_steal_pointer(&reason);
+        return false;
+    }
     note(link->gateway, link,
          codec_printf(pool_of(channel), "closed a %s: %u %s", whole ? "connection" : "channel", code, text));
     if (link->gateway->hooks.refused != NULL)

@@ -33,9 +33,9 @@ struct gateway {
     struct dialect dialect;
     const struct scenario *scenario;
     const GPtrArray *bodies; /* of its producers, see bodies_load(); or NULL */
-    amqp_pool_t pool;  /* for one packet, frame or observation */
-    GArray *address;   /* the words of one publish */
-    uint32_t exchange; /* ... and its exchange */
+    amqp_pool_t pool;        /* for one packet, frame or observation */
+    GArray *address;         /* the words of one publish */
+    uint32_t exchange;       /* ... and its exchange */
     struct directory directory;
     struct payloads payloads;
     GQueue links;
@@ -61,6 +61,7 @@ enum link_phase {
     LINK_RUNS,
     LINK_LEAVES, /* its channels finish and close */
     LINK_ENDED,
+    LINK_OPERATES, /* it stands for one operation (operator.h), and has no socket */
 };
 
 struct link {
@@ -82,6 +83,9 @@ struct link {
     struct virtual_host *host;           /* from LINK_RUNS on; a reference */
     const struct permission *permission; /* of the user there, in this revision of the accounts */
     uint64_t accounts_revision;
+    const char *mechanism;
+    GBytes *properties; /* of the client, unless they are large */
+    int64_t opened_s;
     char *name;
     bool hears_cancels, hears_blocks; /* capabilities of the client */
     uint32_t frame_bytes;

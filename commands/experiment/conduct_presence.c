@@ -36,6 +36,7 @@ struct presence {
     GArray *bars;
     struct node_seen nodes[NODES_MAX];
     uint32_t process, heartbeat_s; /* of the next login */
+    bool of_management;            /* ... which is not the program's */
     int64_t crashed_ns, lost_ns;   /* the last crash of a node, and the last end of a lost connection; 0: none */
 };
 
@@ -272,8 +273,11 @@ void presence_input(struct conduct *conduct, int64_t now_ns)
     if (input->kind == GUEST_SIGN && input->value == SIGN_LOGIN) {
         follow->presence->process = (uint32_t)input->alike;
         follow->presence->heartbeat_s = frame->count;
+        follow->presence->of_management = frame->tag != 0;
     } else if (session == NULL) {
-        if (input->kind == GUEST_OPEN)
+        if (input->kind == GUEST_OPEN && follow->presence->of_management)
+            follow->session = follow->by_wire[input->wire] = NULL;
+        else if (input->kind == GUEST_OPEN)
             session_begin(conduct, now_ns);
     } else if (input->kind == GUEST_END) {
         session_end(conduct, session, now_ns);

@@ -85,7 +85,7 @@ static void put_copy(struct tree_node *map, const char *key, const struct tree_n
 }
 
 /* NULL after a problem. */
-static char *scenario_text(struct import *import, const char *name)
+static struct tree_node *scenario_tree(struct import *import, const char *name)
 {
     struct tree_node *scenario = tree_collection(TREE_MAP, NOWHERE);
     put_text(scenario, "name", name);
@@ -99,16 +99,16 @@ static char *scenario_text(struct import *import, const char *name)
     put_copy(scenario, "bindings", import->bindings);
     put_copy(scenario, "producers", import->producers);
     put_copy(scenario, "consumers", import->consumers);
-    if (set_value(import, "") != NULL) {
+    if (set_value(import, "") != NULL && import->served_hosts == NULL) {
         g_autofree char *plain = tree_yaml(scenario);
         tree_free(scenario);
         scenario = source_read(plain, strlen(plain), import->problems.sets, &import->problems);
     }
-    struct scenario *loaded = problems_any(&import->problems) ? NULL : import_load(import, scenario);
-    char *text = loaded != NULL ? tree_yaml_short(scenario) : NULL;
-    scenario_free(loaded);
-    tree_free(scenario);
-    return text;
+    if (!problems_any(&import->problems) && import->served_hosts == NULL)
+        scenario_free(import_load(import, scenario));
+    if (problems_any(&import->problems))
+        g_clear_pointer(&scenario, tree_free);
+    return scenario;
 }
 
 /* ---- the import ---- */
@@ -198,23 +198,35 @@ static void sections_note(struct import *import)
 {
     static const char *const read[] = {"queues", "exchanges",  "bindings",          "policies",
                                        "vhosts", "parameters", "operator_policies", NULL};
+    static const char *const served[] = {"users", "permissions", NULL};
     for (guint i = 0; i < import->root->items->len; i += 2) {
         const struct tree_node *key = import->root->items->pdata[i], *value = import->root->items->pdata[i + 1];
-        if (value->kind == TREE_LIST && value->items->len > 0 && !g_strv_contains(read, key->text))
+        if (value->kind == TREE_LIST && value->items->len > 0 && !g_strv_contains(read, key->text) &&
+            (import->served_hosts == NULL || !g_strv_contains(served, key->text)))
             notes_add(import->notes, key->at, "not imported", "section", key->text, NULL);
     }
 }
 
-static void definitions_read(struct import *import)
+static void hosts_survey(struct import *import)
 {
+    if (import->served_hosts != NULL) {
+        import->first_host = import->served_hosts[0];
+        return;
+    }
     entries_visit(import, "queues", host_compare);
     entries_visit(import, "exchanges", host_compare);
     if (import->first_host == NULL)
         entries_visit(import, "policies", host_compare);
+}
+
+static void definitions_read(struct import *import)
+{
+    hosts_survey(import);
     nodes_choose(import);
     import->notes = notes_new();
-    import->queue_names = names_new(NAMES_OF_QUEUES, import->several_hosts, &import->problems);
-    import->exchange_names = names_new(NAMES_OF_EXCHANGES, import->several_hosts, &import->problems);
+    import->queue_names = names_new(NAMES_OF_QUEUES, import->several_hosts, import->served_hosts, &import->problems);
+    import->exchange_names =
+        names_new(NAMES_OF_EXCHANGES, import->several_hosts, import->served_hosts, &import->problems);
     import->policies = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_array_unref);
     entries_visit(import, "queues", queue_reserve);
     entries_visit(import, "exchanges", exchange_reserve);
@@ -229,12 +241,12 @@ static void definitions_read(struct import *import)
     entries_visit(import, "bindings", import_binding);
     rules_keep_keys(import);
     entries_visit(import, "exchanges", import_alternate);
-    if (import->queues->items->len == 0) {
+    if (import->queues->items->len == 0 && import->served_hosts == NULL) {
         import_example_queue(import);
         import_bindings_to(import, EXAMPLE_QUEUE);
     }
     policies_note_unused(import);
-    if (!import->nodes_known)
+    if (!import->nodes_known && (import->served_hosts == NULL || import->nodes > 1))
         problem_note(&import->problems, NOWHERE, true,
                      "definitions name no nodes, so the scenario has %u: change it with --set cluster.nodes=N",
                      import->nodes);
@@ -250,7 +262,7 @@ static bool is_yaml(const char *text)
     return g_regex_match_simple("\\A---|^[ {]*queues:|, queues: \\[", text, G_REGEX_MULTILINE | G_REGEX_RAW, 0);
 }
 
-static struct tree_node *definitions_parse(const char *bytes, gsize length, struct problems *problems)
+struct tree_node *definitions_parse(const char *bytes, gsize length, struct problems *problems)
 {
     struct place first = {0, 1, 1};
     g_autoptr(GError) error = NULL;
@@ -286,7 +298,7 @@ static char *commented_text(const char *scenario, const GPtrArray *notes)
 }
 
 /* NULL after a problem in either file. */
-static char *import_run(struct import *import, const struct tree_node *config, struct problems *of_config)
+static struct tree_node *import_run(struct import *import, const struct tree_node *config, struct problems *of_config)
 {
     if (!problems_any(&import->problems))
         definitions_check(import);
@@ -298,16 +310,17 @@ static char *import_run(struct import *import, const struct tree_node *config, s
         return NULL;
     definitions_read(import);
     config_trim(import);
-    if (!problems_any(&import->problems))
+    if (!problems_any(&import->problems) && import->served_hosts == NULL)
         example_clients_add(import);
     g_autofree char *base = g_path_get_basename(import->problems.file), *name = text_escaped(base, "");
     g_autofree char *title = g_strdup_printf("imported from %s", name);
-    return problems_any(&import->problems) ? NULL : scenario_text(import, title);
+    return problems_any(&import->problems) ? NULL : scenario_tree(import, title);
 }
 
-char *definitions_import(const struct import_request *request, GPtrArray **ret_notes)
+struct tree_node *definitions_convert(const struct import_request *request, GPtrArray **ret_notes)
 {
-    struct import import = {.defaults = {.queue_type = "classic", .quorum_size = REPLICAS_USUAL}};
+    struct import import = {.defaults = {.queue_type = "classic", .quorum_size = REPLICAS_USUAL},
+                            .served_hosts = request->hosts};
     struct tree_node **const parts[] = {
         &import.cluster,          &import.queues,    &import.exchanges,           &import.bindings,
         &import.producers,        &import.consumers, &import.defaults.host_types, &import.defaults.policies,
@@ -323,15 +336,23 @@ char *definitions_import(const struct import_request *request, GPtrArray **ret_n
         definitions_parse(request->definitions.bytes, request->definitions.length, &import.problems);
     import.root = root;
     import.problems.sets = request->sets;
-    g_autofree char *text = import_run(&import, config, &of_config);
-    *ret_notes = text != NULL ? problems_notes(&import.problems) : problems_list(&import.problems);
-    g_ptr_array_extend_and_steal(*ret_notes, text != NULL ? problems_notes(&of_config) : problems_list(&of_config));
+    struct tree_node *scenario = import_run(&import, config, &of_config);
+    *ret_notes = scenario != NULL ? problems_notes(&import.problems) : problems_list(&import.problems);
+    g_ptr_array_extend_and_steal(*ret_notes, scenario != NULL ? problems_notes(&of_config) : problems_list(&of_config));
     problems_clear(&import.problems);
     problems_clear(&of_config);
     tree_free(root);
     tree_free(config);
     for (size_t i = 0; i < G_N_ELEMENTS(parts); i++)
         tree_free(*parts[i]);
+    return scenario;
+}
+
+char *definitions_import(const struct import_request *request, GPtrArray **ret_notes)
+{
+    struct tree_node *scenario = definitions_convert(request, ret_notes);
+    g_autofree char *text = scenario != NULL ? tree_yaml_short(scenario) : NULL;
+    tree_free(scenario);
     return text != NULL ? commented_text(text, *ret_notes) : NULL;
 }
 

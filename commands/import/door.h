@@ -3,5 +3,6 @@
 #define CRASHQ_IMPORT_DOOR_H
 
 #include "commands/import/imported.h"
+#include "commands/import/json_tree.h"
 
 #endif

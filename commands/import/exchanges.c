@@ -7,6 +7,7 @@
 #include "commands/import/settings.h"
 #include "sim/scenario/yaml_tree.h"
 
+#define EXCHANGE_KEYS "name|vhost|type|durable|internal|arguments"
 #define BINDING_KEYS "source|vhost|destination|destination_type|routing_key|properties_key"
 #define TYPE_NOTE "this type of exchange is not simulated, so it is left out with its bindings"
 
@@ -39,7 +40,8 @@ void import_exchange(struct import *import, const struct tree_node *entry)
     if (g_str_equal(text_of(entry, "durable", ""), "false"))
         notes_add(import->notes, entry->at, "'durable: false' is not simulated, so it survives each restart",
                   "exchange", name, NULL);
-    import_note_others(import, "exchange", name, entry, "name|vhost|type|durable|internal|arguments");
+    import_note_others(import, "exchange", name, entry,
+                       import->served_hosts != NULL ? EXCHANGE_KEYS "|auto_delete" : EXCHANGE_KEYS);
     import_note_others(import, "exchange", name, arguments, "alternate-exchange|x-delayed-type");
     const struct tree_node *policy = policy_find(import, entry, POLICY_FOR_EXCHANGES, POLICY_OF_USER);
     for (guint i = 0; policy != NULL && policy->kind == TREE_MAP && i < policy->items->len; i += 2) {

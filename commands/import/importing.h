@@ -36,6 +36,7 @@ struct import {
     struct import_defaults defaults;
     const char *first_host; /* of the queues and exchanges, or else of the policies */
     bool several_hosts;
+    const char *const *served_hosts; /* see struct import_request */
     struct names *queue_names, *exchange_names;
     GHashTable *policies; /* virtual host -> GArray, see policies.c */
     uint32_t nodes;

@@ -12,17 +12,20 @@
 struct names {
     enum names_kind kind;
     bool with_hosts;
+    const char *const *served_hosts;
     struct problems *problems;
     GHashTable *given; /* identity_new() -> name in the scenario */
     GHashTable *taken; /* names in the scenario, borrowed from `given` */
     guint numbered;
 };
 
-struct names *names_new(enum names_kind kind, bool with_hosts, struct problems *problems)
+struct names *names_new(enum names_kind kind, bool with_hosts, const char *const *served_hosts,
+                        struct problems *problems)
 {
     struct names *names = g_new(struct names, 1);
     *names = (struct names){.kind = kind,
                             .with_hosts = with_hosts,
+                            .served_hosts = served_hosts,
                             .problems = problems,
                             .given = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free),
                             .taken = g_hash_table_new(g_str_hash, g_str_equal)};
@@ -41,9 +44,21 @@ static char *identity_new(const char *host, const char *name)
     return g_strdup_printf("%zu %s%s", strlen(host), host, name);
 }
 
+/* A name of the first served host needs its prefix only if it could be read as one of another host. */
+static bool needs_host(const struct names *names, const char *host, const char *name)
+{
+    const char *const *hosts = names->served_hosts;
+    if (hosts == NULL || hosts[1] == NULL)
+        return names->with_hosts;
+    for (const char *const *each = hosts; *each != NULL; each++)
+        if (g_str_has_prefix(name, *each) && name[strlen(*each)] == ':')
+            return true;
+    return !g_str_equal(host, hosts[0]);
+}
+
 static char *full_name(const struct names *names, const char *host, const char *name)
 {
-    return names->with_hosts ? g_strconcat(host, ":", name, NULL) : g_strdup(name);
+    return needs_host(names, host, name) ? g_strconcat(host, ":", name, NULL) : g_strdup(name);
 }
 
 static char *printable_name(const struct names *names, const char *name)

@@ -6,8 +6,10 @@
 
 enum names_kind { NAMES_OF_QUEUES, NAMES_OF_EXCHANGES };
 
-/* `with_hosts`: names begin with their virtual host. `problems` receives a note for each changed name. */
-struct names *names_new(enum names_kind kind, bool with_hosts, struct problems *problems);
+/* `with_hosts`: all names begin with their virtual host. `served_hosts`: see struct import_request. `problems` receives
+ * a note for each changed name. */
+struct names *names_new(enum names_kind kind, bool with_hosts, const char *const *served_hosts,
+                        struct problems *problems);
 void names_free(struct names *names);
 
 /* Reserves a name that needs no change, so that no changed name takes it. Call it for all names first. */

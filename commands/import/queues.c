@@ -4,6 +4,8 @@
 #include "commands/import/settings.h"
 #include "models/base/limits.h"
 
+#define QUEUE_KEYS "name|vhost|durable|arguments|type"
+
 enum { ALL_NODES = 0 };
 
 /* Exports write "undefined" for a virtual host without a default. */
@@ -157,7 +159,8 @@ static void queue_add(struct import *import, const struct tree_node *entry, cons
     else
         queue_mirror(&settings);
     settings_apply(&settings);
-    import_note_others(import, "queue", name, entry, "name|vhost|durable|arguments|type");
+    import_note_others(import, "queue", name, entry,
+                       import->served_hosts != NULL ? QUEUE_KEYS "|auto_delete" : QUEUE_KEYS);
     import_declare(import, import->queues, name, settings.queue, entry->at);
 }
 

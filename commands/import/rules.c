@@ -134,7 +134,7 @@ void rule_dead_letter_write(const struct settings *settings, const char *name, c
         put_text(letters, "routing-key", routing_key);
     strategy_write(settings, letters);
     tree_put(settings->queue, key, letters);
-    if (tree_get(settings->queue, "ttl") != NULL)
+    if (tree_get(settings->queue, "ttl") != NULL && import->served_hosts == NULL)
         notes_add(import->notes, settings->entry->at,
                   "if a queue with a TTL and dead letters only delays messages, remove its example consumer", "queue",
                   settings->name, NULL);

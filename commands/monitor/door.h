@@ -3,6 +3,7 @@
 #define CRASHQ_MONITOR_DOOR_H
 
 #include "commands/monitor/alerts.h"
+#include "commands/monitor/http_port.h"
 #include "commands/monitor/meter.h"
 #include "commands/monitor/metrics_ports.h"
 #include "commands/monitor/probe.h"

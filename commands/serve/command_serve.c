@@ -44,15 +44,18 @@ static struct scenario *tree_load(const char *file, struct tree_node *root, cons
     return NULL;
 }
 
-static struct scenario *serve_load(const struct request *request, int *ret_status)
+static struct scenario *serve_load(const struct request *request, const char *file,
+                                   const struct definitions *definitions, const struct logins *logins, int *ret_status)
 {
-    const char *file = request->input.files->len > 0 ? request->input.files->pdata[0] : NULL;
     const char *const *sets = request->input.sets;
     g_autoptr(GPtrArray) problems = NULL;
     bool io_error = false;
     struct tree_node *root = scenario_read_tree(file, request->input.only, sets, &problems, &io_error);
     cli_problems_print(problems);
     *ret_status = io_error ? EXIT_IO : EXIT_USAGE;
+    if (root != NULL && definitions != NULL &&
+        !definitions_merge(definitions, root, (const char *const *)logins->hosts, request->output.quiet))
+        g_clear_pointer(&root, tree_free);
     if (root == NULL)
         return NULL;
     if (file == NULL) {
@@ -165,36 +168,32 @@ static int serve_main(const void *parsed)
         return EXIT_USAGE;
     }
     int status = EXIT_USAGE;
-    server.logins = logins_new(&options->logins, server_is_public(&server) ? server.address : NULL);
-    struct scenario *scenario =
-        server.logins != NULL && result_directory_available(request) ? serve_load(request, &status) : NULL;
+    const char *file = request->input.files->len > 0 ? request->input.files->pdata[0] : NULL;
+    const char *exported = options->logins.definitions;
+    if (exported == NULL && file != NULL && definitions_are_in(file))
+        exported = g_steal_pointer(&file);
+    struct definitions *definitions = exported != NULL ? definitions_open(exported, &status) : NULL;
+    if (exported != NULL && definitions == NULL)
+        return status;
+    server.definitions = definitions != NULL ? definitions->root : NULL;
+    server.logins = logins_new(
+        &options->logins,
+        (struct login_wishes){definitions, server_is_public(&server) ? server.address : NULL, server.command != NULL});
+    struct scenario *scenario = NULL;
+    if (server.logins != NULL && result_directory_available(request))
+        scenario = serve_load(request, file, definitions, server.logins, &status);
     if (scenario != NULL)
         status = serve_scenario(scenario, request, &server);
     scenario_free(scenario);
     g_clear_pointer(&server.logins, logins_free);
+    g_clear_pointer(&definitions, definitions_close);
     return status;
-}
-
-static bool port_parse(const char *name, const char *text, void *member)
-{
-    guint64 number = 0;
-    bool valid = g_ascii_string_to_unsigned(text, 10, 0, UINT16_MAX, &number, NULL);
-    if (!valid)
-        cli_say(stderr, "crashq: --%s takes a port from 1 to 65535, or 0 for free ones, not '%s'\n", name, text);
-    *(uint16_t *)member = (uint16_t)number;
-    return valid;
-}
-
-static bool metrics_port_parse(const char *name, const char *text, void *member)
-{
-    struct server_options *server = member;
-    server->metrics = true;
-    return port_parse(name, text, &server->metrics_port);
 }
 
 static const char about[] =
     "Runs a scenario at the pace of the real clock, with an AMQP 0-9-1 port for each node. Its faults reach the\n"
-    "sockets. Without FILE there is one node. User and password are 'guest'. It stores no message.\n"
+    "sockets. Without FILE there is one node. FILE can also be a definitions.json of RabbitMQ. User and password are\n"
+    "'guest', unless --user, RABBITMQ_DEFAULT_USER or the definitions name others. It stores no message.\n"
     "\n"
     "  crashq serve leader-dies.yaml -- python3 worker.py\n"
     "\n"
@@ -207,12 +206,13 @@ static const struct option_row rows[] = {
     {ARGUMENTS("[FILE] [-- COMMAND...]", request.input.files)},
     {REST(server.command)},
     {"port", "N", "the AMQP port of the first node (default: 5672); the others follow. 0: free ports",
-     PARSED(port_parse, uint16_t, server.port)},
+     OPTION_SERVICE(server.services, SERVICE_AMQP)},
     {"metrics-port", "N", "serve /metrics for Prometheus on this port and the following ones. 0: free ports",
-     PARSED(metrics_port_parse, struct server_options, server)},
+     PARSED(port_choice_parse, struct port_choice, server.metrics)},
     {"listen", "ADDRESS", "instead of loopback; needs a password of your own, from CRASHQ_PASSWORD or --user",
      STRING(server.address)},
     OPTIONS_LOGINS(logins),
+    OPTIONS_SERVICES(server.services),
     OPTION_SEED(request.seeds),
     OPTIONS_INPUT(request.input),
     OPTIONS_FOLDER(request.output),
@@ -226,6 +226,6 @@ const struct command command_serve = {
     .line = "crash-test your own program: open the simulated cluster to AMQP clients",
     .about = about,
     OPTION_TABLE(rows),
-    .defaults = &(const OPTIONS){.server.port = SERVER_PORT},
+    .defaults = &(const OPTIONS){.server.services.ports[SERVICE_AMQP] = {true, SERVER_PORT}},
     .run = serve_main,
 };

@@ -1,17 +1,21 @@
-/* The users and virtual hosts with which `crashq serve` starts: from its options, and from the variables of RabbitMQ's
- * container image. */
+/* The users and virtual hosts with which `crashq serve` starts: from its options, from the variables of RabbitMQ's
+ * container image, and from definitions. */
 #ifndef CRASHQ_SERVE_LOGINS_H
 #define CRASHQ_SERVE_LOGINS_H
 
 #include "commands/amqp/door.h"
+#include "commands/serve/definitions.h"
 
 struct login_options {
     const char **users, **hosts;
+    const char *definitions;
 };
 
 /* clang-format off */
 // NOLINTBEGIN(bugprone-macro-parentheses): the parameter is a member
 #define OPTIONS_LOGINS(member)                                                                                         \
+    {"definitions", "FILE", "start with the users, queues and exchanges of this export of RabbitMQ",                   \
+     STRING(member.definitions)},                                                                                      \
     {"user", "NAME:PASSWORD", "add a user with all permissions; repeatable. NAME alone takes CRASHQ_PASSWORD", \
      REPEATED(option_append, member.users)},                                                                           \
     {"vhost", "NAME", "add a virtual host; repeatable. The first one has the queues of the scenario",                  \
@@ -26,8 +30,14 @@ struct logins {
     const char *printed;   /* in place of the password */
 };
 
-/* `public_address`: other machines can reach it; or NULL. Returns NULL after it has printed an error. */
-struct logins *logins_new(const struct login_options *options, const char *public_address);
+struct login_wishes {
+    const struct definitions *definitions; /* or NULL */
+    const char *public_address;            /* other machines can reach it; or NULL */
+    bool for_command;                      /* the URLs need a password, even if the definitions have only hashes */
+};
+
+/* NULL: an error was printed. */
+struct logins *logins_new(const struct login_options *options, struct login_wishes wishes);
 void logins_free(struct logins *logins);
 
 /* USER:PASSWORD. If the URL is `printed`, it has no real password but "guest". The caller frees it. */

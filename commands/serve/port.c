@@ -24,6 +24,19 @@ bool port_address_is_loopback(const union port_address *address)
     return ntohl(address->v4.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
 }
 
+uint16_t port_end_read(int socket, bool of_peer, char *ret_text, socklen_t bytes)
+{
+    union port_address address = {0};
+    socklen_t length = sizeof address;
+    int failed = of_peer ? getpeername(socket, &address.any, &length) : getsockname(socket, &address.any, &length);
+    bool six = address.any.sa_family == AF_INET6;
+    if (failed == 0 && inet_ntop(address.any.sa_family, six ? (void *)&address.v6.sin6_addr : &address.v4.sin_addr,
+                                 ret_text, bytes) != NULL)
+        return ntohs(six ? address.v6.sin6_port : address.v4.sin_port);
+    *ret_text = '\0';
+    return 0;
+}
+
 static gboolean port_watch(gpointer context);
 
 static gboolean port_accept(int listener, GIOCondition condition, gpointer context)

@@ -16,6 +16,9 @@ union port_address {
 bool port_address_read(const char *text, union port_address *ret_address);
 bool port_address_is_loopback(const union port_address *address);
 
+/* Writes the address of one end of a connection, and returns its port. Without one, the text is empty. */
+uint16_t port_end_read(int socket, bool of_peer, char *ret_text, socklen_t bytes);
+
 struct port {
     union port_address address;
     uint16_t number, node;

@@ -13,6 +13,7 @@
 #include "commands/monitor/door.h"
 #include "commands/serve/child.h"
 #include "commands/serve/control.h"
+#include "commands/serve/management_ports.h"
 #include "commands/serve/port.h"
 #include "commands/serve/sockets.h"
 #include "commands/serve/strike.h"
@@ -28,8 +29,11 @@ struct server {
     const struct server_options *options;
     struct stage *stage;
     struct sockets *sockets;
-    struct port ports[2 * NODES_MAX]; /* those of the nodes, then the same on ::1 */
+    struct port ports[4 * NODES_MAX]; /* those of the nodes, the same on ::1, and then both with TLS */
     uint32_t port_count;
+    GArray *listeners; /* struct listener: the ports of all services, without those on ::1 */
+    struct certificates certificates;
+    struct management_ports *management;
     struct control *control;
     struct meter *meter;
     struct metrics_ports *metrics;
@@ -69,13 +73,13 @@ bool server_options_valid(const struct server_options *options, const struct sce
     uint32_t most = UINT16_MAX + 1 - scenario->node_count;
     if (!port_address_read(address_of(options), &address))
         cli_say(stderr, "crashq: --listen takes a numeric address, such as 0.0.0.0, not '%s'\n", options->address);
-    else if (options->port > most || options->metrics_port > most)
+    else if (options->metrics.first > most)
         cli_say(stderr, "crashq: each of the %u nodes needs a port: begin at %u or lower\n", scenario->node_count,
                 most);
     else if (options->command == NULL && needs_command(scenario))
         cli_say(stderr, "%s: " SERVED_NEEDS_COMMAND "\n", scenario->file);
     else
-        return true;
+        return services_valid(&options->services, scenario->node_count);
     return false;
 }
 
@@ -198,14 +202,20 @@ static char *host_text(const struct server *server)
     return g_strdup(g_str_equal(address, "0.0.0.0") ? LOOPBACK : address);
 }
 
-static char **amqp_urls(const struct server *server, bool printed)
+/* One for each node, or none. A certificate usually has a name, and no address. */
+static char **service_urls(const struct server *server, enum service service, bool printed)
 {
+    const struct service_row *row = &service_rows[service];
     const struct logins *logins = server->options->logins;
-    g_autofree char *host = host_text(server), *login = logins_in_url(logins, printed);
-    g_autofree char *path = g_uri_escape_string(logins->hosts[0], NULL, FALSE);
+    g_autofree char *host = row->tls && server->options->address == NULL ? g_strdup("localhost") : host_text(server);
+    g_autofree char *login = logins_in_url(logins, printed), *path = g_uri_escape_string(logins->hosts[0], NULL, FALSE);
     char **urls = g_new0(char *, NODES_MAX + 1);
-    for (uint32_t node = 0; node < server->stage->shape->node_count; node++)
-        urls[node] = g_strdup_printf("amqp://%s@%s:%u/%s", login, host, server->ports[node].number, path);
+    for (guint i = 0; i < server->listeners->len; i++) {
+        const struct listener *listener = &g_array_index(server->listeners, struct listener, i);
+        if (listener->protocol == row->protocol)
+            urls[listener->node] = g_strdup_printf("%s://%s@%s:%u%s%s", row->scheme, login, host, listener->port,
+                                                   row->manages ? "" : "/", row->manages ? "" : path);
+    }
     return urls;
 }
 
@@ -220,22 +230,43 @@ static char **metrics_urls(const struct server *server)
 
 static void urls_print(const struct server *server, FILE *to)
 {
-    g_auto(GStrv) amqp = amqp_urls(server, true);
-    g_auto(GStrv) metrics = metrics_urls(server);
-    for (uint32_t node = 0; amqp[node] != NULL; node++)
-        cli_say(to, "%s  %s%s%s\n", server->stage->shape->actors[node].name, amqp[node],
-                metrics[node] != NULL ? "  " : "", metrics[node] != NULL ? metrics[node] : "");
+    char **columns[1 + SERVICES] = {service_urls(server, SERVICE_AMQP, true), metrics_urls(server)};
+    for (enum service service = SERVICE_AMQP + 1; service < SERVICES; service++)
+        columns[1 + service] = service_urls(server, service, true);
+    for (uint32_t node = 0; columns[0][node] != NULL; node++) {
+        g_autoptr(GString) line = g_string_new(server->stage->shape->actors[node].name);
+        for (size_t i = 0; i < G_N_ELEMENTS(columns); i++)
+            if (columns[i][node] != NULL)
+                g_string_append_printf(line, "  %s", columns[i][node]);
+        cli_say(to, "%s\n", line->str);
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(columns); i++)
+        g_strfreev(columns[i]);
+    if (server->certificates.authority != NULL)
+        cli_say(to, "ca  %s\n", server->certificates.authority);
     fputs("ready\n", to);
     fflush(to);
 }
 
+static char **urls_export(const struct server *server, char **environment)
+{
+    for (enum service service = 0; service < SERVICES; service++) {
+        g_auto(GStrv) urls = service_urls(server, service, false);
+        g_autofree char *all = g_strjoinv(",", urls);
+        if (urls[0] == NULL)
+            continue;
+        environment = g_environ_setenv(environment, service_rows[service].first_url, urls[0], TRUE);
+        environment = g_environ_setenv(environment, service_rows[service].all_urls, all, TRUE);
+    }
+    if (server->certificates.authority != NULL)
+        environment = g_environ_setenv(environment, "CRASHQ_CA_FILE", server->certificates.authority, TRUE);
+    return environment;
+}
+
 static int command_start(struct server *server)
 {
-    g_auto(GStrv) amqp = amqp_urls(server, false), metrics = metrics_urls(server), environment = g_get_environ();
-    g_autofree char *all_amqp = g_strjoinv(",", amqp), *all_metrics = g_strjoinv(",", metrics);
-    g_autofree char *port = g_strdup_printf("%u", server->ports[0].number);
-    environment = g_environ_setenv(environment, "AMQP_URL", amqp[0], TRUE);
-    environment = g_environ_setenv(environment, "AMQP_URLS", all_amqp, TRUE);
+    g_auto(GStrv) metrics = metrics_urls(server), environment = urls_export(server, g_get_environ());
+    g_autofree char *all_metrics = g_strjoinv(",", metrics), *port = g_strdup_printf("%u", server->ports[0].number);
     environment = g_environ_setenv(environment, SERVER_PORT_VARIABLE, port, TRUE);
     environment = g_environ_setenv(environment, WORK_LEDGER_VARIABLE, server->ledger_path, TRUE);
     if (server->metrics != NULL)
@@ -249,35 +280,68 @@ static int command_start(struct server *server)
 
 /* ---- life ---- */
 
-static bool port_add(struct server *server, const char *address, uint32_t node, uint32_t number)
+/* The number 0 is replaced by a free one. False: see errno. */
+static bool port_add(struct server *server, enum service service, const char *address, uint16_t node, uint16_t *number)
 {
+    const struct service_row *row = &service_rows[service];
+    if (row->manages)
+        return management_ports_add(server->management, address, node, number,
+                                    row->tls ? server->certificates.context : NULL);
     struct port *port = &server->ports[server->port_count];
-    *port = (struct port){
-        .number = (uint16_t)number, .node = (uint16_t)node, .accepted = sockets_accept, .context = server->sockets};
+    *port = (struct port){.number = *number,
+                          .node = node,
+                          .accepted = row->tls ? sockets_accept_tls : sockets_accept,
+                          .context = server->sockets};
     bool opened = port_address_read(address, &port->address) && port_open(port);
     server->port_count += opened;
+    *number = port->number;
     return opened;
 }
 
-static bool port_failed(const char *address, uint32_t number)
+static bool port_failed(enum service service, const char *address, uint32_t number)
 {
+    const char *option = service_rows[service].option;
+    g_autofree char *remedy =
+        g_strdup_printf("Choose another port with --%s, or free ones with --%s 0", option, option);
     cli_say(stderr, "crashq: cannot listen on port %u of %s: %s. %s\n", number, address, g_strerror(errno),
-            errno == EADDRNOTAVAIL ? "Give --listen an address of this machine"
-                                   : "Choose another port with --port, or free ones with --port 0");
+            errno == EADDRNOTAVAIL ? "Give --listen an address of this machine" : remedy);
     return false;
 }
 
 /* Some clients take `localhost` for ::1. It is optional, but they must not find another broker there. */
-static bool ports_open(struct server *server)
+static bool ports_open(struct server *server, enum service service)
 {
+    const struct service_options *services = &server->options->services;
     const char *address = address_of(server->options);
-    uint32_t nodes = server->stage->shape->node_count, first = server->options->port;
-    for (uint32_t node = 0; node < nodes; node++)
-        if (!port_add(server, address, node, first == 0 ? 0 : first + node))
-            return port_failed(address, first == 0 ? 0 : first + node);
-    for (uint32_t node = 0; node < nodes && server->options->address == NULL; node++)
-        if (!port_add(server, "::1", node, server->ports[node].number) && errno == EADDRINUSE && first != 0)
-            return port_failed("::1", first + node);
+    uint32_t nodes = server->stage->shape->node_count;
+    uint16_t numbers[NODES_MAX];
+    for (uint16_t node = 0; node < nodes; node++) {
+        numbers[node] = (uint16_t)services_port(services, service, node, nodes);
+        if (!port_add(server, service, address, node, &numbers[node]))
+            return port_failed(service, address, numbers[node]);
+        struct listener listener = {service_rows[service].protocol, address, node, numbers[node]};
+        g_array_append_val(server->listeners, listener);
+    }
+    for (uint16_t node = 0; node < nodes && server->options->address == NULL; node++)
+        if (!port_add(server, service, "::1", node, &numbers[node]) && errno == EADDRINUSE &&
+            services->ports[service].first != 0)
+            return port_failed(service, "::1", numbers[node]);
+    return true;
+}
+
+static void server_catch_up(void *context)
+{
+    server_turn(context);
+}
+
+static bool services_open(struct server *server)
+{
+    struct management_setup setup = {server->stage, server->sockets, server->listeners, server_catch_up, server};
+    server->management = management_ports_new(&setup, server->options->definitions);
+    sockets_use_tls(server->sockets, &server->certificates);
+    for (enum service service = 0; service < SERVICES; service++)
+        if (server->options->services.ports[service].wanted && !ports_open(server, service))
+            return false;
     return true;
 }
 
@@ -294,14 +358,14 @@ static bool server_open(struct server *server)
     }
     server->timer_watch = g_unix_fd_add(server->timer, G_IO_IN, timer_expired, NULL);
     stage_advance(server->stage, 0);
-    if (!ports_open(server))
+    if (!services_open(server))
         return false;
     server->control = control_open(server->ports[0].number, server_answer, server);
     if (server->control == NULL)
-        return port_failed("the socket for 'crashq fault'", server->ports[0].number);
+        return port_failed(SERVICE_AMQP, "the socket for 'crashq fault'", server->ports[0].number);
     g_autoptr(GError) error = NULL;
-    if (options->metrics)
-        server->metrics = metrics_ports_open(server->meter, address_of(options), options->metrics_port, &error);
+    if (options->metrics.wanted)
+        server->metrics = metrics_ports_open(server->meter, address_of(options), options->metrics.first, &error);
     if (error != NULL)
         cli_say(stderr, "crashq: %s\n", error->message);
     return error == NULL;
@@ -325,6 +389,7 @@ static bool ledger_open(struct server *server)
 static void server_close(struct server *server)
 {
     g_clear_pointer(&server->metrics, metrics_ports_close);
+    g_clear_pointer(&server->management, management_ports_free);
     g_clear_pointer(&server->control, control_close);
     for (uint32_t i = 0; i < server->port_count; i++)
         port_close(&server->ports[i]);
@@ -337,6 +402,8 @@ static void server_close(struct server *server)
     stage_free(server->stage);
     child_finish(&server->child);
     g_clear_pointer(&server->ledger, work_ledger_free);
+    certificates_clear(&server->certificates);
+    g_array_unref(server->listeners);
 }
 
 int server_run(struct scenario *scenario, const struct server_options *options)
@@ -350,7 +417,7 @@ int server_run(struct scenario *scenario, const struct server_options *options)
     struct server server = {.options = options, .stage = stage_new(scenario)};
     server.stage->bodies = bodies;
     struct simulator_options listeners = {.seed = options->seed, .sink = server_recorded, .sink_context = &server};
-    if (options->metrics) {
+    if (options->metrics.wanted) {
         listeners.applied = meter_applied;
         listeners.applied_context = server.meter = meter_new(server.stage->shape);
     }
@@ -359,7 +426,13 @@ int server_run(struct scenario *scenario, const struct server_options *options)
         .stage = server.stage, .quiet = options->quiet, .line = g_string_new(NULL), .child = &server.child};
     served_of(scenario)->lacks_command = options->command == NULL;
     process_catch_interrupts();
-    if (!server_open(&server) || !ledger_open(&server))
+    server.listeners = g_array_new(FALSE, FALSE, sizeof(struct listener));
+    int of_tls = services_use_tls(&options->services)
+                     ? certificates_init(&server.certificates, &options->services.certificates, address_of(options))
+                     : EXIT_HELD;
+    if (of_tls != EXIT_HELD)
+        server.status = of_tls;
+    else if (!server_open(&server) || !ledger_open(&server))
         server.status = EXIT_IO;
     else if (options->command != NULL)
         server.status = command_start(&server);

@@ -3,6 +3,7 @@
 #define CRASHQ_SERVE_SERVER_H
 
 #include "commands/serve/logins.h"
+#include "commands/serve/services.h"
 #include "sim/world/guest.h"
 
 #define SERVER_PORT 5672
@@ -12,8 +13,9 @@ struct server_options {
     uint64_t seed;
     const char *address; /* NULL: loopback */
     struct logins *logins;
-    uint16_t port, metrics_port; /* of the first node; 0: free ones */
-    bool metrics;
+    const struct tree_node *definitions; /* from which the scenario was imported, or NULL */
+    struct service_options services;
+    struct port_choice metrics;
     bool quiet;
     bool json;      /* standard output is kept for the result */
     char **command; /* NULL: none */

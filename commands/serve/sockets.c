@@ -13,6 +13,8 @@
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
 #include "commands/serve/peers.h"
+#include "commands/serve/port.h"
+#include "commands/serve/tls.h"
 #include "models/base/units.h"
 
 #define READ_BYTES 65536
@@ -22,9 +24,12 @@
 #define LINGER_NS NS_PER_S /* for the last output of a link */
 #define NOTES_MAX 100
 
+enum origin { FROM_PORT, FROM_TLS_PORT, FROM_MANAGEMENT };
+
 struct socket {
     int descriptor;    /* -1: closed, but its node may not know */
     struct link *link; /* until it is closed */
+    struct tls *tls;   /* the same; or NULL */
     uint32_t wire, events, patience_s;
     uint16_t node;
     bool listed; /* in sockets.news */
@@ -32,6 +37,7 @@ struct socket {
     bool over;   /* the client has closed it */
     bool heard;  /* frames have arrived, and their bytes are not written yet */
     bool silent, held, touched;
+    bool of_management;
     enum guest_block block;
     bool lost, dismissed; /* its wire; the client was told with a connection.close */
     enum wire_loss loss;
@@ -42,6 +48,7 @@ struct sockets {
     struct stage *stage;
     struct gateway *gateway;
     struct peers *peers;
+    const struct certificates *certificates;
     int poller;
     guint watch;
     GPtrArray *news, *visited; /* struct socket */
@@ -58,7 +65,7 @@ static void socket_list(struct sockets *sockets, struct socket *socket)
     socket->listed = true;
 }
 
-static void sockets_note(struct sockets *sockets, const char *text)
+void sockets_note(struct sockets *sockets, const char *text)
 {
     if (++sockets->notes <= NOTES_MAX)
         cli_say(stderr, "crashq: %.3f s: %s%s\n", (double)sockets->stage->now_ns / NS_PER_S, text,
@@ -74,8 +81,11 @@ static void hook_opened(void *host, void *context, const char *name)
     struct socket *socket = context;
     socket->wired = true;
     socket->patience_s = link_patience_s(socket->link);
-    stage_log_in(sockets->stage, socket->wire, socket->node, peers_process(sockets->peers, socket->descriptor),
-                 link_heartbeat_s(socket->link));
+    if (socket->of_management)
+        stage_log_in_management(sockets->stage, socket->wire, socket->node);
+    else
+        stage_log_in(sockets->stage, socket->wire, socket->node, peers_process(sockets->peers, socket->descriptor),
+                     link_heartbeat_s(socket->link));
 }
 
 static void hook_send(void *host, void *socket, const struct frame *frame)
@@ -180,46 +190,70 @@ void sockets_recorded(struct sockets *sockets, const struct history_event *event
 
 /* ---- bytes ---- */
 
+/* False: the stream has ended. */
+static bool socket_decrypt(struct sockets *sockets, const struct socket *socket, const uint8_t *bytes, size_t count)
+{
+    const char *flaw, *authority = sockets->certificates->authority;
+    bool goes_on = tls_receive(socket->tls, socket->link, bytes, count, &flaw);
+    if (flaw != NULL) {
+        g_autofree char *text =
+            g_strdup_printf("TLS has failed: %s. A client of this port must use amqps://, and trust %s", flaw,
+                            authority != NULL ? authority : "the issuer of --tls-cert");
+        sockets_note(sockets, text);
+    }
+    return goes_on;
+}
+
 /* False: there are no more bytes for now. */
-static bool socket_read(struct socket *socket)
+static bool socket_read(struct sockets *sockets, struct socket *socket)
 {
     uint8_t bytes[READ_BYTES];
     if (socket->over)
         return false;
     ssize_t count = recv(socket->descriptor, bytes, sizeof bytes, 0);
-    if (count > 0) {
+    socket->touched |= count > 0;
+    if (count <= 0)
+        socket->over = count == 0 || errno != EAGAIN;
+    else if (socket->tls != NULL)
+        socket->over = !socket_decrypt(sockets, socket, bytes, (size_t)count);
+    else
         link_receive_bytes(socket->link, bytes, (size_t)count);
-        socket->touched = true;
-    } else if (count == 0 || errno != EAGAIN) {
+    if (socket->over)
         link_receive_end(socket->link);
-        socket->over = true;
-    }
     return count > 0;
+}
+
+static const uint8_t *socket_output(const struct socket *socket, size_t *ret_count)
+{
+    return socket->tls != NULL ? tls_output(socket->tls, socket->link, ret_count)
+                               : link_output(socket->link, ret_count);
 }
 
 /* Returns whether output is left. After an error, the next read ends the link. */
 static bool socket_write(struct sockets *sockets, struct socket *socket)
 {
     size_t count = 0;
-    const uint8_t *bytes = link_output(socket->link, &count);
+    const uint8_t *bytes = socket_output(socket, &count);
     ssize_t written = count == 0 ? 0 : send(socket->descriptor, bytes, count, MSG_NOSIGNAL);
     if (written < 0)
         written = errno == EAGAIN ? 0 : (ssize_t)count;
-    if (written > 0) {
+    if (written > 0 && socket->tls != NULL)
+        tls_written(socket->tls, (size_t)written);
+    else if (written > 0)
         link_written(socket->link, (size_t)written);
-        sockets->stirred = true;
-    }
-    socket->heard &= (size_t)written < count;
-    return (size_t)written < count;
+    sockets->stirred |= written > 0;
+    socket_output(socket, &count);
+    socket->heard &= count > 0;
+    return count > 0;
 }
 
 /* The client takes the publishes in all buffers for sent. */
-static void socket_abandon(struct socket *socket)
+static void socket_abandon(struct sockets *sockets, struct socket *socket)
 {
     int reads = 0;
     do
         link_abandon(socket->link);
-    while (reads++ < LAST_READS && socket_read(socket));
+    while (reads++ < LAST_READS && socket_read(sockets, socket));
 }
 
 static void socket_await(const struct sockets *sockets, struct socket *socket, uint32_t events)
@@ -239,15 +273,16 @@ static void descriptor_close(int descriptor, bool resets)
     close(descriptor);
 }
 
-void sockets_accept(void *context, uint16_t node, int descriptor)
+static void socket_begin(struct sockets *sockets, uint16_t node, int descriptor, enum origin origin)
 {
-    struct sockets *sockets = context;
     for (uint32_t tried = 0; tried < GUEST_WIRES; tried++) {
         uint32_t wire = sockets->next_wire++ % GUEST_WIRES;
         if (sockets->by_wire[wire] != NULL)
             continue;
         struct socket *socket = sockets->by_wire[wire] = g_new(struct socket, 1);
         *socket = (struct socket){.descriptor = descriptor, .wire = wire, .node = node};
+        socket->of_management = origin == FROM_MANAGEMENT;
+        socket->tls = origin == FROM_TLS_PORT ? tls_new(sockets->certificates->context) : NULL;
         socket->link = link_new(sockets->gateway, node, socket);
         setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
         socket_list(sockets, socket);
@@ -256,6 +291,21 @@ void sockets_accept(void *context, uint16_t node, int descriptor)
     g_autofree char *text = g_strdup_printf("a connection was refused, because %u are open", GUEST_WIRES);
     sockets_note(sockets, text);
     descriptor_close(descriptor, true);
+}
+
+void sockets_accept(void *context, uint16_t node, int descriptor)
+{
+    socket_begin(context, node, descriptor, FROM_PORT);
+}
+
+void sockets_accept_tls(void *context, uint16_t node, int descriptor)
+{
+    socket_begin(context, node, descriptor, FROM_TLS_PORT);
+}
+
+void sockets_accept_management(struct sockets *sockets, uint16_t node, int descriptor)
+{
+    socket_begin(sockets, node, descriptor, FROM_MANAGEMENT);
 }
 
 static void socket_unwire(const struct sockets *sockets, struct socket *socket, enum wire_end end)
@@ -271,13 +321,14 @@ static void socket_close(struct sockets *sockets, struct socket *socket, bool re
     descriptor_close(socket->descriptor, resets);
     socket->descriptor = -1;
     g_clear_pointer(&socket->link, link_free);
+    g_clear_pointer(&socket->tls, tls_free);
     sockets->stirred = true;
 }
 
 static void socket_reset(struct sockets *sockets, struct socket *socket, enum wire_end end)
 {
     if (socket->wired)
-        socket_abandon(socket);
+        socket_abandon(sockets, socket);
     socket_unwire(sockets, socket, end);
     socket_close(sockets, socket, true);
 }
@@ -292,10 +343,20 @@ static void socket_dismiss(struct sockets *sockets, struct socket *socket)
 
 /* A close with unread bytes would be a reset, and a client that still writes would miss its last reply. After a
  * close-ok, RabbitMQ lets the client close the socket first, and some clients take an earlier end for an error. */
-static bool socket_drained(const struct socket *socket)
+static bool socket_drained(struct sockets *sockets, struct socket *socket)
 {
     char bytes[READ_BYTES];
-    if (link_end(socket->link) != LINK_CLOSED)
+    bool ends_first = link_end(socket->link) != LINK_CLOSED;
+    if (socket->tls != NULL && !ends_first) {
+        socket_read(sockets, socket);
+        if (!socket->over)
+            return false;
+    }
+    if (socket->tls != NULL) {
+        tls_close(socket->tls);
+        socket_write(sockets, socket);
+    }
+    if (ends_first || socket->over)
         shutdown(socket->descriptor, SHUT_WR);
     ssize_t count = recv(socket->descriptor, bytes, sizeof bytes, MSG_DONTWAIT);
     return count == 0 || (count < 0 && errno != EAGAIN);
@@ -307,12 +368,12 @@ static void socket_finish(struct sockets *sockets, struct socket *socket, bool u
     if (socket->ended_ns == 0)
         socket->ended_ns = sockets->stage->now_ns;
     if (socket->lost && socket->wired)
-        socket_abandon(socket);
+        socket_abandon(sockets, socket);
     if (end == LINK_SILENT)
         socket_unwire(sockets, socket, WIRE_END_TIMED_OUT);
     else
         socket_unwire(sockets, socket, end == LINK_CLOSED && !socket->lost ? WIRE_END_ORDERLY : WIRE_END_ABRUPT);
-    if ((!unwritten && socket_drained(socket)) || sockets->stage->now_ns > socket->ended_ns + LINGER_NS)
+    if ((!unwritten && socket_drained(sockets, socket)) || sockets->stage->now_ns > socket->ended_ns + LINGER_NS)
         socket_close(sockets, socket, false);
 }
 
@@ -394,7 +455,7 @@ static void sockets_read(struct sockets *sockets)
         struct socket *socket = events[i].data.ptr;
         bool ends = (events[i].events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0;
         for (bool more = events[i].events != EPOLLOUT; more;)
-            more = socket_read(socket) && ends;
+            more = socket_read(sockets, socket) && ends;
         socket_list(sockets, socket);
     }
 }
@@ -465,6 +526,25 @@ struct sockets *sockets_new(struct stage *stage, struct accounts *accounts, cons
     sockets_free(sockets);
     errno = ENOMEM;
     return NULL;
+}
+
+void sockets_use_tls(struct sockets *sockets, const struct certificates *certificates)
+{
+    sockets->certificates = certificates;
+}
+
+struct gateway *sockets_gateway(const struct sockets *sockets)
+{
+    return sockets->gateway;
+}
+
+struct endpoints sockets_endpoints(const void *socket)
+{
+    const struct socket *of = socket;
+    struct endpoints ends = {.tls = of->tls != NULL};
+    ends.port = port_end_read(of->descriptor, false, ends.host, sizeof ends.host);
+    ends.peer_port = port_end_read(of->descriptor, true, ends.peer_host, sizeof ends.peer_host);
+    return ends;
 }
 
 void sockets_end(struct sockets *sockets)

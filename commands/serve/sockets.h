@@ -2,6 +2,8 @@
 #ifndef CRASHQ_SERVE_SOCKETS_H
 #define CRASHQ_SERVE_SOCKETS_H
 
+#include "commands/management/door.h"
+#include "commands/serve/certificates.h"
 #include "commands/serve/stage.h"
 
 struct sockets;
@@ -12,7 +14,17 @@ struct sockets *sockets_new(struct stage *stage, struct accounts *accounts, cons
 void sockets_end(struct sockets *sockets);
 void sockets_free(struct sockets *sockets);
 
+struct gateway *sockets_gateway(const struct sockets *sockets);
+/* `socket` is that of a link. */
+struct endpoints sockets_endpoints(const void *socket);
+/* Prints a line for the user, unless there were too many. */
+void sockets_note(struct sockets *sockets, const char *text);
+
+/* These take the descriptor. The second one needs sockets_use_tls(). The verdict ignores a connection of the third. */
 void sockets_accept(void *context, uint16_t node, int descriptor);
+void sockets_accept_tls(void *context, uint16_t node, int descriptor);
+void sockets_accept_management(struct sockets *sockets, uint16_t node, int descriptor);
+void sockets_use_tls(struct sockets *sockets, const struct certificates *certificates);
 /* A listener of the simulator. */
 void sockets_recorded(struct sockets *sockets, const struct history_event *event);
 

@@ -67,6 +67,12 @@ void stage_sign(struct stage *stage, enum guest_sign sign, uint32_t wire, uint64
     input_add(stage, wire);
 }
 
+void stage_log_in_management(struct stage *stage, uint32_t wire, uint32_t node)
+{
+    stage_sign(stage, SIGN_LOGIN, wire, 0, (struct frame){.tag = 1});
+    stage_input(stage, GUEST_OPEN, wire, node);
+}
+
 void stage_log_in(struct stage *stage, uint32_t wire, uint32_t node, uint32_t process, uint32_t heartbeat_s)
 {
     stage_sign(stage, SIGN_LOGIN, wire, process, (struct frame){.count = heartbeat_s});

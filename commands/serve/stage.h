@@ -36,6 +36,7 @@ void stage_advance(struct stage *stage, int64_t now_ns);
 void stage_input(struct stage *stage, enum guest_input_kind kind, uint32_t wire, uint32_t value);
 /* GUEST_OPEN with its SIGN_LOGIN. */
 void stage_log_in(struct stage *stage, uint32_t wire, uint32_t node, uint32_t process, uint32_t heartbeat_s);
+void stage_log_in_management(struct stage *stage, uint32_t wire, uint32_t node);
 /* `number` is its process or work, and `frame` has its other members. */
 void stage_sign(struct stage *stage, enum guest_sign sign, uint32_t wire, uint64_t number, struct frame frame);
 

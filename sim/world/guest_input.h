@@ -40,7 +40,9 @@ enum guest_input_kind {
 /* A fact that only the verdict on the program reads. Processes and work are numbered from 1, in the order in which they
  * first appear. Such a number is in `alike`. */
 enum guest_sign {
-    SIGN_LOGIN, /* before GUEST_OPEN: the process of `wire`, or 0 if it is unknown; frame.count: its heartbeat in s */
+    /* Before GUEST_OPEN: the process of `wire`, or 0 if it is unknown. frame.count: its heartbeat in s. frame.tag: 1 if
+     * the connection belongs to the management API, and not to the program */
+    SIGN_LOGIN,
     SIGN_ERROR, /* the gateway has closed frame.channel of `wire`, or 0: all. frame.count: code; frame.tag: method */
     SIGN_WANT,  /* the four lines of the ledger, each with its work */
     SIGN_REFUSED,

@@ -74,6 +74,15 @@ static void a_refused_login_tells_how_to_permit_it(void **state G_GNUC_UNUSED)
     assert_noted("*add --vhost shop\n");
 }
 
+static void a_malformed_login_gets_no_answer(void **state G_GNUC_UNUSED)
+{
+    rig_enter(rig, me = 2, B(""), "/", 0);
+    assert_hears("connection_start");
+    assert_int_equal(rig->sockets[me].end, LINK_LIVES);
+    rig_wait(rig, INT64_C(1000) * FAREWELL_S);
+    assert_int_equal(rig->sockets[me].end, LINK_REFUSED);
+}
+
 static void a_user_enters_only_virtual_hosts_with_a_permission(void **state G_GNUC_UNUSED)
 {
     directory_add_host(&rig->gateway->directory, "shop");
@@ -177,6 +186,19 @@ static void the_scenario_chooses_the_heartbeat_and_the_version(void **state G_GN
     assert_int_equal(dialect_with("profile: rabbitmq-4.2").frame_bytes_min, 8192);
 }
 
+static void the_profiles_of_version_3_take_larger_messages(void **state G_GNUC_UNUSED)
+{
+    g_autofree char *body = g_strnfill(BODY_BYTES_MAX + 1, 'x');
+    rig->gateway->dialect = dialect_with("profile: rabbitmq-3.13");
+    DECLARE("q", );
+    publish("q", body);
+    COUNT("q");
+    assert_hears("queue_declare_ok 1 0");
+    rig->gateway->dialect = dialect_with("profile: rabbitmq-4.2");
+    publish("q", body);
+    assert_hears("channel_close 406 *larger than configured max size 16777216");
+}
+
 static void the_profile_of_4_3_denies_deprecated_features(void **state G_GNUC_UNUSED)
 {
     rig->gateway->dialect = dialect_with("profile: rabbitmq-4.3");
@@ -200,11 +222,13 @@ int main(void)
         TALK(equal_names_in_two_virtual_hosts_are_different_things),
         TALK(a_dead_letter_stays_in_its_virtual_host),
         TALK(a_refused_login_tells_how_to_permit_it),
+        TALK(a_malformed_login_gets_no_answer),
         TALK(a_user_enters_only_virtual_hosts_with_a_permission),
         TALK(each_command_needs_its_rights),
         TALK(a_change_of_permissions_reaches_an_open_connection),
         TALK(hashes_of_rabbitmq_accept_only_their_password),
         TALK(the_scenario_chooses_the_heartbeat_and_the_version),
+        TALK(the_profiles_of_version_3_take_larger_messages),
         TALK(the_profile_of_4_3_denies_deprecated_features),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

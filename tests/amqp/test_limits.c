@@ -109,6 +109,7 @@ static void only_the_whole_password_logs_in(void **state G_GNUC_UNUSED)
         rig_write(rig, me, "AMQP\0\0\11\1", 8);
         SAY(CONNECTION_START_OK, connection_start_ok, .mechanism = B("PLAIN"), .response = wrong[i]);
         assert_hears("connection_start");
+        rig_wait(rig, wrong[i].len == 0 ? INT64_C(1000) * FAREWELL_S : 0);
         assert_int_equal(rig->sockets[me].end, LINK_REFUSED);
     }
     rig_write(rig, me, "AMQP\0\0\11\1", 8);

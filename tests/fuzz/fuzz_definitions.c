@@ -22,5 +22,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     g_ptr_array_unref(notes);
     g_free(text);
+    request.hosts = (const char *[]){"/", "shop", NULL};
+    struct tree_node *served = definitions_convert(&request, &notes);
+    CHECK(served != NULL ? tree_get(served, "producers") == NULL : notes->len > 0);
+    tree_free(served);
+    g_ptr_array_unref(notes);
     return 0;
 }

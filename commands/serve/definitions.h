@@ -1,0 +1,23 @@
+/* A file with the definitions of a RabbitMQ broker, from which `crashq serve` starts. */
+#ifndef CRASHQ_SERVE_DEFINITIONS_H
+#define CRASHQ_SERVE_DEFINITIONS_H
+
+#include "commands/import/door.h"
+
+struct definitions {
+    struct import_file file;
+    struct tree_node *root;
+};
+
+/* Whether the argument of the command is meant as definitions, and not as a scenario. Only a regular file can be. */
+bool definitions_are_in(const char *path);
+/* NULL: an error was printed, and *ret_status is set. */
+struct definitions *definitions_open(const char *path, int *ret_status);
+void definitions_close(struct definitions *definitions);
+
+/* Adds the queues, exchanges and bindings to the tree of a scenario, whose own settings win. `hosts`: see struct
+ * import_request. False: an error was printed. */
+bool definitions_merge(const struct definitions *definitions, struct tree_node *scenario, const char *const *hosts,
+                       bool quiet);
+
+#endif
