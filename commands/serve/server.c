@@ -186,6 +186,7 @@ static void server_loop(struct server *server)
     sockets_end(server->sockets);
     if (server->ledger != NULL)
         work_ledger_end(server->ledger, end->how == GUEST_EXITED || end->how == GUEST_DISMISSED);
+    stage_advance(server->stage, server->stage->now_ns);
     end->time_ns = server->stage->now_ns;
     end->status = end->how == GUEST_EXITED ? server->child.status : 0;
     end->behind_ns = server->behind_ns;

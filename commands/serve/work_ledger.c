@@ -179,5 +179,4 @@ void work_ledger_end(struct work_ledger *ledger, bool finished)
         ledger->overflows = true;
     if (ledger->overflows)
         stage_sign(ledger->stage, SIGN_OVERFLOW, 0, 0, (struct frame){0});
-    stage_advance(ledger->stage, ledger->stage->now_ns);
 }

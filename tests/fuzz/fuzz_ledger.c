@@ -17,7 +17,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (size % 4 >= 2)
         g_clear_pointer(&scenario->program.message_id, g_free);
     struct stage *stage = stage_new(scenario);
-    stage->sim = simulator_new(stage->shape, &(struct simulator_options){.seed = 1});
     struct work_ledger *ledger = work_ledger_new(stage);
     const uint8_t *zero = size > 0 ? memchr(data, 0, size) : NULL;
     size_t at = zero != NULL ? (size_t)(zero - data) + 1 : size;
