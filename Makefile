@@ -9,7 +9,7 @@
 ##   make test-real     install RabbitMQ and NATS into a cache, test `crashq live` with them, and `--on slurm` on a private Slurm
 ##   make test-browser  install Chromium, and test the pages of `crashq report` in it
 ##   make test-install  install the last commit from a clone and from a package, and use it
-##   make lint          clang-format, clang-tidy, shellcheck, tsc and eslint
+##   make lint          clang-format, clang-tidy, shellcheck, gofmt, tsc and eslint
 ##   make fuzz          fuzz each parser for SECONDS_EACH (60) seconds
 ##   make mutants       test the tests: known bugs
 ##   make bench         measure the speed, also beside the release 5a858b3 and SPIN; `make benches` only builds the benchmarks
