@@ -18,6 +18,22 @@ void program_failures_add(const struct subject *subject)
                      "the program copes");
 }
 
+static void virtual_time_add(const struct subject *subject, struct json_object *record)
+{
+    struct json_object *limit = NULL;
+    for (guint i = 0; (limit = field_item(record, "limits", i)) != NULL; i++)
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "Note: the clock fell back to the real pace, because %s. Another run can differ.",
+                    field_text(limit, ""));
+    if (field_is(record, "second_run", "same"))
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "The failure is repeatable: a second run had the same fingerprint.");
+    if (field_is(record, "second_run", "different"))
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "Note: a second run had another fingerprint, so the failure may not repeat. Files of an earlier "
+                    "run are the usual cause: keep them in $TMPDIR.");
+}
+
 void program_notes_add(const struct subject *subject)
 {
     struct json_object *program = field(subject->result, "program");
@@ -29,4 +45,5 @@ void program_notes_add(const struct subject *subject)
                     connections, plural_ending(connections), messages, plural_ending(messages),
                     field_text(program, "sent_again"), deliveries, deliveries == 1 ? "delivery" : "deliveries");
     answers_copy(subject, "program.notes", "Note: ");
+    virtual_time_add(subject, field(program, "virtual_time"));
 }

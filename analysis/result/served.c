@@ -72,6 +72,7 @@ static void served_free(struct guest *guest)
     g_array_unref(served->queues);
     g_array_unref(served->faults);
     g_ptr_array_unref(served->work);
+    g_clear_pointer(&served->virtual_time.limits, g_ptr_array_unref);
     g_byte_array_unref(served->inputs);
     g_hash_table_unref(served->names);
     scenario_free(served->samples);

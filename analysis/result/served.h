@@ -28,6 +28,14 @@ struct served_fault {
     uint32_t queues; /* of the scenario at that time */
 };
 
+enum second_run { SECOND_RUN_NONE, SECOND_RUN_SAME, SECOND_RUN_DIFFERENT };
+
+struct served_virtual_time {
+    GPtrArray *limits; /* the reasons for the real pace; NULL: virtual time was not asked for */
+    bool own_network;
+    enum second_run second_run;
+};
+
 struct served {
     struct guest guest;
     GByteArray *inputs;
@@ -40,6 +48,7 @@ struct served {
     GHashTable *names;        /* of the scenario's queues */
     struct scenario *samples; /* has a classic queue, and with several nodes a quorum queue */
     int64_t planned_ns;       /* the end of the scenario, after its drain */
+    struct served_virtual_time virtual_time;
     bool lacks_command;       /* so no injected fault can signal the program */
 };
 
@@ -76,6 +85,9 @@ void served_routes_end(struct scenario *scenario); /* for served_end() */
 
 extern const char *const served_endings[GUEST_TOO_LONG + 1];
 
+struct json;
+/* Writes the member `virtual_time`, if it was asked for. */
+void served_virtual_time_json(struct json *json, const struct scenario *scenario);
 char *served_json(const struct scenario *scenario); /* the text of program.json */
 /* After served_begin(): repeats the additions, and ends the scenario. */
 char *served_read(struct scenario *scenario, const char *json, const uint8_t *inputs, size_t input_bytes);

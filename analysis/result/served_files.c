@@ -20,6 +20,10 @@ const char *const served_endings[GUEST_TOO_LONG + 1] = {
     [GUEST_TOO_LONG] = "limit",
 };
 
+static const char *const second_runs[] = {
+    [SECOND_RUN_NONE] = "none", [SECOND_RUN_SAME] = "same", [SECOND_RUN_DIFFERENT] = "different"};
+
+#define LIMITS_MAX 16
 #define MEMBER(member) offsetof(struct served_queue, member), sizeof((struct served_queue *)0)->member
 #define RULE(member) #member, MEMBER(rules.member)
 
@@ -103,6 +107,21 @@ static void routes_write(struct json *json, const struct reroutes *table)
     json_close(json, ']');
 }
 
+void served_virtual_time_json(struct json *json, const struct scenario *scenario)
+{
+    const struct served_virtual_time *record = &served_of(scenario)->virtual_time;
+    if (record->limits == NULL)
+        return;
+    json_open(json, "virtual_time", '{');
+    json_open(json, "limits", '[');
+    for (guint i = 0; i < record->limits->len; i++)
+        json_string(json, NULL, record->limits->pdata[i]);
+    json_close(json, ']');
+    json_string(json, "network", record->own_network ? "own" : "shared");
+    json_string(json, "second_run", second_runs[record->second_run]);
+    json_close(json, '}');
+}
+
 char *served_json(const struct scenario *scenario)
 {
     const struct served *served = served_of(scenario);
@@ -133,6 +152,7 @@ char *served_json(const struct scenario *scenario)
     for (guint i = 0; i < served->work->len; i++)
         json_string(&json, NULL, served->work->pdata[i]);
     json_close(&json, ']');
+    served_virtual_time_json(&json, scenario);
     json_close(&json, '}');
     return g_string_free(json.text, FALSE);
 }
@@ -215,6 +235,21 @@ static void route_read(struct reading *reading, guint index)
         reading->problem = g_strdup_printf("'routes.%u' does not suit this run", index);
 }
 
+static void virtual_time_read(const struct reading *reading)
+{
+    struct served_virtual_time *record = &served_of(reading->scenario)->virtual_time;
+    struct json_object *stored = field(reading->tree, "virtual_time"), *limit = NULL;
+    if (stored == NULL)
+        return;
+    record->limits = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < LIMITS_MAX && (limit = field_item(stored, "limits", i)) != NULL; i++)
+        g_ptr_array_add(record->limits, g_strdup(field_text(limit, "")));
+    record->own_network = field_is(stored, "network", "own");
+    for (enum second_run outcome = 0; outcome < G_N_ELEMENTS(second_runs); outcome++)
+        if (field_is(stored, "second_run", second_runs[outcome]))
+            record->second_run = outcome;
+}
+
 static void end_read(struct reading *reading)
 {
     struct guest_end *end = &reading->scenario->guest->end;
@@ -250,6 +285,7 @@ char *served_read(struct scenario *scenario, const char *json, const uint8_t *in
         return reading.problem;
     number_read(&reading, "schema", CRASHQ_FORMAT);
     end_read(&reading);
+    virtual_time_read(&reading);
     work_read(&reading);
     for (guint i = 0; (text = entry_enter(&reading, "queues", i, "name")) != NULL; i++)
         queue_read(&reading, text);

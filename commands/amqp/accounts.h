@@ -34,6 +34,7 @@ struct accounts {
     GTree *users; /* by name */
     uint32_t permissions;
     uint64_t revision; /* rises when a permission is added or removed */
+    bool admits_all;   /* any login passes, and creates the user, virtual host and permission that it lacks */
 };
 
 struct accounts *accounts_new(void);

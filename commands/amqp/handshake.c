@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "commands/amqp/link.h"
+#include "commands/amqp/operator.h"
 #include "commands/amqp/replies.h"
 #include "sim/scenario/version.h"
 
@@ -70,10 +71,19 @@ static struct credentials amqplain_read(amqp_pool_t *pool, amqp_bytes_t response
     return (struct credentials){field_shown(pool, user), password->value.bytes};
 }
 
+static bool stranger_admit(struct accounts *accounts, const char *name)
+{
+    return accounts_user(accounts, name) != NULL ||
+           (accounts_name_is_valid(name) &&
+            accounts_put_user(accounts, name, &(struct password_hash){.algorithm = G_CHECKSUM_SHA256},
+                              (const char *[]){NULL}) != NULL);
+}
+
 static bool link_logs_in(struct link *link, struct credentials given)
 {
     struct gateway *gateway = link->gateway;
-    if (accounts_log_in(gateway->accounts, given.user, given.password) != NULL)
+    if (accounts_log_in(gateway->accounts, given.user, given.password) != NULL ||
+        (gateway->accounts->admits_all && stranger_admit(gateway->accounts, given.user)))
         link->user = g_strdup(given.user);
     else if (accounts_user(gateway->accounts, given.user) != NULL)
         note_once(gateway, link, "the password of the user '%s' is wrong. To change it, add --user %s:PASSWORD",
@@ -148,10 +158,23 @@ void on_connection_tune_ok(struct channel *channel, const void *arguments)
     link->phase = AWAITS_OPEN;
 }
 
+static void host_provide(const struct link *link, const char *name)
+{
+    struct gateway *gateway = link->gateway;
+    struct user *user = accounts_user(gateway->accounts, link->user);
+    if (!accounts_name_is_valid(name))
+        return;
+    bool exists = directory_host(&gateway->directory, name) != NULL || gateway_add_host(gateway, name) != NULL;
+    if (exists && user != NULL && user_permission(user, name) == NULL)
+        accounts_permit(gateway->accounts, user, name, NULL);
+}
+
 /* NULL: it has refused the command. */
 static struct virtual_host *host_entered(struct channel *channel, const char *name)
 {
     struct link *link = channel->link;
+    if (link->gateway->accounts->admits_all)
+        host_provide(link, name);
     struct virtual_host *host = directory_host(directory_of(channel), name);
     if (host == NULL) {
         refuse(channel, AMQP_NOT_ALLOWED, "vhost %s not found", name);

@@ -361,5 +361,6 @@ void conduct_json(struct json *json, const struct conduct *conduct)
     json_unsigned(json, "wanted", conduct->ledger.wanted);
     json_unsigned(json, "done", conduct->ledger.done);
     json_close(json, '}');
+    served_virtual_time_json(json, conduct->shape->scenario);
     json_close(json, '}');
 }

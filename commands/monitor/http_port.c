@@ -101,6 +101,12 @@ void http_port_close(struct http_port *port)
     g_free(port);
 }
 
+void http_port_drive(struct http_port *port)
+{
+    g_clear_handle_id(&port->timer, g_source_remove);
+    port_turn(port);
+}
+
 uint16_t http_port_number(const struct http_port *port)
 {
     return ntohs(port->address.v4.sin_port);

@@ -17,6 +17,8 @@ struct http_port;
 struct http_port *http_port_open(const char *address, uint32_t number, const struct http_service *service,
                                  void *context);
 void http_port_close(struct http_port *port);
+/* Serves the port now. From then on, only such calls do, so that the real clock has no effect. */
+void http_port_drive(struct http_port *port);
 uint16_t http_port_number(const struct http_port *port);
 
 #endif

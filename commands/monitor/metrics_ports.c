@@ -91,6 +91,12 @@ void metrics_ports_close(struct metrics_ports *ports)
     g_free(ports);
 }
 
+void metrics_ports_drive(struct metrics_ports *ports)
+{
+    for (uint32_t node = 0; ports != NULL && node < ports->count; node++)
+        http_port_drive(ports->port[node].http);
+}
+
 uint16_t metrics_ports_number(const struct metrics_ports *ports, uint32_t node)
 {
     CHECK(node < ports->count);

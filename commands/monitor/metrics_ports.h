@@ -10,6 +10,7 @@ struct metrics_ports;
 struct metrics_ports *metrics_ports_open(const struct meter *meter, const char *address, uint16_t first_port,
                                          GError **error);
 void metrics_ports_close(struct metrics_ports *ports);
+void metrics_ports_drive(struct metrics_ports *ports); /* see http_port_drive(); `ports` can be NULL */
 uint16_t metrics_ports_number(const struct metrics_ports *ports, uint32_t node);
 
 #endif

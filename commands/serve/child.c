@@ -9,8 +9,10 @@
 
 #include "commands/cli/door.h"
 #include "commands/serve/keeper.h"
+#include "models/base/units.h"
 
-#define STATUS_NOT_STARTED 127 /* as in a shell */
+#define GRACE_NS (5 * NS_PER_S) /* at the end of the run */
+#define STATUS_NOT_STARTED 127  /* as in a shell */
 
 static void child_end(struct child *child, int status)
 {
@@ -46,9 +48,25 @@ static gboolean child_has_news(int socket, GIOCondition condition, gpointer chil
     return G_SOURCE_CONTINUE;
 }
 
+bool child_wait(struct child *child, int64_t until_ns)
+{
+    const struct supervisor_state *state = supervisor_state(child->supervisor);
+    supervisor_wait(child->supervisor, until_ns);
+    if (state->lost && !child->gone)
+        cli_say(stderr, "crashq: the process that supervises the command has died\n");
+    if (state->exited && !child->struck)
+        child_end(child, state->status);
+    child->gone = !state->populated;
+    return !state->lost;
+}
+
 /* Returns the value of the answer. */
 static int child_order(struct child *child, int order)
 {
+    if (child->supervisor != NULL && order == KEEPER_START)
+        return supervisor_start(child->supervisor);
+    if (child->supervisor != NULL)
+        supervisor_signal(child->supervisor, order);
     if (child->watch == 0)
         return 0;
     send(child->socket, &order, sizeof order, MSG_NOSIGNAL);
@@ -58,15 +76,28 @@ static int child_order(struct child *child, int order)
     return answer;
 }
 
-bool child_start(struct child *child, char **command, char **environment, bool aside, GError **error)
+/* False: see errno. */
+static bool parent_start(struct child *child, const struct server_options *options, char **environment)
 {
-    pid_t keeper = keeper_start(&(struct keeper_command){command, environment, aside}, &child->socket);
-    int number = errno;
+    struct virtual_run *run = options->virtual_run;
+    g_auto(GStrv) own = g_strdupv(environment);
+    if (run != NULL)
+        own = g_environ_setenv(own, "TMPDIR", run->isolation.temporary, TRUE);
+    if (run != NULL && run->supervised)
+        return (child->supervisor = virtual_run_supervise(run, options->command, own, options->json)) != NULL;
+    struct keeper_command command = {options->command, own, options->json, run != NULL ? &run->isolation : NULL};
+    pid_t keeper = keeper_start(&command, &child->socket);
     if (keeper > 0) {
         child->keeper = keeper;
         child->watch = g_unix_fd_add(child->socket, G_IO_IN, child_has_news, child);
-        number = child_order(child, KEEPER_START);
     }
+    return keeper > 0;
+}
+
+bool child_start(struct child *child, const struct server_options *options, char **environment, GError **error)
+{
+    char **command = options->command;
+    int number = parent_start(child, options, environment) ? child_order(child, KEEPER_START) : errno;
     if (number != 0)
         g_set_error(error, G_SPAWN_ERROR, G_SPAWN_ERROR_FAILED, "%s: %s", command[0], g_strerror(number));
     return number == 0;
@@ -97,8 +128,18 @@ void child_dismiss(struct child *child)
         child_signal(child, SIGTERM);
 }
 
+static void supervised_finish(struct child *child)
+{
+    const struct supervisor_state *state = supervisor_state(child->supervisor);
+    for (int64_t until_ns = state->now_ns + GRACE_NS; state->populated && !state->exited && state->now_ns < until_ns;)
+        supervisor_wait(child->supervisor, until_ns);
+    g_clear_pointer(&child->supervisor, supervisor_free);
+}
+
 void child_finish(struct child *child)
 {
+    if (child->supervisor != NULL)
+        supervised_finish(child);
     if (child->keeper == 0)
         return;
     g_clear_handle_id(&child->watch, g_source_remove);

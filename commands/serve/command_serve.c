@@ -17,6 +17,7 @@ struct serve_options {
     struct request request;
     struct server_options server;
     struct login_options logins;
+    struct virtual_run virtual_run;
 };
 
 /* ---- before the run ---- */
@@ -117,12 +118,13 @@ static bool result_store(const struct experiment *experiment, const struct reque
                         recordings);
 }
 
-static int serve_judge(struct scenario *scenario, guint64 seed, const struct request *request, const char *directory)
+static int serve_judge(struct scenario *scenario, const struct server_options *server, const struct request *request,
+                       const char *directory)
 {
     struct digest served = scenario->guest->fingerprint;
     served_end(scenario);
     struct experiment *experiment = experiment_new(scenario);
-    struct run_result *result = run_one_bounded(experiment->shape, seed, G_MAXUINT64);
+    struct run_result *result = run_one_bounded(experiment->shape, server->seed, G_MAXUINT64);
     if (result->failure == NULL && !digest_equal(served, scenario->guest->fingerprint)) {
         result->failure = g_strdup("the repetition differs from the run that the program saw");
         result->broken = TRUE;
@@ -130,6 +132,9 @@ static int serve_judge(struct scenario *scenario, guint64 seed, const struct req
     g_ptr_array_add(experiment->results, result);
     experiment->asked = 1;
     experiment_judge(experiment);
+    g_autofree char *vacuous = NULL;
+    if (server->virtual_run != NULL && experiment_status(experiment, &vacuous) == EXIT_VIOLATED)
+        virtual_run_repeat(server->virtual_run, served);
     int status = result_print(experiment, request, directory);
     if (!result_store(experiment, request, directory))
         status = exit_worst(status, EXIT_IO);
@@ -139,17 +144,18 @@ static int serve_judge(struct scenario *scenario, guint64 seed, const struct req
     return scenario->guest->end.how == GUEST_INTERRUPTED && cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
 
-static int serve_scenario(struct scenario *scenario, const struct request *request, struct server_options *server)
+static int serve_scenario(struct scenario *scenario, const struct request *request, struct server_options *server,
+                          struct virtual_run *run)
 {
-    if (!server_options_valid(server, scenario))
+    if (!virtual_run_valid(run, server) || !server_options_valid(server, scenario))
         return EXIT_USAGE;
     g_autofree char *directory = directory_choose(request, scenario);
     if (!result_directory_usable(directory))
         return EXIT_IO;
     server->seed = request_seed(request, scenario);
-    int status = server_run(scenario, server);
+    int status = !run->wanted || virtual_run_begin(run, scenario, server) ? server_run(scenario, server) : EXIT_IO;
     if (scenario->guest->end.how != GUEST_RUNS)
-        return exit_worst(status, serve_judge(scenario, server->seed, request, directory));
+        return exit_worst(status, serve_judge(scenario, server, request, directory));
     if (request->output.out == NULL)
         result_remove_tree(directory);
     return status;
@@ -160,6 +166,7 @@ static int serve_main(const void *parsed)
     const struct serve_options *options = parsed;
     const struct request *request = &options->request;
     struct server_options server = options->server;
+    struct virtual_run run = options->virtual_run;
     server.quiet = request->output.quiet;
     server.json = request->output.json;
     if (request->input.files->len > 1 || (server.command != NULL && *server.command == NULL)) {
@@ -183,7 +190,8 @@ static int serve_main(const void *parsed)
     if (server.logins != NULL && result_directory_available(request))
         scenario = serve_load(request, file, definitions, server.logins, &status);
     if (scenario != NULL)
-        status = serve_scenario(scenario, request, &server);
+        status = serve_scenario(scenario, request, &server, &run);
+    virtual_run_end(&run);
     scenario_free(scenario);
     g_clear_pointer(&server.logins, logins_free);
     g_clear_pointer(&definitions, definitions_close);
@@ -211,6 +219,10 @@ static const struct option_row rows[] = {
      PARSED(port_choice_parse, struct port_choice, server.metrics)},
     {"listen", "ADDRESS", "instead of loopback; needs a password of your own, from CRASHQ_PASSWORD or --user",
      STRING(server.address)},
+    {"virtual-time", NULL, "run COMMAND with a virtual clock and its own network: fast, and the same for a seed",
+     FLAG(virtual_run.wanted)},
+    {"share-network", NULL, "with --virtual-time: let COMMAND reach the network of this machine",
+     FLAG(virtual_run.shares_network)},
     OPTIONS_LOGINS(logins),
     OPTIONS_SERVICES(server.services),
     OPTION_SEED(request.seeds),

@@ -4,5 +4,6 @@
 
 #include "commands/serve/control.h"
 #include "commands/serve/server.h"
+#include "commands/serve/virtual_run.h"
 
 #endif

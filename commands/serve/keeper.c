@@ -248,7 +248,7 @@ pid_t keeper_start(const struct keeper_command *command, int *ret_socket)
     int sockets[2];
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets) != 0)
         return -1;
-    pid_t id = fork();
+    pid_t id = isolation_fork(command->isolation);
     int error = errno;
     if (id == 0)
         keeper_run(command, sockets[1]);

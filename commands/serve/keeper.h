@@ -6,8 +6,7 @@
 #ifndef CRASHQ_SERVE_KEEPER_H
 #define CRASHQ_SERVE_KEEPER_H
 
-#include <stdbool.h>
-#include <sys/types.h>
+#include "commands/supervisor/door.h"
 
 /* A packet to the keeper is an int: the number of a signal for all processes, or this. */
 #define KEEPER_START 0
@@ -27,6 +26,7 @@ struct keeper_packet {
 struct keeper_command {
     char **words, **environment;
     bool aside; /* its standard output goes to standard error */
+    const struct isolation *isolation; /* or NULL */
 };
 
 /* Forks. Returns the id of the keeper; -1: see errno. */

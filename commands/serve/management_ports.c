@@ -10,7 +10,9 @@
 #include <unistd.h>
 
 #include "commands/monitor/door.h"
+#include "commands/supervisor/door.h"
 #include "models/base/host.h"
+#include "models/base/units.h"
 
 enum { PATIENCE_S = 60, CONVERSATION_US = G_USEC_PER_SEC, POLL_US = 100 };
 
@@ -49,6 +51,15 @@ static struct endpoints hook_endpoints(void *host G_GNUC_UNUSED, void *socket)
     return sockets_endpoints(socket);
 }
 
+/* Returns the time of the run's clock after the pause. */
+static gint64 pause_us(const struct stage *stage, gint64 length_us)
+{
+    if (stage->supervisor != NULL)
+        return supervisor_delay(stage->supervisor, length_us * NS_PER_US) / NS_PER_US;
+    g_usleep((gulong)length_us);
+    return g_get_monotonic_time();
+}
+
 /* The loop of the server waits meanwhile, so new connections are accepted later. */
 static GByteArray *hook_converse(void *host, uint16_t node, const GByteArray *bytes)
 {
@@ -60,9 +71,9 @@ static GByteArray *hook_converse(void *host, uint16_t node, const GByteArray *by
     sockets_accept_management(setup->sockets, node, ends[0]);
     bool goes_on =
         send(ends[1], bytes->data, bytes->len, MSG_NOSIGNAL) == bytes->len && shutdown(ends[1], SHUT_WR) == 0;
-    for (gint64 until_us = g_get_monotonic_time() + CONVERSATION_US; goes_on && g_get_monotonic_time() < until_us;) {
+    gint64 until_us = pause_us(setup->stage, 0) + CONVERSATION_US;
+    while (goes_on && pause_us(setup->stage, POLL_US) < until_us) {
         uint8_t read[4096];
-        g_usleep(POLL_US);
         setup->turn(setup->context);
         ssize_t count = recv(ends[1], read, sizeof read, 0);
         goes_on = count > 0 || (count < 0 && errno == EAGAIN);
@@ -197,6 +208,12 @@ void management_ports_free(struct management_ports *ports)
 {
     g_ptr_array_unref(ports->ports);
     g_free(ports);
+}
+
+void management_ports_drive(struct management_ports *ports)
+{
+    for (guint i = 0; i < ports->ports->len; i++)
+        http_port_drive(((struct management_port *)ports->ports->pdata[i])->http);
 }
 
 bool management_ports_add(struct management_ports *ports, const char *address, uint16_t node, uint16_t *number,

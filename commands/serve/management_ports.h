@@ -18,6 +18,7 @@ struct management_ports;
 struct management_ports *management_ports_new(const struct management_setup *setup,
                                               const struct tree_node *definitions);
 void management_ports_free(struct management_ports *ports);
+void management_ports_drive(struct management_ports *ports); /* see http_port_drive() */
 
 /* `tls` can be NULL. The number 0 is replaced by a free one. False: see errno. */
 bool management_ports_add(struct management_ports *ports, const char *address, uint16_t node, uint16_t *number,

@@ -11,6 +11,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "commands/supervisor/door.h"
+
 #define RECENT_MAX 16 /* processes that are tried before all others */
 #define ANCESTORS_MAX 64
 #define MISSES_MAX 100 /* in a row; then the clients are elsewhere, and the search stops */
@@ -136,12 +138,18 @@ static bool is_descendant(long id)
     return false;
 }
 
+static bool is_supervisor(long id)
+{
+    g_autofree char *path = g_strdup_printf("/proc/%ld/comm", id), *name = NULL;
+    return g_file_get_contents(path, &name, NULL, NULL) && g_str_equal(name, SUPERVISOR_PROCESS_NAME "\n");
+}
+
 static bool descendants_search(const char *link, struct peer *ret_peer)
 {
     g_autoptr(GDir) folder = g_dir_open("/proc", 0, NULL);
     for (const char *name; folder != NULL && (name = g_dir_read_name(folder)) != NULL;) {
         *ret_peer = (struct peer){.id = strtol(name, NULL, 10)};
-        if (is_descendant(ret_peer->id) && peer_holds(ret_peer, link))
+        if (is_descendant(ret_peer->id) && !is_supervisor(ret_peer->id) && peer_holds(ret_peer, link))
             return true;
     }
     return false;

@@ -1,6 +1,6 @@
 /* The loop of `crashq serve`. Each turn advances the simulator to the real time, serves the sockets, and then waits in
  * GLib's main context for a socket or the next event. A simulator that is too slow advances in slices, so that clients
- * are still served; its time then runs slower than the clock. */
+ * are still served; its time then runs slower than the clock. In virtual time, the supervisor is the clock. */
 #include "commands/serve/server.h"
 
 #include <errno.h>
@@ -87,6 +87,8 @@ bool server_options_valid(const struct server_options *options, const struct sce
 
 static int64_t clock_ns(const struct server *server)
 {
+    if (server->child.supervisor != NULL)
+        return supervisor_state(server->child.supervisor)->now_ns;
     return (g_get_monotonic_time() - server->began_us) * NS_PER_US;
 }
 
@@ -138,8 +140,15 @@ static gboolean timer_expired(int timer, GIOCondition condition, gpointer contex
 }
 
 /* GLib's own timers count milliseconds, and a frame takes some microseconds. Setting the timer clears its expiry. */
-static void server_wait(const struct server *server, int64_t until_ns)
+static void server_wait(struct server *server, int64_t until_ns)
 {
+    if (server->child.supervisor != NULL) {
+        if (!child_wait(&server->child, until_ns))
+            server->status = EXIT_IO;
+        metrics_ports_drive(server->metrics);
+        management_ports_drive(server->management);
+        return;
+    }
     int64_t wait_ns = until_ns - clock_ns(server);
     if (wait_ns > 0)
         timerfd_settime(server->timer, 0, &(struct itimerspec){.it_value.tv_nsec = wait_ns}, NULL);
@@ -273,7 +282,9 @@ static int command_start(struct server *server)
     if (server->metrics != NULL)
         environment = g_environ_setenv(environment, "CRASHQ_METRICS_URLS", all_metrics, TRUE);
     g_autoptr(GError) error = NULL;
-    if (child_start(&server->child, server->options->command, environment, server->options->json, &error))
+    bool started = child_start(&server->child, server->options, environment, &error);
+    server->stage->supervisor = server->child.supervisor;
+    if (started)
         return EXIT_HELD;
     cli_say(stderr, "crashq: cannot start the command after '--': %s\n", error->message);
     return EXIT_USAGE;

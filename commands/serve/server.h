@@ -19,6 +19,7 @@ struct server_options {
     bool quiet;
     bool json;      /* standard output is kept for the result */
     char **command; /* NULL: none */
+    struct virtual_run *virtual_run; /* NULL: the run is not isolated, and has the real clock */
 };
 
 /* Whether other machines can reach the ports. */

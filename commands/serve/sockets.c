@@ -15,6 +15,7 @@
 #include "commands/serve/peers.h"
 #include "commands/serve/port.h"
 #include "commands/serve/tls.h"
+#include "commands/supervisor/door.h"
 #include "models/base/units.h"
 
 #define READ_BYTES 65536
@@ -39,6 +40,7 @@ struct socket {
     bool silent, held, touched;
     bool of_management;
     enum guest_block block;
+    enum tcp_peer peer;   /* as the supervisor knows it */
     bool lost, dismissed; /* its wire; the client was told with a connection.close */
     enum wire_loss loss;
     int64_t unheard_ns, ended_ns; /* since when; 0: it is not */
@@ -396,6 +398,18 @@ static void socket_report(const struct sockets *sockets, struct socket *socket, 
     socket->held = link_is_full(socket->link);
 }
 
+/* The kernel acknowledges all packets, also for a silent node. The supervisor acts as if it did not. */
+static void socket_tell_supervisor(const struct sockets *sockets, struct socket *socket, const struct wire_view *view,
+                                   enum reach reach)
+{
+    enum tcp_peer peer = reach == REACH_SILENT              ? PEER_SILENT
+                         : socket->wired && view->forgotten ? PEER_RESETS
+                                                            : PEER_ANSWERS;
+    if (sockets->stage->supervisor != NULL && peer != socket->peer && !socket->of_management)
+        supervisor_peer(sockets->stage->supervisor, socket->descriptor, peer);
+    socket->peer = peer;
+}
+
 /* Returns whether it needs another visit without news. */
 static bool socket_serve(struct sockets *sockets, struct socket *socket, const struct wire_view *view)
 {
@@ -404,6 +418,7 @@ static bool socket_serve(struct sockets *sockets, struct socket *socket, const s
     bool resets = socket->lost ? socket->loss == WIRE_RESET : !socket->wired && reach == REACH_REFUSES;
     bool unwritten = (!silent || socket->heard) && socket_write(sockets, socket);
     bool lives = link_end(socket->link) == LINK_LIVES, throttled = view->sending > SENDING_MAX;
+    socket_tell_supervisor(sockets, socket, view, reach);
     if (socket->wired)
         socket_report(sockets, socket, view);
     if (resets || (silent && socket->over))
@@ -465,7 +480,9 @@ int64_t sockets_run(struct sockets *sockets)
     struct stage *stage = sockets->stage;
     sockets_read(sockets);
     sockets->stirred = false;
-    int64_t due_ns = gateway_run(sockets->gateway, stage->now_ns, g_get_real_time() / G_USEC_PER_SEC);
+    int64_t date_s =
+        stage->supervisor != NULL ? supervisor_state(stage->supervisor)->date_s : g_get_real_time() / G_USEC_PER_SEC;
+    int64_t due_ns = gateway_run(sockets->gateway, stage->now_ns, date_s);
     stage_advance(stage, stage->now_ns);
     for (uint32_t wire = 0; sockets->disturbed && wire < GUEST_WIRES; wire++)
         if (sockets->by_wire[wire] != NULL)

@@ -18,6 +18,7 @@ struct stage {
     struct simulator *sim; /* the owner makes it from `shape`, and stage_free() frees it */
     enum simulator_status status;
     int64_t now_ns, input_ns;
+    struct supervisor *supervisor; /* of the program; NULL: the clock is real */
     uint64_t messages;
     struct topology *topology;
     struct message_ids *ids;

@@ -1,0 +1,192 @@
+/* The system calls that stop a thread, and their virtual duration. */
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <stddef.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+
+#include "commands/supervisor/handlers.h"
+
+#define CALL_NS NS_PER_US
+#define FREE_CALLS_MAX 10000 /* in a row; a thread that only reads files must not stop the clock */
+#define IDLE_CALLS_MAX 50000 /* in a row; then the thread counts as spinning */
+
+enum step call_answer(const struct thread *thread, long result, enum step step)
+{
+    machine_call_answer(thread->id, result);
+    return step;
+}
+
+static enum step call_sched_yield(struct tree *tree, struct thread *thread)
+{
+    (void)tree, (void)thread;
+    return STEP_YIELDS;
+}
+
+/* The kernel would resume a sleep with its real deadline. */
+static enum step call_restart(struct tree *tree, struct thread *thread)
+{
+    (void)tree;
+    return call_answer(thread, -EINTR, STEP_WORKS);
+}
+
+static void kill_returned(struct tree *tree, struct thread *thread, long result)
+{
+    (void)thread, (void)result;
+    tree->signalled = tree->killed = true;
+}
+
+static enum step call_kill(struct tree *tree, struct thread *thread)
+{
+    tree->signalled = tree->killed = true;
+    thread->wait.returned = kill_returned;
+    return STEP_WORKS;
+}
+
+static void sleep_returned(struct tree *tree, struct thread *thread, long result)
+{
+    (void)tree, (void)thread, (void)result;
+}
+
+/* For a call that waits for another thread, and has no deadline. */
+static enum step call_sleeps(struct tree *tree, struct thread *thread)
+{
+    (void)tree;
+    thread->wait.returned = sleep_returned;
+    return STEP_WORKS;
+}
+
+static enum step call_wait(struct tree *tree, struct thread *thread)
+{
+    thread->wait.for_child = true;
+    return call_sleeps(tree, thread);
+}
+
+static enum step call_fcntl(struct tree *tree, struct thread *thread)
+{
+    int command = (int)thread->call.argument[1];
+    return command == F_SETLKW || command == F_OFD_SETLKW ? call_sleeps(tree, thread) : STEP_FREE;
+}
+
+static const struct {
+    uint32_t number;
+    handler *begin;
+} calls[] = {
+    {SYS_clock_gettime, call_clock_gettime},
+    {SYS_futex, call_futex},
+    {SYS_read, call_read},
+    {SYS_readv, call_read},
+    {SYS_recvfrom, call_read},
+    {SYS_recvmsg, call_read},
+    {SYS_accept, call_read},
+    {SYS_accept4, call_read},
+    {SYS_write, call_write},
+    {SYS_writev, call_write},
+    {SYS_sendto, call_write},
+    {SYS_sendmsg, call_write},
+    {SYS_sendmmsg, call_write},
+    {SYS_sendfile, call_write},
+    {SYS_splice, call_splice},
+    {SYS_gettimeofday, call_gettimeofday},
+    {SYS_getrandom, call_getrandom},
+    {SYS_nanosleep, call_nanosleep},
+    {SYS_clock_nanosleep, call_clock_nanosleep},
+    {SYS_ppoll, call_ppoll},
+    {SYS_pselect6, call_pselect},
+    {SYS_epoll_pwait, call_epoll_pwait},
+    {SYS_epoll_pwait2, call_epoll_pwait2},
+    {SYS_rt_sigsuspend, call_sigsuspend},
+    {SYS_rt_sigtimedwait, call_sigtimedwait},
+    {SYS_signalfd4, call_signalfd},
+    {SYS_setitimer, call_setitimer},
+    {SYS_getitimer, call_getitimer},
+    {SYS_timer_create, call_timer_create},
+    {SYS_timer_settime, call_timer_settime},
+    {SYS_timer_gettime, call_timer_gettime},
+    {SYS_timer_delete, call_timer_delete},
+    {SYS_timerfd_create, call_timerfd_create},
+    {SYS_timerfd_settime, call_timerfd_settime},
+    {SYS_timerfd_gettime, call_timerfd_gettime},
+    {SYS_connect, call_connect},
+    {SYS_listen, call_listen},
+    {SYS_getsockopt, call_getsockopt},
+    {SYS_setsockopt, call_setsockopt},
+    {SYS_sched_yield, call_sched_yield},
+    {SYS_restart_syscall, call_restart},
+    {SYS_kill, call_kill},
+    {SYS_tkill, call_kill},
+    {SYS_tgkill, call_kill},
+    {SYS_rt_sigqueueinfo, call_kill},
+    {SYS_rt_tgsigqueueinfo, call_kill},
+    {SYS_pidfd_send_signal, call_kill},
+    {SYS_wait4, call_wait},
+    {SYS_waitid, call_wait},
+    {SYS_fcntl, call_fcntl},
+    {SYS_flock, call_sleeps},
+    {SYS_semop, call_sleeps},
+    {SYS_msgrcv, call_sleeps},
+    {SYS_msgsnd, call_sleeps},
+#if MACHINE_SUPPORTED /* newer processors lack these */
+    {SYS_time, call_time},
+    {SYS_poll, call_poll},
+    {SYS_select, call_select},
+    {SYS_epoll_wait, call_epoll_wait},
+    {SYS_pause, call_pause},
+    {SYS_alarm, call_alarm},
+#endif
+};
+
+/* The tracer cannot see the operations of io_uring. Runtimes fall back to epoll if the kernel lacks it. */
+bool calls_trap(void)
+{
+    enum { HEAD = 6, COUNT = G_N_ELEMENTS(calls) };
+    struct sock_filter code[HEAD + COUNT + 2] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, arch)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, MACHINE_ARCHITECTURE, 1, 0),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_io_uring_setup, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
+        [HEAD + COUNT] = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
+    };
+    for (uint32_t i = 0; i < COUNT; i++)
+        code[HEAD + i] =
+            (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, calls[i].number, (uint8_t)(COUNT - i), 0);
+    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+           prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){G_N_ELEMENTS(code), code}) == 0;
+}
+
+/* A stop takes longer than CALL_NS, so a loop that waits for the clock would be slower than in reality. */
+static int64_t idle_ns(struct tree *tree, struct thread *thread)
+{
+    if (++thread->idle_calls < IDLE_CALLS_MAX)
+        return CALL_NS;
+    gint64 before_us = thread->idled_us;
+    thread->idled_us = g_get_monotonic_time();
+    tree_limit(tree, LIMIT_SPIN, thread, "has a thread that polls without a pause");
+    return thread->idle_calls == IDLE_CALLS_MAX
+               ? CALL_NS
+               : CLAMP((thread->idled_us - before_us) * NS_PER_US, CALL_NS, 50 * CALL_NS);
+}
+
+bool call_begin(struct tree *tree, struct thread *thread)
+{
+    enum step step = STEP_FREE; /* a filter of the program's own has stopped it */
+    for (size_t i = 0; i < G_N_ELEMENTS(calls); i++)
+        if (calls[i].number == thread->call.number)
+            step = calls[i].begin(tree, thread);
+    bool idles = step == STEP_IDLES || step == STEP_YIELDS;
+    thread->free_calls = step == STEP_FREE ? thread->free_calls + 1 : 0;
+    thread->idle_calls = idles ? thread->idle_calls : 0;
+    if (step != STEP_FREE || thread->free_calls > FREE_CALLS_MAX) {
+        int64_t took_ns = idles ? idle_ns(tree, thread) : CALL_NS;
+        tree->now_ns += took_ns;
+        tree->computed_ns += took_ns;
+    }
+    if (step == STEP_PARKS)
+        thread->state = THREAD_PARKED;
+    return step != STEP_PARKS && step != STEP_YIELDS;
+}

@@ -1,0 +1,448 @@
+/* The timers of TCP. The kernel's own run in real time, so the tracer makes those that delay bytes needless, and acts
+ * for those that end a connection:
+ *
+ *   Nagle's algorithm       is turned off
+ *   delayed ACKs            are sent before each turn of the program, and a write returns only when its bytes have left
+ *   retransmission of SYN   the tracer connects the socket again, at the times of Linux 6.5
+ *   keepalive, timeouts     the host says which peers are silent, and the tracer aborts their connections
+ *
+ * A server outside the tree answers in real time, so the clock has the real pace while a connection to it is open. The
+ * tracer keeps no copy of a socket, because that would keep the connection open. */
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/filter.h>
+#include <linux/tcp.h>
+#include <string.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "commands/supervisor/handlers.h"
+
+#define STATE_ESTABLISHED 1
+#define STATE_SYN_SENT 2
+#define SYN_LINEAR_TIMEOUTS 4                    /* net.ipv4.tcp_syn_linear_timeouts */
+#define UNACKNOWLEDGED_NS (924600 * NS_PER_MS)   /* with the default of net.ipv4.tcp_retries2 */
+#define HANDSHAKE_MS 2                           /* a busy kernel can postpone a packet on loopback */
+#define FLUSH_US (250 * G_TIME_SPAN_MILLISECOND) /* more than the longest delay of an ACK */
+
+union address {
+    struct sockaddr any;
+    struct sockaddr_in four;
+    struct sockaddr_in6 six;
+    struct sockaddr_un local;
+    char bytes[sizeof(struct sockaddr_storage)];
+};
+
+struct connection {
+    ino_t inode;
+    const struct process *process; /* its last user */
+    uint64_t descriptor;
+    bool outside;
+    int error;        /* the result of the next call, in place of the kernel's ECONNRESET */
+    union address to; /* of connect() */
+    socklen_t to_bytes;
+    int64_t began_ns, retry_ns; /* of a handshake; NS_NEVER: none is pending */
+    int retries;
+    bool doubted; /* the peer does not answer */
+    int probes;   /* of keepalive, without an answer */
+    uint64_t received;
+    int64_t heard_ns, unacknowledged_ns; /* NS_NEVER: all bytes are acknowledged */
+};
+
+struct connections {
+    GArray *open;
+    GHashTable *inside;            /* names of addresses */
+    uint8_t peers[UINT16_MAX + 1]; /* enum tcp_peer, by the program's port */
+};
+
+struct connections *connections_new(void)
+{
+    struct connections *connections = g_new0(struct connections, 1);
+    connections->open = g_array_new(FALSE, FALSE, sizeof(struct connection));
+    connections->inside = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    return connections;
+}
+
+void connections_set_peer(struct connections *connections, uint16_t port, enum tcp_peer peer)
+{
+    connections->peers[port] = (uint8_t)peer;
+}
+
+/* ---- sockets ---- */
+
+static int option_get(int socket, int level, int name)
+{
+    int value = 0;
+    getsockopt(socket, level, name, &value, &(socklen_t){sizeof value});
+    return value;
+}
+
+static void option_set(int socket, int name)
+{
+    setsockopt(socket, IPPROTO_TCP, name, &(int){1}, sizeof(int));
+}
+
+/* False: it is no TCP socket. */
+static bool tcp_read(int socket, struct tcp_info *ret_info)
+{
+    *ret_info = (struct tcp_info){0};
+    return getsockopt(socket, IPPROTO_TCP, TCP_INFO, ret_info, &(socklen_t){sizeof *ret_info}) == 0;
+}
+
+static uint16_t port_of(int socket)
+{
+    union address own = {0};
+    getsockname(socket, &own.any, &(socklen_t){sizeof own});
+    return ntohs(own.four.sin_port);
+}
+
+int64_t socket_deadline_ns(const struct tree *tree, int copy, int option)
+{
+    struct timeval span = {0};
+    getsockopt(copy, SOL_SOCKET, option, &span, &(socklen_t){sizeof span});
+    if ((span.tv_sec == 0 && span.tv_usec == 0) || span.tv_sec > INT32_MAX)
+        return NS_NEVER;
+    return tree->now_ns + span.tv_sec * NS_PER_S + span.tv_usec * NS_PER_US;
+}
+
+void connection_flush(int copy)
+{
+    struct tcp_info info;
+    gint64 until_us = g_get_monotonic_time() + FLUSH_US;
+    while (tcp_read(copy, &info) && info.tcpi_state == STATE_ESTABLISHED && info.tcpi_notsent_bytes > 0 &&
+           info.tcpi_unacked > 0 && g_get_monotonic_time() < until_us)
+        g_usleep(G_TIME_SPAN_MILLISECOND / 2);
+}
+
+/* ---- inside and outside ---- */
+
+/* The addresses of this machine have one name for each port. The bytes after the address must be 0. */
+static char *address_name(const union address *address)
+{
+    const struct in6_addr *six = &address->six.sin6_addr;
+    char text[INET6_ADDRSTRLEN] = "";
+    if (address->any.sa_family == AF_UNIX)
+        return g_strdup_printf("%s%.107s", *address->local.sun_path == '\0' ? "@" : "",
+                               address->local.sun_path + (*address->local.sun_path == '\0'));
+    bool is_four = address->any.sa_family == AF_INET || IN6_IS_ADDR_V4MAPPED(six);
+    const uint8_t *four =
+        address->any.sa_family == AF_INET ? (const uint8_t *)&address->four.sin_addr : six->s6_addr + 12;
+    bool here =
+        is_four ? *four == IN_LOOPBACKNET || *four == 0 : IN6_IS_ADDR_LOOPBACK(six) || IN6_IS_ADDR_UNSPECIFIED(six);
+    inet_ntop(is_four ? AF_INET : AF_INET6, is_four ? four : six->s6_addr, text, sizeof text);
+    return g_strdup_printf("port %u of %s", ntohs(address->four.sin_port), here ? "localhost" : text);
+}
+
+void connections_admit(struct connections *connections, int socket)
+{
+    union address own = {0};
+    if (getsockname(socket, &own.any, &(socklen_t){sizeof own}) == 0)
+        g_hash_table_add(connections->inside, address_name(&own));
+}
+
+static bool address_is_outside(struct tree *tree, const struct thread *thread, const union address *address)
+{
+    if (address->any.sa_family != AF_UNIX && tree->options->isolation->own_network)
+        return false;
+    g_autofree char *name = address_name(address);
+    if (g_hash_table_contains(tree->connections->inside, name))
+        return false;
+    tree_limit(tree, LIMIT_OUTSIDE, thread, "uses a server outside the command, at %s", name);
+    return true;
+}
+
+static void listen_returned(struct tree *tree, struct thread *thread, long result)
+{
+    int copy = result == 0 ? descriptor_copy(thread->process, thread->call.argument[0], NULL) : -1;
+    if (copy < 0)
+        return;
+    connections_admit(tree->connections, copy);
+    option_set(copy, TCP_NODELAY);
+    close(copy);
+}
+
+enum step call_listen(struct tree *tree, struct thread *thread)
+{
+    (void)tree;
+    thread->wait.returned = listen_returned;
+    return STEP_WORKS;
+}
+
+/* ---- the list ---- */
+
+/* Of the socket in the thread's first argument. The pointer is valid until the list changes. */
+static struct connection *connection_need(struct tree *tree, const struct thread *thread, int copy)
+{
+    GArray *open = tree->connections->open;
+    struct stat status = {0};
+    fstat(copy, &status);
+    guint at = 0;
+    while (at < open->len && g_array_index(open, struct connection, at).inode != status.st_ino)
+        at++;
+    if (at == open->len) {
+        struct connection added = {
+            .inode = status.st_ino, .retry_ns = NS_NEVER, .heard_ns = tree->now_ns, .unacknowledged_ns = NS_NEVER};
+        g_array_append_val(open, added);
+    }
+    struct connection *connection = &g_array_index(open, struct connection, at);
+    connection->process = thread->process;
+    connection->descriptor = thread->call.argument[0];
+    return connection;
+}
+
+void connections_forget(struct tree *tree, const struct process *process)
+{
+    GArray *open = tree->connections->open;
+    for (guint i = open->len; i-- > 0;)
+        if (g_array_index(open, struct connection, i).process == process)
+            g_array_remove_index(open, i);
+}
+
+static int error_take(struct connection *connection, int copy)
+{
+    int error = connection->error;
+    if (error != 0)
+        option_get(copy, SOL_SOCKET, SO_ERROR);
+    connection->error = 0;
+    return error;
+}
+
+/* The address of a datagram is not examined: in a shared network, it is mostly that of a name server. */
+int connection_use(struct tree *tree, const struct thread *thread, int copy, bool writes)
+{
+    int protocol = option_get(copy, SOL_SOCKET, SO_PROTOCOL);
+    bool leaves = writes && protocol == IPPROTO_UDP && !tree->options->isolation->own_network;
+    if (protocol != IPPROTO_TCP && !leaves)
+        return 0;
+    struct connection *connection = connection_need(tree, thread, copy);
+    if (leaves)
+        tree_limit(tree, LIMIT_OUTSIDE, thread, "sends datagrams in the network of this machine");
+    connection->outside |= leaves;
+    if (writes && connection->doubted)
+        connection->unacknowledged_ns = MIN(connection->unacknowledged_ns, tree->now_ns);
+    return error_take(connection, copy);
+}
+
+static void connection_abort(struct connection *connection, int copy, int error)
+{
+    (void)!connect(copy, &(struct sockaddr){.sa_family = AF_UNSPEC}, sizeof(struct sockaddr));
+    shutdown(copy, SHUT_RDWR);
+    connection->error = error;
+    connection->retry_ns = connection->unacknowledged_ns = NS_NEVER;
+}
+
+/* ---- the handshake ---- */
+
+/* Returns the errno of a connect() that does not wait. */
+static int syn_send(struct connection *connection, int copy)
+{
+    int flags = fcntl(copy, F_GETFL);
+    fcntl(copy, F_SETFL, flags | O_NONBLOCK);
+    int error = connect(copy, &connection->to.any, connection->to_bytes) == 0 ? 0 : errno;
+    fcntl(copy, F_SETFL, flags);
+    return error;
+}
+
+/* A filter drops the answers to the kernel's own retransmissions. */
+static void syn_await(const struct tree *tree, struct connection *connection, int copy)
+{
+    struct sock_filter drop = BPF_STMT(BPF_RET, 0);
+    struct sock_fprog filter = {.len = 1, .filter = &drop};
+    struct pollfd answer = {.fd = copy, .events = POLLOUT};
+    tree->connections->peers[port_of(copy)] = PEER_ANSWERS;
+    connection->heard_ns = tree->now_ns;
+    connection->retry_ns = NS_NEVER;
+    if (poll(&answer, 1, HANDSHAKE_MS) > 0)
+        return;
+    setsockopt(copy, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter);
+    if (poll(&answer, 1, 0) > 0)
+        setsockopt(copy, SOL_SOCKET, SO_DETACH_FILTER, &filter, sizeof filter);
+    else
+        connection->retry_ns =
+            tree->now_ns + MIN(NS_PER_S << CLAMP(connection->retries - SYN_LINEAR_TIMEOUTS, 0, 7), 120 * NS_PER_S);
+}
+
+static int64_t handshake_advance(const struct tree *tree, struct connection *connection, int copy)
+{
+    int64_t patience_ns = option_get(copy, IPPROTO_TCP, TCP_USER_TIMEOUT) * NS_PER_MS;
+    int64_t end_ns = patience_ns > 0 ? connection->began_ns + patience_ns : NS_NEVER;
+    if (tree->now_ns < MIN(connection->retry_ns, end_ns))
+        return MIN(connection->retry_ns, end_ns);
+    if (tree->now_ns >= end_ns ||
+        connection->retries++ >= option_get(copy, IPPROTO_TCP, TCP_SYNCNT) + SYN_LINEAR_TIMEOUTS) {
+        connection_abort(connection, copy, ETIMEDOUT);
+        return NS_NEVER;
+    }
+    (void)!connect(copy, &(struct sockaddr){.sa_family = AF_UNSPEC}, sizeof(struct sockaddr));
+    setsockopt(copy, SOL_SOCKET, SO_DETACH_FILTER, &(int){0}, sizeof(int));
+    syn_send(connection, copy);
+    syn_await(tree, connection, copy);
+    return connection->retry_ns == NS_NEVER ? NS_NEVER : MIN(connection->retry_ns, end_ns);
+}
+
+/* The kernel completes the call, and gives the result of the handshake. */
+static void connect_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    int error = wake == WAKE_EXPIRED ? EINPROGRESS : connection_use(tree, thread, thread->wait.files[0].fd, false);
+    if (error != 0)
+        machine_call_answer(thread->id, -error);
+}
+
+static void local_connect_returned(struct tree *tree, struct thread *thread, long result)
+{
+    union address server = {0};
+    int copy = thread->wait.files[0].fd;
+    if (result == 0 && getpeername(copy, &server.any, &(socklen_t){sizeof server}) == 0 &&
+        address_is_outside(tree, thread, &server))
+        connection_need(tree, thread, copy)->outside = true;
+}
+
+static enum step tcp_connect(struct tree *tree, struct thread *thread, int copy, const union address *to)
+{
+    struct connection *connection = connection_need(tree, thread, copy);
+    int error = error_take(connection, copy);
+    connection->to = *to;
+    connection->to_bytes = (socklen_t)thread->call.argument[2];
+    option_set(copy, TCP_NODELAY);
+    error = error != 0 ? error : syn_send(connection, copy);
+    if (error == EINPROGRESS) {
+        struct pollfd refusal = {.fd = copy};
+        connection->began_ns = tree->now_ns;
+        connection->retries = 0;
+        connection->outside = poll(&refusal, 1, 0) == 0 && address_is_outside(tree, thread, to);
+        if (!connection->outside)
+            syn_await(tree, connection, copy);
+    }
+    if ((error != EINPROGRESS && error != EALREADY) || (fcntl(copy, F_GETFL) & O_NONBLOCK) != 0)
+        return call_answer(thread, -error, STEP_WORKS);
+    thread->wait.until_ns = socket_deadline_ns(tree, copy, SO_SNDTIMEO);
+    thread->wait.release = connect_release;
+    return STEP_PARKS;
+}
+
+enum step call_connect(struct tree *tree, struct thread *thread)
+{
+    const uint64_t *argument = thread->call.argument;
+    union address to = {0};
+    bool valid =
+        (socklen_t)argument[2] < sizeof to && memory_read(thread->id, argument[1], &to, (socklen_t)argument[2]);
+    int copy = valid ? descriptor_copy(thread->process, argument[0], NULL) : -1;
+    if (copy < 0)
+        return STEP_WORKS;
+    enum step step = STEP_WORKS;
+    if (to.any.sa_family == AF_UNIX && option_get(copy, SOL_SOCKET, SO_TYPE) != SOCK_DGRAM)
+        thread->wait.returned = local_connect_returned;
+    else if (to.any.sa_family != AF_UNSPEC && option_get(copy, SOL_SOCKET, SO_PROTOCOL) == IPPROTO_TCP)
+        step = tcp_connect(tree, thread, copy, &to);
+    if (step == STEP_PARKS || thread->wait.returned != NULL)
+        wait_add_file(&thread->wait, copy, POLLOUT);
+    else
+        close(copy);
+    return step;
+}
+
+/* ---- options ---- */
+
+enum step call_getsockopt(struct tree *tree, struct thread *thread)
+{
+    const uint64_t *argument = thread->call.argument;
+    bool asks = (int)argument[1] == SOL_SOCKET && (int)argument[2] == SO_ERROR;
+    int copy = asks ? descriptor_copy(thread->process, argument[0], NULL) : -1;
+    if (copy < 0)
+        return STEP_WORKS;
+    int error = connection_use(tree, thread, copy, false);
+    close(copy);
+    bool answered = error != 0 && memory_write(thread->id, argument[3], &error, sizeof error) &&
+                    memory_write(thread->id, argument[4], &(socklen_t){sizeof error}, sizeof(socklen_t));
+    return answered ? call_answer(thread, 0, STEP_WORKS) : STEP_WORKS;
+}
+
+enum step call_setsockopt(struct tree *tree, struct thread *thread)
+{
+    (void)tree;
+    int level = (int)thread->call.argument[1], name = (int)thread->call.argument[2];
+    bool delays = level == IPPROTO_TCP && (name == TCP_NODELAY || name == TCP_CORK);
+    return delays ? call_answer(thread, 0, STEP_WORKS) : STEP_WORKS;
+}
+
+/* ---- silence ---- */
+
+/* Follows tcp_keepalive_timer() of Linux. Each probe before the silence got its answer. */
+static int64_t keepalive_advance(const struct tree *tree, struct connection *connection, int copy, enum tcp_peer peer,
+                                 int64_t patience_ns)
+{
+    int64_t idle_ns = MAX(option_get(copy, IPPROTO_TCP, TCP_KEEPIDLE), 1) * NS_PER_S;
+    int64_t interval_ns = MAX(option_get(copy, IPPROTO_TCP, TCP_KEEPINTVL), 1) * NS_PER_S;
+    if (!connection->doubted)
+        connection->heard_ns += (tree->now_ns - connection->heard_ns) / idle_ns * idle_ns;
+    for (;; connection->probes++) {
+        int64_t probe_ns = connection->heard_ns + idle_ns + connection->probes * interval_ns;
+        if (probe_ns > tree->now_ns)
+            return probe_ns;
+        bool expired = patience_ns > 0 ? connection->probes > 0 && probe_ns - connection->heard_ns >= patience_ns
+                                       : connection->probes >= option_get(copy, IPPROTO_TCP, TCP_KEEPCNT);
+        if (expired || peer == PEER_RESETS) {
+            connection_abort(connection, copy, expired ? ETIMEDOUT : ECONNRESET);
+            return NS_NEVER;
+        }
+    }
+}
+
+static int64_t silence_advance(const struct tree *tree, struct connection *connection, int copy, enum tcp_peer peer)
+{
+    int64_t patience_ns = option_get(copy, IPPROTO_TCP, TCP_USER_TIMEOUT) * NS_PER_MS;
+    if (connection->unacknowledged_ns == NS_NEVER)
+        return option_get(copy, SOL_SOCKET, SO_KEEPALIVE) ? keepalive_advance(tree, connection, copy, peer, patience_ns)
+                                                          : NS_NEVER;
+    int64_t end_ns = connection->unacknowledged_ns + (patience_ns > 0 ? patience_ns : UNACKNOWLEDGED_NS);
+    if (end_ns > tree->now_ns)
+        return end_ns;
+    connection_abort(connection, copy, ETIMEDOUT);
+    return NS_NEVER;
+}
+
+static int64_t connection_advance(struct tree *tree, struct connection *connection, int copy)
+{
+    struct tcp_info info;
+    tree->report.paced |= connection->outside;
+    if (connection->outside || !tcp_read(copy, &info))
+        return NS_NEVER;
+    if (info.tcpi_state == STATE_SYN_SENT && connection->retry_ns != NS_NEVER)
+        return handshake_advance(tree, connection, copy);
+    if (info.tcpi_state != STATE_ESTABLISHED)
+        return NS_NEVER;
+    enum tcp_peer peer = connection->to_bytes == 0 ? PEER_ANSWERS : tree->connections->peers[port_of(copy)];
+    if (info.tcpi_bytes_received != connection->received)
+        option_set(copy, TCP_QUICKACK);
+    if (info.tcpi_bytes_received != connection->received || (connection->doubted && peer == PEER_ANSWERS)) {
+        connection->received = info.tcpi_bytes_received;
+        connection->heard_ns = tree->now_ns;
+        connection->unacknowledged_ns = NS_NEVER;
+        connection->probes = 0;
+    }
+    int64_t due_ns = peer == PEER_ANSWERS ? NS_NEVER : silence_advance(tree, connection, copy, peer);
+    connection->doubted = peer != PEER_ANSWERS;
+    return due_ns;
+}
+
+int64_t connections_advance(struct tree *tree)
+{
+    GArray *open = tree->connections->open;
+    int64_t next_ns = NS_NEVER;
+    for (guint i = 0; i < open->len;) {
+        struct connection *connection = &g_array_index(open, struct connection, i);
+        struct stat status;
+        int copy = descriptor_copy(connection->process, connection->descriptor, &status);
+        if (S_ISSOCK(status.st_mode) && status.st_ino == connection->inode) {
+            int64_t due_ns = connection_advance(tree, connection, copy);
+            next_ns = MIN(next_ns, due_ns);
+            i++;
+        } else {
+            g_array_remove_index(open, i);
+        }
+        if (copy >= 0)
+            close(copy);
+    }
+    return next_ns;
+}

@@ -1,0 +1,75 @@
+/* The functions behind the table of system calls in calls.c. Each finds its arguments in `thread->call`. */
+#ifndef CRASHQ_SUPERVISOR_HANDLERS_H
+#define CRASHQ_SUPERVISOR_HANDLERS_H
+
+#include <time.h>
+
+#include "commands/supervisor/tree.h"
+
+typedef enum step handler(struct tree *tree, struct thread *thread);
+
+/* ---- clocks.c ---- */
+
+handler call_clock_gettime, call_gettimeofday, call_time, call_getrandom;
+
+/* The value of a clock at the virtual time 0. */
+int64_t clock_origin_ns(const struct tree *tree, clockid_t clock);
+/* Whether it measures time, and not the use of a processor. */
+bool clock_is_wall(clockid_t clock);
+/* A struct timespec with NS_PER_UNIT 1, or a struct timeval with 1000. Reading returns -1 for an invalid one. */
+int64_t span_read(const struct thread *thread, uint64_t address, int64_t ns_per_unit);
+bool span_write(const struct thread *thread, uint64_t address, int64_t ns_per_unit, int64_t span_ns);
+/* Returns the result of a call that reads random bytes. */
+long random_write(struct tree *tree, const struct thread *thread, uint64_t address, uint64_t count);
+/* Prepares a program that has just been loaded. */
+void program_prepare(struct tree *tree, struct thread *thread);
+
+/* ---- waits.c ---- */
+
+handler call_nanosleep, call_clock_nanosleep, call_futex, call_poll, call_ppoll, call_select, call_pselect,
+    call_epoll_wait, call_epoll_pwait, call_epoll_pwait2, call_pause, call_sigsuspend, call_sigtimedwait, call_signalfd;
+
+/* Takes the copy of a descriptor. */
+void wait_add_file(struct wait *wait, int copy, short events);
+/* Adds its descriptors to an epoll set, until wait_clear(). False: the set cannot take them. */
+bool wait_share(struct wait *wait, int poller);
+void wait_clear(struct wait *wait);
+/* Without regard to signals. */
+enum wake wait_test(const struct tree *tree, const struct thread *thread);
+/* Whether a pending signal ends the wait of a parked thread. */
+enum wake wait_test_signals(const struct thread *thread);
+
+/* ---- transfers.c ---- */
+
+handler call_read, call_write, call_splice;
+
+/* ---- timers.c ---- */
+
+handler call_alarm, call_setitimer, call_getitimer, call_timer_create, call_timer_settime, call_timer_gettime,
+    call_timer_delete, call_timerfd_create, call_timerfd_settime, call_timerfd_gettime;
+
+GArray *timers_new(void);
+/* Fires the timers that are due. Returns the time of the next one. */
+int64_t timers_fire(struct tree *tree);
+/* The process has ended; or it `executes` a program, which keeps its alarm and its descriptors. */
+void timers_forget(struct tree *tree, const struct process *process, bool executes);
+
+/* ---- connections.c ---- */
+
+handler call_connect, call_listen, call_getsockopt, call_setsockopt;
+
+struct connections *connections_new(void);
+/* A server at the address of this socket, if it is one, is not outside. */
+void connections_admit(struct connections *connections, int socket);
+void connections_set_peer(struct connections *connections, uint16_t port, enum tcp_peer peer);
+/* Performs the retransmissions, probes and timeouts that are due. Returns the time of the next one. */
+int64_t connections_advance(struct tree *tree);
+void connections_forget(struct tree *tree, const struct process *process);
+/* A thread reads or `writes` the socket in its first argument. Returns the errno with which that fails, or 0. */
+int connection_use(struct tree *tree, const struct thread *thread, int copy, bool writes);
+/* Returns when the kernel has sent all bytes for which the receiver has room. */
+void connection_flush(int copy);
+/* The deadline that SO_RCVTIMEO or SO_SNDTIMEO gives to a call. */
+int64_t socket_deadline_ns(const struct tree *tree, int copy, int option);
+
+#endif

@@ -1,0 +1,25 @@
+/* Isolation of a run, without privileges. The calling process moves into a network with only a loopback device, so its
+ * ports and those of the command meet no others. The command also gets its own process ids, System V objects and
+ * /dev/shm. Runs in parallel need a process each. */
+#ifndef CRASHQ_SUPERVISOR_ISOLATION_H
+#define CRASHQ_SUPERVISOR_ISOLATION_H
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+struct isolation {
+    bool own_processes, own_network;
+    int refusal;     /* the errno with which the machine has refused namespaces, or 0 */
+    char *temporary; /* an empty directory for the command. With `own_processes`, only the command sees it */
+};
+
+/* The process must have one thread. It stays in the new network until it calls this again. If the machine forbids
+ * namespaces, only the directory is new. False: see errno. */
+bool isolation_enter(struct isolation *ret_isolation, bool shares_network);
+/* Like fork(). With `own_processes`, the child is the first process of its namespace. It dies with the calling thread,
+ * and the kernel then kills all its descendants. `isolation` can be NULL. */
+pid_t isolation_fork(const struct isolation *isolation);
+/* Removes the directory. */
+void isolation_end(struct isolation *isolation);
+
+#endif

@@ -1,0 +1,39 @@
+/* The registers and the memory of a stopped thread. Only x86-64 is supported. */
+#ifndef CRASHQ_SUPERVISOR_MACHINE_H
+#define CRASHQ_SUPERVISOR_MACHINE_H
+
+#include <linux/audit.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#if defined(__x86_64__) && defined(__LP64__)
+#define MACHINE_SUPPORTED 1
+#else
+#define MACHINE_SUPPORTED 0
+#endif
+#define MACHINE_ARCHITECTURE AUDIT_ARCH_X86_64
+
+struct call {
+    long number;
+    uint64_t argument[6];
+    uint64_t stack;
+    long result;  /* after the call */
+    bool foreign; /* the thread runs code of another processor */
+};
+
+/* False: the thread is dying. */
+bool machine_call_read(pid_t thread, struct call *ret_call);
+/* Sets the result of the current call. If the kernel has not begun it yet, it skips it. */
+void machine_call_answer(pid_t thread, long result);
+
+/* From now on, an instruction that reads the processor's cycle counter raises SIGSEGV in the caller. */
+bool machine_counter_forbid(void);
+/* Performs such an instruction. False: the signal has another cause. */
+bool machine_counter_answer(pid_t thread, uint64_t cycles);
+
+/* False: the address is invalid. */
+bool memory_read(pid_t thread, uint64_t address, void *ret_bytes, size_t count);
+bool memory_write(pid_t thread, uint64_t address, const void *bytes, size_t count);
+
+#endif

@@ -1,0 +1,148 @@
+/* The order of the threads. One of those that can continue is drawn, and runs until it waits or has used its share of
+ * the virtual time. */
+#include <signal.h>
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+#include "commands/supervisor/handlers.h"
+
+#define SHARE_MAX_NS (100 * NS_PER_US)
+#define ROUND_NS (250 * NS_PER_US) /* then the host gets a turn, even if threads could continue */
+#define COUNTER_NS 10              /* for a reading of the cycle counter */
+
+static void child_adopt(struct tree *tree, struct thread *parent, bool vforked)
+{
+    unsigned long id = 0;
+    if (ptrace(PTRACE_GETEVENTMSG, parent->id, NULL, &id) != 0)
+        return;
+    struct thread *child = thread_find(tree, (pid_t)id);
+    if (child == NULL && kill((pid_t)id, 0) == 0)
+        thread_interrupt(tree, child = thread_add(tree, (pid_t)id));
+    if (child == NULL || child->state == THREAD_GONE || parent->state != THREAD_READY)
+        return;
+    child->process->read_signals = parent->process->read_signals;
+    parent->vforked = child->id;
+    parent->state = vforked ? THREAD_VFORKED : THREAD_READY;
+}
+
+static void call_end(struct tree *tree, struct thread *thread)
+{
+    struct call ended;
+    if (thread->wait.returned != NULL && machine_call_read(thread->id, &ended))
+        thread->wait.returned(tree, thread, ended.result);
+    wait_clear(&thread->wait);
+}
+
+/* Returns whether the turn of the thread goes on. */
+static bool stop_serve(struct tree *tree, struct thread *thread)
+{
+    int event = thread->stop >> 16, signal = WSTOPSIG(thread->stop);
+    if (thread->stop == 0 || event == PTRACE_EVENT_STOP)
+        return true;
+    thread->stop = 0;
+    if (event == PTRACE_EVENT_SECCOMP)
+        return !machine_call_read(thread->id, &thread->call) || call_begin(tree, thread);
+    if (event == PTRACE_EVENT_EXEC)
+        program_prepare(tree, thread);
+    else if (event != 0)
+        child_adopt(tree, thread, event == PTRACE_EVENT_VFORK);
+    else if (signal == (SIGTRAP | 0x80))
+        call_end(tree, thread);
+    else if (signal == SIGSEGV && machine_counter_answer(thread->id, (uint64_t)(NS_PER_S + tree->now_ns)))
+        tree->now_ns += COUNTER_NS;
+    else
+        thread->signal = signal;
+    return thread->state == THREAD_READY;
+}
+
+static void thread_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    if (thread->wait.release != NULL)
+        thread->wait.release(tree, thread, wake);
+    wait_clear(&thread->wait);
+    thread->state = THREAD_READY;
+}
+
+static void turn_take(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    int64_t until_ns = tree->now_ns + 1 + (int64_t)draw_below(stream_next(&tree->order), SHARE_MAX_NS);
+    if (thread->state == THREAD_PARKED)
+        thread_release(tree, thread, wake);
+    while (thread->state == THREAD_READY && tree->now_ns < until_ns) {
+        bool goes_on = stop_serve(tree, thread);
+        if (thread->state == THREAD_PARKED && wait_test(tree, thread) == WAKE_READY && !tree->signalled)
+            thread_release(tree, thread, WAKE_READY);
+        else if (!goes_on)
+            return;
+        thread_continue(tree, thread);
+        threads_settle(tree);
+    }
+}
+
+/* The first thread of a process comes first, as in the kernel: Python, for one, runs its handlers only there. */
+static bool signal_deliver(struct tree *tree)
+{
+    for (guint i = 0; tree->signalled && i < tree->threads->len; i++) {
+        struct thread *thread = tree->threads->pdata[i];
+        enum wake wake = thread->state == THREAD_PARKED ? wait_test_signals(thread) : WAKE_NOT;
+        if (wake == WAKE_NOT)
+            continue;
+        turn_take(tree, thread, wake);
+        return true;
+    }
+    tree->signalled = false;
+    return false;
+}
+
+/* False: all threads wait. */
+static bool turn_give(struct tree *tree)
+{
+    if (signal_deliver(tree))
+        return true;
+    struct thread *chosen = NULL;
+    enum wake its_wake = WAKE_NOT;
+    for (guint i = 0, candidates = 0; i < tree->threads->len; i++) {
+        struct thread *thread = tree->threads->pdata[i];
+        if (thread->state == THREAD_ASLEEP && thread->wait.until_ns <= tree->now_ns)
+            thread_interrupt(tree, thread);
+        enum wake wake = thread->state == THREAD_PARKED ? wait_test(tree, thread) : WAKE_NOT;
+        if ((wake != WAKE_NOT || thread->state == THREAD_READY) &&
+            draw_below(stream_next(&tree->order), ++candidates) == 0) {
+            chosen = thread;
+            its_wake = wake;
+        }
+    }
+    if (chosen != NULL)
+        turn_take(tree, chosen, its_wake);
+    return chosen != NULL;
+}
+
+void tree_run(struct tree *tree)
+{
+    struct report *report = &tree->report;
+    int64_t until_ns = tree->now_ns + ROUND_NS;
+    report->wrote = report->paced = report->unwatched = false;
+    report->due_ns = connections_advance(tree);
+    bool ran = false, busy = true;
+    while (busy && tree->now_ns < until_ns) {
+        timers_fire(tree);
+        threads_settle(tree);
+        threads_prune(tree);
+        busy = !tree->stopped && turn_give(tree);
+        ran |= busy;
+    }
+    if (ran) {
+        report->due_ns = connections_advance(tree);
+        tree_output_forward(tree);
+    }
+    int64_t timer_ns = timers_fire(tree);
+    report->due_ns = busy ? tree->now_ns : MIN(report->due_ns, timer_ns);
+    report->paced |= tree->foreign;
+    for (guint i = 0; i < tree->threads->len && !tree->stopped; i++) {
+        struct thread *thread = tree->threads->pdata[i];
+        report->unwatched |=
+            thread->state == THREAD_ASLEEP ? !thread->wait.for_child : !wait_share(&thread->wait, tree->poller);
+        report->paced |= thread->state == THREAD_FREE;
+        report->due_ns = MIN(report->due_ns, thread->wait.until_ns);
+    }
+}

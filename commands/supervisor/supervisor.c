@@ -1,0 +1,128 @@
+/* The host's side: it owns the clock between the turns of the program. */
+#include "commands/supervisor/supervisor.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "commands/supervisor/tracer.h"
+#include "models/base/units.h"
+
+#define PACE_NS NS_PER_MS /* at the real pace, the program gets a turn this often */
+
+struct supervisor {
+    struct supervisor_options options;
+    pid_t tracer;
+    int socket, poller;
+    struct report report;
+    bool told[LIMITS];
+};
+
+/* The program dies with the tracer. */
+static void tracer_lost(struct report *report)
+{
+    report->state.lost = true;
+    report->state.populated = report->paced = report->wrote = false;
+    report->due_ns = NS_NEVER;
+    report->error = ECHILD;
+}
+
+static void order_give(struct supervisor *supervisor, struct order order)
+{
+    struct report *report = &supervisor->report;
+    order.now_ns = report->state.now_ns;
+    if (TEMP_FAILURE_RETRY(send(supervisor->socket, &order, sizeof order, MSG_NOSIGNAL)) < 0 ||
+        TEMP_FAILURE_RETRY(recv(supervisor->socket, report, sizeof *report, 0)) <= 0)
+        tracer_lost(report);
+    supervisor_delay(supervisor, 0);
+    for (enum limit limit = 0; limit < LIMITS; limit++) {
+        if (report->reasons[limit][0] != '\0' && !supervisor->told[limit])
+            supervisor->options.limited(supervisor->options.context, report->reasons[limit]);
+        supervisor->told[limit] = report->reasons[limit][0] != '\0';
+    }
+}
+
+struct supervisor *supervisor_new(const struct supervisor_options *options)
+{
+    int sockets[2] = {-1, -1}, poller = epoll_create1(EPOLL_CLOEXEC);
+    bool connected = poller >= 0 && socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets) == 0;
+    pid_t tracer = connected ? isolation_fork(options->isolation) : -1;
+    if (tracer == 0)
+        tracer_run(options, sockets[1], poller);
+    int error = errno;
+    close(sockets[1]);
+    if (tracer < 0) {
+        close(sockets[0]);
+        close(poller);
+        errno = error;
+        return NULL;
+    }
+    struct supervisor *supervisor = g_new(struct supervisor, 1);
+    *supervisor = (struct supervisor){.options = *options, .tracer = tracer, .socket = sockets[0], .poller = poller};
+    return supervisor;
+}
+
+void supervisor_free(struct supervisor *supervisor)
+{
+    close(supervisor->socket);
+    close(supervisor->poller);
+    TEMP_FAILURE_RETRY(waitpid(supervisor->tracer, NULL, 0));
+    g_free(supervisor);
+}
+
+const struct supervisor_state *supervisor_state(const struct supervisor *supervisor)
+{
+    return &supervisor->report.state;
+}
+
+int supervisor_start(struct supervisor *supervisor)
+{
+    order_give(supervisor, (struct order){.kind = ORDER_START});
+    return supervisor->report.error;
+}
+
+void supervisor_signal(struct supervisor *supervisor, int number)
+{
+    order_give(supervisor, (struct order){.kind = ORDER_SIGNAL, .value = number});
+}
+
+void supervisor_peer(struct supervisor *supervisor, int socket, enum tcp_peer peer)
+{
+    struct sockaddr_in6 address = {0}; /* both families have the port at the same place */
+    if (getpeername(socket, (struct sockaddr *)&address, &(socklen_t){sizeof address}) == 0)
+        order_give(supervisor,
+                   (struct order){.kind = ORDER_PEER, .value = (int)peer, .port = ntohs(address.sin6_port)});
+}
+
+/* Only the time of this sleep counts, so the costs of tracing cause no timeout. */
+static int64_t really_wait(int64_t wait_ns)
+{
+    gint64 began_us = g_get_monotonic_time();
+    nanosleep(&(struct timespec){.tv_nsec = MIN(wait_ns, PACE_NS)}, NULL);
+    return MIN((g_get_monotonic_time() - began_us) * NS_PER_US, wait_ns);
+}
+
+/* A host that always has input must not stop the clock, so such a turn takes a microsecond. */
+void supervisor_wait(struct supervisor *supervisor, int64_t until_ns)
+{
+    struct report *report = &supervisor->report;
+    report->wrote = false;
+    if (report->due_ns <= report->state.now_ns || report->paced || report->unwatched ||
+        poll(&(struct pollfd){.fd = supervisor->poller, .events = POLLIN}, 1, 0) != 0)
+        order_give(supervisor, (struct order){.kind = ORDER_RUN});
+    bool has_input = g_main_context_iteration(NULL, FALSE) || report->wrote;
+    int64_t wait_ns = MAX(MIN(until_ns, report->due_ns) - report->state.now_ns, 0);
+    supervisor_delay(supervisor, has_input ? MIN(wait_ns, NS_PER_US) : report->paced ? really_wait(wait_ns) : wait_ns);
+}
+
+int64_t supervisor_delay(struct supervisor *supervisor, int64_t length_ns)
+{
+    struct supervisor_state *state = &supervisor->report.state;
+    state->now_ns += length_ns;
+    state->date_s = supervisor->options.date_s + state->now_ns / NS_PER_S;
+    return state->now_ns;
+}

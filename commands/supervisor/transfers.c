@@ -1,0 +1,106 @@
+/* Calls that read or write one descriptor. */
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "commands/supervisor/handlers.h"
+
+static int receive_flags(const struct call *call)
+{
+    return (int)(call->number == SYS_recvfrom  ? call->argument[3]
+                 : call->number == SYS_recvmsg ? call->argument[2]
+                                               : 0);
+}
+
+static bool is_random_device(const struct stat *status)
+{
+    return S_ISCHR(status->st_mode) && (status->st_rdev == makedev(1, 8) || status->st_rdev == makedev(1, 9));
+}
+
+/* At its deadline, the tracer interrupts the sleep of a call that has transferred nothing. */
+static void timed_returned(struct tree *tree, struct thread *thread, long result)
+{
+    if (result == -EINTR && thread->wait.until_ns <= tree->now_ns)
+        machine_call_answer(thread->id, -EAGAIN);
+}
+
+static void read_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    int error = wake == WAKE_EXPIRED ? EAGAIN : connection_use(tree, thread, thread->wait.files[0].fd, false);
+    if (error != 0)
+        machine_call_answer(thread->id, -error);
+}
+
+static enum step read_begin(struct tree *tree, struct thread *thread, int copy, const struct stat *status)
+{
+    const struct call *call = &thread->call;
+    if (is_random_device(status) && call->number == SYS_read)
+        return call_answer(thread, random_write(tree, thread, call->argument[1], call->argument[2]), STEP_FREE);
+    if (S_ISREG(status->st_mode) || (call->number == SYS_read && call->argument[2] == 0))
+        return STEP_FREE;
+    int error = S_ISSOCK(status->st_mode) ? connection_use(tree, thread, copy, false) : 0, flags = fcntl(copy, F_GETFL);
+    if (error != 0)
+        return call_answer(thread, -error, STEP_WORKS);
+    if ((flags & O_NONBLOCK) != 0 || (flags & O_ACCMODE) == O_WRONLY || (receive_flags(call) & MSG_DONTWAIT) != 0)
+        return poll(&(struct pollfd){.fd = copy, .events = POLLIN}, 1, 0) > 0 ? STEP_WORKS : STEP_IDLES;
+    thread->wait.until_ns = socket_deadline_ns(tree, copy, SO_RCVTIMEO);
+    if ((receive_flags(call) & MSG_WAITALL) != 0 ||
+        (thread->process->read_signals != 0 && (status->st_mode & S_IFMT) == 0)) {
+        thread->wait.returned = timed_returned; /* poll() cannot tell when these return; the second may be a signalfd */
+        return STEP_WORKS;
+    }
+    thread->wait.release = read_release;
+    return STEP_PARKS;
+}
+
+enum step call_read(struct tree *tree, struct thread *thread)
+{
+    struct stat status;
+    int copy = descriptor_copy(thread->process, thread->call.argument[0], &status);
+    enum step step = copy < 0 ? STEP_WORKS : read_begin(tree, thread, copy, &status);
+    if (step == STEP_PARKS)
+        wait_add_file(&thread->wait, copy, POLLIN);
+    else if (copy >= 0)
+        close(copy);
+    return step;
+}
+
+static void write_returned(struct tree *tree, struct thread *thread, long result)
+{
+    if (thread->wait.file_count > 0)
+        connection_flush(thread->wait.files[0].fd);
+    else
+        tree_output_forward(tree);
+    tree->report.wrote = true;
+    tree->signalled |= result == -EPIPE;
+    timed_returned(tree, thread, result);
+}
+
+enum step call_write(struct tree *tree, struct thread *thread)
+{
+    struct stat status;
+    int copy = descriptor_copy(thread->process, thread->call.argument[0], &status);
+    tree->report.wrote = true;
+    if (S_ISSOCK(status.st_mode)) {
+        int error = connection_use(tree, thread, copy, true);
+        thread->wait.until_ns = socket_deadline_ns(tree, copy, SO_SNDTIMEO);
+        thread->wait.returned = write_returned;
+        wait_add_file(&thread->wait, copy, 0);
+        return error == 0 ? STEP_WORKS : call_answer(thread, -error, STEP_WORKS);
+    }
+    if (copy >= 0)
+        close(copy);
+    if (S_ISFIFO(status.st_mode))
+        thread->wait.returned = write_returned;
+    return S_ISREG(status.st_mode) ? STEP_FREE : STEP_WORKS;
+}
+
+enum step call_splice(struct tree *tree, struct thread *thread)
+{
+    tree->report.wrote = true;
+    thread->wait.returned = write_returned;
+    return STEP_WORKS;
+}

@@ -1,0 +1,150 @@
+/* The tracer's view of the program's process tree.
+ *
+ * A seccomp filter stops a thread at each system call that reads the clock, draws random bytes or can wait (calls.c).
+ * The thread waits in one of two ways:
+ *
+ *   parked   It stays stopped before its call. The tracer tests the call's condition, such as a readable descriptor,
+ *            and releases it when the call will return at once or its virtual deadline has come.
+ *   asleep   The kernel performs a call whose condition the tracer cannot test, such as wait4() or a long write(). The
+ *            thread stops again when the call returns. A wake-up is visible in /proc before the waker's call returns,
+ *            so threads_settle() can wait for all its effects.
+ *
+ * So the state of the tree at each decision does not depend on the kernel's scheduler. */
+#ifndef CRASHQ_SUPERVISOR_TREE_H
+#define CRASHQ_SUPERVISOR_TREE_H
+
+#include <poll.h>
+#include <sys/stat.h>
+
+#include "commands/supervisor/machine.h"
+#include "commands/supervisor/tracer.h"
+#include "models/base/draw.h"
+#include "models/base/units.h"
+
+#define SIGNAL_BIT(number) (UINT64_C(1) << ((number)-1))
+
+struct tree;
+struct thread;
+
+enum thread_state {
+    THREAD_READY, /* stopped */
+    THREAD_RUNNING,
+    THREAD_PARKED,
+    THREAD_ASLEEP,
+    THREAD_FREE,    /* it spins, or sleeps in an unknown call: a limit */
+    THREAD_VFORKED, /* stopped until its child executes a program or ends */
+    THREAD_DYING,
+    THREAD_ZOMBIE, /* the first thread of a process is reported only after all others */
+    THREAD_GONE,
+};
+
+enum wake { WAKE_NOT, WAKE_READY, WAKE_EXPIRED, WAKE_SIGNAL };
+
+/* Of a parked or sleeping thread. */
+struct wait {
+    int64_t until_ns;
+    struct pollfd *files; /* the tracer's copies of the descriptors */
+    uint32_t file_count;
+    int poller;             /* the epoll set that has some of them, or 0 */
+    bool shared;            /* it has all */
+    uint64_t futex, ticket; /* its address, or 0; a lower ticket has waited longer */
+    uint32_t futex_value;
+    bool futex_shared, woken;
+    bool masks;              /* the call replaces the blocked signals with `mask` */
+    uint64_t mask, accepted; /* `accepted` signals end the call even if they are blocked */
+    bool for_child;          /* only a signal or the end of a process can end its sleep */
+    /* One of these is called before the thread continues. Unless `release` answers, the kernel performs the call. */
+    void (*release)(struct tree *tree, struct thread *thread, enum wake wake);
+    void (*returned)(struct tree *tree, struct thread *thread, long result);
+};
+
+struct process {
+    pid_t id;
+    int handle; /* a pidfd */
+    uint32_t threads;
+    uint64_t read_signals; /* through a signalfd */
+};
+
+struct thread {
+    pid_t id;
+    struct process *process;
+    enum thread_state state;
+    int stop;   /* the status of a stop that is not served yet, or 0 */
+    int signal; /* to deliver when it continues */
+    pid_t vforked;
+    struct call call;
+    struct wait wait;
+    uint32_t idle_calls, free_calls; /* in a row; see calls.c */
+    gint64 idled_us;
+};
+
+struct tree {
+    const struct supervisor_options *options;
+    int socket, poller;
+    int outputs[2]; /* the pipes behind standard output and standard error of the program */
+    struct report report;
+    int64_t now_ns, computed_ns;
+    pid_t command;
+    GPtrArray *threads; /* the oldest first */
+    struct stream order, entropy;
+    uint64_t tickets;
+    bool stopped;   /* by the host */
+    bool signalled; /* a signal may be pending for a parked thread */
+    bool killed;    /* a stopped thread may be dying */
+    bool foreign;   /* a program for another processor has run */
+    GArray *timers;
+    struct connections *connections;
+};
+
+/* ---- tracer.c ---- */
+
+/* Copies the program's output to that of the tracer. Returns whether there was any. */
+bool tree_output_forward(const struct tree *tree);
+/* Ends the tracer if the host is gone. */
+void tree_host_check(struct tree *tree);
+void tree_limit(struct tree *tree, enum limit limit, const struct thread *thread, const char *format, ...)
+    G_GNUC_PRINTF(4, 5);
+
+/* ---- threads.c ---- */
+
+struct thread *thread_add(struct tree *tree, pid_t id);
+struct thread *thread_find(const struct tree *tree, pid_t id);
+/* Continues a stopped thread, and returns when it has stopped again, sleeps, is free or has ended. */
+void thread_continue(struct tree *tree, struct thread *thread);
+/* Returns when the thread, which is asleep or free, has stopped or ended. */
+void thread_interrupt(struct tree *tree, struct thread *thread);
+/* Returns when all dying threads are gone, and all woken ones have stopped. */
+void threads_settle(struct tree *tree);
+/* Frees the threads that are gone. */
+void threads_prune(struct tree *tree);
+
+/* The text of /proc/ID/NAME; empty if the thread is gone. */
+void thread_file_read(pid_t id, const char *name, char *ret_text, size_t bytes);
+/* The number after a key in the text of /proc/ID/status. */
+uint64_t status_number(const char *text, const char *key, guint base);
+/* A copy of a descriptor, which the caller closes; -1: it is not open. `ret_status` can be NULL. */
+int descriptor_copy(const struct process *process, uint64_t descriptor, struct stat *ret_status);
+
+/* ---- schedule.c ---- */
+
+/* Runs threads until all wait or the host needs a turn, and completes the report. */
+void tree_run(struct tree *tree);
+
+/* ---- calls.c ---- */
+
+/* The effect of a call on its thread. */
+enum step {
+    STEP_WORKS,  /* it continues */
+    STEP_FREE,   /* the same, and the call takes no time: the number of such calls may vary between runs */
+    STEP_IDLES,  /* it continues, and has only looked for news */
+    STEP_YIELDS, /* the same, but another thread should run first */
+    STEP_PARKS,
+};
+
+/* Installs the filter in the calling process. */
+bool calls_trap(void);
+/* Serves `thread->call`. Returns whether the thread's turn goes on. */
+bool call_begin(struct tree *tree, struct thread *thread);
+enum step call_answer(const struct thread *thread, long result, enum step step);
+
+#endif

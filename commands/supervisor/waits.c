@@ -1,0 +1,382 @@
+/* Calls that wait for a time, a futex, descriptors or a signal. A call with an invalid argument goes to the kernel,
+ * which gives the error. */
+#include <errno.h>
+#include <linux/futex.h>
+#include <signal.h>
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#include "commands/supervisor/handlers.h"
+
+#define FILES_MAX (1U << 20)
+#define IGNORED_BY_DEFAULT (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGCONT) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH))
+
+void wait_add_file(struct wait *wait, int copy, short events)
+{
+    wait->files = g_renew(struct pollfd, wait->files, wait->file_count + 1);
+    wait->files[wait->file_count++] = (struct pollfd){.fd = copy, .events = events};
+}
+
+bool wait_share(struct wait *wait, int poller)
+{
+    for (uint32_t i = 0; i < wait->file_count && !wait->shared; i++) {
+        struct epoll_event event = {.events = (uint16_t)wait->files[i].events};
+        wait->poller = poller;
+        if (epoll_ctl(poller, EPOLL_CTL_ADD, wait->files[i].fd, &event) != 0 && errno != EEXIST)
+            return false;
+    }
+    return wait->shared = true;
+}
+
+void wait_clear(struct wait *wait)
+{
+    for (uint32_t i = 0; i < wait->file_count; i++) {
+        if (wait->poller != 0)
+            epoll_ctl(wait->poller, EPOLL_CTL_DEL, wait->files[i].fd, NULL);
+        close(wait->files[i].fd);
+    }
+    g_free(wait->files);
+    *wait = (struct wait){.until_ns = NS_NEVER};
+}
+
+static bool futex_changed(const struct thread *thread)
+{
+    uint32_t value = 0;
+    return !memory_read(thread->id, thread->wait.futex, &value, sizeof value) || value != thread->wait.futex_value;
+}
+
+/* A shared futex can have another address in the process that wakes it, and the kernel wakes one at a thread's end. */
+enum wake wait_test(const struct tree *tree, const struct thread *thread)
+{
+    const struct wait *wait = &thread->wait;
+    if (wait->woken || (wait->futex_shared && futex_changed(thread)) ||
+        (wait->file_count > 0 && poll(wait->files, wait->file_count, 0) > 0))
+        return WAKE_READY;
+    return wait->until_ns <= tree->now_ns ? WAKE_EXPIRED : WAKE_NOT;
+}
+
+/* A traced thread also receives the signals that it ignores. */
+enum wake wait_test_signals(const struct thread *thread)
+{
+    char status[4096];
+    thread_file_read(thread->id, "status", status, sizeof status);
+    uint64_t pending = status_number(status, "\nSigPnd:", 16) | status_number(status, "\nShdPnd:", 16);
+    uint64_t blocked = thread->wait.masks ? thread->wait.mask : status_number(status, "\nSigBlk:", 16);
+    uint64_t ignored =
+        status_number(status, "\nSigIgn:", 16) | (IGNORED_BY_DEFAULT & ~status_number(status, "\nSigCgt:", 16));
+    if ((pending & thread->wait.accepted) != 0)
+        return WAKE_READY;
+    return (pending & ~blocked & ~ignored) != 0 ? WAKE_SIGNAL : WAKE_NOT;
+}
+
+/* ---- deadlines: -1 stands for an invalid one ---- */
+
+static int64_t after_span(const struct tree *tree, const struct thread *thread, uint64_t address, int64_t ns_per_unit)
+{
+    int64_t span_ns = address == 0 ? NS_NEVER : span_read(thread, address, ns_per_unit);
+    return span_ns < 0 ? -1 : ns_later(tree->now_ns, span_ns);
+}
+
+static int64_t after_ms(const struct tree *tree, uint64_t argument)
+{
+    return (int)argument < 0 ? NS_NEVER : tree->now_ns + (int)argument * NS_PER_MS;
+}
+
+static int64_t at_time(const struct tree *tree, const struct thread *thread, uint64_t address, clockid_t clock)
+{
+    int64_t time_ns = address == 0 ? NS_NEVER : span_read(thread, address, 1);
+    return time_ns < 0 || time_ns == NS_NEVER ? time_ns : MAX(time_ns - clock_origin_ns(tree, clock), 0);
+}
+
+static void rest_write(const struct tree *tree, const struct thread *thread, uint64_t address, int64_t ns_per_unit)
+{
+    if (address != 0)
+        span_write(thread, address, ns_per_unit, MAX(thread->wait.until_ns - tree->now_ns, 0));
+}
+
+static enum step park(struct tree *tree, struct thread *thread, int64_t until_ns,
+                      void (*release)(struct tree *, struct thread *, enum wake))
+{
+    struct wait *wait = &thread->wait;
+    if (until_ns < 0) {
+        wait_clear(wait);
+        return STEP_WORKS;
+    }
+    wait->until_ns = until_ns;
+    wait->release = release;
+    wait->accepted |= wait->file_count > 0 ? thread->process->read_signals : 0;
+    if (wait->masks || wait->accepted != 0)
+        tree->signalled |= wait_test_signals(thread) != WAKE_NOT;
+    return STEP_PARKS;
+}
+
+static void mask_read(struct thread *thread, uint64_t address)
+{
+    thread->wait.masks = address != 0 && memory_read(thread->id, address, &thread->wait.mask, sizeof thread->wait.mask);
+}
+
+/* ---- sleeps ---- */
+
+static void sleep_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    (void)tree;
+    machine_call_answer(thread->id, wake == WAKE_SIGNAL ? -EINTR : 0);
+}
+
+static void nanosleep_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    rest_write(tree, thread, wake == WAKE_SIGNAL ? thread->call.argument[1] : 0, 1);
+    sleep_release(tree, thread, wake);
+}
+
+static void clock_nanosleep_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    rest_write(tree, thread, wake == WAKE_SIGNAL ? thread->call.argument[3] : 0, 1);
+    sleep_release(tree, thread, wake);
+}
+
+enum step call_nanosleep(struct tree *tree, struct thread *thread)
+{
+    uint64_t span = thread->call.argument[0];
+    return park(tree, thread, span == 0 ? -1 : after_span(tree, thread, span, 1), nanosleep_release);
+}
+
+enum step call_clock_nanosleep(struct tree *tree, struct thread *thread)
+{
+    const uint64_t *argument = thread->call.argument;
+    if (!clock_is_wall((clockid_t)argument[0]) || argument[2] == 0)
+        return STEP_WORKS;
+    if ((argument[1] & TIMER_ABSTIME) != 0)
+        return park(tree, thread, at_time(tree, thread, argument[2], (clockid_t)argument[0]), sleep_release);
+    return park(tree, thread, after_span(tree, thread, argument[2], 1), clock_nanosleep_release);
+}
+
+/* ---- futexes ---- */
+
+/* Without a deadline, the kernel handles the signal, because it may restart the call. */
+static void futex_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    (void)tree;
+    if (wake == WAKE_READY || thread->wait.woken)
+        machine_call_answer(thread->id, 0);
+    else if (thread->wait.until_ns != NS_NEVER)
+        machine_call_answer(thread->id, wake == WAKE_SIGNAL ? -EINTR : -ETIMEDOUT);
+}
+
+/* Returns how many threads it has woken: the longest waiters. */
+static long futex_wake(const struct tree *tree, const struct thread *waker, uint64_t address, long most)
+{
+    for (long count = 0;; count++) {
+        struct wait *first = NULL;
+        for (guint i = 0; i < tree->threads->len; i++) {
+            struct thread *thread = tree->threads->pdata[i];
+            struct wait *wait = &thread->wait;
+            if (wait->futex == address && address != 0 && !wait->woken && thread->process == waker->process &&
+                (first == NULL || wait->ticket < first->ticket))
+                first = wait;
+        }
+        if (first == NULL || count == most)
+            return count;
+        first->woken = true;
+    }
+}
+
+/* A waiter must expect a needless wake-up, so the rarer operations wake all threads that they could concern. */
+enum step call_futex(struct tree *tree, struct thread *thread)
+{
+    const uint64_t *argument = thread->call.argument;
+    int operation = (int)argument[1] & FUTEX_CMD_MASK;
+    bool shared = (argument[1] & FUTEX_PRIVATE_FLAG) == 0;
+    if (operation != FUTEX_WAIT && operation != FUTEX_WAIT_BITSET) {
+        long count = futex_wake(tree, thread, argument[0], operation == FUTEX_WAKE ? MAX((int)argument[2], 1) : -1);
+        if (operation == FUTEX_WAKE_OP)
+            futex_wake(tree, thread, argument[4], -1);
+        return operation == FUTEX_WAKE && !shared && count > 0 ? call_answer(thread, count, STEP_WORKS) : STEP_WORKS;
+    }
+    thread->wait.futex = argument[0];
+    thread->wait.futex_value = (uint32_t)argument[2];
+    thread->wait.futex_shared = shared;
+    thread->wait.ticket = tree->tickets++;
+    clockid_t clock = (argument[1] & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+    int64_t until_ns =
+        operation == FUTEX_WAIT ? after_span(tree, thread, argument[3], 1) : at_time(tree, thread, argument[3], clock);
+    return park(tree, thread, futex_changed(thread) ? -1 : until_ns, futex_release);
+}
+
+/* ---- descriptors ---- */
+
+/* False: the descriptor is not open. */
+static bool file_watch(struct thread *thread, uint64_t descriptor, short events)
+{
+    int copy = descriptor_copy(thread->process, descriptor, NULL);
+    if (copy >= 0)
+        wait_add_file(&thread->wait, copy, events);
+    return copy >= 0;
+}
+
+/* NULL: the array of poll() is empty or invalid. */
+static struct pollfd *polled_read(const struct thread *thread)
+{
+    uint32_t count = (uint32_t)thread->call.argument[1];
+    g_autofree struct pollfd *polled = count > FILES_MAX ? NULL : g_new(struct pollfd, count);
+    bool valid = polled != NULL && memory_read(thread->id, thread->call.argument[0], polled, count * sizeof *polled);
+    return valid ? g_steal_pointer(&polled) : NULL;
+}
+
+static enum step poll_park(struct tree *tree, struct thread *thread, int64_t until_ns,
+                           void (*release)(struct tree *, struct thread *, enum wake))
+{
+    if (until_ns == tree->now_ns)
+        return STEP_IDLES;
+    uint32_t count = (uint32_t)thread->call.argument[1];
+    g_autofree struct pollfd *polled = polled_read(thread);
+    bool valid = polled != NULL || count == 0;
+    for (uint32_t i = 0; i < count && valid; i++)
+        valid = polled[i].fd < 0 || file_watch(thread, (uint64_t)polled[i].fd, polled[i].events);
+    return park(tree, thread, valid ? until_ns : -1, release);
+}
+
+static void poll_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    (void)tree;
+    if (wake != WAKE_EXPIRED)
+        return;
+    uint32_t count = (uint32_t)thread->call.argument[1];
+    g_autofree struct pollfd *polled = polled_read(thread);
+    for (uint32_t i = 0; polled != NULL && i < count; i++)
+        polled[i].revents = 0;
+    if (polled != NULL)
+        memory_write(thread->id, thread->call.argument[0], polled, count * sizeof *polled);
+    machine_call_answer(thread->id, 0);
+}
+
+enum step call_poll(struct tree *tree, struct thread *thread)
+{
+    return poll_park(tree, thread, after_ms(tree, thread->call.argument[2]), poll_release);
+}
+
+/* The kernel, too, leaves the remaining time in the argument of ppoll() and select(). With 0, it does not wait. */
+static void ppoll_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    rest_write(tree, thread, thread->call.argument[2], 1);
+    poll_release(tree, thread, wake);
+}
+
+enum step call_ppoll(struct tree *tree, struct thread *thread)
+{
+    int64_t until_ns = after_span(tree, thread, thread->call.argument[2], 1);
+    mask_read(thread, until_ns == tree->now_ns ? 0 : thread->call.argument[3]);
+    return poll_park(tree, thread, until_ns, ppoll_release);
+}
+
+static enum step select_park(struct tree *tree, struct thread *thread, int64_t until_ns,
+                             void (*release)(struct tree *, struct thread *, enum wake))
+{
+    static const short events[] = {POLLIN, POLLOUT, POLLPRI};
+    uint32_t count = (uint32_t)thread->call.argument[0];
+    if (until_ns == tree->now_ns || count > FILES_MAX) {
+        wait_clear(&thread->wait);
+        return STEP_IDLES;
+    }
+    g_autofree uint8_t *bits = g_malloc0(count / 8 + 1);
+    bool valid = true;
+    for (size_t set = 0; set < G_N_ELEMENTS(events) && valid; set++) {
+        uint64_t address = thread->call.argument[1 + set];
+        valid = address == 0 || memory_read(thread->id, address, bits, (count + 7) / 8);
+        for (uint32_t file = 0; file < count && address != 0 && valid; file++)
+            valid = (bits[file / 8] >> file % 8 & 1) == 0 || file_watch(thread, file, events[set]);
+    }
+    return park(tree, thread, valid ? until_ns : -1, release);
+}
+
+static void select_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    (void)wake;
+    rest_write(tree, thread, thread->call.argument[4], NS_PER_US);
+}
+
+enum step call_select(struct tree *tree, struct thread *thread)
+{
+    return select_park(tree, thread, after_span(tree, thread, thread->call.argument[4], NS_PER_US), select_release);
+}
+
+static void pselect_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    (void)wake;
+    rest_write(tree, thread, thread->call.argument[4], 1);
+}
+
+enum step call_pselect(struct tree *tree, struct thread *thread)
+{
+    uint64_t mask = 0;
+    if (thread->call.argument[5] != 0 && memory_read(thread->id, thread->call.argument[5], &mask, sizeof mask))
+        mask_read(thread, mask);
+    return select_park(tree, thread, after_span(tree, thread, thread->call.argument[4], 1), pselect_release);
+}
+
+static void epoll_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    (void)tree;
+    if (wake == WAKE_EXPIRED)
+        machine_call_answer(thread->id, 0);
+}
+
+static enum step epoll_park(struct tree *tree, struct thread *thread, int64_t until_ns, uint64_t mask)
+{
+    if (until_ns == tree->now_ns || !file_watch(thread, thread->call.argument[0], POLLIN))
+        return STEP_IDLES;
+    mask_read(thread, mask);
+    return park(tree, thread, until_ns, epoll_release);
+}
+
+enum step call_epoll_wait(struct tree *tree, struct thread *thread)
+{
+    return epoll_park(tree, thread, after_ms(tree, thread->call.argument[3]), 0);
+}
+
+enum step call_epoll_pwait(struct tree *tree, struct thread *thread)
+{
+    return epoll_park(tree, thread, after_ms(tree, thread->call.argument[3]), thread->call.argument[4]);
+}
+
+enum step call_epoll_pwait2(struct tree *tree, struct thread *thread)
+{
+    return epoll_park(tree, thread, after_span(tree, thread, thread->call.argument[3], 1), thread->call.argument[4]);
+}
+
+/* ---- signals ---- */
+
+enum step call_pause(struct tree *tree, struct thread *thread)
+{
+    return park(tree, thread, NS_NEVER, NULL);
+}
+
+enum step call_sigsuspend(struct tree *tree, struct thread *thread)
+{
+    mask_read(thread, thread->call.argument[0]);
+    return park(tree, thread, thread->wait.masks ? NS_NEVER : -1, NULL);
+}
+
+static void sigtimedwait_release(struct tree *tree, struct thread *thread, enum wake wake)
+{
+    (void)tree;
+    if (wake == WAKE_EXPIRED)
+        machine_call_answer(thread->id, -EAGAIN);
+}
+
+enum step call_sigtimedwait(struct tree *tree, struct thread *thread)
+{
+    const uint64_t *argument = thread->call.argument;
+    bool valid = memory_read(thread->id, argument[0], &thread->wait.accepted, sizeof thread->wait.accepted);
+    return park(tree, thread, valid ? after_span(tree, thread, argument[2], 1) : -1, sigtimedwait_release);
+}
+
+/* The tracer's copy of a signalfd shows the tracer's signals. So those of the program end each wait for descriptors. */
+enum step call_signalfd(struct tree *tree, struct thread *thread)
+{
+    (void)tree;
+    uint64_t signals = 0;
+    if (memory_read(thread->id, thread->call.argument[1], &signals, sizeof signals))
+        thread->process->read_signals |= signals;
+    return STEP_WORKS;
+}

@@ -1,0 +1,316 @@
+/* The supervisor, with this program as its host and, with two arguments, as its subject (subjects.h). On a machine that
+ * permits no virtual time, only the reason is tested here; tests/serve/check_virtual_time tests the fallback. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <linux/filter.h>
+
+#include "commands/supervisor/door.h"
+#include "models/base/units.h"
+#include "tests/supervisor/subjects.h"
+
+#define END_NS (10000 * NS_PER_S)
+
+static struct isolation isolation;
+
+struct host {
+    struct isolation isolation;
+    struct supervisor *supervisor;
+    const struct supervisor_state *state;
+    char *notes, *limit;
+    const char *expected_limit;
+    gint64 limited_us;
+    int listener;
+};
+
+static void limit_note(void *context, const char *reason)
+{
+    struct host *host = context;
+    if (host->expected_limit == NULL || strstr(reason, host->expected_limit) == NULL)
+        fail_msg("an unexpected limit: %s", reason);
+    host->limit = g_strdup(reason);
+    host->limited_us = g_get_monotonic_time();
+}
+
+static int host_new(void **state)
+{
+    struct host *host = *state = g_new0(struct host, 1);
+    host->isolation = isolation;
+    host->listener = -1;
+    return close(g_file_open_tmp(NULL, &host->notes, NULL));
+}
+
+static int host_free(void **state)
+{
+    struct host *host = *state;
+    g_clear_pointer(&host->supervisor, supervisor_free);
+    close(host->listener);
+    unlink(host->notes);
+    g_free(host->notes);
+    g_free(host->limit);
+    g_free(host);
+    return 0;
+}
+
+static void host_listen(struct host *host)
+{
+    uint16_t port = 0;
+    host->listener = listener_open(&port);
+    g_autofree char *text = g_strdup_printf("%u", port);
+    assert_true(g_file_set_contents_full(host->notes, text, -1, G_FILE_SET_CONTENTS_NONE, 0600, NULL));
+}
+
+static void host_drop_packets(const struct host *host, bool drops)
+{
+    struct sock_filter drop = BPF_STMT(BPF_RET, 0);
+    struct sock_fprog filter = {.len = 1, .filter = &drop};
+    assert_return_code(
+        setsockopt(host->listener, SOL_SOCKET, drops ? SO_ATTACH_FILTER : SO_DETACH_FILTER, &filter, sizeof filter), 0);
+}
+
+static void subject_start(struct host *host, const char *name, uint64_t seed)
+{
+    g_autofree char *self = g_file_read_link("/proc/self/exe", NULL);
+    struct supervisor_options options = {.command = (char *[]){self, (char *)name, host->notes, NULL},
+                                         .environment = environ,
+                                         .isolation = &host->isolation,
+                                         .seed = seed,
+                                         .date_s = 2000000000,
+                                         .limited = limit_note,
+                                         .context = host};
+    g_clear_pointer(&host->supervisor, supervisor_free);
+    host->supervisor = supervisor_new(&options);
+    assert_non_null(host->supervisor);
+    host->state = supervisor_state(host->supervisor);
+    assert_int_equal(supervisor_start(host->supervisor), 0);
+}
+
+static void run_until(const struct host *host, int64_t until_ns)
+{
+    while (!host->state->exited && !host->state->lost && host->state->now_ns < until_ns)
+        supervisor_wait(host->supervisor, until_ns);
+}
+
+static void subject_finish(const struct host *host)
+{
+    run_until(host, END_NS);
+    assert_true(host->state->exited);
+    assert_int_equal(host->state->status, 0);
+}
+
+static void subject_passes(struct host *host, const char *name)
+{
+    subject_start(host, name, 1);
+    subject_finish(host);
+}
+
+/* ---- time ---- */
+
+static void each_wait_ends_at_its_virtual_deadline(void **state)
+{
+    subject_passes(*state, "deadlines");
+}
+
+static void timers_fire_in_virtual_time(void **state)
+{
+    subject_passes(*state, "timers");
+}
+
+static void socket_timeouts_follow_the_virtual_clock(void **state)
+{
+    subject_passes(*state, "socket_timeouts");
+}
+
+/* ---- threads and processes ---- */
+
+static char **draws_of(struct host *host, uint64_t seed)
+{
+    g_autofree char *text = NULL;
+    subject_start(host, "draws", seed);
+    subject_finish(host);
+    assert_true(g_file_get_contents(host->notes, &text, NULL, NULL));
+    return g_strsplit(text, " ", -1);
+}
+
+static void the_seed_decides_random_bytes_and_the_order_of_threads(void **state)
+{
+    g_auto(GStrv) first = draws_of(*state, 1), again = draws_of(*state, 1), other = draws_of(*state, 2);
+    assert_int_equal(g_strv_length(first), 5);
+    for (int i = 0; i < 5; i++)
+        assert_string_equal(first[i], again[i]);
+    for (int i = 0; i < 4; i++)
+        assert_string_not_equal(first[i], other[i]);
+}
+
+static void processes_and_signals_work_in_each_order(void **state)
+{
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        for (const char *const *name = (const char *[]){"processes", "handovers", "signals", NULL}; *name != NULL;
+             name++) {
+            subject_start(*state, *name, seed);
+            subject_finish(*state);
+        }
+    }
+}
+
+static void a_stopped_program_finishes_its_sleep_when_it_continues(void **state)
+{
+    struct host *host = *state;
+    subject_start(host, "paused", 1);
+    run_until(host, 10 * NS_PER_S);
+    supervisor_signal(host->supervisor, SIGSTOP);
+    run_until(host, 50 * NS_PER_S);
+    supervisor_signal(host->supervisor, SIGCONT);
+    subject_finish(host);
+}
+
+static void a_signal_reaches_daemons_and_the_command_can_start_again(void **state)
+{
+    struct host *host = *state;
+    subject_start(host, "daemon", 1);
+    run_until(host, 10 * NS_PER_S);
+    supervisor_signal(host->supervisor, SIGKILL);
+    assert_false(host->state->populated);
+    assert_int_equal(host->state->status, 128 + SIGKILL);
+    assert_int_equal(supervisor_start(host->supervisor), 0);
+    run_until(host, 20 * NS_PER_S);
+    assert_false(host->state->exited);
+    supervisor_signal(host->supervisor, SIGTERM);
+    supervisor_wait(host->supervisor, END_NS);
+    assert_false(host->state->populated);
+    assert_int_equal(host->state->status, 128 + SIGTERM);
+}
+
+/* ---- TCP ---- */
+
+static void no_timer_of_the_kernel_delays_small_writes(void **state)
+{
+    ((struct host *)*state)->isolation.own_network = false; /* and its own listener is not outside */
+    subject_passes(*state, "small_writes");
+}
+
+static void a_connect_to_a_silent_host_times_out(void **state)
+{
+    host_listen(*state);
+    host_drop_packets(*state, true);
+    subject_passes(*state, "connects_in_vain");
+}
+
+static void a_connect_succeeds_at_the_next_retransmission(void **state)
+{
+    host_listen(*state);
+    host_drop_packets(*state, true);
+    subject_start(*state, "connects_late", 1);
+    run_until(*state, 12 * NS_PER_S);
+    host_drop_packets(*state, false);
+    subject_finish(*state);
+}
+
+static void peer_changes_at_100_s(struct host *host, const char *subject, enum tcp_peer peer)
+{
+    host_listen(host);
+    subject_start(host, subject, 1);
+    run_until(host, 100 * NS_PER_S);
+    assert_false(host->state->exited);
+    int connection = accept(host->listener, NULL, NULL);
+    supervisor_peer(host->supervisor, connection, peer);
+    subject_finish(host);
+    close(connection);
+}
+
+static void keepalive_notices_a_silent_peer(void **state)
+{
+    peer_changes_at_100_s(*state, "keepalive", PEER_SILENT);
+}
+
+static void keepalive_gets_a_reset_from_a_restarted_peer(void **state)
+{
+    peer_changes_at_100_s(*state, "keepalive_reset", PEER_RESETS);
+}
+
+static void unacknowledged_bytes_end_a_connection_after_its_user_timeout(void **state)
+{
+    peer_changes_at_100_s(*state, "user_timeout", PEER_SILENT);
+}
+
+/* ---- limits ---- */
+
+static void real_pace_follows(struct host *host, const char *reason, gint64 least_us)
+{
+    host->expected_limit = reason;
+    subject_finish(host);
+    assert_non_null(host->limit);
+    assert_true(g_get_monotonic_time() - host->limited_us >= least_us);
+}
+
+static void a_spinning_thread_gives_the_real_pace(void **state)
+{
+    subject_start(*state, "spins", 1);
+    real_pace_follows(*state, "'test_supervisor' has a thread that computes or spins", 250000);
+}
+
+static void a_loop_around_the_clock_is_a_limit(void **state)
+{
+    subject_start(*state, "polls", 1);
+    real_pace_follows(*state, "polls without a pause", 0);
+}
+
+static void an_unknown_call_gives_the_real_pace(void **state)
+{
+    subject_start(*state, "unknown_call", 1);
+    real_pace_follows(*state, "waits in the system call " G_STRINGIFY(SYS_recvmmsg), 250000);
+}
+
+static void a_server_outside_gives_the_real_pace(void **state)
+{
+    struct host *host = *state;
+    host->isolation.own_network = false;
+    subject_start(host, "asks_outside", 1);
+    host_listen(host);
+    real_pace_follows(host, "uses a server outside the command, at port ", 250000);
+}
+
+static void the_obstacle_has_a_reason(void **state)
+{
+    (void)state;
+    g_autofree char *obstacle = supervisor_obstacle();
+    assert_true(g_str_has_prefix(obstacle, "this machine refuses ") || strstr(obstacle, "x86-64") != NULL);
+}
+
+#define HOSTED(test) cmocka_unit_test_setup_teardown(test, host_new, host_free)
+
+int main(int count, char **arguments)
+{
+    const struct CMUnitTest refused[] = {cmocka_unit_test(the_obstacle_has_a_reason)};
+    const struct CMUnitTest tests[] = {
+        HOSTED(each_wait_ends_at_its_virtual_deadline),
+        HOSTED(timers_fire_in_virtual_time),
+        HOSTED(socket_timeouts_follow_the_virtual_clock),
+        HOSTED(the_seed_decides_random_bytes_and_the_order_of_threads),
+        HOSTED(processes_and_signals_work_in_each_order),
+        HOSTED(a_stopped_program_finishes_its_sleep_when_it_continues),
+        HOSTED(a_signal_reaches_daemons_and_the_command_can_start_again),
+        HOSTED(no_timer_of_the_kernel_delays_small_writes),
+        HOSTED(a_connect_to_a_silent_host_times_out),
+        HOSTED(a_connect_succeeds_at_the_next_retransmission),
+        HOSTED(keepalive_notices_a_silent_peer),
+        HOSTED(keepalive_gets_a_reset_from_a_restarted_peer),
+        HOSTED(unacknowledged_bytes_end_a_connection_after_its_user_timeout),
+        HOSTED(a_spinning_thread_gives_the_real_pace),
+        HOSTED(a_loop_around_the_clock_is_a_limit),
+        HOSTED(an_unknown_call_gives_the_real_pace),
+        HOSTED(a_server_outside_gives_the_real_pace),
+    };
+    if (count == 3)
+        subject_run(arguments[1], arguments[2]);
+    if (!isolation_enter(&isolation, false))
+        return 1;
+    g_autofree char *obstacle = supervisor_obstacle();
+    int failed =
+        obstacle == NULL ? cmocka_run_group_tests(tests, NULL, NULL) : cmocka_run_group_tests(refused, NULL, NULL);
+    isolation_end(&isolation);
+    return failed;
+}
