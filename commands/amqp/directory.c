@@ -103,6 +103,7 @@ struct virtual_host *directory_place(const struct directory *directory, const ch
 {
     char **hosts = directory->first_hosts;
     const char *host = hosts[0];
+    CHECK(host != NULL);
     *ret_name = label;
     for (char **each = hosts; hosts[1] != NULL && *each != NULL; each++) {
         size_t length = strlen(*each);

@@ -48,7 +48,7 @@ static char *identity_new(const char *host, const char *name)
 static bool needs_host(const struct names *names, const char *host, const char *name)
 {
     const char *const *hosts = names->served_hosts;
-    if (hosts == NULL || hosts[1] == NULL)
+    if (hosts == NULL || hosts[0] == NULL || hosts[1] == NULL)
         return names->with_hosts;
     for (const char *const *each = hosts; *each != NULL; each++)
         if (g_str_has_prefix(name, *each) && name[strlen(*each)] == ':')

@@ -125,7 +125,7 @@ static enum status health_judge(struct call *call, bool failed, const char *reas
     return STATUS_UNAVAILABLE;
 }
 
-static enum status alarms_check(struct call *call, uint16_t first, uint32_t end, const char *reason)
+static enum status alarms_check(struct call *call, uint16_t first, uint16_t end, const char *reason)
 {
     json_object *list = json_object_new_array();
     for (uint16_t node = first; node < end; node++)
@@ -141,12 +141,14 @@ static enum status alarms_check(struct call *call, uint16_t first, uint32_t end,
 
 enum status api_health_alarms_get(struct call *call)
 {
-    return alarms_check(call, 0, call->management->scenario->node_count, "There are alarms in effect in the cluster");
+    return alarms_check(call, 0, (uint16_t)call->management->scenario->node_count,
+                        "There are alarms in effect in the cluster");
 }
 
 enum status api_health_local_alarms_get(struct call *call)
 {
-    return alarms_check(call, call->request->node, call->request->node + 1U, "There are alarms in effect on the node");
+    return alarms_check(call, call->request->node, (uint16_t)(call->request->node + 1),
+                        "There are alarms in effect on the node");
 }
 
 enum status api_health_quorum_get(struct call *call)

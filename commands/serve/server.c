@@ -325,7 +325,7 @@ static bool ports_open(struct server *server, enum service service)
 {
     const struct service_options *services = &server->options->services;
     const char *address = address_of(server->options);
-    uint32_t nodes = server->stage->shape->node_count;
+    uint16_t nodes = (uint16_t)server->stage->shape->node_count;
     uint16_t numbers[NODES_MAX];
     for (uint16_t node = 0; node < nodes; node++) {
         numbers[node] = (uint16_t)services_port(services, service, node, nodes);
@@ -365,7 +365,9 @@ static bool server_open(struct server *server)
                                         : sockets_new(server->stage, options->logins->accounts,
                                                       (const char *const *)options->logins->hosts);
     if (server->sockets == NULL) {
-        cli_say(stderr, "crashq: cannot start the cluster: %s\n", g_strerror(errno));
+        bool placed = errno == ENOMEM && options->logins->hosts[1] != NULL;
+        cli_say(stderr, "crashq: cannot start the cluster: %s%s\n", g_strerror(errno),
+                placed ? ", or the scenario has a queue or an exchange both as NAME and as HOST:NAME" : "");
         return false;
     }
     server->timer_watch = g_unix_fd_add(server->timer, G_IO_IN, timer_expired, NULL);

@@ -2,7 +2,7 @@
 #include "sim/scenario/load.h"
 #include "tests/amqp/talk.h"
 
-#define LOGIN(user, password) ((amqp_bytes_t){sizeof user + sizeof password, "\0" user "\0" password})
+#define LOGIN(user, password) ((amqp_bytes_t){sizeof(user) + sizeof(password), "\0" user "\0" password})
 #define ENTERED "connection_start; connection_tune; connection_open_ok; channel_open_ok"
 
 static const amqp_bytes_t plain = {2, "\0"};
