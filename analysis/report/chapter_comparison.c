@@ -173,6 +173,7 @@ void chapter_of_comparison(struct subject *subject)
 {
     conclusion_of_comparison(subject->chapter, subject->result);
     seeds_origin_add(subject, "seed");
+    later_losses_answer_add(subject);
     idle_answer_add(subject);
     precision_answer_add(subject);
     evidence_answers_add(subject, "variants");

@@ -144,6 +144,7 @@ void chapter_of_hunt(struct subject *subject)
     }
     answers_add(subject, failed, undecided, causes);
     harms_add(subject);
+    later_losses_answer_add(subject);
     idle_answer_add(subject);
     marks_add(subject);
     bool fixed = subject_has(subject, "fixed.yaml");

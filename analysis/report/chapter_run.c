@@ -28,6 +28,7 @@ static void answers_add(const struct subject *subject)
     effect_answers_add(subject);
     if (field(result, "untested") != NULL && field(result, "stopped") == NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER, "Note: %s.", field_text(result, "untested"));
+    later_losses_answer_add(subject);
     if (summary_over(result, "messages.dead_letters_lost").hits == 0)
         idle_answer_add(subject);
     precision_answer_add(subject);

@@ -252,6 +252,7 @@ void chapter_of_sweep(struct subject *subject)
     origin_add(subject, "%u combinations", field_count(subject->result, "points"));
     seeds_origin_add(subject, "seed");
     conclusion_of_sweep(subject->chapter, subject->result);
+    later_losses_answer_add(subject);
     idle_answer_add(subject);
     precision_answer_add(subject);
     evidence_answers_add(subject, "points");

@@ -162,12 +162,17 @@ static void variants_harms(struct chapter *chapter, struct json_object *variants
     names_say(chapter, SEVERITY_UNFINISHED, "Some messages never reached a consumer with", missing, ".");
 }
 
+static bool entry_is_lossless(struct json_object *entry)
+{
+    return entry_is_decided(entry) && entry_interval(entry, "messages.lost").centre == 0 && !entry_has_loss(entry);
+}
+
 static void variants_without_loss(struct chapter *chapter, struct json_object *variants)
 {
     g_autoptr(GPtrArray) safe = g_ptr_array_new(), bounded = g_ptr_array_new();
     struct json_object *variant;
     for (guint i = 0; (variant = field_item(variants, "", i)) != NULL; i++) {
-        if (!entry_is_decided(variant) || entry_interval(variant, "messages.lost").centre != 0)
+        if (!entry_is_lossless(variant))
             continue;
         g_ptr_array_add(safe, entry_name(variant));
         g_ptr_array_add(bounded, variant);
@@ -297,7 +302,7 @@ static void points_without_loss(struct chapter *chapter, const struct grid *grid
         bool lossless = true, incomplete = false;
         for (guint i = 0; i < grid->settings; i++) {
             struct json_object *point = grid_point(grid, variant, i);
-            lossless = lossless && entry_is_decided(point) && entry_interval(point, "messages.lost").centre == 0;
+            lossless = lossless && entry_is_lossless(point);
             incomplete = incomplete || has_unexplained_missing(point);
         }
         if (lossless)

@@ -76,6 +76,9 @@ static void effect_add(const struct subject *subject, const GPtrArray *queues, c
     g_string_append(text, repeats ? ", counted once for each queue." : ".");
     if (harm != NULL)
         largest_cause_append(text, result, harm->key);
+    if (harm == harm_kind_named("dead_letters_lost"))
+        g_string_append(text, " Unless it was processed, such a message also counts as lost. A crash can lose a dead "
+                              "letter, and so can a next queue that is full, unavailable or not bound.");
     chapter_harm(subject->chapter, harm != NULL ? harm->severity : SEVERITY_NONE, "%s", text->str);
 }
 

@@ -24,6 +24,14 @@ struct interval entry_harm(struct json_object *entry, const struct harm_kind *ki
     return field_interval(field(entry, "measures"), kind->earlier_path != NULL ? kind->earlier_path : kind->path);
 }
 
+bool entry_has_loss(struct json_object *entry)
+{
+    for (const struct harm_kind *kind = harm_kinds; kind->severity == SEVERITY_LOST; kind++)
+        if (entry_harm(entry, kind).centre > 0)
+            return true;
+    return false;
+}
+
 struct interval entry_interval(struct json_object *entry, const char *path)
 {
     const struct harm_kind *kind = harm_kind_at(path);

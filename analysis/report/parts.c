@@ -5,6 +5,7 @@
 #include "analysis/figure/door.h"
 #include "analysis/report/bounds.h"
 #include "analysis/report/conclusion.h"
+#include "analysis/report/entries.h"
 
 /* ---- figures ---- */
 
@@ -174,6 +175,22 @@ static void idle_entries_add(const struct subject *subject, struct json_object *
                     which);
     if (last != NULL)
         idle_remedy_add(subject, last);
+}
+
+void later_losses_answer_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *entry;
+    const char *list = field(result, "points") != NULL ? "points" : "variants";
+    const struct harm_kind *kind = harm_kind_named("lost_after_delivery");
+    bool passed = field_is(result, "verdict", "held") &&
+                  (field(field(result, "summary.harm"), kind->key) != NULL ||
+                   field_number(field(result, "at_risk.runs_with_harm"), kind->key) > 0);
+    for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++)
+        passed = passed || (field_is(entry, "verdict", "held") && entry_harm(entry, kind).centre > 0);
+    if (passed)
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "Note: the measure 'lost' counts only messages that no consumer received. To forbid losses after a "
+                    "delivery too, add 'messages.unprocessed: 0' to 'expect'.");
 }
 
 void idle_answer_add(const struct subject *subject)

@@ -39,6 +39,12 @@ static void limits_note(struct audit *audit, const GPtrArray *notes)
     if (notes != NULL)
         g_ptr_array_add(audit->notes, g_strdup("the clients are examples with confirms, persistent messages and manual "
                                                "acks: to audit yours, edit the output of 'crashq import'"));
+    bool confirms = true;
+    for (uint32_t i = 0; i < audit->scenario->producer_count; i++)
+        confirms = confirms && audit->scenario->producers[i].confirms;
+    if (!confirms)
+        g_ptr_array_add(audit->notes, g_strdup("without confirms, an outage of publishing covers only the time until a "
+                                               "message was sent: what was sent to a dead node counts as lost"));
     if (variate_mean(&audit->scenario->boot_time) == 0)
         g_ptr_array_add(
             audit->notes,

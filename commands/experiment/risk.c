@@ -53,10 +53,18 @@ void risk_add(struct risk *risk, const char *word)
     }
 }
 
+static bool risk_has_loss(const struct risk *risk)
+{
+    for (size_t kind = 0; harm_kinds[kind].severity == SEVERITY_LOST; kind++)
+        if (risk->runs_with_harm[kind] > 0)
+            return true;
+    return risk->runs_with_loss > 0;
+}
+
 void risk_json(struct json *json, const struct scenario *scenario, const struct risk *risk)
 {
     uint32_t first = 0, count = 0;
-    for (uint32_t queue = 0; queue < risk->queue_count && risk->runs_with_loss == 0; queue++)
+    for (uint32_t queue = 0; queue < risk->queue_count && !risk_has_loss(risk); queue++)
         if (2 * risk->queues[queue].empty > risk->queues[queue].struck && count++ == 0)
             first = queue;
     const char *consumer = NULL;
