@@ -90,6 +90,7 @@ static const struct {
     {SYS_sendfile, call_write},
     {SYS_splice, call_splice},
     {SYS_gettimeofday, call_gettimeofday},
+    {SYS_sysinfo, call_sysinfo},
     {SYS_getrandom, call_getrandom},
     {SYS_nanosleep, call_nanosleep},
     {SYS_clock_nanosleep, call_clock_nanosleep},

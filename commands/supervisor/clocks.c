@@ -1,6 +1,7 @@
 /* The program's sources of time and of random bytes. */
 #include <elf.h>
 #include <errno.h>
+#include <sys/sysinfo.h>
 
 #include "commands/supervisor/handlers.h"
 
@@ -65,6 +66,24 @@ enum step call_time(struct tree *tree, struct thread *thread)
     uint64_t address = thread->call.argument[0];
     bool written = address == 0 || memory_write(thread->id, address, &seconds, sizeof seconds);
     return call_answer(thread, written ? seconds : -EFAULT, STEP_IDLES);
+}
+
+/* Celery, for one, puts the load of the machine into its messages. */
+static void sysinfo_returned(struct tree *tree, struct thread *thread, long result)
+{
+    struct sysinfo info;
+    if (result != 0 || !memory_read(thread->id, thread->call.argument[0], &info, sizeof info))
+        return;
+    info.uptime = clock_read_ns(tree, CLOCK_BOOTTIME) / NS_PER_S;
+    info.loads[0] = info.loads[1] = info.loads[2] = 0;
+    memory_write(thread->id, thread->call.argument[0], &info, sizeof info);
+}
+
+enum step call_sysinfo(struct tree *tree, struct thread *thread)
+{
+    (void)tree;
+    thread->wait.returned = sysinfo_returned;
+    return STEP_FREE;
 }
 
 long random_write(struct tree *tree, const struct thread *thread, uint64_t address, uint64_t count)

@@ -10,7 +10,7 @@ typedef enum step handler(struct tree *tree, struct thread *thread);
 
 /* ---- clocks.c ---- */
 
-handler call_clock_gettime, call_gettimeofday, call_time, call_getrandom;
+handler call_clock_gettime, call_gettimeofday, call_time, call_sysinfo, call_getrandom;
 
 /* The value of a clock at the virtual time 0. */
 int64_t clock_origin_ns(const struct tree *tree, clockid_t clock);

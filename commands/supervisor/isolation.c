@@ -55,6 +55,18 @@ static bool network_enter(void)
     return up;
 }
 
+/* A JVM ignores TMPDIR, and keeps a file with the name of its process id in /tmp. Parallel runs have the same ids. */
+static void java_files_hide(void)
+{
+    g_autofree char *path = g_strconcat("/tmp/hsperfdata_", g_get_user_name(), NULL),
+                    *java = g_find_program_in_path("java");
+    struct stat status;
+    if (java != NULL || g_getenv("JAVA_HOME") != NULL)
+        mkdir(path, 0755);
+    if (lstat(path, &status) == 0 && S_ISDIR(status.st_mode) && status.st_uid == geteuid())
+        mount("tmpfs", path, "tmpfs", MS_NOSUID | MS_NODEV, "mode=755");
+}
+
 static bool mounts_renew(void)
 {
     return mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) == 0 &&
@@ -118,8 +130,10 @@ bool isolation_enter(struct isolation *ret_isolation, bool shares_network)
 pid_t isolation_fork(const struct isolation *isolation)
 {
     pid_t id = fork();
-    if (id == 0 && isolation != NULL && isolation->own_processes)
+    if (id == 0 && isolation != NULL && isolation->own_processes) {
         processes_enter();
+        java_files_hide();
+    }
     return id;
 }
 

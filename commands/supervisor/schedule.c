@@ -70,7 +70,8 @@ static void turn_take(struct tree *tree, struct thread *thread, enum wake wake)
         thread_release(tree, thread, wake);
     while (thread->state == THREAD_READY && tree->now_ns < until_ns) {
         bool goes_on = stop_serve(tree, thread);
-        if (thread->state == THREAD_PARKED && wait_test(tree, thread) == WAKE_READY && !tree->signalled)
+        /* Signals come first: a poll of an epoll set would drop the event of a signalfd in it. */
+        if (thread->state == THREAD_PARKED && !tree->signalled && wait_test(tree, thread) == WAKE_READY)
             thread_release(tree, thread, WAKE_READY);
         else if (!goes_on)
             return;

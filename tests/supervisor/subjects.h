@@ -22,6 +22,7 @@
 #include <sys/random.h>
 #include <sys/signalfd.h>
 #include <sys/syscall.h>
+#include <sys/sysinfo.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
@@ -132,6 +133,8 @@ static void subject_deadlines(void)
     TOOK(700);
     FAILS(sigtimedwait(signal_block(SIGUSR1), NULL, SECONDS(800)), EAGAIN);
     TOOK(800);
+    struct sysinfo machine;
+    MUST(sysinfo(&machine) == 0 && machine.uptime == (long)mark_s && machine.loads[0] == 0);
     FAILS(syscall(SYS_io_uring_setup, 1, NULL), ENOSYS);
 }
 
@@ -265,6 +268,8 @@ static void subject_signals(void)
         sleep(1000);
     }
     MUST(epoll_wait(poller, &(struct epoll_event){0}, 1, -1) == 1);
+    MUST(read(signals, &(struct signalfd_siginfo){0}, sizeof(struct signalfd_siginfo)) > 0);
+    MUST(raise(SIGUSR1) == 0 && epoll_wait(poller, &(struct epoll_event){0}, 1, -1) == 1);
     MUST(read(signals, &(struct signalfd_siginfo){0}, sizeof(struct signalfd_siginfo)) > 0);
     MUST(WIFSTOPPED(child_status(id, WUNTRACED)) && sleep(20) == 0 && kill(id, SIGCONT) == 0);
     TOOK(30);
