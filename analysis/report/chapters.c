@@ -227,7 +227,8 @@ static void head_write(const struct subject *subject, const struct result_kind *
                         runs < asked ? "" : "early, ", runs, of);
         chapter_case(chapter, CASE_UNDECIDED, cut->text, "all runs finished");
     }
-    if (field(result, "vacuous") != NULL)
+    const char *undecided = field_text(field_item(field(result, "program"), "undecided", 0), "");
+    if (field(result, "vacuous") != NULL && !g_str_has_prefix(undecided, field_text(result, "vacuous")))
         chapter_add(chapter, BLOCK_ANSWER, "Not fully tested: %s.", field_text(result, "vacuous"));
     if (field(result, "stopped") != NULL)
         chapter_add(chapter, BLOCK_ANSWER, "The run stopped early: %s.", field_text(result, "stopped"));

@@ -98,6 +98,10 @@ static void input_follow(struct conduct *conduct, const struct history_event *ev
     conduct->detailed |= input->kind == GUEST_SIGN;
     follow->session = follow->by_wire[input->wire];
     follow->channel = input->frame.channel;
+    if (input->kind == GUEST_SIGN && input->value == SIGN_ERROR && input->frame.count / 100 == 4) {
+        conduct->refusals++;
+        conduct->refusal = input->frame.count;
+    }
     presence_input(conduct, event->time_ns);
     work_input(conduct, event->time_ns);
     if (follow->session == NULL)

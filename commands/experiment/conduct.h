@@ -69,6 +69,7 @@ struct ledger_summary {
     uint64_t lines, wanted, done;
     uint64_t bad_lines, first_bad_line;
     uint64_t unjudged; /* acknowledged messages of queues whose ids the ledger does not use */
+    uint64_t unlisted; /* the same for queues of which it reports too little work to tell */
     bool unmatched;    /* wanted work is not done, and no message has an id of the ledger */
     bool overflows;
 };
@@ -83,6 +84,8 @@ struct remark {
 struct conduct {
     const struct world_shape *shape;
     uint64_t connections, processes, messages, sent_again, nacks, without_confirms, deliveries;
+    uint64_t refusals; /* commands that got an error from 400 to 499 */
+    uint32_t refusal;  /* the code of the last one */
     struct deed_count deeds[DEEDS];
     struct absence connection, consumer;
     struct ledger_summary ledger;

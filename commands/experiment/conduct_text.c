@@ -49,7 +49,7 @@ static const struct deed_row {
                         "messages were lost that may-lose or the ledger does not miss", NULL},
     [DEED_CONSUMER_STALLED] =
         {"stalled_consumers", "consumer has stopped acknowledging", "consumers have stopped acknowledging",
-         "Acknowledge each delivery on the channel that it came from, and do not swallow errors."},
+         "Acknowledge each delivery on the channel that it came from. Do not swallow errors, or requeue for ever."},
     [DEED_PUBLISHER_STALLED] = {"stalled_publishers", "publisher stopped with a fault and did not go on",
                                 "publishers stopped with a fault and did not go on",
                                 "Replace a closed channel, and put a timeout on each wait for a confirm or a reply."},
@@ -192,6 +192,12 @@ static void ledger_tell(struct conduct *conduct)
                                    "was not checked",
                                    ledger->unjudged))
             ->remedy = name_id;
+    if (ledger->unlisted > 0)
+        remark_add(conduct, deed_expectation(conduct, DEED_ACKNOWLEDGED) != NULL ? REMARK_NOTE : REMARK_UNDECIDED,
+                   g_strdup_printf("the ledger reports only a part of the work of a queue, and has no line about "
+                                   "%" G_GUINT64_FORMAT " acknowledged messages",
+                                   ledger->unlisted))
+            ->remedy = "Write done or refused for each message, or name the queue in program.may-lose.";
     if (conduct->detailed && conduct->struck && ledger->lines == 0 && conduct->messages + conduct->deliveries > 0)
         remark_add(conduct, REMARK_NOTE,
                    g_strdup("without a ledger, crashq cannot see work that was never published, acknowledged too "
@@ -229,6 +235,17 @@ static void end_tell(struct conduct *conduct)
             ->remedy = "The program saw longer delays than the measures show. Lower the load, or free a core.";
 }
 
+static void refusals_tell(struct conduct *conduct)
+{
+    bool idle = conduct->struck && conduct->messages + conduct->deliveries == 0;
+    if (conduct->refusals > 0)
+        remark_add(conduct, idle ? REMARK_UNDECIDED : REMARK_NOTE,
+                   g_strdup_printf("the broker refused %" G_GUINT64_FORMAT " command%s, the last with error %u%s",
+                                   conduct->refusals, conduct->refusals == 1 ? "" : "s", conduct->refusal,
+                                   idle ? ", and the program has neither published nor received a message" : ""))
+            ->remedy = idle ? "Check its permissions, and the names of its queues and exchanges." : NULL;
+}
+
 /* The things that this run has not shown. With simulated producers, it may be a test of the monitoring. */
 static void gaps_tell(struct conduct *conduct)
 {
@@ -255,6 +272,7 @@ void conduct_judge(struct conduct *conduct)
     absence_tell(conduct, &conduct->connection, "reconnected");
     absence_tell(conduct, &conduct->consumer, "subscribed again");
     ledger_tell(conduct);
+    refusals_tell(conduct);
     gaps_tell(conduct);
     end_tell(conduct);
 }
@@ -296,6 +314,7 @@ GArray *conduct_measures(const struct conduct *conduct)
         bool waived = expectation != NULL && expectation->condition == CONDITION_AT_LEAST && expectation->low == 0;
         bool open = (count->count > 0 && count->first.weight == REMARK_UNDECIDED && deed != DEED_UNTOUCHED) ||
                     (deed == DEED_WANTED && conduct->ledger.unmatched && count->count == 0) ||
+                    (deed == DEED_ACKNOWLEDGED && conduct->ledger.unlisted > 0 && count->count == 0) ||
                     (deed >= DEED_WANTED && deed <= DEED_DONE_TWICE && conduct->ledger.lines == 0);
         measure_add(measures, deed_rows[deed].key, MEASURE_COUNT, open && !waived ? NAN : (double)count->count);
     }

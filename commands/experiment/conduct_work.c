@@ -29,7 +29,10 @@ enum fate_flag {
     FATE_PERMITTED = 2,
     FATE_REMOVED = 4,  /* by a rule, a purge or a reject */
     FATE_DISOWNED = 8, /* it was nacked, or rejected without requeue */
+    FATE_EARLY = 16,   /* it was acknowledged before the first fault */
 };
+
+enum coverage { COVERS_NONE, COVERS_PART, COVERS_ALL }; /* of the work of a queue, by the ledger */
 
 struct fate {
     struct message message;                /* `route`: the queue in which it was acknowledged, or its first one */
@@ -133,7 +136,7 @@ void work_input(struct conduct *conduct, int64_t now_ns)
     conduct->ledger.overflows |= input->value == SIGN_OVERFLOW;
 }
 
-static void guest_observed(const struct work_book *book, const struct history_event *event)
+static void guest_observed(const struct work_book *book, const struct history_event *event, bool struck)
 {
     const struct observation *seen = event->observation;
     bool rejected = seen->kind == OBSERVE_ACKED && (seen->flags & (FRAME_NEGATIVE | FRAME_REQUEUE)) == FRAME_NEGATIVE;
@@ -143,6 +146,7 @@ static void guest_observed(const struct work_book *book, const struct history_ev
         struct fate *fate = fate_of(book, &seen->message);
         *(seen->kind == OBSERVE_ATTEMPTED ? &fate->published_ns : &fate->acknowledged_ns) = event->time_ns;
         fate->message.route = seen->queue;
+        fate->flags |= seen->kind == OBSERVE_COMPLETED && !struck ? FATE_EARLY : 0U;
     }
 }
 
@@ -153,7 +157,7 @@ void work_observed(struct conduct *conduct, const struct history_event *event)
     if (served_of(conduct->shape->scenario)->work->len == 0)
         return;
     if (seen->actor == conduct->shape->guest)
-        guest_observed(follow->book, event);
+        guest_observed(follow->book, event, conduct->struck);
     else if (seen->message.producer != conduct->shape->guest)
         return;
     else if (seen->kind == OBSERVE_COMPLETED)
@@ -178,30 +182,38 @@ static void message_is_gone(void *context, const struct message *message)
         fate_of(conduct->follow->book, message)->flags |= FATE_PERMITTED;
 }
 
-/* By queue: whether the ledger reports its work, which is the case if at least half of its acknowledged messages are
- * done. The caller frees it. */
-static bool *queues_reported(const struct conduct *conduct)
+/* By queue. The ledger covers all its work if at least half of its acknowledged messages are done, or of those before
+ * the first fault. Fewer lines may come from equal ids in different queues. The caller frees the result. */
+static enum coverage *queues_coverage(const struct conduct *conduct)
 {
     const struct work_book *book = conduct->follow->book;
     uint32_t count = conduct->shape->scenario->queue_count;
-    g_autofree int64_t *balance = g_new0(int64_t, count + 1);
-    bool *reported = g_new0(bool, count + 1);
+    struct tally {
+        uint64_t acknowledged[2], done[2]; /* in the whole run, and before the first fault */
+    };
+    g_autofree struct tally *tallies = g_new0(struct tally, count + 1);
+    enum coverage *coverage = g_new0(enum coverage, count + 1);
     for (guint i = 0; i < book->fates->len; i++) {
         const struct fate *fate = &g_array_index(book->fates, struct fate, i);
-        if (fate->acknowledged_ns == NS_NEVER)
-            continue;
-        bool done = fate->work != 0 && work_at(book, fate->work)->done_ns != NS_NEVER;
-        balance[fate->message.route] += done ? 1 : -1;
-        reported[fate->message.route] |= done;
+        for (int early = 0; fate->acknowledged_ns != NS_NEVER && early <= ((fate->flags & FATE_EARLY) != 0); early++) {
+            struct tally *tally = &tallies[fate->message.route];
+            tally->acknowledged[early]++;
+            tally->done[early] += fate->work != 0 && work_at(book, fate->work)->done_ns != NS_NEVER;
+        }
     }
-    for (uint32_t queue = 0; queue < count; queue++)
-        reported[queue] &= balance[queue] >= 0;
-    return reported;
+    for (uint32_t queue = 0; queue < count; queue++) {
+        const struct tally *tally = &tallies[queue];
+        coverage[queue] = tally->done[0] > 0 ? COVERS_PART : COVERS_NONE;
+        for (int early = 0; early <= 1; early++)
+            if (tally->done[early] > 0 && 2 * tally->done[early] >= tally->acknowledged[early])
+                coverage[queue] = COVERS_ALL;
+    }
+    return coverage;
 }
 
 /* Gives each work the fates of its messages. Returns the number of safe messages of the program that belong to no work
  * of the ledger; sets *ret_matched if any message belongs to one. */
-static uint64_t fates_apply(struct conduct *conduct, const bool *reported, bool *ret_matched)
+static uint64_t fates_apply(struct conduct *conduct, const enum coverage *coverage, bool *ret_matched)
 {
     const struct work_book *book = conduct->follow->book;
     uint64_t unknown = 0;
@@ -209,7 +221,7 @@ static uint64_t fates_apply(struct conduct *conduct, const bool *reported, bool 
         const struct fate *fate = &g_array_index(book->fates, struct fate, i);
         struct work *work = work_at(book, fate->work);
         bool acknowledged = fate->acknowledged_ns != NS_NEVER, safe = (fate->flags & FATE_SAFE) != 0;
-        bool trusted = acknowledged && !reported[fate->message.route];
+        bool trusted = acknowledged && coverage[fate->message.route] != COVERS_ALL;
         conduct->ledger.unjudged += trusted && fate->work == 0;
         unknown += !work->listed && (safe || (trusted && conduct->ledger.done == 0));
         if (fate->work == 0)
@@ -268,15 +280,17 @@ static void open_add(struct conduct *conduct, enum deed deed, struct instance op
     deed_add(conduct, deed, open);
 }
 
-static void acknowledged_judge(struct conduct *conduct, const bool *reported, bool catches_up)
+static void acknowledged_judge(struct conduct *conduct, const enum coverage *coverage, bool catches_up)
 {
     const struct work_book *book = conduct->follow->book;
     for (guint i = 0; i < book->fates->len; i++) {
         const struct fate *fate = &g_array_index(book->fates, struct fate, i);
         struct work *work = work_at(book, fate->work);
-        if (fate->acknowledged_ns == NS_NEVER || !reported[fate->message.route] || work->done_ns != NS_NEVER ||
-            work->refused || work->passed_on || work->reported ||
-            queue_may_lose(conduct->shape->scenario, fate->message.route))
+        if (fate->acknowledged_ns == NS_NEVER || work->done_ns != NS_NEVER || work->refused || work->passed_on ||
+            work->reported || queue_may_lose(conduct->shape->scenario, fate->message.route))
+            continue;
+        conduct->ledger.unlisted += coverage[fate->message.route] == COVERS_PART;
+        if (coverage[fate->message.route] != COVERS_ALL)
             continue;
         work->reported = fate->work != 0;
         struct instance open = {
@@ -297,9 +311,9 @@ void work_judge(struct conduct *conduct)
     }
     recorder_foreach_kept(conduct->follow->recorder, conduct->shape->guest, message_is_kept, conduct);
     recorder_foreach_gone(conduct->follow->recorder, conduct->shape->guest, message_is_gone, conduct);
-    g_autofree bool *reported = queues_reported(conduct);
+    g_autofree enum coverage *coverage = queues_coverage(conduct);
     bool matched = false;
-    uint64_t unknown = fates_apply(conduct, reported, &matched), open_count = 0;
+    uint64_t unknown = fates_apply(conduct, coverage, &matched), open_count = 0;
     bool catches_up = backlog_shrinks(conduct);
     uint64_t foreseen = 0;
     for (guint i = 0; i < book->work->len; i++) {
@@ -310,7 +324,7 @@ void work_judge(struct conduct *conduct)
     book->finished = open_count == 0 && foreseen >= FORESEEN_COUNT;
     book->reliable = book->has_wants && (matched || open_count == 0) && !conduct->ledger.overflows;
     conduct->ledger.unmatched = !matched && open_count > 0 && unknown > 0;
-    acknowledged_judge(conduct, reported, catches_up);
+    acknowledged_judge(conduct, coverage, catches_up);
     /* Messages without a known id can account for as much work as there are of them. */
     uint64_t accounted = matched ? 0 : unknown;
     for (guint i = 0; i < book->work->len; i++) {

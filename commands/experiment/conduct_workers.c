@@ -247,6 +247,14 @@ static void stall_add(struct conduct *conduct, const struct session *session, ui
                                .process = session->process});
 }
 
+/* Since the fault, its consumers have rejected each message, or have lost their channel with it. */
+static bool worker_is_fruitless(const struct conduct *conduct, const struct worker *worker)
+{
+    return worker->acknowledged_ns != 0 && worker->fruitless > worker->batch &&
+           worker->acknowledged_ns <= conduct->follow->disturbed_ns + MOMENT_NS && worker->fruitless_ns != 0 &&
+           worker->delivered_ns - worker->fruitless_ns >= delay_allowed_ns(conduct, &worker->wait);
+}
+
 static void holder_judge(struct conduct *conduct, const struct holder *holder)
 {
     const struct follow *follow = conduct->follow;
@@ -271,21 +279,17 @@ static void holder_judge(struct conduct *conduct, const struct holder *holder)
     int64_t allowed_ns =
         overtaken ? 2 * delay_allowed_ns(conduct, &worker->hold) : delay_allowed_ns(conduct, &worker->wait);
     bool quiet = end_ns - since_ns >= allowed_ns;
-    bool unproven = worker->acknowledged_ns <= follow->struck_ns && !program_finished(follow);
+    bool unproven = worker->acknowledged_ns <= follow->struck_ns && !program_finished(follow) &&
+                    !worker_is_fruitless(conduct, worker);
     if (quiet ? overtaken || full || !resumed : unproven)
         stall_add(conduct, holder->session, oldest->queue, since_ns, allowed_ns);
 }
 
-/* Since the fault, its consumers have rejected each message, or have lost their channel with it. */
 static void worker_judge(struct conduct *conduct, uint16_t queue)
 {
-    const struct follow *follow = conduct->follow;
-    const struct worker *worker = &follow->workers->queues[queue];
-    int64_t allowed_ns = delay_allowed_ns(conduct, &worker->wait);
-    if (!worker->stalled && worker->acknowledged_ns != 0 && worker->fruitless > worker->batch &&
-        worker->acknowledged_ns <= follow->disturbed_ns + MOMENT_NS && worker->fruitless_ns != 0 &&
-        worker->delivered_ns - worker->fruitless_ns >= allowed_ns)
-        stall_add(conduct, worker->session, queue, worker->fruitless_ns, allowed_ns);
+    const struct worker *worker = &conduct->follow->workers->queues[queue];
+    if (!worker->stalled && worker_is_fruitless(conduct, worker))
+        stall_add(conduct, worker->session, queue, worker->fruitless_ns, delay_allowed_ns(conduct, &worker->wait));
 }
 
 /* ---- routes ---- */

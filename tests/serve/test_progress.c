@@ -125,6 +125,34 @@ static void a_consumer_that_rejects_everything_since_the_fault_has_stalled(void 
     verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, DEED_CONSUMER_STALLED);
 }
 
+static void a_consumer_that_requeues_everything_has_stalled_whatever_it_holds_at_the_end(void **state)
+{
+    (void)state;
+    struct play *play = play_new(FED);
+    uint32_t wire = reconnect(play, worker_start(play, 0, 1), KILL);
+    consume(play, wire, 0, 0);
+    work_for(play, wire, 1, FRAME_NEGATIVE | FRAME_REQUEUE, 8000);
+    pass_ms(play, STEP_MS);
+    assert_true(play->clients[wire].delivered > play->clients[wire].answered);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, DEED_CONSUMER_STALLED);
+}
+
+static void a_program_whose_every_message_is_refused_is_not_tested(void **state)
+{
+    (void)state;
+    for (int sent = 0; sent <= 1; sent++) {
+        struct play *play = play_new(PLAIN);
+        uint32_t wire = reconnect(play, log_in_as(play, 0, 1, 0), KILL);
+        pass_ms(play, 2000);
+        send_for(play, wire, 0, sent * STEP_MS);
+        stage_sign(play->stage, SIGN_ERROR, wire, 0, (struct frame){.channel = 2, .count = 403});
+        hang_up(play, wire, WIRE_END_ORDERLY);
+        assert_int_equal(play_end(play, GUEST_EXITED), sent ? EXIT_HELD : EXIT_VACUOUS);
+        assert_int_equal(play->result->conduct->refusal, 403);
+        play_free(play);
+    }
+}
+
 static void a_working_consumer_does_not_hide_a_stalled_one(void **state)
 {
     (void)state;
@@ -546,6 +574,8 @@ int main(void)
         cmocka_unit_test(a_consumer_may_keep_an_incomplete_batch),
         cmocka_unit_test(a_consumer_may_be_as_slow_as_it_was),
         cmocka_unit_test(a_consumer_that_rejects_everything_since_the_fault_has_stalled),
+        cmocka_unit_test(a_consumer_that_requeues_everything_has_stalled_whatever_it_holds_at_the_end),
+        cmocka_unit_test(a_program_whose_every_message_is_refused_is_not_tested),
         cmocka_unit_test(a_working_consumer_does_not_hide_a_stalled_one),
         cmocka_unit_test(a_consumer_whose_channel_was_closed_must_return),
         cmocka_unit_test(a_consumer_that_has_never_acknowledged_is_undecided),

@@ -152,6 +152,24 @@ static void acknowledged_work_must_be_done_or_refused(void **state)
     worker_verdict_is("want x\nwant y\ndone x\n", EXIT_VIOLATED, DEED_WANTED);
 }
 
+static void a_worker_that_skips_most_of_its_work_never_holds(void **state)
+{
+    (void)state;
+    for (int early = 0; early <= 1; early++) {
+        struct books books = worker_books(early ? "done a\ndone b\ndone c\n" : "done a\n");
+        fail_over(&books);
+        consume(books.play, books.wire, 0, 0);
+        for (char id[] = "d"; *id <= 'm'; ++*id)
+            send_body(&books, 0, id, CONFIRMED | NAMED);
+        answer_all(books.play, books.wire, 0);
+        pass_ms(books.play, 20);
+        assert_int_equal(books_close(&books, GUEST_EXITED), early ? EXIT_VIOLATED : EXIT_VACUOUS);
+        assert_int_equal(deeds(books.play, DEED_ACKNOWLEDGED), early ? 10 : 0);
+        assert_int_equal(books.play->result->conduct->ledger.unlisted, early ? 0 : 12);
+        play_free(books.play);
+    }
+}
+
 static void acknowledged_work_may_wait_in_another_queue(void **state)
 {
     (void)state;
@@ -283,6 +301,7 @@ int main(void)
         cmocka_unit_test(ids_that_no_message_has_leave_the_work_undecided),
         cmocka_unit_test(work_is_safe_with_a_simulated_consumer_and_not_missed_after_a_loss_of_the_broker),
         cmocka_unit_test(acknowledged_work_must_be_done_or_refused),
+        cmocka_unit_test(a_worker_that_skips_most_of_its_work_never_holds),
         cmocka_unit_test(acknowledged_work_may_wait_in_another_queue),
         cmocka_unit_test(work_that_is_promised_once_must_not_be_done_twice),
         cmocka_unit_test(the_end_of_the_scenario_leaves_recent_work_in_progress),
