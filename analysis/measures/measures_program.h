@@ -13,7 +13,8 @@
         FINDING("lost_after_confirm|lost_as_permitted|unroutable", "lost messages that do not fail it"),               \
         FINDING("consumers_never_returned|never_reconnected", "consumers and connections that it did not replace"),    \
         FINDING("stalled_consumers|stalled_publishers|stalled_pollers", "activities that did not resume"),             \
-        FINDING("no_longer_routed", "addresses and producers whose messages no longer reach a queue of the program"),  \
+        FINDING("no_longer_routed|queue_not_found", "queues that a fault removed and that it did not replace"),        \
+        FINDING("unconfirmed_but_arrived|repeated_after_confirm", "messages whose confirms it may have miscounted"),   \
         FINDING("unknown_delivery_tags|frames_out_of_order|closed_channel_writes", "its protocol errors"),             \
         FINDING("wanted_not_done|acknowledged_not_done|done_twice", "work, by its ledger"),                            \
         FINDING("delivered_twice|without_identity", "messages that it received again; that it cannot tell apart"),     \

@@ -1,6 +1,7 @@
 #include "analysis/measures/outages.h"
 
 #include "analysis/measures/measures_parts.h"
+#include "sim/world/guest.h"
 #include "sim/world/models.h"
 
 /* ---- the minimum length ---- */
@@ -64,10 +65,20 @@ static bool consumers_were_busy(const struct serving *serving, int64_t since_ns,
     return !idle && serving->long_idle_end_ns - since_ns < serving->min_length_ns;
 }
 
+/* The simulation goes on after a real program has ended, but nobody waits any more. */
+static int64_t wait_end_ns(const struct recorder *recorder, int64_t end_ns)
+{
+    const struct guest *guest = recorder->scenario->guest;
+    return guest != NULL && guest->end.time_ns > 0 ? MIN(end_ns, guest->end.time_ns) : end_ns;
+}
+
 bool outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
                            int64_t since_ns, int64_t now_ns)
 {
     struct serving *serving = &traffic->serving;
+    now_ns = wait_end_ns(recorder, now_ns);
+    if (now_ns - since_ns < serving->min_length_ns)
+        return false;
     if (side == SIDE_DELIVERY) {
         since_ns = MAX(since_ns, serving->subscribed_ns);
         if (!delivery_is_measured(recorder, traffic) || now_ns - since_ns < serving->min_length_ns ||
@@ -153,7 +164,8 @@ static void union_insert(GArray *list, int64_t start_ns, int64_t end_ns)
 void outages_series_end(const struct recorder *recorder, struct queue_traffic *traffic, struct lost_series *series)
 {
     struct serving *serving = &traffic->serving;
-    int64_t since_ns = MAX(series->since_ns, serving->subscribed_ns), until_ns = series->until_ns;
+    int64_t since_ns = MAX(series->since_ns, serving->subscribed_ns),
+            until_ns = wait_end_ns(recorder, series->until_ns);
     bool counts = series->last != 0 && until_ns - since_ns >= serving->min_length_ns;
     *series = (struct lost_series){0};
     if (!counts || !delivery_is_measured(recorder, traffic))

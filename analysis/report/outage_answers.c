@@ -15,7 +15,8 @@ static const char *ending_words(struct json_object *result, struct json_object *
     double end = field_number(outage, "end"), load = field_number(result, "time.load");
     if (!outages_are_exact(result))
         return end >= load ? ", to the end of the load phase" : "";
-    if (end >= field_number(result, "time.simulated"))
+    if (end >= field_number(result, "time.simulated") ||
+        (field(result, "program.ended_at") != NULL && end >= field_number(result, "program.ended_at")))
         return ", which had not ended when the run did";
     return end >= load && field_number(outage, "start") < load ? ", beyond the end of the load phase" : "";
 }

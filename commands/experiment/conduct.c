@@ -64,6 +64,10 @@ void conduct_free(struct conduct *conduct)
 void deed_add(struct conduct *conduct, enum deed deed, struct instance instance)
 {
     struct deed_count *count = &conduct->deeds[deed];
+    if (deed >= DEED_CONSUMER_AWAY && deed <= DEED_POLLER_STALLED && conduct->detailed) {
+        const struct process *process = &g_array_index(conduct->follow->processes, struct process, instance.process);
+        instance.error = process->refused_ns >= instance.time_ns ? process->refusal : 0;
+    }
     if (count->count++ == 0 || instance.weight < count->first.weight) {
         count->gravest = 0;
         count->first = instance;
@@ -104,6 +108,8 @@ static void input_follow(struct conduct *conduct, const struct history_event *ev
     }
     presence_input(conduct, event->time_ns);
     work_input(conduct, event->time_ns);
+    if (input->kind == GUEST_DECLARE)
+        workers_declared(follow->workers);
     if (follow->session == NULL)
         return;
     senders_input(conduct, event->time_ns);
@@ -150,6 +156,7 @@ void conduct_end(struct conduct *conduct, bool complete)
     if (progresses)
         workers_end(conduct);
     presence_end(conduct, progresses && senders_end(conduct));
+    conduct->left_down = conduct->follow->program_down;
     g_clear_pointer(&conduct->follow, follow_free);
     conduct_judge(conduct);
 }

@@ -10,6 +10,7 @@
 
 struct json;
 
+#define CODE_NOT_FOUND 404
 #define CONDUCT_EXPECTATION "the program copes" /* stands for its failures in a reproducer */
 
 enum deed {
@@ -29,6 +30,9 @@ enum deed {
     DEED_PUBLISHER_STALLED,
     DEED_POLLER_STALLED,
     DEED_NOT_ROUTED,
+    DEED_QUEUE_MISSING,
+    DEED_ARRIVED,  /* without a confirm, and was never sent again */
+    DEED_REPEATED, /* after its confirm */
     /* protocol errors */
     DEED_UNKNOWN_TAG,
     DEED_FRAME_ORDER,
@@ -52,6 +56,7 @@ struct instance {
     int64_t time_ns;
     struct message message; /* `route` is its queue; sequence 0: none */
     uint32_t work, process; /* 0: none */
+    uint32_t error;         /* the code of the last error that the process got since then; 0: none */
 };
 
 struct deed_count {
@@ -90,6 +95,7 @@ struct conduct {
     struct absence connection, consumer;
     struct ledger_summary ledger;
     bool struck;           /* a fault has begun */
+    bool left_down;        /* ... has ended the program, and it has not been started again */
     bool detailed;         /* the inputs have signs. Older ones keep the rules of their release */
     GArray *remarks;       /* struct remark, by weight; after conduct_end() */
     struct follow *follow; /* until conduct_end() */

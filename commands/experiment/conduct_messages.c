@@ -3,12 +3,14 @@
  * Publishes with the same address and message-id are one message. Without an id, an equal body may also be a new
  * message, such as a second "ping". It counts as sent again if an earlier one is in doubt, because it was nacked or its
  * confirm never came. It also does after a lost connection, and after any fault if it has no confirm, unless this body
- * was repeated without a reason. After such a repetition, a publish that is only similar is always a new message. */
+ * was repeated without a reason. After such a repetition, a publish that is only similar is always a new message.
+ * A confirm is not the answer for which a caller waits: a process that also consumes can repeat a confirmed message. */
 #include <string.h>
 
 #include "commands/experiment/conduct_state.h"
 
 #define RETRY_NS (100 * NS_PER_MS) /* no program waits less for a reply */
+#define LOOP_COUNT 10              /* so many repetitions of a confirmed message are a loop */
 
 enum publish_flag {
     IS_ASKED = 1, /* for a confirm */
@@ -19,6 +21,7 @@ enum publish_flag {
     IS_DOUBTED = 32,
     IS_COMMON = 64,   /* the first publish of a body that several messages have */
     IS_COUNTED = 128, /* the first publish of a lost message */
+    IS_SETTLED = 256, /* the first publish of a message that has a confirm */
 };
 
 struct publish {
@@ -26,10 +29,13 @@ struct publish {
     uint32_t original; /* the first publish of its message */
     uint32_t alike;    /* the first one with its id or body */
     uint32_t sends;    /* of an original: the publishes of its message */
+    uint32_t last;     /* ... the last of them */
+    uint32_t needless; /* ... those with its id after a confirm */
     uint32_t doubted;  /* of the first alike one: the last one in doubt */
     uint32_t next_doubted;
     uint32_t losses; /* of connections, before it */
     uint32_t flags;  /* enum publish_flag */
+    uint16_t queue;  /* its first one */
     const struct session *session;
 };
 
@@ -46,11 +52,12 @@ enum copy_flag {
 struct messages_seen {
     GArray *publishes;  /* struct publish, by sequence */
     GHashTable *copies; /* copy_key() -> enum copy_flag */
+    bool repeats;       /* confirmed messages, even without a fault */
 };
 
 struct messages_seen *messages_new(void)
 {
-    struct messages_seen *messages = g_new(struct messages_seen, 1);
+    struct messages_seen *messages = g_new0(struct messages_seen, 1);
     messages->publishes = g_array_set_size(g_array_new(FALSE, TRUE, sizeof(struct publish)), 1);
     messages->copies = g_hash_table_new(NULL, NULL);
     return messages;
@@ -93,7 +100,10 @@ static uint32_t original_find(struct conduct *conduct, const struct history_even
         return doubted->original;
     }
     const struct follow *follow = conduct->follow;
-    bool may_be_missed = conduct->detailed && (first->flags & IS_CONFIRMED) == 0 &&
+    bool may_be_call = follow->session != NULL && process_of(follow, follow->session)->subscribes &&
+                       (follow->active > 0 || follow->session->silent_ns != NS_NEVER) &&
+                       follow->struck_ns - first->time_ns <= patience_ns(conduct);
+    bool may_be_missed = conduct->detailed && ((first->flags & IS_CONFIRMED) == 0 || may_be_call) &&
                          event->time_ns - first->time_ns >= RETRY_NS &&
                          (follow->active > 0 || follow->disturbed_ns > first->time_ns);
     if ((first->flags & IS_COMMON) == 0 &&
@@ -115,13 +125,19 @@ static void publish_add(struct conduct *conduct, const struct history_event *eve
         .time_ns = event->time_ns,
         .original = seen->position == 0 ? sequence : original_find(conduct, event),
         .alike = seen->position == 0 ? sequence : (uint32_t)seen->position,
+        .queue = seen->queue,
         .session = conduct->follow->session,
         .losses = (uint32_t)conduct->connection.losses,
         .flags = (seen->tag != 0 ? IS_ASKED : 0U) | (seen->message.flags & MESSAGE_PERSISTENT ? IS_PERSISTENT : 0U) |
                  (seen->message.flags & MESSAGE_MANDATORY ? IS_MANDATORY : 0U),
     };
     g_array_append_val(conduct->follow->messages->publishes, publish);
-    uint32_t sends = ++publish_at(conduct, publish.original)->sends;
+    struct publish *original = publish_at(conduct, publish.original);
+    uint32_t sends = ++original->sends;
+    original->last = sequence;
+    original->needless +=
+        (original->flags & IS_SETTLED) != 0 && (seen->value & (PUBLISH_NAMED | PUBLISH_SIMILAR)) == PUBLISH_NAMED;
+    conduct->follow->messages->repeats |= original->needless > 0 && !conduct->struck;
     conduct->messages += sends == 1;
     conduct->sent_again += sends == 2;
     conduct->without_confirms += sends == 1 && seen->tag == 0;
@@ -134,6 +150,7 @@ static void publish_answered(struct conduct *conduct, const struct history_event
     if (seen->kind == OBSERVE_ANSWERED) {
         publish->flags |= (seen->flags & FRAME_NEGATIVE) != 0 ? IS_NACKED : IS_CONFIRMED;
         publish->time_ns = event->time_ns;
+        publish_at(conduct, publish->original)->flags |= (publish->flags & IS_CONFIRMED) != 0 ? IS_SETTLED : 0U;
     }
     if ((publish->flags & (IS_CONFIRMED | IS_DOUBTED)) != 0)
         return;
@@ -297,8 +314,57 @@ static void publish_is_gone(void *context, const struct message *message)
     loss_add(conduct, cause, message, publish);
 }
 
+static struct instance note_of(const struct conduct *conduct, uint32_t sequence)
+{
+    const struct publish *publish = publish_at(conduct, sequence);
+    return (struct instance){
+        .weight = REMARK_NOTE,
+        .time_ns = publish->time_ns,
+        .message = {.producer = (uint16_t)conduct->shape->guest, .sequence = sequence, .route = publish->queue},
+        .process = publish->session->process};
+}
+
+static gpointer sender_key(const struct publish *publish)
+{
+    return key_of(publish->session->process, publish->queue);
+}
+
+/* A program that has lost count of its confirms waits for ever, or repeats one message for ever. Without a ledger, the
+ * first looks like a program that has finished, and the second like one that works. */
+static void confirms_judge(struct conduct *conduct)
+{
+    const struct follow *follow = conduct->follow;
+    uint32_t count = follow->messages->publishes->len;
+    int64_t end_ns = follow->end->time_ns, lately_ns = end_ns - patience_short_ns(conduct) / 2;
+    bool unknown = !program_finished(follow) && conduct->ledger.wanted == 0;
+    g_autoptr(GHashTable) latest = g_hash_table_new(NULL, NULL);
+    for (uint32_t sequence = 1; sequence < count; sequence++)
+        if (publish_at(conduct, sequence)->session != NULL)
+            g_hash_table_insert(latest, sender_key(publish_at(conduct, sequence)), publish_at(conduct, sequence));
+    for (uint32_t sequence = 1; sequence < count; sequence++) {
+        const struct publish *first = publish_at(conduct, sequence), *last = publish_at(conduct, first->last);
+        if (first->sends == 0 || first->session == NULL || last->session == NULL)
+            continue;
+        if (first->needless >= LOOP_COUNT && !follow->messages->repeats && last->time_ns > follow->disturbed_ns) {
+            struct instance loop = note_of(conduct, sequence);
+            loop.weight = unknown && last->time_ns >= lately_ns ? REMARK_UNDECIDED : REMARK_NOTE;
+            deed_add(conduct, DEED_REPEATED, loop);
+        }
+        if ((first->flags & (IS_SETTLED | IS_COUNTED)) != 0 || (last->flags & (IS_DOUBTED | IS_NACKED)) != IS_DOUBTED ||
+            last->queue == UINT16_MAX || last->session->killed || queue_may_lose(conduct->shape->scenario, last->queue))
+            continue;
+        const struct publish *newest = g_hash_table_lookup(latest, sender_key(last));
+        struct instance open = note_of(conduct, first->last);
+        bool idle = newest->time_ns < lately_ns && newest->session->ended_ns >= end_ns;
+        open.weight = unknown && idle ? REMARK_UNDECIDED : REMARK_NOTE;
+        deed_add(conduct, DEED_ARRIVED, open);
+    }
+}
+
 void messages_end(struct conduct *conduct)
 {
     for (uint32_t producer = conduct->shape->node_count; producer <= conduct->shape->guest; producer++)
         recorder_foreach_gone(conduct->follow->recorder, producer, publish_is_gone, conduct);
+    if (conduct->detailed && conduct->struck)
+        confirms_judge(conduct);
 }

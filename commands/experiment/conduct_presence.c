@@ -6,6 +6,7 @@
 #define RECENT_NS (2 * NS_PER_S) /* a queue that the program has used so recently is in use */
 #define JITTER_NS (50 * NS_PER_MS)
 #define REGULAR_LOGINS 3
+#define CODE_CONNECTION_FORCED 320
 
 struct subscription {
     uint16_t channel, consumer, queue;
@@ -258,7 +259,12 @@ int64_t presence_barred_ns(const struct presence *presence, uint32_t nodes, int6
 static void error_note(struct conduct *conduct, struct session *session, int64_t now_ns)
 {
     uint16_t channel = conduct->follow->channel;
-    process_of(conduct->follow, session)->refused_ns = session->troubled_ns = now_ns;
+    struct process *process = process_of(conduct->follow, session);
+    session->troubled_ns = now_ns;
+    if (conduct->follow->input.frame.count != CODE_CONNECTION_FORCED) {
+        process->refused_ns = now_ns;
+        process->refusal = conduct->follow->input.frame.count;
+    }
     conduct->follow->touched |= conduct->follow->active > 0;
     if (conduct->struck)
         subscriptions_end(conduct, session, (struct selection){channel == 0 ? ANY : channel, ANY, ANY, false}, now_ns);
@@ -337,6 +343,7 @@ static void session_observed(struct conduct *conduct, struct session *session, c
     } else if (seen->kind == OBSERVE_OPENED && of_consumer && !session->killed) {
         struct change opening = {.time_ns = event->time_ns, .queue = seen->queue, .session = session};
         g_array_append_val(follow->presence->consumers, opening);
+        process_of(follow, session)->subscribes = true;
         queue_use(follow, seen->queue, event->time_ns);
     } else if (seen->kind == OBSERVE_ATTEMPTED) {
         queue_use(follow, seen->queue, event->time_ns);

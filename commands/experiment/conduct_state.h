@@ -39,9 +39,11 @@ struct process {
     int64_t first_ns;    /* its first login */
     int64_t received_ns; /* its first delivery */
     int64_t last_received_ns;
-    int64_t refused_ns; /* its last error */
-    int64_t due_ns;     /* at the end: by this time it must have resumed its work */
-    bool is_back;       /* ... it has replaced its lost connections */
+    int64_t refused_ns; /* its last error, other than the end of a connection by its node or an operator */
+    uint32_t refusal;   /* ... and the code of this error */
+    bool subscribes;
+    int64_t due_ns; /* at the end: by this time it must have resumed its work */
+    bool is_back;   /* ... it has replaced its lost connections */
 };
 
 struct queue_seen {
@@ -50,6 +52,7 @@ struct queue_seen {
     bool waiting, ready; /* it has messages; ... that no consumer holds */
     bool away;           /* at the end: a consumer of it has never returned */
     bool abandoned;      /* ... it was doomed, and the source of its messages has gone on */
+    bool unrouted[2];    /* ... it is reported as DEED_NOT_ROUTED, as failed and as undecided */
     bool of_replies;     /* ... it was doomed, and publishers named it directly */
     uint16_t leader;
     int64_t used_ns, fed_ns; /* the program's last use of it, and its last delivery to the program; 0: none */
@@ -148,6 +151,7 @@ bool senders_end(struct conduct *conduct);
 struct workers *workers_new(uint32_t queues);
 void workers_free(struct workers *workers);
 void workers_input(struct conduct *conduct, int64_t now_ns);
+void workers_declared(struct workers *workers); /* a new queue */
 void workers_observed(struct conduct *conduct, const struct history_event *event);
 void workers_end(struct conduct *conduct);
 

@@ -12,6 +12,9 @@
 #include "models/base/units.h"
 
 #define MORE_TIME "Give the program more time with duration or drain.for, or end the faults earlier."
+#define NOT_FOUND                                                                                                      \
+    "Error 404 means that the queue is gone or its node is down. Open a new channel, declare the queue, and try "      \
+    "again."
 #define BEHIND_NS (100 * NS_PER_MS) /* a shorter delay is the jitter of any machine */
 
 static const struct deed_row {
@@ -56,9 +59,19 @@ static const struct deed_row {
     [DEED_POLLER_STALLED] = {"stalled_pollers", "loop of basic.get stopped with a fault and did not go on",
                              "loops of basic.get stopped with a fault and did not go on",
                              "Open a new connection and channel after an error, and poll again."},
-    [DEED_NOT_ROUTED] = {"no_longer_routed", "stream of messages has lost its queue and reaches no new one",
-                         "streams of messages have lost their queues and reach no new ones",
+    [DEED_NOT_ROUTED] = {"no_longer_routed", "queue was removed by a fault, and its messages reach no new one",
+                         "queues were removed by a fault, and their messages reach no new ones",
                          "After a reconnection, declare and bind temporary queues again, and use their new names."},
+    [DEED_QUEUE_MISSING] = {"queue_not_found", "queue was removed by a fault, and the program gets error 404",
+                            "queues were removed by a fault, and the program gets error 404",
+                            "After a reconnection, declare and bind temporary queues again, and use their new names."},
+    [DEED_ARRIVED] = {"unconfirmed_but_arrived", "message arrived without a confirm and was never sent again",
+                      "messages arrived without a confirm and were never sent again",
+                      "The confirms of a lost connection never come. Send its unconfirmed messages again."},
+    [DEED_REPEATED] =
+        {"repeated_after_confirm", "message was sent again and again after its confirm",
+         "messages were sent again and again after their confirms",
+         "The program misses the confirm or a reply. The tags of confirms start at 1 on each new channel."},
     [DEED_UNKNOWN_TAG] = {"unknown_delivery_tags", "acknowledgement had an unknown delivery tag",
                           "acknowledgements had unknown delivery tags",
                           "A tag is valid once, and only on its channel. Drop the deliveries of a closed channel."},
@@ -85,6 +98,12 @@ static const struct deed_row {
     [DEED_UNNAMED] = {"without_identity", "message has the body of another one and no message-id",
                       "messages have the body of another one and no message-id",
                       "With a message-id, crashq can tell exactly which ones were sent again."},
+};
+
+/* Why a deed is undecided, if more time would not help. */
+static const char *const doubts[DEEDS] = {
+    [DEED_ARRIVED] = "its publisher is idle: it may have finished, or may still wait for a confirm",
+    [DEED_REPEATED] = "this went on to the end: other work may wait behind it",
 };
 
 static double seconds(int64_t ns)
@@ -148,6 +167,8 @@ static void instance_describe(const struct conduct *conduct, const struct instan
         g_string_append_printf(text, ", queue %s", scenario->queues[message->route].name);
     if (instance->process != 0 && conduct->processes > 1)
         g_string_append_printf(text, ", process %u of %" G_GUINT64_FORMAT, instance->process, conduct->processes);
+    if (instance->error != 0)
+        g_string_append_printf(text, ", last error %u", instance->error);
 }
 
 static void deed_tell(struct conduct *conduct, enum deed deed)
@@ -159,14 +180,24 @@ static void deed_tell(struct conduct *conduct, enum deed deed)
         remark_add(conduct, weight, g_strdup("no fault touched the program"))->remedy = row->remedy;
         return;
     }
-    bool early = count->first.weight == REMARK_UNDECIDED && conduct->struck;
+    bool open = (count->first.weight == REMARK_UNDECIDED && conduct->struck) || weight == REMARK_UNDECIDED;
+    const char *remedy = count->first.error == CODE_NOT_FOUND ? NOT_FOUND : row->remedy;
     GString *text = g_string_new(NULL);
     g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->gravest, count->gravest == 1 ? row->one : row->many,
                     count->gravest == 1 ? "" : "first: ");
     instance_describe(conduct, &count->first, text);
-    g_string_append(text, early || weight == REMARK_UNDECIDED ? "), but the run cannot show that this is final" : ")");
+    g_string_append_c(text, ')');
+    if (open && doubts[deed] != NULL) {
+        g_string_append_printf(text, ", and %s", doubts[deed]);
+    } else if (open) {
+        g_string_append(text, ", but the run cannot show that this is final");
+        remedy = MORE_TIME;
+    } else if (deed == DEED_WANTED && conduct->deeds[DEED_REPEATED].count > 0) {
+        g_string_append(text, ", while the program repeats a confirmed message");
+        remedy = deed_rows[DEED_REPEATED].remedy;
+    }
     struct remark *remark = remark_add(conduct, weight, g_string_free(text, FALSE));
-    remark->remedy = early || weight == REMARK_UNDECIDED ? MORE_TIME : row->remedy;
+    remark->remedy = remedy;
     remark->example = count->first.message;
 }
 
@@ -257,6 +288,10 @@ static void gaps_tell(struct conduct *conduct)
     if (conduct->struck && conduct->connections > 0 && conduct->connection.losses == 0 &&
         conduct->deeds[DEED_UNTOUCHED].count == 0)
         remark_add(conduct, REMARK_NOTE, g_strdup("the program lost no connection, so reconnecting was not tested"));
+    if (conduct->left_down)
+        remark_add(conduct, REMARK_UNDECIDED,
+                   g_strdup("a fault ended the program, and it was not started again, so its recovery was not tested"))
+            ->remedy = "Give the fault a 'restart' that comes before the end of the run.";
     if (conduct->connections == 0 && (scenario->producer_count == 1 || scenario->consumer_count == 0))
         remark_add(conduct, scenario->guest->own_faults > 0 ? REMARK_UNDECIDED : REMARK_NOTE,
                    g_strdup("no program logged in"));
@@ -312,7 +347,8 @@ GArray *conduct_measures(const struct conduct *conduct)
         const struct deed_count *count = &conduct->deeds[deed];
         const struct scenario_expectation *expectation = deed_expectation(conduct, deed);
         bool waived = expectation != NULL && expectation->condition == CONDITION_AT_LEAST && expectation->low == 0;
-        bool open = (count->count > 0 && count->first.weight == REMARK_UNDECIDED && deed != DEED_UNTOUCHED) ||
+        bool is_certain = deed == DEED_UNTOUCHED || doubts[deed] != NULL;
+        bool open = (count->count > 0 && count->first.weight == REMARK_UNDECIDED && !is_certain) ||
                     (deed == DEED_WANTED && conduct->ledger.unmatched && count->count == 0) ||
                     (deed == DEED_ACKNOWLEDGED && conduct->ledger.unlisted > 0 && count->count == 0) ||
                     (deed >= DEED_WANTED && deed <= DEED_DONE_TWICE && conduct->ledger.lines == 0);

@@ -7,6 +7,10 @@
 #define SLOWER 4            /* an answer is overdue after so many times its longest delay */
 #define MISSED_COUNT 3      /* so many messages must have missed a queue */
 #define BINDING_NS NS_PER_S /* a consumer may bind its queue so long after it has subscribed */
+/* class << 16 | method */
+#define METHOD_QUEUE_DECLARE 0x0032000A
+#define METHOD_QUEUE_BIND 0x00320014
+#define METHOD_BASIC_CONSUME 0x003C0014
 
 struct delivery {
     int64_t time_ns;
@@ -45,7 +49,16 @@ struct source {
     bool direct;                     /* it names its queue */
 };
 
+/* The errors 404 of requests for queues, since the last declaration of a new queue. */
+struct search {
+    const struct session *session; /* of the last one */
+    uint64_t count;
+    int64_t last_ns, gap_ns; /* the last one, and the longest time between two */
+};
+
 struct workers {
+    struct search search;
+    bool probes; /* the program gets error 404 even without a fault */
     GPtrArray *holders, *sources;
     GHashTable *by_channel, *by_source;
     GHashTable *reached; /* source and queue */
@@ -183,6 +196,23 @@ static void source_reach(struct workers *workers, uint32_t producer, uint32_t ad
         g_array_append_val(source_find(workers, producer, address)->queues, queue);
 }
 
+static void search_extend(const struct conduct *conduct, uint64_t method, int64_t now_ns)
+{
+    struct workers *workers = conduct->follow->workers;
+    struct search *search = &workers->search;
+    if (method != METHOD_QUEUE_DECLARE && method != METHOD_QUEUE_BIND && method != METHOD_BASIC_CONSUME)
+        return;
+    workers->probes |= !conduct->struck;
+    search->gap_ns = search->count++ == 0 ? 0 : MAX(search->gap_ns, now_ns - search->last_ns);
+    search->last_ns = now_ns;
+    search->session = conduct->follow->session;
+}
+
+void workers_declared(struct workers *workers)
+{
+    workers->search = (struct search){0};
+}
+
 void workers_input(struct conduct *conduct, int64_t now_ns)
 {
     const struct follow *follow = conduct->follow;
@@ -193,6 +223,8 @@ void workers_input(struct conduct *conduct, int64_t now_ns)
         if (holder != NULL)
             holder->closed_ns = now_ns;
         g_hash_table_remove(workers->by_channel, channel_key(follow));
+    } else if (input->kind == GUEST_SIGN && input->value == SIGN_ERROR && input->frame.count == CODE_NOT_FOUND) {
+        search_extend(conduct, input->frame.tag, now_ns);
     } else if (input->kind == GUEST_PUBLISH && input->address != 0) {
         struct source *source = source_find(workers, conduct->shape->guest, input->address);
         source->direct = (input->value & PUBLISH_DIRECT) != 0;
@@ -312,8 +344,7 @@ static void source_judge(struct conduct *conduct, const struct source *source)
 {
     struct follow *follow = conduct->follow;
     int64_t removed_ns = NS_NEVER, due_ns = 0;
-    int missing = 0;
-    uint16_t example = 0;
+    g_autoptr(GArray) removed = g_array_new(FALSE, FALSE, sizeof(uint16_t)); /* the likeliest ones first */
     for (guint i = 0; i < source->queues->len; i++) {
         uint16_t number = g_array_index(source->queues, uint16_t, i);
         struct queue_seen *queue = &follow->queues[number];
@@ -323,17 +354,49 @@ static void source_judge(struct conduct *conduct, const struct source *source)
         queue->abandoned |= source->recent_ns[MISSED_COUNT - 1] > queue->deleted_ns + BINDING_NS;
         if (queue->away || (queue->resumed_ns == 0 && follow->end->time_ns - queue->deleted_ns <= MOMENT_NS))
             continue;
-        missing++;
-        example = number;
+        bool is_fed = queue->resumed_ns != 0 && follow->workers->first_fed_ns[queue->successor] != 0;
+        g_array_insert_val(removed, is_fed ? removed->len : 0, number);
         removed_ns = MIN(removed_ns, MIN(queue->deleted_ns, queue->lost_ns != 0 ? queue->lost_ns : NS_NEVER));
         due_ns = MAX(due_ns, replacement_due_ns(conduct, source, queue));
     }
+    int missing = (int)removed->len;
     for (guint i = 0; i < source->queues->len; i++)
         missing -= follow->workers->first_fed_ns[g_array_index(source->queues, uint16_t, i)] >= removed_ns;
     enum remark_weight weight = source->recent_ns[MISSED_COUNT - 1] > due_ns ? REMARK_FAILED : REMARK_UNDECIDED;
-    if (missing > 0 && source->recent_ns[0] > due_ns)
-        deed_add(conduct, DEED_NOT_ROUTED,
-                 (struct instance){.weight = weight, .time_ns = removed_ns, .message.route = example});
+    for (int i = 0; i < missing && source->recent_ns[0] > due_ns; i++) {
+        uint16_t number = g_array_index(removed, uint16_t, i);
+        bool *reported = follow->queues[number].unrouted;
+        if (!reported[REMARK_FAILED] && !reported[weight])
+            deed_add(conduct, DEED_NOT_ROUTED,
+                     (struct instance){.weight = weight, .time_ns = removed_ns, .message.route = number});
+        reported[weight] = true;
+    }
+}
+
+/* A fault can remove a queue before its first message or consumer. Then only the errors show that the program needs it.
+ * They do not name their queue. */
+static void search_judge(struct conduct *conduct)
+{
+    const struct follow *follow = conduct->follow;
+    const struct search *search = &follow->workers->search;
+    if (search->count == 0 || follow->workers->probes || program_content(follow))
+        return;
+    const struct queue_seen *missed = NULL;
+    for (uint32_t number = 0; number < conduct->shape->scenario->queue_count; number++) {
+        const struct queue_seen *queue = &follow->queues[number];
+        if (queue->deleted && queue->doomed && !queue->away && queue->deleted_ns <= search->last_ns &&
+            (missed == NULL || queue->used_ns == 0 || missed->used_ns != 0))
+            missed = queue;
+    }
+    bool goes_on = search->count >= MISSED_COUNT && search->last_ns + 2 * search->gap_ns >= follow->end->time_ns;
+    if (missed == NULL || (!goes_on && missed->used_ns != 0))
+        return;
+    bool overdue = goes_on && patience_due_ns(conduct, search->session, missed->deleted_ns) <= search->last_ns;
+    deed_add(conduct, DEED_QUEUE_MISSING,
+             (struct instance){.weight = overdue ? REMARK_FAILED : REMARK_UNDECIDED,
+                               .time_ns = missed->deleted_ns,
+                               .message.route = (uint16_t)(missed - follow->queues),
+                               .process = search->session->process});
 }
 
 void workers_end(struct conduct *conduct)
@@ -345,4 +408,5 @@ void workers_end(struct conduct *conduct)
         worker_judge(conduct, (uint16_t)queue);
     for (guint i = 0; i < workers->sources->len; i++)
         source_judge(conduct, workers->sources->pdata[i]);
+    search_judge(conduct);
 }

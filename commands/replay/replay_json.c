@@ -10,6 +10,11 @@ int replay_status(const struct replay *replay)
 {
     if (replay->violated)
         return EXIT_VIOLATED;
+    const GPtrArray *results = replay->experiment != NULL ? replay->experiment->results : NULL;
+    const struct conduct *conduct =
+        results != NULL && results->len > 0 ? ((const struct run_result *)results->pdata[0])->conduct : NULL;
+    if (conduct_remark(conduct, REMARK_UNDECIDED) != NULL && conduct->detailed)
+        return EXIT_VACUOUS;
     return replay_same(replay) && (replay_identical(replay) || replay_changed(replay)) ? EXIT_HELD : EXIT_VACUOUS;
 }
 

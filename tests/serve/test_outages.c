@@ -75,6 +75,32 @@ static void a_program_that_leaves_early_or_subscribes_late_has_no_outage(void **
     play_free(play);
 }
 
+static void the_time_after_the_end_of_the_program_is_no_outage(void **state G_GNUC_UNUSED)
+{
+    for (int64_t waits_s = 0; waits_s <= 2; waits_s += 2) {
+        struct play *play = play_new("{cluster: {nodes: 3}, queues: {q: {replication: quorum}}}");
+        uint32_t wire = log_in(play, 0);
+        consume(play, wire, 0, 0);
+        if (waits_s > 0)
+            strike(play, "{pause: n1}");
+        publish(play, wire, 0, "a", CONFIRMED);
+        pass_ms(play, 1000 * waits_s);
+        play_end(play, GUEST_OUTLASTED);
+        assert_float_equal(longest_s(play, "publish"), (double)waits_s, 0.001);
+        assert_float_equal(longest_s(play, "delivery"), (double)waits_s, 0.001);
+        g_autofree char *json = report_json(play->experiment, play->result, FALSE);
+        struct chapter *chapter = chapter_of_json(json, (struct page_wishes){0});
+        bool lasts = false;
+        for (guint i = 0; i < chapter->blocks->len; i++) {
+            const struct page_block *block = chapter->blocks->pdata[i];
+            lasts |= block->text != NULL && strstr(block->text, "had not ended when the run did") != NULL;
+        }
+        assert_int_equal(lasts, waits_s > 0);
+        chapter_free(chapter);
+        play_free(play);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -82,6 +108,7 @@ int main(void)
         cmocka_unit_test(a_publisher_at_the_limit_of_memory_has_an_outage_with_this_cause),
         cmocka_unit_test(a_publisher_is_not_served_until_it_has_a_connection_again),
         cmocka_unit_test(a_program_that_leaves_early_or_subscribes_late_has_no_outage),
+        cmocka_unit_test(the_time_after_the_end_of_the_program_is_no_outage),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
