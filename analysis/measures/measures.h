@@ -32,7 +32,7 @@ struct outage {
     int64_t cause_since_ns; /* the time at which it began */
 };
 
-struct outages { /* of one side of a queue */
+struct outages {    /* of one side of a queue */
     uint32_t queue; /* the number of queues: messages to no queue; OUTAGES_OF_ALL: all queues together */
     bool delivery;  /* otherwise of publishing */
     GArray *list;   /* struct outage */
@@ -83,6 +83,8 @@ void recorder_foreach_gone(struct recorder *recorder, uint32_t actor,
 /* The same for each message of this producer that a queue holds. */
 void recorder_foreach_kept(struct recorder *recorder, uint32_t actor,
                            void (*visit)(void *context, const struct message *message), void *context);
+/* The simulation goes on after the guest has ended, but this time is no outage. Call it before the first event. */
+void recorder_waits_end_at(struct recorder *recorder, int64_t end_ns);
 /* A message that is gone has no confirm, and the guest has also sent it under another sequence. It counts as no
  * message. */
 void recorder_supersede(struct recorder *recorder, const struct message *message);
@@ -99,23 +101,23 @@ struct witness {
 };
 
 struct measures {
-    GArray *list;            /* struct measure */
-    GStringChunk *paths;     /* the text of all paths in `list` */
-    GArray *lists;           /* struct measure_entries */
-    GHashTable *witnesses;   /* path or beginning of a path -> struct witness */
-    GArray *outages;              /* struct outages that are not empty, by queue; OUTAGES_OF_ALL is the last one */
-    GArray *failed_windows;       /* the same for the series of failed windows of `availability` */
-    GArray *downtimes;            /* struct downtime, of the queues that had any; NULL: none */
-    GArray *lost;                 /* struct lost_message, in no order */
-    GArray *failovers;            /* struct failover */
-    GArray *timeline;             /* struct timeline_row */
-    GArray *fault_spans;          /* struct fault_span */
-    GHashTable *by_path;          /* path -> index + 1, except for the measures of queues */
-    GHashTable *of_queues;        /* an index of these; NULL until measures_find() needs one */
+    GArray *list;           /* struct measure */
+    GStringChunk *paths;    /* the text of all paths in `list` */
+    GArray *lists;          /* struct measure_entries */
+    GHashTable *witnesses;  /* path or beginning of a path -> struct witness */
+    GArray *outages;        /* struct outages that are not empty, by queue; OUTAGES_OF_ALL is the last one */
+    GArray *failed_windows; /* the same for the series of failed windows of `availability` */
+    GArray *downtimes;      /* struct downtime, of the queues that had any; NULL: none */
+    GArray *lost;           /* struct lost_message, in no order */
+    GArray *failovers;      /* struct failover */
+    GArray *timeline;       /* struct timeline_row */
+    GArray *fault_spans;    /* struct fault_span */
+    GHashTable *by_path;    /* path -> index + 1, except for the measures of queues */
+    GHashTable *of_queues;  /* an index of these; NULL until measures_find() needs one */
     /* Acknowledged messages that each queue lost before a consumer had processed them: messages.lost, and with manual
      * acknowledgements also messages.unprocessed. Unroutable messages have no queue. */
     uint64_t *lost_from; /* by queue */
-    GArray *program; /* struct measure that owns its path: the findings about a real program; or NULL */
+    GArray *program;     /* struct measure that owns its path: the findings about a real program; or NULL */
     /* After measures_compact(), only these members, `lists`, `lost_from`, `outages`, `downtimes` and `fault_spans` are
      * set. */
     const struct measure_names *names;

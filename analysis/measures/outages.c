@@ -1,7 +1,6 @@
 #include "analysis/measures/outages.h"
 
 #include "analysis/measures/measures_parts.h"
-#include "sim/world/guest.h"
 #include "sim/world/models.h"
 
 /* ---- the minimum length ---- */
@@ -65,11 +64,14 @@ static bool consumers_were_busy(const struct serving *serving, int64_t since_ns,
     return !idle && serving->long_idle_end_ns - since_ns < serving->min_length_ns;
 }
 
-/* The simulation goes on after a real program has ended, but nobody waits any more. */
+void recorder_waits_end_at(struct recorder *recorder, int64_t end_ns)
+{
+    recorder->waits_end_ns = end_ns;
+}
+
 static int64_t wait_end_ns(const struct recorder *recorder, int64_t end_ns)
 {
-    const struct guest *guest = recorder->scenario->guest;
-    return guest != NULL && guest->end.time_ns > 0 ? MIN(end_ns, guest->end.time_ns) : end_ns;
+    return recorder->waits_end_ns > 0 ? MIN(end_ns, recorder->waits_end_ns) : end_ns;
 }
 
 bool outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,

@@ -65,7 +65,7 @@ struct message_counts { /* only members of type uint64_t: see traffic_merge() */
     uint64_t strikes, at_risk;        /* faults of its nodes; the most confirmed messages that waited at one */
     uint64_t removed[REMOVED_CAUSES], dead_lettered, dead_letters_received, overflowed, timed_out;
     uint64_t expired, discarded, dead_letters_kept, dead_letters_lost, unroutable; /* determined at the end */
-    uint64_t in_progress; /* of the unprocessed ones */
+    uint64_t in_progress;                                                          /* of the unprocessed ones */
     uint64_t withdrawn; /* removed for good before a delivery, so that they no longer wait */
     uint64_t active_changes, consumers_cancelled, fall_backs, can_fall_back;
 };
@@ -138,7 +138,7 @@ struct queue_length { /* of the serving node; for an active queue, of the longes
     int64_t since_ns;
     int64_t filled_ns;                         /* since then, messages have been ready without a break */
     int64_t backlog_since_ns, backlog_gone_ns; /* the last such period that reached ready_max; NS_NEVER: not gone */
-    int128 ready_integral, held_integral; /* messages x ns */
+    int128 ready_integral, held_integral;      /* messages x ns */
 };
 
 /* A period in which one node cannot hear another. */
@@ -232,20 +232,21 @@ struct recorder {
     int64_t downtime_ns;      /* the longest one of measures.downtimes; set at the end of the run */
     uint64_t elections_held, elections_split, detections, mistakes;
     int64_t detection_sum_ns, detection_max_ns;
-    uint16_t mistaken[NODES_MAX];   /* by node: bit per other node that it suspects by mistake */
-    uint16_t orphaned[NODES_MAX];   /* by node: bit per other node that crashed since the two were connected */
+    uint16_t mistaken[NODES_MAX];    /* by node: bit per other node that it suspects by mistake */
+    uint16_t orphaned[NODES_MAX];    /* by node: bit per other node that crashed since the two were connected */
     struct cause crashes[NODES_MAX]; /* by node: why it crashed last */
-    int128 watched_ns, mistaken_ns; /* over all pairs of nodes: time without a fault; of it, time of a mistake */
+    int128 watched_ns, mistaken_ns;  /* over all pairs of nodes: time without a fault; of it, time of a mistake */
     int64_t watched_until_ns;
     bool two_primaries;
     int64_t two_primaries_since_ns, two_primaries_ns;
     uint8_t alarms[NODES_MAX]; /* enum alarm */
     uint64_t alarms_raised[2]; /* memory, disk */
     struct spell alarmed, risk;
+    int64_t waits_end_ns;     /* 0: waits last until the end of the run */
     int64_t limit_blocked_ns; /* the longest time for which the limit of memory of `crashq serve` blocked the guest */
-    int64_t crashed_ns; /* the last crash of a node */
-    bool may_undo;      /* a quorum queue has removed a message: see rules_served() */
-    uint32_t guest;     /* the client that stands for the real program of `crashq serve`; UINT32_MAX: none */
+    int64_t crashed_ns;       /* the last crash of a node */
+    bool may_undo;            /* a quorum queue has removed a message: see rules_served() */
+    uint32_t guest;           /* the client that stands for the real program of `crashq serve`; UINT32_MAX: none */
     int64_t end_ns;
 };
 

@@ -26,6 +26,7 @@ struct conduct *conduct_new(const struct world_shape *shape, struct recorder *re
     conduct->shape = shape;
     follow->recorder = recorder;
     follow->end = &scenario->guest->end;
+    recorder_waits_end_at(recorder, follow->end->time_ns);
     follow->sessions = g_ptr_array_new_with_free_func(session_free);
     follow->processes = g_array_new(FALSE, FALSE, sizeof(struct process));
     follow->queues = g_new0(struct queue_seen, scenario_queue_room(scenario));

@@ -7,16 +7,29 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+/* A scenario and its shape take some milliseconds to make, so all inputs share one stage. */
+static struct stage *stage_emptied(const char *field)
+{
+    static const char yaml[] = "{queues: {orders: {}}, producers: {program: {queue: orders, rate: 1/s}}}";
+    static struct stage *stage;
+    if (stage == NULL) {
+        g_autoptr(GPtrArray) notes = NULL;
+        struct scenario *scenario = scenario_load_bytes("fuzz.yaml", yaml, strlen(yaml), NULL, &notes);
+        CHECK(served_begin(scenario) == NULL);
+        stage = stage_new(scenario);
+    }
+    g_byte_array_set_size(served_of(stage->scenario)->inputs, 0);
+    g_ptr_array_set_size(served_of(stage->scenario)->work, 0);
+    message_ids_free(stage->ids);
+    stage->ids = message_ids_new(field);
+    stage->messages = 0;
+    return stage;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static const char yaml[] = "{queues: {orders: {}}, producers: {program: {queue: orders, rate: 1/s}},"
-                               " program: {message-id: order.number}}";
-    g_autoptr(GPtrArray) notes = NULL;
-    struct scenario *scenario = scenario_load_bytes("fuzz.yaml", yaml, strlen(yaml), NULL, &notes);
-    CHECK(served_begin(scenario) == NULL);
-    if (size % 4 >= 2)
-        g_clear_pointer(&scenario->program.message_id, g_free);
-    struct stage *stage = stage_new(scenario);
+    struct stage *stage = stage_emptied(size % 4 < 2 ? "order.number" : NULL);
+    const struct scenario *scenario = stage->scenario;
     struct work_ledger *ledger = work_ledger_new(stage);
     const uint8_t *zero = size > 0 ? memchr(data, 0, size) : NULL;
     size_t at = zero != NULL ? (size_t)(zero - data) + 1 : size;
@@ -35,7 +48,5 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     for (guint i = 0; i < served_of(scenario)->work->len; i++)
         CHECK(g_utf8_validate(served_of(scenario)->work->pdata[i], -1, NULL));
     work_ledger_free(ledger);
-    stage_free(stage);
-    scenario_free(scenario);
     return 0;
 }
