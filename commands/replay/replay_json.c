@@ -13,7 +13,7 @@ int replay_status(const struct replay *replay)
     const GPtrArray *results = replay->experiment != NULL ? replay->experiment->results : NULL;
     const struct conduct *conduct =
         results != NULL && results->len > 0 ? ((const struct run_result *)results->pdata[0])->conduct : NULL;
-    if (conduct_remark(conduct, REMARK_UNDECIDED) != NULL && conduct->detailed)
+    if (conduct != NULL && conduct->detailed && conduct_remark(conduct, REMARK_UNDECIDED) != NULL)
         return EXIT_VACUOUS;
     return replay_same(replay) && (replay_identical(replay) || replay_changed(replay)) ? EXIT_HELD : EXIT_VACUOUS;
 }
