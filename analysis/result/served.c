@@ -170,7 +170,6 @@ char *served_begin(struct scenario *scenario)
         .samples = samples,
         .planned_ns = scenario->duration_ns + scenario->drain_ns,
     };
-    served->guest.rerouting.reroutes = &served->guest.reroutes;
     scenario->guest = &served->guest;
     scenario->guest_free = served_free;
     fsync_choose(served, scenario);

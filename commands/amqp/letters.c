@@ -61,7 +61,7 @@ void letter_address_queue(struct gateway *gateway, const char *name)
 
 static struct address address_of(const struct gateway *gateway)
 {
-    return (struct address){gateway->exchange, gateway->address->len, (uint32_t *)gateway->address->data, NULL};
+    return (struct address){gateway->exchange, gateway->address->len, (uint32_t *)gateway->address->data};
 }
 
 uint32_t letter_route(struct gateway *gateway, uint16_t *ret_queues)

@@ -118,7 +118,7 @@ static bool letter_cycles(const struct stage *stage, const struct address *addre
     uint32_t count = 0;
     while (count < address->count && address->words[count] != WORD_EXCEPT)
         count++;
-    return stage_route(stage, &(struct address){address->exchange, count, address->words, NULL}, queues) >
+    return stage_route(stage, &(struct address){address->exchange, count, address->words}, queues) >
            stage->input.queue_count;
 }
 

@@ -7,7 +7,7 @@
  * not prove storage. If a publisher has too many unconfirmed messages, or the memory of the node is full, the node
  * closes the connection, and the publisher sends its unconfirmed messages again. */
 #include "models/broker/rulebook.h"
-#include "models/contract/declaration.h"
+#include "models/contract/reroute.h"
 
 /* ---- parcels ---- */
 
@@ -319,17 +319,13 @@ uint32_t route_queues(const struct node *node, const uint16_t *route, const uint
     return ends[row] - first;
 }
 
-static const struct reroute *reroute_of(const struct broker_input *in, const struct message *message)
-{
-    const struct reroutes *table = (in->kind == INPUT_DECLARE ? &in->declaration->address : in->address)->reroutes;
-    return table == NULL ? NULL : reroutes_find(table, message->producer, message->sequence);
-}
-
 void recv_publish(struct step *step, uint16_t slot, const struct frame *frame)
 {
     const uint16_t *queues;
     uint32_t count = route_queues(step->node, &frame->message.route, &queues);
-    const struct reroute *other = step->in->address == NULL ? NULL : reroute_of(step->in, &frame->message);
+    const struct reroutes *table = step->in->reroutes;
+    const struct reroute *other =
+        table == NULL ? NULL : reroutes_find(table, frame->message.producer, frame->message.sequence);
     if (other != NULL && other->from > 0) {
         queues = other->queues;
         count = other->count;

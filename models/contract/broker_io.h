@@ -519,6 +519,8 @@ struct broker_input {
         const struct address *address;         /* INPUT_ADDRESSED */
     };
     struct tape *tape;
+    /* NULL, or queues that replace message.route; see reroute.h. A publish can wait, so each input has them */
+    const struct reroutes *reroutes;
 };
 
 /* ---- outputs ---- */

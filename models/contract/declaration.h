@@ -13,16 +13,12 @@
 #define CRASHQ_CONTRACT_DECLARATION_H
 
 #include "models/contract/contract.h"
-#include "models/contract/reroute.h"
 
 /* An exchange and a routing key; models/broker/exchange.h describes the words. */
 struct address {
     uint32_t exchange;
     uint32_t count;
     const uint32_t *words;
-    /* NULL, or queues that replace message.route. A publish can wait in the node, so a host with this table gives an
-     * address with it to every input that has no disk */
-    const struct reroutes *reroutes;
 };
 
 /* As the exchange of a publish or a dead letter: the words are its queues, ascending. */

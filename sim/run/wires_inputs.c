@@ -67,7 +67,6 @@ void wires_step_routed(struct simulator *sim, const struct guest_input *input)
 {
     struct guest_step *step = &sim->wires->step;
     struct address address = {.exchange = ADDRESS_QUEUES, .count = input->queue_count, .words = input->queues};
-    address.reroutes = &sim->scenario->guest->reroutes;
     step->input[0].flags = INPUT_ADDRESSED;
     step->address = &address;
     wires_step(sim, step->input[0].part);
@@ -96,7 +95,6 @@ static void news_tell(struct simulator *sim, uint32_t node, const struct guest_i
     struct declaration declaration = {.kind = DECLARE_QUEUE,
                                       .deletes = sim->shape->queue[input->value].undeclared,
                                       .queue = (uint16_t)input->value,
-                                      .address = sim->scenario->guest->rerouting,
                                       .config = &sim->shape->broker[node]};
     wires_step_begin(sim->wires, node, PART_ACTOR_DECLARE);
     sim->wires->step.declaration = &declaration;

@@ -170,8 +170,7 @@ static void actor_input(const struct part_context *context, const struct part_in
         ret_input->declaration = context->guest_step->declaration;
     else if (context->guest_step != NULL && (in->flags & INPUT_ADDRESSED))
         ret_input->address = context->guest_step->address;
-    else if (context->shape->scenario->guest->reroutes.count > 0)
-        ret_input->address = &context->shape->scenario->guest->rerouting;
+    ret_input->reroutes = &context->shape->scenario->guest->reroutes;
 }
 
 /* ---- outputs ---- */

@@ -8,7 +8,7 @@
 #ifndef CRASHQ_WORLD_GUEST_H
 #define CRASHQ_WORLD_GUEST_H
 
-#include "models/contract/declaration.h"
+#include "models/contract/reroute.h"
 #include "sim/world/history.h"
 #include "sim/world/part.h"
 
@@ -38,7 +38,6 @@ struct guest {
     uint8_t fsync;                   /* enum fsync_policy of the other queues */
     int64_t fsync_interval_ns;
     struct reroutes reroutes; /* of simulated producers */
-    struct address rerouting; /* has only this table */
     struct guest_end end;
     struct digest fingerprint; /* of the latest run, after its latest input */
 };

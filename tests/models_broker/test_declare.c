@@ -37,7 +37,7 @@ static uint64_t binding_set(struct cluster *cluster, uint32_t word, uint16_t que
 {
     return tell(cluster,
                 (struct declaration){
-                    .kind = DECLARE_BINDING, .deletes = !bound, .address = {EVENTS, 1, &word, NULL}, .queue = queue});
+                    .kind = DECLARE_BINDING, .deletes = !bound, .address = {EVENTS, 1, &word}, .queue = queue});
 }
 
 /* Its first leader is node 0, and it is bound to ORDER. */
@@ -70,7 +70,7 @@ static void publish(struct cluster *cluster, uint16_t node, uint32_t word, uint6
         .flags = INPUT_ADDRESSED,
         .connection = PUBLISHER,
         .frame = {.kind = FRAME_PUBLISH, .tag = sequence, .message = host_message(0, sequence)},
-        .address = &(struct address){EVENTS, 1, &word, NULL},
+        .address = &(struct address){EVENTS, 1, &word},
     };
     cluster_step(cluster, node, in);
 }
@@ -151,7 +151,7 @@ static void a_repeated_declaration_keeps_the_messages(void **state)
 static void a_message_follows_a_binding_between_exchanges(void **state)
 {
     struct declaration between = {
-        .kind = DECLARE_EXCHANGE_BINDING, .address = {EVENTS, 1, &(uint32_t){REFUND}, NULL}, .other = 1};
+        .kind = DECLARE_EXCHANGE_BINDING, .address = {EVENTS, 1, &(uint32_t){REFUND}}, .other = 1};
     queue_add(*state, QUORUM);
     exchange_declare(*state, 1, EXCHANGE_FANOUT);
     tell(*state, (struct declaration){.kind = DECLARE_BINDING, .address.exchange = 1, .queue = QUORUM});
