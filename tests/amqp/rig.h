@@ -47,7 +47,7 @@ struct rig {
 static inline void rig_post(struct rig *rig, struct broker_input input, struct address address)
 {
     struct rig_input *posted = g_malloc(sizeof *posted + address.count * sizeof(uint32_t));
-    *posted = (struct rig_input){input, {address.exchange, address.count, posted->words, NULL}};
+    *posted = (struct rig_input){input, {address.exchange, address.count, posted->words}};
     for (uint32_t i = 0; i < address.count; i++)
         posted->words[i] = address.words[i];
     posted->input.address = input.flags & INPUT_ADDRESSED ? &posted->address : NULL;
