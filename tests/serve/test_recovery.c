@@ -150,6 +150,8 @@ static void a_queue_that_dies_before_its_first_use_must_be_declared_again(void *
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct play *play = play_new(PLAIN);
         uint32_t wire = log_in_as(play, 0, 1, 0);
+        send_for(play, wire, NULL, 100);
+        pass_ms(play, 5000);
         uint16_t queue = declare(play, (struct queue_wish){.name = "settings"});
         if (cases[i].probes)
             refuse(play, wire, 2, 404, QUEUE_DECLARE);
