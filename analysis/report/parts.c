@@ -182,9 +182,9 @@ void later_losses_answer_add(const struct subject *subject)
     struct json_object *result = subject->result, *entry;
     const char *list = field(result, "points") != NULL ? "points" : "variants";
     const struct harm_kind *kind = harm_kind_named("lost_after_delivery");
-    bool passed = field_is(result, "verdict", "held") &&
-                  (field(field(result, "summary.harm"), kind->key) != NULL ||
-                   field_number(field(result, "at_risk.runs_with_harm"), kind->key) > 0);
+    bool passed =
+        field_is(result, "verdict", "held") && (field(field(result, "summary.harm"), kind->key) != NULL ||
+                                                field_number(field(result, "at_risk.runs_with_harm"), kind->key) > 0);
     for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++)
         passed = passed || (field_is(entry, "verdict", "held") && entry_harm(entry, kind).centre > 0);
     if (passed)

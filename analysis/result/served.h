@@ -49,7 +49,7 @@ struct served {
     struct scenario *samples; /* has a classic queue, and with several nodes a quorum queue */
     int64_t planned_ns;       /* the end of the scenario, after its drain */
     struct served_virtual_time virtual_time;
-    bool lacks_command;       /* so no injected fault can signal the program */
+    bool lacks_command; /* so no injected fault can signal the program */
 };
 
 static inline struct served *served_of(const struct scenario *scenario)

@@ -25,7 +25,7 @@ struct keeper_packet {
 
 struct keeper_command {
     char **words, **environment;
-    bool aside; /* its standard output goes to standard error */
+    bool aside;                        /* its standard output goes to standard error */
     const struct isolation *isolation; /* or NULL */
 };
 

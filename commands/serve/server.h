@@ -17,8 +17,8 @@ struct server_options {
     struct service_options services;
     struct port_choice metrics;
     bool quiet;
-    bool json;      /* standard output is kept for the result */
-    char **command; /* NULL: none */
+    bool json;                       /* standard output is kept for the result */
+    char **command;                  /* NULL: none */
     struct virtual_run *virtual_run; /* NULL: the run is not isolated, and has the real clock */
 };
 
