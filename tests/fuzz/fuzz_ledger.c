@@ -1,4 +1,5 @@
 /* The ledger of a program, a zero byte, and the body of a message. Any bytes give inputs that a result may contain. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "analysis/result/served.h"
@@ -7,17 +8,27 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* A scenario and its shape take some milliseconds to make, so all inputs share one stage. */
+/* A scenario and its shape take some milliseconds to make, so all inputs share them. */
+static struct scenario *shared_scenario;
+static struct stage *shared_stage;
+
+static void shared_free(void)
+{
+    stage_free(shared_stage);
+    scenario_free(shared_scenario);
+}
+
 static struct stage *stage_emptied(const char *field)
 {
     static const char yaml[] = "{queues: {orders: {}}, producers: {program: {queue: orders, rate: 1/s}}}";
-    static struct stage *stage;
-    if (stage == NULL) {
+    if (shared_stage == NULL) {
         g_autoptr(GPtrArray) notes = NULL;
-        struct scenario *scenario = scenario_load_bytes("fuzz.yaml", yaml, strlen(yaml), NULL, &notes);
-        CHECK(served_begin(scenario) == NULL);
-        stage = stage_new(scenario);
+        shared_scenario = scenario_load_bytes("fuzz.yaml", yaml, strlen(yaml), NULL, &notes);
+        CHECK(served_begin(shared_scenario) == NULL);
+        shared_stage = stage_new(shared_scenario);
+        CHECK(atexit(shared_free) == 0);
     }
+    struct stage *stage = shared_stage;
     g_byte_array_set_size(served_of(stage->scenario)->inputs, 0);
     g_ptr_array_set_size(served_of(stage->scenario)->work, 0);
     message_ids_free(stage->ids);
