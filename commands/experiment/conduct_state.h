@@ -2,7 +2,7 @@
  *
  *   conduct.c           the inputs, and the end
  *   conduct_messages.c  publishes and deliveries: which messages are lost, and why
- *   conduct_presence.c  faults, connections and subscriptions: what a fault has touched, and what has returned
+ *   conduct_presence.c  whether faults hit the program, and whether it replaced lost connections and consumers
  *   conduct_patience.c  when the program is overdue
  *   conduct_senders.c   whether publishers and pollers go on
  *   conduct_workers.c   whether consumers acknowledge again, and messages are routed again

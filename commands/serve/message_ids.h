@@ -14,7 +14,7 @@
 
 struct message_ids;
 
-/* What a publish has in common with earlier ones: the members of struct guest_input with these names. */
+/* Relates a publish to earlier ones. struct guest_input describes the members of the same names. */
 struct likeness {
     uint64_t alike;
     uint32_t address;
