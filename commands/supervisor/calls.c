@@ -115,6 +115,9 @@ static const struct {
     {SYS_getsockopt, call_getsockopt},
     {SYS_setsockopt, call_setsockopt},
     {SYS_sched_yield, call_sched_yield},
+    {SYS_sched_getaffinity, call_getaffinity},
+    {SYS_sched_setaffinity, call_setaffinity},
+    {SYS_getcpu, call_getcpu},
     {SYS_restart_syscall, call_restart},
     {SYS_kill, call_kill},
     {SYS_tkill, call_kill},
@@ -139,15 +142,17 @@ static const struct {
 #endif
 };
 
-/* The tracer cannot see the operations of io_uring. Runtimes fall back to epoll if the kernel lacks it. */
+/* The tracer cannot see the operations of io_uring, and rseq() would show the real core. Runtimes fall back to epoll
+ * and getcpu() if the kernel lacks them. */
 bool calls_trap(void)
 {
-    enum { HEAD = 6, COUNT = G_N_ELEMENTS(calls) };
+    enum { HEAD = 7, COUNT = G_N_ELEMENTS(calls) };
     struct sock_filter code[HEAD + COUNT + 2] = {
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, arch)),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, MACHINE_ARCHITECTURE, 1, 0),
         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_rseq, 1, 0),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_io_uring_setup, 0, 1),
         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
         [HEAD + COUNT] = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),

@@ -24,6 +24,13 @@ long random_write(struct tree *tree, const struct thread *thread, uint64_t addre
 /* Prepares a program that has just been loaded. */
 void program_prepare(struct tree *tree, struct thread *thread);
 
+/* ---- processors.c ---- */
+
+handler call_getaffinity, call_setaffinity, call_getcpu;
+
+/* Covers the files that list the processors, if the tracer has its own mounts. */
+void processors_show(const struct tree *tree);
+
 /* ---- waits.c ---- */
 
 handler call_nanosleep, call_clock_nanosleep, call_futex, call_poll, call_ppoll, call_select, call_pselect,

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <poll.h>
+#include <sched.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -20,6 +21,7 @@ struct supervisor {
     int socket, poller;
     struct report report;
     bool told[LIMITS];
+    cpu_set_t cores; /* of the host before the run; empty: unknown */
 };
 
 /* The program dies with the tracer. */
@@ -46,8 +48,22 @@ static void order_give(struct supervisor *supervisor, struct order order)
     }
 }
 
+/* Host, tracer and program take turns, and a handover to another core costs several times more. The kernel has put
+ * parallel runs on different cores, so each keeps the one that it has. Returns the former cores. */
+static cpu_set_t core_keep(void)
+{
+    cpu_set_t former = {0}, one = {0};
+    int core = sched_getcpu();
+    if (core < 0 || sched_getaffinity(0, sizeof former, &former) != 0)
+        return former;
+    CPU_SET((size_t)core, &one);
+    sched_setaffinity(0, sizeof one, &one);
+    return former;
+}
+
 struct supervisor *supervisor_new(const struct supervisor_options *options)
 {
+    cpu_set_t cores = core_keep();
     int sockets[2] = {-1, -1}, poller = epoll_create1(EPOLL_CLOEXEC);
     bool connected = poller >= 0 && socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets) == 0;
     pid_t tracer = connected ? isolation_fork(options->isolation) : -1;
@@ -58,11 +74,13 @@ struct supervisor *supervisor_new(const struct supervisor_options *options)
     if (tracer < 0) {
         close(sockets[0]);
         close(poller);
+        sched_setaffinity(0, sizeof cores, &cores);
         errno = error;
         return NULL;
     }
     struct supervisor *supervisor = g_new(struct supervisor, 1);
-    *supervisor = (struct supervisor){.options = *options, .tracer = tracer, .socket = sockets[0], .poller = poller};
+    *supervisor = (struct supervisor){
+        .options = *options, .tracer = tracer, .socket = sockets[0], .poller = poller, .cores = cores};
     return supervisor;
 }
 
@@ -71,6 +89,7 @@ void supervisor_free(struct supervisor *supervisor)
     close(supervisor->socket);
     close(supervisor->poller);
     TEMP_FAILURE_RETRY(waitpid(supervisor->tracer, NULL, 0));
+    sched_setaffinity(0, sizeof supervisor->cores, &supervisor->cores);
     g_free(supervisor);
 }
 

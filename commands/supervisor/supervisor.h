@@ -45,7 +45,8 @@ enum tcp_peer {
 /* Why this machine cannot run a program in virtual time; NULL: it can. The caller frees it. */
 char *supervisor_obstacle(void);
 
-/* Forks. The host's ports must be bound by now: a server on any other port counts as outside. NULL: see errno. */
+/* Forks. The host's ports must be bound by now: a server on any other port counts as outside. The calling thread stays
+ * on its present core until supervisor_free(), and shares it with the program, which sees two. NULL: see errno. */
 struct supervisor *supervisor_new(const struct supervisor_options *options);
 /* Kills all processes that are left. They also die with the host. */
 void supervisor_free(struct supervisor *supervisor);

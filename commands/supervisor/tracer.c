@@ -272,6 +272,7 @@ void tracer_run(const struct supervisor_options *options, int socket, int poller
     getrlimit(RLIMIT_NOFILE, &heritage.files);
     setrlimit(RLIMIT_NOFILE, &(struct rlimit){heritage.files.rlim_max, heritage.files.rlim_max});
     descriptors_close(&tree);
+    processors_show(&tree);
     for (int i = 0, ends[2]; i < 2; i++) {
         if (pipe2(ends, O_CLOEXEC) != 0 || fcntl(ends[0], F_SETFL, O_NONBLOCK) != 0)
             _exit(EXIT_FAILURE);

@@ -204,6 +204,25 @@ static void subject_draws(void)
     MUST(g_file_set_contents_full(notes, text, -1, G_FILE_SET_CONTENTS_NONE, 0600, NULL));
 }
 
+static void subject_processors(void)
+{
+    cpu_set_t seen, all;
+    memset(&all, 0xff, sizeof all);
+    MUST(sched_setaffinity(0, sizeof all, &all) == 0 && sched_getaffinity(0, sizeof seen, &seen) == 0);
+    MUST(CPU_COUNT(&seen) == 2 && sched_getcpu() == 0);
+    g_autofree char *status = NULL;
+    MUST(g_file_get_contents("/proc/self/status", &status, NULL, NULL));
+    MUST(g_regex_match_simple("Cpus_allowed_list:\\s+[0-9]+\\n", status, 0, 0));
+}
+
+static void subject_processor_files(void)
+{
+    g_autofree char *statistics = NULL;
+    MUST(g_file_get_contents("/proc/stat", &statistics, NULL, NULL) && strstr(statistics, "\nbtime 1999999000\n"));
+    MUST(strstr(statistics, "cpu1 ") != NULL && strstr(statistics, "cpu2 ") == NULL);
+    MUST(sysconf(_SC_NPROCESSORS_ONLN) == 2);
+}
+
 static void *sleep_execute(void *unused)
 {
     execlp("sleep", "sleep", "70", NULL);
@@ -477,6 +496,8 @@ static const struct {
 } subjects[] = {SUBJECT(deadlines),
                 SUBJECT(timers),
                 SUBJECT(draws),
+                SUBJECT(processors),
+                SUBJECT(processor_files),
                 SUBJECT(processes),
                 SUBJECT(handovers),
                 SUBJECT(signals),

@@ -145,6 +145,28 @@ static void the_seed_decides_random_bytes_and_the_order_of_threads(void **state)
         assert_string_not_equal(first[i], other[i]);
 }
 
+static void the_program_sees_two_processors_on_each_core_of_the_host(void **state)
+{
+    struct host *host = *state;
+    cpu_set_t allowed, now;
+    assert_return_code(sched_getaffinity(0, sizeof allowed, &allowed), errno);
+    subject_passes(host, host->isolation.own_processes ? "processor_files" : "processors");
+    subject_passes(host, "processors");
+    g_clear_pointer(&host->supervisor, supervisor_free);
+    assert_true(sched_getaffinity(0, sizeof now, &now) == 0 && CPU_EQUAL(&now, &allowed));
+    for (size_t core = 0, tried = 0; core < CPU_SETSIZE && tried < 2; core++) {
+        CPU_ZERO(&now);
+        CPU_SET(core, &now);
+        if (!CPU_ISSET(core, &allowed) || sched_setaffinity(0, sizeof now, &now) != 0)
+            continue;
+        tried++;
+        subject_passes(host, "processors");
+        assert_int_equal(sched_getcpu(), core);
+        g_clear_pointer(&host->supervisor, supervisor_free);
+    }
+    sched_setaffinity(0, sizeof allowed, &allowed);
+}
+
 static void processes_and_signals_work_in_each_order(void **state)
 {
     for (uint64_t seed = 1; seed <= 4; seed++) {
@@ -290,6 +312,7 @@ int main(int count, char **arguments)
         HOSTED(timers_fire_in_virtual_time),
         HOSTED(socket_timeouts_follow_the_virtual_clock),
         HOSTED(the_seed_decides_random_bytes_and_the_order_of_threads),
+        HOSTED(the_program_sees_two_processors_on_each_core_of_the_host),
         HOSTED(processes_and_signals_work_in_each_order),
         HOSTED(a_stopped_program_finishes_its_sleep_when_it_continues),
         HOSTED(a_signal_reaches_daemons_and_the_command_can_start_again),

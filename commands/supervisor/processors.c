@@ -1,0 +1,60 @@
+/* The processors that the program sees. It really shares one core with the tracer and the host (supervisor.c). Runtimes
+ * start a thread or a process for each processor, so their number must not depend on the machine. */
+#include <errno.h>
+#include <sys/mount.h>
+#include <unistd.h>
+
+#include "commands/supervisor/handlers.h"
+
+#define PROCESSORS_MASK UINT64_C(3)
+#define PROCESSORS_RANGE "0-1\n"
+#define NO_TICKS " 0 0 0 0 0 0 0 0 0 0\n"
+#define DRAFT "/dev/shm/processors"
+
+enum step call_getaffinity(struct tree *tree, struct thread *thread)
+{
+    (void)tree;
+    const uint64_t *argument = thread->call.argument, mask = PROCESSORS_MASK;
+    if ((uint32_t)argument[1] < sizeof mask || argument[1] % sizeof mask != 0)
+        return call_answer(thread, -EINVAL, STEP_FREE);
+    bool written = memory_write(thread->id, argument[2], &mask, sizeof mask);
+    return call_answer(thread, written ? (long)sizeof mask : -EFAULT, STEP_FREE);
+}
+
+enum step call_setaffinity(struct tree *tree, struct thread *thread)
+{
+    (void)tree;
+    return call_answer(thread, 0, STEP_FREE);
+}
+
+enum step call_getcpu(struct tree *tree, struct thread *thread)
+{
+    (void)tree;
+    const uint64_t *argument = thread->call.argument;
+    const uint32_t first = 0;
+    bool written = (argument[0] == 0 || memory_write(thread->id, argument[0], &first, sizeof first)) &&
+                   (argument[1] == 0 || memory_write(thread->id, argument[1], &first, sizeof first));
+    return call_answer(thread, written ? 0 : -EFAULT, STEP_FREE);
+}
+
+static void file_cover(const char *path, const char *text)
+{
+    if (g_file_set_contents_full(DRAFT, text, -1, G_FILE_SET_CONTENTS_NONE, 0444, NULL))
+        mount(DRAFT, path, NULL, MS_BIND, NULL);
+    unlink(DRAFT);
+}
+
+/* The C library counts the processors in /sys, and libuv in /proc/stat. */
+void processors_show(const struct tree *tree)
+{
+    if (!tree->options->isolation->own_processes)
+        return;
+    int64_t boot_s = (clock_origin_ns(tree, CLOCK_REALTIME) - clock_origin_ns(tree, CLOCK_BOOTTIME)) / NS_PER_S;
+    g_autofree char *statistics =
+        g_strdup_printf("cpu " NO_TICKS "cpu0" NO_TICKS "cpu1" NO_TICKS "intr 0\nctxt 0\nbtime %" G_GINT64_FORMAT
+                        "\nprocesses 1\nprocs_running 1\nprocs_blocked 0\n",
+                        boot_s);
+    file_cover("/proc/stat", statistics);
+    file_cover("/sys/devices/system/cpu/online", PROCESSORS_RANGE);
+    file_cover("/sys/devices/system/cpu/possible", PROCESSORS_RANGE);
+}

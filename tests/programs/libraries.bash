@@ -1,0 +1,27 @@
+# Installs the pinned client libraries into the folders python, node and jars of $cache. Usage: . libraries.bash
+programs=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
+export cache=${XDG_CACHE_HOME:-$HOME/.cache}/crashq/programs
+
+pip_install() { python3 -m pip install -q --disable-pip-version-check --no-deps --target . -r "$1"; }
+for_python() { pip_install "$programs/python/requirements.txt"; }
+for_node() { cp "$programs"/node/package{,-lock}.json . && npm ci --ignore-scripts --no-audit --no-fund --loglevel error; }
+for_jars() {
+  mvn -B -q -f "$programs/java/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DoutputDirectory="$PWD"
+}
+
+# prepare NAME FILE...: fills the folder NAME of the cache with the function for_NAME, unless these files are unchanged
+prepare() {
+  local folder=$cache/$1 sum
+  sum=$(cat "${@:2}" | sha256sum)
+  [ "$(cat "$folder/installed" 2>/dev/null)" != "$sum" ] || return 0
+  echo "Preparing $folder" >&2
+  rm -rf "$folder"
+  mkdir -p "$folder"
+  (cd "$folder"; "for_$1" >&2)
+  echo "$sum" >"$folder/installed"
+}
+
+"$programs/../setup" programs
+prepare python "$programs/python/requirements.txt"
+prepare node "$programs/node/package-lock.json"
+prepare jars "$programs/java/pom.xml"
