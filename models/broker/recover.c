@@ -27,6 +27,7 @@ static void recover_end(struct step *step, enum node_phase phase, enum refuse_re
 
 static enum refuse_reason recover_record(struct node *node, struct record *record)
 {
+    origin_read(&node->log.origin, node->log.end, record);
     node->log.end += record->length;
     node->log.next_sequence = record->sequence + 1;
     if (record->queue < node->queues && record->place >> COUNTER_BITS != generation_of(&node->pool, record->queue))
@@ -143,6 +144,8 @@ void recv_boot(struct step *step)
     CHECK(step->in->disk->end >= step->in->disk->start);
     broker_of(node)->phase = PHASE_SCAN;
     node->first_boot = (step->in->flags & INPUT_FIRST_BOOT) != 0;
+    if (!node->first_boot && node->clustered && node->queues > 1)
+        log->origin = ORIGIN_REPLACED; /* until it finds a record */
     log->start = log->end = log->asked = log->synced = step->in->disk->start;
     recover_continue(step);
 }

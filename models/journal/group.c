@@ -76,6 +76,7 @@ static void group_write_record(struct step *step, uint16_t queue, const struct r
     struct record record;
     raft_record_write(raft_record, queue, &record);
     record.sequence = ++node->records;
+    origin_write(&node->origin, &record);
     record_seal(&record);
     node->log_end += record.length;
     outputs_add(&step->out, OUTPUT_APPEND)->u.record = record;

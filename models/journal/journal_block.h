@@ -77,7 +77,7 @@ struct node {
     uint8_t syncing;   /* an fsync is running */
     uint8_t election;  /* BROKER_TIMER_ELECTION is armed */
     uint8_t outputs;   /* the most outputs of a step, except those at its end */
-    uint8_t reserved;
+    uint8_t origin;    /* enum log_origin */
 };
 
 static_assert(sizeof(struct line) == 64, "no padding in stored structs");

@@ -19,6 +19,8 @@ void journal_recover(struct step *step)
     CHECK(step->in->disk->start == 0); /* the journal never trims its log */
     step->node->phase = PHASE_READS;
     step->node->first_boot = (step->in->flags & INPUT_FIRST_BOOT) != 0;
+    if (!step->node->first_boot && step->node->queues > 1)
+        step->node->origin = ORIGIN_REPLACED; /* until it finds a record */
     journal_recover_more(step);
 }
 
@@ -72,6 +74,7 @@ static void recover_read(struct step *step)
             outputs_add(&step->out, OUTPUT_TRUNCATE)->position = node->log_end;
             break;
         }
+        origin_read(&node->origin, node->log_end, &record);
         node->log_end += record.length;
         node->records++;
         CHECK(raft_record_is(&record) && record.queue < node->queues);
@@ -101,13 +104,14 @@ static bool recover_tell(struct step *step, uint16_t queue)
     return true;
 }
 
-/* A group without a record is new, or its disk was lost. A new one writes down that it exists. */
+/* A group without a record is new, or an early crash has cut its first record from the log, or its disk was lost. It
+ * writes down that it exists. */
 static void recover_start(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct group *group = group_at(node, queue);
     struct raft *raft = group_raft(node, group);
-    raft_recovered(raft, !group->found && !node->first_boot);
+    raft_recovered(raft, !group->found && !node->first_boot && node->origin != ORIGIN_FIRST_BOOT);
     if (!group->found)
         raft_record_all(raft);
     group->found = 0;

@@ -123,10 +123,15 @@ static void raft_lead(struct raft *raft, struct arena *block)
     CHECK(raft_log_push(&raft->log, block, &entry) != 0);
 }
 
-void raft_found(struct raft *raft, uint16_t founder)
+void raft_join(struct raft *raft, uint16_t founder)
 {
     raft_enter_term(raft, 1);
     raft->voted = (uint16_t)(1 + founder);
+}
+
+void raft_found(struct raft *raft, uint16_t founder)
+{
+    raft_join(raft, founder);
     if (founder != raft->node)
         return;
     raft->role = RAFT_LEADER;

@@ -144,6 +144,8 @@ void raft_recover(struct raft *raft, struct arena *block, const struct raft_reco
 void raft_recovered(struct raft *raft, bool lost);
 /* Before raft_recovered() on all nodes of a new group: `founder` leads term 1 without an election. */
 void raft_found(struct raft *raft, uint16_t founder);
+/* Instead, if a crash has taken the node's first records: the same term and vote, but even `founder` does not lead. */
+void raft_join(struct raft *raft, uint16_t founder);
 
 /* ---- events ---- */
 

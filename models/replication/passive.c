@@ -142,6 +142,9 @@ void replica_boot(struct step *step, uint16_t queue)
     role_change(step, queue, (replica->settings.replicas >> node->node & 1) != 0 ? ROLE_SEEKING : ROLE_NONE);
     if (replica->term == 0 && replica->is_new) {
         replica_boot_first(step, queue);
+    } else if (replica->term == 0 && node->log.origin == ORIGIN_FIRST_BOOT) { /* a crash took its first record */
+        view_initial(node, queue);
+        view_store(step, queue);
     } else if (replica->term == 0) {
         mark_hit(&node->marks, MARK_DISK_LOST);
         replica->disk_lost = 1;

@@ -155,9 +155,12 @@ void quorum_recovered(struct node *node, uint16_t queue, bool first)
 {
     struct quorum *quorum = quorum_at(node, queue);
     struct raft *raft = quorum_raft(node, quorum);
-    bool lost = !quorum->found && !first && (quorum->replicas >> node->node & 1);
+    bool cut = !quorum->found && !first && node->log.origin == ORIGIN_FIRST_BOOT;
+    bool lost = !quorum->found && !first && !cut && (quorum->replicas >> node->node & 1);
     if (!quorum->found && first)
         raft_found(raft, quorum->founder);
+    else if (cut)
+        raft_join(raft, quorum->founder);
     raft_recovered(raft, lost);
     commit_infer(node, queue, raft);
     mark_if(&node->marks, MARK_DISK_LOST, lost);

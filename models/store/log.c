@@ -18,6 +18,7 @@ void log_append(struct step *step, struct record *record)
     struct log *log = &step->node->log;
     record->place |= generation_of(&step->node->pool, record->queue) << COUNTER_BITS;
     record->sequence = log->next_sequence++;
+    origin_write(&log->origin, record);
     record_seal(record);
     log->end += record->length;
     step_output(step, OUTPUT_APPEND)->u.record = *record;

@@ -38,7 +38,7 @@ struct log {
     uint8_t policy;               /* enum fsync_policy */
     uint8_t in_flight;            /* an fsync is running */
     uint8_t wait;                 /* enum log_wait */
-    uint8_t reserved;
+    uint8_t origin;               /* enum log_origin */
 };
 static_assert(sizeof(struct log) == 104, "no padding in stored structs");
 

@@ -135,6 +135,40 @@ static void without_a_pre_vote_a_returning_node_deposes_the_leader(void **state)
     cluster_free(cluster);
 }
 
+/* The term of the second queue of a node whose log has kept only one record, of its first queue. A replica that takes
+ * its disk for lost is in term 0. */
+static uint64_t term_after_an_early_power_loss(enum confirm_after second, bool wiped)
+{
+    struct broker_config config = cluster_config(3, 3, CONFIRM_AFTER_MAJORITY);
+    config.queues = 2;
+    config.queue[1] = config.queue[0];
+    config.queue[1].confirm_after = (uint8_t)second;
+    struct cluster *cluster = cluster_bare(config);
+    cluster_boot(cluster, 0, true);
+    if (wiped) {
+        cluster_wipe(cluster, 0);
+        cluster_boot(cluster, 0, false);
+    }
+    cluster_run_but(cluster, false);
+    cluster_crash_power(cluster, 0, 1);
+    assert_int_equal(cluster->node[0].end, RECORD_SETTLE_BYTES);
+    cluster_boot(cluster, 0, false);
+    cluster_run_but(cluster, false);
+    struct queue_view view = broker_queue_view(cluster->node[0].node, 1);
+    assert_int_equal(view.role, ROLE_SEEKING); /* also the first leader */
+    cluster_free(cluster);
+    return view.epoch;
+}
+
+static void a_queue_without_records_is_lost_only_if_the_disk_was(void **state)
+{
+    (void)state;
+    assert_int_equal(term_after_an_early_power_loss(CONFIRM_AFTER_MAJORITY, false), 1);
+    assert_int_equal(term_after_an_early_power_loss(CONFIRM_AFTER_ALL, false), 1);
+    assert_int_equal(term_after_an_early_power_loss(CONFIRM_AFTER_MAJORITY, true), 0);
+    assert_int_equal(term_after_an_early_power_loss(CONFIRM_AFTER_ALL, true), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -145,6 +179,7 @@ int main(void)
         cmocka_unit_test(a_replica_that_lost_its_disk_does_not_elect_a_node_that_lacks_messages),
         cmocka_unit_test(a_returning_node_leaves_the_leader_alone),
         cmocka_unit_test(without_a_pre_vote_a_returning_node_deposes_the_leader),
+        cmocka_unit_test(a_queue_without_records_is_lost_only_if_the_disk_was),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
