@@ -113,11 +113,11 @@ static void role_changed(struct judgement *judgement)
     struct audit_replica *replica = audit_replica(oracle, seen->queue, seen->actor);
     if (seen->tag < replica->vote_term)
         vote_breach(judgement, MISMATCH(TERM_FORGOTTEN, replica->vote_term, replica->vote, seen->tag));
-    if (seen->tag == 0 && audit_of(oracle)->crashed[seen->actor] != 0 && replica->term <= 1 && oracle->config.nodes > 1)
-        node_view(oracle, seen->actor)->blank = 1; /* a crash took its first record of this queue, like a lost disk */
     bool continues = replica->term == seen->tag && replica->role == ROLE_PRIMARY && seen->value == ROLE_PRIMARY;
     replica->term = (uint32_t)seen->tag;
     replica->role = (uint8_t)seen->value;
+    if (seen->value != ROLE_SEEKING && seen->value != ROLE_CANDIDATE)
+        replica->followed = replica->term;
     const struct queue_state *state = queue_state(oracle, seen->queue);
     if (seen->actor != state->primary) {
         if (seen->value != ROLE_BACKUP && (state->leading >> state->primary & 1) != 0)

@@ -23,7 +23,9 @@ struct claim {
     uint16_t node, slot;
     uint8_t failures; /* as the delivery says */
     uint8_t requeued; /* by its consumer: the cause that this gives (redeliveries.c) */
-    uint8_t fragile;  /* the next leader may not learn its acknowledgement */
+    uint8_t fragile : 1;   /* the next leader may not learn its acknowledgement */
+    uint8_t inherited : 1; /* an earlier leader made it, and its node did not know the present one yet */
+    uint8_t reserved : 6;
     uint8_t shared;   /* several consumers may hold the message, so it is not judged any more */
 };
 static_assert(sizeof(struct claim) == UNIT_BYTES, "no padding in stored structs");
@@ -52,6 +54,8 @@ struct audit_replica {
     uint8_t moved;      /* since the last review */
     uint8_t overdue;    /* reviews in a row that found it stuck */
     uint8_t role;       /* enum broker_role */
+    uint32_t followed;  /* the last term in which it has led, or has known the leader */
+    uint32_t reserved;
 };
 
 #define SUMS_KEPT 128 /* for each queue, if any is replicated passively */

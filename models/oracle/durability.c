@@ -216,6 +216,7 @@ void durability_removed(struct judgement *judgement)
     live->wiped &= (uint16_t) ~(1u << seen->actor);
     if (seen->position != 0 && copies->written > 0) {
         copies->written--;
+        bounded_disk_removing(judgement);
         node_view(oracle, seen->actor)->written--;
         log_event_add(judgement, true);
     } else if (copies->memory > 0) {

@@ -146,7 +146,9 @@ struct node_view {
     struct log_event_ref first_event, last_event;
     uint8_t down, refused, crashed;
     uint8_t blank; /* a crash has destroyed its whole log */
-    uint8_t reserved[4];
+    /* only in runs, see bounded_disk_log() */
+    uint32_t peak : 28;   /* the highest `written` since its log was last seen within its bound */
+    uint32_t swollen : 4; /* reviews since then without an excuse */
 };
 
 #define ONE_DEATH (UINT64_C(1) << 32) /* in the sequence number of a dead letter, see rules.h */
@@ -476,6 +478,7 @@ void recovery_crashed(struct judgement *judgement);
 void recovery_started(struct judgement *judgement);
 void recovery_recovered(struct judgement *judgement);
 void recovery_done(struct judgement *judgement);
+void bounded_disk_removing(struct judgement *judgement); /* before a copy leaves the log of a node */
 void bounded_disk_log(struct judgement *judgement);
 void detection_heartbeat(struct judgement *judgement);
 void detection_check(struct judgement *judgement);

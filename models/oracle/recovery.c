@@ -3,7 +3,8 @@
  * behind a torn one would be unreadable.
  *
  * Bounded disk: a log shrinks when its messages are gone. Some dead records may remain, because a node trims its log in
- * batches. */
+ * batches. A trim also waits for an fsync, and a whole backlog can leave meanwhile. So in a run, the log of a node may
+ * keep the size that its backlog permitted, for as long as a recovery may take. */
 #include "models/oracle/oracle_block.h"
 
 /* A breach by a node does not belong to a queue. */
@@ -63,10 +64,31 @@ void recovery_done(struct judgement *judgement)
 #define LOG_VIEWS_PER_QUEUE 2
 #define LOG_AT_WORK_BYTES (UINT64_C(1) << 20) /* written while a trim waits for its fsync */
 
+#define PEAK_MAX ((1U << 28) - 1)
+
+void bounded_disk_removing(struct judgement *judgement)
+{
+    struct node_view *node = node_view(judgement->oracle, judgement->seen->actor);
+    if (node->written > node->peak && judgement->oracle->config.reviews)
+        node->peak = (node->written < PEAK_MAX ? node->written : PEAK_MAX) & PEAK_MAX;
+}
+
+/* The messages that have left, and that a log beyond its bound may still contain. */
+static uint64_t messages_awaiting_trim(struct node_view *node, const struct observation *seen, bool beyond)
+{
+    if ((seen->flags & (REVIEW_DISTURBED | REVIEW_BUSY)) != 0)
+        node->swollen = 0;
+    if (!beyond || node->swollen == REVIEWS)
+        node->peak = node->swollen = 0;
+    else
+        node->swollen++;
+    return node->peak > node->written ? node->peak - node->written : 0;
+}
+
 void bounded_disk_log(struct judgement *judgement)
 {
     const struct oracle_config *config = &judgement->oracle->config;
-    const struct node_view *node = node_view(judgement->oracle, judgement->seen->actor);
+    struct node_view *node = node_view(judgement->oracle, judgement->seen->actor);
     if (config->log_slack_bytes == UINT32_MAX && (config->promised >> PROPERTY_BOUNDED_DISK & 1) == 0)
         return; /* the model states no limit */
     uint64_t views = (uint64_t)config->queues * LOG_VIEWS_PER_QUEUE * RECORD_MESSAGE_BYTES;
@@ -75,6 +97,8 @@ void bounded_disk_log(struct judgement *judgement)
     most += judgement->seen->position * (LOG_VIEWS_PER_QUEUE * RECORD_MESSAGE_BYTES + LOG_BYTES_PER_LIVE);
     if (judgement->seen->tag != 0)
         most += LOG_AT_WORK_BYTES;
+    if (config->reviews)
+        most += LOG_BYTES_PER_LIVE * messages_awaiting_trim(node, judgement->seen, judgement->seen->value > most);
     struct message none = no_message();
     judge_exercise(judgement, PROPERTY_BOUNDED_DISK);
     if (judgement->seen->value > most)

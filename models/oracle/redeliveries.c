@@ -64,10 +64,11 @@ static enum cause cause_find(const struct oracle *oracle, uint16_t queue, const 
         return CAUSE_APART;
     if (audit_of(oracle)->crashed[last->node] > since || end->opened > last->moment)
         return CAUSE_RETURNED;
+    bool uncounted = changed || last->inherited; /* a node does not repeat a failure to the next leader */
     if (end->state != END_IS_OPEN && !claim_is_answered(last, end))
-        return end->state == END_IS_CLOSED || changed ? CAUSE_RETURNED : CAUSE_FAILED;
+        return end->state == END_IS_CLOSED || uncounted ? CAUSE_RETURNED : CAUSE_FAILED;
     if (last->requeued)
-        return changed ? CAUSE_RETURNED : (enum cause)last->requeued;
+        return uncounted ? CAUSE_RETURNED : (enum cause)last->requeued;
     return last->fragile && changed ? CAUSE_APART : CAUSE_NONE;
 }
 
@@ -101,6 +102,7 @@ struct claim claim_new(const struct oracle *oracle, const struct observation *se
         .slot = seen->connection,
         .failures = (uint8_t)seen->message.failures,
         .fragile = kept || stale || (state->config.forwards && !quorum) || state->primary == seen->actor,
+        .inherited = quorum && audit_replica(oracle, seen->queue, seen->actor)->followed < state->epoch,
         .shared = node_is_apart(oracle, seen->queue, seen->actor),
     };
 }

@@ -162,13 +162,15 @@ static bool window_is_busy(const struct simulator *sim, uint32_t nodes)
 
 /* ---- the observations ---- */
 
-static void review_logs(struct simulator *sim)
+/* A node that is slow, paused or apart from `nodes` counts as busy. */
+static void review_logs(struct simulator *sim, uint32_t flags, uint32_t nodes)
 {
     for (uint32_t node = 0; node < sim->shape->node_count; node++) {
         if (!world_actor_up(sim->world, node))
             continue;
         struct observation seen = world_log(sim->world, node);
         seen.tag = 1;
+        seen.flags = (uint8_t)(flags | ((nodes >> node & 1) != 0 ? 0 : REVIEW_BUSY));
         simulator_judge(sim, &seen);
     }
 }
@@ -227,7 +229,7 @@ static void review(struct simulator *sim, uint32_t flags)
                                                .tag = backoff_reviews(sim),
                                                .value = (uint64_t)sim->now_ns,
                                                .position = nodes});
-    review_logs(sim);
+    review_logs(sim, flags, nodes);
 }
 
 void reviews_due(struct simulator *sim)

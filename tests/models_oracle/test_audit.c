@@ -332,6 +332,24 @@ static void a_node_may_pass_on_old_deliveries_until_it_follows_the_new_leader(vo
     }
 }
 
+static void a_reject_need_not_count_if_its_node_did_not_follow_the_new_leader_yet(void **state)
+{
+    (void)state;
+    for (int follows = 0; follows < 2; follows++) {
+        struct oracle_host *host = audit_prepare();
+        host->queues[ORDERS].promised |= BIT(PROPERTY_DELIVERY_LIMIT);
+        see_enqueued(audit_open(host), 1);
+        see_role(host, N2, follows ? ROLE_BACKUP : ROLE_SEEKING, 2, ALL);
+        see_primary(host, N3, 2, ALL);
+        see_handed(host, WORKER, 1);
+        requeued(host);
+        see_role(host, N2, ROLE_BACKUP, 2, ALL);
+        see_handed(host, HELPER, 1);
+        assert_int_equal(host->verdict.breached, follows ? BIT(PROPERTY_DELIVERY_LIMIT) : 0);
+        host_free(host);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -353,6 +371,7 @@ int main(void)
         cmocka_unit_test(a_delivery_of_a_dead_leader_that_had_given_the_node_up_may_be_repeated),
         cmocka_unit_test(a_node_may_cancel_a_consumer_that_came_before_it_followed_the_new_leader),
         cmocka_unit_test(a_node_may_pass_on_old_deliveries_until_it_follows_the_new_leader),
+        cmocka_unit_test(a_reject_need_not_count_if_its_node_did_not_follow_the_new_leader_yet),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -181,6 +181,30 @@ static void a_node_at_work_may_write_more_until_its_log_is_trimmed(void **state)
     host_free(host);
 }
 
+static void in_a_run_a_log_keeps_the_size_of_its_backlog_for_four_reviews(void **state)
+{
+    (void)state;
+    struct oracle_host *host = host_prepare(0);
+    host->config.log_slack_bytes = SLACK_BYTES;
+    host->config.reviews = 1;
+    host_open_session(host, 100);
+    for (uint64_t i = 1; i <= 10; i++)
+        see_confirmed(host, i, 64 * i);
+    for (uint64_t i = 1; i <= 10; i++) {
+        see_acked(host, WORKER, i, i, 0);
+        see_settled(host, i, 640 + 32 * i);
+    }
+    struct observation review = {.kind = OBSERVE_LOG, .actor = N1, .value = DEAD_BYTES + 10 * LIVE_BYTES};
+    for (int i = 0; i < 7; i++) {
+        review.flags = i == 3 ? REVIEW_BUSY : 0; /* the count starts again */
+        host_observe(host, review);
+        expect_held(host, PROPERTY_BOUNDED_DISK);
+    }
+    host_observe(host, review);
+    expect_breach(host, PROPERTY_BOUNDED_DISK, 1, 0);
+    host_free(host);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -196,6 +220,7 @@ int main(void)
         cmocka_unit_test(a_log_must_shrink_when_its_messages_are_gone),
         cmocka_unit_test(a_log_is_bounded_by_the_messages_that_a_boot_recovered),
         cmocka_unit_test(a_node_at_work_may_write_more_until_its_log_is_trimmed),
+        cmocka_unit_test(in_a_run_a_log_keeps_the_size_of_its_backlog_for_four_reviews),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
