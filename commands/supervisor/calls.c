@@ -1,6 +1,5 @@
 /* The system calls that stop a thread, and their virtual duration. */
 #include <errno.h>
-#include <fcntl.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <stddef.h>
@@ -45,29 +44,17 @@ static enum step call_kill(struct tree *tree, struct thread *thread)
     return STEP_WORKS;
 }
 
-static void sleep_returned(struct tree *tree, struct thread *thread, long result)
-{
-    (void)tree, (void)thread, (void)result;
-}
-
-/* For a call that waits for another thread, and has no deadline. */
-static enum step call_sleeps(struct tree *tree, struct thread *thread)
-{
-    (void)tree;
-    thread->wait.returned = sleep_returned;
-    return STEP_WORKS;
-}
-
 static enum step call_wait(struct tree *tree, struct thread *thread)
 {
     thread->wait.for_child = true;
     return call_sleeps(tree, thread);
 }
 
-static enum step call_fcntl(struct tree *tree, struct thread *thread)
+/* Without privileges, the tracer could not read the memory of a process that forbids core dumps. */
+static enum step call_prctl(struct tree *tree, struct thread *thread)
 {
-    int command = (int)thread->call.argument[1];
-    return command == F_SETLKW || command == F_OFD_SETLKW ? call_sleeps(tree, thread) : STEP_FREE;
+    (void)tree;
+    return (int)thread->call.argument[0] == PR_SET_DUMPABLE ? call_answer(thread, 0, STEP_FREE) : STEP_FREE;
 }
 
 static const struct {
@@ -111,6 +98,7 @@ static const struct {
     {SYS_timerfd_settime, call_timerfd_settime},
     {SYS_timerfd_gettime, call_timerfd_gettime},
     {SYS_connect, call_connect},
+    {SYS_bind, call_bind},
     {SYS_listen, call_listen},
     {SYS_getsockopt, call_getsockopt},
     {SYS_setsockopt, call_setsockopt},
@@ -128,10 +116,16 @@ static const struct {
     {SYS_wait4, call_wait},
     {SYS_waitid, call_wait},
     {SYS_fcntl, call_fcntl},
-    {SYS_flock, call_sleeps},
+    {SYS_flock, call_flock},
+    {SYS_prctl, call_prctl},
     {SYS_semop, call_sleeps},
     {SYS_msgrcv, call_sleeps},
     {SYS_msgsnd, call_sleeps},
+    {SYS_semtimedop, call_times_out},
+    {SYS_mq_timedsend, call_times_out},
+    {SYS_mq_timedreceive, call_times_out},
+    {SYS_io_getevents, call_times_out},
+    {SYS_io_pgetevents, call_times_out},
 #if MACHINE_SUPPORTED /* newer processors lack these */
     {SYS_time, call_time},
     {SYS_poll, call_poll},

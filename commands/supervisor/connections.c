@@ -4,6 +4,7 @@
  *   Nagle's algorithm       is turned off
  *   delayed ACKs            are sent before each turn of the program, and a write returns only when its bytes have left
  *   retransmission of SYN   the tracer connects the socket again, at the times of Linux 6.5
+ *   TIME_WAIT               keeps no port from a server
  *   keepalive, timeouts     the host says which peers are silent, and the tracer aborts their connections
  *
  * A server outside the tree answers in real time, so the clock has the real pace while a connection to it is open. The
@@ -36,8 +37,8 @@ union address {
 
 struct connection {
     ino_t inode;
-    const struct process *process; /* its last user */
-    uint64_t descriptor;
+    dev_t device;
+    struct holder holder; /* its last user */
     bool outside;
     int error;        /* the result of the next call, in place of the kernel's ECONNRESET */
     union address to; /* of connect() */
@@ -143,13 +144,56 @@ void connections_admit(struct connections *connections, int socket)
 
 static bool address_is_outside(struct tree *tree, const struct thread *thread, const union address *address)
 {
-    if (address->any.sa_family != AF_UNIX && tree->options->isolation->own_network)
+    if (tree->options->isolation->own_network)
         return false;
     g_autofree char *name = address_name(address);
     if (g_hash_table_contains(tree->connections->inside, name))
         return false;
     tree_limit(tree, LIMIT_OUTSIDE, thread, "uses a server outside the command, at %s", name);
     return true;
+}
+
+/* The file of a Unix socket, as a process sees it. NULL: there is none. */
+static char *socket_file_name(pid_t id, const union address *address)
+{
+    const char *name = address->local.sun_path;
+    g_autofree char *path = g_strdup_printf("/proc/%d/%s/%.108s", id, *name == '/' ? "root" : "cwd", name);
+    struct stat file;
+    if (address->any.sa_family != AF_UNIX || stat(path, &file) != 0 || !S_ISSOCK(file.st_mode))
+        return NULL;
+    return g_strdup_printf("file %ju of %ju", (uintmax_t)file.st_ino, (uintmax_t)file.st_dev);
+}
+
+/* A network namespace does not hide these servers. */
+static bool socket_file_is_outside(const struct tree *tree, const struct thread *thread, const union address *address)
+{
+    g_autofree char *name = socket_file_name(thread->id, address);
+    return name != NULL && !g_hash_table_contains(tree->connections->inside, name);
+}
+
+static void bind_returned(struct tree *tree, struct thread *thread, long result)
+{
+    union address own = {0};
+    getsockname(thread->wait.files[0].fd, &own.any, &(socklen_t){sizeof own});
+    char *name = result == 0 ? socket_file_name(thread->id, &own) : NULL;
+    if (name != NULL)
+        g_hash_table_add(tree->connections->inside, name);
+}
+
+/* The state TIME_WAIT lasts a minute of real time, and would keep the port from a program that starts again. */
+enum step call_bind(struct tree *tree, struct thread *thread)
+{
+    (void)tree;
+    struct sockaddr_in wanted = {0};
+    int copy = descriptor_copy(thread->process, thread->call.argument[0], NULL);
+    if (copy < 0)
+        return STEP_FREE;
+    if (option_get(copy, SOL_SOCKET, SO_PROTOCOL) == IPPROTO_TCP &&
+        memory_read(thread->id, thread->call.argument[1], &wanted, sizeof wanted) && wanted.sin_port != 0)
+        setsockopt(copy, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
+    wait_add_file(&thread->wait, copy, 0);
+    thread->wait.returned = bind_returned;
+    return STEP_FREE;
 }
 
 static void listen_returned(struct tree *tree, struct thread *thread, long result)
@@ -181,22 +225,40 @@ static struct connection *connection_need(struct tree *tree, const struct thread
     while (at < open->len && g_array_index(open, struct connection, at).inode != status.st_ino)
         at++;
     if (at == open->len) {
-        struct connection added = {
-            .inode = status.st_ino, .retry_ns = NS_NEVER, .heard_ns = tree->now_ns, .unacknowledged_ns = NS_NEVER};
+        struct connection added = {.inode = status.st_ino,
+                                   .device = status.st_dev,
+                                   .retry_ns = NS_NEVER,
+                                   .heard_ns = tree->now_ns,
+                                   .unacknowledged_ns = NS_NEVER};
         g_array_append_val(open, added);
     }
     struct connection *connection = &g_array_index(open, struct connection, at);
-    connection->process = thread->process;
-    connection->descriptor = thread->call.argument[0];
+    connection->holder = (struct holder){thread->process, (int)thread->call.argument[0]};
     return connection;
 }
 
 void connections_forget(struct tree *tree, const struct process *process)
 {
     GArray *open = tree->connections->open;
-    for (guint i = open->len; i-- > 0;)
-        if (g_array_index(open, struct connection, i).process == process)
-            g_array_remove_index(open, i);
+    for (guint i = 0; i < open->len; i++)
+        if (g_array_index(open, struct connection, i).holder.process == process)
+            g_array_index(open, struct connection, i).holder.process = NULL;
+}
+
+/* The program may have moved the socket with dup() or fork(). An accepted one has no state. -1: it is closed. */
+static int connection_copy(const struct tree *tree, struct connection *connection)
+{
+    struct holder *holder = &connection->holder;
+    struct stat status = {0};
+    int copy = holder->process == NULL ? -1 : descriptor_copy(holder->process, (uint64_t)holder->descriptor, &status);
+    if (S_ISSOCK(status.st_mode) && status.st_ino == connection->inode)
+        return copy;
+    if (copy >= 0)
+        close(copy);
+    if (connection->to_bytes == 0 && !connection->outside)
+        return -1;
+    *holder = descriptor_find(tree, &(struct stat){.st_dev = connection->device, .st_ino = connection->inode}, NULL);
+    return holder->process == NULL ? -1 : descriptor_copy(holder->process, (uint64_t)holder->descriptor, NULL);
 }
 
 static int error_take(struct connection *connection, int copy)
@@ -331,7 +393,10 @@ enum step call_connect(struct tree *tree, struct thread *thread)
     if (copy < 0)
         return STEP_WORKS;
     enum step step = STEP_WORKS;
-    if (to.any.sa_family == AF_UNIX && option_get(copy, SOL_SOCKET, SO_TYPE) != SOCK_DGRAM)
+    bool is_local = to.any.sa_family == AF_UNIX && option_get(copy, SOL_SOCKET, SO_TYPE) != SOCK_DGRAM;
+    if (is_local && tree->options->isolation->own_network && socket_file_is_outside(tree, thread, &to))
+        step = call_answer(thread, -ECONNREFUSED, STEP_WORKS);
+    else if (is_local)
         thread->wait.returned = local_connect_returned;
     else if (to.any.sa_family != AF_UNSPEC && option_get(copy, SOL_SOCKET, SO_PROTOCOL) == IPPROTO_TCP)
         step = tcp_connect(tree, thread, copy, &to);
@@ -432,17 +497,15 @@ int64_t connections_advance(struct tree *tree)
     int64_t next_ns = NS_NEVER;
     for (guint i = 0; i < open->len;) {
         struct connection *connection = &g_array_index(open, struct connection, i);
-        struct stat status;
-        int copy = descriptor_copy(connection->process, connection->descriptor, &status);
-        if (S_ISSOCK(status.st_mode) && status.st_ino == connection->inode) {
-            int64_t due_ns = connection_advance(tree, connection, copy);
-            next_ns = MIN(next_ns, due_ns);
-            i++;
-        } else {
+        int copy = connection_copy(tree, connection);
+        if (copy < 0) {
             g_array_remove_index(open, i);
+            continue;
         }
-        if (copy >= 0)
-            close(copy);
+        int64_t due_ns = connection_advance(tree, connection, copy);
+        next_ns = MIN(next_ns, due_ns);
+        close(copy);
+        i++;
     }
     return next_ns;
 }

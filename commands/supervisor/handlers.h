@@ -46,6 +46,14 @@ enum wake wait_test(const struct tree *tree, const struct thread *thread);
 /* Whether a pending signal ends the wait of a parked thread. */
 enum wake wait_test_signals(const struct thread *thread);
 
+/* ---- sleeps.c ---- */
+
+handler call_flock, call_fcntl;
+/* For a call that waits for another thread, and has no deadline. */
+handler call_sleeps;
+/* For a call with a timeout in real time. */
+handler call_times_out;
+
 /* ---- transfers.c ---- */
 
 handler call_read, call_write, call_splice;
@@ -63,7 +71,7 @@ void timers_forget(struct tree *tree, const struct process *process, bool execut
 
 /* ---- connections.c ---- */
 
-handler call_connect, call_listen, call_getsockopt, call_setsockopt;
+handler call_connect, call_bind, call_listen, call_getsockopt, call_setsockopt;
 
 struct connections *connections_new(void);
 /* A server at the address of this socket, if it is one, is not outside. */

@@ -11,15 +11,14 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define MEMORY "/dev/shm"
-#define TEMPORARY MEMORY "/tmp" /* the same name in each run, because a program may hash it */
-#define DEPTH_MAX 64            /* directories that are open at once */
+#include "commands/supervisor/mounts.h"
+
+#define DEPTH_MAX 64 /* directories that are open at once */
 
 static bool file_write(const char *path, const char *text)
 {
@@ -55,26 +54,6 @@ static bool network_enter(void)
     return up;
 }
 
-/* A JVM ignores TMPDIR, and keeps a file with the name of its process id in /tmp. Parallel runs have the same ids. */
-static void java_files_hide(void)
-{
-    g_autofree char *path = g_strconcat("/tmp/hsperfdata_", g_get_user_name(), NULL),
-                    *java = g_find_program_in_path("java");
-    struct stat status;
-    if (java != NULL || g_getenv("JAVA_HOME") != NULL)
-        mkdir(path, 0755);
-    if (lstat(path, &status) == 0 && S_ISDIR(status.st_mode) && status.st_uid == geteuid())
-        mount("tmpfs", path, "tmpfs", MS_NOSUID | MS_NODEV, "mode=755");
-}
-
-static bool mounts_renew(void)
-{
-    return mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) == 0 &&
-           mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) == 0 &&
-           mount("tmpfs", MEMORY, "tmpfs", MS_NOSUID | MS_NODEV, NULL) == 0 && mkdir(TEMPORARY, 0) == 0 &&
-           chmod(TEMPORARY, S_ISVTX | ACCESSPERMS) == 0;
-}
-
 static int exit_status_await(pid_t id)
 {
     int status = 0;
@@ -85,7 +64,7 @@ static int exit_status_await(pid_t id)
 
 /* Only a child can enter a PID namespace. So this returns in a child, and the caller waits for it and exits with its
  * status. That of a failure is an errno. */
-static void processes_enter(void)
+static void processes_enter(bool discards_writes)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     pid_t first = unshare(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWIPC) == 0 ? fork() : -1;
@@ -99,30 +78,32 @@ static void processes_enter(void)
         _exit(exit_status_await(first));
     }
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (!mounts_renew())
+    if (!mounts_renew(discards_writes))
         _exit(errno);
 }
 
 /* A process cannot leave a namespace, and some machines refuse only the later steps. So a child tries them all. */
-static int refusal_find(bool shares_network)
+static int refusal_find(bool shares_network, bool discards_writes)
 {
     pid_t id = fork();
     if (id != 0)
         return id < 0 ? errno : exit_status_await(id);
     if (!rights_gain() || (!shares_network && !network_enter()))
         _exit(errno);
-    processes_enter();
+    processes_enter(discards_writes);
     _exit(0);
 }
 
 bool isolation_enter(struct isolation *ret_isolation, bool shares_network)
 {
-    struct isolation isolation = {.refusal = refusal_find(shares_network)};
+    struct isolation isolation = {.discards_writes = ret_isolation->discards_writes};
+    isolation.own_files = isolation.discards_writes && refusal_find(shares_network, true) == 0;
+    isolation.refusal = isolation.own_files ? 0 : refusal_find(shares_network, false);
     isolation.own_processes = isolation.refusal == 0;
     isolation.own_network = isolation.own_processes && !shares_network;
     if ((isolation.own_processes && !rights_gain()) || (isolation.own_network && !network_enter()))
         return false;
-    isolation.temporary = isolation.own_processes ? g_strdup(TEMPORARY) : g_dir_make_tmp(NULL, NULL);
+    isolation.temporary = isolation.own_processes ? g_strdup(MOUNTS_TEMPORARY) : g_dir_make_tmp(NULL, NULL);
     *ret_isolation = isolation;
     return isolation.temporary != NULL;
 }
@@ -130,10 +111,8 @@ bool isolation_enter(struct isolation *ret_isolation, bool shares_network)
 pid_t isolation_fork(const struct isolation *isolation)
 {
     pid_t id = fork();
-    if (id == 0 && isolation != NULL && isolation->own_processes) {
-        processes_enter();
-        java_files_hide();
-    }
+    if (id == 0 && isolation != NULL && isolation->own_processes)
+        processes_enter(isolation->own_files);
     return id;
 }
 

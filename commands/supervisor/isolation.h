@@ -1,6 +1,7 @@
 /* Isolation of a run, without privileges. The calling process moves into a network with only a loopback device, so its
  * ports and those of the command meet no others. The command also gets its own process ids, System V objects and
- * /dev/shm. Runs in parallel need a process each. */
+ * /dev/shm. If the machine permits overlays, its changes directly in /tmp are private, too. Regular files that the
+ * caller has open at isolation_fork() always stay shared. Runs in parallel need a process each. */
 #ifndef CRASHQ_SUPERVISOR_ISOLATION_H
 #define CRASHQ_SUPERVISOR_ISOLATION_H
 
@@ -11,6 +12,10 @@ struct isolation {
     bool own_processes, own_network;
     int refusal;     /* the errno with which the machine has refused namespaces, or 0 */
     char *temporary; /* an empty directory for the command. With `own_processes`, only the command sees it */
+    /* The only input; set it before isolation_enter(). All that the command changes in or below /tmp and the working
+     * directory is private, and ends with the run. */
+    bool discards_writes;
+    bool own_files; /* that has worked */
 };
 
 /* The process must have one thread. It stays in the new network until it calls this again. If the machine forbids

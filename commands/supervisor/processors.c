@@ -5,11 +5,12 @@
 #include <unistd.h>
 
 #include "commands/supervisor/handlers.h"
+#include "commands/supervisor/mounts.h"
 
 #define PROCESSORS_MASK UINT64_C(3)
 #define PROCESSORS_RANGE "0-1\n"
 #define NO_TICKS " 0 0 0 0 0 0 0 0 0 0\n"
-#define DRAFT "/dev/shm/processors"
+#define DRAFT MOUNTS_MEMORY "/processors"
 
 enum step call_getaffinity(struct tree *tree, struct thread *thread)
 {

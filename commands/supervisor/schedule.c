@@ -68,8 +68,9 @@ static void turn_take(struct tree *tree, struct thread *thread, enum wake wake)
     int64_t until_ns = tree->now_ns + 1 + (int64_t)draw_below(stream_next(&tree->order), SHARE_MAX_NS);
     if (thread->state == THREAD_PARKED)
         thread_release(tree, thread, wake);
-    while (thread->state == THREAD_READY && tree->now_ns < until_ns) {
+    while (thread->state == THREAD_READY && tree->now_ns < until_ns && tree->now_ns >= tree->effort.resume_ns) {
         bool goes_on = stop_serve(tree, thread);
+        tree->signalled |= thread->signalled && thread->state == THREAD_PARKED;
         /* Signals come first: a poll of an epoll set would drop the event of a signalfd in it. */
         if (thread->state == THREAD_PARKED && !tree->signalled && wait_test(tree, thread) == WAKE_READY)
             thread_release(tree, thread, WAKE_READY);
@@ -77,6 +78,7 @@ static void turn_take(struct tree *tree, struct thread *thread, enum wake wake)
             return;
         thread_continue(tree, thread);
         threads_settle(tree);
+        effort_count(tree, thread);
     }
 }
 
@@ -85,6 +87,7 @@ static bool signal_deliver(struct tree *tree)
 {
     for (guint i = 0; tree->signalled && i < tree->threads->len; i++) {
         struct thread *thread = tree->threads->pdata[i];
+        thread->signalled = thread->state == THREAD_READY; /* its call may park it before it sees the signal */
         enum wake wake = thread->state == THREAD_PARKED ? wait_test_signals(thread) : WAKE_NOT;
         if (wake == WAKE_NOT)
             continue;
@@ -125,7 +128,7 @@ void tree_run(struct tree *tree)
     report->wrote = report->paced = report->unwatched = false;
     report->due_ns = connections_advance(tree);
     bool ran = false, busy = true;
-    while (busy && tree->now_ns < until_ns) {
+    while (busy && tree->now_ns < until_ns && tree->now_ns >= tree->effort.resume_ns) {
         timers_fire(tree);
         threads_settle(tree);
         threads_prune(tree);
@@ -146,4 +149,5 @@ void tree_run(struct tree *tree)
         report->paced |= thread->state == THREAD_FREE;
         report->due_ns = MIN(report->due_ns, thread->wait.until_ns);
     }
+    report->due_ns = MAX(report->due_ns, tree->effort.resume_ns);
 }

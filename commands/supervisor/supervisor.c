@@ -86,6 +86,7 @@ struct supervisor *supervisor_new(const struct supervisor_options *options)
 
 void supervisor_free(struct supervisor *supervisor)
 {
+    shutdown(supervisor->socket, SHUT_RDWR); /* a later child of the host may have a copy */
     close(supervisor->socket);
     close(supervisor->poller);
     TEMP_FAILURE_RETRY(waitpid(supervisor->tracer, NULL, 0));

@@ -25,6 +25,7 @@ struct supervisor_options {
     bool aside;                                         /* its standard output goes to standard error */
     void (*limited)(void *context, const char *reason); /* once for each kind of limit */
     void *context;
+    int64_t patience_ns; /* of processor time for a program that makes no pause, until that is a limit; 0: 20 s */
 };
 
 struct supervisor_state {

@@ -41,6 +41,27 @@ int descriptor_copy(const struct process *process, uint64_t descriptor, struct s
     return copy;
 }
 
+struct holder descriptor_find(const struct tree *tree, const struct stat *file,
+                              bool (*suits)(const struct process *process, int descriptor))
+{
+    for (guint i = 0; i < tree->threads->len; i++) {
+        const struct thread *thread = tree->threads->pdata[i];
+        if (thread->state == THREAD_GONE || thread->id != thread->process->id)
+            continue;
+        g_autofree char *folder = g_strdup_printf("/proc/%d/fd", thread->id);
+        g_autoptr(GDir) open = g_dir_open(folder, 0, NULL);
+        for (const char *name; open != NULL && (name = g_dir_read_name(open)) != NULL;) {
+            g_autofree char *path = g_build_filename(folder, name, NULL);
+            struct holder holder = {thread->process, (int)g_ascii_strtoll(name, NULL, 10)};
+            struct stat status;
+            if (stat(path, &status) == 0 && status.st_ino == file->st_ino && status.st_dev == file->st_dev &&
+                (suits == NULL || suits(holder.process, holder.descriptor)))
+                return holder;
+        }
+    }
+    return (struct holder){0};
+}
+
 /* ---- the list ---- */
 
 struct thread *thread_find(const struct tree *tree, pid_t id)
@@ -123,11 +144,11 @@ static struct thread *thread_executes(struct tree *tree, struct thread *first)
     return thread;
 }
 
-/* False: there is no report. */
-static bool report_collect(struct tree *tree)
+/* Of one thread, or of any with -1. False: there is no report. */
+static bool report_collect(struct tree *tree, pid_t from)
 {
     int status = 0;
-    pid_t id = waitpid(-1, &status, __WALL | WNOHANG);
+    pid_t id = waitpid(from, &status, __WALL | WNOHANG);
     if (id <= 0)
         return false;
     struct thread *thread = thread_find(tree, id);
@@ -149,20 +170,21 @@ static bool report_collect(struct tree *tree)
 
 static void reports_collect(struct tree *tree)
 {
-    while (report_collect(tree))
+    while (report_collect(tree, -1))
         continue;
 }
 
-/* False: the time is up. */
-static bool report_await(struct tree *tree, int64_t wait_ns)
+/* Most reports are the next call of the `expected` thread, and the kernel finds that one without a search of all
+ * threads. False: the time is up. */
+static bool report_await(struct tree *tree, const struct thread *expected, int64_t wait_ns)
 {
     sigset_t children;
     sigemptyset(&children);
     sigaddset(&children, SIGCHLD);
     bool reported = sigtimedwait(&children, NULL, &(struct timespec){.tv_nsec = wait_ns}) > 0;
-    if (!reported)
-        tree_host_check(tree);
-    reports_collect(tree);
+    if (!report_collect(tree, expected->id) || expected->stop >> 16 != PTRACE_EVENT_SECCOMP ||
+        expected->state != THREAD_READY)
+        reports_collect(tree);
     return reported;
 }
 
@@ -206,7 +228,7 @@ static void thread_await(struct tree *tree, struct thread *thread, bool may_slee
 {
     int64_t first_used_ns = -1, wait_ns = may_sleep ? FIRST_LOOK_NS : LOOK_NS;
     for (int asleep = 0; thread->state == THREAD_RUNNING;) {
-        if (report_await(tree, wait_ns) || tree_output_forward(tree))
+        if (report_await(tree, thread, wait_ns) || tree_output_forward(tree))
             continue;
         wait_ns = MIN(2 * wait_ns, LOOK_NS);
         long call = 0;
@@ -220,12 +242,15 @@ static void thread_await(struct tree *tree, struct thread *thread, bool may_slee
             thread->state = THREAD_ZOMBIE;
             tree->killed = true;
         } else if (may_sleep && asleep > 0) {
-            thread->state = THREAD_ASLEEP;
+            bool is_real = thread->wait.is_real != NULL && thread->wait.is_real(tree, thread);
+            thread->state = is_real ? THREAD_FREE : THREAD_ASLEEP;
+            thread->wait.slept = true;
         } else if (asleep >= UNKNOWN_LOOKS) {
             thread->state = THREAD_FREE;
-            tree_limit(tree, LIMIT_CALL, thread, "waits in the system call %ld, which has no virtual time", call);
-        } else if (look.used_ns - first_used_ns > SPIN_NS) {
+            tree_limit(tree, LIMIT_CALL, thread, UNKNOWN_CALL, call);
+        } else if (look.used_ns - first_used_ns > (thread->has_spun ? 0 : SPIN_NS)) {
             thread->state = THREAD_FREE;
+            thread->has_spun = true;
             tree_limit(tree, LIMIT_SPIN, thread, "has a thread that computes or spins for more than a second");
         }
     }
@@ -243,6 +268,7 @@ void thread_continue(struct tree *tree, struct thread *thread)
     ptrace(listens ? PTRACE_LISTEN : watched ? PTRACE_SYSCALL : PTRACE_CONT, thread->id, NULL, (long)thread->signal);
     tree->signalled |= listens;
     thread->signal = thread->stop = 0;
+    thread->signalled = false;
     thread->state = THREAD_RUNNING;
     thread_await(tree, thread, watched || listens);
 }
@@ -262,6 +288,7 @@ static void dying_await(struct tree *tree)
 {
     unsigned long message;
     tree->killed = false;
+    reports_collect(tree);
     for (guint i = 0; i < tree->threads->len; i++) {
         struct thread *thread = tree->threads->pdata[i];
         bool stopped =
@@ -271,7 +298,7 @@ static void dying_await(struct tree *tree)
     }
     for (guint i = 0; i < tree->threads->len; i++)
         while (((struct thread *)tree->threads->pdata[i])->state == THREAD_DYING)
-            report_await(tree, LOOK_NS);
+            report_await(tree, tree->threads->pdata[i], LOOK_NS);
 }
 
 /* Returns whether it has woken. */

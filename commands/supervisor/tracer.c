@@ -142,12 +142,6 @@ static G_NORETURN void tree_end(struct tree *tree)
     _exit(EXIT_SUCCESS);
 }
 
-void tree_host_check(struct tree *tree)
-{
-    if (poll(&(struct pollfd){.fd = tree->socket}, 1, 0) > 0)
-        tree_end(tree);
-}
-
 void tree_limit(struct tree *tree, enum limit limit, const struct thread *thread, const char *format, ...)
 {
     char name[32], *reason = tree->report.reasons[limit];
@@ -267,6 +261,7 @@ void tracer_run(const struct supervisor_options *options, int socket, int poller
     sigfillset(&all);
     sigprocmask(SIG_BLOCK, &all, &heritage.blocked);
     sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
+    prctl(PR_SET_PDEATHSIG, SIGKILL); /* the program then dies, too: PTRACE_O_EXITKILL */
     prctl(PR_SET_NAME, SUPERVISOR_PROCESS_NAME);
     prctl(PR_SET_CHILD_SUBREAPER, 1);
     getrlimit(RLIMIT_NOFILE, &heritage.files);

@@ -20,9 +20,21 @@ static bool is_random_device(const struct stat *status)
     return S_ISCHR(status->st_mode) && (status->st_rdev == makedev(1, 8) || status->st_rdev == makedev(1, 9));
 }
 
-/* At its deadline, the tracer interrupts the sleep of a call that has transferred nothing. */
+static void deadline_set(const struct tree *tree, struct wait *wait, int copy, int option)
+{
+    wait->until_ns = socket_deadline_ns(tree, copy, option);
+    if (wait->until_ns != NS_NEVER)
+        wait->real_until_us = g_get_monotonic_time() + (wait->until_ns - tree->now_ns) / NS_PER_US;
+}
+
+/* At its deadline, the tracer interrupts the sleep of a call that has transferred nothing. While the virtual clock is
+ * slower than the real one, the kernel can end that sleep too early. */
 static void timed_returned(struct tree *tree, struct thread *thread, long result)
 {
+    const struct wait *wait = &thread->wait;
+    if (wait->slept && wait->until_ns > tree->now_ns && wait->real_until_us != 0 &&
+        wait->real_until_us <= g_get_monotonic_time())
+        tree_limit(tree, LIMIT_CALL, thread, "has a socket whose timeout has passed in real time");
     if (result == -EINTR && thread->wait.until_ns <= tree->now_ns)
         machine_call_answer(thread->id, -EAGAIN);
 }
@@ -46,7 +58,7 @@ static enum step read_begin(struct tree *tree, struct thread *thread, int copy, 
         return call_answer(thread, -error, STEP_WORKS);
     if ((flags & O_NONBLOCK) != 0 || (flags & O_ACCMODE) == O_WRONLY || (receive_flags(call) & MSG_DONTWAIT) != 0)
         return poll(&(struct pollfd){.fd = copy, .events = POLLIN}, 1, 0) > 0 ? STEP_WORKS : STEP_IDLES;
-    thread->wait.until_ns = socket_deadline_ns(tree, copy, SO_RCVTIMEO);
+    deadline_set(tree, &thread->wait, copy, SO_RCVTIMEO);
     if ((receive_flags(call) & MSG_WAITALL) != 0 ||
         (thread->process->read_signals != 0 && (status->st_mode & S_IFMT) == 0)) {
         thread->wait.returned = timed_returned; /* poll() cannot tell when these return; the second may be a signalfd */
@@ -86,7 +98,7 @@ enum step call_write(struct tree *tree, struct thread *thread)
     tree->report.wrote = true;
     if (S_ISSOCK(status.st_mode)) {
         int error = connection_use(tree, thread, copy, true);
-        thread->wait.until_ns = socket_deadline_ns(tree, copy, SO_SNDTIMEO);
+        deadline_set(tree, &thread->wait, copy, SO_SNDTIMEO);
         thread->wait.returned = write_returned;
         wait_add_file(&thread->wait, copy, 0);
         return error == 0 ? STEP_WORKS : call_answer(thread, -error, STEP_WORKS);

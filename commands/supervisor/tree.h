@@ -21,6 +21,7 @@
 #include "models/base/draw.h"
 #include "models/base/units.h"
 
+#define UNKNOWN_CALL "waits in the system call %ld, which has no virtual time"
 #define SIGNAL_BIT(number) (UINT64_C(1) << ((number)-1))
 
 struct tree;
@@ -56,6 +57,10 @@ struct wait {
     /* One of these is called before the thread continues. Unless `release` answers, the kernel performs the call. */
     void (*release)(struct tree *tree, struct thread *thread, enum wake wake);
     void (*returned)(struct tree *tree, struct thread *thread, long result);
+    /* Called when the thread has fallen asleep. True: the clock must have the real pace. */
+    bool (*is_real)(struct tree *tree, const struct thread *thread);
+    bool slept;
+    gint64 real_until_us; /* when the kernel's own timeout ends that sleep; 0: never */
 };
 
 struct process {
@@ -63,6 +68,7 @@ struct process {
     int handle; /* a pidfd */
     uint32_t threads;
     uint64_t read_signals; /* through a signalfd */
+    int64_t used_ns;       /* of processor time, at the last sample */
 };
 
 struct thread {
@@ -76,6 +82,20 @@ struct thread {
     struct wait wait;
     uint32_t idle_calls, free_calls; /* in a row; see calls.c */
     gint64 idled_us;
+    bool has_spun;
+    bool signalled; /* a signal may have come since it has stopped */
+};
+
+/* See effort.c. */
+struct effort {
+    gint64 sampled_us;
+    int64_t sampled_ns, tracer_ns, debt_ns;
+    int64_t resume_ns; /* no thread continues before this time */
+};
+
+struct holder {
+    const struct process *process; /* NULL: there is none */
+    int descriptor;
 };
 
 struct tree {
@@ -92,6 +112,7 @@ struct tree {
     bool signalled; /* a signal may be pending for a parked thread */
     bool killed;    /* a stopped thread may be dying */
     bool foreign;   /* a program for another processor has run */
+    struct effort effort;
     GArray *timers;
     struct connections *connections;
 };
@@ -100,8 +121,6 @@ struct tree {
 
 /* Copies the program's output to that of the tracer. Returns whether there was any. */
 bool tree_output_forward(const struct tree *tree);
-/* Ends the tracer if the host is gone. */
-void tree_host_check(struct tree *tree);
 void tree_limit(struct tree *tree, enum limit limit, const struct thread *thread, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
 
@@ -124,6 +143,14 @@ void thread_file_read(pid_t id, const char *name, char *ret_text, size_t bytes);
 uint64_t status_number(const char *text, const char *key, guint base);
 /* A copy of a descriptor, which the caller closes; -1: it is not open. `ret_status` can be NULL. */
 int descriptor_copy(const struct process *process, uint64_t descriptor, struct stat *ret_status);
+/* Searches all processes for a descriptor of the file. `suits` can be NULL. */
+struct holder descriptor_find(const struct tree *tree, const struct stat *file,
+                              bool (*suits)(const struct process *process, int descriptor));
+
+/* ---- effort.c ---- */
+
+/* After each step of a thread. */
+void effort_count(struct tree *tree, const struct thread *last);
 
 /* ---- schedule.c ---- */
 

@@ -1,5 +1,5 @@
 /* Calls that wait for a time, a futex, descriptors or a signal. A call with an invalid argument goes to the kernel,
- * which gives the error. */
+ * which gives the error. So does one whose descriptors the tracer cannot copy. */
 #include <errno.h>
 #include <linux/futex.h>
 #include <signal.h>
@@ -9,6 +9,7 @@
 #include "commands/supervisor/handlers.h"
 
 #define FILES_MAX (1U << 20)
+#define SLACK_NS (50 * NS_PER_US) /* the default timer slack of Linux: no sleep is shorter */
 #define IGNORED_BY_DEFAULT (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGCONT) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH))
 
 void wait_add_file(struct wait *wait, int copy, short events)
@@ -100,9 +101,9 @@ static enum step park(struct tree *tree, struct thread *thread, int64_t until_ns
     struct wait *wait = &thread->wait;
     if (until_ns < 0) {
         wait_clear(wait);
-        return STEP_WORKS;
+        return call_times_out(tree, thread);
     }
-    wait->until_ns = until_ns;
+    wait->until_ns = until_ns < tree->now_ns ? until_ns : MAX(until_ns, tree->now_ns + SLACK_NS);
     wait->release = release;
     wait->accepted |= wait->file_count > 0 ? thread->process->read_signals : 0;
     if (wait->masks || wait->accepted != 0)
@@ -187,6 +188,8 @@ enum step call_futex(struct tree *tree, struct thread *thread)
     const uint64_t *argument = thread->call.argument;
     int operation = (int)argument[1] & FUTEX_CMD_MASK;
     bool shared = (argument[1] & FUTEX_PRIVATE_FLAG) == 0;
+    if (operation == FUTEX_LOCK_PI || operation == FUTEX_WAIT_REQUEUE_PI)
+        return call_times_out(tree, thread);
     if (operation != FUTEX_WAIT && operation != FUTEX_WAIT_BITSET) {
         long count = futex_wake(tree, thread, argument[0], operation == FUTEX_WAKE ? MAX((int)argument[2], 1) : -1);
         if (operation == FUTEX_WAKE_OP)
@@ -200,7 +203,10 @@ enum step call_futex(struct tree *tree, struct thread *thread)
     clockid_t clock = (argument[1] & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
     int64_t until_ns =
         operation == FUTEX_WAIT ? after_span(tree, thread, argument[3], 1) : at_time(tree, thread, argument[3], clock);
-    return park(tree, thread, futex_changed(thread) ? -1 : until_ns, futex_release);
+    if (!futex_changed(thread))
+        return park(tree, thread, until_ns, futex_release);
+    wait_clear(&thread->wait);
+    return STEP_WORKS;
 }
 
 /* ---- descriptors ---- */
@@ -323,8 +329,10 @@ static void epoll_release(struct tree *tree, struct thread *thread, enum wake wa
 
 static enum step epoll_park(struct tree *tree, struct thread *thread, int64_t until_ns, uint64_t mask)
 {
-    if (until_ns == tree->now_ns || !file_watch(thread, thread->call.argument[0], POLLIN))
+    if (until_ns == tree->now_ns)
         return STEP_IDLES;
+    if (!file_watch(thread, thread->call.argument[0], POLLIN))
+        return call_times_out(tree, thread);
     mask_read(thread, mask);
     return park(tree, thread, until_ns, epoll_release);
 }

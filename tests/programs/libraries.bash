@@ -17,7 +17,7 @@ prepare() {
   echo "Preparing $folder" >&2
   rm -rf "$folder"
   mkdir -p "$folder"
-  (cd "$folder"; "for_$1" >&2)
+  (cd "$folder" || exit; "for_$1" >&2)
   echo "$sum" >"$folder/installed"
 }
 

@@ -3,106 +3,7 @@
 #ifndef CRASHQ_TESTS_SUBJECTS_H
 #define CRASHQ_TESTS_SUBJECTS_H
 
-#include <errno.h>
-#include <fcntl.h>
-#include <glib.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <poll.h>
-#include <pthread.h>
-#include <semaphore.h>
-#include <signal.h>
-#include <spawn.h>
-#include <stdatomic.h>
-#include <stdio.h>
-#include <sys/auxv.h>
-#include <sys/epoll.h>
-#include <sys/file.h>
-#include <sys/mman.h>
-#include <sys/random.h>
-#include <sys/signalfd.h>
-#include <sys/syscall.h>
-#include <sys/sysinfo.h>
-#include <sys/time.h>
-#include <sys/timerfd.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
-#define MUST(fact) must(fact, #fact, __LINE__)
-#define FAILS(call, error) MUST((call) == -1 && errno == (error))
-#define TOOK(seconds) must(took(seconds), "the time is right", __LINE__)
-#define SECONDS(count) (&(struct timespec){.tv_sec = (count)})
-
-static const char *notes; /* a file: it has the port of the host's server, and takes the subject's results */
-static double mark_s;
-static volatile sig_atomic_t caught;
-
-static void must(bool holds, const char *fact, int line)
-{
-    if (holds)
-        return;
-    fprintf(stderr, "subjects.h:%d: not true: %s (errno %d)\n", line, fact, errno);
-    _exit(1);
-}
-
-static double clock_s(clockid_t clock)
-{
-    struct timespec now;
-    clock_gettime(clock, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
-
-/* Since the last call, apart from the microseconds of system calls. */
-static bool took(double seconds)
-{
-    double before_s = mark_s;
-    mark_s = clock_s(CLOCK_MONOTONIC);
-    if (ABS(mark_s - before_s - seconds) > 0.02)
-        fprintf(stderr, "it took %.6f s, not %g s\n", mark_s - before_s, seconds);
-    return ABS(mark_s - before_s - seconds) <= 0.02;
-}
-
-static struct timespec *in(clockid_t clock, time_t seconds)
-{
-    static struct timespec time;
-    clock_gettime(clock, &time);
-    time.tv_sec += seconds;
-    return &time;
-}
-
-static void signal_count(int number)
-{
-    (void)number;
-    caught++;
-}
-
-static void signal_catch(int number)
-{
-    sigaction(number, &(struct sigaction){.sa_handler = signal_count}, NULL);
-}
-
-static sigset_t *signal_block(int number)
-{
-    static sigset_t set;
-    sigemptyset(&set);
-    sigaddset(&set, number);
-    sigprocmask(SIG_BLOCK, &set, NULL);
-    return &set;
-}
-
-static pthread_t thread_start(void *(*body)(void *), void *argument)
-{
-    pthread_t thread;
-    MUST(pthread_create(&thread, NULL, body, argument) == 0);
-    return thread;
-}
-
-static int child_status(pid_t id, int flags)
-{
-    int status = -1;
-    MUST(waitpid(id, &status, flags) == id);
-    return status;
-}
+#include "tests/supervisor/socket_subjects.h"
 
 /* ---- time ---- */
 
@@ -301,6 +202,40 @@ static void subject_signals(void)
     TOOK(35);
 }
 
+static void *sleep_after_calls(void *round)
+{
+    for (int i = 0; i < *(int *)round % 20; i++)
+        clock_s(CLOCK_MONOTONIC);
+    *(volatile int *)round = -1;
+    FAILS(nanosleep(SECONDS(100), NULL), EINTR);
+    return NULL;
+}
+
+/* In some rounds, the turn of the thread ends when it has begun its call, but does not wait yet. */
+static void subject_signal_before_sleep(void)
+{
+    signal_catch(SIGUSR1);
+    for (int i = 0; i < 400; i++) {
+        volatile int round = i;
+        pthread_t thread = thread_start(sleep_after_calls, (void *)&round);
+        while (round >= 0)
+            sched_yield();
+        MUST(pthread_kill(thread, SIGUSR1) == 0 && pthread_join(thread, NULL) == 0);
+    }
+}
+
+static void subject_hides_memory(void)
+{
+    MUST(prctl(PR_SET_DUMPABLE, 0) == 0 && prctl(PR_GET_DUMPABLE) == 1);
+}
+
+static void subject_short_sleeps(void)
+{
+    for (int i = 0; i < 1000; i++)
+        nanosleep(&(struct timespec){0}, NULL);
+    TOOK(0.05);
+}
+
 static void subject_paused(void)
 {
     MUST(sleep(20) == 0);
@@ -313,126 +248,6 @@ static void subject_daemon(void)
         _exit(0);
     for (;;)
         sleep(1);
-}
-
-/* ---- sockets ---- */
-
-static struct sockaddr_in loopback(uint16_t port)
-{
-    return (struct sockaddr_in){
-        .sin_family = AF_INET, .sin_port = htons(port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-}
-
-static int listener_open(uint16_t *ret_port)
-{
-    struct sockaddr_in address = loopback(0);
-    int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    MUST(bind(listener, (struct sockaddr *)&address, sizeof address) == 0 && listen(listener, 8) == 0);
-    MUST(getsockname(listener, (struct sockaddr *)&address, &(socklen_t){sizeof address}) == 0);
-    *ret_port = ntohs(address.sin_port);
-    return listener;
-}
-
-static int port_connect(int client, uint16_t port)
-{
-    struct sockaddr_in address = loopback(port);
-    return connect(client, (struct sockaddr *)&address, sizeof address);
-}
-
-static int host_connect(int client)
-{
-    g_autofree char *text = NULL;
-    MUST(g_file_get_contents(notes, &text, NULL, NULL));
-    return port_connect(client, (uint16_t)g_ascii_strtoull(text, NULL, 10));
-}
-
-static void option_put(int socket, int level, int name, int value)
-{
-    MUST(setsockopt(socket, level, name, &value, sizeof value) == 0);
-}
-
-static void subject_socket_timeouts(void)
-{
-    static char bytes[1 << 20];
-    int ends[2];
-    MUST(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
-    setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){.tv_sec = 1000}, sizeof(struct timeval));
-    setsockopt(ends[0], SOL_SOCKET, SO_SNDTIMEO, &(struct timeval){.tv_sec = 2000}, sizeof(struct timeval));
-    FAILS(recv(ends[0], bytes, 1, 0), EAGAIN);
-    FAILS(recv(ends[0], bytes, 2, MSG_WAITALL), EAGAIN);
-    TOOK(2000);
-    ssize_t count = 0;
-    option_put(ends[0], SOL_SOCKET, SO_SNDBUF, 1 << 16);
-    MUST((count = send(ends[0], bytes, sizeof bytes, 0)) > 0 && count < (ssize_t)sizeof bytes);
-    FAILS(send(ends[0], bytes, sizeof bytes, 0), EAGAIN);
-    TOOK(4000);
-}
-
-/* After some exchanges, the kernel delays its ACKs, and the congestion window holds back a burst of small writes. */
-static void subject_small_writes(void)
-{
-    uint16_t port = 0;
-    int listener = listener_open(&port), ends[2] = {socket(AF_INET, SOCK_STREAM, 0)};
-    MUST(port_connect(ends[0], port) == 0 && (ends[1] = accept(listener, NULL, NULL)) >= 0);
-    for (int round = 0; round < 12; round++) {
-        char bytes[40];
-        int from = ends[round % 2], to = ends[1 - round % 2], count = round < 10 ? 2 : 40;
-        option_put(from, IPPROTO_TCP, TCP_NODELAY, 0);
-        for (int i = 0; i < count; i++)
-            MUST(write(from, "x", 1) == 1);
-        MUST(recv(to, bytes, sizeof bytes, MSG_DONTWAIT) == count);
-    }
-}
-
-static void subject_connects_in_vain(void)
-{
-    FAILS(host_connect(socket(AF_INET, SOCK_STREAM, 0)), ETIMEDOUT);
-    TOOK(131);
-    int client = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0), error = 0;
-    option_put(client, IPPROTO_TCP, TCP_USER_TIMEOUT, 9000);
-    FAILS(host_connect(client), EINPROGRESS);
-    MUST(poll(&(struct pollfd){.fd = client, .events = POLLOUT}, 1, -1) == 1);
-    MUST(getsockopt(client, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error}) == 0 && error == ETIMEDOUT);
-    TOOK(9);
-}
-
-static void subject_connects_late(void)
-{
-    MUST(host_connect(socket(AF_INET, SOCK_STREAM, 0)) == 0);
-    TOOK(19);
-}
-
-static int keepalive_connect(void)
-{
-    int client = socket(AF_INET, SOCK_STREAM, 0);
-    option_put(client, SOL_SOCKET, SO_KEEPALIVE, 1);
-    option_put(client, IPPROTO_TCP, TCP_KEEPIDLE, 60);
-    option_put(client, IPPROTO_TCP, TCP_KEEPINTVL, 10);
-    option_put(client, IPPROTO_TCP, TCP_KEEPCNT, 3);
-    MUST(host_connect(client) == 0);
-    return client;
-}
-
-/* The host falls silent at 100 s, between the probes at 60 s and 120 s. */
-static void subject_keepalive(void)
-{
-    FAILS(read(keepalive_connect(), &(char){0}, 1), ETIMEDOUT);
-    TOOK(150);
-}
-
-static void subject_keepalive_reset(void)
-{
-    FAILS(read(keepalive_connect(), &(char){0}, 1), ECONNRESET);
-    TOOK(120);
-}
-
-static void subject_user_timeout(void)
-{
-    int client = socket(AF_INET, SOCK_STREAM, 0);
-    option_put(client, IPPROTO_TCP, TCP_USER_TIMEOUT, 7000);
-    MUST(host_connect(client) == 0 && write(client, "x", 1) == 1 && sleep(110) == 0 && write(client, "x", 1) == 1);
-    FAILS(read(client, &(char){0}, 1), ETIMEDOUT);
-    TOOK(117);
 }
 
 /* ---- limits: each sleeps for 0.3 s at the real pace, and then for an hour in virtual time ---- */
@@ -478,6 +293,44 @@ static void subject_unknown_call(void)
     sleep(3600);
 }
 
+static void subject_never_pauses(void)
+{
+    for (int null = open("/dev/null", O_WRONLY);;) {
+        for (volatile int i = 0; i < 100000; i++)
+            continue;
+        MUST(write(null, "x", 1) == 1);
+    }
+}
+
+static void subject_faults_for_ever(void)
+{
+    signal_catch(SIGSEGV);
+    *(volatile char *)mmap(NULL, 1, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) = 0;
+}
+
+static void subject_short_real_timeout(void)
+{
+    int set = semget(IPC_PRIVATE, 1, 0600);
+    semtimedop(set, &(struct sembuf){.sem_op = -1}, 1, &(struct timespec){.tv_nsec = 150000000});
+    MUST(semctl(set, 0, IPC_RMID) == 0);
+    sleep(3600);
+}
+
+static void subject_sends_in_vain(void)
+{
+    static char bytes[1 << 20];
+    int ends[2];
+    MUST(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
+    option_put(ends[0], SOL_SOCKET, SO_SNDBUF, 1 << 16);
+    setsockopt(ends[0], SOL_SOCKET, SO_SNDTIMEO, &(struct timeval){.tv_usec = 200000}, sizeof(struct timeval));
+    MUST(send(ends[0], bytes, sizeof bytes, 0) < (ssize_t)sizeof bytes);
+}
+
+static void subject_locks(void)
+{
+    MUST(flock(open(notes, O_RDONLY), LOCK_EX) == 0);
+}
+
 static void subject_asks_outside(void)
 {
     int client = socket(AF_INET, SOCK_STREAM, 0);
@@ -513,6 +366,17 @@ static const struct {
                 SUBJECT(spins),
                 SUBJECT(polls),
                 SUBJECT(unknown_call),
+                SUBJECT(signal_before_sleep),
+                SUBJECT(hides_memory),
+                SUBJECT(short_sleeps),
+                SUBJECT(keepalive_moved),
+                SUBJECT(binds_again),
+                SUBJECT(local_servers),
+                SUBJECT(never_pauses),
+                SUBJECT(faults_for_ever),
+                SUBJECT(short_real_timeout),
+                SUBJECT(sends_in_vain),
+                SUBJECT(locks),
                 SUBJECT(asks_outside)};
 
 /* _exit() skips LeakSanitizer, which does not work in a traced process. */

@@ -20,9 +20,10 @@ struct host {
     struct isolation isolation;
     struct supervisor *supervisor;
     const struct supervisor_state *state;
-    char *notes, *limit;
+    char *folder, *notes, *limit;
     const char *expected_limit;
     gint64 limited_us;
+    int64_t patience_ns;
     int listener;
 };
 
@@ -40,7 +41,9 @@ static int host_new(void **state)
     struct host *host = *state = g_new0(struct host, 1);
     host->isolation = isolation;
     host->listener = -1;
-    return close(g_file_open_tmp(NULL, &host->notes, NULL));
+    host->folder = g_dir_make_tmp(NULL, NULL);
+    host->notes = g_build_filename(host->folder, "notes", NULL);
+    return close(creat(host->notes, 0600));
 }
 
 static int host_free(void **state)
@@ -49,6 +52,9 @@ static int host_free(void **state)
     g_clear_pointer(&host->supervisor, supervisor_free);
     close(host->listener);
     unlink(host->notes);
+    unlink(local_address(host->folder, "outside").sun_path);
+    rmdir(host->folder);
+    g_free(host->folder);
     g_free(host->notes);
     g_free(host->limit);
     g_free(host);
@@ -80,7 +86,8 @@ static void subject_start(struct host *host, const char *name, uint64_t seed)
                                          .seed = seed,
                                          .date_s = 2000000000,
                                          .limited = limit_note,
-                                         .context = host};
+                                         .context = host,
+                                         .patience_ns = host->patience_ns};
     g_clear_pointer(&host->supervisor, supervisor_free);
     host->supervisor = supervisor_new(&options);
     assert_non_null(host->supervisor);
@@ -122,6 +129,11 @@ static void timers_fire_in_virtual_time(void **state)
 static void socket_timeouts_follow_the_virtual_clock(void **state)
 {
     subject_passes(*state, "socket_timeouts");
+}
+
+static void no_sleep_is_shorter_than_the_timer_slack(void **state)
+{
+    subject_passes(*state, "short_sleeps");
 }
 
 /* ---- threads and processes ---- */
@@ -176,6 +188,16 @@ static void processes_and_signals_work_in_each_order(void **state)
             subject_finish(*state);
         }
     }
+}
+
+static void a_signal_ends_a_sleep_that_has_just_begun(void **state)
+{
+    subject_passes(*state, "signal_before_sleep");
+}
+
+static void a_program_cannot_hide_its_memory(void **state)
+{
+    subject_passes(*state, "hides_memory");
 }
 
 static void a_stopped_program_finishes_its_sleep_when_it_continues(void **state)
@@ -258,6 +280,25 @@ static void unacknowledged_bytes_end_a_connection_after_its_user_timeout(void **
     peer_changes_at_100_s(*state, "user_timeout", PEER_SILENT);
 }
 
+static void keepalive_follows_a_socket_to_another_descriptor_and_process(void **state)
+{
+    peer_changes_at_100_s(*state, "keepalive_moved", PEER_SILENT);
+}
+
+static void a_closed_connection_keeps_no_port_from_a_server(void **state)
+{
+    subject_passes(*state, "binds_again");
+}
+
+static void an_own_network_has_only_the_unix_sockets_of_the_command(void **state)
+{
+    struct host *host = *state;
+    host->isolation.own_network = true;
+    host->listener = local_listen(local_address(host->folder, "outside"));
+    subject_passes(host, "local_servers");
+    assert_int_equal(poll(&(struct pollfd){.fd = host->listener, .events = POLLIN}, 1, 0), 0);
+}
+
 /* ---- limits ---- */
 
 static void real_pace_follows(struct host *host, const char *reason, gint64 least_us)
@@ -286,6 +327,49 @@ static void an_unknown_call_gives_the_real_pace(void **state)
     real_pace_follows(*state, "waits in the system call " G_STRINGIFY(SYS_recvmmsg), 250000);
 }
 
+static void a_program_without_a_pause_does_not_stop_the_clock(void **state)
+{
+    struct host *host = *state;
+    host->expected_limit = "works almost without a pause";
+    host->patience_ns = 50 * NS_PER_MS;
+    for (const char *const *name = (const char *[]){"never_pauses", "faults_for_ever", NULL}; *name != NULL; name++) {
+        g_clear_pointer(&host->limit, g_free);
+        subject_start(host, *name, 1);
+        run_until(host, 200 * NS_PER_MS);
+        assert_false(host->state->exited);
+        assert_non_null(host->limit);
+    }
+}
+
+static void a_short_timeout_in_real_time_is_a_limit(void **state)
+{
+    subject_start(*state, "short_real_timeout", 1);
+    real_pace_follows(*state, "waits in the system call " G_STRINGIFY(SYS_semtimedop), 0);
+}
+
+static void a_socket_timeout_that_passes_in_real_time_is_a_limit(void **state)
+{
+    struct host *host = *state;
+    host->expected_limit = "timeout has passed in real time";
+    subject_start(host, "sends_in_vain", 1);
+    run_until(host, 100 * NS_PER_MS);
+    g_usleep(300000);
+    subject_finish(host);
+    assert_non_null(host->limit);
+}
+
+static void a_lock_outside_gives_the_real_pace(void **state)
+{
+    struct host *host = *state;
+    host->expected_limit = "a process outside the command has locked";
+    host->listener = open(host->notes, O_RDONLY | O_CLOEXEC);
+    assert_return_code(flock(host->listener, LOCK_EX), errno);
+    subject_start(host, "locks", 1);
+    run_until(host, 100 * NS_PER_MS);
+    assert_return_code(flock(host->listener, LOCK_UN), errno);
+    real_pace_follows(host, host->expected_limit, 50000);
+}
+
 static void a_server_outside_gives_the_real_pace(void **state)
 {
     struct host *host = *state;
@@ -311,9 +395,12 @@ int main(int count, char **arguments)
         HOSTED(each_wait_ends_at_its_virtual_deadline),
         HOSTED(timers_fire_in_virtual_time),
         HOSTED(socket_timeouts_follow_the_virtual_clock),
+        HOSTED(no_sleep_is_shorter_than_the_timer_slack),
         HOSTED(the_seed_decides_random_bytes_and_the_order_of_threads),
         HOSTED(the_program_sees_two_processors_on_each_core_of_the_host),
         HOSTED(processes_and_signals_work_in_each_order),
+        HOSTED(a_signal_ends_a_sleep_that_has_just_begun),
+        HOSTED(a_program_cannot_hide_its_memory),
         HOSTED(a_stopped_program_finishes_its_sleep_when_it_continues),
         HOSTED(a_signal_reaches_daemons_and_the_command_can_start_again),
         HOSTED(no_timer_of_the_kernel_delays_small_writes),
@@ -322,9 +409,16 @@ int main(int count, char **arguments)
         HOSTED(keepalive_notices_a_silent_peer),
         HOSTED(keepalive_gets_a_reset_from_a_restarted_peer),
         HOSTED(unacknowledged_bytes_end_a_connection_after_its_user_timeout),
+        HOSTED(keepalive_follows_a_socket_to_another_descriptor_and_process),
+        HOSTED(a_closed_connection_keeps_no_port_from_a_server),
+        HOSTED(an_own_network_has_only_the_unix_sockets_of_the_command),
         HOSTED(a_spinning_thread_gives_the_real_pace),
         HOSTED(a_loop_around_the_clock_is_a_limit),
         HOSTED(an_unknown_call_gives_the_real_pace),
+        HOSTED(a_program_without_a_pause_does_not_stop_the_clock),
+        HOSTED(a_short_timeout_in_real_time_is_a_limit),
+        HOSTED(a_socket_timeout_that_passes_in_real_time_is_a_limit),
+        HOSTED(a_lock_outside_gives_the_real_pace),
         HOSTED(a_server_outside_gives_the_real_pace),
     };
     if (count == 3)

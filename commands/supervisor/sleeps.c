@@ -1,0 +1,65 @@
+/* Calls in which a thread sleeps in the kernel. If the tracer cannot know when such a sleep ends in virtual time, the
+ * clock has the real pace meanwhile. */
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "commands/supervisor/handlers.h"
+
+static void sleep_returned(struct tree *tree, struct thread *thread, long result)
+{
+    (void)tree, (void)thread, (void)result;
+}
+
+enum step call_sleeps(struct tree *tree, struct thread *thread)
+{
+    (void)tree;
+    thread->wait.returned = sleep_returned;
+    return STEP_WORKS;
+}
+
+static bool timeout_is_real(struct tree *tree, const struct thread *thread)
+{
+    tree_limit(tree, LIMIT_CALL, thread, UNKNOWN_CALL, thread->call.number);
+    return true;
+}
+
+enum step call_times_out(struct tree *tree, struct thread *thread)
+{
+    thread->wait.is_real = timeout_is_real;
+    return call_sleeps(tree, thread);
+}
+
+/* ---- locks on files ---- */
+
+static bool descriptor_locks(const struct process *process, int descriptor)
+{
+    char name[32], text[512];
+    g_snprintf(name, sizeof name, "fdinfo/%d", descriptor);
+    thread_file_read(process->id, name, text, sizeof text);
+    return strstr(text, "\nlock:") != NULL;
+}
+
+static bool holder_is_outside(struct tree *tree, const struct thread *thread)
+{
+    struct stat file;
+    int copy = descriptor_copy(thread->process, thread->call.argument[0], &file);
+    if (copy >= 0)
+        close(copy);
+    if (descriptor_find(tree, &file, descriptor_locks).process != NULL)
+        return false;
+    tree_limit(tree, LIMIT_OUTSIDE, thread, "waits for a file that a process outside the command has locked");
+    return true;
+}
+
+enum step call_flock(struct tree *tree, struct thread *thread)
+{
+    thread->wait.is_real = holder_is_outside;
+    return call_sleeps(tree, thread);
+}
+
+enum step call_fcntl(struct tree *tree, struct thread *thread)
+{
+    int command = (int)thread->call.argument[1];
+    return command == F_SETLKW || command == F_OFD_SETLKW ? call_flock(tree, thread) : STEP_FREE;
+}
