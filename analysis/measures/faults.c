@@ -140,9 +140,13 @@ static void silence_change(const struct recorder *recorder, const struct history
 void silence_fault(struct recorder *recorder, const struct history_event *event)
 {
     uint32_t from = event->actor, to = event->value;
-    if (from >= recorder->nodes || to >= recorder->nodes ||
-        (fault_effects(&recorder->scenario->faults[event->fault]) & FAULT_BLOCKS) != 0)
+    const struct scenario_fault *fault = &recorder->scenario->faults[event->fault];
+    if (from >= recorder->nodes || to >= recorder->nodes || (fault_effects(fault) & FAULT_BLOCKS) != 0 ||
+        fault->kind->clock == FAULT_CLOCK_JUMPS)
         return;
+    for (uint32_t peer = 0; fault->kind->clock == FAULT_CLOCK_DRIFTS && peer < recorder->nodes; peer++)
+        if (peer != from) /* to a fast clock, the others seem slow */
+            silence_change(recorder, event, peer, from);
     if (from != to) {
         silence_change(recorder, event, from, to);
         if (!recorder->scenario->faults[event->fault].one_way)

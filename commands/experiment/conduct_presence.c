@@ -2,6 +2,7 @@
  * lost connections and consumers have returned. */
 #include "commands/experiment/conduct_state.h"
 #include "sim/run/faults/kinds.h"
+#include "sim/world/shape_clocks.h"
 
 #define RECENT_NS (2 * NS_PER_S) /* a queue that the program has used so recently is in use */
 #define JITTER_NS (50 * NS_PER_MS)
@@ -223,7 +224,9 @@ void presence_fault(struct conduct *conduct, const struct history_event *event)
     conduct->struck |= begins;
     if (event->time_ns > follow->end->time_ns)
         return;
-    if (kind->effects != FAULT_DELAYS || fault->loss_ppm > 0) {
+    bool disturbs = kind->clock != FAULT_CLOCK_RIGHT ? !shape_clock_fault_is_unnoticed(shape, fault)
+                                                     : kind->effects != FAULT_DELAYS || fault->loss_ppm > 0;
+    if (disturbs) {
         follow->active += step;
         follow->disturbed_ns = event->time_ns;
         follow->struck_ns = begins ? event->time_ns : follow->struck_ns;

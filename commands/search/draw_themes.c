@@ -234,6 +234,24 @@ static const struct theme_range precedence[] = {
     {0},
 };
 
+/* Deadlines of all kinds, at nodes whose clocks differ and who take over from each other. */
+static const struct theme_range deadlines[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<3..15>s"},
+    {IN_SCENARIO, "queues", "2*1|2"},
+    {IN_SCENARIO, "consumers", "0|2*1|2"},
+    {IN_CLUSTER, "nodes", "1|2|4*3"},
+    {IN_QUEUE, "replication", "-|active|3*passive|3*quorum"},
+    {IN_QUEUE, "ttl", "-|3*<50..4000>ms"},
+    {IN_QUEUE, "consumer-timeout", "-|<100..3000>ms"},
+    {IN_PRODUCER, "messages", "<10..100>"},
+    {IN_CONSUMER, "prefetch", "<1..5>"},
+    {IN_CONSUMER, "service", "exponential(<50..1000>ms)"},
+    {IN_FAULT, "every", "exponential(<500..4000>ms)"},
+    {IN_FAULT, "restart", "<1..20>ms|exponential(<20..1000>ms)"},
+    {0},
+};
+
 /* A minority leaves for good, and the load goes on for long enough to show a client that hangs. */
 static const struct theme_range farewells[] = {
     {IN_SCENARIO, "duration", "<40..80>s"},
@@ -284,6 +302,7 @@ static const struct theme themes[] = {
     {2, trickles, {{"kill", "followers of <queue>|random"}, {"power-off", "followers of <queue>|random|all"}}},
     {4, deaths, {{"2*kill|2*power-off|disconnect|-", "random"}, {"cut|partition|pause|4*-", NULL}}},
     {3, precedence, {{"2*kill|stop|disconnect|-", "leader of <queue>|random"}, {"cut|kill|stall|alarm|3*-", NULL}}},
+    {2, deadlines, {{"clock-jump|clock-drift", NULL}, {"kill|stop|clock-jump|clock-drift", "leader of <queue>"}}},
     {.weight = 2, .ranges = farewells},
     {.weight = 1, .ranges = fair_weather},
 };

@@ -21,6 +21,13 @@ static inline int64_t step_ms(const struct step *step)
     return step->in->now_ns / NS_PER_MS;
 }
 
+/* The wall clock, which only TTLs use: an expiry must mean the same at another node, and after a restart. A clock that
+ * was set back can be below 0. */
+static inline int64_t step_wall_ms(const struct step *step)
+{
+    return step->in->wall_ns / NS_PER_MS - (step->in->wall_ns % NS_PER_MS < 0);
+}
+
 /* At least `length_ns` from now. */
 static inline int64_t step_ms_after(const struct step *step, int64_t length_ns)
 {

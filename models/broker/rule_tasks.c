@@ -19,12 +19,13 @@ static const struct message *head_of(const struct node *node, uint16_t queue)
     return content_at(pool, entry_at(pool, queue_head(pool, queue_at(node, queue)))->content);
 }
 
+/* *ret_ms is a monotonic time. A timer for it does not notice if the wall clock is set later. */
 static bool head_expires(const struct step *step, uint16_t queue, int64_t *ret_ms)
 {
     const struct message *head = queue_at(step->node, queue)->ready == 0 ? NULL : head_of(step->node, queue);
     if (head == NULL || !message_is_stamped(head))
         return false;
-    *ret_ms = message_stamp_ms(head, step_ms(step));
+    *ret_ms = step_ms(step) + message_stamp_ms(head, step_wall_ms(step)) - step_wall_ms(step);
     return true;
 }
 
@@ -284,7 +285,7 @@ static void expiry_stamp(struct step *step, const struct queue_rules *rules, str
         ttl_ns = message_stamp_ms(&message, 0) * NS_PER_MS;
     if (ms_rounded_up(ttl_ns) > TTL_MS_MAX)
         return;
-    message_stamp(&message, ttl_ns == 0 ? step_ms(step) : step_ms_after(step, ttl_ns));
+    message_stamp(&message, ttl_ns == 0 ? step_wall_ms(step) : ms_rounded_up(step->in->wall_ns + ttl_ns));
     content_release(pool, *content);
     *content = content_new(pool, &message);
 }

@@ -1,7 +1,7 @@
 /* The rules of a queue, the ways of dead letters, and the limits that raise alarms. All zero: there are none.
  *
- * Rules count whole milliseconds of the monotonic clock, and round so that nothing happens early. In a check, where no
- * time passes, a timer that fires makes due what it was armed for. */
+ * Rules count whole milliseconds, and round so that nothing happens early. TTLs use the wall clock, and the others the
+ * monotonic one. In a check, where no time passes, a timer that fires makes due what it was armed for. */
 #ifndef CRASHQ_CONTRACT_RULES_H
 #define CRASHQ_CONTRACT_RULES_H
 

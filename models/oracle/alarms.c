@@ -19,7 +19,7 @@ static void node_compare(const struct judgement *judgement, struct rules_node *n
     if (node->own == alarms_due(judgement, node))
         node->wrong_ns = 0;
     else if (node->wrong_ns == 0)
-        node->wrong_ns = judgement->circumstances->now_ns;
+        node->wrong_ns = node_now_ns(judgement, judgement->seen->actor);
 }
 
 static void copy_weigh(const struct judgement *judgement, bool added)
@@ -109,8 +109,9 @@ static void alarms_review(struct judgement *judgement)
         struct rules_node *node = rules_node(oracle, number);
         bool works = nodes >> number & 1;
         if (!works && node->wrong_ns != 0)
-            node->wrong_ns = judgement->circumstances->now_ns;
-        bool late = node->wrong_ns != 0 && node->wrong_ns + check_ns < rules_state(oracle)->calm_ns &&
+            node->wrong_ns = node_now_ns(judgement, number);
+        bool late = works && node->wrong_ns != 0 &&
+                    node->wrong_ns + check_ns < node_time_ns(judgement, number, rules_state(oracle)->calm_ns) &&
                     !(judgement->seen->flags & REVIEW_LAST);
         if (rules_overdue(judgement, &node->overdue, works && node->known != all) || late)
             judge_breach(judgement, PROPERTY_ALARM, &of_nodes,

@@ -1,5 +1,7 @@
 /* ttl: a message expires only when it is old enough and the next to be delivered. It then does, and no consumer gets
- * it. The judge keeps the age itself, so it notices a node that resets it at a requeue, a failover or a restart. */
+ * it. The judge keeps the age itself, so it notices a node that resets it at a requeue, a failover or a restart.
+ *
+ * The age is the present reading of the leader's wall clock, minus the reading when the message entered. */
 #include "models/oracle/ledger.h"
 
 int64_t expiry_ttl_ns(const struct hearing *hearing)
@@ -10,10 +12,24 @@ int64_t expiry_ttl_ns(const struct hearing *hearing)
     return has_own && own_ns < queue_ns ? own_ns : queue_ns;
 }
 
-static uint64_t age_ns(const struct hearing *hearing, const struct item *item)
+/* The most that it can be; below 0 if the clock was set back. */
+static int64_t oldest_ns(const struct hearing *hearing, const struct item *item)
 {
     const struct age *age = item_age(hearing->oracle, item);
-    return (uint64_t)(hearing->judgement->circumstances->now_ns - (age->known ? age->first_ns : 0));
+    return node_wall_ns(hearing->judgement, hearing->node) - (age->known ? age->first_ns : 0);
+}
+
+static uint64_t age_ns(const struct hearing *hearing, const struct item *item)
+{
+    return oldest_ns(hearing, item) > 0 ? (uint64_t)oldest_ns(hearing, item) : 0;
+}
+
+/* A node without a decision waits for a timer, which does not notice that the wall clock was set forward. */
+static int64_t unnoticed_ns(const struct hearing *hearing)
+{
+    if (hearing->seen->kind != OBSERVE_REVIEW)
+        return 0;
+    return node_advanced_ns(hearing->judgement, hearing->node) - hearing->ledger->advanced_ns;
 }
 
 static bool is_overdue(const struct hearing *hearing, const struct item *item)
@@ -21,8 +37,8 @@ static bool is_overdue(const struct hearing *hearing, const struct item *item)
     if (item == NULL || item->ttl_ns == NS_NEVER)
         return false;
     const struct age *age = item_age(hearing->oracle, item);
-    int64_t entered_ns = age->first_ns + age->later_ms * NS_PER_MS;
-    return age->known && hearing->judgement->circumstances->now_ns - entered_ns - ROUNDING_NS > item->ttl_ns;
+    int64_t youngest_ns = oldest_ns(hearing, item) - age->later_ms * NS_PER_MS;
+    return age->known && youngest_ns - ROUNDING_NS - item->ttl_ns > unnoticed_ns(hearing);
 }
 
 void expiry_expired(const struct hearing *hearing, const struct item *item)
@@ -30,11 +46,13 @@ void expiry_expired(const struct hearing *hearing, const struct item *item)
     const struct circumstances *circumstances = hearing->judgement->circumstances;
     const struct age *age = item_age(hearing->oracle, item);
     bool timed = circumstances->ttl_ns >= 0 && circumstances->now_ns != 0;
-    bool early = timed && circumstances->now_ns - (age->known ? age->first_ns : 0) < item->ttl_ns;
+    bool bounded = age->known || circumstances->clocks == NULL; /* a wrong clock can read less than 0 */
+    bool early = timed && bounded && oldest_ns(hearing, item) < item->ttl_ns;
     rules_judge(hearing->judgement, PROPERTY_TTL, !early && rank_is_next(hearing, item),
                 early ? MISMATCH(EXPIRED_EARLY, (uint64_t)item->ttl_ns, age_ns(hearing, item))
                       : MISMATCH(REMOVED_NOT_NEXT, ledger_head_key(hearing)));
     hearing->ledger->overdue[CHORE_EXPIRE] = 0;
+    hearing->ledger->advanced_ns = node_advanced_ns(hearing->judgement, hearing->node);
     rules_mark(hearing->judgement, MARK_EXPIRED, true);
     rules_mark(hearing->judgement, MARK_EXPIRED_AFTER_RETURN, item->returned);
     rules_mark(hearing->judgement, MARK_EXPIRED_AT_SUCCESSOR, item->inherited);
@@ -42,6 +60,7 @@ void expiry_expired(const struct hearing *hearing, const struct item *item)
 
 void expiry_assigned(const struct hearing *hearing, const struct item *item)
 {
+    hearing->ledger->advanced_ns = node_advanced_ns(hearing->judgement, hearing->node);
     if (item->ttl_ns != NS_NEVER)
         rules_judge(hearing->judgement, PROPERTY_TTL, !is_overdue(hearing, item),
                     MISMATCH(EXPIRED_DELIVERED, (uint64_t)item->ttl_ns, age_ns(hearing, item)));

@@ -12,6 +12,7 @@ static struct hearing hearing_of(struct judgement *judgement, uint16_t queue, ui
                             .rules = judged_rules(judgement, queue),
                             .ledger = ledger_at(judgement->oracle, queue, node),
                             .queue = queue,
+                            .node = (uint16_t)node,
                             .quorum = queue_is_quorum(queue_state(judgement->oracle, queue))};
 }
 
@@ -98,7 +99,7 @@ static enum item_state item_inherit(const struct hearing *hearing, struct item *
 static void age_note(const struct hearing *hearing, const struct item *item, bool is_new)
 {
     const struct oracle *oracle = hearing->oracle;
-    int64_t now_ns = hearing->judgement->circumstances->now_ns;
+    int64_t now_ns = node_wall_ns(hearing->judgement, hearing->node);
     struct age *age = item_age(oracle, item);
     if (is_new) {
         age->first_ns = now_ns;
@@ -106,7 +107,10 @@ static void age_note(const struct hearing *hearing, const struct item *item, boo
                      item->sequence > client_view(oracle, item->view)->forgotten;
         return;
     }
-    int64_t later_ms = (now_ns - age->first_ns) / NS_PER_MS + 1;
+    int64_t last_ns = age->first_ns + age->later_ms * NS_PER_MS;
+    if (now_ns < age->first_ns) /* another clock, or one that was set back */
+        age->first_ns = now_ns;
+    int64_t later_ms = ((now_ns < last_ns ? last_ns - 1 : now_ns) - age->first_ns) / NS_PER_MS + 1;
     age->later_ms = (uint32_t)later_ms;
     age->known &= later_ms <= UINT32_MAX;
 }
@@ -162,7 +166,7 @@ static void item_dies(const struct hearing *hearing, struct item *item, uint8_t 
     if (reason == REMOVAL_OVERFLOW)
         lengths_dropped(hearing, item);
     if (reason == REMOVAL_PASSED_ON)
-        hearing->ledger->lettered_ns = hearing->judgement->circumstances->now_ns;
+        hearing->ledger->lettered_ns = node_now_ns(hearing->judgement, hearing->node);
     if (reason < REMOVAL_PURGED && hearing->rules->dead_letters != DEAD_LETTERS_NONE) {
         rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER,
                     stays == queue_state(hearing->oracle, hearing->queue)->config.passes_on,
@@ -180,7 +184,7 @@ static void letter_published(const struct hearing *hearing, struct item *item)
 {
     struct ledger *ledger = hearing->ledger;
     ledger->overdue[CHORE_PASS] = 0;
-    ledger->lettered_ns = hearing->judgement->circumstances->now_ns;
+    ledger->lettered_ns = node_now_ns(hearing->judgement, hearing->node);
     if (item == NULL) {
         rules_judge(hearing->judgement, PROPERTY_DEAD_LETTER, ledger->unlettered > 0 || ledger->leftover > 0,
                     MISMATCH(LETTER_WITHOUT_DEATH, 0));
@@ -290,7 +294,7 @@ static void leftover_review(const struct hearing *hearing, uint32_t node)
 static void ledger_review(const struct hearing *hearing, bool serves)
 {
     struct ledger *ledger = hearing->ledger;
-    int64_t now_ns = hearing->judgement->circumstances->now_ns;
+    int64_t now_ns = node_now_ns(hearing->judgement, hearing->node);
     int64_t retry_ns = hearing->rules->dead_letter_retry_ns;
     if (!serves || ledger->count[ITEM_DEAD] == 0 || !dead_letters_can_pass(hearing->judgement, hearing->queue))
         ledger->lettered_ns = now_ns;

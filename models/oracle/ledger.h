@@ -37,7 +37,7 @@ struct item {
 
 /* What all copies of a message have in common. It follows the message's struct live. */
 struct age {
-    int64_t first_ns;  /* when it entered */
+    int64_t first_ns;  /* when it entered, by the wall clock of that leader; of several copies, the lowest reading */
     uint32_t later_ms; /* ... and how much later its last copy did, if it was published again */
     uint8_t known;     /* the judge has followed it from its first entry on */
     uint8_t touched;   /* a leader has delivered it, or it has died */
@@ -54,6 +54,8 @@ struct ledger {
     uint64_t count[ITEM_STATES], bytes[ITEM_STATES];
     uint64_t term;
     int64_t lettered_ns; /* of its last dead letter, or the last review that excused it */
+    int64_t advanced_ns; /* node_advanced_ns() at its last delivery or expiry, after which it has set its timer */
+    uint64_t reserved;
     uint64_t leftover;   /* dead letters of earlier terms that its node may still publish */
     uint32_t unlettered; /* removals whose dead letter is not published yet */
     uint32_t subscribed; /* consumers so far */
@@ -64,7 +66,7 @@ struct ledger {
     uint8_t overfilled; /* quorum: it was full and took a publish, since the last review */
     uint8_t rested;     /* calm reviews in a row, in this term */
 };
-static_assert(sizeof(struct item) == 48 && sizeof(struct age) == UNIT_BYTES && sizeof(struct ledger) == 128,
+static_assert(sizeof(struct item) == 48 && sizeof(struct age) == UNIT_BYTES && sizeof(struct ledger) == 144,
               "no padding in stored structs");
 
 static inline struct ledger *ledger_at(const struct oracle *oracle, uint32_t queue, uint32_t node)
@@ -84,7 +86,7 @@ struct hearing {
     const struct observation *seen;
     const struct queue_rules *rules;
     struct ledger *ledger;
-    uint16_t queue;
+    uint16_t queue, node;
     bool quorum;
 };
 

@@ -205,6 +205,7 @@ bool oracle_step(struct oracle *oracle, const struct observation *seen, struct v
 struct circumstances {
     const struct broker_config *broker; /* of any node */
     int64_t now_ns;                     /* 0: unknown */
+    const struct node_clock *clocks;    /* by node; NULL: all show now_ns */
     int64_t ttl_ns;                     /* that the producer gave the observed message; NS_NEVER: none; -1: unknown */
     bool rerouted;                      /* the queues of its producer change, and it has the following ones */
     uint32_t queue_count;

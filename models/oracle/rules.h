@@ -16,6 +16,7 @@
 #include "models/base/marks.h"
 #include "models/base/units.h"
 #include "models/oracle/audit.h"
+#include "models/oracle/node_clocks.h"
 
 #define ROUNDING_NS (2 * NS_PER_MS) /* a node rounds both the present time and that of a rule */
 

@@ -39,10 +39,11 @@ static void delivery_sent(const struct judgement *judgement)
         oracle->full = 1;
         return;
     }
-    *(struct timed_delivery *)arena_at(&oracle->arena, at) = (struct timed_delivery){
-        .due_ns = ns_later(judgement->circumstances->now_ns, judged_rules(judgement, seen->queue)->consumer_timeout_ns),
-        .sequence = seen->message.sequence,
-        .view = view_number(oracle, producer)};
+    int64_t timeout_ns = judged_rules(judgement, seen->queue)->consumer_timeout_ns;
+    *(struct timed_delivery *)arena_at(&oracle->arena, at) =
+        (struct timed_delivery){.due_ns = ns_later(node_now_ns(judgement, seen->actor), timeout_ns),
+                                .sequence = seen->message.sequence,
+                                .view = view_number(oracle, producer)};
 }
 
 /* If only the message returns, its consumer still has it beside the next one. */
@@ -61,8 +62,9 @@ static void delivery_timed_out(struct judgement *judgement)
     if (at != 0) {
         const struct timed_delivery *delivery = arena_at(&oracle->arena, at);
         subject = view_message(oracle, (uint32_t)delivery->view, delivery->sequence);
-        early = judgement->circumstances->now_ns != 0 && judgement->circumstances->now_ns < delivery->due_ns;
-        held_ns = (uint64_t)(judgement->circumstances->now_ns - delivery->due_ns) + timeout_ns;
+        int64_t now_ns = node_now_ns(judgement, seen->actor);
+        early = now_ns != 0 && now_ns < delivery->due_ns;
+        held_ns = (uint64_t)(now_ns - delivery->due_ns) + timeout_ns;
         struct live *live = message_live(oracle, &subject);
         if (live != NULL && queue_state(oracle, subject.route)->config.retakes)
             live_claim(oracle, live)->shared = 1;
@@ -86,10 +88,12 @@ static void deliveries_review(struct judgement *judgement)
         struct message subject = view_message(oracle, (uint32_t)oldest->view, oldest->sequence);
         int64_t timeout_ns = judged_rules(judgement, subject.route)->consumer_timeout_ns;
         int64_t slack_ns = judged_rules(judgement, subject.route)->consumer_tick_ns + ROUNDING_NS;
-        if ((judgement->seen->position >> (key >> 48) & 1) && ns_later(oldest->due_ns, slack_ns) < rules->calm_ns)
+        uint32_t node = (uint32_t)(key >> 48);
+        if ((judgement->seen->position >> node & 1) &&
+            ns_later(oldest->due_ns, slack_ns) < node_time_ns(judgement, node, rules->calm_ns))
             judge_breach(judgement, PROPERTY_CONSUMER_TIMEOUT, &subject,
                          MISMATCH(NO_TIMEOUT, (uint64_t)timeout_ns,
-                                  (uint64_t)(judgement->circumstances->now_ns - oldest->due_ns + timeout_ns),
+                                  (uint64_t)(node_now_ns(judgement, node) - oldest->due_ns + timeout_ns),
                                   slot_client(oracle, (uint16_t)(key >> 32))));
     }
 }

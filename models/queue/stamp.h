@@ -1,7 +1,7 @@
 /* The expiry of a message travels in the message, so logs and replicas keep it without knowing it.
  *
  * A stamp has 36 bits, and takes the place of `body`, which follows from the other members, and of the four highest
- * flags. On the way to a queue it is the TTL in ms. In a queue it is the time of the expiry, modulo 2^36 ms. */
+ * flags. On the way to a queue it is the TTL in ms. In a queue it is the wall time of the expiry, modulo 2^36 ms. */
 #ifndef CRASHQ_QUEUE_STAMP_H
 #define CRASHQ_QUEUE_STAMP_H
 

@@ -162,6 +162,15 @@ int64_t event_queue_next_ns(const struct event_queue *queue)
     return queue->near_count > 0 ? queue->near[queue->near_count - 1].time_ns : radix_heap_next_ns(&queue->far);
 }
 
+event_handle event_queue_look(const struct event_queue *queue, uint64_t slot, struct due *ret_due)
+{
+    CHECK(slot < queue->slots.count);
+    if (slot_at(queue, slot)->key <= SLOT_MASK)
+        return 0;
+    *ret_due = slot_at(queue, slot)->due;
+    return slot_at(queue, slot)->key;
+}
+
 void event_queue_foreach(const struct event_queue *queue, void (*visit)(void *, const struct due *), void *context)
 {
     for (uint64_t slot = 0; slot < queue->slots.count; slot++)

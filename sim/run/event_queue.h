@@ -54,6 +54,8 @@ bool event_queue_cancel(struct event_queue *queue, event_handle handle);
 bool event_queue_pop(struct event_queue *queue, int64_t until_ns, int64_t *ret_time_ns, struct due *ret_due);
 /* No event is earlier than this; INT64_MAX if none is left. After a pop without an event, it is after `until_ns`. */
 int64_t event_queue_next_ns(const struct event_queue *queue);
+/* The pending event in one of `slots.count` slots; 0: it is free. */
+event_handle event_queue_look(const struct event_queue *queue, uint64_t slot, struct due *ret_due);
 /* Calls `visit` for every pending event, in no particular order. */
 void event_queue_foreach(const struct event_queue *queue, void (*visit)(void *context, const struct due *due),
                          void *context);

@@ -11,6 +11,7 @@
 #include "models/base/check.h"
 #include "models/base/intmath.h"
 #include "models/base/units.h"
+#include "sim/run/clocks.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/faults.h"
 #include "sim/run/wires.h"
@@ -70,7 +71,11 @@ void fault_triggered(struct simulator *sim, uint32_t fault)
 
 static void fault_record(struct simulator *sim, enum history_kind kind, const struct fault_target *target)
 {
-    reviews_disturbed(sim);
+    uint8_t clock = sim->scenario->faults[target->fault].kind->clock;
+    if (clock != FAULT_CLOCK_RIGHT)
+        clocks_update(sim, target->actor);
+    if (clock != FAULT_CLOCK_JUMPS) /* no recovery waits for a wall clock */
+        reviews_disturbed(sim);
     simulator_record(sim, &(struct history_event){
                               .kind = kind, .fault = target->fault, .actor = target->actor, .value = target->other});
 }

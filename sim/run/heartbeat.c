@@ -10,11 +10,14 @@
  * If a queue has an `election.timeout`, the first detector between nodes acts after the shortest one without any byte,
  * regardless of its kind.
  *
+ * All times of a detector are readings of the monotonic clock at its end (clocks.h).
+ *
  * A paused process sends no heartbeats and makes no checks. Its first check after the pause is late, but heartbeats
  * that arrived during the pause are in the buffers of its sockets and count from their arrival. */
 #include "models/base/check.h"
 #include "models/base/digest.h"
 #include "models/detector/detector.h"
+#include "sim/run/clocks.h"
 #include "sim/run/watchers.h"
 #include "sim/world/client_setup.h"
 #include "sim/world/suspicion.h"
@@ -47,13 +50,27 @@ static struct watcher *heartbeat_watcher(const struct simulator *sim, const stru
     return watcher_at(sim, due->connection, due->end, heartbeat_owner(due));
 }
 
+static int64_t heartbeat_now_ns(const struct simulator *sim, const struct due *due)
+{
+    return clocks_now_ns(sim, due->actor);
+}
+
 /* Schedules another event of the same detector. */
 static event_handle heartbeat_push(struct simulator *sim, enum due_kind kind, const struct due *due, int64_t time_ns)
 {
     struct due next = *due;
     next.kind = (uint8_t)kind;
     next.value = (uint64_t)time_ns;
-    return event_queue_push(&sim->queue, time_ns, &next);
+    return event_queue_push(&sim->queue, clocks_due_ns(sim, due->actor, time_ns), &next);
+}
+
+void heartbeat_move(struct simulator *sim, const struct due *due, event_handle event)
+{
+    struct watcher *watcher = heartbeat_watcher(sim, due);
+    CHECK(event_queue_cancel(&sim->queue, event));
+    event_handle moved = heartbeat_push(sim, (enum due_kind)due->kind, due, (int64_t)due->value);
+    if (watcher->check == event)
+        watcher->check = moved;
 }
 
 /* ---- an end opens ---- */
@@ -97,8 +114,9 @@ static void heartbeat_await(struct simulator *sim, const struct due *due)
 {
     struct watcher *watcher = heartbeat_watcher(sim, due);
     int64_t check_ns = detector_suspects_ns(heartbeat_detector(sim, due), watcher_arrivals(watcher));
-    if (watcher->watch.suspects || check_ns < sim->now_ns)
-        check_ns = sim->now_ns;
+    int64_t now_ns = heartbeat_now_ns(sim, due);
+    if (watcher->watch.suspects || check_ns < now_ns)
+        check_ns = now_ns;
     event_queue_cancel(&sim->queue, watcher->check);
     watcher->check = heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, check_ns);
 }
@@ -118,24 +136,24 @@ static void heartbeat_begin(struct simulator *sim, const struct due *due, uint64
     const struct detector_config *detector = heartbeat_detector(sim, due);
     struct watcher *watcher = heartbeat_watcher(sim, due);
     int64_t phase_ns = detector_phase_ns(sim, due, opening), silence_ns = heartbeat_silence_ns(sim, due);
-    heartbeat_push(sim, DUE_HEARTBEAT_SEND, due,
-                   ns_later(sim->now_ns, 1 + (phase_ns - 1) % detector_send_ns(detector)));
+    int64_t now_ns = heartbeat_now_ns(sim, due);
+    heartbeat_push(sim, DUE_HEARTBEAT_SEND, due, ns_later(now_ns, 1 + (phase_ns - 1) % detector_send_ns(detector)));
     watch_opened(&watcher->watch);
     if (detector_counts_bytes(detector))
         watch_allow(&watcher->watch, detector_spare_misses(detector));
     else
-        arrivals_opened(watcher_arrivals(watcher), detector, sim->now_ns);
+        arrivals_opened(watcher_arrivals(watcher), detector, now_ns);
     if (heartbeat_sets_check(sim, due))
         heartbeat_await(sim, due);
     else
-        heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, ns_later(sim->now_ns, silence_ns > 0 ? silence_ns : phase_ns));
+        heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, ns_later(now_ns, silence_ns > 0 ? silence_ns : phase_ns));
 }
 
 void heartbeat_opened(struct simulator *sim, uint32_t connection, unsigned end)
 {
     uint64_t opening = lane_of(sim, connection & ~UINT32_C(1), end)->openings++;
     bool watched = false;
-    lane_of(sim, connection, end)->heard_ns = sim->now_ns;
+    lane_of(sim, connection, end)->heard_ns = clocks_now_ns(sim, shape_actor_at(sim->shape, connection, end));
     for (uint32_t i = 0; i < watchers_count(sim->shape, connection); i++) {
         struct due due = heartbeat_due(sim, connection, end, i);
         if (!detector_watches(heartbeat_detector(sim, &due)))
@@ -193,11 +211,11 @@ static void heartbeat_transmit(struct simulator *sim, const struct due *due, uin
 void heartbeat_send(struct simulator *sim, const struct due *due)
 {
     const struct detector_config *detector = heartbeat_detector(sim, due);
-    int64_t every_ns = detector_send_ns(detector), send_ns = sim->now_ns;
+    int64_t every_ns = detector_send_ns(detector), send_ns = heartbeat_now_ns(sim, due);
     if (!heartbeat_lives(sim, due))
         return;
     if (!detector_counts_bytes(detector)) {
-        send_ns -= (sim->now_ns - (int64_t)due->value) % every_ns;
+        send_ns -= (send_ns - (int64_t)due->value) % every_ns;
         heartbeat_transmit(sim, due, 1 + (uint64_t)(send_ns / every_ns));
     } else if (heartbeat_when_idle(sim, due)) {
         const struct lane *outward = lane_of(sim, due->connection, 1);
@@ -216,24 +234,24 @@ static bool heartbeat_suspects(struct simulator *sim, const struct due *due)
 {
     const struct detector_config *detector = heartbeat_detector(sim, due);
     const struct lane *lane = lane_of(sim, due->connection, due->end);
-    int64_t silence_ns = heartbeat_silence_ns(sim, due);
+    int64_t silence_ns = heartbeat_silence_ns(sim, due), now_ns = heartbeat_now_ns(sim, due);
     if (silence_ns == 0 && detector_counts_bytes(detector))
         return heartbeat_judged(sim, due, watch_look);
     if (lane->ended)
         return heartbeat_watcher(sim, due)->watch.suspects;
     if (silence_ns > 0)
-        return ns_later(lane->heard_ns, silence_ns) <= sim->now_ns;
-    return detector_suspects_ns(detector, watcher_arrivals(heartbeat_watcher(sim, due))) <= sim->now_ns;
+        return ns_later(lane->heard_ns, silence_ns) <= now_ns;
+    return detector_suspects_ns(detector, watcher_arrivals(heartbeat_watcher(sim, due))) <= now_ns;
 }
 
 /* After a silence that was too long, the end looks for a sign of life as often as the peer sends one. */
 static void heartbeat_check_again(struct simulator *sim, const struct due *due)
 {
     const struct detector_config *detector = heartbeat_detector(sim, due);
-    int64_t silence_ns = heartbeat_silence_ns(sim, due);
+    int64_t silence_ns = heartbeat_silence_ns(sim, due), now_ns = heartbeat_now_ns(sim, due);
     int64_t over_ns = ns_later(lane_of(sim, due->connection, due->end)->heard_ns, silence_ns);
     int64_t every_ns = silence_ns > 0 ? detector_send_ns(detector) : detector_check_ns(detector);
-    heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, over_ns > sim->now_ns ? over_ns : ns_later(sim->now_ns, every_ns));
+    heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, over_ns > now_ns ? over_ns : ns_later(now_ns, every_ns));
 }
 
 /* Only the first suspicion of a peer counts for the measures. */
@@ -280,10 +298,10 @@ void heartbeat_check(struct simulator *sim, const struct due *due)
 static void heartbeat_heard(struct simulator *sim, const struct due *due, uint64_t number)
 {
     const struct detector_config *detector = heartbeat_detector(sim, due);
-    lane_heard(sim, lane_of(sim, due->connection, due->end));
+    lane_heard(sim, lane_of(sim, due->connection, due->end), due->actor);
     if (detector_counts_bytes(detector) || !world_end_is_open(sim->world, due->connection, due->end))
         return;
-    arrivals_heard(watcher_arrivals(heartbeat_watcher(sim, due)), detector, number, sim->now_ns);
+    arrivals_heard(watcher_arrivals(heartbeat_watcher(sim, due)), detector, number, heartbeat_now_ns(sim, due));
     if (heartbeat_sets_check(sim, due))
         heartbeat_await(sim, due);
 }

@@ -19,7 +19,7 @@
 #include "models/base/digest.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
-#include "sim/run/simulator_state.h"
+#include "sim/run/clocks.h"
 
 #define PPM 1000000u
 
@@ -285,7 +285,7 @@ void network_arrive(struct simulator *sim, const struct due *due)
     bool provokes_reset = lane->forgotten && due->generation == sim->generations[due->connection];
     if ((!provokes_reset && due_is_void(sim, due)) || network_holds_up(sim, due))
         return;
-    lane_heard(sim, lane);
+    lane_heard(sim, lane, due->actor);
     lane->ended |= due->argument == ACTION_NOTICE && notice_is_real(sim, due);
     struct due next = *due;
     next.kind = DUE_SERVE;
@@ -302,7 +302,7 @@ static void network_release(struct simulator *sim, const struct due *due)
     for (unsigned class = 0; class < 3; class ++)
         for (; lane->stalled[class] > 0; lane->stalled[class]--)
             network_token(sim, due->connection, due->end, DUE_SERVE, kinds[class], sim->now_ns);
-    lane_heard(sim, lane);
+    lane_heard(sim, lane, shape_actor_at(sim->shape, due->connection, due->end));
     heartbeat_released(sim, due->connection, due->end);
     lane_forget_stalls(lane);
     network_reset_forgotten(sim, due);

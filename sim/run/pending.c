@@ -3,7 +3,7 @@
 #include "models/base/inlining.h"
 #include "models/base/intmath.h"
 #include "models/base/units.h"
-#include "sim/run/simulator_state.h"
+#include "sim/run/clocks.h"
 
 /* ---- arrivals of messages, and service times of consumers ---- */
 
@@ -159,12 +159,19 @@ static void pending_cancel(struct simulator *sim, const struct pending *pending)
     host->timer[pending->timer] = 0;
 }
 
+static int64_t timer_due(struct simulator *sim, const struct pending *pending)
+{
+    int64_t reading_ns = ns_later(clocks_now_ns(sim, pending->actor), timer_length(sim, pending));
+    sim->host_slots[pending->actor].timer_ns[pending->timer] = reading_ns;
+    return clocks_due_ns(sim, pending->actor, reading_ns);
+}
+
 static void pending_timer(struct simulator *sim, const struct pending *pending)
 {
     struct host_slot *host = &sim->host_slots[pending->actor];
     uint64_t value = 0;
     int64_t due_ns = (pending->flags & OUTPUT_PROCESS) != 0 ? process_due(sim, pending->actor, pending->timer, &value)
-                                                            : ns_later(sim->now_ns, timer_length(sim, pending));
+                                                            : timer_due(sim, pending);
     pending_cancel(sim, pending);
     if (due_ns == NS_NEVER)
         return;

@@ -4,7 +4,7 @@
  * that hit clients, and backlogs. */
 #include "models/base/bits.h"
 #include "models/base/check.h"
-#include "sim/run/simulator_state.h"
+#include "sim/run/clocks.h"
 
 #define REVIEWS_PER_RECOVERY 4
 
@@ -41,7 +41,7 @@ static bool actor_works(const struct simulator *sim, uint32_t actor)
         host->work.until_ns > ns_later(sim->now_ns, review_interval_ns(sim)))
         return false; /* a step that began on a slow processor outlasts the fault */
     return world_actor_up(sim->world, actor) && host->pauses == 0 && host->stalls == 0 && !host->silent &&
-           !faults_slow_any(sim, actor);
+           !faults_slow_any(sim, actor) && !clocks_mislead(sim, actor);
 }
 
 /* Whether no fault cuts or slows the link between two actors. */

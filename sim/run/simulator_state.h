@@ -17,6 +17,7 @@
 #include "models/base/digest.h"
 #include "models/base/draw.h"
 #include "models/base/units.h"
+#include "models/contract/node_clock.h"
 #include "sim/run/balancer.h"
 #include "sim/run/event_queue.h"
 #include "sim/run/simulator.h"
@@ -55,7 +56,7 @@ struct lane {            /* one direction of one connection */
     uint16_t cuts;           /* active faults that cut this direction */
     uint16_t degraded;       /* 1 + the fault that slows it or makes it lose packets; 0: none */
     struct watch watch;      /* traffic that the detectors at this end have not seen yet (watchers.h) */
-    int64_t heard_ns;        /* when something last arrived from the peer */
+    int64_t heard_ns;        /* when something last arrived from the peer, by the clock of this end */
     uint64_t heartbeats;     /* sent so far over both slots of the pair (kept at the first): numbers their draws */
     uint64_t openings;       /* ... and how often its end opened */
     int64_t sent_ns;         /* when the other end last sent something */
@@ -97,6 +98,8 @@ struct host_slot { /* the simulator's state of one actor */
     uint16_t silent;               /* without power: peers hear nothing until it is back */
     uint16_t unnoticed;            /* killed, and only their detectors tell the other nodes */
     event_handle timer[TIMERS_MAX];
+    int64_t timer_ns[TIMERS_MAX]; /* when they are due, by its monotonic clock */
+    int64_t corrected_ns;         /* the gain of that clock that was taken out of its wall clock */
     struct vector waiting;   /* struct due: tokens that wait for the end of a pause, or of a task */
     struct vector cpu_queue; /* struct due: tokens that wait for the CPU of a node */
     uint64_t cpu_taken;      /* tokens at the head of cpu_queue that were already taken */
@@ -141,12 +144,14 @@ struct simulator {
     struct host_failure check; /* BROKEN */
     bool load_over;
     bool half_open; /* a lane was `forgotten` */
+    bool drifted;   /* the monotonic clock of some node may differ from the true time */
     bool disturbed;        /* a fault began or ended since the last review */
     uint32_t slowed;       /* targets of faults that slow something */
     uint32_t armed;        /* number of faults that exist by now; a guest injects further ones */
     uint64_t awaited;      /* bit per enum event_kind that a fault waits for */
     struct vector targets; /* struct fault_target, of every fault, in the order in which they were hit */
     struct balancer balancer;
+    struct node_clock clocks[NODES_MAX];
     struct wires *wires; /* of scenario->guest; NULL: none */
     /* arrays in the same allocation, after this struct */
     struct host_slot *host_slots; /* by actor */
@@ -199,6 +204,7 @@ void heartbeat_opened(struct simulator *sim, uint32_t connection, unsigned end);
 void heartbeat_send(struct simulator *sim, const struct due *due);
 void heartbeat_check(struct simulator *sim, const struct due *due);
 void heartbeat_arrive(struct simulator *sim, const struct due *due);
+void heartbeat_move(struct simulator *sim, const struct due *due, event_handle event); /* its clock has a new rate */
 void heartbeat_released(struct simulator *sim, uint32_t connection, unsigned end); /* a cut no longer holds them up */
 
 /* station.c */
@@ -255,13 +261,6 @@ static inline int64_t host_slot_value(struct simulator *sim, uint32_t actor, enu
 static inline struct lane *lane_of(const struct simulator *sim, uint32_t connection, unsigned end)
 {
     return &sim->lanes[2 * (uint64_t)connection + end];
-}
-
-/* Something arrived from the peer. */
-static inline void lane_heard(const struct simulator *sim, struct lane *lane)
-{
-    watch_heard(&lane->watch);
-    lane->heard_ns = sim->now_ns;
 }
 
 #endif

@@ -260,6 +260,18 @@ static char *change_bind(struct loading *loading, const char *text, struct scena
     return distribution_bind(loading, text + ret->adds, &ret->by);
 }
 
+static char *offset_bind(const struct key *key, const char *text, int64_t *ret_ns)
+{
+    int64_t ns = 0;
+    char *problem = value_duration(text + (text[0] == '+' || text[0] == '-'), &ns);
+    g_autofree char *bound = duration_text((int64_t)key->max);
+    if (!problem && (uint64_t)ns > key->max)
+        problem = g_strdup_printf("'%s' must be between -%s and +%s", key->name, bound, bound);
+    if (!problem)
+        *ret_ns = text[0] == '-' ? -ns : ns;
+    return problem;
+}
+
 static char *field_read(struct loading *loading, const struct key *key, const char *text, void *field)
 {
     char *problem;
@@ -289,6 +301,8 @@ static char *field_read(struct loading *loading, const struct key *key, const ch
         return value_rate(text, field);
     case KEY_CHANGE:
         return change_bind(loading, text, field);
+    case KEY_OFFSET:
+        return offset_bind(key, text, field);
     default:
         return number_bind(key, text, field);
     }

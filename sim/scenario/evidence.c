@@ -89,6 +89,9 @@ static void gaps_append(GString *line, const struct scenario *scenario, unsigned
         if ((gap->scope & queues) != 0 && (gap->when & situations) != 0 &&
             (gap->only == 0 || (gap->only & scenario->profile->member) != 0))
             word_add(rules, gap->rule);
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        if (scenario->faults[i].kind->unmodelled)
+            word_add(rules, scenario->faults[i].kind->unmodelled);
     words_append(line, "; not modelled: ", rules);
 }
 

@@ -63,6 +63,7 @@ enum key_shape {
     KEY_NUMBER,       /* int64_t, millionths: a decimal number */
     KEY_RATE,         /* int64_t, ns: the mean time between two events */
     KEY_CHANGE,       /* struct scenario_change */
+    KEY_OFFSET,       /* int64_t, ns: a duration with a sign; `max` limits both directions */
     KEY_MAP,          /* a mapping of place `inner`; its fields start at the offset of this key */
     KEY_NAMED,        /* a mapping from names to mappings of place `inner` */
     KEY_LIST,         /* a list of mappings of place `inner` */

@@ -236,6 +236,8 @@ enum fault_slows { /* the work that takes `factor` times as long during the faul
     FAULT_SPEEDS_ARRIVALS, /* the rate of a producer is multiplied instead */
 };
 
+enum fault_clock { FAULT_CLOCK_RIGHT, FAULT_CLOCK_JUMPS, FAULT_CLOCK_DRIFTS };
+
 /* A kind of fault: a file in sim/run/faults describes it completely. */
 struct fault_kind {
     const struct key *keys; /* its action, then the keys that only some faults have; ends with a NULL name */
@@ -247,6 +249,8 @@ struct fault_kind {
     bool of_process;        /* it also ends when the process of its target dies */
     uint8_t slows;          /* OF_ACTORS: enum fault_slows */
     uint8_t alarm;          /* FAULT_BLOCKS: enum alarm */
+    uint8_t clock;          /* nodes only: enum fault_clock */
+    const char *unmodelled; /* what no profile knows of the real broker under this fault; NULL: nothing */
     bool in_turn;           /* nodes only: it hits the next one after it has ended for the previous one */
     int64_t lasts_ns;       /* default of `ends_with`; 0: until the drain */
     const struct fault_kind *const *ways; /* by scenario_fault.how: the kind that is applied to its targets */
@@ -335,7 +339,8 @@ struct scenario_fault {
     uint32_t group_count;
     struct scenario_change latency; /* degrade */
     uint32_t loss_ppm;              /* degrade: beside the network's own */
-    int64_t factor_ppm;             /* of kinds that slow something */
+    int64_t factor_ppm;             /* of kinds that slow something, and of clock-drift */
+    int64_t jump_ns;                /* clock-jump */
     uint8_t how;                    /* rolling-restart: index of `ways` */
     bool wait;                      /* ... for all replicas to be in sync before the next node */
     int64_t gap_ns;                 /* ... between the restart of a node and the next node; chaos: `quiet` */

@@ -28,7 +28,7 @@ static unsigned target_situations(const struct scenario *scenario, const struct 
                (outlasts_patience(scenario, &scenario->consumers[target->client], (double)length_ns)
                     ? WHEN_CONSUMER_HOLDS
                     : 0);
-    if ((effects & FAULT_BLOCKS) != 0)
+    if ((effects & FAULT_BLOCKS) != 0 || fault->kind->clock == FAULT_CLOCK_JUMPS)
         return 0;
     if ((effects & FAULT_LOSES_POWER) != 0)
         return WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_POWER_FAILS;

@@ -5,6 +5,7 @@
 
 #include "models/base/check.h"
 #include "models/base/inlining.h"
+#include "models/contract/node_clock.h"
 #include "sim/world/blocks.h"
 #include "sim/world/guest.h"
 #include "sim/world/wire.h"
@@ -151,6 +152,14 @@ static void actor_note_input(struct actor *actor, const struct broker_input *in)
     }
 }
 
+void actor_read_clocks(const struct part_context *context, uint32_t actor, struct broker_input *input)
+{
+    if (!shape_is_node(context->shape, actor))
+        return;
+    input->now_ns = node_clock_monotonic_ns(&context->clocks[actor], context->now_ns);
+    input->wall_ns = node_clock_wall_ns(&context->clocks[actor], context->now_ns);
+}
+
 static void actor_input(const struct part_context *context, const struct part_input *in, struct broker_input *ret_input)
 {
     static const struct broker_input none;
@@ -161,6 +170,8 @@ static void actor_input(const struct part_context *context, const struct part_in
     ret_input->timer = in->timer;
     ret_input->value = in->value;
     ret_input->now_ns = ret_input->wall_ns = context->now_ns;
+    if (context->clocks != NULL)
+        actor_read_clocks(context, in->part, ret_input);
     ret_input->tape = context->tape;
     if (in->kind == PART_ACTOR_FRAME || in->kind == PART_ACTOR_DEAD_LETTER)
         ret_input->frame = in->u.frame;

@@ -14,13 +14,15 @@ static int64_t message_ttl_ns(const struct world_shape *shape, const struct mess
     return producer->has_ttl ? producer->ttl_ns : NS_NEVER;
 }
 
-bool monitor_judge_ruled(const struct world_shape *shape, struct oracle *oracle, const struct observation *seen,
-                         int64_t now_ns, struct verdict *ret_verdict)
+bool monitor_judge_ruled(const struct part_context *context, struct oracle *oracle, const struct observation *seen,
+                         struct verdict *ret_verdict)
 {
+    const struct world_shape *shape = context->shape;
     const struct reroute *route = guest_route(shape->scenario, &seen->message);
     const struct circumstances circumstances = {
         .broker = &shape->broker[0],
-        .now_ns = seen->kind == OBSERVE_REVIEW ? (int64_t)seen->value : now_ns,
+        .now_ns = seen->kind == OBSERVE_REVIEW ? (int64_t)seen->value : context->now_ns,
+        .clocks = context->clocks,
         .ttl_ns = message_ttl_ns(shape, &seen->message),
         .rerouted = route != NULL,
         .queue_count = route != NULL ? route->count : 0,

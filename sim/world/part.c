@@ -105,9 +105,10 @@ struct pending *effect_pending(struct part_effects *effects, enum pending_kind k
 /* The monitor: one oracle that judges the observations of all actors and of the host, in the order in which they
  * happen. The first observation initialises it. */
 NOT_INLINED
-bool monitor_observe(const struct world_shape *shape, struct oracle *oracle, const struct observation *seen,
-                     int64_t now_ns, struct verdict *ret_verdict)
+bool monitor_observe(const struct part_context *context, struct oracle *oracle, const struct observation *seen,
+                     struct verdict *ret_verdict)
 {
+    const struct world_shape *shape = context->shape;
     CHECK(seen->actor < shape->actor_count);
     if (arena_used_bytes((const struct arena *)oracle) == 0) {
         verdict_clear(ret_verdict);
@@ -115,14 +116,14 @@ bool monitor_observe(const struct world_shape *shape, struct oracle *oracle, con
             return true;
         oracle_init(oracle, &shape->oracle, shape->oracle_queue, shape->oracle_client, shape->oracle_bytes);
     }
-    return monitor_judge(shape, oracle, seen, now_ns, ret_verdict);
+    return monitor_judge(context, oracle, seen, ret_verdict);
 }
 
 static void monitor_step(const struct part_context *context, struct oracle *oracle, const struct part_input *in,
                          struct part_effects *effects)
 {
     CHECK(in->kind == PART_MONITOR_OBSERVE);
-    if (!monitor_observe(context->shape, oracle, &in->u.observation, context->now_ns, &effects->verdict))
+    if (!monitor_observe(context, oracle, &in->u.observation, &effects->verdict))
         effects->truncated = BOUND_MONITOR;
 }
 

@@ -151,9 +151,12 @@ struct part_context {
     const struct disk_view *disk; /* the acting node's disk, for START and CONTINUE; NULL: none */
     struct tape *tape;            /* actors */
     int64_t now_ns;
+    const struct node_clock *clocks; /* by node; NULL: all show now_ns */
     uint32_t cut; /* actors: 0: all outputs are performed; otherwise only the first `cut` */
     const struct guest_step *guest_step; /* of ACTION_GUEST */
 };
+/* Replaces the true time in an input by the readings of the actor's clocks. The context has clocks. */
+void actor_read_clocks(const struct part_context *context, uint32_t actor, struct broker_input *input);
 /* Steps the part in->part, whose block is `block`. Changes nothing but `block`, ret_effects and the tape. */
 void part_step(const struct part_context *context, void *block, const struct part_input *in,
                struct part_effects *ret_effects);
@@ -242,7 +245,7 @@ struct digest world_fingerprint_of(const struct part_fingerprint *const *parts, 
 struct digest world_distances_of(const struct part_fingerprint *const *parts, uint32_t count, uint64_t *lowest);
 
 /* The step of the monitor, whose only effect is a verdict. False: BOUND_MONITOR. */
-bool monitor_observe(const struct world_shape *shape, struct oracle *oracle, const struct observation *seen,
-                     int64_t now_ns, struct verdict *ret_verdict);
+bool monitor_observe(const struct part_context *context, struct oracle *oracle, const struct observation *seen,
+                     struct verdict *ret_verdict);
 
 #endif

@@ -82,6 +82,7 @@ struct world_shape {
     struct routes *routes; /* NULL: the scenario has neither exchanges nor dead letters */
     uint32_t promised;   /* bits of enum property: promised for the nodes or for at least one queue */
     int64_t silence_ns;  /* scenario_silence_ns() */
+    int64_t drift_tolerance_ppm; /* see shape_clocks.h */
     int64_t recovery_ns; /* in a run, the time that recovery may take after the last fault; NS_NEVER: unlimited */
 };
 

@@ -8,7 +8,7 @@
 #include "models/base/units.h"
 #include "sim/world/models.h"
 #include "sim/world/client_setup.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape_clocks.h"
 #include "sim/world/suspicion.h"
 
 #define FRAME_BYTES_ABOUT 65                  /* size of a frame without the message body */
@@ -133,7 +133,8 @@ static bool may_disconnect(const struct world_shape *shape)
     if (!shape_runs(shape))
         return false;
     for (uint32_t i = 0; i < scenario->fault_count; i++)
-        if (fault_effects(&scenario->faults[i]) & (FAULT_DISCONNECTS | FAULT_SILENCES | FAULT_DELAYS))
+        if (fault_effects(&scenario->faults[i]) & (FAULT_DISCONNECTS | FAULT_SILENCES | FAULT_DELAYS) &&
+            !shape_clock_fault_is_unnoticed(shape, &scenario->faults[i]))
             return true;
     return scenario->loss_ppm > 0 || may_be_late(shape, clients_fastest_detector(shape)) ||
            clients_may_disconnect(shape);
@@ -337,7 +338,8 @@ static void timeouts_ask(const struct world_shape *shape, const struct queue_rul
                          struct promise_question *question)
 {
     int64_t end_ns = shape_checks(shape) ? NS_NEVER : ns_later(shape->scenario->duration_ns, shape->scenario->drain_ns);
-    question->times_out = rules->consumer_timeout_ns != 0 && rules->consumer_timeout_ns <= end_ns;
+    question->times_out = rules->consumer_timeout_ns != 0 &&
+                          rules->consumer_timeout_ns <= shape_fastest_count_ns(shape, end_ns);
     question->retakes = question->times_out && rules->timeout_redelivers;
 }
 
@@ -532,6 +534,7 @@ void shape_promise(struct world_shape *shape)
     bool simulated = shape->purpose == SHAPE_RUN && !shape->oracle.guests;
     shape->oracle.audits = simulated && models[scenario->model].facts.audited;
     shape->oracle.groups = scenario->queue_count > 0 && may_report_logs(shape->model);
+    shape->drift_tolerance_ppm = shape_drift_tolerance_ppm(shape, slowest_ns(shape));
     queues_ask(shape, asked);
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
         const struct promise_question *question = &asked[queue].question;
@@ -558,7 +561,7 @@ void shape_promise(struct world_shape *shape)
     if (detectors_are_judged(shape))
         shape->oracle.promised |= 1u << PROPERTY_DETECTION;
     shape->oracle.tracks_log = may_crash(shape, true);
-    shape->recovery_ns = simulated ? recovery_ns(shape) : NS_NEVER;
+    shape->recovery_ns = simulated ? shape_drifted_recovery_ns(shape, recovery_ns(shape)) : NS_NEVER;
     for (uint32_t client = 0; client < shape->client_count; client++)
         if (client_lingers(shape, &shape->client[client]))
             shape->oracle_client[client].lingers = 1;

@@ -134,6 +134,8 @@ static bool shortcut_run(struct shortcut *way, const struct action *action)
     static const struct broker_input none;
     struct broker_input in = none;
     in.now_ns = in.wall_ns = way->cascade.context.now_ns;
+    if (world->clocks != NULL)
+        actor_read_clocks(&way->cascade.context, way->self, &in);
     in.tape = way->cascade.context.tape;
     if (action->kind == ACTION_DELIVER) {
         in.kind = INPUT_FRAME;
@@ -168,6 +170,7 @@ enum shortcut_end shortcut_apply(struct world *world, const struct action *actio
     way.cascade.context = (struct part_context){.shape = world->shape};
     way.cascade.context.tape = tape;
     way.cascade.context.now_ns = now_ns;
+    way.cascade.context.clocks = world->clocks;
     way.cascade.actor = UINT32_MAX;
     way.cascade.input_count = way.cascade.cut = 0;
     way.crowded = false;

@@ -187,6 +187,11 @@ void world_offer(struct world *world, const struct guest_step *step)
     world->guest_step = step;
 }
 
+void world_use_clocks(struct world *world, const struct node_clock *clocks)
+{
+    world->clocks = clocks;
+}
+
 const struct guest_step *world_guest_step(const struct world *world)
 {
     return world->guest_step;
@@ -246,7 +251,7 @@ static bool cascade_apply(struct world *world, const struct action *action, int6
     CHECK(world_is_enabled(world, action) || (action->kind == ACTION_GUEST && world->guest_step != NULL));
     struct cascade cascade = {
         .world = world,
-        .context = {.shape = shape, .tape = tape, .now_ns = now_ns},
+        .context = {.shape = shape, .tape = tape, .now_ns = now_ns, .clocks = world->clocks},
         .actor = action_actor(shape, action),
         .cut = action->cut,
     };
@@ -367,6 +372,7 @@ void world_judge(struct world *world, const struct observation *seen, uint32_t c
     world_clear_effects(world);
     struct cascade cascade = {
         .world = world, .context = {.shape = world->shape}, .input_count = count, .actor = UINT32_MAX};
+    cascade.context.clocks = world->clocks;
     for (uint32_t i = 0; i < count; i++) {
         part_input_begin(&world->inputs[i], shape_part_monitor(world->shape), PART_MONITOR_OBSERVE);
         world->inputs[i].u.observation = seen[i];

@@ -87,6 +87,11 @@ struct guest_step;
 void world_offer(struct world *world, const struct guest_step *step);
 const struct guest_step *world_guest_step(const struct world *world);
 
+/* From now on, the nodes and the oracle read these clocks, one for each node. They are borrowed, and are no part of the
+ * state. */
+struct node_clock;
+void world_use_clocks(struct world *world, const struct node_clock *clocks);
+
 /* Writes the limit that made world_apply() fail, and a remedy for the user. */
 #define WORLD_BOUND_TEXT 240
 void world_bound_text(const struct world *world, char ret_text[WORLD_BOUND_TEXT]);

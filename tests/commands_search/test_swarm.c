@@ -133,19 +133,23 @@ static void a_range_keeps_its_weights_and_bounds(void **state)
 
 /* ---- scenarios ---- */
 
+/* The events of rare rules can need more scenarios than the other tests share. */
 static void faults_wait_for_every_event_and_clusters_have_every_size(void **state)
 {
-    const GPtrArray *scenarios = *state;
-    uint64_t events = 0, sizes = 0;
-    for (guint i = 0; i < scenarios->len; i++) {
+    GPtrArray *scenarios = *state;
+    uint64_t events = 0, wanted = 0, sizes = 0;
+    for (unsigned kind = 0; kind < EVENT_KINDS; kind++)
+        wanted |= (uint64_t)((event_rows[kind].triggers & ~FAULT_PROGRAM) != 0) << kind;
+    for (guint i = 0; i < scenarios->len || (events != wanted && i < 8000); i++) {
+        if (i == scenarios->len)
+            g_ptr_array_add(scenarios, drawn_from("{}", recipe_of_seed(i + 1)));
         const struct scenario *scenario = scenarios->pdata[i];
         sizes |= UINT64_C(1) << scenario->node_count;
         for (uint32_t fault = 0; fault < scenario->fault_count; fault++)
             events |= (uint64_t)scenario->faults[fault].when.given << scenario->faults[fault].when.event;
     }
     assert_int_equal(sizes, 0xfe);
-    for (unsigned kind = 0; kind < EVENT_KINDS; kind++)
-        assert_int_equal(events >> kind & 1, (event_rows[kind].triggers & ~FAULT_PROGRAM) != 0);
+    assert_int_equal(events, wanted);
 }
 
 static void some_scenarios_lose_a_minority_for_good(void **state)

@@ -234,6 +234,25 @@ static void only_serve_takes_faults_of_the_program(void **state)
     }
 }
 
+static void an_injected_clock_jump_expires_the_messages_of_the_program(void **state G_GNUC_UNUSED)
+{
+    struct play *play = play_new("queues: {q: {ttl: 1h}}");
+    uint32_t wire = log_in(play, 0);
+    publish(play, wire, 0, "a", CONFIRMED);
+    pass_ms(play, 100);
+    strike(play, "clock-jump: n1, by: +2h");
+    strike(play, "clock-drift: n1, factor: 3");
+    publish(play, wire, 0, "b", CONFIRMED);
+    pass_ms(play, 100);
+    consume(play, wire, 0, 0);
+    assert_int_equal(play->clients[wire].delivered, 1);
+    answer_all(play, wire, 0);
+    pass_ms(play, 100);
+    play_end(play, GUEST_EXITED);
+    assert_float_equal(measures_get(play->result->measures, "messages.expired").value, 1, 0);
+    play_free(play);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -247,6 +266,7 @@ int main(void)
         cmocka_unit_test(the_restart_counts_from_the_end_of_the_processes),
         cmocka_unit_test(a_heal_restarts_the_program_only_when_it_is_gone),
         cmocka_unit_test(a_pause_ends_with_its_process),
+        cmocka_unit_test(an_injected_clock_jump_expires_the_messages_of_the_program),
         cmocka_unit_test(only_serve_takes_faults_of_the_program),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

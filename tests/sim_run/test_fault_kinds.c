@@ -20,7 +20,8 @@ static void every_kind_has_what_its_scope_needs(void **state)
             continue;
         }
         assert_int_equal(kind->scope == FAULT_OF_ACTORS || kind->scope == FAULT_OF_BORDER, kind->targets != 0);
-        assert_int_equal(kind->scope == FAULT_OF_ACTORS, kind->begin != NULL || kind->slows != FAULT_SLOWS_NOTHING);
+        assert_int_equal(kind->scope == FAULT_OF_ACTORS,
+                         kind->begin != NULL || kind->slows != FAULT_SLOWS_NOTHING || kind->clock != FAULT_CLOCK_RIGHT);
         assert_int_equal(kind->begin != NULL && kind->ends_with != NULL, kind->end != NULL);
         assert_int_equal(kind->scope != FAULT_OF_ACTORS, kind->change_lane != NULL);
     }

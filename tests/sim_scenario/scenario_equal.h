@@ -153,6 +153,7 @@ static inline void assert_faults_equal(const struct scenario_fault *a, const str
     assert_variates_equal(&a->latency.by, &b->latency.by);
     assert_int_equal(a->loss_ppm, b->loss_ppm);
     assert_int_equal(a->factor_ppm, b->factor_ppm);
+    assert_int_equal(a->jump_ns, b->jump_ns);
     assert_int_equal(a->how << 1 | a->wait, b->how << 1 | b->wait);
     assert_int_equal(a->gap_ns, b->gap_ns);
     assert_groups_equal(a, b);

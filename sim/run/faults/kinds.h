@@ -22,6 +22,8 @@
     KIND(stall)                                                                                                        \
     KIND(slow_cpu)                                                                                                     \
     KIND(slow_disk)                                                                                                    \
+    KIND(clock_jump)                                                                                                   \
+    KIND(clock_drift)                                                                                                  \
     KIND(alarm)                                                                                                        \
     KIND(full_disk)                                                                                                    \
     KIND(overload)                                                                                                     \
