@@ -1,7 +1,7 @@
 /* The timers of TCP. The kernel's own run in real time, so the tracer makes those that delay bytes needless, and acts
  * for those that end a connection:
  *
- *   Nagle's algorithm       is turned off
+ *   Nagle, pacing           are turned off
  *   delayed ACKs            are sent before each turn of the program, and a write returns only when its bytes have left
  *   retransmission of SYN   the tracer connects the socket again, at the times of Linux 6.5
  *   TIME_WAIT               keeps no port from a server
@@ -84,6 +84,12 @@ static void option_set(int socket, int name)
     setsockopt(socket, IPPROTO_TCP, name, &(int){1}, sizeof(int));
 }
 
+static void delays_remove(int socket)
+{
+    option_set(socket, TCP_NODELAY);
+    setsockopt(socket, IPPROTO_TCP, TCP_CONGESTION, ISOLATION_CONGESTION, strlen(ISOLATION_CONGESTION));
+}
+
 /* False: it is no TCP socket. */
 static bool tcp_read(int socket, struct tcp_info *ret_info)
 {
@@ -107,12 +113,13 @@ int64_t socket_deadline_ns(const struct tree *tree, int copy, int option)
     return tree->now_ns + span.tv_sec * NS_PER_S + span.tv_usec * NS_PER_US;
 }
 
+/* Only the congestion window needs an ACK. Bytes for which the receiver has no room leave when it reads. */
 void connection_flush(int copy)
 {
     struct tcp_info info;
     gint64 until_us = g_get_monotonic_time() + FLUSH_US;
     while (tcp_read(copy, &info) && info.tcpi_state == STATE_ESTABLISHED && info.tcpi_notsent_bytes > 0 &&
-           info.tcpi_unacked > 0 && g_get_monotonic_time() < until_us)
+           info.tcpi_unacked >= info.tcpi_snd_cwnd && g_get_monotonic_time() < until_us)
         g_usleep(G_TIME_SPAN_MILLISECOND / 2);
 }
 
@@ -202,7 +209,7 @@ static void listen_returned(struct tree *tree, struct thread *thread, long resul
     if (copy < 0)
         return;
     connections_admit(tree->connections, copy);
-    option_set(copy, TCP_NODELAY);
+    delays_remove(copy);
     close(copy);
 }
 
@@ -366,7 +373,7 @@ static enum step tcp_connect(struct tree *tree, struct thread *thread, int copy,
     int error = error_take(connection, copy);
     connection->to = *to;
     connection->to_bytes = (socklen_t)thread->call.argument[2];
-    option_set(copy, TCP_NODELAY);
+    delays_remove(copy);
     error = error != 0 ? error : syn_send(connection, copy);
     if (error == EINPROGRESS) {
         struct pollfd refusal = {.fd = copy};

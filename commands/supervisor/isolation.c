@@ -18,7 +18,8 @@
 
 #include "commands/supervisor/mounts.h"
 
-#define DEPTH_MAX 64 /* directories that are open at once */
+#define DEPTH_MAX 64                        /* directories that are open at once */
+#define BUFFER_BYTES "4096 4194304 4194304" /* least, first and most: the kernel would adapt it by real time */
 
 static bool file_write(const char *path, const char *text)
 {
@@ -51,6 +52,12 @@ static bool network_enter(void)
     bool up = control >= 0 && ioctl(control, SIOCSIFFLAGS, &device) == 0 && ioctl(control, SIOCSIFADDR, &alias) == 0;
     if (control >= 0)
         close(control);
+    if (up) { /* real time must not decide when bytes leave */
+        file_write("/proc/sys/net/ipv4/tcp_congestion_control", ISOLATION_CONGESTION);
+        file_write("/proc/sys/net/ipv4/tcp_slow_start_after_idle", "0");
+        file_write("/proc/sys/net/ipv4/tcp_rmem", BUFFER_BYTES);
+        file_write("/proc/sys/net/ipv4/tcp_wmem", BUFFER_BYTES);
+    }
     return up;
 }
 

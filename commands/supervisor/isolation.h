@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+#define ISOLATION_CONGESTION "reno" /* each kernel has this congestion control, and it needs no timer for pacing */
+
 struct isolation {
     bool own_processes, own_network;
     int refusal;     /* the errno with which the machine has refused namespaces, or 0 */

@@ -71,6 +71,23 @@ static void subject_small_writes(void)
     }
 }
 
+/* A receiver that does not read delays each ACK, and then admits only another kilobyte. */
+static void subject_full_window(void)
+{
+    enum { WRITES = 10000, BYTES = 200 };
+    static char bytes[1 << 16];
+    uint16_t port = 0;
+    int listener = listener_open(&port), from = socket(AF_INET, SOCK_STREAM, 0), to = -1;
+    MUST(port_connect(from, port) == 0 && (to = accept(listener, NULL, NULL)) >= 0);
+    MUST(getsockopt(from, IPPROTO_TCP, TCP_CONGESTION, bytes, &(socklen_t){16}) == 0 && g_str_equal(bytes, "reno"));
+    ssize_t unread = 0;
+    for (ssize_t i = 0, count; i < WRITES && (count = send(from, bytes, BYTES, MSG_DONTWAIT)) > 0; i++)
+        unread += count;
+    MUST(sleep(5) == 0);
+    for (ssize_t count; unread > 0; unread -= count)
+        MUST((count = recv(to, bytes, sizeof bytes, MSG_DONTWAIT)) > 0);
+}
+
 static void subject_connects_in_vain(void)
 {
     FAILS(host_connect(socket(AF_INET, SOCK_STREAM, 0)), ETIMEDOUT);

@@ -236,6 +236,11 @@ static void no_timer_of_the_kernel_delays_small_writes(void **state)
     subject_passes(*state, "small_writes");
 }
 
+static void a_full_window_holds_neither_the_writer_nor_its_bytes(void **state)
+{
+    subject_passes(*state, "full_window");
+}
+
 static void a_connect_to_a_silent_host_times_out(void **state)
 {
     host_listen(*state);
@@ -404,6 +409,7 @@ int main(int count, char **arguments)
         HOSTED(a_stopped_program_finishes_its_sleep_when_it_continues),
         HOSTED(a_signal_reaches_daemons_and_the_command_can_start_again),
         HOSTED(no_timer_of_the_kernel_delays_small_writes),
+        HOSTED(a_full_window_holds_neither_the_writer_nor_its_bytes),
         HOSTED(a_connect_to_a_silent_host_times_out),
         HOSTED(a_connect_succeeds_at_the_next_retransmission),
         HOSTED(keepalive_notices_a_silent_peer),
