@@ -16,6 +16,7 @@ void wait_add_file(struct wait *wait, int copy, short events)
 {
     wait->files = g_renew(struct pollfd, wait->files, wait->file_count + 1);
     wait->files[wait->file_count++] = (struct pollfd){.fd = copy, .events = events};
+    wait->shared = false;
 }
 
 bool wait_share(struct wait *wait, int poller)

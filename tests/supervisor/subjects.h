@@ -331,6 +331,18 @@ static void subject_locks(void)
     MUST(flock(open(notes, O_RDONLY), LOCK_EX) == 0);
 }
 
+/* Its round ends while it still reads the clock. */
+static void subject_works_then_listens(void)
+{
+    char byte;
+    int client = socket(AF_INET, SOCK_STREAM, 0);
+    MUST(host_connect(client) == 0);
+    for (int i = 0; i < 1000; i++)
+        clock_s(CLOCK_MONOTONIC);
+    MUST(poll(&(struct pollfd){.fd = client, .events = POLLIN}, 1, 60000) == 1 && recv(client, &byte, 1, 0) == 1);
+    MUST(clock_s(CLOCK_MONOTONIC) - mark_s < 1.1);
+}
+
 static void subject_asks_outside(void)
 {
     int client = socket(AF_INET, SOCK_STREAM, 0);
@@ -362,7 +374,7 @@ static const struct {
                 SUBJECT(local_servers),   SUBJECT(never_pauses),
                 SUBJECT(faults_for_ever), SUBJECT(short_real_timeout),
                 SUBJECT(sends_in_vain),   SUBJECT(locks),
-                SUBJECT(asks_outside)};
+                SUBJECT(asks_outside),    SUBJECT(works_then_listens)};
 
 /* _exit() skips LeakSanitizer, which does not work in a traced process. */
 static G_NORETURN void subject_run(const char *name, const char *file)

@@ -241,6 +241,18 @@ static void a_full_window_holds_neither_the_writer_nor_its_bytes(void **state)
     subject_passes(*state, "full_window");
 }
 
+static void a_byte_of_the_host_wakes_a_thread_that_was_busy_before(void **state)
+{
+    struct host *host = *state;
+    host_listen(host);
+    subject_start(host, "works_then_listens", 1);
+    run_until(host, NS_PER_S);
+    int socket = accept(host->listener, NULL, NULL);
+    assert_int_equal(send(socket, "", 1, 0), 1);
+    subject_finish(host);
+    close(socket);
+}
+
 static void a_connect_to_a_silent_host_times_out(void **state)
 {
     host_listen(*state);
@@ -410,6 +422,7 @@ int main(int count, char **arguments)
         HOSTED(a_signal_reaches_daemons_and_the_command_can_start_again),
         HOSTED(no_timer_of_the_kernel_delays_small_writes),
         HOSTED(a_full_window_holds_neither_the_writer_nor_its_bytes),
+        HOSTED(a_byte_of_the_host_wakes_a_thread_that_was_busy_before),
         HOSTED(a_connect_to_a_silent_host_times_out),
         HOSTED(a_connect_succeeds_at_the_next_retransmission),
         HOSTED(keepalive_notices_a_silent_peer),
