@@ -121,7 +121,7 @@ static const struct {
     {SYS_semop, call_sleeps},
     {SYS_msgrcv, call_sleeps},
     {SYS_msgsnd, call_sleeps},
-    {SYS_semtimedop, call_times_out},
+    {SYS_semtimedop, call_semtimedop},
     {SYS_mq_timedsend, call_times_out},
     {SYS_mq_timedreceive, call_times_out},
     {SYS_io_getevents, call_times_out},

@@ -48,7 +48,7 @@ enum wake wait_test_signals(const struct thread *thread);
 
 /* ---- sleeps.c ---- */
 
-handler call_flock, call_fcntl;
+handler call_flock, call_fcntl, call_semtimedop;
 /* For a call that waits for another thread, and has no deadline. */
 handler call_sleeps;
 /* For a call with a timeout in real time. */

@@ -1,7 +1,9 @@
 /* Calls in which a thread sleeps in the kernel. If the tracer cannot know when such a sleep ends in virtual time, the
  * clock has the real pace meanwhile. */
+#include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "commands/supervisor/handlers.h"
@@ -24,10 +26,25 @@ static bool timeout_is_real(struct tree *tree, const struct thread *thread)
     return true;
 }
 
+/* The sleep may have ended before the tracer's first look. */
+static void timeout_returned(struct tree *tree, struct thread *thread, long result)
+{
+    if (result == (thread->call.number == SYS_semtimedop ? -EAGAIN : -ETIMEDOUT))
+        timeout_is_real(tree, thread);
+}
+
 enum step call_times_out(struct tree *tree, struct thread *thread)
 {
+    (void)tree;
     thread->wait.is_real = timeout_is_real;
-    return call_sleeps(tree, thread);
+    thread->wait.returned = timeout_returned;
+    return STEP_WORKS;
+}
+
+/* The C library also makes this call for semop(). */
+enum step call_semtimedop(struct tree *tree, struct thread *thread)
+{
+    return thread->call.argument[3] == 0 ? call_sleeps(tree, thread) : call_times_out(tree, thread);
 }
 
 /* ---- locks on files ---- */

@@ -244,7 +244,6 @@ static void thread_await(struct tree *tree, struct thread *thread, bool may_slee
         } else if (may_sleep && asleep > 0) {
             bool is_real = thread->wait.is_real != NULL && thread->wait.is_real(tree, thread);
             thread->state = is_real ? THREAD_FREE : THREAD_ASLEEP;
-            thread->wait.slept = true;
         } else if (asleep >= UNKNOWN_LOOKS) {
             thread->state = THREAD_FREE;
             tree_limit(tree, LIMIT_CALL, thread, UNKNOWN_CALL, call);

@@ -23,7 +23,7 @@ static bool is_random_device(const struct stat *status)
 static void deadline_set(const struct tree *tree, struct wait *wait, int copy, int option)
 {
     wait->until_ns = socket_deadline_ns(tree, copy, option);
-    if (wait->until_ns != NS_NEVER)
+    if (wait->until_ns != NS_NEVER && (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0)
         wait->real_until_us = g_get_monotonic_time() + (wait->until_ns - tree->now_ns) / NS_PER_US;
 }
 
@@ -32,7 +32,10 @@ static void deadline_set(const struct tree *tree, struct wait *wait, int copy, i
 static void timed_returned(struct tree *tree, struct thread *thread, long result)
 {
     const struct wait *wait = &thread->wait;
-    if (wait->slept && wait->until_ns > tree->now_ns && wait->real_until_us != 0 &&
+    const struct call *call = &thread->call;
+    bool has_count = call->number == SYS_write || call->number == SYS_sendto || call->number == SYS_recvfrom;
+    bool whole = has_count && result == (long)call->argument[2];
+    if (!whole && wait->until_ns > tree->now_ns && wait->real_until_us != 0 &&
         wait->real_until_us <= g_get_monotonic_time())
         tree_limit(tree, LIMIT_CALL, thread, "has a socket whose timeout has passed in real time");
     if (result == -EINTR && thread->wait.until_ns <= tree->now_ns)

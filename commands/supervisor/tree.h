@@ -59,7 +59,6 @@ struct wait {
     void (*returned)(struct tree *tree, struct thread *thread, long result);
     /* Called when the thread has fallen asleep. True: the clock must have the real pace. */
     bool (*is_real)(struct tree *tree, const struct thread *thread);
-    bool slept;
     gint64 real_until_us; /* when the kernel's own timeout ends that sleep; 0: never */
 };
 
