@@ -216,6 +216,7 @@ bench:
 	@tests/bench/compare $(BUILD)
 	@tests/setup live
 	@tests/amqp/bench $(BUILD)
+	@tests/clients/measure $(BUILD) speed
 
 mutants: setup
 	@tests/mutants/run
