@@ -224,6 +224,15 @@ static void subject_signal_before_sleep(void)
     }
 }
 
+static void subject_semaphores(void)
+{
+    int set = semget(IPC_PRIVATE, 1, 0600);
+    if (fork() == 0)
+        _exit(sleep(30) == 0 && semop(set, &(struct sembuf){.sem_op = 1}, 1) == 0);
+    MUST(semop(set, &(struct sembuf){.sem_op = -1}, 1) == 0 && semctl(set, 0, IPC_RMID) == 0);
+    TOOK(30);
+}
+
 static void subject_hides_memory(void)
 {
     MUST(prctl(PR_SET_DUMPABLE, 0) == 0 && prctl(PR_GET_DUMPABLE) == 1);
@@ -311,7 +320,7 @@ static void subject_faults_for_ever(void)
 static void subject_short_real_timeout(void)
 {
     int set = semget(IPC_PRIVATE, 1, 0600);
-    semtimedop(set, &(struct sembuf){.sem_op = -1}, 1, &(struct timespec){.tv_nsec = 150000000});
+    semtimedop(set, &(struct sembuf){.sem_op = -1}, 1, &(struct timespec){.tv_nsec = 1000});
     MUST(semctl(set, 0, IPC_RMID) == 0);
     sleep(3600);
 }
@@ -358,23 +367,41 @@ static void subject_asks_outside(void)
 static const struct {
     const char *name;
     void (*run)(void);
-} subjects[] = {SUBJECT(deadlines),       SUBJECT(timers),
-                SUBJECT(draws),           SUBJECT(processors),
-                SUBJECT(processor_files), SUBJECT(processes),
-                SUBJECT(handovers),       SUBJECT(signals),
-                SUBJECT(paused),          SUBJECT(daemon),
-                SUBJECT(socket_timeouts), SUBJECT(small_writes),
-                SUBJECT(full_window),     SUBJECT(connects_in_vain),
-                SUBJECT(connects_late),   SUBJECT(keepalive),
-                SUBJECT(keepalive_reset), SUBJECT(user_timeout),
-                SUBJECT(spins),           SUBJECT(polls),
-                SUBJECT(unknown_call),    SUBJECT(signal_before_sleep),
-                SUBJECT(hides_memory),    SUBJECT(short_sleeps),
-                SUBJECT(keepalive_moved), SUBJECT(binds_again),
-                SUBJECT(local_servers),   SUBJECT(never_pauses),
-                SUBJECT(faults_for_ever), SUBJECT(short_real_timeout),
-                SUBJECT(sends_in_vain),   SUBJECT(locks),
-                SUBJECT(asks_outside),    SUBJECT(works_then_listens)};
+} subjects[] = {SUBJECT(deadlines),
+                SUBJECT(timers),
+                SUBJECT(draws),
+                SUBJECT(processors),
+                SUBJECT(processor_files),
+                SUBJECT(processes),
+                SUBJECT(handovers),
+                SUBJECT(signals),
+                SUBJECT(paused),
+                SUBJECT(daemon),
+                SUBJECT(socket_timeouts),
+                SUBJECT(small_writes),
+                SUBJECT(full_window),
+                SUBJECT(connects_in_vain),
+                SUBJECT(connects_late),
+                SUBJECT(keepalive),
+                SUBJECT(keepalive_reset),
+                SUBJECT(user_timeout),
+                SUBJECT(spins),
+                SUBJECT(polls),
+                SUBJECT(unknown_call),
+                SUBJECT(signal_before_sleep),
+                SUBJECT(semaphores),
+                SUBJECT(hides_memory),
+                SUBJECT(short_sleeps),
+                SUBJECT(keepalive_moved),
+                SUBJECT(binds_again),
+                SUBJECT(local_servers),
+                SUBJECT(never_pauses),
+                SUBJECT(faults_for_ever),
+                SUBJECT(short_real_timeout),
+                SUBJECT(sends_in_vain),
+                SUBJECT(locks),
+                SUBJECT(asks_outside),
+                SUBJECT(works_then_listens)};
 
 /* _exit() skips LeakSanitizer, which does not work in a traced process. */
 static G_NORETURN void subject_run(const char *name, const char *file)

@@ -182,8 +182,8 @@ static void the_program_sees_two_processors_on_each_core_of_the_host(void **stat
 static void processes_and_signals_work_in_each_order(void **state)
 {
     for (uint64_t seed = 1; seed <= 4; seed++) {
-        for (const char *const *name = (const char *[]){"processes", "handovers", "signals", NULL}; *name != NULL;
-             name++) {
+        for (const char *const *name = (const char *[]){"processes", "handovers", "semaphores", "signals", NULL};
+             *name != NULL; name++) {
             subject_start(*state, *name, seed);
             subject_finish(*state);
         }
