@@ -256,6 +256,7 @@ enum record_flag {
     RECORD_REPEATED = 2,  /* RAFT_ENTRY: it was performed at an earlier record */
     RECORD_COMMAND = 16,  /* RAFT_ENTRY: the entry is a published message */
     RECORD_TERM = 32,     /* RAFT_ENTRY: it is the first one of a leader, and has no command */
+    RECORD_REPLACED = 128, /* any kind: it is the first record on a disk that was empty after a later boot */
 };
 
 /* Every record starts with its length, so that a reader finds the next one. */
@@ -354,7 +355,7 @@ enum observation_kind {
      * its last decision */
     OBSERVE_HEARTBEAT,
     /* ... checks the traffic; value: 1: it gives the connection up; tag: number of checks since the last byte arrived,
-     * including this one */
+     * including this one. With other `flags` than 0, see enum check_subject (oracle.h) */
     OBSERVE_CHECK,
     OBSERVE_SYNCED, /* everything before `position` is safe on the disk of `actor` */
     OBSERVE_LOG,    /* value: size of the log of `actor` on its disk; tag: 1: the node is working; position:

@@ -19,8 +19,6 @@ bool record_read(const struct disk_view *disk, uint64_t position, struct record 
  * lost, or an early crash has cut the log before that record. The log of a node with several queues tells these cases
  * apart: its first record has RECORD_REPLACED if the node has booted before. An untrimmed log without this flag has
  * only lost its end, so the queue starts as if its first record, which is always the same, had survived. */
-#define RECORD_REPLACED 128 /* beside enum record_flag, in a record of any kind */
-
 enum log_origin {
     ORIGIN_UNKNOWN,
     ORIGIN_FIRST_BOOT, /* the recovery has found that the disk was never lost */

@@ -1,6 +1,6 @@
 /* The answers to publishes:
  *
- *   one-answer    each publish on an open connection gets exactly one confirm
+ *   one-answer    each publish on an open connection gets exactly one confirm (for active queues, see confirms.c)
  *   routing       a mandatory message that no queue accepts is returned before its confirm, once for each publish; no
  *                 other message is returned. A message for an exchange enters exactly the queues that the bindings
  *                 select, once for each publish and before its confirm */
@@ -13,13 +13,20 @@
 void one_answer_sent(struct judgement *judgement)
 {
     struct oracle *oracle = judgement->oracle;
-    if (judgement->seen->tag != 0 &&
-        !seqset_add(&oracle->arena, &observer_link(judgement)->unanswered, judgement->seen->tag, NULL))
-        oracle->full = 1;
+    if (judgement->seen->tag == 0)
+        return;
+    struct client_view *producer = observer_view(judgement);
+    struct link_view *link = observer_link(judgement);
+    oracle->full |= !seqset_add(&oracle->arena, &link->unanswered, judgement->seen->tag, NULL);
+    if (client_counts_confirms(producer))
+        confirms_sent(judgement, producer, link);
 }
 
-static void answered(struct oracle *oracle, struct link_view *link, uint64_t tag)
+static void answered(struct judgement *judgement, struct link_view *link, uint64_t tag)
 {
+    struct oracle *oracle = judgement->oracle;
+    if (link->flying.count > 0)
+        confirms_answering(judgement, link, tag);
     if (!seqset_remove(&oracle->arena, &link->unanswered, tag))
         oracle->full = 1;
 }
@@ -35,15 +42,16 @@ void one_answer_answer(struct judgement *judgement)
     judge_exercise(judgement, PROPERTY_ONE_ANSWER);
     if (!seqset_has(&oracle->arena, &link->unanswered, seen->tag))
         judge_breach(judgement, PROPERTY_ONE_ANSWER, &message, MISMATCH(ANSWER, seen->tag, seen->connection / 2U));
-    answered(oracle, link, seen->tag);
+    answered(judgement, link, seen->tag);
     while ((seen->flags & FRAME_MULTIPLE) != 0 && !oracle->full &&
            omap_ceiling(&oracle->arena, &link->unanswered.runs, 0, &lowest, &length) && lowest < seen->tag)
-        answered(oracle, link, lowest);
+        answered(judgement, link, lowest);
 }
 
 void one_answer_forget(struct judgement *judgement)
 {
     seqset_clear(&judgement->oracle->arena, &observer_link(judgement)->unanswered);
+    omap_clear(&judgement->oracle->arena, &observer_link(judgement)->flying);
 }
 
 /* ---- routing ----

@@ -59,6 +59,7 @@ static void end_changed(const struct oracle *oracle, const struct observation *s
     }
     const struct oracle_client *client = &client_view(oracle, seen->connection / 2U)->config;
     struct audit_end *end = audit_end(oracle, seen->actor, seen->connection);
+    (state == END_IS_OPEN ? turns_opened : turns_left)(oracle, seen);
     if (state == END_IS_OPEN)
         *end = (struct audit_end){.opened = audit_next_moment(oracle),
                                   .shaken = client->kind == ORACLE_CONSUMER &&
@@ -129,6 +130,8 @@ static void role_changed(struct judgement *judgement)
     queue->led = seen->value == ROLE_PRIMARY || (queue->led && seen->value == ROLE_SEEKING); /* it may only pause */
     queue->changed = audit_next_moment(oracle);
     queue_note_apart(oracle, seen->queue, queue->changed);
+    if (state->config.replication == REPLICATION_PASSIVE)
+        turns_restart(oracle, seen->queue);
 }
 
 static void node_crashed(const struct oracle *oracle, const struct observation *seen)
@@ -143,6 +146,8 @@ static void node_crashed(const struct oracle *oracle, const struct observation *
             audit_queue(oracle, queue)->led = 0;
         audit_replica(oracle, queue, seen->actor)->contents = 0;
         queue_note_apart(oracle, queue, moment);
+        if (audit_queue(oracle, queue)->turns.era != 0 && audit_queue(oracle, queue)->turns.node == seen->actor)
+            turns_restart(oracle, queue);
     }
 }
 
@@ -206,13 +211,18 @@ static void wire_seen(struct judgement *judgement)
         end_changed(oracle, seen, END_IS_OPEN);
         break;
     case WIRE_BLOCKED:
+        turns_left(oracle, seen);
         if (audit_end(oracle, seen->actor, seen->connection)->blocked == 0)
             audit_end(oracle, seen->actor, seen->connection)->blocked = audit_of(oracle)->moment;
         break;
     case WIRE_DELIVERY:
         redeliveries_delivered(judgement);
+        if (audit_queue(oracle, seen->queue)->turns.era != 0)
+            turns_delivered(judgement);
         break;
     case WIRE_ANSWER:
+        if (audit_client(oracle, seen->connection / 2U)->taker.era != 0)
+            turns_answered(oracle, seen);
         audit_end(oracle, seen->actor, seen->connection)->answered = (uint32_t)seen->tag;
         break;
     case WIRE_COPY:
@@ -266,6 +276,9 @@ void audit_step(struct judgement *judgement)
     case OBSERVE_FAILED:
     case OBSERVE_PLACED:
         replica_performed(judgement);
+        break;
+    case OBSERVE_QUEUE:
+        turns_reported(&audit_queue(judgement->oracle, seen->queue)->turns, seen);
         break;
     case OBSERVE_ROLE:
         role_changed(judgement);

@@ -5,6 +5,7 @@
  *   redeliveries.c  each further delivery of a message has a permitted cause
  *   publishes.c     each publish enters its queue once and in order
  *   contents.c      replicas with the same last operation hold the same messages
+ *   turns.c         each delivery goes to a consumer that the dispatch policy permits
  *   starvation.c    liveness of each consumer, producer and replica
  *
  * The audit judges a property only in queues that promise it, so it has no findings.
@@ -14,7 +15,7 @@
 #ifndef CRASHQ_AUDIT_H
 #define CRASHQ_AUDIT_H
 
-#include "models/oracle/oracle_block.h"
+#include "models/oracle/turns.h"
 
 /* The last delivery of a message. It fills the last unit of the message's struct live. */
 struct claim {
@@ -85,6 +86,7 @@ struct audit_queue {
     uint8_t active;      /* a replica has moved since the last review, or was behind in it */
     uint32_t deserted;   /* the last moment at which the leader lost the connection of a consumer */
     uint32_t reserved;
+    struct turns turns;
 };
 
 struct audit_producer { /* sequence numbers, for one queue */
@@ -110,6 +112,10 @@ struct audit_client {
     uint8_t stuck;     /* reviews in a row with the same `oldest`, or with a message that waits for a consumer */
     uint8_t tried;     /* producer: it has sent a publish since the last review */
     uint8_t reserved[6];
+    union {
+        struct taker taker;       /* consumer */
+        struct affinity affinity; /* producer */
+    };
 };
 
 /* The queues, replicas, clients, ends and sums follow it. */

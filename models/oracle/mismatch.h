@@ -32,6 +32,11 @@ enum mismatch_kind {
     MISMATCH_REDELIVERED_COUNT, /* count of the last delivery, count */
     MISMATCH_REDELIVERED,       /* holder, its node, next consumer */
     MISMATCH_CANCELLED,         /* leader */
+    /* dispatch */
+    MISMATCH_OUT_OF_TURN,      /* rival, chosen consumer, its deliveries, those of the rival */
+    MISMATCH_NOT_LEAST_LOADED, /* rival, its load, chosen consumer, its load */
+    MISMATCH_MOST_LOADED,      /* the same */
+    MISMATCH_OTHER_HASH,       /* preferred consumer, chosen one */
     /* publishes */
     MISMATCH_ANSWER,       /* publish number, node */
     MISMATCH_ENTERS_TWICE, /* position */
@@ -41,6 +46,9 @@ enum mismatch_kind {
     MISMATCH_RETURNED,
     MISMATCH_NOT_RETURNED,
     MISMATCH_NOT_ROUTED,
+    MISMATCH_FEW_CONFIRMS,     /* confirms needed, set that has confirmed */
+    MISMATCH_NOT_ALL_CONFIRMS, /* connected set, set that has confirmed */
+    MISMATCH_CONFIRMS_IGNORED, /* set that has confirmed, 1: it counts as rejected */
     /* elections and logs */
     MISMATCH_SECOND_VOTE,     /* term, first candidate, second candidate */
     MISMATCH_TERM_FORGOTTEN,  /* term of the vote, candidate, term */
@@ -65,6 +73,8 @@ enum mismatch_kind {
     MISMATCH_NO_HEARTBEAT,
     MISMATCH_GIVES_UP, /* checks needed, checks */
     MISMATCH_HOLDS_ON, /* checks needed, checks */
+    MISMATCH_DEADLINE, /* silence by the definition, silence that the detector permits, peer */
+    MISMATCH_PERIOD,   /* configured time, time, 1: between checks */
     /* liveness */
     MISMATCH_UNDELIVERED,    /* set with a copy */
     MISMATCH_CONSUMER_IDLE,  /* set that works */

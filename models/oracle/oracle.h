@@ -139,6 +139,8 @@ struct oracle_client {
         uint32_t prefetch; /* consumer */
         uint32_t further;  /* producer: its first further entry; in this entry and the next ones: the producer */
     };
+    uint16_t weight; /* consumer, with DISPATCH_WEIGHTED: from 1 */
+    uint16_t reserved;
 };
 
 /* The `value` of OBSERVE_WIRE: what the host saw at the slot `connection` of a node. */
@@ -155,6 +157,15 @@ enum wire_event {
     WIRE_VOTE,     /* it sent its vote for node `position` in term `tag` of `queue`; a candidate votes for itself */
     WIRE_CANCEL,   /* it told a consumer of `queue` that it is cancelled */
     WIRE_ALARM,    /* faults force the alarms `tag` on it */
+};
+
+/* The `flags` of OBSERVE_CHECK. Except for the first, the host of a run compares a time of the detector (`value`) with
+ * the one that follows from its configuration and its heartbeats (`tag`). `position` is the peer. */
+enum check_subject {
+    CHECKED_TRAFFIC,
+    CHECKED_SILENCE,      /* after the latest heartbeat, until it suspects the peer */
+    CHECKED_SEND_PERIOD,  /* between its heartbeats */
+    CHECKED_CHECK_PERIOD, /* between its checks */
 };
 
 struct oracle; /* begins with a struct arena */

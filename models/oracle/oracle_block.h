@@ -138,6 +138,7 @@ struct link_view { /* one connection of a client */
     struct seqset unreturned; /* sequence numbers of mandatory messages that no queue accepts */
     struct omap unacked;      /* delivery tag -> struct unacked_delivery */
     struct omap returned;     /* the same for requeued messages that were not delivered again yet, by message */
+    struct omap flying;       /* if client_counts_confirms(): unanswered publish tag -> sequence number */
 };
 
 struct node_view {
@@ -160,6 +161,10 @@ struct node_view {
 struct client_view {
     struct oracle_client config;
     uint32_t link_table;
+    /* producer, if client_counts_confirms() */
+    uint16_t owed, owed_reviews; /* the low bits of a message that it has not finished in so many reviews */
+    uint64_t sent_max;           /* highest sequence number */
+    struct omap confirms;        /* sequence -> bit per replica that has confirmed this unfinished message */
     /* producer */
     uint64_t attempted;     /* highest sequence number */
     uint64_t forgotten;     /* highest sequence number of a message that was lost before its confirm */
@@ -194,10 +199,10 @@ struct oracle {
 
 static_assert(sizeof(struct live) == 8 && sizeof(struct live_copies) == 6, "no padding in stored structs");
 static_assert(sizeof(struct log_event) == 32 && sizeof(struct unacked_delivery) == 16, "no padding in stored structs");
-static_assert(sizeof(struct queue_state) == 56 && sizeof(struct link_view) == 40, "no padding in stored structs");
+static_assert(sizeof(struct queue_state) == 56 && sizeof(struct link_view) == 48, "no padding in stored structs");
 static_assert(sizeof(struct node_view) == 32, "no padding in stored structs");
 static_assert(sizeof(struct log_entry) == 32 && sizeof(struct log_view) == 32, "no padding in stored structs");
-static_assert(sizeof(struct oracle_client) == 12 && sizeof(struct client_view) == 72, "no padding in stored structs");
+static_assert(sizeof(struct oracle_client) == 16 && sizeof(struct client_view) == 96, "no padding in stored structs");
 static_assert(QUEUES_MAX < 1 << 14, "further_count counts queues");
 static_assert(sizeof(struct oracle) == 48 + sizeof(struct oracle_config) + 48, "no padding in stored structs");
 
@@ -297,6 +302,12 @@ static inline struct link_view *link_view(const struct oracle *oracle, const str
 {
     CHECK(link < client->config.links);
     return (struct link_view *)arena_table(&oracle->arena, client->link_table) + link;
+}
+
+/* Whether it is a producer that needs the confirms of several replicas of an active queue. */
+static inline bool client_counts_confirms(const struct client_view *client)
+{
+    return client->config.links > 1 && client->config.kind == ORACLE_PRODUCER && client->config.confirms;
 }
 
 /* The view of the observing client. */
@@ -453,6 +464,12 @@ void redelivered_delivered(struct judgement *judgement);
 void one_answer_sent(struct judgement *judgement);
 void one_answer_answer(struct judgement *judgement);
 void one_answer_forget(struct judgement *judgement);
+/* Only if client_counts_confirms(). */
+void confirms_sent(struct judgement *judgement, struct client_view *producer, struct link_view *link);
+void confirms_answering(struct judgement *judgement, struct link_view *link, uint64_t tag); /* by one replica */
+void confirms_answered(struct judgement *judgement);
+void confirms_abandoned(struct judgement *judgement);
+void confirms_review(struct judgement *judgement); /* REVIEW and QUIET, for all producers */
 void routing_sent(struct judgement *judgement);
 void routing_appended(struct judgement *judgement);
 void routing_returned(struct judgement *judgement);

@@ -136,6 +136,7 @@ static void copy_link(const struct oracle *from, uint32_t actor, const struct li
     copy_map(from, &view->unanswered.runs, anchor_of(anchors, count, ANCHOR_PUBLISH_TAG, actor, view->slot), to,
              &copy->unanswered.runs);
     copy_map(from, &view->unreturned.runs, 0, to, &copy->unreturned.runs);
+    copy_map(from, &view->flying, anchor_of(anchors, count, ANCHOR_PUBLISH_TAG, actor, view->slot), to, &copy->flying);
     copy_unacked(from, &view->unacked, anchor_of(anchors, count, ANCHOR_DELIVERY_TAG, actor, view->slot), to,
                  &copy->unacked);
     copy_unacked(from, &view->returned, 0, to, &copy->returned);
@@ -166,6 +167,10 @@ static void copy_client(const struct oracle *from, uint32_t client, const struct
     copy->attempted = view->attempted;
     copy->forgotten = view->forgotten;
     copy->delivered_max = view->delivered_max;
+    copy->owed = view->owed;
+    copy->owed_reviews = view->owed_reviews;
+    copy->sent_max = view->sent_max;
+    copy_map(from, &view->confirms, 0, to, &copy->confirms);
     copy_map(from, &view->delivered.runs, 0, to, &copy->delivered.runs);
     copy_map(from, &view->settled.runs, 0, to, &copy->settled.runs);
     copy_live(from, view, to, copy);

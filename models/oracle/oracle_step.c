@@ -19,6 +19,7 @@ uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t message
     uint64_t live = (live_bytes(config) + UNIT_BYTES - 1) / UNIT_BYTES * UNIT_BYTES;
     /* memory for the map entries of a message; a copy from each node may be unacknowledged */
     uint64_t message = live + config->nodes * (sizeof(struct unacked_delivery) + 2 * UNIT_BYTES) + 8 * UNIT_BYTES;
+    message += (config->nodes + UINT64_C(1)) * 2 * UNIT_BYTES; /* its publishes and confirms in an active queue */
     if (config->tracks_log) /* each copy may be added, removed, and added again by a full copy of the queue */
         message += config->nodes * 4 * sizeof(struct log_event);
     if (config->rules) /* an item and a timed delivery in their maps, and gaps in `sent` */
@@ -98,6 +99,8 @@ void oracle_init(struct oracle *oracle, const struct oracle_config *config, cons
         client_view(oracle, view)->config = clients[view];
     for (uint32_t client = 0; client < oracle->clients; client++)
         client_lay_out_links(oracle, client_view(oracle, client));
+    if (config->audits)
+        turns_init(oracle);
 }
 
 /* ---- verdicts ---- */
@@ -320,10 +323,12 @@ static void step_client_crashed(struct judgement *judgement)
         struct link_view *view = link_view(oracle, client, link);
         seqset_clear(&oracle->arena, &view->unanswered);
         seqset_clear(&oracle->arena, &view->unreturned);
+        omap_clear(&oracle->arena, &view->flying);
         prefetch_forget(judgement, view);
         view->open = 0;
         view->slot = 0;
     }
+    omap_clear(&oracle->arena, &client->confirms);
     no_duplicate_forget(judgement);
 }
 
@@ -392,9 +397,11 @@ static void seen_at_any(struct judgement *judgement)
             liveness_backlog(judgement);
         break;
     case OBSERVE_REVIEW:
+        confirms_review(judgement);
         liveness_review(judgement);
         break;
     case OBSERVE_QUIET:
+        confirms_review(judgement);
         liveness_quiet(judgement);
         break;
     /* OBSERVE_MOVED needs no action: the old record is removed only when the new one is safe, so the node always holds
@@ -499,12 +506,16 @@ static void seen_at_client(struct judgement *judgement)
         routing_returned(judgement);
         break;
     case OBSERVE_ANSWERED:
+        if (client_counts_confirms(observer_view(judgement)))
+            confirms_answered(judgement);
         if (observer_view(judgement)->config.bound)
             step_answered_all(judgement);
         else
             step_answered(judgement);
         break;
     case OBSERVE_ABANDONED: /* the producer waits no more */
+        if (client_counts_confirms(observer_view(judgement)))
+            confirms_abandoned(judgement);
         link_view(judgement->oracle, observer_view(judgement), 0)->held_back = 0;
         liveness_progress(judgement, observer_view(judgement)->config.queue, PROGRESS_ANSWERS);
         break;

@@ -8,7 +8,8 @@ static const struct {
                              "a confirmed message is settled by a consumer, or held by a node that can deliver it"},
     [PROPERTY_NO_PHANTOM] = {"no-phantom", "every delivered message was published to that queue, with the same bytes"},
     [PROPERTY_FIFO] = {"fifo", "messages of one producer are first delivered in order; requeued messages come first"},
-    [PROPERTY_ONE_ANSWER] = {"one-answer", "each publish on an open connection receives exactly one answer"},
+    [PROPERTY_ONE_ANSWER] = {"one-answer", "each publish on an open connection receives exactly one answer, in an "
+                                           "active queue from as many replicas as confirm-after demands"},
     [PROPERTY_ROUTING] = {"routing",
                           "a message enters exactly the queues that its exchange selects; a mandatory message without "
                           "a queue is returned before its confirm"},
@@ -26,11 +27,12 @@ static const struct {
     [PROPERTY_STATE_MACHINE] = {"state-machine", "no two nodes apply different entries at the same index"},
     [PROPERTY_RECOVERY] = {"recovery", "a restart accepts exactly the records that survived the crash"},
     [PROPERTY_BOUNDED_DISK] = {"bounded-disk", "a node's log shrinks when its messages are gone"},
-    [PROPERTY_DETECTION] = {"detection", "an idle connection carries heartbeats; a silent peer is dropped at the third "
-                                         "check after its last byte"},
+    [PROPERTY_DETECTION] = {"detection", "an idle connection carries heartbeats; a silent peer is suspected at the "
+                                         "time that the kind of its detector defines"},
     [PROPERTY_DELIVERY_LIMIT] = {"delivery-limit", "a message is removed when its delivery has failed more often than "
                                                    "the limit of its queue, and not before"},
-    [PROPERTY_DELIVERED] = {"delivered", "every confirmed message reaches a consumer, and no consumer starves"},
+    [PROPERTY_DELIVERED] = {"delivered", "every confirmed message reaches a consumer, and each consumer gets its turn "
+                                         "by the dispatch policy"},
     [PROPERTY_ANSWERED] = {"answered", "every publish on an open connection is answered"},
     [PROPERTY_LEADER_RETURNS] = {"leader-returns",
                                  "a queue has a leader again soon after a fault while a majority works"},

@@ -113,7 +113,7 @@ static bool heartbeat_sets_check(const struct simulator *sim, const struct due *
 static void heartbeat_await(struct simulator *sim, const struct due *due)
 {
     struct watcher *watcher = heartbeat_watcher(sim, due);
-    int64_t check_ns = detector_suspects_ns(heartbeat_detector(sim, due), watcher_arrivals(watcher));
+    int64_t check_ns = watcher->deadline_ns;
     int64_t now_ns = heartbeat_now_ns(sim, due);
     if (watcher->watch.suspects || check_ns < now_ns)
         check_ns = now_ns;
@@ -142,7 +142,7 @@ static void heartbeat_begin(struct simulator *sim, const struct due *due, uint64
     if (detector_counts_bytes(detector))
         watch_allow(&watcher->watch, detector_spare_misses(detector));
     else
-        arrivals_opened(watcher_arrivals(watcher), detector, now_ns);
+        watcher_open(watcher, detector, now_ns);
     if (heartbeat_sets_check(sim, due))
         heartbeat_await(sim, due);
     else
@@ -192,6 +192,13 @@ static bool heartbeat_judged(struct simulator *sim, const struct due *due,
     return decision.value == 1;
 }
 
+static void heartbeat_judge_times(struct simulator *sim, const struct due *due)
+{
+    const struct watcher *watcher = heartbeat_watcher(sim, due);
+    if (watcher->unjudged || !watcher->periods_judged)
+        watcher_judge(sim, due->connection, due->end, heartbeat_owner(due));
+}
+
 static void heartbeat_transmit(struct simulator *sim, const struct due *due, uint64_t number)
 {
     unsigned to = 1u - due->end;
@@ -214,6 +221,7 @@ void heartbeat_send(struct simulator *sim, const struct due *due)
     int64_t every_ns = detector_send_ns(detector), send_ns = heartbeat_now_ns(sim, due);
     if (!heartbeat_lives(sim, due))
         return;
+    heartbeat_judge_times(sim, due);
     if (!detector_counts_bytes(detector)) {
         send_ns -= (send_ns - (int64_t)due->value) % every_ns;
         heartbeat_transmit(sim, due, 1 + (uint64_t)(send_ns / every_ns));
@@ -241,7 +249,7 @@ static bool heartbeat_suspects(struct simulator *sim, const struct due *due)
         return heartbeat_watcher(sim, due)->watch.suspects;
     if (silence_ns > 0)
         return ns_later(lane->heard_ns, silence_ns) <= now_ns;
-    return detector_suspects_ns(detector, watcher_arrivals(heartbeat_watcher(sim, due))) <= now_ns;
+    return heartbeat_watcher(sim, due)->deadline_ns <= now_ns;
 }
 
 /* After a silence that was too long, the end looks for a sign of life as often as the peer sends one. */
@@ -281,6 +289,7 @@ void heartbeat_check(struct simulator *sim, const struct due *due)
 {
     if (!heartbeat_lives(sim, due))
         return;
+    heartbeat_judge_times(sim, due);
     bool suspects = heartbeat_suspects(sim, due);
     if (suspects && !heartbeat_detector(sim, due)->only_suspects) {
         heartbeat_close(sim, due);
@@ -301,7 +310,7 @@ static void heartbeat_heard(struct simulator *sim, const struct due *due, uint64
     lane_heard(sim, lane_of(sim, due->connection, due->end), due->actor);
     if (detector_counts_bytes(detector) || !world_end_is_open(sim->world, due->connection, due->end))
         return;
-    arrivals_heard(watcher_arrivals(heartbeat_watcher(sim, due)), detector, number, heartbeat_now_ns(sim, due));
+    watcher_hear(heartbeat_watcher(sim, due), detector, number, heartbeat_now_ns(sim, due));
     if (heartbeat_sets_check(sim, due))
         heartbeat_await(sim, due);
 }

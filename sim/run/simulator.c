@@ -81,6 +81,7 @@ static void range_lay_out(struct simulator *sim)
     sim->faults = (void *)(base + offset[RANGE_FAULTS]);
     sim->roles = (void *)(base + offset[RANGE_ROLES]);
     sim->arrivals = (void *)(base + offset[RANGE_ARRIVALS]);
+    sim->watchers = watchers_lay_out(sim->shape);
     sim->range_bytes = offset[RANGE_ARRAYS];
 }
 

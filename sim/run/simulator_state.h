@@ -130,6 +130,11 @@ struct fault_target {
     uint16_t actor, other;
 };
 
+struct watcher_layout { /* of simulator.arrivals */
+    uint64_t client_bytes, node_bytes; /* of the watchers at one end of a client's connection, and between nodes */
+    uint64_t offsets[DETECTORS_MAX];   /* of each detector within them */
+};
+
 struct simulator {
     const struct world_shape *shape;
     const struct scenario *scenario;
@@ -162,6 +167,7 @@ struct simulator {
     struct fault_state *faults;   /* by fault */
     struct role_seen *roles;      /* by role_index(), if a fault waits for an event */
     unsigned char *arrivals;      /* the state of the failure detectors (watchers.h) */
+    struct watcher_layout watchers;
     uint64_t range_bytes;         /* of this struct and the arrays */
     struct simulator_tables *tables; /* no state of the run */
 };

@@ -423,6 +423,7 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
         .links = (uint8_t)(config.replicas != 0 ? shape->node_count : 1),
         .once = config.kind == CLIENT_CONSUMER && config.reject_ppm == 0 && config.dedupe_window > 0,
         .prefetch = config.prefetch,
+        .weight = (uint16_t)config.dispatch_hint,
     };
     bool rerouted = guest_route(scenario, &(struct message){.producer = *actor}) != NULL;
     if (config.kind == CLIENT_PRODUCER && (scenario->producers[group].exchange != SCENARIO_NO_EXCHANGE || rerouted))

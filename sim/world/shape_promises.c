@@ -487,11 +487,11 @@ static void nodes_promise_rules(struct world_shape *shape)
     shape->oracle.ledgers = shape->oracle.rules && shape->purpose == SHAPE_RUN;
 }
 
-/* The judge can predict only the kind that counts bytes between checks. A run must last until its first check. */
+/* A run must last until the first check of a detector that counts bytes, and until the first heartbeat of another. */
 static bool detector_is_judged(const struct scenario *scenario, const struct detector_config *detector)
 {
-    return detector_counts_bytes(detector) && detector_watches(detector) &&
-           detector->timeout_ns < scenario->duration_ns + scenario->drain_ns;
+    int64_t first_ns = detector_counts_bytes(detector) ? detector->timeout_ns : detector->interval_ns;
+    return detector_watches(detector) && first_ns < scenario->duration_ns + scenario->drain_ns;
 }
 
 static bool detectors_are_judged(const struct world_shape *shape)

@@ -121,7 +121,8 @@ static void a_message_published_to_every_replica_has_several_copies(void **state
     struct oracle_host *host = host_prepare(0);
     host_client(host, WEB)->links = NODES;
     host_open_session(host, 10);
-    see_confirmed(host, 1, 64);
+    see_attempted(host, WEB, 1);
+    see_appended(host, 1, 64);
     see_delivered(host, WORKER, 1, 1);
     see_delivered(host, WORKER, 2, 1);
     expect_held(host, PROPERTY_REDELIVERED);

@@ -148,13 +148,14 @@ static void a_heartbeat_that_a_cut_held_up_counts_when_it_arrives(void **state)
     run_free(run);
 }
 
-static void the_judge_does_not_predict_detectors_that_count_heartbeats(void **state)
+static void the_oracle_judges_detectors_that_count_heartbeats(void **state)
 {
     (void)state;
     struct run *run = watched_by(DETECTOR_PHI);
     run_until(run, 50 * S);
-    assert_int_equal(simulator_totals(run->sim)->exercised[PROPERTY_DETECTION], 0);
-    assert_int_equal(run->shape->promised >> PROPERTY_DETECTION & 1, 0);
+    assert_true(simulator_totals(run->sim)->exercised[PROPERTY_DETECTION] > 0);
+    assert_int_equal(run->shape->promised >> PROPERTY_DETECTION & 1, 1);
+    assert_int_equal(run->breached, 0);
     run_free(run);
 }
 
@@ -168,7 +169,7 @@ int main(void)
         cmocka_unit_test(a_process_that_was_paused_does_not_suspect_a_peer_that_closed_the_connection),
         cmocka_unit_test(a_process_that_was_paused_sends_heartbeats_at_its_old_phase),
         cmocka_unit_test(a_heartbeat_that_a_cut_held_up_counts_when_it_arrives),
-        cmocka_unit_test(the_judge_does_not_predict_detectors_that_count_heartbeats),
+        cmocka_unit_test(the_oracle_judges_detectors_that_count_heartbeats),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
