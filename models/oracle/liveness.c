@@ -146,7 +146,8 @@ static void live_at_rest(struct judgement *judgement, struct live *live, const s
     if (message->route >= oracle->config.queues || !queue_is_whole(oracle, message->route, nodes_up(oracle)))
         return;
     replicas_agree_at_rest(judgement, live, message, nodes_all(oracle));
-    if (!live_is_owed(live) || queue_state(oracle, message->route)->config.consumers == 0)
+    const struct oracle_queue *config = &queue_state(oracle, message->route)->config;
+    if (!live_is_owed(live) || config->consumers == 0 || (config->awaits && judgement->seen->value != 0))
         return;
     judge_exercise(judgement, PROPERTY_DELIVERED);
     if (live->in_flight > 0) /* no delivery is on its way any more, so this one was lost */

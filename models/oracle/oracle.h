@@ -98,7 +98,7 @@ struct oracle_queue {
     uint8_t retakes : 1;    /* a message can time out and return while its consumer still has it */
     uint8_t passes_on : 1;  /* a message stays until its dead letter is confirmed */
     uint8_t limited : 1;    /* it refuses publishes when it is full */
-    uint8_t reserved : 1;
+    uint8_t awaits : 1;     /* messages stay with the consumers of a lost node until a time-out */
     uint8_t min_in_sync;    /* no publish is confirmed with fewer replicas in sync; ACTIVE: with fewer answers */
     uint8_t drops;          /* messages are confirmed and discarded while no node serves the queue */
     uint8_t delivery_limit; /* a message is removed when its delivery fails more often; 0: never */

@@ -71,7 +71,8 @@ bool scenario_nodes_talk(const struct scenario *scenario)
 {
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
         if (scenario_relays(scenario) || scenario->queues[queue].replication == REPLICATION_PASSIVE ||
-            scenario->queues[queue].unavailable != UNAVAILABLE_BUFFER)
+            (scenario->queues[queue].unavailable != UNAVAILABLE_BUFFER &&
+             scenario->queues[queue].replication != REPLICATION_ACTIVE))
             return scenario->node_count > 1;
     return false;
 }

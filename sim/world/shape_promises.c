@@ -458,6 +458,7 @@ static void queue_promise_rules(struct world_shape *shape, uint32_t number, cons
     struct oracle_queue *queue = &shape->oracle_queue[number];
     bool bounded = rules->has_max_length || rules->has_max_bytes;
     queue->single = rules->single_active != 0;
+    queue->awaits = rules->disconnected_timeout_ns != 0;
     queue->prefers = rules->consumer_priorities != 0;
     queue->limited = bounded && rules->overflow != OVERFLOW_DROP_HEAD;
     queue->passes_on = rules->dead_letters == DEAD_LETTERS_AT_LEAST_ONCE && (!bounded || queue->limited);
