@@ -160,6 +160,12 @@ static void counterexample_add(const struct subject *subject, struct json_object
     json_object_put(story);
 }
 
+void check_story_add(const struct subject *subject)
+{
+    if (trace_leading(subject->result) != NULL)
+        counterexample_add(subject, trace_leading(subject->result));
+}
+
 /* ---- the covered schedules ---- */
 
 /* " (kill, power-off or disconnect)". Earlier releases did not store them. */

@@ -18,7 +18,9 @@ static void reduced_add(const struct subject *subject, const char *cause, guint 
     if (!subject_has(subject, file))
         return;
     struct subject run = subject_inside(subject, folder);
-    g_autofree char *failures = run_failures(run.result);
+    bool checked = g_str_has_suffix(cause, HUNT_IN_CHECKER);
+    g_autofree char *failures =
+        checked ? g_strdup("'crashq check' finds the failure in it.") : run_failures(run.result);
     g_autoptr(GString) line = g_string_new("crashq replay");
     command_add(line, "", folder);
     chapter_add(run.chapter, BLOCK_SECTION, "Cause %u: %s", number, cause);
@@ -26,9 +28,12 @@ static void reduced_add(const struct subject *subject, const char *cause, guint 
     if (run.source != NULL)
         chapter_add(run.chapter, BLOCK_CODE, "%s", run.source);
     chapter_add(run.chapter, BLOCK_CODE, "%s", line->str);
-    outages_fill(chapter_table(run.chapter, "Outages of the reduced run.", OUTAGE_COLUMNS), run.result, NULL);
     run.wishes.slider = false;
-    if (subject->wishes.retell != NULL)
+    if (checked)
+        check_story_add(&run);
+    else
+        outages_fill(chapter_table(run.chapter, "Outages of the reduced run.", OUTAGE_COLUMNS), run.result, NULL);
+    if (!checked && subject->wishes.retell != NULL)
         subject->wishes.retell->run(&run, of);
     subject_close(&run);
 }
@@ -61,6 +66,20 @@ static void answers_add(const struct subject *subject, double failed, double und
     g_autofree char *bound = bound_sentence(subject->result, "a failure");
     if (failed == 0 && tested && !hunt_is_swarm(subject)) /* the seeds of a swarm are not independent */
         chapter_add(chapter, BLOCK_ANSWER, "%s", bound);
+}
+
+/* Earlier releases drew no checks. */
+static void checks_add(const struct subject *subject)
+{
+    struct json_object *checks = field(subject->result, "checks");
+    double seeds = field_number(checks, "seeds"), skipped = field_number(checks, "skipped");
+    if (seeds > 0)
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "%.0f seed%s also drew a small check. They explored %s states, and %s finished a round.", seeds,
+                    plural_ending(seeds), field_text(checks, "states"), field_text(checks, "with_a_round"));
+    if (skipped > 0)
+        chapter_add(subject->chapter, BLOCK_ANSWER, "The fixed keys did not suit the model checker in %.0f seed%s.",
+                    skipped, plural_ending(skipped));
 }
 
 /* Earlier releases counted only the seeds with a loss. Their swarms counted none. */
@@ -143,6 +162,7 @@ void chapter_of_hunt(struct subject *subject)
             reduced_add(subject, cause, causes->len);
     }
     answers_add(subject, failed, undecided, causes);
+    checks_add(subject);
     harms_add(subject);
     later_losses_answer_add(subject);
     idle_answer_add(subject);
@@ -152,6 +172,9 @@ void chapter_of_hunt(struct subject *subject)
     if (hunt_is_swarm(subject))
         g_string_replace(line, "scenario.yaml", fixed ? "--swarm fixed.yaml" : "--swarm", 1);
     command_add(line, "--seed", field_text(subject->result, "seed"));
+    if (field(subject->result, "checks.every") != NULL &&
+        !field_is(subject->result, "checks.every", G_STRINGIFY(HUNT_CHECK_EVERY)))
+        command_add(line, "--check-every", field_text(subject->result, "checks.every"));
     repeat_add(subject, line);
     if (hunt_is_swarm(subject) && !fixed)
         chapter_add(chapter, BLOCK_NOTE,

@@ -70,6 +70,7 @@ void chapter_of_run(struct subject *subject); /* also of a live result */
 void chapter_of_comparison(struct subject *subject);
 void chapter_of_sweep(struct subject *subject);
 void chapter_of_check(struct subject *subject);
+void check_story_add(const struct subject *subject); /* only the counterexample of its violation */
 void chapter_of_hunt(struct subject *subject);
 void chapter_of_replay(struct subject *subject);
 void chapter_of_audit(struct subject *subject);

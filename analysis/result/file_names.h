@@ -12,6 +12,9 @@
 #define HUNT_LIMIT "a limit of the simulator was reached"
 #define HUNT_NOT_DRAWN "no drawn scenario suited the fixed keys"
 gboolean hunt_cause_is_failure(const char *cause);
+/* The end of each cause that a check of a swarm has found. Its folder has the result of a check. */
+#define HUNT_IN_CHECKER " in the model checker"
+#define HUNT_CHECK_EVERY 64 /* the default of --check-every */
 
 /* The name of the folder with the reduced run of a cause. Free it with g_free(). */
 char *hunt_cause_folder(const char *cause, gboolean swarm);

@@ -24,5 +24,8 @@ char *checked_vacuous(const struct checked *checked);
 /* The text of result.json. `wall` adds memory and time, which differ between machines and are therefore not written to
  * files. Free it with g_free(). */
 char *checked_json(const struct checked *checked, gboolean wall);
+/* Writes the result folder. False: an error was printed. */
+struct output_options;
+gboolean checked_write(const struct checked *checked, const struct output_options *output, const char *directory);
 
 #endif

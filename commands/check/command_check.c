@@ -127,7 +127,7 @@ static int check_status(const struct checked *checked)
 }
 
 /* repro.yaml has the violation or, without one, the first finding. Further findings have files of their own. */
-static int check_publish(const struct checked *checked, const struct request *request, const char *directory)
+gboolean checked_write(const struct checked *checked, const struct output_options *output, const char *directory)
 {
     const struct scenario *scenario = checked->scenario;
     const struct check_result *result = &checked->result;
@@ -148,7 +148,7 @@ static int check_publish(const struct checked *checked, const struct request *re
         g_ptr_array_add(texts, name);
         files[count++] = (struct result_file){.name = name, .text = text};
     }
-    return result_write(&request->output, directory, files, count, recordings) ? EXIT_HELD : EXIT_IO;
+    return result_write(output, directory, files, count, recordings);
 }
 
 /* Prints the chapter without the lines of news_print(). `directory` is NULL if it was not written. */
@@ -210,7 +210,8 @@ static int check_scenario(struct scenario *scenario, const struct world_shape *s
     if (!check_start(scenario, &checked.start))
         return EXIT_VACUOUS;
     checked_run(&checked, options);
-    int stored = check_publish(&checked, request, directory), status = exit_worst(check_status(&checked), stored);
+    int stored = checked_write(&checked, &request->output, directory) ? EXIT_HELD : EXIT_IO;
+    int status = exit_worst(check_status(&checked), stored);
     g_autofree char *json = checked_json(&checked, TRUE);
     if (request->output.json)
         cli_print(json);

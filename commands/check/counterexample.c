@@ -223,3 +223,15 @@ void counterexample_json(struct json *json, const char *key, const struct world_
     json_close(json, '}');
     world_free(world);
 }
+
+struct mismatch counterexample_mismatch(const struct world_shape *shape, const struct world_snapshot *start,
+                                        const struct check_trace *trace)
+{
+    struct mismatch mismatch;
+    struct world *world = world_new(shape);
+    if (start != NULL)
+        world_restore(world, start);
+    g_array_unref(effects_of(shape, world, trace, trace->length, &mismatch));
+    world_free(world);
+    return mismatch;
+}

@@ -14,5 +14,8 @@ struct json;
  * the fingerprints of the trace. */
 void counterexample_json(struct json *json, const char *key, const struct world_shape *shape,
                          const struct world_snapshot *start, const struct check_trace *trace);
+/* What the broken property of a trace expected, and what happened. */
+struct mismatch counterexample_mismatch(const struct world_shape *shape, const struct world_snapshot *start,
+                                        const struct check_trace *trace);
 
 #endif

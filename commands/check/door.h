@@ -2,6 +2,7 @@
 #ifndef CRASHQ_CHECK_DOOR_H
 #define CRASHQ_CHECK_DOOR_H
 
+#include "commands/check/checked.h"
 #include "commands/check/counterexample.h"
 
 #endif

@@ -7,6 +7,7 @@
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
 #include "commands/search/door.h"
+#include "commands/search/small_check.h"
 #include "commands/shards/door.h"
 #include "commands/trace/door.h"
 #include "models/base/digest.h"
@@ -16,7 +17,9 @@ struct hunt_options {
     struct request request;
     bool swarm, first;
     gint64 for_ns;
+    guint64 check_every; /* CHECK_EVERY_UNSET: not given */
 };
+#define CHECK_EVERY_UNSET G_MAXUINT64
 
 /* ---- reduced scenarios ---- */
 
@@ -38,15 +41,20 @@ static gboolean group_reduce(const struct hunt *hunt, const struct group *group,
     if (!hunt_cause_is_failure(group->cause) || group_is_reduced(hunt, group))
         return TRUE;
     g_autofree char *directory = group_directory(hunt, group);
-    struct scenario *drawn = hunt->swarm != NULL ? swarm_draw(hunt->swarm, &group->recipe) : NULL;
+    struct scenario *drawn = hunt->swarm != NULL ? group_draw(hunt, group) : NULL;
     const struct scenario *scenario = hunt->swarm != NULL ? drawn : hunt->shape->scenario;
     if (scenario == NULL)
         return TRUE;
+    struct output_options inside = request->output;
+    inside.out = directory;
+    if (drawn != NULL && group_is_of_check(group)) {
+        gboolean good = small_check_reduce(drawn, hunt->swarm->fixed, request->jobs, &inside);
+        scenario_free(drawn);
+        return good;
+    }
     struct shrunk *shrunk = drawn != NULL
                                 ? shrink_drawn(drawn, hunt->swarm->fixed, request->jobs, request->output.quiet)
                                 : shrink_run(scenario, group->first, FALSE, request->jobs, request->output.quiet);
-    struct output_options inside = request->output;
-    inside.out = directory;
     gboolean wanted = shrunk != NULL && !cli_interrupted();
     g_autofree char *text = wanted ? shrunk_write(shrunk, scenario->file, &inside, directory) : NULL;
     shrunk_free(shrunk);
@@ -64,10 +72,12 @@ static void next_add(struct chapter *chapter, const struct hunt *hunt, const str
         next_command_add(&subject, "report", "", "report.html");
         return;
     }
-    g_autoptr(GString) line = g_string_new(reduced != NULL ? "crashq trace" : "crashq run");
+    const struct group *first = &g_array_index(hunt->groups, struct group, 0);
+    const char *repeats = group_is_of_check(first) ? "crashq check" : "crashq run";
+    g_autoptr(GString) line = g_string_new(reduced != NULL ? "crashq trace" : repeats);
     g_autofree char *path = reduced != NULL ? group_directory(hunt, reduced)
                                             : g_strdup_printf("%s/seed-%" G_GUINT64_FORMAT ".yaml", hunt->directory,
-                                                              g_array_index(hunt->groups, struct group, 0).first);
+                                                              first->first);
     command_add(line, "", path);
     chapter_labelled(chapter, BLOCK_CODE, "next", "%s", line->str);
 }
@@ -84,8 +94,10 @@ static void story_of_group_add(struct chapter *chapter, const struct hunt *hunt,
     struct scenario *scenario = repro_scenario(repro);
     struct subject subject =
         subject_inside(&(struct subject){.chapter = chapter, .directory = parent, .status = &status}, name);
-    g_autofree char *failures = run_failures(subject.result);
-    if (scenario != NULL && *failures != '\0') {
+    g_autofree char *failures = group_is_of_check(group) ? NULL : run_failures(subject.result);
+    if (failures == NULL) {
+        check_story_add(&subject);
+    } else if (scenario != NULL && *failures != '\0') {
         chapter_add(chapter, BLOCK_SECTION, "The reduced scenario");
         chapter_add(chapter, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " was reduced. %s", group->first, failures);
         failure_stories_add(&subject, scenario, "");
@@ -200,14 +212,17 @@ static int hunt_swarm(const struct hunt_options *options, const struct swarm *sw
     }
     g_autofree char *name = request->input.only != NULL ? g_strdup_printf("%s (%s)", sample->name, request->input.only)
                                                         : g_strdup(sample->name);
+    guint64 usual = swarm_has_checks(swarm) ? HUNT_CHECK_EVERY : 0;
     struct hunt hunt = {.request = request,
                         .first = options->first,
                         .for_ns = options->for_ns,
+                        .check_every = options->check_every != CHECK_EVERY_UNSET ? options->check_every : usual,
                         .name = name,
                         .swarm = swarm,
                         .from = request_seed(request, sample)};
     g_autofree char *fixed = tree_inline(swarm->fixed), *drawn = scenario_explain(sample, 0);
-    g_autofree char *subject = g_strconcat("swarm " CRASHQ_VERSION " ", fixed, drawn, NULL);
+    g_autofree char *subject =
+        g_strdup_printf("swarm " CRASHQ_VERSION " %" G_GUINT64_FORMAT " %s%s", hunt.check_every, fixed, drawn);
     scenario_free(sample);
     return hunt_start(&hunt, subject);
 }
@@ -234,6 +249,8 @@ static int hunt_perform(const struct hunt_options *options)
     const struct request *request = &options->request;
     if (request->input.files->len > 1 || (request->input.files->len == 0 && !options->swarm))
         cli_say(stderr, "crashq: hunt takes one scenario, or draws its own. Try: crashq hunt --swarm --for 60s\n");
+    else if (!options->swarm && options->check_every != CHECK_EVERY_UNSET)
+        cli_say(stderr, "crashq: --check-every needs --swarm. To check one scenario, use: crashq check FILE\n");
     else if (result_directory_available(request))
         return options->swarm ? hunt_fixed_keys(options) : hunt_file(options);
     return EXIT_USAGE;
@@ -241,7 +258,7 @@ static int hunt_perform(const struct hunt_options *options)
 
 int hunt_request(const struct request *request)
 {
-    return hunt_perform(&(struct hunt_options){.request = *request});
+    return hunt_perform(&(struct hunt_options){.request = *request, .check_every = CHECK_EVERY_UNSET});
 }
 
 static int hunt_main(const void *parsed)
@@ -255,6 +272,14 @@ static int hunt_main(const void *parsed)
     return study_options_valid(&options->request, conflict) ? hunt_perform(options) : EXIT_USAGE;
 }
 
+static bool every_parse(const char *name, const char *text, void *member)
+{
+    if (!g_str_equal(text, "0"))
+        return option_number(name, text, G_MAXINT64, member);
+    *(guint64 *)member = 0;
+    return true;
+}
+
 static const char about[] =
     "Runs the scenario with many seeds, and groups the failures by their cause: the broken property or the failed\n"
     "expectation, and the action of the last fault before it. Prints how many seeds failed for each cause, and\n"
@@ -262,6 +287,7 @@ static const char about[] =
     "[{chaos: {}}]'.\n"
     "\n"
     "With --swarm, each seed also draws the faults and all keys that FILE leaves out: crashq hunt --swarm --for 60s\n"
+    "Some seeds then also draw a small scenario for the model checker, as in 'crashq check'.\n"
     "\n"
     "The results are written to out/NAME-hunt-SEED: result.json, and a directory for each cause. After Ctrl-C,\n"
     "--resume continues the search.";
@@ -274,6 +300,9 @@ static const struct option_row rows[] = {
     {"first", NULL, "stop at the first seed that breaks a property or an expectation, and do not reduce it",
      FLAG(first)},
     {"swarm", NULL, "draw a whole scenario from each seed; FILE is optional, and its keys stay fixed", FLAG(swarm)},
+    {"check-every", "N",
+     "with --swarm: every Nth seed also draws a check; 0: none (default: 64, or 0 with fixed faults)",
+     PARSED(every_parse, guint64, check_every)},
     OPTIONS_INPUT(request.input),
     OPTION_JOBS(request.jobs),
     OPTIONS_SHARDS(request.shards),
@@ -286,6 +315,6 @@ const struct command command_hunt = {
     .line = "search many seeds for failures, and reduce one of each cause",
     .about = about,
     OPTION_TABLE(rows),
-    .defaults = &(const OPTIONS){.request.seeds.runs = 1000},
+    .defaults = &(const OPTIONS){.request.seeds.runs = 1000, .check_every = CHECK_EVERY_UNSET},
     .run = hunt_main,
 };

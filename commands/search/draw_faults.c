@@ -348,6 +348,8 @@ void faults_draw(struct drawing *drawing, struct tree_node *list, uint32_t patte
     static void (*const kinds[])(const struct plan *, uint64_t) = {storm_draw, storm_draw, pile_up_draw, ambush_draw,
                                                                    ambush_draw};
     const struct plan plan = {.drawing = drawing, .list = list};
+    if (drawing->check)
+        return;
     struct stream calm = drawing_dice(drawing, path_below(path, "calm", 0));
     if (drawing_duration_ns(drawing) >= CALM_RUN_NS && dice_below(&calm, 4) != 0)
         drawing->calm_ns = drawing_duration_ns(drawing) / 4 * 3;

@@ -305,6 +305,7 @@ static const struct theme themes[] = {
     {2, deadlines, {{"clock-jump|clock-drift", NULL}, {"kill|stop|clock-jump|clock-drift", "leader of <queue>"}}},
     {.weight = 2, .ranges = farewells},
     {.weight = 1, .ranges = fair_weather},
+    {0},
 };
 
 /* Relatives keep the theme, because another one would change most settings. */
@@ -312,22 +313,28 @@ const struct theme *theme_draw(const struct drawing *drawing)
 {
     struct stream dice;
     stream_seed(&dice, drawing->recipe->seeds[0], DRAW_PICK, path_below(0, "theme", drawing->attempt));
-    const struct theme *chosen = themes;
-    for (uint32_t i = 0, sum = 0; i < G_N_ELEMENTS(themes); i++) {
-        sum += themes[i].weight;
-        if (dice_below(&dice, sum) < themes[i].weight)
-            chosen = &themes[i];
+    const struct theme *all = drawing->check ? check_themes : themes, *chosen = all;
+    for (uint32_t i = 0, sum = 0; all[i].weight > 0; i++) {
+        sum += all[i].weight;
+        if (dice_below(&dice, sum) < all[i].weight)
+            chosen = &all[i];
     }
     return chosen;
 }
 
 /* If a key has several rows, the first group of clients gets the first row, the second group the second, and so on. */
-char *theme_range(const struct drawing *drawing, const struct key *key)
+static const char *range_find(const struct drawing *drawing, const struct theme_range *rows, const struct key *key)
 {
     const char *range = NULL;
     uint32_t found = 0;
-    for (const struct theme_range *row = drawing->theme->ranges; row != NULL && row->key != NULL; row++)
+    for (const struct theme_range *row = rows; row != NULL && row->key != NULL; row++)
         if (row->place == key->place && g_str_equal(row->key, key->name) && found++ <= drawing->entry)
             range = row->range;
-    return g_strdup(range);
+    return range;
+}
+
+char *theme_range(const struct drawing *drawing, const struct key *key)
+{
+    const char *range = range_find(drawing, drawing->theme->ranges, key);
+    return g_strdup(range == NULL && drawing->check ? range_find(drawing, check_ranges, key) : range);
 }

@@ -23,6 +23,7 @@ struct theme {
 
 struct drawing {
     const struct theme *theme;
+    bool check; /* the scenario is for the model checker */
     const struct recipe *recipe;
     uint32_t attempt;
     GArray *refused;        /* uint32_t: the line of a drawn value, each time that the loader refused it */
@@ -64,6 +65,10 @@ int64_t drawing_duration_ns(const struct drawing *drawing);
 /* ---- draw_themes.c ---- */
 
 const struct theme *theme_draw(const struct drawing *drawing);
+/* draw_checks.c: they end with the weight 0 */
+extern const struct theme check_themes[];
+/* The ranges of all these themes, for the keys that they do not name. */
+extern const struct theme_range check_ranges[];
 /* The theme's range for a key, which the caller frees. NULL: it has none. */
 char *theme_range(const struct drawing *drawing, const struct key *key);
 

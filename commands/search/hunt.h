@@ -1,5 +1,5 @@
 /* A hunt searches seeds for failures, and groups them by cause. Its seeds run one scenario, or with --swarm each draws
- * its own.
+ * its own. If the run of such a seed holds, every `check_every`th seed also draws a check (small_check.h).
  *
  * Only the number of seeds and the first seed of each cause are kept, so memory does not grow with the number of runs.
  * Seeds count in their order, so a hunt that ends after N seeds has the counts of one with --runs N. */
@@ -20,10 +20,17 @@ struct group {
     bool repeated;
 };
 
+struct hunt_checks {
+    guint64 seeds, states;
+    guint64 with_a_round; /* seeds whose check finished at least one round */
+    guint64 skipped;      /* further seeds, whose scenario could not be drawn or checked */
+};
+
 struct hunt {
     const struct request *request;
-    bool first;    /* --first */
-    gint64 for_ns; /* --for; 0: not given */
+    bool first;          /* --first */
+    gint64 for_ns;       /* --for; 0: not given */
+    guint64 check_every; /* 0: no seed draws a check */
     const char *name, *directory;
     const struct world_shape *shape; /* NULL with --swarm */
     const struct swarm *swarm;       /* NULL without it */
@@ -35,7 +42,9 @@ struct hunt {
     guint64 from, runs;              /* first seed; finished runs */
     bool unfinished;                 /* it still runs, or a signal has ended it */
     GArray *groups;                  /* struct group */
-    struct guide guide;              /* counts the marks also without --swarm */
+    struct hunt_checks checks;
+    guint64 fingerprint; /* with --swarm: of the events of all runs */
+    struct guide guide;  /* counts the marks also without --swarm */
 };
 
 /* Performs `crashq hunt`, and returns the exit status. `crashq merge` calls it with the runs of shards. */
@@ -46,6 +55,9 @@ int hunt_request(const struct request *request);
 GArray *hunt_groups_new(void);
 /* Adds seeds to the group of their cause, which is copied. */
 void hunt_group_add(struct hunt *hunt, const struct group *seeds);
+bool group_is_of_check(const struct group *group);
+/* With --swarm: the scenario in which the first seed of a group has failed. NULL: it cannot be drawn. */
+struct scenario *group_draw(const struct hunt *hunt, const struct group *group);
 guint64 hunt_failures(const struct hunt *hunt);
 /* The exit status for the seeds so far. */
 int hunt_status(const struct hunt *hunt);

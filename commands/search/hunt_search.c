@@ -1,4 +1,5 @@
 /* Runs the seeds of a hunt, one round of its guide at a time. */
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -8,6 +9,7 @@
 #include "commands/folder/door.h"
 #include "commands/search/hunt.h"
 #include "commands/search/shrink.h"
+#include "commands/search/small_check.h"
 #include "commands/shards/door.h"
 #include "models/base/units.h"
 
@@ -17,11 +19,12 @@ struct outcome {
     char *cause; /* "": the seed did not fail; NULL: it did not run */
     char *risk;  /* see risk_word(); NULL: no scenario was drawn */
     struct mark_set marks;
-    guint64 events;
+    guint64 events, fingerprint;
     char *struck;   /* see struck_word(); NULL: no scenario was drawn */
     bool counts;    /* for the bound */
     bool tests;     /* all promises and expectations; a drawn scenario: a fault struck, or it lists none */
     gboolean named; /* a property or an expectation failed */
+    struct hunt_checks checks;
 };
 
 struct search {
@@ -47,7 +50,8 @@ static struct outcome outcome_of_run(const struct world_shape *shape, guint64 se
     struct failure failure = {0};
     struct run_result *result = run_one_bounded(shape, seed, drawn ? swarm_events_max(shape->scenario) : G_MAXUINT64);
     struct outcome outcome = {.marks = {result->totals.marks, result->totals.rule_marks},
-                              .events = result->totals.events};
+                              .events = result->totals.events,
+                              .fingerprint = result->totals.fingerprint.low};
     outcome.risk = risk_word(shape->scenario, result);
     outcome.struck = struck_word(shape->scenario, result);
     g_autofree char *untested = drawn ? NULL : untested_reason(shape, result);
@@ -68,6 +72,36 @@ static struct outcome outcome_of_run(const struct world_shape *shape, guint64 se
     return outcome;
 }
 
+static void outcome_clear(struct outcome *outcome)
+{
+    g_clear_pointer(&outcome->cause, g_free);
+    g_clear_pointer(&outcome->risk, g_free);
+    g_clear_pointer(&outcome->struck, g_free);
+}
+
+/* A check that Ctrl-C has stopped says nothing, so its seed counts as not run. */
+static void outcome_add_check(struct outcome *outcome, const struct swarm *swarm, guint64 seed)
+{
+    struct scenario *scenario = swarm_draw_check(swarm, seed);
+    struct small_check *check = scenario != NULL ? small_check_run(scenario, SMALL_CHECK_STATES_MAX) : NULL;
+    outcome->checks.skipped = check == NULL;
+    if (check != NULL) {
+        const struct check_result *result = &check->checked.result;
+        outcome->checks.seeds = 1;
+        outcome->checks.states = result->states;
+        outcome->checks.with_a_round = result->round_count > 0 || result->verdict == CHECK_COMPLETE;
+    }
+    if (check != NULL && check->cause != NULL) {
+        g_free(outcome->cause);
+        outcome->cause = g_strdup(check->cause);
+        outcome->named = small_check_trace(check)->property != PROPERTY_COUNT;
+    }
+    if (check != NULL && check->interrupted)
+        outcome_clear(outcome);
+    small_check_free(check);
+    scenario_free(scenario);
+}
+
 static struct outcome outcome_of_seed(const struct hunt *hunt, guint64 seed)
 {
     if (hunt->swarm == NULL)
@@ -80,32 +114,40 @@ static struct outcome outcome_of_seed(const struct hunt *hunt, guint64 seed)
     struct outcome outcome = outcome_of_run(shape, seed, TRUE);
     shape_free(shape);
     scenario_free(scenario);
+    if (outcome.cause[0] == '\0' && hunt->check_every != 0 && seed % hunt->check_every == 0)
+        outcome_add_check(&outcome, hunt->swarm, seed);
     return outcome;
 }
 
-static void outcome_clear(struct outcome *outcome)
-{
-    g_clear_pointer(&outcome->cause, g_free);
-    g_clear_pointer(&outcome->risk, g_free);
-    g_clear_pointer(&outcome->struck, g_free);
-}
-
-/* A record of the journal is "MARKS EVENTS FAULTS FLAGS RISK CAUSE". A comma separates the two words of MARKS. */
+/* A record of the journal is "MARKS EVENTS FAULTS FLAGS RISK CAUSE". MARKS has two words and the fingerprint, with
+ * commas between them. After a check, EVENTS has a comma and its states. */
 static char *outcome_record(const struct outcome *outcome)
 {
-    return g_strdup_printf("%" G_GINT64_MODIFIER "x,%" G_GINT64_MODIFIER "x %" G_GUINT64_FORMAT " %s %s%s%s %s %s",
-                           outcome->marks.of_steps, outcome->marks.of_rules, outcome->events,
-                           outcome->struck != NULL ? outcome->struck : "", outcome->named ? "n" : "",
-                           outcome->counts ? "c" : "", outcome->tests ? "t" : "",
+    GString *record = g_string_new(NULL);
+    g_string_printf(record, "%" PRIx64 ",%" PRIx64 ",%" PRIx64 " %" PRIu64, outcome->marks.of_steps,
+                    outcome->marks.of_rules, outcome->fingerprint, outcome->events);
+    if (outcome->checks.seeds > 0)
+        g_string_append_printf(record, ",%" PRIu64, outcome->checks.states);
+    g_string_append_printf(record, " %s %s%s%s%s%s %s %s", outcome->struck != NULL ? outcome->struck : "",
+                           outcome->named ? "n" : "", outcome->counts ? "c" : "", outcome->tests ? "t" : "",
+                           outcome->checks.with_a_round ? "r" : "", outcome->checks.skipped ? "s" : "",
                            outcome->risk != NULL ? outcome->risk : "", outcome->cause);
+    return g_string_free(record, FALSE);
 }
 
-static struct mark_set marks_read(const char *text)
+/* One of the numbers between commas; 0: there are fewer. */
+static guint64 number_at(const char *word, guint index, guint base)
 {
-    char *rest = NULL;
-    struct mark_set marks = {.of_steps = g_ascii_strtoull(text, &rest, 16)};
-    marks.of_rules = *rest == ',' ? g_ascii_strtoull(rest + 1, NULL, 16) : 0;
-    return marks;
+    g_auto(GStrv) numbers = g_strsplit(word, ",", -1);
+    return index < g_strv_length(numbers) ? g_ascii_strtoull(numbers[index], NULL, base) : 0;
+}
+
+static struct hunt_checks checks_read(const char *events, const char *flags)
+{
+    return (struct hunt_checks){.seeds = strchr(events, ',') != NULL,
+                                .states = number_at(events, 1, 10),
+                                .with_a_round = strchr(flags, 'r') != NULL,
+                                .skipped = strchr(flags, 's') != NULL};
 }
 
 static struct outcome outcome_journaled(const struct search *search, guint64 seed)
@@ -113,17 +155,20 @@ static struct outcome outcome_journaled(const struct search *search, guint64 see
     g_autofree char *earlier = seed_journal_find(search->journal, seed, 0);
     g_auto(GStrv) words = g_strsplit(earlier != NULL ? earlier : "", " ", 6);
     if (g_strv_length(words) == 6)
-        return (struct outcome){.marks = marks_read(words[0]),
+        return (struct outcome){.marks = {number_at(words[0], 0, 16), number_at(words[0], 1, 16)},
+                                .fingerprint = number_at(words[0], 2, 16),
                                 .events = g_ascii_strtoull(words[1], NULL, 10),
                                 .struck = g_strdup(words[2]),
                                 .counts = strchr(words[3], 'c') != NULL,
                                 .tests = strchr(words[3], 't') != NULL,
                                 .named = strchr(words[3], 'n') != NULL,
+                                .checks = checks_read(words[1], words[3]),
                                 .risk = g_strdup(words[4]),
                                 .cause = g_strdup(words[5])};
     struct outcome outcome = outcome_of_seed(search->hunt, seed);
-    g_autofree char *record = outcome_record(&outcome);
-    seed_journal_add(search->journal, seed, 0, record);
+    g_autofree char *record = outcome.cause != NULL ? outcome_record(&outcome) : NULL;
+    if (record != NULL)
+        seed_journal_add(search->journal, seed, 0, record);
     return outcome;
 }
 
@@ -166,6 +211,11 @@ static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
     risk_add(hunt->risk, outcome->risk != NULL ? outcome->risk : "");
     struck_add(&hunt->struck, outcome->struck != NULL ? outcome->struck : "", outcome->counts);
     hunt->testing += outcome->tests;
+    hunt->fingerprint = digest_u64(hunt->fingerprint, outcome->fingerprint);
+    hunt->checks.seeds += outcome->checks.seeds;
+    hunt->checks.states += outcome->checks.states;
+    hunt->checks.with_a_round += outcome->checks.with_a_round;
+    hunt->checks.skipped += outcome->checks.skipped;
     guide_learn(&hunt->guide, &one.recipe, outcome->marks, outcome->events);
 }
 

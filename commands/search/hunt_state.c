@@ -8,6 +8,7 @@
 #include "commands/folder/door.h"
 #include "commands/search/failure.h"
 #include "commands/search/hunt.h"
+#include "commands/search/small_check.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
@@ -47,6 +48,17 @@ void hunt_group_add(struct hunt *hunt, const struct group *seeds)
     }
     g_array_index(hunt->groups, struct group, i).seeds += seeds->seeds;
     g_array_sort(hunt->groups, groups_compare);
+}
+
+bool group_is_of_check(const struct group *group)
+{
+    return g_str_has_suffix(group->cause, HUNT_IN_CHECKER);
+}
+
+struct scenario *group_draw(const struct hunt *hunt, const struct group *group)
+{
+    return group_is_of_check(group) ? swarm_draw_check(hunt->swarm, group->first)
+                                    : swarm_draw(hunt->swarm, &group->recipe);
 }
 
 guint64 hunt_failures(const struct hunt *hunt)
@@ -143,12 +155,34 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
         risk_json(json, scenario, risk);
 }
 
-static void group_repeat(const struct hunt *hunt, struct group *group)
+static void json_swarm(struct json *json, const struct hunt *hunt)
 {
-    group->repeated = true;
-    struct scenario *drawn = hunt->swarm != NULL ? swarm_draw(hunt->swarm, &group->recipe) : NULL;
-    if (hunt->swarm != NULL && drawn == NULL)
-        return;
+    g_autofree char *fingerprint = g_strdup_printf("%016" G_GINT64_MODIFIER "x", hunt->fingerprint);
+    json_string(json, "fingerprint_of_runs", fingerprint);
+    json_open(json, "checks", '{');
+    json_unsigned(json, "every", hunt->check_every);
+    json_unsigned(json, "seeds", hunt->checks.seeds);
+    json_unsigned(json, "states", hunt->checks.states);
+    json_unsigned(json, "with_a_round", hunt->checks.with_a_round);
+    json_unsigned(json, "skipped", hunt->checks.skipped);
+    json_close(json, '}');
+}
+
+static void group_check_again(struct group *group, const struct scenario *drawn)
+{
+    struct small_check *check = small_check_run(drawn, SMALL_CHECK_STATES_MAX);
+    const struct check_trace *trace = check != NULL ? small_check_trace(check) : NULL;
+    if (trace != NULL && trace->property != PROPERTY_COUNT) {
+        struct mismatch mismatch = counterexample_mismatch(check->checked.shape, check->checked.start, trace);
+        group->expected = mismatch_expected(check->checked.shape, &mismatch);
+        group->seen = mismatch_seen(check->checked.shape, &mismatch);
+    }
+    small_check_free(check);
+}
+
+/* `drawn` is NULL without --swarm. */
+static void group_run_again(const struct hunt *hunt, struct group *group, const struct scenario *drawn)
+{
     struct world_shape *shape = failure_shape(drawn != NULL ? drawn : hunt->shape->scenario);
     struct run_result *result =
         run_one_bounded(shape, group->first, drawn != NULL ? swarm_events_max(drawn) : G_MAXUINT64);
@@ -162,6 +196,16 @@ static void group_repeat(const struct hunt *hunt, struct group *group)
     failure_clear(&failure);
     run_result_free(result);
     shape_free(shape);
+}
+
+static void group_repeat(const struct hunt *hunt, struct group *group)
+{
+    group->repeated = true;
+    struct scenario *drawn = hunt->swarm != NULL ? group_draw(hunt, group) : NULL;
+    if (drawn != NULL && group_is_of_check(group))
+        group_check_again(group, drawn);
+    else if (drawn != NULL || hunt->swarm == NULL)
+        group_run_again(hunt, group, drawn);
     scenario_free(drawn);
 }
 
@@ -197,6 +241,8 @@ char *hunt_json(const struct hunt *hunt)
     json_risk(&json, hunt_scenario(hunt), hunt->risk);
     struck_json(&json, hunt_scenario(hunt), &hunt->struck);
     json_unsigned(&json, "runs_testing_all", hunt->testing);
+    if (hunt->swarm != NULL)
+        json_swarm(&json, hunt);
     json_marks_missed(&json, hunt);
     json_marks(&json, "marks", hunt->guide.now);
     if (hunt->swarm != NULL)
@@ -207,7 +253,7 @@ char *hunt_json(const struct hunt *hunt)
 /* Adds the name and the text of a file with the whole scenario of a group's first seed. */
 static void drawn_add(const struct hunt *hunt, const struct group *group, GPtrArray *texts, GPtrArray *recordings)
 {
-    struct scenario *scenario = swarm_draw(hunt->swarm, &group->recipe);
+    struct scenario *scenario = group_draw(hunt, group);
     if (scenario == NULL)
         return;
     recordings_take(recordings, scenario, scenario->source);
@@ -324,6 +370,16 @@ static gboolean risk_read(struct risk *risk, struct json_object *tree)
            number_read(tree, "at_risk.runs_with_loss", &risk->runs_with_loss);
 }
 
+static gboolean swarm_read(struct hunt *hunt, struct json_object *tree)
+{
+    return g_ascii_string_to_unsigned(field_text(tree, "fingerprint_of_runs"), 16, 0, G_MAXUINT64, &hunt->fingerprint,
+                                      NULL) &&
+           field_whole(tree, "checks.seeds", 0, hunt->runs, &hunt->checks.seeds) &&
+           field_whole(tree, "checks.states", 0, G_MAXINT64, &hunt->checks.states) &&
+           field_whole(tree, "checks.with_a_round", 0, hunt->checks.seeds, &hunt->checks.with_a_round) &&
+           field_whole(tree, "checks.skipped", 0, hunt->runs, &hunt->checks.skipped);
+}
+
 /* The digest covers all defaults, so each new key changes it. For another release, its scenario.yaml decides. */
 static gboolean other_release_continues(const struct hunt *hunt, struct json_object *tree)
 {
@@ -348,6 +404,8 @@ static gboolean state_take(struct hunt *hunt, struct json_object *tree)
         return FALSE;
     if (!struck_read(tree, hunt_scenario(hunt), &hunt->struck) || hunt->struck.runs > hunt->runs ||
         (hunt->struck.runs > 0 && !field_whole(tree, "runs_testing_all", 0, hunt->struck.runs, &hunt->testing)))
+        return FALSE;
+    if (hunt->swarm != NULL && !swarm_read(hunt, tree))
         return FALSE;
     hunt->guide.runs = hunt->runs;
     return groups_read(hunt, tree) && risk_read(hunt->risk, tree) && marks_read(hunt, tree, "marks", hunt->guide.now) &&

@@ -8,6 +8,7 @@
 #include "commands/search/explicit_faults.h"
 #include "commands/search/shrink_try.h"
 #include "commands/search/simpler.h"
+#include "commands/search/small_check.h"
 #include "commands/search/swarm.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
@@ -18,6 +19,7 @@ enum {
     ENDLESS_EVENTS = 200000, /* assumed for a run that does not end, to bound its candidates */
     CANDIDATES = 12, /* removals that are tried together */
     ROUNDS_MAX = 6,
+    STATES_SPARE = 2000, /* that the check of a candidate may need, beyond twice those of the first one */
 };
 
 /* ---- removing parts ---- */
@@ -479,6 +481,50 @@ struct shrunk *shrink_drawn(const struct scenario *scenario, const struct tree_n
     run_result_free(result);
     shape_free(shape);
     return shrunk;
+}
+
+/* ---- drawn checks ---- */
+
+/* Most keys are times and rates, which a check ignores. So whole sections go first. */
+static void checked_reduce(struct shrinking *shrinking)
+{
+    static const char *const of_runs[] = {"seed", "duration", "drain"};
+    for (size_t i = 0; i < G_N_ELEMENTS(of_runs); i++) {
+        struct tree_node *copy = tree_copy(shrinking->tree);
+        tree_remove(copy, of_runs[i]);
+        candidate_try(shrinking, copy);
+    }
+    gboolean changed = TRUE;
+    for (guint round = 0; changed && round < ROUNDS_MAX && !cli_interrupted(); round++) {
+        changed = parts_remove(shrinking);
+        changed = values_simplify(shrinking, FALSE) || changed;
+    }
+}
+
+struct tree_node *shrink_checked(const struct scenario *scenario, const struct tree_node *fixed, guint jobs,
+                                 gboolean quiet)
+{
+    struct shrinking shrinking = {.file = scenario->file, .jobs = jobs, .fixed = fixed};
+    struct small_check *check = small_check_run(scenario, SMALL_CHECK_STATES_MAX);
+    if (check != NULL && check->cause != NULL) {
+        shrinking.check_cause = check->cause;
+        shrinking.states_max = MIN(2 * check->checked.result.states + STATES_SPARE, SMALL_CHECK_STATES_MAX);
+        shrinking.tree = tree_collection(TREE_MAP, scenario->source->at);
+        tree_put(shrinking.tree, "name", tree_text(check->cause, shrinking.tree->at));
+        for (guint i = 0; i < scenario->source->items->len; i += 2) {
+            const char *key = ((const struct tree_node *)scenario->source->items->pdata[i])->text;
+            if (!g_str_equal(key, "name") && !g_str_equal(key, "description"))
+                tree_put(shrinking.tree, key, tree_copy(scenario->source->items->pdata[i + 1]));
+        }
+        progress_begin(&shrinking.progress, quiet);
+        checked_reduce(&shrinking);
+        progress_end(&shrinking.progress);
+    }
+    g_free(shrinking.explained);
+    small_check_free(check);
+    if (cli_interrupted())
+        g_clear_pointer(&shrinking.tree, tree_free);
+    return shrinking.tree;
 }
 
 void shrunk_free(struct shrunk *shrunk)

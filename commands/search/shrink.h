@@ -19,6 +19,9 @@ struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolea
  * part of the cause. The `fixed` keys stay. The result is also NULL if the run never ends, and no shorter one that
  * ends fails. */
 struct shrunk *shrink_drawn(const struct scenario *scenario, const struct tree_node *fixed, guint jobs, gboolean quiet);
+/* The same for the scenario of a check (small_check.h). NULL: it has no counterexample, or was interrupted. */
+struct tree_node *shrink_checked(const struct scenario *scenario, const struct tree_node *fixed, guint jobs,
+                                 gboolean quiet);
 /* This cause, such as "durability broken"; free it with g_free(). */
 char *shrink_drawn_cause(const struct failure *failure);
 void shrunk_free(struct shrunk *shrunk);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "commands/cli/door.h"
+#include "commands/search/small_check.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -55,6 +56,14 @@ static gboolean cause_repeats(const struct shrinking *shrinking, const struct wo
     return g_str_equal(wanted, found);
 }
 
+static gboolean check_repeats(const struct shrinking *shrinking, const struct scenario *scenario)
+{
+    struct small_check *check = small_check_run(scenario, shrinking->states_max);
+    gboolean repeats = check != NULL && g_strcmp0(check->cause, shrinking->check_cause) == 0;
+    small_check_free(check);
+    return repeats;
+}
+
 static void batch_run(void *context, guint64 task)
 {
     struct batch *batch = context;
@@ -65,13 +74,15 @@ static void batch_run(void *context, guint64 task)
     g_mutex_unlock(&batch->mutex);
     int64_t at_ns = 0;
     guint64 seed = batch->seeds[task % batch->seed_count], events_max = LONGER * batch->shrinking->events + EVENTS;
-    struct run_result *result = wanted ? run_one_short(shape, seed, events_max) : NULL;
-    gboolean repeats = result != NULL && cause_repeats(batch->shrinking, shape, result, &at_ns);
+    gboolean checks = batch->shrinking->check_cause != NULL;
+    struct run_result *result = wanted && !checks ? run_one_short(shape, seed, events_max) : NULL;
+    gboolean repeats = checks ? wanted && check_repeats(batch->shrinking, shape->scenario)
+                              : result != NULL && cause_repeats(batch->shrinking, shape, result, &at_ns);
     g_mutex_lock(&batch->mutex);
     if (repeats && task < batch->found) {
         batch->found = task;
         batch->broke_ns = at_ns;
-        batch->events = result->totals.events;
+        batch->events = result != NULL ? result->totals.events : 0;
     }
     g_mutex_unlock(&batch->mutex);
     run_result_free(result);
@@ -149,7 +160,7 @@ int candidates_try(struct shrinking *shrinking, GPtrArray *candidates)
 {
     struct batch batch = {.shrinking = shrinking, .found = G_MAXUINT64};
     batch.shapes = g_ptr_array_new_with_free_func(shape_unref);
-    batch.seed_count = seeds_choose(shrinking, batch.seeds);
+    batch.seed_count = shrinking->check_cause != NULL ? 1 : seeds_choose(shrinking, batch.seeds);
     for (guint i = 0; i < candidates->len; i++) {
         struct scenario *scenario = tree_load(shrinking->file, candidates->pdata[i]);
         if (scenario != NULL && shrinking->fixed != NULL && !tree_keeps(scenario->tree, shrinking->fixed, TRUE))

@@ -15,6 +15,8 @@ struct shrinking {
     gboolean runs_are_short;
     const struct tree_node *fixed; /* see shrink_drawn(); NULL: the scenario was not drawn */
     struct failure failure;
+    const char *check_cause; /* instead of `failure`, if the scenario is that of a check */
+    guint64 states_max;      /* ... for each candidate */
     guint jobs;
     struct progress progress;
     guint64 runs;

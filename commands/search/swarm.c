@@ -119,12 +119,13 @@ static struct scenario *attempt_draw(const struct swarm *swarm, struct drawing *
     return NULL;
 }
 
-static struct scenario *attempts_draw(const struct swarm *swarm, const struct recipe *recipe, GPtrArray **ret_problems)
+static struct scenario *attempts_draw(const struct swarm *swarm, const struct recipe *recipe, bool check,
+                                      GPtrArray **ret_problems)
 {
     g_autoptr(GPtrArray) fewest = g_ptr_array_new();
     for (uint32_t attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         g_autoptr(GArray) refused = g_array_new(FALSE, FALSE, sizeof(uint32_t));
-        struct drawing drawing = {.recipe = recipe, .attempt = attempt, .refused = refused};
+        struct drawing drawing = {.check = check, .recipe = recipe, .attempt = attempt, .refused = refused};
         drawing.theme = theme_draw(&drawing);
         struct scenario *scenario = attempt_draw(swarm, &drawing, &fewest);
         if (scenario != NULL)
@@ -135,21 +136,37 @@ static struct scenario *attempts_draw(const struct swarm *swarm, const struct re
     return NULL;
 }
 
-struct scenario *swarm_draw(const struct swarm *swarm, const struct recipe *recipe)
+static struct scenario *seeded_draw(const struct swarm *swarm, const struct recipe *recipe, bool check)
 {
     g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, recipe->seeds[recipe->count - 1]);
     struct tree_node *fixed = tree_copy(swarm->fixed);
     tree_put(fixed, "seed", tree_text(seed, fixed->at));
     const struct swarm seeded = {.fixed = fixed, .file = swarm->file, .sets = swarm->sets};
-    struct scenario *scenario = attempts_draw(&seeded, recipe, NULL);
+    struct scenario *scenario = attempts_draw(&seeded, recipe, check, NULL);
     tree_free(fixed);
     return scenario;
+}
+
+struct scenario *swarm_draw(const struct swarm *swarm, const struct recipe *recipe)
+{
+    return seeded_draw(swarm, recipe, false);
+}
+
+struct scenario *swarm_draw_check(const struct swarm *swarm, uint64_t seed)
+{
+    const struct recipe recipe = recipe_of_seed(seed);
+    return seeded_draw(swarm, &recipe, true);
+}
+
+bool swarm_has_checks(const struct swarm *swarm)
+{
+    return setting(swarm->fixed, "faults") == NULL;
 }
 
 struct scenario *swarm_sample(const struct swarm *swarm, GPtrArray **ret_problems)
 {
     const struct recipe recipe = recipe_of_seed(1);
-    return attempts_draw(swarm, &recipe, ret_problems);
+    return attempts_draw(swarm, &recipe, false, ret_problems);
 }
 
 static double producer_messages(const struct scenario *scenario, const struct scenario_producer *producer)

@@ -86,6 +86,15 @@ static void every_key_is_drawn_or_says_why_not(void **state)
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     for (guint i = 0; i < scenarios->len; i++)
         keys_note(seen, IN_SCENARIO, ((const struct scenario *)scenarios->pdata[i])->source);
+    struct tree_node *nothing = tree_collection(TREE_MAP, (struct place){.line = 1, .column = 1});
+    for (uint64_t seed = 1; seed <= 300; seed++) {
+        struct scenario *check = swarm_draw_check(&(struct swarm){.fixed = nothing, .file = "fixed"}, seed);
+        assert_true(check->node_count <= 3 && check->queue_count <= 2 && check->fault_count == 0);
+        assert_in_range(check->check.states_max, 1000, 500000);
+        keys_note(seen, IN_SCENARIO, check->source);
+        scenario_free(check);
+    }
+    tree_free(nothing);
     keys_demand(seen, keys, IN_SCENARIO);
     for (size_t i = 0; fault_kinds[i] != NULL; i++)
         keys_demand(seen, fault_kinds[i]->keys, IN_FAULT);

@@ -9,7 +9,7 @@ processor_tenths() { # process, clock ticks per second
 }
 
 # Hunts until the first broken property, or until the processor time is used up, so the load of the machine does not
-# matter. Prints the time in tenths of a second.
+# matter. Prints the time in tenths of a second, and stores the exit status.
 hunt_for() { # program, seconds, output
   local pid now used=0 ticks
   ticks=$(getconf CLK_TCK)
@@ -23,24 +23,25 @@ hunt_for() { # program, seconds, output
     [ "$used" -lt $(($2 * 10)) ] || { kill -INT $pid; break; }
     sleep 0.1
   done
-  wait $pid
+  wait $pid 2>/dev/null
+  echo $? >"$3.status"
   echo "$used"
 }
 
 # Whether the scenario that the hunt has written for a seed keeps all promises without the bug.
-find_is_sound() { # program without the bug, output of the hunt, seed
-  timeout 300 "$1" run "$2.d/seed-$3.yaml" --quiet --force --out "$2.sound.d" >"$2.sound" 2>&1
+find_is_sound() { # program without the bug, output of the hunt, seed, run or check
+  timeout 300 "$1" "$4" "$2.d/seed-$3.yaml" --quiet --force --out "$2.sound.d" >"$2.sound" 2>&1
   case $? in 0 | 3) ;; *) return 1 ;; esac # 3: the run has not tested every promise
 }
 
 # Prints the result in words. Returns 0: a property names the bug; 1: the hunt found nothing; 2: neither.
 judge_hunt() { # program, program without the bug, seconds
-  local out=$1.hunt used time seed property
+  local out=$1.hunt used time seed property command
   used=$(hunt_for "$1" "$3" "$out")
   time="$((used / 10)).$((used % 10)) s"
-  read -r seed property < <(awk '$1 ~ /^[0-9]+$/ && $4 == "broken" { print $2, $3 }' "$out" | sort -n)
-  if [ -n "$property" ] && find_is_sound "$2" "$out" "$seed"; then
-    echo "$property, seed $seed, $time"
+  read -r seed property command < <(awk '$1 ~ /^[0-9]+$/ && $4 == "broken" { print $2, $3, $NF == "checker" ? "check" : "run" }' "$out" | sort -n)
+  if [ -n "$property" ] && find_is_sound "$2" "$out" "$seed" "$command"; then
+    echo "$property, seed $seed$([ "$command" = run ] || echo ' (check)'), $time"
     return 0
   elif [ -n "$property" ]; then
     echo "seed $seed fails without any bug"
@@ -50,7 +51,11 @@ judge_hunt() { # program, program without the bug, seconds
     echo "nothing, $time"
     return 1
   else
-    echo "no verdict, $time"
+    case $(cat "$out.status") in
+    137 | 152) echo "no verdict, because a run does not end, $time" ;;
+    13[24-69]) echo "no verdict, because the program crashes, $time" ;;
+    *) echo "no verdict, $time" ;;
+    esac
   fi
   return 2
 }

@@ -1,0 +1,53 @@
+/* The themes of the scenarios that a swarm gives to the model checker. Each node, client and message multiplies the
+ * states, so they are small. Their faults come from the bounds under `check`, which allow only some kinds each: the
+ * search then reaches schedules with several faults. */
+#include "commands/search/drawing.h"
+
+const struct theme_range check_ranges[] = {
+    {IN_SCENARIO, "check", "{}"},
+    {IN_CLUSTER, "memory", "-"}, /* a few messages raise no alarm, but its timer would multiply the states */
+    {IN_DISK, "capacity", "-"},
+    {IN_SCENARIO, "queues", "1"},
+    {IN_SCENARIO, "exchanges", "0"},
+    {IN_SCENARIO, "producers", "1"},
+    {IN_SCENARIO, "consumers", "0|2*1"},
+    {IN_CLUSTER, "nodes", "2|6*3"},
+    {0},
+};
+
+static const struct theme_range passive[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_QUEUE, "replication", "passive"},
+    {IN_QUEUE, "replicas", "-|2"},
+    {0},
+};
+
+static const struct theme_range quorum[] = {
+    {IN_SCENARIO, "model", "4*-|journal"},
+    {IN_CLUSTER, "nodes", "3"},
+    {IN_QUEUE, "replication", "quorum"},
+    {0},
+};
+
+static const struct theme_range active[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_QUEUE, "replication", "active"},
+    {0},
+};
+
+/* Without replicas, there is room for more queues and clients. */
+static const struct theme_range single[] = {
+    {IN_SCENARIO, "model", "-"},         {IN_SCENARIO, "queues", "2*1|2"},
+    {IN_SCENARIO, "exchanges", "3*0|1"}, {IN_SCENARIO, "bindings", "<1..3>"},
+    {IN_SCENARIO, "producers", "2*1|2"}, {IN_SCENARIO, "consumers", "1|2"},
+    {IN_CLUSTER, "nodes", "2*1|2"},      {IN_QUEUE, "replication", "-"},
+    {IN_CHECK, "messages", "1|2*-|2*3"}, {0},
+};
+
+const struct theme check_themes[] = {
+    {.weight = 5, .ranges = passive},
+    {.weight = 3, .ranges = quorum},
+    {.weight = 1, .ranges = active},
+    {.weight = 2, .ranges = single},
+    {0},
+};
