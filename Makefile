@@ -11,7 +11,7 @@
 ##   make test-install  install the last commit from a clone and from a package, and use it
 ##   make lint          clang-format, clang-tidy, shellcheck, gofmt, tsc and eslint
 ##   make fuzz          fuzz each parser for SECONDS_EACH (60) seconds
-##   make mutants       test the tests: known bugs
+##   make mutants       test the tests: known bugs. SAMPLE=80 SEED=1: drawn changes instead; LIMIT=60: seconds for each hunt
 ##   make bench         measure the speed, also beside the release 5a858b3 and SPIN; `make benches` only builds the benchmarks
 ##   make bench-live    measure the clients of `crashq live` on real brokers
 ##   make answers       test the figures in the answers of scenarios/questions
@@ -219,7 +219,7 @@ bench:
 	@tests/clients/measure $(BUILD) speed
 
 mutants: setup
-	@tests/mutants/run
+	@tests/mutants/run $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(SEED),--seed $(SEED)) $(if $(LIMIT),--seconds $(LIMIT))
 
 fuzz:
 	@tests/setup fuzz
