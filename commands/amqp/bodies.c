@@ -116,9 +116,16 @@ GPtrArray *bodies_load(const struct scenario *scenario, char **ret_problem)
     for (uint32_t i = 0; i < scenario->producer_count; i++) {
         const struct scenario_producer *producer = &scenario->producers[i];
         g_ptr_array_add(all, NULL);
+        g_autofree char *problem = NULL;
+        if (producer->body != NULL)
+            all->pdata[i] = bodies_parse(g_strdup(producer->body), strlen(producer->body), NULL, &problem);
+        if (problem != NULL) {
+            *ret_problem = g_strdup_printf("'body' of producer '%s'%s", producer->name, problem);
+            return NULL;
+        }
         if (producer->bodies == NULL)
             continue;
-        g_autofree char *problem = NULL, *shown = text_escaped(producer->bodies, "");
+        g_autofree char *shown = text_escaped(producer->bodies, "");
         g_autofree char *path =
             g_build_filename(g_path_is_absolute(producer->bodies) ? "/" : directory, producer->bodies, NULL);
         all->pdata[i] = file_read(path, producer->content_type, &problem);

@@ -21,7 +21,8 @@ void bodies_free(struct bodies *bodies);
  * becomes the number. */
 GBytes *bodies_make(const struct bodies *bodies, const char *id, uint64_t number);
 
-/* An entry for each group of producers, which is NULL without a file. NULL: the caller frees *ret_problem. */
+/* An entry for each group of producers, which is NULL without `bodies` and `body`.
+ * NULL: the caller frees *ret_problem. */
 GPtrArray *bodies_load(const struct scenario *scenario, char **ret_problem);
 
 #endif

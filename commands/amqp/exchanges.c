@@ -43,8 +43,7 @@ static bool exchange_declare(struct channel *channel, const amqp_exchange_declar
                                     .auto_delete = declare->auto_delete,
                                     .internal = declare->internal};
     if (declare->passive)
-        return exchange != NULL ? is_not_default(channel, name)
-                                : refuse(channel, AMQP_NOT_FOUND, "no " THE_EXCHANGE, name, host_of(channel)->name);
+        return exchange != NULL ? is_not_default(channel, name) : refuse_missing(channel, name, true);
     while (!bytes_spell(declare->type, exchange_type_names[wanted.type]))
         if (++wanted.type == G_N_ELEMENTS(exchange_type_names))
             return refuse(channel, gateway_of(channel)->dialect.unknown_type_error, "unknown exchange type '%s'",
@@ -138,10 +137,9 @@ static bool binding_change(struct channel *channel, struct binding_wish wish)
         (from == NULL || to == NULL || !directory_binds(directory, from, to, wish.key, &wish.arguments)))
         return true;
     if (from == NULL)
-        return refuse(channel, AMQP_NOT_FOUND, "no " THE_EXCHANGE, source, host_of(channel)->name);
+        return refuse_missing(channel, source, true);
     if (to == NULL)
-        return refuse(channel, AMQP_NOT_FOUND, wish.to_exchange ? "no " THE_EXCHANGE : "no " THE_QUEUE, name,
-                      host_of(channel)->name);
+        return refuse_missing(channel, name, wish.to_exchange);
     if ((!wish.removes && !binding_is_valid(channel, from, &wish.arguments)) ||
         (queue != NULL && !queues_may_use(channel, queue)))
         return false;

@@ -22,6 +22,7 @@ struct queue_wish {
     const char *name; /* in results: HOST:NAME, or only NAME in the first virtual host */
     uint16_t node;    /* of the client: the only node of a classic queue, the first leader of a quorum queue */
     bool quorum;
+    bool exclusive;
     uint16_t replicas;          /* of a quorum queue; 0: the default */
     struct queue_config config; /* `durable` and the rules. The host adds replication, fsync and `forwards` */
 };
@@ -72,6 +73,8 @@ struct gateway_hooks {
     /* May be NULL. The gateway closes a channel with an error, or with channel 0 the connection. `method` caused it:
      * class << 16 | method, or 0. */
     void (*refused)(void *host, void *socket, uint16_t channel, uint16_t code, uint32_t method);
+    /* May be NULL. It does so because a queue or an exchange does not exist. */
+    void (*missed)(void *host, const char *virtual_host, const char *name, bool is_exchange);
     /* May be NULL. The gateway has made the body and properties of a message of a simulated producer. */
     void (*simulated)(void *host, const struct message *message, const struct publication *publication);
 };

@@ -124,7 +124,7 @@ static bool exchange_accepts(struct channel *channel, const char *name)
     if (!access_exchange(channel, RIGHT_WRITE, name))
         return false;
     if (exchange == NULL)
-        return refuse(channel, AMQP_NOT_FOUND, "no " THE_EXCHANGE, name, host_of(channel)->name);
+        return refuse_missing(channel, name, true);
     return !exchange->internal || refuse(channel, AMQP_ACCESS_REFUSED, "cannot publish to internal " THE_EXCHANGE, name,
                                          host_of(channel)->name);
 }

@@ -33,7 +33,7 @@ struct named_queue *queues_find(struct channel *channel, amqp_bytes_t name)
         return NULL;
     struct named_queue *queue = directory_queue(host_of(channel), text);
     if (queue == NULL)
-        refuse(channel, AMQP_NOT_FOUND, "no " THE_QUEUE, text, host_of(channel)->name);
+        refuse_missing(channel, text, false);
     return queue != NULL && queues_may_use(channel, queue) ? queue : NULL;
 }
 
@@ -44,7 +44,7 @@ bool queues_answered(struct channel *channel, const struct frame *answer)
     if (!(answer->flags & FRAME_NEGATIVE))
         return true;
     if (queue == NULL)
-        return refuse(channel, AMQP_NOT_FOUND, "no " THE_QUEUE, name, host_of(channel)->name);
+        return refuse_missing(channel, name, false);
     if (queue->wish.quorum || queue->wish.config.replication != REPLICATION_NONE)
         return refuse(channel, AMQP_NOT_FOUND, "failed to perform operation on " THE_QUEUE " due to timeout", name,
                       host_of(channel)->name);
@@ -128,11 +128,12 @@ void queues_expire(struct gateway *gateway)
 
 struct named_queue *queues_create(struct channel *channel, const char *name, const amqp_queue_declare_t *declare)
 {
-    struct named_queue pattern = {
-        .target = {.host = host_of(channel), .name = (char *)name},
-        .wish = {.node = channel->link->node, .config.durable = declare->durable && !declare->exclusive},
-        .auto_delete = declare->auto_delete,
-        .owner = declare->exclusive ? channel->link : NULL};
+    struct named_queue pattern = {.target = {.host = host_of(channel), .name = (char *)name},
+                                  .wish = {.node = channel->link->node,
+                                           .exclusive = declare->exclusive,
+                                           .config.durable = declare->durable && !declare->exclusive},
+                                  .auto_delete = declare->auto_delete,
+                                  .owner = declare->exclusive ? channel->link : NULL};
     if (!arguments_apply(channel, &pattern, &declare->arguments))
         return NULL;
     struct named_queue *queue = directory_add_queue(directory_of(channel), &pattern);
@@ -175,7 +176,7 @@ static struct named_queue *queue_declared(struct channel *channel, const char *n
     bool of_replies = g_str_has_prefix(name, REPLY_QUEUE);
     const char *final_name = *name == '\0' && !declare->passive ? name_invented(channel, "amq.gen-") : name;
     if ((declare->passive || of_replies) && queue == NULL)
-        refuse(channel, AMQP_NOT_FOUND, "no " THE_QUEUE, name, host_of(channel)->name);
+        refuse_missing(channel, name, false);
     else if (declare->passive || of_replies)
         return of_replies || queues_may_use(channel, queue) ? queue : NULL;
     else if (g_str_has_prefix(name, "amq."))

@@ -110,6 +110,15 @@ bool refuse(struct channel *channel, uint16_t code, const char *format, ...)
     return false;
 }
 
+bool refuse_missing(struct channel *channel, const char *name, bool is_exchange)
+{
+    const struct gateway *gateway = gateway_of(channel);
+    if (gateway->hooks.missed != NULL)
+        gateway->hooks.missed(gateway->host, host_of(channel)->name, name, is_exchange);
+    return refuse(channel, AMQP_NOT_FOUND, is_exchange ? "no " THE_EXCHANGE : "no " THE_QUEUE, name,
+                  host_of(channel)->name);
+}
+
 bool refuse_for_room(struct channel *channel)
 {
     return refuse(channel, AMQP_RESOURCE_ERROR, "crashq has no room for more queues, exchanges or bindings");

@@ -13,6 +13,7 @@ void reply_content(struct channel *channel, amqp_bytes_t properties, amqp_bytes_
 
 /* Closes the channel, or the connection if the code demands it. All return false. */
 bool refuse(struct channel *channel, uint16_t code, const char *format, ...) G_GNUC_PRINTF(3, 4);
+bool refuse_missing(struct channel *channel, const char *name, bool is_exchange);
 bool refuse_for_room(struct channel *channel);
 /* `feature` is RabbitMQ's name for it. */
 bool refuse_deprecated(struct channel *channel, const char *feature);

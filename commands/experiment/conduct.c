@@ -145,6 +145,21 @@ void conduct_recorded(struct conduct *conduct, const struct history_event *event
     }
 }
 
+/* A program may rightly wait for a message that the broker has lost. */
+static void ending_judge(struct conduct *conduct)
+{
+    const struct follow *follow = conduct->follow;
+    if (!conduct->shape->scenario->program.must_end || follow->end->how != GUEST_OUTLASTED)
+        return;
+    bool overdue = follow->due_ns <= follow->end->time_ns && !follow->program_down;
+    bool excused = conduct->deeds[DEED_BROKER].count > 0;
+    deed_add(conduct, DEED_UNFINISHED,
+             (struct instance){.weight = excused   ? REMARK_NOTE
+                                         : overdue ? REMARK_FAILED
+                                                   : REMARK_UNDECIDED,
+                               .time_ns = follow->end->time_ns});
+}
+
 void conduct_end(struct conduct *conduct, bool complete)
 {
     patience_settle(conduct);
@@ -157,6 +172,10 @@ void conduct_end(struct conduct *conduct, bool complete)
     if (progresses)
         workers_end(conduct);
     presence_end(conduct, progresses && senders_end(conduct));
+    ending_judge(conduct);
+    const struct follow *follow = conduct->follow;
+    conduct->had_no_time = conduct->struck && program_content(follow) &&
+                           (follow->active > 0 || follow->end->time_ns - follow->disturbed_ns <= MOMENT_NS);
     conduct->left_down = conduct->follow->program_down;
     g_clear_pointer(&conduct->follow, follow_free);
     conduct_judge(conduct);

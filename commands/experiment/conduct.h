@@ -12,6 +12,7 @@ struct json;
 
 #define CODE_NOT_FOUND 404
 #define CONDUCT_EXPECTATION "the program copes" /* stands for its failures in a reproducer */
+#define REMARK_OF_STATUS "command_failed"
 
 enum deed {
     /* lost messages, by their last publish */
@@ -42,6 +43,7 @@ enum deed {
     DEED_ACKNOWLEDGED,
     DEED_DONE_TWICE,
     /* others */
+    DEED_UNFINISHED,
     DEED_TWICE,
     DEED_UNNAMED, /* different messages with the same body and no message-id */
     DEED_UNTOUCHED,
@@ -81,6 +83,8 @@ struct ledger_summary {
 
 struct remark {
     enum remark_weight weight;
+    const char *key; /* of its deed, or REMARK_OF_STATUS; NULL: neither */
+    bool too_soon;   /* it is undecided because the run ended */
     char *text;
     const char *remedy; /* or NULL */
     struct message example;
@@ -96,6 +100,7 @@ struct conduct {
     struct ledger_summary ledger;
     bool struck;           /* a fault has begun */
     bool left_down;        /* ... has ended the program, and it has not been started again */
+    bool had_no_time;      /* the command has succeeded during a fault, or a moment after the last one */
     bool detailed;         /* the inputs have signs. Older ones keep the rules of their release */
     GArray *remarks;       /* struct remark, by weight; after conduct_end() */
     struct follow *follow; /* until conduct_end() */
@@ -111,6 +116,8 @@ void conduct_free(struct conduct *conduct);
 /* ---- conduct_text.c ---- */
 
 void conduct_judge(struct conduct *conduct);
+/* Whether a longer run could end this finding, because the program may only be slow. */
+bool conduct_may_mend(const char *key);
 /* The first remark of this weight; NULL: there is none, or no conduct. */
 const struct remark *conduct_remark(const struct conduct *conduct, enum remark_weight weight);
 /* For measures.program. */

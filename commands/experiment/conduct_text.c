@@ -1,7 +1,7 @@
 /* Puts the deeds of a program into words and numbers.
  *
- * Apart from those of the ledger, a deed fails the program only if a fault has struck. An expectation about a deed
- * replaces this judgement. */
+ * Apart from those of the ledger and of `must-end`, a deed fails the program only if a fault has struck. An expectation
+ * about a deed replaces this judgement. */
 #include <math.h>
 #include <string.h>
 
@@ -12,6 +12,7 @@
 #include "models/base/units.h"
 
 #define MORE_TIME "Give the program more time with duration or drain.for, or end the faults earlier."
+#define LONGER_WORK "The command ended too soon after the fault. Let it work for a minute."
 #define NOT_FOUND                                                                                                      \
     "Error 404 means that the queue is gone or its node is down. Open a new channel, declare the queue, and try "      \
     "again."
@@ -90,6 +91,8 @@ static const struct deed_row {
     [DEED_DONE_TWICE] = {"done_twice", "piece of work was promised once and done twice",
                          "pieces of work were promised once and done twice",
                          "Store the id of each message together with its effect, and skip known ids."},
+    [DEED_UNFINISHED] = {"never_ended", "command has still not ended", NULL,
+                         "Put a timeout on each wait for a confirm, a reply or a connection, and then try again."},
     [DEED_UNTOUCHED] = {"untouched", NULL, NULL,
                         "Aim a fault at it, such as {when: {event: connected, of: program}, after: 2s, kill: node of "
                         "program, restart: 2s}."},
@@ -142,8 +145,8 @@ static const struct scenario_expectation *deed_expectation(const struct conduct 
 
 static enum remark_weight deed_weight(const struct conduct *conduct, enum deed deed)
 {
-    bool of_ledger = deed >= DEED_WANTED && deed <= DEED_DONE_TWICE;
-    if ((!conduct->struck && !of_ledger) || deed_expectation(conduct, deed) != NULL)
+    bool needs_fault = deed < DEED_WANTED || deed > DEED_UNFINISHED;
+    if ((!conduct->struck && needs_fault) || deed_expectation(conduct, deed) != NULL)
         return REMARK_NOTE;
     return conduct->deeds[deed].first.weight;
 }
@@ -177,26 +180,34 @@ static void deed_tell(struct conduct *conduct, enum deed deed)
     const struct deed_row *row = &deed_rows[deed];
     enum remark_weight weight = deed_weight(conduct, deed);
     if (deed == DEED_UNTOUCHED) {
-        remark_add(conduct, weight, g_strdup("no fault touched the program"))->remedy = row->remedy;
+        struct remark *remark = remark_add(conduct, weight, g_strdup("no fault touched the program"));
+        remark->key = row->key;
+        remark->remedy = row->remedy;
         return;
     }
     bool open = (count->first.weight == REMARK_UNDECIDED && conduct->struck) || weight == REMARK_UNDECIDED;
     const char *remedy = count->first.error == CODE_NOT_FOUND ? NOT_FOUND : row->remedy;
     GString *text = g_string_new(NULL);
-    g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->gravest, count->gravest == 1 ? row->one : row->many,
-                    count->gravest == 1 ? "" : "first: ");
-    instance_describe(conduct, &count->first, text);
-    g_string_append_c(text, ')');
+    if (deed == DEED_UNFINISHED) {
+        g_string_printf(text, "the %s after " MOMENT, row->one, seconds(count->first.time_ns));
+    } else {
+        g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->gravest,
+                        count->gravest == 1 ? row->one : row->many, count->gravest == 1 ? "" : "first: ");
+        instance_describe(conduct, &count->first, text);
+        g_string_append_c(text, ')');
+    }
     if (open && doubts[deed] != NULL) {
         g_string_append_printf(text, ", and %s", doubts[deed]);
     } else if (open) {
         g_string_append(text, ", but the run cannot show that this is final");
-        remedy = MORE_TIME;
+        remedy = conduct->shape->scenario->guest->end.how == GUEST_EXITED ? LONGER_WORK : MORE_TIME;
     } else if (deed == DEED_WANTED && conduct->deeds[DEED_REPEATED].count > 0) {
         g_string_append(text, ", while the program repeats a confirmed message");
         remedy = deed_rows[DEED_REPEATED].remedy;
     }
     struct remark *remark = remark_add(conduct, weight, g_string_free(text, FALSE));
+    remark->key = row->key;
+    remark->too_soon = open && doubts[deed] == NULL;
     remark->remedy = remedy;
     remark->example = count->first.message;
 }
@@ -252,7 +263,8 @@ static void end_tell(struct conduct *conduct)
     const struct scenario *scenario = conduct->shape->scenario;
     const struct guest_end *end = &scenario->guest->end;
     if (end->status != 0)
-        remark_add(conduct, REMARK_FAILED, g_strdup_printf("the command ended with status %u", end->status));
+        remark_add(conduct, REMARK_FAILED, g_strdup_printf("the command ended with status %u", end->status))->key =
+            REMARK_OF_STATUS;
     if (end->how == GUEST_OUTLASTED)
         remark_add(conduct, REMARK_NOTE,
                    g_strdup_printf("the scenario ended the run at " MOMENT, seconds(end->time_ns)));
@@ -310,6 +322,16 @@ void conduct_judge(struct conduct *conduct)
     refusals_tell(conduct);
     gaps_tell(conduct);
     end_tell(conduct);
+}
+
+bool conduct_may_mend(const char *key)
+{
+    for (enum deed deed = 0; deed < DEEDS; deed++)
+        if (g_str_equal(key, deed_rows[deed].key))
+            return (deed >= DEED_CONSUMER_AWAY && deed <= DEED_REPEATED) || deed == DEED_NACKED ||
+                   deed == DEED_UNANSWERED || deed == DEED_WANTED || deed == DEED_ACKNOWLEDGED ||
+                   deed == DEED_UNFINISHED;
+    return false;
 }
 
 const struct remark *conduct_remark(const struct conduct *conduct, enum remark_weight weight)

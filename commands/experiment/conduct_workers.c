@@ -336,6 +336,9 @@ static int64_t replacement_due_ns(const struct conduct *conduct, const struct so
         return patience_due_ns(conduct, NULL, queue->deleted_ns);
     if (source->direct && follow->workers->first_fed_ns[queue->successor] != 0)
         return NS_NEVER;
+    for (uint32_t later = queue->successor; source->direct && later < conduct->shape->scenario->queue_count; later++)
+        if (follow->workers->first_fed_ns[later] > source->recent_ns[0]) /* the caller has changed its queue again */
+            return NS_NEVER;
     return MAX(queue->resumed_ns, follow->struck_ns) + BINDING_NS;
 }
 

@@ -197,6 +197,9 @@ static void producer_read(struct loading *loading, const struct tree_node *name,
     if (key && producer->routing_key && strlen(producer->routing_key) > BROKER_NAME_MAX_BYTES)
         problem_add(&loading->problems, key->at, "a routing key can have at most %d bytes", BROKER_NAME_MAX_BYTES);
     content_check(loading, node, "bodies", producer->bodies);
+    content_check(loading, node, "body", producer->body);
+    if (producer->body && producer->bodies)
+        problem_add(&loading->problems, tree_get(node, "body")->at, "a producer takes 'body' or 'bodies', not both");
     content_check(loading, node, "content-type", producer->content_type);
     headers_read(loading, tree_get(node, "headers"), false, &producer->headers);
     if (tree_get(node, "exchange"))

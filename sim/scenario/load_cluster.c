@@ -134,6 +134,19 @@ static void detector_list_read(struct loading *loading, const struct tree_node *
     }
 }
 
+static void placement_read(struct loading *loading, const struct tree_node *node)
+{
+    const char *text = node ? bind_text(loading, node, "placement") : NULL;
+    if (!text || g_str_equal(text, "balanced"))
+        return;
+    uint32_t first = scenario_node_find(loading->scenario, text);
+    if (first != UINT32_MAX)
+        loading->scenario->placement = 1 + first;
+    else
+        problem_add(&loading->problems, node->at, "'placement' takes balanced or the name of a node, such as %s",
+                    loading->scenario->nodes[0].name);
+}
+
 void load_cluster(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *cluster = tree_get(root, "cluster");
@@ -146,6 +159,7 @@ void load_cluster(struct loading *loading, const struct tree_node *root)
         node_add(loading, "n1", (struct place){0});
     if (!cluster || cluster->kind != TREE_MAP)
         return;
+    placement_read(loading, tree_get(cluster, "placement"));
     const struct tree_node *detector = tree_get(cluster, "detector");
     if (detector && detector->kind == TREE_LIST)
         detector_list_read(loading, detector);

@@ -1,6 +1,6 @@
 /* queues.NAME: the name, `fsync` (a word, {group: 5ms} or {background: 2m}) and the keys of replication.
  *
- * Placement is balanced: the first leader (or the only replica) of the first queue is on the first node, that of the
+ * With balanced placement, the first leader (or the only replica) of the first queue is on the first node, that of the
  * second queue on the second node, and so on. The other replicas are on the following nodes. */
 #include <string.h>
 
@@ -190,7 +190,8 @@ static void replication_read(struct loading *loading, const struct tree_node *ma
     const struct scenario *scenario = loading->scenario;
     bool active = queue->replication == REPLICATION_ACTIVE, passive = queue->replication == REPLICATION_PASSIVE;
     bool quorum = queue->replication == REPLICATION_QUORUM, replicated = active || passive || quorum;
-    queue->first = (uint16_t)((scenario->queue_count - 1) % scenario->node_count);
+    uint32_t turn = scenario->placement ? scenario->placement : scenario->queue_count;
+    queue->first = (uint16_t)((turn - 1) % scenario->node_count);
     queue->replicas = (uint16_t)(1u << queue->first);
     const struct tree_node *replication = tree_get(map, "replication");
     if (!replicated && replication && (replication->kind != TREE_TEXT || !g_str_equal(replication->text, "none")))

@@ -11,6 +11,7 @@ static void lists_free(struct scenario *scenario)
         g_free(scenario->producers[i].trace_size);
         g_free(scenario->producers[i].routing_key);
         g_free(scenario->producers[i].bodies);
+        g_free(scenario->producers[i].body);
         g_free(scenario->producers[i].content_type);
         g_free(scenario->producers[i].further);
         headers_clear(&scenario->producers[i].headers);

@@ -152,7 +152,7 @@ struct scenario_producer {
     bool has_ttl;
     int64_t ttl_ns;
     struct scenario_headers headers;
-    char *bodies, *content_type; /* for real consumers: the name of a file, and a property; or NULL */
+    char *bodies, *body, *content_type; /* for real consumers: a file, its only line, and a property; or NULL */
     uint16_t trail; /* of its messages before their first death; 0: none */
 };
 
@@ -427,6 +427,7 @@ struct scenario_program { /* how `crashq serve` judges the real program */
     int64_t patience_ns;  /* 0: the section is missing */
     char *message_id;     /* a header or a field of a JSON body; NULL: none */
     char **may_lose;      /* patterns of queue names, ending with NULL; or NULL */
+    bool must_end;
 };
 
 struct scenario {
@@ -451,6 +452,7 @@ struct scenario {
 
     struct scenario_node *nodes;
     uint32_t node_count;
+    uint32_t placement; /* 1 + the first node of all queues; 0: they are balanced */
     struct variate boot_time;     /* from the restart of a node's process until the node serves */
     struct variate cpu;           /* per message at a node */
     int64_t connect_ns;           /* CPU time of a node to accept a connection */

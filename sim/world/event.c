@@ -190,7 +190,7 @@ bool event_of_pending(const struct world *world, const struct pending *pending, 
 /* ---- observations ---- */
 
 /* The events that an observation always is. */
-static enum event_kind kind_of_observation(const struct observation *seen)
+enum event_kind event_kind_of_observation(const struct observation *seen)
 {
     switch (seen->kind) {
     case OBSERVE_SENT:
@@ -340,7 +340,7 @@ uint32_t events_of_observation(const struct world *world, struct role_seen *role
         return events_of_alarm(&roles[role_index(shape->scenario, seen->actor, 0)], seen, ret);
     if (seen->kind == OBSERVE_CRASHED && shape_is_node(shape, seen->actor) && shape->scenario->queue_count > 0)
         roles[role_index(shape->scenario, seen->actor, 0)].alarms = 0;
-    struct event event = event_new(kind_of_observation(seen), seen->actor);
+    struct event event = event_new(event_kind_of_observation(seen), seen->actor);
     if (event.kind == EVENT_KINDS)
         return 0;
     if (event.kind == EVENT_CAUGHT_UP && world_queue(world, seen->actor, seen->queue).role != ROLE_PRIMARY)

@@ -142,6 +142,9 @@ static inline uint32_t role_index(const struct scenario *scenario, uint32_t node
     return queue * scenario->node_count + node;
 }
 
+/* The event that such an observation is, before the details below. EVENT_KINDS: none. */
+enum event_kind event_kind_of_observation(const struct observation *seen);
+
 /* The events of an observation. `roles` is updated; see role_index(). Returns their number. */
 #define EVENTS_OF_OBSERVATION 2
 uint32_t events_of_observation(const struct world *world, struct role_seen *roles, const struct observation *seen,

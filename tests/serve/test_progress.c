@@ -540,6 +540,44 @@ static void a_queue_for_replies_must_return_only_if_replies_go_on(void **state)
     }
 }
 
+static void a_caller_may_change_its_queue_for_replies_again(void **state)
+{
+    (void)state;
+    for (int faulty = 0; faulty <= 1; faulty++) {
+        struct play *play = play_new(PLAIN);
+        uint32_t caller = log_in_as(play, 0, 1, 0), server = log_in_as(play, 2, 2, 0);
+        uint16_t first = declare(play, (struct queue_wish){.name = "first"});
+        consume(play, caller, first, FRAME_AUTO_ACK);
+        publish(play, server, first, "reply", DIRECT);
+        pass_ms(play, 1000);
+        strike(play, "disconnect: n1");
+        notice_loss(play, caller);
+        queue_delete(play, first);
+        caller = log_in_as(play, 0, 1, 0);
+        consume(play, caller, declare(play, (struct queue_wish){.name = "second"}), FRAME_AUTO_ACK);
+        pass_ms(play, 5000);
+        publish(play, server, first, "late reply", DIRECT);
+        uint16_t third = declare(play, (struct queue_wish){.name = "third"});
+        consume(play, caller, third, FRAME_AUTO_ACK);
+        for (int ms = 0; ms < LONG_MS; ms += 1000) {
+            pass_ms(play, 1000);
+            publish(play, server, faulty ? first : third, "reply", DIRECT);
+        }
+        verdict_is(play, GUEST_OUTLASTED, failing(faulty), DEED_NOT_ROUTED);
+    }
+}
+
+static void a_command_that_must_end_fails_if_it_outlasts_the_scenario(void **state)
+{
+    (void)state;
+    for (int faulty = 0; faulty <= 1; faulty++) {
+        struct play *play = play_new("{" CLUSTER ", program: {must-end: true}}");
+        send_one(play, log_in_as(play, 0, 1, 0), 0);
+        pass_ms(play, 1000);
+        verdict_is(play, faulty ? GUEST_OUTLASTED : GUEST_EXITED, failing(faulty), DEED_UNFINISHED);
+    }
+}
+
 static void the_consumer_of_a_queue_that_the_program_has_deleted_need_not_return(void **state)
 {
     (void)state;
@@ -601,6 +639,8 @@ int main(void)
         cmocka_unit_test(a_poller_must_poll_again),
         cmocka_unit_test(a_subscriber_must_bind_its_new_queue),
         cmocka_unit_test(a_queue_for_replies_must_return_only_if_replies_go_on),
+        cmocka_unit_test(a_caller_may_change_its_queue_for_replies_again),
+        cmocka_unit_test(a_command_that_must_end_fails_if_it_outlasts_the_scenario),
         cmocka_unit_test(the_consumer_of_a_queue_that_the_program_has_deleted_need_not_return),
         cmocka_unit_test(a_consumer_must_return_if_its_queue_dies_with_another_node),
     };
