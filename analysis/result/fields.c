@@ -27,6 +27,20 @@ const char *field_text_or_null(struct json_object *object, const char *path)
     return value == NULL || nested ? NULL : json_object_get_string(value);
 }
 
+struct json_object *field_member(struct json_object *object, const char *key)
+{
+    return json_object_is_type(object, json_type_object) ? json_object_object_get(object, key) : NULL;
+}
+
+enum field_type field_type(struct json_object *value)
+{
+    static const enum field_type types[] = {
+        [json_type_null] = FIELD_NULL,  [json_type_boolean] = FIELD_BOOL,  [json_type_double] = FIELD_NUMBER,
+        [json_type_int] = FIELD_NUMBER, [json_type_object] = FIELD_OBJECT, [json_type_array] = FIELD_LIST,
+        [json_type_string] = FIELD_TEXT};
+    return types[json_object_get_type(value)];
+}
+
 const char *field_text(struct json_object *object, const char *path)
 {
     const char *text = field_text_or_null(object, path);

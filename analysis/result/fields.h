@@ -10,6 +10,9 @@
 struct json_object;
 
 struct json_object *field(struct json_object *object, const char *path);
+struct json_object *field_member(struct json_object *object, const char *key); /* which can have dots */
+enum field_type { FIELD_NULL, FIELD_BOOL, FIELD_NUMBER, FIELD_TEXT, FIELD_LIST, FIELD_OBJECT };
+enum field_type field_type(struct json_object *value);
 const char *field_text(struct json_object *object, const char *path); /* "": there is none */
 const char *field_text_or_null(struct json_object *object, const char *path);
 bool field_is(struct json_object *object, const char *path, const char *text);

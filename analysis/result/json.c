@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "analysis/result/fields.h"
 #include "analysis/text/digits.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
@@ -142,6 +143,32 @@ char *json_finish(struct json *json)
     CHECK(json->depth == 1);
     json_close(json, '}');
     return g_string_free(g_steal_pointer(&json->text), FALSE);
+}
+
+void json_copy(struct json *json, const char *key, struct json_object *value)
+{
+    enum field_type type = field_type(value);
+    guint64 whole;
+    if (type == FIELD_OBJECT) {
+        g_autoptr(GPtrArray) keys = field_keys(value, "");
+        json_open(json, key, '{');
+        for (guint i = 0; i < keys->len; i++)
+            json_copy(json, keys->pdata[i], field_member(value, keys->pdata[i]));
+        json_close(json, '}');
+    } else if (type == FIELD_LIST) {
+        json_open(json, key, '[');
+        for (guint i = 0; i < field_count(value, ""); i++)
+            json_copy(json, NULL, field_item(value, "", i));
+        json_close(json, ']');
+    } else if (type == FIELD_BOOL) {
+        json_bool(json, key, field_is(value, "", "true"));
+    } else if (type == FIELD_NUMBER && field_whole(value, "", 0, G_MAXUINT64, &whole)) {
+        json_unsigned(json, key, whole);
+    } else if (type == FIELD_NUMBER) {
+        json_number(json, key, field_number(value, ""));
+    } else {
+        json_string(json, key, field_text_or_null(value, ""));
+    }
 }
 
 static double seconds(int64_t ns)

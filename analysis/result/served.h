@@ -33,6 +33,7 @@ enum second_run { SECOND_RUN_NONE, SECOND_RUN_SAME, SECOND_RUN_DIFFERENT };
 struct served_virtual_time {
     GPtrArray *limits; /* the reasons for the real pace; NULL: virtual time was not asked for */
     bool own_network;
+    bool keeps_writes; /* although it should discard them; not stored */
     enum second_run second_run;
 };
 

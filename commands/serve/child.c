@@ -81,8 +81,10 @@ static bool parent_start(struct child *child, const struct server_options *optio
 {
     struct virtual_run *run = options->virtual_run;
     g_auto(GStrv) own = g_strdupv(environment);
-    if (run != NULL)
+    if (run != NULL) {
         own = g_environ_setenv(own, "TMPDIR", run->isolation.temporary, TRUE);
+        own = g_environ_setenv(own, "PYTHONUNBUFFERED", "1", FALSE); /* its output is a pipe, and has a time */
+    }
     if (run != NULL && run->supervised)
         return (child->supervisor = virtual_run_supervise(run, options->command, own, options->json)) != NULL;
     struct keeper_command command = {options->command, own, options->json, run != NULL ? &run->isolation : NULL};

@@ -3,7 +3,7 @@
 #define CRASHQ_SERVE_DOOR_H
 
 #include "commands/serve/control.h"
-#include "commands/serve/server.h"
-#include "commands/serve/virtual_run.h"
+#include "commands/serve/serving.h"
+#include "commands/serve/work_ledger.h"
 
 #endif

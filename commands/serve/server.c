@@ -45,6 +45,7 @@ struct server {
     guint timer_watch;
     gint64 began_us;
     int64_t behind_ns;
+    int64_t calm_ns; /* before this time, only the simulator needs a turn */
     int status;
 };
 
@@ -99,6 +100,9 @@ static void server_recorded(void *context, const struct history_event *event)
     strikes_recorded(&server->strikes, event);
     if (server->meter != NULL)
         meter_recorded(server->meter, event);
+    const struct watcher *watcher = server->options->watcher;
+    if (watcher != NULL)
+        watcher->recorded(watcher->context, server->stage, event);
 }
 
 static void server_advance(struct server *server)
@@ -128,9 +132,31 @@ static int64_t server_turn(struct server *server)
         work_ledger_follow(server->ledger);
     int64_t due_ns = sockets_run(server->sockets);
     int64_t kill_ns = strikes_follow(&server->strikes);
-    due_ns = MIN(due_ns, kill_ns);
+    server->calm_ns = MIN(MIN(due_ns, kill_ns), server->stage->now_ns + WAIT_MAX_NS);
     strikes_print(&server->strikes);
-    return MIN(MIN(due_ns, paced_next_ns(server->stage->sim)), server->stage->now_ns + WAIT_MAX_NS);
+    const struct watcher *watcher = server->options->watcher;
+    if (watcher != NULL && !watcher->turned(watcher->context, server->stage, sockets_gateway(server->sockets)))
+        served_of(server->stage->scenario)->planned_ns = server->stage->now_ns;
+    return MIN(server->calm_ns, paced_next_ns(server->stage->sim));
+}
+
+/* Most events of the simulator, such as the heartbeats between nodes, concern no socket. In virtual time they pass
+ * without the system calls of a turn. */
+static void server_coast(struct server *server)
+{
+    struct supervisor *supervisor = server->child.supervisor;
+    const struct stage *stage = server->stage;
+    for (;;) {
+        int64_t until_ns = MIN(server->calm_ns, served_of(stage->scenario)->planned_ns);
+        if (clock_ns(server) >= MIN(until_ns, supervisor_rests_until(supervisor)))
+            return;
+        server_advance(server);
+        ports_follow(server);
+        until_ns = MIN(MIN(until_ns, supervisor_rests_until(supervisor)), paced_next_ns(stage->sim));
+        if (!sockets_rest(server->sockets) || stage->status != SIMULATOR_RUNNING || until_ns <= clock_ns(server))
+            return;
+        supervisor_delay(supervisor, until_ns - clock_ns(server));
+    }
 }
 
 static gboolean timer_expired(int timer, GIOCondition condition, gpointer context)
@@ -147,6 +173,9 @@ static void server_wait(struct server *server, int64_t until_ns)
             server->status = EXIT_IO;
         metrics_ports_drive(server->metrics);
         management_ports_drive(server->management);
+        if (server->metrics == NULL && !server->options->services.ports[SERVICE_HTTP].wanted &&
+            !server->options->services.ports[SERVICE_HTTPS].wanted) /* the supervisor does not see their work */
+            server_coast(server);
         return;
     }
     int64_t wait_ns = until_ns - clock_ns(server);
@@ -430,6 +459,7 @@ int server_run(struct scenario *scenario, const struct server_options *options)
     }
     struct server server = {.options = options, .stage = stage_new(scenario)};
     server.stage->bodies = bodies;
+    server.stage->watcher = options->watcher;
     struct simulator_options listeners = {.seed = options->seed, .sink = server_recorded, .sink_context = &server};
     if (options->metrics.wanted) {
         listeners.applied = meter_applied;

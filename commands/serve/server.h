@@ -4,6 +4,7 @@
 
 #include "commands/serve/logins.h"
 #include "commands/serve/services.h"
+#include "commands/serve/watcher.h"
 #include "sim/world/guest.h"
 
 #define SERVER_PORT 5672
@@ -20,6 +21,7 @@ struct server_options {
     bool json;                       /* standard output is kept for the result */
     char **command;                  /* NULL: none */
     struct virtual_run *virtual_run; /* NULL: the run is not isolated, and has the real clock */
+    const struct watcher *watcher;   /* or NULL */
 };
 
 /* Whether other machines can reach the ports. */

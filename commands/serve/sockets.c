@@ -11,7 +11,6 @@
 #include <sys/epoll.h>
 
 #include "analysis/result/door.h"
-#include "commands/cli/door.h"
 #include "commands/serve/peers.h"
 #include "commands/serve/port.h"
 #include "commands/serve/tls.h"
@@ -69,9 +68,11 @@ static void socket_list(struct sockets *sockets, struct socket *socket)
 
 void sockets_note(struct sockets *sockets, const char *text)
 {
-    if (++sockets->notes <= NOTES_MAX)
-        cli_say(stderr, "crashq: %.3f s: %s%s\n", (double)sockets->stage->now_ns / NS_PER_S, text,
-                sockets->notes == NOTES_MAX ? " (further notes are not printed)" : "");
+    if (++sockets->notes > NOTES_MAX)
+        return;
+    g_autofree char *line =
+        g_strconcat(text, sockets->notes == NOTES_MAX ? " (further notes are not printed)" : "", NULL);
+    stage_say(sockets->stage, sockets->stage->now_ns, line, false);
 }
 
 /* ---- hooks of the gateway ---- */
@@ -138,6 +139,13 @@ static void hook_refused(void *host, void *context, uint16_t channel, uint16_t c
     if (socket != NULL && socket->wired)
         stage_sign(((struct sockets *)host)->stage, SIGN_ERROR, socket->wire, 0,
                    (struct frame){.channel = channel, .count = code, .tag = method});
+}
+
+static void hook_missed(void *host, const char *virtual_host, const char *name, bool is_exchange)
+{
+    const struct watcher *watcher = ((struct sockets *)host)->stage->watcher;
+    if (watcher != NULL)
+        watcher->missed(watcher->context, virtual_host, name, is_exchange);
 }
 
 static void hook_simulated(void *host, const struct message *message, const struct publication *publication)
@@ -498,6 +506,14 @@ int64_t sockets_run(struct sockets *sockets)
     return sockets->stirred || sockets->disturbed ? stage->now_ns : due_ns;
 }
 
+bool sockets_rest(const struct sockets *sockets)
+{
+    for (guint i = 0; i < sockets->news->len; i++)
+        if (((const struct socket *)sockets->news->pdata[i])->link != NULL)
+            return false;
+    return !sockets->stirred && !sockets->disturbed;
+}
+
 bool sockets_finishing(const struct sockets *sockets)
 {
     for (uint32_t wire = 0; wire < GUEST_WIRES; wire++)
@@ -523,6 +539,7 @@ struct sockets *sockets_new(struct stage *stage, struct accounts *accounts, cons
                                                .declare = hook_declare,
                                                .changed = hook_changed,
                                                .refused = hook_refused,
+                                               .missed = hook_missed,
                                                .simulated = hook_simulated,
                                                .note = hook_note};
     int poller = epoll_create1(EPOLL_CLOEXEC);

@@ -31,6 +31,8 @@ void sockets_recorded(struct sockets *sockets, const struct history_event *event
 /* Reads, performs and writes as much as is possible at the time of the stage. Returns when it has work again. A socket
  * that becomes ready before then ends the wait of GLib's default main context. */
 int64_t sockets_run(struct sockets *sockets);
+/* Whether sockets_run() would have nothing to do before the time that it has returned, unless a client sends bytes. */
+bool sockets_rest(const struct sockets *sockets);
 /* Whether a client has closed its socket, and its last commands are not performed yet. */
 bool sockets_finishing(const struct sockets *sockets);
 

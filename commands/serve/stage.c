@@ -1,6 +1,8 @@
 #include "commands/serve/stage.h"
 
 #include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "models/base/units.h"
 #include "models/broker/exchange.h"
 
 #define TOPOLOGY_BYTES (64U << 20) /* committed when it is first used */
@@ -38,6 +40,14 @@ void stage_advance(struct stage *stage, int64_t now_ns)
     CHECK(now_ns >= stage->now_ns);
     stage->now_ns = now_ns;
     stage->status = simulator_run(stage->sim, now_ns, 0);
+}
+
+void stage_say(const struct stage *stage, int64_t time_ns, const char *text, bool of_fault)
+{
+    if (stage->watcher != NULL)
+        stage->watcher->noted(stage->watcher->context, time_ns, text, of_fault);
+    else
+        cli_say(stderr, "crashq: %.3f s: %s\n", (double)time_ns / NS_PER_S, text);
 }
 
 static void input_add(struct stage *stage, uint32_t wire)
@@ -142,14 +152,25 @@ void stage_publish(struct stage *stage, uint32_t wire, struct frame *frame, cons
     input_route(stage, &publication->address);
     if (publication->dead && letter_cycles(stage, &publication->address))
         input->frame.flags |= FRAME_NEGATIVE;
+    if (stage->watcher != NULL && !publication->dead)
+        stage->watcher->published(stage->watcher->context, publication, input->queue_count);
     input_add(stage, wire);
 }
 
 /* ---- definitions ---- */
 
+/* A broker places a queue only on a node that runs. */
+static uint16_t queue_place(const struct stage *stage, const struct queue_wish *wish)
+{
+    uint32_t placement = stage->scenario->placement;
+    bool placed = placement != 0 && !wish->exclusive && paced_reach(stage->sim, placement - 1) == REACH_SERVES;
+    return placed ? (uint16_t)(placement - 1) : wish->node;
+}
+
 void stage_queue_defaults(const struct stage *stage, struct queue_wish *wish)
 {
     const struct scenario *samples = served_of(stage->scenario)->samples;
+    wish->node = queue_place(stage, wish);
     if (samples->profile == NULL || wish->quorum >= samples->queue_count)
         return;
     const struct scenario_queue *sample = &samples->queues[wish->quorum];

@@ -10,6 +10,7 @@
 
 #include "commands/amqp/door.h"
 #include "commands/serve/message_ids.h"
+#include "commands/serve/watcher.h"
 #include "sim/run/paced.h"
 
 struct stage {
@@ -19,6 +20,7 @@ struct stage {
     enum simulator_status status;
     int64_t now_ns, input_ns;
     struct supervisor *supervisor; /* of the program; NULL: the clock is real */
+    const struct watcher *watcher; /* or NULL */
     uint64_t messages;
     struct topology *topology;
     struct message_ids *ids;
@@ -32,6 +34,8 @@ struct stage *stage_new(struct scenario *scenario);
 void stage_free(struct stage *stage);
 
 void stage_advance(struct stage *stage, int64_t now_ns);
+/* Gives a line to the user, or to the watcher. */
+void stage_say(const struct stage *stage, int64_t time_ns, const char *text, bool of_fault);
 
 /* An input without a frame. For GUEST_OPEN, `value` is the node. */
 void stage_input(struct stage *stage, enum guest_input_kind kind, uint32_t wire, uint32_t value);
@@ -49,7 +53,7 @@ bool stage_reroutes(struct stage *stage, const struct history_event *event);
 void stage_send(struct stage *stage, uint32_t wire, const struct frame *frame);
 void stage_publish(struct stage *stage, uint32_t wire, struct frame *frame, const struct publication *publication);
 uint32_t stage_route(const struct stage *stage, const struct address *address, uint16_t *ret_queues);
-void stage_queue_defaults(const struct stage *stage, struct queue_wish *wish); /* those of the profile */
+void stage_queue_defaults(const struct stage *stage, struct queue_wish *wish); /* those of the profile, and the node */
 bool stage_queue_new(struct stage *stage, const struct queue_wish *wish, uint16_t *ret_queue);
 bool stage_declare(struct stage *stage, const struct declaration *declaration);
 

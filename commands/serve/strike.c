@@ -12,7 +12,7 @@
 void strikes_print(struct strikes *strikes)
 {
     if (strikes->line->len > 0 && !strikes->quiet)
-        cli_say(stderr, "crashq: %.3f s: %s\n", (double)strikes->first.time_ns / NS_PER_S, strikes->line->str);
+        stage_say(strikes->stage, strikes->first.time_ns, strikes->line->str, true);
     g_string_truncate(strikes->line, 0);
     strikes->targets = 0;
 }

@@ -17,6 +17,8 @@ bool virtual_run_valid(const struct virtual_run *run, const struct server_option
 {
     if (run->shares_network && !run->wanted)
         cli_say(stderr, "crashq: --share-network needs --virtual-time. Without that, the network is always shared\n");
+    else if (run->isolation.discards_writes && !run->wanted)
+        cli_say(stderr, "crashq: --discard-writes needs --virtual-time, which isolates the run\n");
     else if (run->wanted && options->command == NULL)
         cli_say(stderr, "crashq: --virtual-time needs a command after '--', because crashq must control its clock\n");
     else if (run->wanted && !run->shares_network && options->address != NULL)
@@ -30,7 +32,8 @@ static void limit_note(void *context, const char *reason)
 {
     const struct virtual_run *run = context;
     g_ptr_array_add(served_of(run->scenario)->virtual_time.limits, g_strdup(reason));
-    cli_say(stderr, "crashq: the clock falls back to the real pace, because %s\n", reason);
+    if (!run->watched)
+        cli_say(stderr, "crashq: the clock falls back to the real pace, because %s\n", reason);
 }
 
 static bool run_isolate(struct virtual_run *run, struct server_options *options)
@@ -41,9 +44,21 @@ static bool run_isolate(struct virtual_run *run, struct server_options *options)
         cli_say(stderr, "crashq: cannot isolate the run: %s\n", g_strerror(errno));
         return false;
     }
-    if (run->isolation.refusal != 0)
+    if (run->isolation.refusal != 0 && run->watched && !run->shares_network) {
+        cli_say(stderr,
+                "crashq: this machine refuses namespaces (%s), so the command could reach a real broker. Permit user "
+                "namespaces, or accept this with --share-network\n",
+                g_strerror(run->isolation.refusal));
+        return false;
+    }
+    if (run->isolation.refusal != 0 && !run->watched)
         cli_say(stderr, "crashq: this machine refuses namespaces (%s), so the command can reach its whole network\n",
                 g_strerror(run->isolation.refusal));
+    record->keeps_writes = run->isolation.discards_writes && !run->isolation.own_files;
+    if (record->keeps_writes && !run->watched)
+        cli_say(
+            stderr,
+            "crashq: this machine permits no overlay on /tmp or this directory, so the writes of the command stay\n");
     options->logins->accounts->admits_all = record->own_network = run->isolation.own_network;
     options->virtual_run = run;
     g_autofree char *obstacle = supervisor_obstacle();
@@ -53,8 +68,7 @@ static bool run_isolate(struct virtual_run *run, struct server_options *options)
     return true;
 }
 
-/* The end of the command is no input, so the simulator's fingerprint lacks it. */
-static struct digest outcome_of(const struct scenario *scenario, struct digest fingerprint)
+struct digest virtual_run_outcome(const struct scenario *scenario, struct digest fingerprint)
 {
     const struct guest_end *end = &scenario->guest->end;
     return digest_fold_u64(digest_fold_u64(digest_fold_u64(fingerprint, end->how), end->status),
@@ -70,7 +84,7 @@ static G_NORETURN void second_run(struct virtual_run *run, struct server_options
     dup2(null, STDERR_FILENO);
     if (recv(socket, &order, sizeof order, 0) > 0 && run_isolate(run, options) &&
         server_run(run->scenario, options) == EXIT_HELD) {
-        struct digest outcome = outcome_of(run->scenario, run->scenario->guest->fingerprint);
+        struct digest outcome = virtual_run_outcome(run->scenario, run->scenario->guest->fingerprint);
         send(socket, &outcome, sizeof outcome, MSG_NOSIGNAL);
     }
     isolation_end(&run->isolation);
@@ -84,6 +98,9 @@ bool virtual_run_begin(struct virtual_run *run, struct scenario *scenario, struc
     run->scenario = scenario;
     run->seed = options->seed;
     run->date_s = (g_get_real_time() / G_USEC_PER_SEC / DAY_S + 1) * DAY_S;
+    run->watched = options->watcher != NULL;
+    if (run->watched)
+        return run_isolate(run, options);
     pid_t second = socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets) == 0 ? fork() : -1;
     if (second < 0) {
         cli_say(stderr, "crashq: cannot start a process: %s\n", g_strerror(errno));
@@ -118,7 +135,7 @@ void virtual_run_repeat(struct virtual_run *run, struct digest fingerprint)
         cli_interrupted())
         return;
     served_of(run->scenario)->virtual_time.second_run =
-        digest_equal(outcome, outcome_of(run->scenario, fingerprint)) ? SECOND_RUN_SAME : SECOND_RUN_DIFFERENT;
+        digest_equal(outcome, virtual_run_outcome(run->scenario, fingerprint)) ? SECOND_RUN_SAME : SECOND_RUN_DIFFERENT;
 }
 
 void virtual_run_end(struct virtual_run *run)

@@ -10,6 +10,7 @@
 
 struct virtual_run {
     bool wanted, shares_network; /* the options */
+    bool watched;                /* it prints no limits, makes no second run, and insists on its own network */
     struct scenario *scenario;
     struct isolation isolation;
     bool supervised; /* false: the machine permits no virtual time */
@@ -25,6 +26,8 @@ bool virtual_run_valid(const struct virtual_run *run, const struct server_option
 bool virtual_run_begin(struct virtual_run *run, struct scenario *scenario, struct server_options *options);
 /* Starts the supervisor, but not yet the command. NULL: see errno. */
 struct supervisor *virtual_run_supervise(struct virtual_run *run, char **command, char **environment, bool aside);
+/* Adds the end of the command to a fingerprint of the simulator, which lacks it because it is no input. */
+struct digest virtual_run_outcome(const struct scenario *scenario, struct digest fingerprint);
 /* After a failure. Does nothing unless the whole run was in virtual time. */
 void virtual_run_repeat(struct virtual_run *run, struct digest fingerprint);
 void virtual_run_end(struct virtual_run *run);

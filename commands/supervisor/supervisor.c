@@ -21,6 +21,7 @@ struct supervisor {
     int socket, poller;
     struct report report;
     bool told[LIMITS];
+    bool rests;      /* the last wait was a jump, and the tracer has had no order since */
     cpu_set_t cores; /* of the host before the run; empty: unknown */
 };
 
@@ -37,6 +38,7 @@ static void order_give(struct supervisor *supervisor, struct order order)
 {
     struct report *report = &supervisor->report;
     order.now_ns = report->state.now_ns;
+    supervisor->rests = false;
     if (TEMP_FAILURE_RETRY(send(supervisor->socket, &order, sizeof order, MSG_NOSIGNAL)) < 0 ||
         TEMP_FAILURE_RETRY(recv(supervisor->socket, report, sizeof *report, 0)) <= 0)
         tracer_lost(report);
@@ -137,6 +139,12 @@ void supervisor_wait(struct supervisor *supervisor, int64_t until_ns)
     bool has_input = g_main_context_iteration(NULL, FALSE) || report->wrote;
     int64_t wait_ns = MAX(MIN(until_ns, report->due_ns) - report->state.now_ns, 0);
     supervisor_delay(supervisor, has_input ? MIN(wait_ns, NS_PER_US) : report->paced ? really_wait(wait_ns) : wait_ns);
+    supervisor->rests = !has_input && !report->paced && !report->unwatched;
+}
+
+int64_t supervisor_rests_until(const struct supervisor *supervisor)
+{
+    return supervisor->rests ? supervisor->report.due_ns : 0;
 }
 
 int64_t supervisor_delay(struct supervisor *supervisor, int64_t length_ns)

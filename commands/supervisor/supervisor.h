@@ -63,6 +63,8 @@ void supervisor_peer(struct supervisor *supervisor, int socket, enum tcp_peer pe
 /* Gives the program a turn, and dispatches the main context. Returns at `until_ns` or before it. The clock can pass
  * that time by a fraction of a millisecond. */
 void supervisor_wait(struct supervisor *supervisor, int64_t until_ns);
+/* After supervisor_wait(): the program needs no turn before this time, unless the host touches a socket. */
+int64_t supervisor_rests_until(const struct supervisor *supervisor);
 /* Advances the clock without a turn of the program, for work of the host that takes time. Returns the new time. */
 int64_t supervisor_delay(struct supervisor *supervisor, int64_t length_ns);
 
