@@ -17,6 +17,7 @@ static const struct result_kind {
     bool seeds; /* results_read() understands it */
     const char *each;
 } result_kinds[] = {
+    {"test.failures", "Test of a program", chapter_of_test, false, ""},
     {"tune.measure", "Tuning", chapter_of_tuning, false, " of each finalist"},
     {"reproducer", "Replay", chapter_of_replay, false, ""},
     {"cells", "Audit", chapter_of_audit, false, " of each case"},

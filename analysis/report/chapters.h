@@ -35,6 +35,7 @@ struct page_wishes {
     const struct scenario *scenario; /* for the reteller */
     const char *repeat;              /* the command line that repeats it */
     const char *repeat_one;          /* of a sweep: the command line for one run, without its seed and its point */
+    const char *program;             /* of a test: its command for a shell, with a space before each word */
     const char *directory;           /* for commands that the reader may run next */
 };
 
@@ -74,6 +75,7 @@ void check_story_add(const struct subject *subject); /* only the counterexample 
 void chapter_of_hunt(struct subject *subject);
 void chapter_of_replay(struct subject *subject);
 void chapter_of_audit(struct subject *subject);
+void chapter_of_test(struct subject *subject);
 void chapter_of_tuning(struct subject *subject);
 
 /* After a printed error. The chapter is discarded. EXIT_HELD changes nothing. */

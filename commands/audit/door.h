@@ -3,5 +3,7 @@
 #define CRASHQ_AUDIT_DOOR_H
 
 #include "commands/audit/audit.h"
+#include "commands/audit/edit.h"
+#include "commands/audit/failures.h"
 
 #endif

@@ -26,7 +26,7 @@ struct entry {
 struct seed_journal {
     char *path;
     int file;
-    gboolean resume, loaded;
+    gboolean resume, loaded, any_build;
     GSList *lenders; /* adopted journals */
     GArray *adopted; /* their entries, sorted */
     GArray *entries; /* struct entry of earlier commands, sorted */
@@ -155,7 +155,7 @@ static int journal_read(struct seed_journal *journal, const char *head, off_t *r
     ssize_t length = getline(&line, &room, from);
     const char *stored = line_body(line, length);
     int status = EXIT_HELD;
-    if (g_strcmp0(stored, head) == 0) {
+    if (stored != NULL && g_str_has_suffix(stored, journal->any_build ? strrchr(head, ' ') : head)) {
         *ret_end = entries_read(journal, from, length);
     } else if (journal->resume && length > 0 && fgetc(from) != EOF) {
         g_autofree char *difference = head_difference(stored, head);
@@ -192,12 +192,13 @@ static struct seed_journal *journal_new(const char *path, gboolean resume)
     return journal;
 }
 
-struct seed_journal *seed_journal_load(const char *path, const char *identity, char **ret_problem)
+struct seed_journal *seed_journal_load(const char *path, const char *identity, gboolean any_build, char **ret_problem)
 {
     struct seed_journal *journal = journal_new(path, FALSE);
     g_autofree char *head = head_new(identity);
     off_t end;
     journal->loaded = TRUE;
+    journal->any_build = any_build;
     journal->file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (journal->file < 0)
         *ret_problem = g_strdup(g_strerror(errno));

@@ -34,8 +34,8 @@ void seed_journal_add(struct seed_journal *journal, guint64 seed, guint part, co
 /* Whether an earlier command has added this run. */
 gboolean seed_journal_has(const struct seed_journal *journal, guint64 seed, guint part);
 
-/* Opens a finished journal of this build, only to read it. NULL: the caller frees *ret_problem. */
-struct seed_journal *seed_journal_load(const char *path, const char *identity, char **ret_problem);
+/* Opens a finished journal of this build, or of any, only to read it. NULL: the caller frees *ret_problem. */
+struct seed_journal *seed_journal_load(const char *path, const char *identity, gboolean any_build, char **ret_problem);
 /* Takes over loaded journals. seed_journal_find() then returns their texts, also without --resume. */
 void seed_journal_adopt(struct seed_journal *journal, const GPtrArray *loaded);
 

@@ -3,6 +3,7 @@
 #include "commands/run/door.h"
 #include "commands/search/door.h"
 #include "commands/shards/door.h"
+#include "commands/test/door.h"
 
 static int merge_shards(const struct request *given, const GPtrArray *shards)
 {
@@ -16,6 +17,8 @@ static int merge_shards(const struct request *given, const GPtrArray *shards)
         .shards = {.merged = shards, .merged_digest = first->digest},
         .output = given->output,
     };
+    if (g_str_equal(first->command, "test"))
+        return campaign_merge(&request);
     if (g_str_equal(first->command, "hunt"))
         return hunt_request(&request);
     return g_str_equal(first->command, "compare") ? compare_request(&request) : run_request(&request);
@@ -37,8 +40,8 @@ static int merge_main(const void *parsed)
 }
 
 static const char about[] =
-    "Joins the directories that 'run', 'compare' or 'hunt' wrote with --shard. The files and the exit status are\n"
-    "those of the same command without --shard. Missing, repeated, foreign and unfinished shards are named.\n"
+    "Joins the directories that 'run', 'compare', 'hunt' or 'test' wrote with --shard. The files and the exit status\n"
+    "are those of the same command without --shard. Missing, repeated, foreign and unfinished shards are named.\n"
     "\n"
     "  crashq compare mine.yaml --runs 1000 --shard 1/2 --out shards/1\n"
     "  crashq compare mine.yaml --runs 1000 --shard 2/2 --out shards/2\n"

@@ -28,6 +28,7 @@
         ROW(merge) \
     GROUP("Test real brokers and programs") \
         ROW(live) \
+        ROW(test) \
         ROW(serve) \
         ROW(fault) \
     GROUP("Test monitoring") \
@@ -36,7 +37,8 @@
         ROW(probe) \
     GROUP("Set up a shell or an editor") \
         ROW(describe) \
-        ROW(stream)
+        ROW(stream) \
+        ROW(trial)
 
 #define GROUP(heading)
 #define ROW(name) extern const struct command command_##name;

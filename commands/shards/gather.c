@@ -119,7 +119,7 @@ static int merged_load(const struct study *study, const GPtrArray *shards, GPtrA
     int status = EXIT_HELD;
     for (guint i = 0; i < shards->len; i++) {
         const struct shard *shard = shards->pdata[i];
-        if (!shard_is_of_this_build(shard))
+        if (!study->of_program && !shard_is_of_this_build(shard))
             continue;
         g_autofree char *problem = NULL, *path = g_build_filename(shard->directory, SHARD_RUNS_FILE, NULL);
         struct seed_journal *journal = study_shard_runs(study, shard->directory, shard->number, shard->count, &problem);
@@ -128,7 +128,7 @@ static int merged_load(const struct study *study, const GPtrArray *shards, GPtrA
         else
             status = stored_refuse(path, "%s", problem);
     }
-    if (status == EXIT_HELD)
+    if (status == EXIT_HELD && !study->of_program)
         other_builds_note(shards);
     return status;
 }

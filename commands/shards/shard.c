@@ -42,7 +42,7 @@ char *shard_json(const struct shard *shard)
 /* Returns the first field that is missing or invalid, or NULL. */
 static const char *fields_take(struct shard *shard, struct json_object *tree)
 {
-    static const char *const commands[] = {"run", "compare", "hunt", NULL};
+    static const char *const commands[] = {"run", "compare", "hunt", "test", NULL};
     const struct {
         const char *key;
         char **member;

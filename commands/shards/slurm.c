@@ -127,13 +127,17 @@ static int script_write(struct array *array)
     g_autofree char *quoted = g_shell_quote(program), *folder = g_shell_quote(array->folder);
     g_autofree char *only = study->request->input.only != NULL ? g_shell_quote(study->request->input.only) : NULL;
     g_autofree char *path = g_build_filename(array->folder, SLURM_SCRIPT_FILE, NULL);
-    g_autofree char *script =
-        g_strdup_printf("#!/bin/sh\n"
-                        "cd %s || exit\n"
-                        "exec %s %s scenario.yaml --runs %" G_GUINT64_FORMAT "%s%s --jobs %u --quiet --resume \\\n"
-                        "  --shard \"$SLURM_ARRAY_TASK_ID/%u\" --out \"$SLURM_ARRAY_TASK_ID\"\n",
-                        folder, quoted, study->command, study->seeds, only != NULL ? " --only " : "",
-                        only != NULL ? only : "", array_cores(array), array->count);
+    g_autofree char *present = g_get_current_dir(), *here = g_shell_quote(present);
+    g_autofree char *subject = study->of_program
+                                   ? g_strdup(study->options)
+                                   : g_strconcat("scenario.yaml", only != NULL ? " --only " : NULL, only, NULL);
+    g_autofree char *script = g_strdup_printf(
+        "#!/bin/sh\n"
+        "cd %s || exit\n"
+        "exec %s %s %s --runs %" G_GUINT64_FORMAT " --jobs %u --quiet --resume \\\n"
+        "  --shard \"$SLURM_ARRAY_TASK_ID/%u\" --out %s/\"$SLURM_ARRAY_TASK_ID\"%s\n",
+        study->of_program ? here : folder, quoted, study->command, subject, study->seeds, array_cores(array),
+        array->count, study->of_program ? folder : ".", study->of_program ? study->program : "");
     return g_file_set_contents(path, script, -1, &error) ? EXIT_HELD : array_failed(array, error);
 }
 

@@ -45,7 +45,7 @@ struct seed_journal *study_shard_runs(const struct study *study, const char *dir
                                       char **ret_problem)
 {
     g_autofree char *path = g_build_filename(directory, SHARD_RUNS_FILE, NULL);
-    struct seed_journal *journal = seed_journal_load(path, study->identity, ret_problem);
+    struct seed_journal *journal = seed_journal_load(path, study->identity, study->of_program, ret_problem);
     if (journal == NULL)
         return NULL;
     guint64 first = study_runs_until(study, number - 1, count), end = study_runs_until(study, number, count), found = 0;
@@ -189,7 +189,8 @@ static void stretch_task(void *context, guint64 task)
     if (study->request->output.resume && seed_journal_has(stretch->journal, seed, part))
         return;
     g_autofree char *record = stretch->simulate(stretch->context, seed, part);
-    seed_journal_add(stretch->journal, seed, part, record);
+    if (record != NULL)
+        seed_journal_add(stretch->journal, seed, part, record);
 }
 
 static void stretch_watch(void *context, guint64 done, gboolean interrupted)

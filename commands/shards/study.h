@@ -1,5 +1,6 @@
-/* A study is all runs of one `run`, `compare` or `hunt`: seed by seed, and for each seed its parts, such as variants.
- * Shard i of N has the i-th of N equal stretches of this list, so each shard has its share of the slow variants. */
+/* A study is all runs of one `run`, `compare`, `hunt` or `test`: seed by seed, and for each seed its parts, such as
+ * variants. Shard i of N has the i-th of N equal stretches of this list, so each shard has its share of the slow
+ * variants. */
 #ifndef CRASHQ_SHARDS_STUDY_H
 #define CRASHQ_SHARDS_STUDY_H
 
@@ -12,13 +13,17 @@ struct study {
     const char *identity;        /* for the journals of its shards */
     guint64 seed, seeds;
     guint parts;
+    /* A merge cannot repeat the runs of a real program, so it takes the records of any build. A job of Slurm runs in the
+     * present directory, with these words for a shell before and after its own options. */
+    bool of_program;
+    const char *options, *program;
 };
 
 /* Whether --shard, --on and --shards suit the other options. `conflict`: why one of the command's own options excludes
  * them, or NULL. False: an error was printed. */
 gboolean study_options_valid(const struct request *request, const char *conflict);
 
-/* Simulates one run, and returns its text for the journal. Several threads call it. */
+/* Simulates one run, and returns its text for the journal, or NULL after an error. Several threads call it. */
 typedef char *study_simulate(void *context, guint64 seed, guint part);
 /* Runs and writes the shard that --shard names. Returns the exit status. */
 int study_run_shard(const struct study *study, const char *directory, study_simulate *simulate, void *context);

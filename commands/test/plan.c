@@ -1,0 +1,262 @@
+/* The standard plans, the simplifications of a plan, and its scenario. */
+#include "commands/test/plan.h"
+
+#include "commands/audit/door.h"
+#include "commands/test/needs.h"
+#include "models/base/units.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/value.h"
+
+#define SECONDS(count) ((count)*NS_PER_S)
+#define RECOVERY_NS SECONDS(16)    /* the default patience, and one pause of a usual client between two attempts */
+#define BACKOFF_MAX_NS SECONDS(30) /* as in the verdict */
+#define PATIENT_NS SECONDS(180)
+#define PATIENT_MIN_NS SECONDS(40) /* for a busy program, and at the real pace */
+#define PATIENT_EVENTS 20000.0
+
+/* The failures that concern only a program. */
+static const struct {
+    const char *name, *description;
+    struct planned_fault fault;
+} own_failures[] = {
+    {"disconnect", "its connections are reset", {.action = "disconnect", .aim = AIM_PROGRAM}},
+    {"queue-node-dies",
+     "the node of its queues is killed for 30 s, and the program is on another one",
+     {.action = "kill", .aim = AIM_HOME, .length_ns = SECONDS(30)}},
+    {"program-dies",
+     "the program is killed, and restarts after 1 s",
+     {.action = "kill", .aim = AIM_PROGRAM, .length_ns = SECONDS(1)}},
+    {"program-stops",
+     "the program gets SIGTERM, and restarts after 1 s",
+     {.action = "stop", .aim = AIM_PROGRAM, .length_ns = SECONDS(1)}},
+};
+
+/* ---- the standard failures ---- */
+
+bool plans_vary_queues(const struct rig *rig, const struct traits *traits)
+{
+    return traits->queues->len > 0 && rig->queues == NULL && rig->scenario->node_count > 1;
+}
+
+static void plan_add(GArray *plans, const struct rig *rig, const struct traits *traits, struct plan plan)
+{
+    struct planned_fault *fault = plan.faults;
+    if (plan.count > 0 && (fault->aim == AIM_HOME || fault->aim == AIM_SPLIT) && rig->scenario->node_count == 1)
+        return;
+    plan.seed = rig->seed;
+    plan.apart = plan.count > 0 && fault->aim == AIM_HOME;
+    fault->moment = fault->aim == AIM_PROGRAM && fault->length_ns > 0 ? traits->acknowledged : traits->usual;
+    g_array_append_val(plans, plan);
+    plan.quorum = true;
+    if (plans_vary_queues(rig, traits))
+        g_array_append_val(plans, plan);
+}
+
+static struct plan plan_of_audit(const struct standard_failure *failure, uint32_t nodes)
+{
+    static const enum aim aims[] = {
+        [REACH_NODE] = AIM_NODE,   [REACH_SPLIT] = AIM_SPLIT, [REACH_LAST_NODE] = AIM_NODE,
+        [REACH_CLUSTER] = AIM_ALL, [REACH_IN_TURN] = AIM_ALL, [REACH_CONSUMERS] = AIM_PROGRAM};
+    struct plan plan = {.name = failure->name, .description = failure->description, .count = 1};
+    plan.faults[0] = (struct planned_fault){
+        .action = failure->action, .aim = aims[failure->reach], .length_ns = SECONDS(failure->length_s)};
+    if (failure->reach == REACH_IN_TURN) {
+        plan.faults[0].keys = failure->keys;
+        plan.faults[0].length_ns *= nodes;
+    } else if (failure->reach == REACH_CONSUMERS) {
+        plan.faults[0].action = "pause";
+        plan.name = "program-hangs";
+        plan.description = "the program freezes for 60 s";
+    }
+    return plan;
+}
+
+static struct plan plan_of_own(size_t row)
+{
+    return (struct plan){.name = own_failures[row].name,
+                         .description = own_failures[row].description,
+                         .count = 1,
+                         .faults = {own_failures[row].fault}};
+}
+
+GArray *plans_standard(const struct rig *rig, const struct traits *traits)
+{
+    GArray *plans = g_array_new(FALSE, FALSE, sizeof(struct plan));
+    CHECK(standard_failures[0].reach == REACH_NOTHING);
+    plan_add(plans, rig, traits,
+             (struct plan){.name = standard_failures[0].name, .description = standard_failures[0].description});
+    if (traits->halts)
+        return g_array_set_size(plans, 1);
+    plan_add(plans, rig, traits, plan_of_own(0));
+    for (const struct standard_failure *failure = standard_failures + 1; failure->name != NULL; failure++)
+        if (standard_failure_applies(failure, rig->scenario))
+            plan_add(plans, rig, traits, plan_of_audit(failure, rig->scenario->node_count));
+    for (size_t row = 1; row < G_N_ELEMENTS(own_failures); row++)
+        plan_add(plans, rig, traits, plan_of_own(row));
+    if (rig->scenario->fault_count > 0)
+        plan_add(plans, rig, traits,
+                 (struct plan){.name = "scenario", .description = "the faults of the scenario", .of_file = true});
+    return plans;
+}
+
+/* ---- simpler plans ---- */
+
+bool fault_ends_program(const struct planned_fault *fault)
+{
+    return fault->aim == AIM_PROGRAM && (g_str_equal(fault->action, "kill") || g_str_equal(fault->action, "stop"));
+}
+
+static bool fault_equal(const struct planned_fault *one, const struct planned_fault *other)
+{
+    return g_str_equal(one->action, other->action) && one->aim == other->aim && one->length_ns == other->length_ns &&
+           one->moment.nth == other->moment.nth && one->moment.after_ns == other->moment.after_ns;
+}
+
+bool plan_equal(const struct plan *one, const struct plan *other)
+{
+    bool equal = one->count == other->count && one->apart == other->apart && one->fast == other->fast;
+    for (uint32_t i = 0; i < one->count && equal; i++)
+        equal = fault_equal(&one->faults[i], &other->faults[i]);
+    return equal;
+}
+
+enum fault_step { TO_DISCONNECT, TO_SECOND, TO_TEN_SECONDS, TO_AT_ONCE, FAULT_STEPS };
+
+static void fault_simplify(struct planned_fault *fault, enum fault_step step)
+{
+    int64_t length_ns = step == TO_SECOND ? SECONDS(1) : SECONDS(10);
+    if (step == TO_DISCONNECT && !fault_ends_program(fault) && fault->aim != AIM_HOME)
+        *fault = (struct planned_fault){.action = "disconnect", .moment = fault->moment};
+    else if ((step == TO_SECOND || step == TO_TEN_SECONDS) && fault->keys == NULL && fault->length_ns > 2 * length_ns)
+        fault->length_ns = length_ns;
+    else if (step == TO_AT_ONCE)
+        fault->moment.after_ns = 0;
+}
+
+/* A later fault waits for the recovery from the first one, so that one stays. */
+bool plan_simplify(const struct traits *traits, const struct plan *plan, guint step, struct plan *ret_plan)
+{
+    enum { ONE_FAULT, TWO_FAULTS, TOGETHER, CALM, USUAL_MOMENT, PLAN_STEPS };
+    struct plan simpler = *plan;
+    bool needs_home = false;
+    for (uint32_t i = 0; i < plan->count; i++)
+        needs_home |= plan->faults[i].aim == AIM_HOME;
+    if (step >= PLAN_STEPS + plan->count * FAULT_STEPS || plan->count == 0)
+        return false;
+    if (step == ONE_FAULT || step == TWO_FAULTS)
+        simpler.count = MIN(plan->count, step + 1);
+    else if (step == TOGETHER)
+        simpler.apart = needs_home;
+    else if (step == CALM)
+        simpler.fast = false;
+    else if (step == USUAL_MOMENT && plan->name == NULL && plan->faults[0].moment.nth > traits->usual.nth)
+        simpler.faults[0].moment = traits->usual;
+    else if (step >= PLAN_STEPS)
+        fault_simplify(&simpler.faults[(step - PLAN_STEPS) / FAULT_STEPS], (step - PLAN_STEPS) % FAULT_STEPS);
+    *ret_plan = simpler;
+    return true;
+}
+
+/* ---- the scenario ---- */
+
+static uint32_t home_node(const struct rig *rig, const struct traits *traits)
+{
+    return (traits->node + 1) % rig->scenario->node_count;
+}
+
+static struct tree_node *target_new(const struct rig *rig, const struct traits *traits, enum aim aim)
+{
+    const struct scenario *scenario = rig->scenario;
+    if (aim == AIM_HOME)
+        return tree_text(scenario->nodes[home_node(rig, traits)].name, (struct place){0});
+    if (aim != AIM_SPLIT)
+        return edit_value(aim == AIM_PROGRAM ? "program" : aim == AIM_NODE ? "node of program" : "all");
+    struct tree_node *sides = edit_value("[[], []]");
+    for (uint32_t node = 0; node < scenario->node_count; node++)
+        g_ptr_array_add(((struct tree_node *)sides->items->pdata[node != traits->node])->items,
+                        tree_text(scenario->nodes[node].name, sides->at));
+    return sides;
+}
+
+static void duration_put(struct tree_node *map, const char *key, int64_t length_ns)
+{
+    g_autofree char *text = duration_text(length_ns);
+    tree_put(map, key, tree_text(text, map->at));
+}
+
+static struct tree_node *fault_new(const struct rig *rig, const struct traits *traits,
+                                   const struct planned_fault *fault)
+{
+    struct tree_node *entry = edit_value("{when: {event: %s, of: program}}", fault->moment.event);
+    bool restarts = g_strv_contains((const char *const[]){"kill", "stop", "power-off", NULL}, fault->action);
+    if (fault->moment.nth > 1)
+        tree_put(tree_get(entry, "when"), "nth", edit_value("%u", fault->moment.nth));
+    if (fault->moment.after_ns > 0)
+        duration_put(entry, "after", fault->moment.after_ns);
+    tree_put(entry, fault->action, target_new(rig, traits, fault->aim));
+    struct tree_node *keys = edit_value("{%s}", fault->keys != NULL ? fault->keys : "");
+    for (guint i = 0; i < keys->items->len; i += 2)
+        tree_put(entry, ((const struct tree_node *)keys->items->pdata[i])->text, tree_copy(keys->items->pdata[i + 1]));
+    tree_free(keys);
+    if (fault->keys == NULL && fault->length_ns > 0)
+        duration_put(entry, restarts ? "restart" : "for", fault->length_ns);
+    return entry;
+}
+
+/* Enough for most programs. A run that is too short is undecided, and is then repeated with `patient`. After a silence,
+ * the next heartbeat meets a reset. */
+static int64_t plan_length_ns(const struct traits *traits, const struct plan *plan)
+{
+    int64_t length_ns = MAX(2 * traits->length_ns, plan->faults[0].moment.time_ns) + RECOVERY_NS;
+    bool any_silent = false;
+    for (const struct planned_fault *fault = plan->faults; fault < plan->faults + plan->count; fault++) {
+        bool silent = g_str_equal(fault->action, "power-off") || g_str_equal(fault->action, "isolate");
+        int64_t once_ns = fault->moment.after_ns + fault->length_ns + MIN(fault->length_ns, BACKOFF_MAX_NS) +
+                          (silent && fault->length_ns < 3 * traits->heartbeat_ns ? traits->heartbeat_ns / 2 : 0);
+        length_ns += once_ns + (fault > plan->faults ? RECOVERY_NS / 2 : 0);
+        any_silent |= silent;
+    }
+    double rate = traits->length_ns > 0 ? 0 : traits->rate * (plan->fast ? FEED_FAST_FACTOR : 1);
+    int64_t affordable_ns = traits->is_real ? 0 : (int64_t)(PATIENT_EVENTS / MAX(rate, 1)) * NS_PER_S;
+    if (plan->patient)
+        length_ns += CLAMP(affordable_ns, PATIENT_MIN_NS, PATIENT_NS) + (any_silent ? 3 * traits->heartbeat_ns : 0);
+    return (length_ns / NS_PER_S + 1) * NS_PER_S;
+}
+
+/* The measures of the file's faults do not exist beside other faults. */
+static void expectations_fit(struct tree_node *tree)
+{
+    struct tree_node *expect = tree_get(tree, "expect");
+    for (guint i = expect != NULL && expect->kind == TREE_MAP ? expect->items->len : 0; i > 0; i -= 2) {
+        g_autofree char *path = g_strdup(((const struct tree_node *)expect->items->pdata[i - 2])->text);
+        if (g_str_has_prefix(path, "faults"))
+            tree_remove(expect, path);
+    }
+}
+
+struct tree_node *plan_scenario(const struct rig *rig, const struct traits *traits, const struct plan *plan)
+{
+    struct tree_node *tree = tree_copy(rig->tree);
+    tree_put(tree, "seed", edit_value("%" G_GUINT64_FORMAT, plan->seed));
+    if (plan->quorum)
+        needs_replicate(traits, tree);
+    if (plan->of_file && plan->patient)
+        duration_put(edit_map(tree, "drain"), "for", rig->scenario->drain_ns + PATIENT_NS);
+    if (plan->of_file)
+        return tree;
+    edit_remove(tree, "faults warm-up");
+    expectations_fit(tree);
+    for (guint i = 0; i < traits->feeds->len && plan->fast; i++)
+        tree_put(edit_map(edit_map(tree, "producers"), traits->feeds->pdata[i]), "every", edit_value(FEED_FAST));
+    if (plan->apart)
+        tree_put(edit_map(tree, "cluster"), "placement", target_new(rig, traits, AIM_HOME));
+    if (traits->length_ns > 0 && tree_get(edit_map(tree, "program"), "must-end") == NULL)
+        tree_put(edit_map(tree, "program"), "must-end", edit_value("true"));
+    duration_put(tree, "duration", plan_length_ns(traits, plan) + rig->scenario->program.patience_ns);
+    tree_put(tree, "drain", edit_value("{for: 3s}"));
+    if (plan->count > 0)
+        tree_put(tree, "faults", edit_value("[]"));
+    for (uint32_t i = 0; i < plan->count; i++)
+        g_ptr_array_add(tree_get(tree, "faults")->items, fault_new(rig, traits, &plan->faults[i]));
+    return tree;
+}

@@ -1,0 +1,38 @@
+/* The interface of the hidden command `crashq trial [OPTIONS] FILE -- COMMAND`, which is `serve --virtual-time` with an
+ * answer for a program.
+ *
+ * Standard input has the scenario; FILE only gives the folder of its paths. Standard output and error must be one
+ * readable file, which takes the output of COMMAND and the errors of crashq. A run that could be judged exits with 0, and
+ * writes one JSON object to TRIAL_DESCRIPTOR:
+ *
+ *     outcome        one of trial_outcomes
+ *     key            failed, undecided: the same for runs with the same kind of problem
+ *     problems       failed, undecided: sentences with their remedies, that of `key` first
+ *     story, files   failed, undecided: see run_story.h; the result of `serve` by the names of its files, in base64
+ *     struck         whether each fault has struck
+ *     fingerprint    of the run, and of the end of the command
+ *     limits         the reasons for the real pace
+ *     kept_writes    --discard-writes has not worked
+ *     held, untested the expectations that have held, and the others that have not failed
+ *     survey         with --learn: see survey.h
+ *     and the numbers of numbers_json() in command_trial.c */
+#ifndef CRASHQ_TRIAL_TRIAL_H
+#define CRASHQ_TRIAL_TRIAL_H
+
+#define TRIAL_DESCRIPTOR 3
+#define TRIAL_SCENARIO_FILE "scenario.yaml"
+#define TRIAL_TOO_BUSY "too_busy" /* a key */
+#define TRIAL_NO_LOGIN "no_login" /* another one */
+#define TRIAL_EVENTS_MAX 400000U  /* publishes, confirms, deliveries and acknowledgements in one run */
+
+enum trial_outcome {
+    TRIAL_HELD,
+    TRIAL_UNTOUCHED,
+    TRIAL_ENDED_FIRST, /* it did no harm, and succeeded before it could show its recovery */
+    TRIAL_UNDECIDED,
+    TRIAL_FAILED,
+    TRIAL_OUTCOMES,
+};
+extern const char *const trial_outcomes[TRIAL_OUTCOMES];
+
+#endif
