@@ -172,6 +172,7 @@ test-real:
 	@tests/serve/run $(BUILD)
 	@tests/setup amqp
 	@tests/amqp/run $(BUILD)
+	@tests/clients/run $(BUILD)
 	@tests/monitoring/run $(BUILD)
 	@tests/live/run $(BUILD)
 	@tests/slurm/run $(BUILD)

@@ -10,6 +10,7 @@ for_clients() {
   javac -Xlint:all,-path,-classfile -Werror -cp "$cache/jars/*" -d . "$clients"/*.java
   (cd "$programs/go" && go vet "$clients/with_amqp091.go" && go build -o "$cache/clients/amqp091" "$clients/with_amqp091.go")
 }
+prepare_all
 prepare celery "$clients/requirements.txt"
 prepare clients "$clients"/*.{java,go} "$programs/java/pom.xml" "$programs/go/go.sum"
 

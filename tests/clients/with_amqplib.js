@@ -6,8 +6,10 @@ async function consume(url) {
   const connection = await amqp.connect(`${url}?heartbeat=${process.env.HEARTBEAT}`);
   const closed = new Promise((resolve) => connection.on("error", () => {}).on("close", resolve));
   const channel = await connection.createChannel();
+  const close = () => connection.close().catch(() => {});
+  channel.on("error", close);
   await channel.prefetch(10);
-  await channel.consume("orders", (message) => channel.ack(message));
+  await channel.consume("orders", (message) => (message ? channel.ack(message) : close()));
   await closed;
 }
 

@@ -1,4 +1,4 @@
-# Installs the pinned client libraries into the folders python, node and jars of $cache. Usage: . libraries.bash
+# Functions that install the pinned client libraries into the folders python, node and jars of $cache. Usage: . libraries.bash
 programs=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
 export cache=${XDG_CACHE_HOME:-$HOME/.cache}/crashq/programs
 
@@ -21,7 +21,11 @@ prepare() {
   echo "$sum" >"$folder/installed"
 }
 
-"$programs/../setup" programs
-prepare python "$programs/python/requirements.txt"
-prepare node "$programs/node/package-lock.json"
-prepare jars "$programs/java/pom.xml"
+prepare_python() { prepare python "$programs/python/requirements.txt"; }
+prepare_node() { prepare node "$programs/node/package-lock.json"; }
+prepare_all() {
+  "$programs/../setup" programs
+  prepare_python
+  prepare_node
+  prepare jars "$programs/java/pom.xml"
+}
