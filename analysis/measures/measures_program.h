@@ -18,7 +18,8 @@
         FINDING("unknown_delivery_tags|frames_out_of_order|closed_channel_writes", "its protocol errors"),             \
         FINDING("wanted_not_done|acknowledged_not_done|done_twice", "work, by its ledger"),                            \
         FINDING("delivered_twice|without_identity", "messages that it received again; that it cannot tell apart"),     \
-        FINDING("never_ended", "1 if the command must end by itself, and has not"),                                    \
+        FINDING("ended_early|never_ended",                                                                             \
+                "1 if the command ended before min-length; in spite of must-end, not at all"),                         \
         FINDING("untouched", "1 if faults struck, but none of them reached the program"),                              \
     {                                                                                                                  \
         "program.reconnect|resubscribe.max", MEASURE_SECONDS, BARE_AT_MOST,                                            \

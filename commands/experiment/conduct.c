@@ -149,7 +149,11 @@ void conduct_recorded(struct conduct *conduct, const struct history_event *event
 static void ending_judge(struct conduct *conduct)
 {
     const struct follow *follow = conduct->follow;
-    if (!conduct->shape->scenario->program.must_end || follow->end->how != GUEST_OUTLASTED)
+    const struct scenario *scenario = conduct->shape->scenario;
+    if (follow->end->how == GUEST_EXITED && follow->end->status == 0 &&
+        follow->end->time_ns < MIN(scenario->program.min_length_ns, scenario->duration_ns))
+        deed_add(conduct, DEED_QUIT, (struct instance){.time_ns = follow->end->time_ns});
+    if (!scenario->program.must_end || follow->end->how != GUEST_OUTLASTED)
         return;
     bool overdue = follow->due_ns <= follow->end->time_ns && !follow->program_down;
     bool excused = conduct->deeds[DEED_BROKER].count > 0;

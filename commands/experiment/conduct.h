@@ -43,6 +43,7 @@ enum deed {
     DEED_ACKNOWLEDGED,
     DEED_DONE_TWICE,
     /* others */
+    DEED_QUIT,
     DEED_UNFINISHED,
     DEED_TWICE,
     DEED_UNNAMED, /* different messages with the same body and no message-id */

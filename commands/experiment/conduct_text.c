@@ -1,6 +1,6 @@
 /* Puts the deeds of a program into words and numbers.
  *
- * Apart from those of the ledger and of `must-end`, a deed fails the program only if a fault has struck. An expectation
+ * Apart from those of the ledger and of its end, a deed fails the program only if a fault has struck. An expectation
  * about a deed replaces this judgement. */
 #include <math.h>
 #include <string.h>
@@ -91,6 +91,8 @@ static const struct deed_row {
     [DEED_DONE_TWICE] = {"done_twice", "piece of work was promised once and done twice",
                          "pieces of work were promised once and done twice",
                          "Store the id of each message together with its effect, and skip known ids."},
+    [DEED_QUIT] = {"ended_early", "command gave up, and ended with status 0", NULL,
+                   "Go on after an error: connect again in a loop."},
     [DEED_UNFINISHED] = {"never_ended", "command has still not ended", NULL,
                          "Put a timeout on each wait for a confirm, a reply or a connection, and then try again."},
     [DEED_UNTOUCHED] = {"untouched", NULL, NULL,
@@ -188,7 +190,7 @@ static void deed_tell(struct conduct *conduct, enum deed deed)
     bool open = (count->first.weight == REMARK_UNDECIDED && conduct->struck) || weight == REMARK_UNDECIDED;
     const char *remedy = count->first.error == CODE_NOT_FOUND ? NOT_FOUND : row->remedy;
     GString *text = g_string_new(NULL);
-    if (deed == DEED_UNFINISHED) {
+    if (deed == DEED_QUIT || deed == DEED_UNFINISHED) {
         g_string_printf(text, "the %s after " MOMENT, row->one, seconds(count->first.time_ns));
     } else {
         g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->gravest,

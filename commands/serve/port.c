@@ -123,3 +123,9 @@ void port_close(struct port *port)
         close(port->socket);
     port->socket = -1;
 }
+
+void port_end_close(int socket, bool resets)
+{
+    setsockopt(socket, SOL_SOCKET, SO_LINGER, &(struct linger){.l_onoff = resets}, sizeof(struct linger));
+    close(socket);
+}

@@ -18,6 +18,7 @@ bool port_address_is_loopback(const union port_address *address);
 
 /* Writes the address of one end of a connection, and returns its port. Without one, the text is empty. */
 uint16_t port_end_read(int socket, bool of_peer, char *ret_text, socklen_t bytes);
+void port_end_close(int socket, bool resets);
 
 struct port {
     union port_address address;

@@ -23,6 +23,7 @@
 #define EVENTS_MAX 256
 #define LINGER_NS NS_PER_S /* for the last output of a link */
 #define NOTES_MAX 100
+#define LAST_NOTE " (further notes are not printed)"
 
 enum origin { FROM_PORT, FROM_TLS_PORT, FROM_MANAGEMENT };
 
@@ -70,8 +71,7 @@ void sockets_note(struct sockets *sockets, const char *text)
 {
     if (++sockets->notes > NOTES_MAX)
         return;
-    g_autofree char *line =
-        g_strconcat(text, sockets->notes == NOTES_MAX ? " (further notes are not printed)" : "", NULL);
+    g_autofree char *line = g_strconcat(text, sockets->notes == NOTES_MAX ? LAST_NOTE : "", NULL);
     stage_say(sockets->stage, sockets->stage->now_ns, line, false);
 }
 
@@ -277,12 +277,6 @@ static void socket_await(const struct sockets *sockets, struct socket *socket, u
 
 /* ---- the life of a socket ---- */
 
-static void descriptor_close(int descriptor, bool resets)
-{
-    setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &(struct linger){.l_onoff = resets}, sizeof(struct linger));
-    close(descriptor);
-}
-
 static void socket_begin(struct sockets *sockets, uint16_t node, int descriptor, enum origin origin)
 {
     for (uint32_t tried = 0; tried < GUEST_WIRES; tried++) {
@@ -300,7 +294,7 @@ static void socket_begin(struct sockets *sockets, uint16_t node, int descriptor,
     }
     g_autofree char *text = g_strdup_printf("a connection was refused, because %u are open", GUEST_WIRES);
     sockets_note(sockets, text);
-    descriptor_close(descriptor, true);
+    port_end_close(descriptor, true);
 }
 
 void sockets_accept(void *context, uint16_t node, int descriptor)
@@ -328,7 +322,7 @@ static void socket_unwire(const struct sockets *sockets, struct socket *socket, 
 static void socket_close(struct sockets *sockets, struct socket *socket, bool resets)
 {
     socket_await(sockets, socket, 0);
-    descriptor_close(socket->descriptor, resets);
+    port_end_close(socket->descriptor, resets);
     socket->descriptor = -1;
     g_clear_pointer(&socket->link, link_free);
     g_clear_pointer(&socket->tls, tls_free);

@@ -13,8 +13,8 @@ struct study {
     const char *identity;        /* for the journals of its shards */
     guint64 seed, seeds;
     guint parts;
-    /* A merge cannot repeat the runs of a real program, so it takes the records of any build. A job of Slurm runs in the
-     * present directory, with these words for a shell before and after its own options. */
+    /* A merge cannot repeat the runs of a real program, so it takes the records of any build. A job of Slurm runs in
+     * the present directory, with these words for a shell before and after its own options. */
     bool of_program;
     const char *options, *program;
 };

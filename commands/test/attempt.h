@@ -3,7 +3,7 @@
  * A record is the answer of a run (commands/trial/trial.h) without story and files, and with these members:
  *
  *     name, description, queues   of a standard failure; `queues` is classic or quorum if both are tried
- *     reduced                     of some runs that did not hold: the answer of the simplest plan with the same key, and
+ *     reduced                     of some runs that did not hold: the answer of the simplest plan with the same key,
  *                                 its `faults`, `queues`, `apart`, `second_run`, and perhaps its outcome `with_quorum`
  *
  * Later releases merge these records, so their members keep their meanings. */

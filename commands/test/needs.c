@@ -42,7 +42,7 @@ static bool queue_add(struct traits *traits, struct rig *rig, const char *name)
     return added;
 }
 
-/* The program declares it too, but a binding or a producer of the scenario can name only an exchange of the scenario. */
+/* Even if the program declares it, a binding or a producer can name only an exchange of the scenario. */
 static void exchange_put(const struct rig *rig, const char *name, const char *type)
 {
     struct tree_node *exchange = edit_map(edit_map(rig->tree, "exchanges"), name);
@@ -129,7 +129,7 @@ static bool feed_add(struct traits *traits, struct rig *rig, struct json_object 
     bool named = !field_is(starved, "temporary", "true") || exchange == NULL;
     g_autofree char *source =
         named ? g_strdup(queue)
-              : g_strconcat("a subscriber of ", exchange, *key != '\0' ? " with the key " : NULL, key, NULL);
+              : g_strconcat("a subscriber of ", exchange, *key != '\0' ? " (key " : NULL, key, ")", NULL);
     if (!name_add(traits->fed, source))
         return false;
     g_ptr_array_add(traits->feeds, feed_name(rig));

@@ -4,7 +4,7 @@
 
 #include "commands/test/traits.h"
 
-/* Reads the survey of traits->answer, changes the rig, and lists the additions in the traits. False: it adds nothing. */
+/* Reads the survey of traits->answer, changes the rig, and lists the additions in the traits. False: none. */
 bool needs_meet(struct traits *traits, struct rig *rig);
 /* Makes the added queues quorum queues. */
 void needs_replicate(const struct traits *traits, struct tree_node *scenario);

@@ -252,6 +252,8 @@ struct tree_node *plan_scenario(const struct rig *rig, const struct traits *trai
         tree_put(edit_map(tree, "cluster"), "placement", target_new(rig, traits, AIM_HOME));
     if (traits->length_ns > 0 && tree_get(edit_map(tree, "program"), "must-end") == NULL)
         tree_put(edit_map(tree, "program"), "must-end", edit_value("true"));
+    if (traits->length_ns == 0 && !plan->fast && tree_get(edit_map(tree, "program"), "min-length") == NULL)
+        duration_put(edit_map(tree, "program"), "min-length", MAX(traits->seen_ns * 9 / 10 / NS_PER_S, 1) * NS_PER_S);
     duration_put(tree, "duration", plan_length_ns(traits, plan) + rig->scenario->program.patience_ns);
     tree_put(tree, "drain", edit_value("{for: 3s}"));
     if (plan->count > 0)

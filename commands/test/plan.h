@@ -1,5 +1,5 @@
 /* The plan of one run: its faults, and the setting in which they strike. A plan becomes an ordinary scenario of
- * `crashq serve`. Its faults wait for events of the program, so they still hit the same step after the program is changed. */
+ * `crashq serve`. Its faults wait for events of the program, so they hit the same step of a changed program. */
 #ifndef CRASHQ_TEST_PLAN_H
 #define CRASHQ_TEST_PLAN_H
 

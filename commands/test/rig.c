@@ -117,8 +117,8 @@ static bool error_is_first(struct rig *rig, int status)
     return !cli_interrupted() && g_atomic_int_compare_and_exchange(&rig->status, EXIT_HELD, status);
 }
 
-/* A run stays on the core on which it begins. If the runs need all cores, each takes the least used one. Returns 1 + its
- * number; 0: the system chooses. */
+/* A run stays on the core on which it begins. If the runs need all cores, each takes the least used one. Returns
+ * 1 + its number; 0: the system chooses. */
 static guint core_take(struct rig *rig)
 {
     cpu_set_t allowed;

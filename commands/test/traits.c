@@ -6,7 +6,7 @@
 #include "models/base/units.h"
 
 #define ROUNDS_MAX 25
-#define LEARNING "120s"
+#define LEARNING "240s"            /* longer than three usual heartbeat timeouts */
 #define STARTING_NS (5 * NS_PER_S) /* a login or subscription so long after its first message belongs to the start-up */
 #define STARTING_COUNT 32          /* a program with more logins opens one for each piece of work */
 #define RHYTHM_NS NS_PER_S         /* a standard failure lets it work so long */
@@ -95,6 +95,7 @@ void traits_measure(struct traits *traits)
     traits->heartbeat_ns = field_ns(survey, "heartbeat");
     traits->subscriptions = field_count(survey, "times.subscribed");
     traits->length_ns = field_is(answer, "exited", "true") && field_is(answer, "drained", "false") ? ended_ns : 0;
+    traits->seen_ns = ended_ns;
     traits->is_real = field_count(answer, "limits") > 0;
     double begun_s =
         field_count(survey, "times.connected") > 0 ? field_number(field_item(survey, "times.connected", 0), "") : 0;

@@ -30,6 +30,7 @@ struct traits {
     uint32_t node, subscriptions;
     int64_t heartbeat_ns;
     int64_t length_ns; /* after which it ends by itself; 0: it does not */
+    int64_t seen_ns;   /* the length of the last run */
     double rate;       /* events per second */
     bool is_real;      /* the clock had the real pace */
     /* After its start-up, in which a program may well refuse to run without its broker. Never empty. */

@@ -12,6 +12,7 @@
 #define READ_BYTES 65536
 #define LINE_BYTES_MAX 2000
 #define SHOWN_LETTERS_MAX 140
+#define LEVEL_BYTES 60 /* of a line of a log, in which its level stands */
 #define OUTPUT_BYTES_MAX (256U << 10)
 #define ENTRIES_MAX 5000
 #define BROKER_REPEATS 2 /* such a line is shown so often; the second one may be the recovery */
@@ -200,6 +201,25 @@ void run_story_recorded(struct run_story *story, const struct stage *stage, cons
 
 /* ---- the output ---- */
 
+/* The frames of a stack trace are indented. */
+static bool line_tells(const char *text)
+{
+    const char *level = g_strstr_len(text, LEVEL_BYTES, "DEBUG");
+    return *text != ' ' && level == NULL && text[strspn(text, " ^~-=*{}[]()")] != '\0';
+}
+
+static char *line_shortened(const char *text)
+{
+    GString *line = g_string_new(text);
+    while (g_string_replace(line, "   ", "  ", 0) > 0)
+        continue;
+    if (g_utf8_strlen(line->str, -1) > SHOWN_LETTERS_MAX) {
+        g_string_truncate(line, (gsize)(g_utf8_offset_to_pointer(line->str, SHOWN_LETTERS_MAX) - line->str));
+        g_string_append(line, " ...");
+    }
+    return g_string_free(line, FALSE);
+}
+
 static void line_end(struct run_story *story, int64_t now_ns)
 {
     g_autofree char *text = text_escaped(g_strchomp(story->line->str), "");
@@ -207,10 +227,9 @@ static void line_end(struct run_story *story, int64_t now_ns)
     g_string_append_printf(story->kept, "%10.3f  %s\n", (double)now_ns / NS_PER_S, text);
     if (story->kept->len > (size_t)2 * OUTPUT_BYTES_MAX)
         g_string_erase(story->kept, 0, strchr(story->kept->str + OUTPUT_BYTES_MAX, '\n') + 1 - story->kept->str);
-    if (text[strspn(text, " ^~-=*{}[]()")] == '\0')
+    if (!line_tells(text))
         return;
-    g_autofree char *begin = g_utf8_substring(text, 0, MIN(g_utf8_strlen(text, -1), SHOWN_LETTERS_MAX));
-    g_autofree char *shown = g_strconcat(begin, strlen(begin) < strlen(text) ? " ..." : "", NULL);
+    g_autofree char *shown = line_shortened(text);
     entry_add(story, now_ns, OF_OUTPUT, shown);
 }
 

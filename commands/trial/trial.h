@@ -2,8 +2,8 @@
  * answer for a program.
  *
  * Standard input has the scenario; FILE only gives the folder of its paths. Standard output and error must be one
- * readable file, which takes the output of COMMAND and the errors of crashq. A run that could be judged exits with 0, and
- * writes one JSON object to TRIAL_DESCRIPTOR:
+ * readable file, which takes the output of COMMAND and the errors of crashq. A run that could be judged exits with 0,
+ * and writes one JSON object to TRIAL_DESCRIPTOR:
  *
  *     outcome        one of trial_outcomes
  *     key            failed, undecided: the same for runs with the same kind of problem

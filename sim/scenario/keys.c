@@ -124,6 +124,8 @@ const struct key keys[] = {
     {IN_PROGRAM, "may-lose", KEY_OWN, .line = "list of queues that may lose messages; * stands for any text"},
     {IN_PROGRAM, "must-end", KEY_BOOL, FIELD(scenario, program.must_end),
      .line = "true: the command fails unless it ends by itself before the scenario does"},
+    {IN_PROGRAM, "min-length", KEY_DURATION, FIELD(scenario, program.min_length_ns),
+     .line = "the command fails if it ends earlier and in the load phase, even with status 0"},
 
     {IN_MEASURES, "window", KEY_DURATION, FIELD(scenario, window_ns), .min = MS, .fallback = "1s",
      .line = "availability is measured in windows of this length"},

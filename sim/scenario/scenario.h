@@ -428,6 +428,7 @@ struct scenario_program { /* how `crashq serve` judges the real program */
     char *message_id;     /* a header or a field of a JSON body; NULL: none */
     char **may_lose;      /* patterns of queue names, ending with NULL; or NULL */
     bool must_end;
+    int64_t min_length_ns;
 };
 
 struct scenario {

@@ -12,6 +12,7 @@
  *   fragile      gives up if a recovery is disturbed        careless  does not repeat an unconfirmed message
  *   hangs        waits for ever for a lost confirm          refuses   rejects each message
  *   ledger       writes one, which is no mistake           old       needs RabbitMQ 3 for its small frames
+ *   quits        ends with status 0 after its first connection
  *   once         fails if the file `seen` exists, and creates it */
 #include <amqp.h>
 #include <amqp_tcp_socket.h>
@@ -158,6 +159,8 @@ int main(int count, char **arguments)
             else
                 send_all();
         }
+        if (has("quits") && logins > 0)
+            return 0;
         fprintf(stderr, "attempt %d is over\n", attempt);
         amqp_destroy_connection(connection);
         sleep(has("slow") ? 100 : 1);
