@@ -52,6 +52,8 @@ double measured_cancelled(const struct measured_run *run);
 double measured_priority_wait(const struct measured_run *run);
 double measured_alarms(const struct measured_run *run);
 double measured_blocked(const struct measured_run *run);
+double measured_disks(const struct measured_run *run); /* disks.c */
+double measured_repair_time(const struct measured_run *run);
 double measured_fall_backs(const struct measured_run *run);
 double measured_risk(const struct measured_run *run);
 

@@ -135,6 +135,7 @@ void messages_close(struct recorder *recorder, uint64_t *lost_from)
         open.auto_ack = auto_ack[MIN(open.queue, recorder->scenario->queue_count)];
         open.record = producer;
         open.blames = recorder->guest == UINT32_MAX && recorder->view != VIEW_CLIENTS;
+        open.blames = open.blames && !disks_excuse(recorder, open.queue);
         ledger_foreach_open(producer->ledger, open_message, &open);
         outages_series_end(recorder, open.traffic, &open.series);
     }

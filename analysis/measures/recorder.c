@@ -450,6 +450,8 @@ static void recorder_crashed(struct recorder *recorder, int64_t now_ns, const st
     if (seen->actor < recorder->nodes) {
         recorder->serving &= (uint16_t) ~(1u << seen->actor);
         rules_crashed(recorder, now_ns, seen->actor);
+        if (seen->tag & (CRASH_DAMAGED | CRASH_WIPED))
+            disks_damaged(recorder, seen->actor);
     }
     service_changed(recorder, now_ns);
 }
@@ -531,7 +533,9 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
         queue_length_observed(recorder, now_ns, seen);
         break;
     default:
-        if (seen->kind >= OBSERVE_ACTIVATED)
+        if (seen->kind >= OBSERVE_DAMAGED)
+            disks_observed(recorder, now_ns, seen);
+        else if (seen->kind >= OBSERVE_ACTIVATED)
             rules_observed(recorder, now_ns, seen);
         break;
     }

@@ -111,6 +111,9 @@ struct outage_report {
 
 /* The messages to one queue, to no queue, or (merged at the end of the run) all of them. */
 struct queue_traffic {
+    uint16_t unsound;  /* bit per replica whose log was damaged, and that is not repaired */
+    bool outnumbered;  /* ... they were a majority at some time */
+    bool reports_loss; /* see OBSERVE_LOSS */
     /* Each message touches these members and the first counters, so they share cache lines. */
     struct histogram *latency[LATENCY_KINDS]; /* NULL: empty */
     int64_t slowest_ns[LATENCY_KINDS];        /* -1: none */
@@ -201,6 +204,12 @@ struct producer_record {
     int64_t failing_since_ns;              /* then: the earliest begin of a wait that failed since the last confirm */
 };
 
+struct disk_counts {
+    uint64_t errors, damaged, repairs, losses;
+    int64_t found_ns[NODES_MAX]; /* by node: when it last found its log damaged */
+    int64_t repair_ns;           /* the longest one */
+};
+
 struct recorder {
     const struct scenario *scenario;
     enum recorder_view view;
@@ -242,6 +251,7 @@ struct recorder {
     uint8_t alarms[NODES_MAX]; /* enum alarm */
     uint64_t alarms_raised[2]; /* memory, disk */
     struct spell alarmed, risk;
+    struct disk_counts disks;
     int64_t waits_end_ns;     /* 0: waits last until the end of the run */
     int64_t limit_blocked_ns; /* the longest time for which the limit of memory of `crashq serve` blocked the guest */
     int64_t crashed_ns;       /* the last crash of a node */
@@ -254,6 +264,11 @@ static inline bool recorder_dead_letters(const struct recorder *recorder, uint32
 {
     return queue < recorder->scenario->queue_count && recorder->scenario->queues[queue].rules.dead_letters != 0;
 }
+
+/* disks.c */
+bool disks_excuse(const struct recorder *recorder, uint32_t queue); /* only the oracle can judge its losses */
+void disks_damaged(struct recorder *recorder, uint32_t node);
+void disks_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen); /* disk_observation */
 
 /* Whether a message with this intended time counts for latency, availability and throughput (recorder.c). */
 bool recorder_counts(const struct recorder *recorder, int64_t intended_ns);

@@ -179,6 +179,9 @@ static void fault_kinds_append(GString *text, struct json_object *result)
         g_string_append(text, i == 0 ? "" : i + 1 < count ? ", " : " or ");
         g_string_append(text, field_text(field_item(result, "fault_kinds", i), ""));
     }
+    const char *damaged = field_text(field(result, "bounds"), "corruptions");
+    if (field(field(result, "bounds"), "corruptions") != NULL)
+        g_string_append_printf(text, "; damaged logs: %s%s", g_str_equal(damaged, "any") ? "" : "up to ", damaged);
     g_string_append_c(text, ')');
 }
 

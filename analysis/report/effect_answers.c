@@ -35,6 +35,11 @@ static const struct effect effects[] = {
     {"consumers_cancelled", WAS("consumer", "cancelled by the broker")},
     {"alarms.memory", WAS("memory alarm", "raised"), "alarms.blocked", "; alarms blocked publishers for"},
     {"alarms.disk", WAS("disk alarm", "raised"), "alarms.blocked", "; alarms blocked publishers for"},
+    {"disks.errors", .one = "write or fsync failed", .several = "writes or fsyncs failed"},
+    {"disks.damaged", WAS("damaged log", "found and discarded")},
+    {"disks.repairs", WAS("replica", "repaired"), "disks.repair_time", ", in up to"},
+    {"disks.reported_losses", .one = "queue reported that it may have lost confirmed messages",
+     .several = "queues reported that they may have lost confirmed messages"},
     {"availability.fall_back.count", WAS("fall-back", "made to asynchronous confirms"),
      "availability.fall_back.at_risk", "; confirmed messages were at risk for"},
 };

@@ -124,7 +124,8 @@ static void span_begin(struct lifeline *line, enum span span, double y)
 
 static void lifeline_crash(struct lifeline *line, const struct event *event, double y)
 {
-    bool kept = event->value == 0 && (event->kind == EVENT_KILLED || line->written);
+    bool lost = (event->value & (CRASH_WIPED | CRASH_DAMAGED)) != 0;
+    bool kept = !lost && ((event->kind == EVENT_KILLED && event->value == 0) || line->written);
     if (line->since[SPAN_HAS] > 0 && kept)
         span_begin(line, SPAN_ON_DISK, y);
     span_end(line, SPAN_HAS, y);
@@ -150,6 +151,8 @@ static void lifeline_event(struct lifeline *line, const struct event *event, dou
 {
     if (event->kind == EVENT_KILLED || event->kind == EVENT_LOST_POWER) {
         lifeline_crash(line, event, y);
+    } else if (event->kind == EVENT_CORRUPTED) {
+        span_end(line, SPAN_ON_DISK, y);
     } else if (event->kind == EVENT_RESTARTED) {
         span_end(line, SPAN_ON_DISK, y);
         span_end(line, SPAN_DOWN, y);

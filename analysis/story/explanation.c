@@ -283,6 +283,10 @@ static enum weight event_weight(const struct explanation *explanation, const str
     case EVENT_CANCELLED:
     case EVENT_FALL_BACK:
     case EVENT_CAUGHT_UP:
+    case EVENT_CORRUPTED:
+    case EVENT_DAMAGE_FOUND:
+    case EVENT_LOSS_REPORTED:
+    case EVENT_REPAIRED:
         return CIRCUMSTANCE;
     case EVENT_IN_SYNC:
     case EVENT_CATCH_UP_STARTED:

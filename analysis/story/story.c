@@ -21,7 +21,6 @@ struct story {
     bool hears_fsyncs;     /* otherwise no record is added, because it would wait forever */
     bool tells_fsyncs;     /* ... when they start */
     bool tells_waits;
-    bool wiped;            /* the present action destroys a disk */
     GArray *held;          /* of struct event: a crash and its consequences, until the fault that caused it is known */
     struct role_seen *roles; /* by role_index() */
     uint32_t *stops;         /* by actor: 1 + the fault that is stopping it; 0: none */
@@ -137,7 +136,6 @@ static void hold_crash(struct story *story, struct event event)
         event.fault = story->stops[event.actor] - 1;
     story->stops[event.actor] = 0;
     event.time_ns = story->time_ns;
-    event.value = node && story->wiped;
     if (node)
         g_array_set_size(story->records[event.actor], 0);
     g_array_append_val(story->held, event);
@@ -280,7 +278,6 @@ void story_applied(struct story *story, int64_t time_ns, const struct action *ac
 {
     tell_held(story);
     story->time_ns = time_ns;
-    story->wiped = action->kind == ACTION_CRASH && action->torn == TORN_WIPED;
     struct event event;
     if (event_of_action(story->shape, action, &event))
         tell(story, event);
@@ -330,8 +327,12 @@ void story_recorded(struct story *story, const struct history_event *event)
         return;
     }
     tell_held(story);
+    if (!begins && story->stops[event->actor] == event->fault + 1)
+        story->stops[event->actor] = 0; /* an idle node outlasts a disk error */
     if (!begins && crashes)
         return; /* the restart tells it */
+    if (story->shape->scenario->faults[event->fault].kind->disk == FAULT_DAMAGES_DISK)
+        return; /* its action tells it */
     if (crashes)
         story->stops[event->actor] = event->fault + 1;
     struct event told = event_new(begins ? EVENT_FAULT_BEGAN : EVENT_FAULT_ENDED, event->actor);

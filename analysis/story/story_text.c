@@ -218,6 +218,14 @@ static void put_subject(GString *text, const struct world_shape *shape, const st
         g_string_append_printf(text, " (%s)", shape->actors[client].name);
 }
 
+static const char *disk_after_crash(const struct event *event)
+{
+    if (event->value & (CRASH_WIPED | CRASH_DAMAGED))
+        return event->value & CRASH_WIPED ? ", lost its disk" : ", left with a damaged log";
+    return event->kind == EVENT_KILLED && event->value == 0 ? ", written data kept"
+                                                            : ", lost the data that was not on disk";
+}
+
 static void put_item(GString *text, const struct world_shape *shape, const struct event *event, char item)
 {
     if (item == 'm' && event->kind == EVENT_TIMED_OUT && event->message.sequence == 0) {
@@ -245,10 +253,11 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
         if (event->peer < shape->actor_count)
             g_string_append_printf(text, " on the link to %s", shape->actors[event->peer].name);
     } else if (item == 'd') {
-        g_string_append(text, !shape_is_node(shape, event->actor) ? ""
-                              : event->value != 0                 ? ", lost its disk"
-                              : event->kind == EVENT_KILLED       ? ", written data kept"
-                                                                  : ", lost the data that was not on disk");
+        g_string_append(text, shape_is_node(shape, event->actor) ? disk_after_crash(event) : "");
+    } else if (item == 'g') {
+        static const char *const damages[] = {
+            [DAMAGE_BIT] = "a flipped bit", [DAMAGE_BLOCK] = "a block of zeros", [DAMAGE_END] = "a lost end"};
+        g_string_append(text, damages[event->value]);
     } else if (item == 'k') {
         g_string_append(text, event->value ? ", in memory only" : "");
     } else if (item == 'u') {
@@ -287,7 +296,9 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
 char *event_text(const struct world_shape *shape, const struct event *event)
 {
     GString *text = g_string_new(NULL);
-    for (const char *at = event_rows[event->kind].text; *at != '\0'; at++) {
+    bool exited = event->kind == EVENT_KILLED && (event->value & CRASH_EXITED) != 0;
+    const char *pattern = exited ? "stopped%f at its first disk error%d" : event_rows[event->kind].text;
+    for (const char *at = pattern; *at != '\0'; at++) {
         if (*at == '%')
             put_item(text, shape, event, *++at);
         else

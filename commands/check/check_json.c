@@ -42,6 +42,10 @@ static void json_bounds(struct json *json, const struct scenario_check *bounds)
     json_bound(json, "crashes", bounds->kills); /* the names of format 1 */
     json_bound(json, "power_losses", bounds->power_offs);
     json_bound(json, "stops", bounds->stops);
+    if (bounds->disk_errors > 0)
+        json_bound(json, "disk_errors", bounds->disk_errors);
+    if (bounds->corruptions > 0)
+        json_bound(json, "corruptions", bounds->corruptions);
     json_bound(json, "disconnects", bounds->disconnects);
     json_bound(json, "suspicions", bounds->suspicions);
     json_bound(json, "restarts", bounds->restarts);
@@ -83,10 +87,14 @@ static void json_rounds(struct json *json, const struct check_result *result)
 static void json_fault_kinds(struct json *json, const struct checked *checked)
 {
     const struct scenario_check *bounds = &checked->scenario->check;
-    const char *const names[] = {"kill", "power-off", "stop", "disconnect", "suspicion"};
+    const char *const names[] = {"kill", "power-off", "stop", "disconnect", "suspicion", "disk-error"};
     bool peers = checked->shape->pair_count > 0;
-    const uint32_t limits[] = {bounds->kills, bounds->power_offs, peers ? bounds->stops : 0, bounds->disconnects,
-                               peers ? bounds->suspicions : 0};
+    const uint32_t limits[] = {bounds->kills,
+                               bounds->power_offs,
+                               peers ? bounds->stops : 0,
+                               bounds->disconnects,
+                               peers ? bounds->suspicions : 0,
+                               bounds->disk_errors};
     json_open(json, "fault_kinds", '[');
     for (size_t i = 0; i < G_N_ELEMENTS(names); i++)
         if (limits[i] > 0)

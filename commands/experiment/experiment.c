@@ -125,8 +125,10 @@ static char *skipped_text(const struct experiment *experiment, guint fault)
                                        [SKIP_DOWN] = "was already down",
                                        [SKIP_DISCONNECTED] = "was already disconnected",
                                        [SKIP_NO_LEADER] = "its queue had no leader",
-                                       [SKIP_NO_LINK] = "its targets had no connections to each other"};
-        gboolean of_actor = skipped->reason == SKIP_DOWN || skipped->reason == SKIP_DISCONNECTED;
+                                       [SKIP_NO_LINK] = "its targets had no connections to each other",
+                                       [SKIP_NO_DATA] = "had no sound data with an fsync on its disk"};
+        gboolean of_actor =
+            skipped->reason == SKIP_DOWN || skipped->reason == SKIP_DISCONNECTED || skipped->reason == SKIP_NO_DATA;
         if (skipped->reason != 0)
             return g_strdup_printf("at %.3f s of seed %" G_GUINT64_FORMAT ", %s%s%s",
                                    (double)skipped->time_ns / (double)NS_PER_S, result->seed, of_actor ? actor : "",

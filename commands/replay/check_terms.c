@@ -16,6 +16,7 @@ uint32_t properties_without_faults(const struct scenario *scenario)
 {
     struct scenario calm = *scenario;
     calm.check.kills = calm.check.power_offs = calm.check.stops = calm.check.disconnects = calm.check.suspicions = 0;
+    calm.check.disk_errors = calm.check.corruptions = 0;
     struct world_shape *shape = shape_new(&calm, SHAPE_CHECK);
     uint32_t promised = shape->promised;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)

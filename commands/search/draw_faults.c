@@ -21,6 +21,8 @@
 /* Most load phases of this length end calmly, because the next fault often frees a client that hangs. */
 #define CALM_RUN_NS (30 * NS_PER_S)
 
+#define DISKS_ONE_IN 6 /* of the scenarios with faults have disks that fail */
+
 struct plan {
     struct drawing *drawing;
     struct tree_node *list;
@@ -42,6 +44,8 @@ static const struct fault_kind *kind_draw(const struct plan *plan, uint64_t path
     struct stream dice = drawing_dice(plan->drawing, path_below(path, "kind", 0));
     const struct fault_kind *chosen = &fault_kill;
     for (uint32_t i = 0, sum = 0; fault_kinds[i] != NULL; i++) {
+        if (fault_kinds[i]->disk != FAULT_SPARES_DISK) /* see disks_draw() */
+            continue;
         uint32_t weight = fault_kinds[i]->part == NULL || random_too ? kind_weight(fault_kinds[i]) : 0;
         if (fault_kinds[i]->effects & FAULT_BLOCKS)
             weight = drawing_model(plan->drawing) == MODEL_BROKER;
@@ -244,6 +248,8 @@ static const struct event_row *event_draw(const struct drawing *drawing, struct 
     const struct event_row *chosen = &event_rows[EVENT_ELECTED];
     for (uint32_t kind = 0, sum = 0; kind < EVENT_SUBSCRIBED; kind++) {
         const struct event_row *event = &event_rows[kind];
+        if (kind >= EVENT_CORRUPTED && kind <= EVENT_REPAIRED) /* see disks_draw() */
+            continue;
         uint32_t of_roles = drawing_nodes(drawing) > 1 ? 6 : 0;
         uint32_t weight = !event_can_happen(drawing, kind) ? 0
                           : kind > EVENT_BROKEN            ? 12
@@ -324,6 +330,53 @@ static void lost_disk_draw(const struct plan *plan, uint64_t path)
     fault_add(plan, fault, &fault_kill, "random|leader of <queue>", path);
 }
 
+/* A node finds damage only when it starts, so it also crashes: a moment before the damage, or some time after it. */
+static void damage_draw(const struct plan *plan, uint64_t at_ms, uint64_t period_ms, uint64_t path)
+{
+    struct stream dice = drawing_dice(plan->drawing, path);
+    g_autofree char *node = drawing_text(plan->drawing, "<node>", &dice);
+    const struct fault_kind *kinds[] = {dice_below(&dice, 2) == 0 ? &fault_kill : &fault_power_off, &fault_corrupt};
+    for (uint32_t i = 0, first = dice_below(&dice, 2); i < 2; i++) {
+        struct tree_node *fault = fault_new(path);
+        if (period_ms > 0)
+            text_put(fault, "every", duration_text((int64_t)period_ms * NS_PER_MS));
+        text_put(fault, period_ms > 0 ? "from" : "at", duration_text((int64_t)at_ms * NS_PER_MS));
+        fault_add(plan, fault, kinds[(first + i) % 2], node, path_below(path, "fault", i));
+        at_ms += first == 0 ? 1 : range_number(&dice, 1, 100);
+    }
+}
+
+/* Disks that fail, or up to three damaged logs that follow each other. Another fault may wait for a repair. */
+static void disks_draw(const struct plan *plan, uint64_t path)
+{
+    struct stream dice = drawing_dice(plan->drawing, path);
+    uint32_t pick = dice_below(&dice, DISKS_ONE_IN * 4);
+    if (pick < 2) {
+        struct tree_node *fault = fault_new(path);
+        fault_key_draw(plan, fault, "every", path);
+        fault_add(plan, fault, &fault_disk_error, NULL, path);
+    }
+    if (pick == 0 || pick >= 4 || drawing_model(plan->drawing) != MODEL_BROKER)
+        return;
+    uint64_t third_ms = 1 + (uint64_t)(drawing_duration_ns(plan->drawing) / NS_PER_MS) / 3;
+    uint64_t period_ms = dice_below(&dice, 2) == 0 ? 0 : 1 + third_ms / range_number(&dice, 1, 4);
+    uint64_t at_ms = draw_below(stream_next(&dice), third_ms), gap_ms = range_number(&dice, 1, third_ms);
+    for (uint32_t i = 0, logs = 1 + dice_below(&dice, 3); i < logs; i++) {
+        damage_draw(plan, at_ms, period_ms, path_below(path, "damage", i));
+        at_ms += draw_below(stream_next(&dice), gap_ms);
+    }
+    g_autofree char *event =
+        drawing_text(plan->drawing, "3*-|2*damage-found|2*repaired|corrupted|loss-reported", &dice);
+    if (event == NULL)
+        return;
+    uint64_t own = path_below(path, "ambush", 0);
+    struct tree_node *fault = fault_new(own), *when = fault_new(own);
+    text_put(when, "event", g_steal_pointer(&event));
+    tree_put(fault, "when", when);
+    fault_key_draw(plan, fault, "after", own);
+    fault_add(plan, fault, kind_draw(plan, own, false), NULL, own);
+}
+
 /* Up to a minority of the nodes never returns. The fault recurs, because it cannot hit a node that is down. */
 static void farewell_draw(const struct plan *plan, uint64_t path)
 {
@@ -363,6 +416,7 @@ void faults_draw(struct drawing *drawing, struct tree_node *list, uint32_t patte
     if (patterns > 0) {
         straggler_draw(&plan, path_below(path, "straggler", 0));
         lost_disk_draw(&plan, path_below(path, "lost disk", 0));
+        disks_draw(&plan, path_below(path, "disks", 0));
     }
     backlog_draw(&plan, path_below(path, "backlog", 0));
     if (setting_is(setting(drawing->root, "drain"), "heal", "none"))

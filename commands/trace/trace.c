@@ -96,6 +96,8 @@ static bool event_explains(struct selection *selection, const struct event *even
     case EVENT_FAULT_ENDED:
     case EVENT_ALARM:
     case EVENT_ALARM_CLEARED:
+    case EVENT_CORRUPTED:
+    case EVENT_DAMAGE_FOUND:
         return actor_matters(selection, event->actor) &&
                (event->peer == UINT32_MAX || actor_matters(selection, event->peer));
     case EVENT_ELECTED:
@@ -103,6 +105,8 @@ static bool event_explains(struct selection *selection, const struct event *even
     case EVENT_CANCELLED:
     case EVENT_FALL_BACK:
     case EVENT_CAUGHT_UP:
+    case EVENT_LOSS_REPORTED:
+    case EVENT_REPAIRED:
         return of_queue;
     case EVENT_FOLLOWS: /* a leader steps down */
     case EVENT_LEADERLESS:
@@ -131,7 +135,8 @@ static bool event_disturbs(const struct event *event)
 {
     return event->kind == EVENT_LOST || event->kind == EVENT_BROKEN || event->kind == EVENT_KILLED ||
            event->kind == EVENT_LOST_POWER || event->kind == EVENT_SUSPECTED || event->kind == EVENT_DISCONNECTED ||
-           event->kind == EVENT_FAULT_BEGAN || event->kind == EVENT_ALARM || event->kind == EVENT_FALL_BACK;
+           event->kind == EVENT_FAULT_BEGAN || event->kind == EVENT_ALARM || event->kind == EVENT_FALL_BACK ||
+           event->kind == EVENT_CORRUPTED;
 }
 
 static void losses_emit(struct selection *selection)

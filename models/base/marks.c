@@ -15,6 +15,7 @@ const struct mark_row mark_rows[MARK_COUNT] = {
     [MARK_DISK_LOST] = {"disk-lost", MARK_AREA_BROKER, "a replica restarts with an empty disk"},
     [MARK_LOST_DISK_REGAINED] = {"lost-disk-regained", MARK_AREA_BROKER,
                                  "a quorum replica that lost its disk can be elected again"},
+    [MARK_DAMAGE_FOUND] = {"damage-found", MARK_AREA_BROKER, "a recovery finds its log damaged, and discards it"},
     [MARK_FRAME_WAITS] = {"frame-waits", MARK_AREA_BROKER, "a frame waits for the send window"},
     [MARK_WAITING_FRAMES_LOST] = {"waiting-frames-lost", MARK_AREA_BROKER,
                                   "a connection ends while frames wait for its send window"},

@@ -4,7 +4,7 @@
  * Life cycle: broker_init() on a zeroed block, then one step for each input, beginning with INPUT_BOOT. After a crash,
  * the host clears the block, initialises it again and boots it with the log that has survived. Until its recovery is
  * complete (OBSERVE_RECOVERY_DONE), a node closes every connection that is opened to it. A node that refuses its log
- * does so for ever.
+ * does so for ever; it discards a damaged one instead (models/contract/disk_faults.h).
  *
  * A publish is confirmed when each queue that it was routed to has made it as safe as declared. A persistent message in
  * a durable queue waits for the fsync of its record (fsync each, group) or only for its append (background, never).

@@ -17,7 +17,7 @@ enum node_phase {
     PHASE_SEARCH,  /* found a damaged record, and searches for valid ones behind it */
     PHASE_REBUILD, /* reports the messages of its queues */
     PHASE_SERVING,
-    PHASE_REFUSED, /* its log is damaged, so it accepts no connection any more */
+    PHASE_REFUSED, /* its log does not fit its configuration or its limits, so it accepts no connection any more */
 };
 
 struct broker {
@@ -46,7 +46,8 @@ struct broker {
     struct list parked;                     /* struct buffered: PUBLISH frames of blocked connections */
     uint8_t alarms;                         /* of all nodes together */
     uint8_t forced_alarms, measured_alarms; /* of this one */
-    uint8_t reserved[5];
+    uint8_t damaged;                        /* REBUILD: it will discard its log */
+    uint8_t reserved[4];
 };
 static_assert(sizeof(struct broker) == sizeof(struct node) + 128, "no padding in stored structs");
 

@@ -145,6 +145,10 @@ static void recv_input(struct step *step, const struct broker_input *in)
     case INPUT_DEAD_LETTER:
         recv_dead_letter(step, &in->frame);
         return;
+    case INPUT_DISK_FAILED:
+        broker->phase = PHASE_REFUSED;
+        step_output(step, (enum output_kind)OUTPUT_EXIT);
+        return;
     case INPUT_NONE:
         break;
     }

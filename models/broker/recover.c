@@ -1,12 +1,17 @@
 /* Recovery: rebuilds the queues from the log, a limited number of records in each step.
  *
  *   SCAN     reads the records from the start of the log. Each one goes to the replication of its queue
- *   SEARCH   a record is damaged: too short, with a wrong checksum, or out of sequence. If a valid record with a later
- *            sequence number follows, the damage is inside the log, and serving would lose messages silently, so the
- *            node refuses to start. Otherwise the last write was torn, and the log is cut there. (Records are written
- *            in order, so only the last one can be torn; cf. SQLite's wal.c, where frames behind a bad checksum never
- *            count.)
+ *   SEARCH   a record behind the synced part is unreadable: too short, with a wrong checksum, or out of sequence. If
+ *            no valid record with a later sequence number follows, the last write was torn, and the log is cut there.
+ *            (Records are written in order, so only the last one can be torn; cf. SQLite's wal.c, where frames behind a
+ *            bad checksum never count.)
  *   REBUILD  the messages of each queue are reported, and its replication starts
+ *
+ * The log is damaged if its readable records end before disk_view.synced, or if SEARCH finds a later one. All queues
+ * share the log, so an unreadable record can have been a vote or a message of any of them. The earlier records are no
+ * valid state either, because a trim relies on later ones. So REBUILD drops all that SCAN has read, and the node starts
+ * as after the loss of its disk (disk_faults.h). It discards the log last: after a crash in between, it finds the
+ * damage again, and no report is missing.
  *
  * All lengths are multiples of 32 bytes, so SEARCH tries every 32nd byte. */
 #include "models/broker/session.h"
@@ -21,6 +26,17 @@ static void recover_end(struct step *step, enum node_phase phase, enum refuse_re
     output->u.observation.kind = OBSERVE_RECOVERY_DONE;
     output->u.observation.position = step->node->log.end;
     output->u.observation.value = reason;
+}
+
+static void recover_damaged(struct node *node)
+{
+    struct log *log = &node->log;
+    mark_hit(&node->marks, MARK_DAMAGE_FOUND);
+    broker_of(node)->damaged = 1;
+    broker_of(node)->search = 0;
+    broker_of(node)->phase = PHASE_REBUILD;
+    log->start = log->end = log->asked = log->synced = log->moved = log->next_sequence = 0;
+    log->origin = ORIGIN_REPLACED;
 }
 
 /* ---- scan ---- */
@@ -46,7 +62,7 @@ static void recover_scan(struct step *step)
         if (!record_read(disk, node->log.end, &record) || (expected != 0 && record.sequence != expected)) {
             broker_of(node)->phase = PHASE_SEARCH;
             broker_of(node)->search = node->log.end;
-            return;
+            break;
         }
         enum refuse_reason reason = recover_record(node, &record);
         if (reason != REFUSE_NOTHING) {
@@ -56,6 +72,8 @@ static void recover_scan(struct step *step)
     }
     if (node->log.end == disk->end)
         broker_of(node)->phase = PHASE_REBUILD;
+    if (broker_of(node)->phase != PHASE_SCAN && node->log.end < disk->synced)
+        recover_damaged(node);
 }
 
 /* ---- search ---- */
@@ -67,7 +85,7 @@ static void recover_search(struct step *step)
     while (broker_of(node)->search < disk->end && step_afford(step, 0)) {
         struct record record;
         if (record_read(disk, broker_of(node)->search, &record) && record.sequence >= node->log.next_sequence) {
-            recover_end(step, PHASE_REFUSED, REFUSE_CORRUPT);
+            recover_damaged(node);
             return;
         }
         uint64_t left = disk->end - broker_of(node)->search;
@@ -84,6 +102,20 @@ static void recover_search(struct step *step)
 /* ---- rebuild ---- */
 
 /* False: this step can do no more. */
+static bool recover_drop_messages(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct entry_ref ref;
+    for (uint64_t place; omap_ceiling(&node->pool.arena, &queue_at(node, queue)->index, 0, &place, &ref.at);) {
+        if (!step_afford(step, 0))
+            return false;
+        queue_remove(&node->pool, queue_at(node, queue), ref);
+        log_forget(node, ref);
+    }
+    return true;
+}
+
+/* False: this step can do no more. */
 static bool recover_rebuild_queue(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
@@ -91,6 +123,11 @@ static bool recover_rebuild_queue(struct step *step, uint16_t queue)
     struct entry_ref ref;
     if (!queue_exists(node, queue))
         return true;
+    bool damaged = broker_of(node)->damaged;
+    if (damaged && (!recover_drop_messages(step, queue) || !step_afford(step, 3)))
+        return false;
+    if (damaged)
+        replication_discard(step, queue);
     for (; omap_ceiling(&node->pool.arena, &queue_at(node, queue)->index, *place, place, &ref.at); ++*place) {
         if (entry_at(&node->pool, ref)->state == ENTRY_GONE)
             continue;
@@ -103,6 +140,8 @@ static bool recover_rebuild_queue(struct step *step, uint16_t queue)
     if (node->first_boot)
         session_at(node, queue)->count = COUNT_KNOWN;
     replication_recovered(node, queue, node->first_boot);
+    if (damaged || step->in->disk->discarded)
+        replication_repair(node, queue);
     return true;
 }
 
@@ -115,6 +154,11 @@ static void recover_rebuild(struct step *step)
         if (!recover_rebuild_queue(step, *queue))
             return;
     *queue = node->first_boot = 0;
+    if (broker_of(node)->damaged) {
+        broker_of(node)->damaged = 0;
+        step_output(step, OUTPUT_TRUNCATE)->flags = OUTPUT_DAMAGED;
+        step_output(step, OUTPUT_OBSERVE)->u.observation.kind = OBSERVE_DAMAGE_FOUND;
+    }
     if (log->next_sequence == 0)
         log->next_sequence = 1;
     if (log->moved != 0)

@@ -12,6 +12,7 @@
 
 #include "models/base/choice.h"
 #include "models/base/limits.h"
+#include "models/contract/disk_faults.h"
 
 /* ---- messages ---- */
 
@@ -291,6 +292,9 @@ static inline bool record_has_message(const struct record *record)
 struct disk_view {
     const uint8_t *bytes;
     uint64_t start, end;
+    /* Kept outside of the log, where no fault damages them (disk_faults.h): */
+    uint64_t synced; /* the whole records up to here were safely on the disk */
+    bool discarded;  /* an earlier log on this disk was damaged */
 };
 
 /* ---- observations: reports for the judge and the measures. No decision of an actor may depend on them ---- */
@@ -440,7 +444,7 @@ enum broker_role {
 
 enum refuse_reason {
     REFUSE_NOTHING,
-    REFUSE_CORRUPT = 1, /* a record before the end of the log is damaged */
+    REFUSE_CORRUPT = 1, /* the node cannot use a record before the end of the log */
     REFUSE_FULL = 2,    /* the log exceeds the limits of the node */
 };
 

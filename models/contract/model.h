@@ -19,6 +19,8 @@ struct model_facts {
     bool real_brokers;   /* `crashq live` can run its scenarios */
     /* it takes INPUT_SUSPECTED and INPUT_TRUSTED; otherwise it notices a silent node when their connection closes */
     bool takes_suspicions;
+    bool finds_damage;      /* it follows disk_faults.h if its log is damaged; otherwise a scenario cannot damage it */
+    bool takes_disk_errors; /* it takes INPUT_DISK_FAILED; otherwise the host ends its process */
 };
 
 /* A model numbers its own kinds of frames between nodes from here to 255. */

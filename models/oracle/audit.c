@@ -112,7 +112,7 @@ static void role_changed(struct judgement *judgement)
     const struct observation *seen = judgement->seen;
     struct audit_queue *queue = audit_queue(oracle, seen->queue);
     struct audit_replica *replica = audit_replica(oracle, seen->queue, seen->actor);
-    if (seen->tag < replica->vote_term)
+    if (seen->tag < replica->vote_term && (queue_state(oracle, seen->queue)->damage.unsound >> seen->actor & 1) == 0)
         vote_breach(judgement, MISMATCH(TERM_FORGOTTEN, replica->vote_term, replica->vote, seen->tag));
     bool continues = replica->term == seen->tag && replica->role == ROLE_PRIMARY && seen->value == ROLE_PRIMARY;
     replica->term = (uint32_t)seen->tag;

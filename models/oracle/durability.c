@@ -75,6 +75,7 @@ static void live_lost(struct judgement *judgement, struct live *live, const stru
     if ((live->flags & LIVE_LOST) != 0)
         return;
     live->flags |= LIVE_LOST;
+    damage_lost(judgement, live, message->route);
     struct mismatch mismatch = loss_mismatch(judgement->oracle, live, message->route);
     judge_breach(judgement, PROPERTY_DURABILITY, message, &mismatch);
 }
@@ -234,7 +235,7 @@ static bool live_has_replicas(const struct oracle *oracle, const struct live *li
     const struct queue_state *state = queue_state(oracle, queue);
     uint32_t holders = 0;
     for (uint32_t node = 0; node < oracle->config.nodes; node++)
-        holders += live_held_by(live, node);
+        holders += live_held_by(live, node) || ((live->wiped & state->damage.unsound) >> node & 1) != 0;
     return !queue_confirms_everywhere(state) || holders >= state->config.min_in_sync;
 }
 

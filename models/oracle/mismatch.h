@@ -69,6 +69,12 @@ enum mismatch_kind {
     MISMATCH_TORN_END,    /* end of the whole records */
     MISMATCH_NOT_IN_LOG,
     MISMATCH_SETTLED,
+    MISMATCH_DAMAGE_MISSED,
+    MISMATCH_NO_DAMAGE,
+    MISMATCH_SILENT_LOSS, /* unsound set */
+    MISMATCH_FALSE_LOSS,  /* unsound set */
+    MISMATCH_NO_REPAIR,   /* unsound set */
+    MISMATCH_GOES_ON,
     MISMATCH_LOG_SIZE, /* limit, messages, size */
     MISMATCH_NO_HEARTBEAT,
     MISMATCH_GIVES_UP, /* checks needed, checks */

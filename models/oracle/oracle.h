@@ -76,7 +76,8 @@ struct oracle_config {
     uint8_t rules;     /* 1: the host calls oracle_step_ruled(), because there are rules or a guest */
     uint8_t ledgers;   /* 1: ... in a run, where the judge follows each decision about a rule */
     uint8_t guests;    /* 1: one client is an ORACLE_GUEST */
-    uint8_t reserved[5];
+    uint8_t damages;   /* 1: logs can be damaged */
+    uint8_t reserved[4];
     uint32_t spare; /* pairs of a queue and a producer whose dead letters enter it, or of a queue and the guest */
     uint64_t followed_sequence;
 };

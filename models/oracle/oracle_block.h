@@ -80,6 +80,19 @@ struct unacked_delivery {  /* a message that a consumer holds, or that is on its
 enum overdue { OVERDUE_LEADER, OVERDUE_ANSWERS, OVERDUE_DELIVERIES, OVERDUE_REPLICAS, OVERDUE_KINDS };
 enum progress { PROGRESS_ANSWERS = 1, PROGRESS_DELIVERIES = 2, PROGRESS_REPLICAS = 4, PROGRESS_OPERATIONS = 8 };
 
+/* See damage.c. */
+struct damage_view {
+    uint16_t unsound; /* bit per node */
+    uint16_t awaited; /* ... that has not reported the repair yet, or the loss if it cannot repair the queue */
+    uint8_t overdue;  /* reviews in a row that found a report missing */
+    uint8_t several;  /* two nodes were unsound at the same time */
+    uint8_t exposed;  /* too many were, so it has lost promises */
+    uint8_t must_report : 1; /* ... durability among them */
+    uint8_t lost : 1;        /* ... and a confirmed message */
+    uint8_t reported : 1;    /* a node has reported a loss */
+    uint8_t reserved : 5;
+};
+
 struct queue_state {
     struct oracle_queue config;
     /* PASSIVE: the newest view that a primary has committed */
@@ -100,6 +113,7 @@ struct queue_state {
     uint8_t backing_off;            /* reviews that did not count, because the waiting producers were not connected */
     uint8_t reserved2;
     uint16_t idle; /* only during a review: bit per node at which a consumer has room */
+    struct damage_view damage;
 };
 
 /* An entry in the logs of a Raft group. Several entries with the same index are ordered by term and digest. */
@@ -195,16 +209,18 @@ struct oracle {
     uint16_t worked;        /* bit per node that has added or removed a message since the last review */
     uint16_t excuses;       /* enum review_flag: for the next review */
     uint32_t rules_table;   /* 0: there are neither rules nor a guest (rules.h) */
+    uint16_t damaged;       /* bit per node that has not found the damage of its log yet */
+    uint16_t reserved[7];
 };
 
 static_assert(sizeof(struct live) == 8 && sizeof(struct live_copies) == 6, "no padding in stored structs");
 static_assert(sizeof(struct log_event) == 32 && sizeof(struct unacked_delivery) == 16, "no padding in stored structs");
-static_assert(sizeof(struct queue_state) == 56 && sizeof(struct link_view) == 48, "no padding in stored structs");
+static_assert(sizeof(struct queue_state) == 64 && sizeof(struct link_view) == 48, "no padding in stored structs");
 static_assert(sizeof(struct node_view) == 32, "no padding in stored structs");
 static_assert(sizeof(struct log_entry) == 32 && sizeof(struct log_view) == 32, "no padding in stored structs");
 static_assert(sizeof(struct oracle_client) == 16 && sizeof(struct client_view) == 96, "no padding in stored structs");
 static_assert(QUEUES_MAX < 1 << 14, "further_count counts queues");
-static_assert(sizeof(struct oracle) == 48 + sizeof(struct oracle_config) + 48, "no padding in stored structs");
+static_assert(sizeof(struct oracle) == 48 + sizeof(struct oracle_config) + 64, "no padding in stored structs");
 
 /* The observation that is being judged. */
 struct judgement {
@@ -497,6 +513,12 @@ void recovery_recovered(struct judgement *judgement);
 void recovery_done(struct judgement *judgement);
 void bounded_disk_removing(struct judgement *judgement); /* before a copy leaves the log of a node */
 void bounded_disk_log(struct judgement *judgement);
+void damage_crashed(struct judgement *judgement); /* before the other judgements of a crash */
+void damage_role(struct judgement *judgement);    /* ... of a role */
+void damage_overdue(struct judgement *judgement); /* ... of a review, or of a quiet state */
+void damage_recovery_done(struct judgement *judgement);
+void damage_lost(struct judgement *judgement, const struct live *live, uint16_t queue);
+void damage_observed(struct judgement *judgement); /* enum disk_observation; others have no effect */
 void detection_heartbeat(struct judgement *judgement);
 void detection_check(struct judgement *judgement);
 /* Whether a consumer that was the single active one may hold up its successor, because it keeps a message. */

@@ -224,6 +224,7 @@ void oracle_canonical(const struct oracle *oracle, const struct anchor *anchors,
     ret_oracle->views = oracle->views;
     ret_oracle->frozen = oracle->frozen;
     ret_oracle->full = oracle->full;
+    ret_oracle->damaged = oracle->damaged;
     ret_oracle->worked = oracle->worked;
     ret_oracle->excuses = oracle->excuses;
     if (oracle->config.audits) /* only in runs, whose states need not be compared */

@@ -338,6 +338,7 @@ static void step_crashed(struct judgement *judgement)
         step_client_crashed(judgement);
         return;
     }
+    damage_crashed(judgement);
     recovery_crashed(judgement);
     single_leader_crashed(judgement);
     histories_crashed(judgement);
@@ -398,15 +399,19 @@ static void seen_at_any(struct judgement *judgement)
         break;
     case OBSERVE_REVIEW:
         confirms_review(judgement);
+        damage_overdue(judgement);
         liveness_review(judgement);
         break;
     case OBSERVE_QUIET:
         confirms_review(judgement);
+        damage_overdue(judgement);
         liveness_quiet(judgement);
         break;
     /* OBSERVE_MOVED needs no action: the old record is removed only when the new one is safe, so the node always holds
      * the copy. */
     default:
+        if (judgement->seen->kind >= OBSERVE_DAMAGED)
+            damage_observed(judgement);
         break;
     }
 }
@@ -458,6 +463,7 @@ static void seen_at_node(struct judgement *judgement)
         durability_recovered(judgement);
         break;
     case OBSERVE_RECOVERY_DONE:
+        damage_recovery_done(judgement);
         recovery_done(judgement);
         durability_recovery_done(judgement);
         break;
@@ -465,6 +471,7 @@ static void seen_at_node(struct judgement *judgement)
         histories_performed(judgement);
         break;
     case OBSERVE_ROLE:
+        damage_role(judgement);
         single_leader_role(judgement);
         break;
     case OBSERVE_LOGGED:

@@ -25,7 +25,8 @@ static const struct {
     [PROPERTY_LEADER_COMPLETENESS] = {"leader-completeness",
                                       "a leader has every entry that was committed in an earlier term"},
     [PROPERTY_STATE_MACHINE] = {"state-machine", "no two nodes apply different entries at the same index"},
-    [PROPERTY_RECOVERY] = {"recovery", "a restart accepts exactly the records that survived the crash"},
+    [PROPERTY_RECOVERY] = {"recovery",
+                           "a restart accepts exactly the records that survived the crash, and reports damage"},
     [PROPERTY_BOUNDED_DISK] = {"bounded-disk", "a node's log shrinks when its messages are gone"},
     [PROPERTY_DETECTION] = {"detection", "an idle connection carries heartbeats; a silent peer is suspected at the "
                                          "time that the kind of its detector defines"},

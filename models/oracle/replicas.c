@@ -106,7 +106,7 @@ void replicas_agree_answered(struct judgement *judgement, struct live *live, con
         return;
     judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);
     for (uint32_t node = 0; node < judgement->oracle->config.nodes; node++) {
-        if ((state->in_sync >> node & 1) == 0 || live_held_by(live, node))
+        if (((state->in_sync & ~state->damage.unsound) >> node & 1) == 0 || live_held_by(live, node))
             continue;
         live->flags |= LIVE_UNEVEN;
         judge_breach(judgement, PROPERTY_REPLICAS_AGREE, message, MISMATCH(CONFIRMED_EARLY, state->in_sync, node));

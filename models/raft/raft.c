@@ -275,6 +275,11 @@ uint64_t raft_applied_term(const struct raft *raft, const struct arena *block)
     return raft_log_term(&raft->log, block, raft->applied);
 }
 
+bool raft_vote_is_safe(const struct raft *raft)
+{
+    return raft->vote == RAFT_SAFE;
+}
+
 bool raft_reaches_majority(const struct raft *raft)
 {
     return raft_is_majority(raft, raft_reached(raft));

@@ -64,7 +64,7 @@ enum raft_message_kind {
 };
 enum raft_message_flag {
     RAFT_TRANSFER = 1, /* VOTE: the leader asked for this election */
-    RAFT_LOST = 2,     /* APPENDED, MISMATCH: the sender's disk was lost, see raft_recovered() */
+    RAFT_LOST = 2,     /* APPENDED, MISMATCH: the sender's disk was lost, see raft_recovered(). TERM: for the host */
     RAFT_QUESTION = 4, /* APPEND, ENTRY: the leader sends nothing more before the answer */
     RAFT_RENEWED = 8,  /* APPEND, ENTRY: the receiver, whose disk was lost, is a new member now */
     RAFT_PRESENT = 8,  /* TERM: the answer to a TERM with QUESTION. (index, entry_term): the last entry of the sender */
@@ -224,6 +224,7 @@ struct raft_record raft_record_head(struct raft *raft);
 bool raft_must_undo(const struct raft *raft);
 bool raft_next_undone(struct raft *raft, struct arena *block, uint64_t *ret_index, struct raft_entry *ret_entry);
 void raft_recover_undone(struct raft *raft, struct arena *block, uint64_t index);
+void raft_recover_nothing(struct raft *raft, struct arena *block); /* the records so far do not count */
 void raft_recover_committed(struct raft *raft, uint64_t index); /* after raft_recovered(), if the host knows it */
 /* Leader, if raft_needs_copy(): the host passes the result to the follower, and copies while raft_is_offered(). */
 void raft_offer_copy(struct raft *raft, uint16_t peer, uint64_t *ret_index, uint64_t *ret_term);
@@ -240,6 +241,7 @@ uint64_t raft_applied(const struct raft *raft);
 /* NULL: the entry is not in memory. */
 const struct raft_entry *raft_entry_at(const struct raft *raft, const struct arena *block, uint64_t index);
 uint64_t raft_applied_term(const struct raft *raft, const struct arena *block);
+bool raft_vote_is_safe(const struct raft *raft);     /* the disk has its term, its vote and whether it is lost */
 bool raft_reaches_majority(const struct raft *raft); /* with its open connections */
 
 struct raft_view {

@@ -62,6 +62,13 @@ void raft_recover_undone(struct raft *raft, struct arena *block, uint64_t index)
         raft_log_truncate(&raft->log, block, index);
 }
 
+void raft_recover_nothing(struct raft *raft, struct arena *block)
+{
+    raft_clear_log(raft, block);
+    raft->term = raft->voted = raft->lost = raft->voided = 0;
+    raft->vote = RAFT_SAFE;
+}
+
 void raft_recover_committed(struct raft *raft, uint64_t index)
 {
     CHECK(index >= raft->committed && index <= raft_log_last(&raft->log));

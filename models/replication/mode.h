@@ -16,6 +16,35 @@ struct wait {
     int64_t min_ns, max_ns;
 };
 
+enum damage_stage {
+    DAMAGE_NONE,
+    DAMAGE_REPAIRS, /* a log of this node was damaged, and this boot has not reported the repair of the queue */
+    DAMAGE_SYNCS,   /* passive: ... only an fsync is missing */
+};
+
+/* A replica after a damaged log. It repairs itself like one that lost its disk, and counts the replicas that share its
+ * fate. All zero at other times. */
+struct damage {
+    uint16_t forgot;  /* bit per other node that has said that it has forgotten its votes */
+    uint16_t blank;   /* passive: ... that it has no history */
+    uint8_t stage;    /* enum damage_stage */
+    uint8_t reported; /* a loss, since the boot */
+    uint8_t reserved[2];
+};
+
+static inline void damage_report_loss(struct step *step, uint16_t queue, struct damage *damage)
+{
+    if (!damage->reported)
+        step_report(step, (enum observation_kind)OBSERVE_LOSS, queue);
+    damage->reported = 1;
+}
+
+static inline void damage_report_repair(struct step *step, uint16_t queue, struct damage *damage)
+{
+    step_report(step, (enum observation_kind)OBSERVE_REPAIRED, queue);
+    *damage = (struct damage){0};
+}
+
 /* Most functions correspond to those of replication.h. */
 struct mode {
     uint64_t (*units)(const struct broker_config *config);
@@ -23,10 +52,12 @@ struct mode {
                  const struct queue_config *settings);
     enum refuse_reason (*recover)(struct node *node, const struct record *record);
     void (*recovered)(struct node *node, uint16_t queue, bool first);
+    void (*discard)(struct step *step, uint16_t queue);
     struct safety (*record)(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender);
     void (*peer)(struct node *node, uint16_t queue, uint16_t peer, enum peer_event event);
     void (*view)(const struct node *node, uint16_t queue, struct queue_view *view);
     /* NULL if the mode has no followers: */
+    void (*repair)(struct node *node, uint16_t queue);
     bool (*receive)(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame);
     void (*review)(struct step *step, uint16_t queue);
     bool (*send)(struct step *step, uint16_t queue, uint16_t peer); /* at most one frame. False: nothing is left */

@@ -53,7 +53,7 @@ static uint64_t replica_bytes(const struct broker_config *config)
 }
 
 /* The size of a node's block decides when it trims its log, so another number would change fingerprints. */
-#define SPARE_UNITS 3
+#define SPARE_UNITS 2
 
 /* Each operation can keep a content, for which a canonical form borrows one more unit. */
 static uint64_t passive_units(const struct broker_config *config)
@@ -199,6 +199,8 @@ static void replica_review(struct step *step, uint16_t queue)
         hand_over_review(step, queue);
     if (replica->election.candidacy != CANDIDACY_NONE)
         elect_start(step, queue);
+    if (replica->damage.stage != DAMAGE_NONE)
+        damage_review(step, queue);
     bool seeks = replica_seeks(node, queue);
     work_change(node, WORK_SEEK, queue, seeks && !replica->election.suspects);
     work_change(node, WORK_SUSPECT, queue, seeks && replica->election.suspects);
@@ -288,6 +290,8 @@ const struct mode passive_mode = {
     .init = passive_init,
     .recover = passive_recover,
     .recovered = passive_recovered,
+    .discard = passive_damaged,
+    .repair = passive_repair,
     .record = passive_record,
     .peer = passive_peer,
     .view = passive_describe,

@@ -34,6 +34,7 @@
  *   passive_lead.c       the leader makes and sends operations
  *   passive_follow.c     a follower performs and undoes them
  *   passive_copy.c       a follower that has missed too many gets a copy of the queue
+ *   passive_damage.c     a node whose log was damaged reports its repair, or the loss of the queue
  *   passive_peers.c      connections, and the messages that wait for them; passive_receive.c takes incoming ones */
 #ifndef CRASHQ_REPLICATION_PASSIVE_H
 #define CRASHQ_REPLICATION_PASSIVE_H
@@ -226,6 +227,7 @@ struct replica {
     uint8_t disk_lost; /* the node can neither vote nor be elected yet */
     uint8_t role;      /* enum broker_role. It selects the member of `as`, and only role_change() sets it */
     uint8_t reserved[4];
+    struct damage damage;
     union role_state {                    /* the bytes outside the selected member are 0 */
         struct follower_state follower;   /* ROLE_NONE, ROLE_SEEKING, ROLE_FOLLOWER */
         struct candidate_state candidate; /* ROLE_CANDIDATE */
@@ -236,7 +238,7 @@ struct replica {
 
 static_assert(sizeof(struct operation) == 32 && sizeof(struct remote) == 48, "no padding in stored structs");
 static_assert(sizeof(struct follower_state) == 112 && sizeof(struct leader_state) == 72, "no padding");
-static_assert(sizeof(struct replica) == 368, "no padding in stored structs");
+static_assert(sizeof(struct replica) == 376, "no padding in stored structs");
 
 static inline struct replica *replica_at(const struct node *node, uint32_t queue)
 {
@@ -365,6 +367,17 @@ void elect_replied(struct step *step, uint16_t queue, uint16_t peer, uint64_t te
                    const struct passive_vote_reply *reply);
 void elect_count(struct step *step, uint16_t queue);  /* a candidate asks for votes, or wins */
 void elect_finish(struct step *step, uint16_t queue); /* ROLE_ELECT becomes ROLE_LEADER when its view is recorded */
+
+/* passive_damage.c */
+void passive_damaged(struct step *step, uint16_t queue);
+void passive_repair(struct node *node, uint16_t queue);
+void damage_hear(struct replica *replica, uint16_t peer, bool forgot, const struct position *last);
+bool damage_leaves_no_history(const struct node *node, uint16_t queue); /* ... to any member of the in-sync set */
+/* These four need a damage.stage. */
+uint32_t damage_last_copies(struct step *step, uint16_t queue); /* reports a loss; the replicas with a history */
+void damage_terms_known(struct node *node, uint16_t queue);     /* all nodes have reported theirs */
+void damage_judge(struct step *step, uint16_t queue);           /* reports a loss, if there can be one */
+void damage_review(struct step *step, uint16_t queue);
 
 /* passive_hand_over.c */
 void passive_hand_over(struct node *node, uint16_t queue);

@@ -34,8 +34,9 @@ bool elect_is_possible(const struct node *node, uint16_t queue)
     bool unclean = replica->settings.unclean && !node->ignores && (replica->view.in_sync & nodes_present(node)) == 0;
     bool member =
         (unclean ? replica->settings.replicas : replica->settings.replicas & replica->view.in_sync) >> node->node & 1;
-    return replica->booted && member && replica->view.term != 0 && replica->history.last.term != 0 &&
-           !replica->disk_lost && !replica_trusts_leader(node, replica) && !role_leads(replica) &&
+    return replica->booted && member && replica->view.term != 0 &&
+           (replica->history.last.term != 0 || damage_leaves_no_history(node, queue)) && !replica->disk_lost &&
+           !replica_trusts_leader(node, replica) && !role_leads(replica) &&
            replica_repair_phase(replica) == REPAIR_NONE;
 }
 
@@ -114,9 +115,11 @@ static void elected(struct step *step, uint16_t queue, uint32_t with)
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
     CHECK(replica->voted == 1 + node->node);
-    if (replica->unplaced)
+    bool blank = replica->history.last.term == 0;
+    uint32_t others = blank ? damage_last_copies(step, queue) : 0;
+    if (others == 0 && (replica->unplaced || blank))
         history_restart(node, queue);
-    uint16_t in_sync = (uint16_t)((replica->view.in_sync & with) | 1u << node->node);
+    uint16_t in_sync = (uint16_t)((blank ? others : replica->view.in_sync & with) | 1u << node->node);
     replica->view = (struct passive_view){.term = replica->term, .leader = node->node, .in_sync = in_sync};
     replica->election.candidacy = CANDIDACY_NONE;
     replica->election.had_leader = 1;
@@ -266,6 +269,8 @@ static bool elect_wins(const struct node *node, uint16_t queue)
     uint32_t members = replica->view.in_sync;
     if (!is_majority(node, votes->granted))
         return false;
+    if (replica->history.last.term == 0) /* a member that has received a history meanwhile refuses */
+        return (members & ~(uint32_t)votes->granted) == 0;
     if (replica->settings.unclean)
         return true;
     return replica->settings.confirm_after != CONFIRM_AFTER_ONE || (members & ~(uint32_t)votes->granted) == 0 ||
@@ -300,6 +305,10 @@ void elect_finish(struct step *step, uint16_t queue)
     CHECK(replica->role == ROLE_ELECT);
     if (!view_is_recorded(node, queue))
         return;
+    if (replica->history.last.term == 0) { /* it has only named the replicas that can lead, see passive_damage.c */
+        role_step_down(step, queue);
+        return;
+    }
     as_leader(replica)->absent = (uint16_t)~nodes_present(node);
     as_leader(replica)->lost_connection = 1;
     lead_begin(step, queue);

@@ -36,6 +36,7 @@ static void receive_join(struct step *step, uint16_t queue, uint16_t peer, uint6
         replica->election.candidacy = CANDIDACY_NOW;
     if (!join->disk_lost)
         view_learn(step, queue, &join->sender.view);
+    damage_hear(replica, peer, join->disk_lost, &join->sender.last);
     view_reported(step, queue, peer, &join->sender.last);
     replica_changed(node, queue);
     if (!role_leads(replica))
@@ -65,6 +66,7 @@ static bool receive_view(struct step *step, uint16_t queue, uint16_t peer, uint6
         return false;
     remote_at(step->node, queue, peer)->flags &= (uint8_t)~REMOTE_HAS_LEADER;
     term_note(replica, term);
+    damage_hear(replica, peer, false, &request->leader.last);
     view_reported(step, queue, peer, &request->leader.last);
     view_requested(step, queue, peer, &request->leader.view);
     return true;

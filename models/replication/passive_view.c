@@ -128,6 +128,11 @@ void view_reported(struct step *step, uint16_t queue, uint16_t peer, const struc
         return;
     /* A node without a replica can know the first view, although all replicas lost their first record. */
     bool blank = replica->term_seen <= 1 && replica->view.version == 0 && follower->reported_data == 0;
+    if (replica->damage.stage != DAMAGE_NONE) { /* it may have had the only data */
+        blank = false;
+        damage_judge(step, queue);
+        damage_terms_known(node, queue);
+    }
     replica->disk_lost = 0;
     follower->reported = follower->reported_data = 0;
     if (blank) { /* no node has any data */

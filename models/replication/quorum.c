@@ -235,6 +235,8 @@ static void quorum_review(struct step *step, uint16_t queue)
                        view.term);
     }
     timer_review(node, queue, &view);
+    if (quorum->damage.stage != DAMAGE_NONE)
+        quorum_damage_review(step, queue);
     node->marks |= raft_take_marks(raft);
     peers_send(node, queue);
 }
@@ -254,6 +256,7 @@ static void quorum_peer(struct node *node, uint16_t queue, uint16_t peer, enum p
     }
     if (event == PEER_CONNECTED) {
         raft_connected(raft, peer);
+        quorum->damage.forgot = 0; /* the roll call begins again */
     } else if (event == PEER_SUSPECTED || event == PEER_TRUSTED) {
         raft_suspect(raft, peer, event == PEER_SUSPECTED);
     } else {
@@ -280,6 +283,8 @@ static void raft_message_receive(struct step *step, uint16_t queue, uint16_t pee
     struct node *node = step->node;
     struct raft *raft = quorum_raft(node, quorum_at(node, queue));
     uint64_t last = raft_last(raft), applied = raft_applied(raft);
+    if (message->kind == RAFT_TERM && quorum_at(node, queue)->damage.stage != DAMAGE_NONE)
+        quorum_damage_hear(step, queue, peer, message);
     raft_receive(raft, &node->pool.arena, peer, message);
     if (!is_routine(node, queue, peer, message) || (message->kind == RAFT_ENTRY && raft_last(raft) == last)) {
         quorum_review(step, queue);
@@ -335,6 +340,8 @@ static bool quorum_send(struct step *step, uint16_t queue, uint16_t peer)
         node->marks |= raft_take_marks(raft);
         return quorum_copy_send(step, queue, peer);
     }
+    if (message.raft.kind == RAFT_TERM && quorum_at(node, queue)->damage.stage != DAMAGE_NONE)
+        quorum_damage_tell(node, queue, &message.raft);
     message.kind = QUORUM_RAFT;
     quorum_encode(&message, queue, frame_for_peer(step, peer));
     return true;
@@ -352,7 +359,7 @@ static void quorum_synced(struct node *node, uint16_t queue)
     raft_synced(raft, &node->pool.arena);
     if (!raft_wants_sync(raft))
         work_done(node, WORK_SYNC, queue);
-    if (quorum->role == ROLE_FOLLOWER)
+    if (quorum->role == ROLE_FOLLOWER && quorum->damage.stage == DAMAGE_NONE)
         peers_send(node, queue);
     else
         work_add(node, WORK_REVIEW, queue);
@@ -419,6 +426,8 @@ const struct mode quorum_mode = {
     .init = quorum_init,
     .recover = quorum_recover,
     .recovered = quorum_recovered,
+    .discard = quorum_damaged,
+    .repair = quorum_repair,
     .record = quorum_record,
     .peer = quorum_peer,
     .view = quorum_view,

@@ -38,6 +38,7 @@
  *   quorum.c            roles, events and messages
  *   quorum_entries.c    entries are proposed, performed, committed and undone
  *   quorum_disk.c       checkpoints and recovery
+ *   quorum_damage.c     a replica whose log was damaged reports its repair, or the loss of the queue
  *   quorum_copy.c       a follower that has missed too many entries gets a copy of the snapshot
  *   quorum_roster.c     the replicated consumers; quorum_consumers.c is the leader's side */
 #ifndef CRASHQ_REPLICATION_QUORUM_H
@@ -95,7 +96,7 @@ struct quorum {
     uint8_t has_roster;      /* a struct roster follows `outgoing` */
     uint8_t silent;          /* 1 + its leader, if a suspicion began while it followed this one */
     uint8_t forgetful;       /* it commits entries before their fsync, so a new leader can lack them */
-    uint8_t reserved[8];
+    struct damage damage;
     struct outgoing_copy outgoing[]; /* by node */
 };
 static_assert(sizeof(struct quorum) == 192, "no padding in stored structs");
@@ -138,6 +139,13 @@ uint32_t quorum_pinned(const struct node *node, uint16_t queue); /* the records 
 void quorum_checkpoint(struct step *step, uint16_t queue);
 enum refuse_reason quorum_recover(struct node *node, const struct record *record);
 void quorum_recovered(struct node *node, uint16_t queue, bool first);
+
+/* quorum_damage.c. The last three need a damage.stage, and the message is a RAFT_TERM */
+void quorum_damaged(struct step *step, uint16_t queue);
+void quorum_repair(struct node *node, uint16_t queue);
+void quorum_damage_tell(const struct node *node, uint16_t queue, struct raft_message *message); /* before it leaves */
+void quorum_damage_hear(struct step *step, uint16_t queue, uint16_t peer, const struct raft_message *message);
+void quorum_damage_review(struct step *step, uint16_t queue);
 
 /* quorum_copy.c */
 void quorum_copies_pass(struct quorum *quorum, uint64_t index, const union quorum_entry *entry); /* it is committed */

@@ -101,6 +101,17 @@ void replication_recovered(struct node *node, uint16_t queue, bool first)
     }
 }
 
+void replication_discard(struct step *step, uint16_t queue)
+{
+    mode_of(step->node, queue)->discard(step, queue);
+}
+
+void replication_repair(struct node *node, uint16_t queue)
+{
+    if (mode_of(node, queue)->repair != NULL)
+        mode_of(node, queue)->repair(node, queue);
+}
+
 void replication_end(struct node *node, uint16_t queue)
 {
     struct queue *messages = queue_at(node, queue);

@@ -90,6 +90,10 @@ void replication_init(struct node *node, uint16_t queue, const struct broker_con
                       const struct queue_config *settings);
 enum refuse_reason replication_recover(struct node *node, const struct record *record);
 void replication_recovered(struct node *node, uint16_t queue, bool first);
+/* Before replication_recovered(), if the log is damaged: the records so far do not count. One output. */
+void replication_discard(struct step *step, uint16_t queue);
+/* After replication_recovered(), if this log or an earlier one was damaged: the queue reports repair or loss. */
+void replication_repair(struct node *node, uint16_t queue);
 void replication_end(struct node *node, uint16_t queue); /* it is deleted, with its messages */
 
 /* ---- events ---- */

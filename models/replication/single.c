@@ -44,6 +44,13 @@ static void single_recovered(struct node *node, uint16_t queue, bool first)
     leadership_set(node, queue, LEAD_SERVING, (uint16_t)(1 + node->node), 1);
 }
 
+/* No other node can repair the queue. */
+static void single_discard(struct step *step, uint16_t queue)
+{
+    if (leadership_at(step->node, queue)->state == step->node->node)
+        step_report(step, (enum observation_kind)OBSERVE_LOSS, queue);
+}
+
 static struct safety single_record(struct step *step, uint16_t queue, const struct queue_effect *effect,
                                    uint16_t sender)
 {
@@ -82,6 +89,7 @@ const struct mode single_mode = {
     .init = single_init,
     .recover = single_recover,
     .recovered = single_recovered,
+    .discard = single_discard,
     .record = single_record,
     .peer = single_peer,
     .view = single_view,

@@ -524,8 +524,9 @@ static void expand_state(struct expansion *expansion, uint32_t state, uint32_t c
     bool faults = cost >= rules->fault_cost || (pass.turn & TURN_FAULT_FOLLOWS) != 0;
     if (!reorderings && pass.usual != NULL)
         expand_offer(&pass, pass.usual);
-    /* Nodes restart at any time, and connections end suspicions. */
-    bool all = reorderings || faults || scenario_keeps_suspects(explorer->shape->scenario);
+    /* Nodes restart at any time, connections end suspicions, and disks are damaged. */
+    bool all = reorderings || faults || scenario_keeps_suspects(explorer->shape->scenario) ||
+               explorer->shape->oracle.damages;
     uint32_t parts = all ? explorer->shape->part_count : explorer->shape->node_count;
     faults = faults && (!rules->reduced || (pass.turn & TURN_FAULT_FOLLOWS) != 0); /* see expand_with_modes() */
     for (uint32_t at = 0; at < (faults ? parts : expansion->active_count); at++) {

@@ -58,7 +58,8 @@ static struct offer offer_of(struct catalogue *catalogue, const struct action *a
         offer.timeout = 1 + action->early;
     uint32_t node = action_node(shape, action);
     if (node != UINT32_MAX) {
-        offer.needs = action->kind == ACTION_REFUSE ? OFFER_NEEDS_DOWN : OFFER_NEEDS_UP;
+        bool down = action->kind == ACTION_REFUSE || action->kind == ACTION_CORRUPT;
+        offer.needs = down ? OFFER_NEEDS_DOWN : OFFER_NEEDS_UP;
         offer.node = (uint16_t)node;
     }
     return offer;

@@ -241,6 +241,10 @@ enum fault_skip fault_skip_reason(const struct simulator *sim, uint32_t fault, u
     if (scope != FAULT_OF_ACTORS)
         return SKIP_NO_LINK;
     *ret_actor = actor;
+    if (scenario->kind->disk == FAULT_DAMAGES_DISK)
+        return SKIP_NO_DATA;
+    if (scenario->kind->disk == FAULT_FAILS_DISK && world_actor_up(sim->world, actor))
+        return SKIP_ACTIVE;
     bool down = !world_actor_up(sim->world, actor) || sim->host_slots[actor].stop != 0; /* or stops */
     return down ? SKIP_DOWN : SKIP_DISCONNECTED;
 }

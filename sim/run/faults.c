@@ -136,7 +136,7 @@ void fault_ends_later(struct simulator *sim, uint32_t fault, uint32_t actor, uin
 }
 
 /* Ends the faults of an actor that cannot outlast its process, such as `pause`. */
-static void fault_end_of_process(struct simulator *sim, uint32_t actor)
+void fault_end_of_process(struct simulator *sim, uint32_t actor)
 {
     for (uint64_t index = sim->targets.count; index-- > 0;) {
         const struct fault_target *target = vector_at(&sim->targets, index);
@@ -178,10 +178,11 @@ static bool fault_hit(struct simulator *sim, uint32_t fault, uint32_t actor)
         fault_ends_boot(sim, actor);
     if (sim->status != SIMULATOR_RUNNING)
         return false;
-    if (!world_actor_up(sim->world, actor) || (kind->begin != NULL && !kind->begin(sim, fault, actor)))
+    bool reached = world_actor_up(sim->world, actor) || kind->disk == FAULT_DAMAGES_DISK;
+    if (!reached || (kind->begin != NULL && !kind->begin(sim, fault, actor)))
         return false;
     fault_started(sim, fault, actor, actor);
-    if (kind->effects & FAULT_CRASHES)
+    if ((kind->effects & FAULT_CRASHES) && kind->disk != FAULT_FAILS_DISK)
         fault_end_of_process(sim, actor);
     if (kind->ends_with == NULL)
         fault_ended(sim, sim->targets.count - 1);
@@ -434,20 +435,25 @@ void faults_heal(struct simulator *sim)
 
 /* ---- crashes and restarts of processes and machines ---- */
 
-/* Chooses the part of the disk that survives the crash of a node. A power loss costs only young records. */
-static void fault_draw_image(struct simulator *sim, uint32_t fault, struct action *action)
+/* Only young records without an fsync are lost. */
+void fault_draw_loss(struct simulator *sim, uint32_t fault, struct action *action)
 {
     uint64_t target = sim->host_slots[action->actor].identity;
-    if (sim->scenario->faults[fault].wipe) {
+    uint32_t unsynced = world_unsynced_records(sim->world, action->actor);
+    uint64_t young = pending_young_records(sim, action->actor), lost_max = unsynced < young ? unsynced : young;
+    action->kept = unsynced - (uint32_t)lost_max;
+    action->kept += (uint32_t)draw_below(fault_draw(sim, fault, ASK_KEPT, target), lost_max + 1);
+    if (action->kept < unsynced)
+        action->torn = (uint8_t)draw_below(fault_draw(sim, fault, ASK_TORN, target), TORN_ZEROED + 1);
+}
+
+/* Chooses the part of the disk that survives the crash of a node. */
+static void fault_draw_image(struct simulator *sim, uint32_t fault, struct action *action)
+{
+    if (sim->scenario->faults[fault].wipe)
         action->torn = TORN_WIPED;
-    } else if (action->power) {
-        uint32_t unsynced = world_unsynced_records(sim->world, action->actor);
-        uint64_t young = pending_young_records(sim, action->actor), lost_max = unsynced < young ? unsynced : young;
-        action->kept = unsynced - (uint32_t)lost_max;
-        action->kept += (uint32_t)draw_below(fault_draw(sim, fault, ASK_KEPT, target), lost_max + 1);
-        if (action->kept < unsynced)
-            action->torn = (uint8_t)draw_below(fault_draw(sim, fault, ASK_TORN, target), TORN_ZEROED + 1);
-    }
+    else if (action->power)
+        fault_draw_loss(sim, fault, action);
 }
 
 void fault_crash(struct simulator *sim, uint32_t fault, uint32_t actor, bool power)

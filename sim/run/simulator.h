@@ -57,6 +57,7 @@ enum fault_skip {
     SKIP_DISCONNECTED, /* the target, `actor`, had no connections */
     SKIP_NO_LEADER,    /* the queue had no leader */
     SKIP_NO_LINK,      /* the targets had no connections to each other */
+    SKIP_NO_DATA,      /* the target, `actor`, had no synced record, or only a damaged log */
 };
 
 /* `shape` is borrowed. */

@@ -97,6 +97,8 @@ struct host_slot { /* the simulator's state of one actor */
     uint16_t stalls;               /* active faults that suspend the work of a consumer */
     uint16_t silent;               /* without power: peers hear nothing until it is back */
     uint16_t unnoticed;            /* killed, and only their detectors tell the other nodes */
+    uint32_t disk_error;           /* 1 + the active fault that fails its disk; 0: none */
+    uint32_t failed_writes;        /* ... since it began */
     event_handle timer[TIMERS_MAX];
     int64_t timer_ns[TIMERS_MAX]; /* when they are due, by its monotonic clock */
     int64_t corrected_ns;         /* the gain of that clock that was taken out of its wall clock */
@@ -268,5 +270,9 @@ static inline struct lane *lane_of(const struct simulator *sim, uint32_t connect
 {
     return &sim->lanes[2 * (uint64_t)connection + end];
 }
+
+/* faults/disk_error.c. The first one needs host_slot.disk_error. */
+void disk_error_written(struct simulator *sim, uint32_t node);
+bool disk_error_strikes(struct simulator *sim, uint32_t node); /* a write or fsync ends. True: the node stops */
 
 #endif

@@ -317,6 +317,12 @@ void station_apply(struct simulator *sim, const struct due *due)
         return;
     } else if (due->argument == ACTION_ALARM && !alarms_due(sim, &action)) {
         return;
+    } else if (due->argument == ACTION_DISK_ERROR) {
+        if (host->failed_writes > 0)
+            disk_error_strikes(sim, due->actor);
+        return;
+    } else if (due->argument == ACTION_SYNCED && host->disk_error != 0 && disk_error_strikes(sim, due->actor)) {
+        return;
     }
     simulator_apply(sim, &action);
 }

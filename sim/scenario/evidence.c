@@ -85,6 +85,10 @@ static void gaps_append(GString *line, const struct scenario *scenario, unsigned
 {
     g_autoptr(GPtrArray) rules = g_ptr_array_new();
     unsigned situations = situations_of(scenario);
+    if ((situations & WHEN_DISK_DAMAGED) != 0) /* measured on no broker */
+        word_add(rules, "its reaction to a damaged disk");
+    if ((situations & WHEN_DISK_FAILS) != 0)
+        word_add(rules, "its reaction to a disk error");
     for (const struct profile_gap *gap = scenario->profile->gaps; gap->rule; gap++)
         if ((gap->scope & queues) != 0 && (gap->when & situations) != 0 &&
             (gap->only == 0 || (gap->only & scenario->profile->member) != 0))

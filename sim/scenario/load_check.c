@@ -106,6 +106,11 @@ void load_check(struct loading *loading, const struct tree_node *root)
                                   detector_spare_misses(detector) > 0))
         problem_add(&loading->problems, ticks->at,
                     "'ticks' needs a single cluster.detector that closes after 2 misses; use 'suspicions' for others");
-    if (check->faults == 0) /* the scenario then promises as much as without faults */
-        check->kills = check->power_offs = check->stops = check->disconnects = check->suspicions = 0;
+    if (check->corruptions > 0)
+        damage_check(loading, tree_get(map, "corruptions")->at);
+    if (check->faults != 0)
+        return;
+    /* The scenario then promises as much as without faults. */
+    check->kills = check->power_offs = check->stops = check->disconnects = check->suspicions = 0;
+    check->disk_errors = check->corruptions = 0;
 }

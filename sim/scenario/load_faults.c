@@ -337,6 +337,16 @@ static void parts_store(struct loading *loading, struct place at, GHashTable *na
     g_free(random.name);
 }
 
+static void disk_check(struct loading *loading, const struct tree_node *map, const struct fault_kind *kind)
+{
+    const struct tree_node *action = tree_key(map, kind->keys[0].name);
+    if (loading->served)
+        problem_add(&loading->problems, action->at,
+                    "'crashq serve' has no '%s': use 'power-off', or 'kill' with 'disk: wipe'", action->text);
+    else if (kind->disk == FAULT_DAMAGES_DISK)
+        damage_check(loading, action->at);
+}
+
 static void fault_read(struct loading *loading, const struct tree_node *map, guint entry, GHashTable *names)
 {
     struct scenario *scenario = loading->scenario;
@@ -349,6 +359,8 @@ static void fault_read(struct loading *loading, const struct tree_node *map, gui
     bind_fields(loading, IN_FAULT, map, fault);
     if (kind_read(loading, map, fault))
         keys_read(loading, map, fault);
+    if (fault->kind && fault->kind->disk != FAULT_SPARES_DISK)
+        disk_check(loading, map, fault->kind);
     time_read(loading, map, fault);
     name_read(loading, map, names, fault);
     if (fault->kind && fault->kind->part && !problems_any(&loading->problems))

@@ -100,6 +100,15 @@ static void row_check(struct loading *loading, const struct tree_node *root)
                      word->text);
 }
 
+void damage_check(struct loading *loading, struct place at)
+{
+    const struct model *model = &scenario_tables.models[loading->scenario->model];
+    if (!model->facts.finds_damage)
+        problem_add(&loading->problems, at,
+                    "the model '%s' does not handle a damaged log: use 'disk: wipe' with 'kill', or 'model: broker'",
+                    model->name != NULL ? model->name : "unnamed");
+}
+
 void load_model(struct loading *loading, const struct tree_node *root)
 {
     struct scenario *scenario = loading->scenario;

@@ -388,6 +388,18 @@ static void duplicates_note(struct loading *loading, const struct tree_node *que
     }
 }
 
+static void damage_note(struct loading *loading)
+{
+    for (uint32_t i = 0; i < loading->scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &loading->scenario->faults[i];
+        if (fault->kind->disk == FAULT_DAMAGES_DISK)
+            problem_note(&loading->problems, (struct place){.line = fault->place.line, .column = fault->place.column},
+                         restarts_no_node(loading->usage, 0),
+                         "no node finds this damage, because a node reads its log only when it starts: add a 'kill' "
+                         "with a 'restart'");
+    }
+}
+
 void load_unused(struct loading *loading, const struct tree_node *root)
 {
     if (problems_any(&loading->problems))
@@ -403,5 +415,6 @@ void load_unused(struct loading *loading, const struct tree_node *root)
     named_apply(loading, IN_PRODUCER, tree_get(root, "producers"));
     named_apply(loading, IN_CONSUMER, tree_get(root, "consumers"));
     duplicates_note(loading, tree_get(root, "queues"));
+    damage_note(loading);
     g_clear_pointer(&loading->usage, usage_free);
 }

@@ -53,6 +53,8 @@ enum profile_situation {
     WHEN_QUORUM_SUSPECTS = 1 << 11,  /* a node is silent, and some queue is a quorum queue */
     WHEN_MEMORY_FILLS = 1 << 12,     /* or the disk: the scenario has a limit */
     WHEN_RANKED = 1 << 13,           /* some messages have a priority, and others have none */
+    WHEN_DISK_DAMAGED = 1 << 16,
+    WHEN_DISK_FAILS = 1 << 17,
     WHEN_NODE_FAILS = WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_NODES_SPLIT,
 };
 

@@ -238,6 +238,8 @@ enum fault_slows { /* the work that takes `factor` times as long during the faul
 
 enum fault_clock { FAULT_CLOCK_RIGHT, FAULT_CLOCK_JUMPS, FAULT_CLOCK_DRIFTS };
 
+enum fault_disk { FAULT_SPARES_DISK, FAULT_DAMAGES_DISK, FAULT_FAILS_DISK };
+
 /* A kind of fault: a file in sim/run/faults describes it completely. */
 struct fault_kind {
     const struct key *keys; /* its action, then the keys that only some faults have; ends with a NULL name */
@@ -251,6 +253,7 @@ struct fault_kind {
     uint8_t alarm;          /* FAULT_BLOCKS: enum alarm */
     uint8_t clock;          /* nodes only: enum fault_clock */
     const char *unmodelled; /* what no profile knows of the real broker under this fault; NULL: nothing */
+    uint8_t disk;           /* enum fault_disk. Damage also hits a node that is down; a failure crashes it later */
     bool in_turn;           /* nodes only: it hits the next one after it has ended for the previous one */
     int64_t lasts_ns;       /* default of `ends_with`; 0: until the drain */
     const struct fault_kind *const *ways; /* by scenario_fault.how: the kind that is applied to its targets */
@@ -327,6 +330,9 @@ struct scenario_fault {
     bool recurring;     /* `every`; otherwise it strikes once */
     bool one_way;       /* links: only from target to other */
     bool wipe;          /* kill, power-off: the disk is lost */
+    uint8_t damage;     /* corrupt: 1 + enum damage_kind; 0: any */
+    bool hits_last;     /* ... the last synced record; otherwise any */
+    bool fails_writes;  /* disk-error: otherwise it fails fsyncs */
     /* Time since the load phase began; `every`: the interval; `when`: the time since its event */
     struct variate at;
     struct scenario_trigger when;
@@ -400,6 +406,7 @@ struct scenario_check {
     uint32_t clients;  /* per group */
     uint32_t kills, power_offs, stops, disconnects, suspicions, restarts, timeouts, reconnects,
         ticks;                    /* per schedule */
+    uint32_t disk_errors, corruptions;
     uint32_t faults, reorderings; /* per schedule, or CHECK_IN_ROUNDS */
     uint32_t properties;          /* bits of enum property; all by default */
     uint64_t states_max;

@@ -28,6 +28,8 @@ static unsigned target_situations(const struct scenario *scenario, const struct 
                (outlasts_patience(scenario, &scenario->consumers[target->client], (double)length_ns)
                     ? WHEN_CONSUMER_HOLDS
                     : 0);
+    if (fault->kind->disk != FAULT_SPARES_DISK)
+        return fault->kind->disk == FAULT_DAMAGES_DISK ? WHEN_DISK_DAMAGED : WHEN_DISK_FAILS | WHEN_NODE_DIES;
     if ((effects & FAULT_BLOCKS) != 0 || fault->kind->clock == FAULT_CLOCK_JUMPS)
         return 0;
     if ((effects & FAULT_LOSES_POWER) != 0)
@@ -91,6 +93,8 @@ unsigned situations_of(const struct scenario *scenario)
         found |= WHEN_MEMORY_FILLS;
     else if (bytes > BACKLOG_BYTES)
         found |= WHEN_BACKLOG_GROWS;
+    found |= (scenario->check.corruptions > 0 ? WHEN_DISK_DAMAGED : 0U) |
+             (scenario->check.disk_errors > 0 ? WHEN_DISK_FAILS : 0U);
     if (ranked > 0 && ranked < scenario->producer_count)
         found |= WHEN_RANKED;
     for (uint32_t i = 0; i < scenario->fault_count; i++)

@@ -42,6 +42,10 @@ enum action_kind {
     ACTION_HANG_UP,
     ACTION_GUEST, /* actor: a step that the real program of `crashq serve` causes, see world_offer() */
     ACTION_ALARM, /* node; argument: bits of enum alarm that a fault raises from now on. Never in a check */
+    /* node; argument: enum damage_kind; kept: synced records behind the one that it hits; value: the bit in it.
+     * In a check only while the node is down, because a node reads its log only when it starts */
+    ACTION_CORRUPT,
+    ACTION_DISK_ERROR, /* node: a write or an fsync fails. kept, torn: the disk, if the node stops */
     ACTION_KINDS,
 };
 
@@ -54,6 +58,12 @@ enum torn_kind {
     TORN_SHORT,   /* the first half of the record */
     TORN_ZEROED,  /* the full length, but the second half is zero: the length reached the disk, the data did not */
     TORN_WIPED,   /* the disk is lost, with or without power, and replaced by an empty one. Never in a check */
+};
+
+enum damage_kind {
+    DAMAGE_BIT,   /* one bit is flipped */
+    DAMAGE_BLOCK, /* a block of the disk is zero, from the record on */
+    DAMAGE_END,   /* the record and all later ones are gone */
 };
 
 /* Unused fields are 0, so equal actions are equal bytes. */

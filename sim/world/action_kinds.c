@@ -11,6 +11,8 @@
     ROW(CONTINUE,    "continue",    ACTOR,    NONE,  ACTOR,    NONE, ACTOR_CONTINUE,         NOTHING,     OWN_WORK)   \
     ROW(SYNCED,      "fsync",       DISK,     NONE,  ACTOR,    NONE, DISK_COMPLETE,          NOTHING,     DISK)       \
     ROW(CRASH,       "crash",       ACTOR,    CRASH, NONE,     UP,   ACTOR_CRASH,            KILLS,       FAULT)      \
+    ROW(DISK_ERROR,  "disk-error",  DISK,     IMAGE, NONE,     UP,   ACTOR_DISK_ERROR,       DISK_ERRORS, FAULT)      \
+    ROW(CORRUPT,     "corrupt",     DISK,     DAMAGE, NONE,    OFF,  ACTOR_CORRUPT,          CORRUPTIONS, ANY_TIME)   \
     ROW(HAND_OVER,   "hand-over",   ACTOR,    NONE,  ACTOR,    UP,   ACTOR_HAND_OVER,        STOPS,       FAULT)      \
     ROW(TIMER,       "timer",       ACTOR,    TIMER, ACTOR,    NONE, ACTOR_TIMER,            TIMEOUTS,    TIMER)      \
     ROW(ACCEPT,      "accept",      OPENING,  NONE,  ACCEPTOR, UP,   CONNECTION_ACCEPT,      NOTHING,     MESSAGE)    \

@@ -23,13 +23,15 @@ enum action_values {
     VALUES_TIMER, /* argument, value */
     VALUES_KEEP,  /* keep */
     VALUES_CRASH, /* power, torn, kept, argument */
+    VALUES_IMAGE,  /* torn, kept */
+    VALUES_DAMAGE, /* argument, kept, value */
 };
 
 /* The actor whose step the action causes. It can crash in the middle of this step. */
 enum action_steps { STEPS_NONE, STEPS_ACTOR, STEPS_END, STEPS_OPENER, STEPS_ACCEPTOR };
 
 /* The state of the node that the action needs: of the acceptor, or of the actor that crashes. */
-enum action_needs { NEEDS_NONE, NEEDS_UP, NEEDS_DOWN };
+enum action_needs { NEEDS_NONE, NEEDS_UP, NEEDS_DOWN, NEEDS_OFF /* down, but only in a check */ };
 
 struct action_row {
     const char *word; /* the first word of its text */

@@ -7,6 +7,7 @@
  *   crash n1 power kept 2 torn short in-flight lost        crash n1 wiped             crash worker.1
  *   accept n2 -> n1            deliver n1 -> n2            give-up n1 -> n2           break n2 - n1 keep 0 1
  *   beat n1 -> n2              heartbeat n1 -> n2          look n2 -> n1
+ *   disk-error n1 kept 1 torn short                        corrupt n1 bit 32 back 2   corrupt n1 block   corrupt n1 end
  *
  * An arrow points from the sender to the receiver of a frame, of an opening or of the notice that a connection is gone.
  * For `writable` it points to the end that can receive frames again, for `give-up` and `look` to the peer that the
@@ -15,12 +16,13 @@
  * `keep` counts the frames that still arrive at the opener and at the acceptor. " #2" after a pair names the second of
  * its two slots, which are used in turn. " cut 3" means that the node crashes after the first three outputs of the
  * step; a disk image may follow (" cut 3 power kept 1 torn zeroed"). " picks 1 0" lists the choices made inside the
- * step. Numbers that are left out are 0. */
+ * step. " back 2" counts the synced records behind the damaged one. Numbers that are left out are 0. */
 #include "models/base/check.h"
 #include "sim/world/action_kinds.h"
 #include "sim/world/text.h"
 
 static const char *const torn_words[] = {[TORN_SHORT] = "short", [TORN_ZEROED] = "zeroed"};
+static const char *const damage_words[] = {[DAMAGE_BIT] = "bit", [DAMAGE_BLOCK] = "block", [DAMAGE_END] = "end"};
 
 /* ---- writing ---- */
 
@@ -47,14 +49,8 @@ static void put_pair(struct text_writer *writer, const struct world_shape *shape
         text_put(writer, " #2");
 }
 
-static void put_image(struct text_writer *writer, const struct action *action)
+static void put_kept(struct text_writer *writer, const struct action *action)
 {
-    if (action->power)
-        text_put(writer, " power");
-    if (action->torn == TORN_WIPED)
-        text_put(writer, " wiped");
-    if (!action->power || action->torn == TORN_WIPED)
-        return;
     if (action->kept != 0)
         put_word_number(writer, " kept ", action->kept);
     if (action->torn != TORN_NOTHING) {
@@ -62,6 +58,27 @@ static void put_image(struct text_writer *writer, const struct action *action)
         text_put(writer, " torn ");
         text_put(writer, torn_words[action->torn]);
     }
+}
+
+static void put_image(struct text_writer *writer, const struct action *action)
+{
+    if (action->power)
+        text_put(writer, " power");
+    if (action->torn == TORN_WIPED)
+        text_put(writer, " wiped");
+    else if (action->power)
+        put_kept(writer, action);
+}
+
+static void put_damage(struct text_writer *writer, const struct action *action)
+{
+    CHECK(action->argument <= DAMAGE_END);
+    text_put(writer, " ");
+    text_put(writer, damage_words[action->argument]);
+    if (action->value != 0)
+        put_word_number(writer, " ", action->value);
+    if (action->kept != 0)
+        put_word_number(writer, " back ", action->kept);
 }
 
 static void put_timer(struct text_writer *writer, const struct world_shape *shape, const struct action *action)
@@ -94,6 +111,12 @@ static void put_values(struct text_writer *writer, const struct world_shape *sha
         put_image(writer, action);
         if (action->argument == ACTION_IN_FLIGHT_LOST)
             text_put(writer, " in-flight lost");
+        return;
+    case VALUES_IMAGE:
+        put_kept(writer, action);
+        return;
+    case VALUES_DAMAGE:
+        put_damage(writer, action);
         return;
     }
 }
@@ -159,13 +182,8 @@ static bool take_u32(struct text_reader *reader, uint32_t *ret_number)
     return true;
 }
 
-static bool take_image(struct text_reader *reader, struct action *action)
+static bool take_kept(struct text_reader *reader, struct action *action)
 {
-    action->power = text_take_word(reader, "power");
-    if (text_take_word(reader, "wiped"))
-        action->torn = TORN_WIPED;
-    if (!action->power || action->torn == TORN_WIPED)
-        return true;
     if (text_take_word(reader, "kept") && !take_u32(reader, &action->kept))
         return false;
     if (!text_take_word(reader, "torn"))
@@ -174,6 +192,24 @@ static bool take_image(struct text_reader *reader, struct action *action)
                    : text_take_word(reader, "zeroed") ? TORN_ZEROED
                                                       : TORN_NOTHING;
     return action->torn != TORN_NOTHING;
+}
+
+static bool take_image(struct text_reader *reader, struct action *action)
+{
+    action->power = text_take_word(reader, "power");
+    if (text_take_word(reader, "wiped"))
+        action->torn = TORN_WIPED;
+    return !action->power || action->torn == TORN_WIPED || take_kept(reader, action);
+}
+
+static bool take_damage(struct text_reader *reader, struct action *action)
+{
+    while (action->argument <= DAMAGE_END && !text_take_word(reader, damage_words[action->argument]))
+        action->argument++;
+    if (action->argument > DAMAGE_END)
+        return false;
+    text_take_number(reader, UINT32_MAX, &action->value);
+    return !text_take_word(reader, "back") || take_u32(reader, &action->kept);
 }
 
 static bool take_timer(struct text_reader *reader, const struct world_shape *shape, struct action *action)
@@ -220,6 +256,10 @@ static bool take_values(struct text_reader *reader, const struct world_shape *sh
                take_u32(reader, &action->keep[1]);
     case VALUES_CRASH:
         return take_crash(reader, action);
+    case VALUES_IMAGE:
+        return take_kept(reader, action);
+    case VALUES_DAMAGE:
+        return take_damage(reader, action);
     }
     return false;
 }
@@ -227,7 +267,7 @@ static bool take_values(struct text_reader *reader, const struct world_shape *sh
 static bool take_cut(struct text_reader *reader, struct action *action)
 {
     uint64_t cut;
-    if (action->kind == ACTION_CRASH || !text_take_word(reader, "cut"))
+    if (action_rows[action->kind].values >= VALUES_CRASH || !text_take_word(reader, "cut"))
         return true;
     struct text_reader before = *reader;
     if (!text_take_number(reader, OUTPUTS_MAX - 1, &cut) || cut == 0) {

@@ -74,6 +74,15 @@ static void input_set_values(struct part_input *input, const struct action *acti
         input->value = action->kept;
         input->argument = action->argument;
         return;
+    case VALUES_IMAGE:
+        input->torn = action->torn;
+        input->value = action->kept;
+        return;
+    case VALUES_DAMAGE:
+        input->argument = action->argument;
+        input->keep[0] = action->kept;
+        input->value = action->value;
+        return;
     }
 }
 
@@ -87,7 +96,8 @@ uint32_t action_inputs(const struct world_shape *shape, const struct action *act
     }
 
     struct part_input *input = &ret_inputs[count++];
-    uint32_t part = action->kind == ACTION_CRASH ? action->actor : action_part(shape, action);
+    bool to_actor = action->kind == ACTION_CRASH || action->kind == ACTION_DISK_ERROR || action->kind == ACTION_CORRUPT;
+    uint32_t part = to_actor ? action->actor : action_part(shape, action);
     part_input_begin(input, part, (enum part_input_kind)action_rows[action->kind].input);
     input->end = action->end;
     input_set_values(input, action);
@@ -119,6 +129,21 @@ static bool disk_offers_image(const struct world_shape *shape, const struct acti
     if (!action->power)
         return action->kept == 0 && action->torn == TORN_NOTHING;
     return action->torn == TORN_NOTHING ? action->kept <= unsynced : action->kept < unsynced;
+}
+
+/* Only a record or an fsync that is on its way can fail. */
+static bool disk_offers_error(const struct world_shape *shape, const struct disk *disk, const struct action *action)
+{
+    if (!shape->fails_disks || action->torn > TORN_ZEROED)
+        return false;
+    uint32_t unsynced = disk_unsynced_records(disk);
+    return (unsynced > 0 || disk->fsync != 0) && action->kept + (action->torn != TORN_NOTHING) <= unsynced &&
+           action->kept <= unsynced;
+}
+
+static bool disk_offers_damage(const struct world_shape *shape, const struct disk *disk, const struct action *action)
+{
+    return shape->oracle.damages && action->argument <= DAMAGE_END && action->kept < disk_sound_records(disk);
 }
 
 /* A check crashes no clients. */
@@ -165,6 +190,10 @@ bool part_offers_action(const struct world_shape *shape, const void *block, cons
     case ACTION_ALARM:
         return shape->purpose != SHAPE_CHECK && shape->scenario->has_alarms && shape_is_node(shape, action->actor) &&
                actor->up && !actor->recovering;
+    case ACTION_DISK_ERROR:
+        return disk_offers_error(shape, disk, action);
+    case ACTION_CORRUPT:
+        return disk_offers_damage(shape, disk, action);
     case ACTION_SYNCED:
         return disk->fsync != 0;
     case ACTION_ACCEPT:
@@ -227,6 +256,27 @@ static void list_crashes(const struct world_shape *shape, const void *block, str
                         offer(list, crash);
 }
 
+static void list_disk_errors(const struct world_shape *shape, const struct disk *disk, struct action action,
+                             struct offer_list *list)
+{
+    for (action.torn = 0; action.torn <= TORN_ZEROED; action.torn++)
+        for (action.kept = 0; disk_offers_error(shape, disk, &action); action.kept++)
+            offer(list, action);
+}
+
+/* Three stand for all: the last record looks torn, or it is missing, or the log begins with zeros. */
+static void list_damages(const struct world_shape *shape, const struct disk *disk, struct action action,
+                         struct offer_list *list)
+{
+    if (!disk_offers_damage(shape, disk, &action))
+        return;
+    for (action.argument = 0; action.argument <= DAMAGE_END; action.argument++) {
+        action.kept = action.argument == DAMAGE_BLOCK ? disk_sound_records(disk) - 1 : 0;
+        action.value = action.argument == DAMAGE_BIT ? 8 * offsetof(struct record, checksum) : 0;
+        offer(list, action);
+    }
+}
+
 static void list_breaks(const struct connection *connection, struct action action, struct offer_list *list)
 {
     for (action.keep[0] = 0; action.keep[0] <= connection->inbound[0].count; action.keep[0]++)
@@ -257,6 +307,12 @@ static void list_kind(const struct world_shape *shape, const void *block, struct
         return;
     case VALUES_CRASH:
         list_crashes(shape, block, action, list);
+        return;
+    case VALUES_IMAGE:
+        list_disk_errors(shape, block, action, list);
+        return;
+    case VALUES_DAMAGE:
+        list_damages(shape, block, action, list);
         return;
     }
 }
@@ -303,6 +359,8 @@ bool action_allowed(const struct world_shape *shape, const struct action *action
                     bool node_up)
 {
     enum action_needs needs = action_rows[action->kind].needs;
+    if (needs == NEEDS_OFF && shape->purpose != SHAPE_CHECK)
+        needs = NEEDS_NONE;
     if (needs != NEEDS_NONE && node_up != (needs == NEEDS_UP))
         return false;
     if (action->cut != 0 && !cut_allowed(shape, action, budget_block))

@@ -79,6 +79,7 @@ static void actor_crash(const struct part_context *context, struct actor *actor,
         crash->flags = in->flags;
         crash->torn = in->torn;
         crash->value = in->value;
+        crash->end = in->end;
     } else {
         actor_observe(context, in, OBSERVE_CRASHED, effects);
     }
@@ -124,6 +125,8 @@ static uint8_t actor_input_kind(enum part_input_kind kind)
         return INPUT_TRUSTED;
     case PART_ACTOR_ALARM:
         return INPUT_ALARM;
+    case PART_ACTOR_DISK_ERROR:
+        return INPUT_DISK_FAILED;
     case PART_ACTOR_DECLARE:
         return INPUT_DECLARE;
     case PART_ACTOR_DEAD_LETTER:
@@ -209,6 +212,14 @@ static struct part_input *output_to_disk(const struct part_context *context, uin
     return effect_input(effects, shape_part_disk(context->shape, self), kind);
 }
 
+static void output_truncate(const struct part_context *context, uint32_t self, const struct broker_output *output,
+                            struct part_effects *effects)
+{
+    struct part_input *input = output_to_disk(context, self, PART_DISK_TRUNCATE, effects);
+    input->value = output->position;
+    input->flags = (output->flags & OUTPUT_DAMAGED) != 0;
+}
+
 static void output_arm(const struct part_context *context, struct actor *actor, uint32_t self,
                        const struct broker_output *output, struct part_effects *effects)
 {
@@ -281,7 +292,7 @@ void output_perform(const struct part_context *context, struct actor *actor, uin
         output_to_disk(context, self, PART_DISK_FSYNC, effects);
         return;
     case OUTPUT_TRUNCATE:
-        output_to_disk(context, self, PART_DISK_TRUNCATE, effects)->value = output->position;
+        output_truncate(context, self, output, effects);
         return;
     case OUTPUT_TRIM:
         output_to_disk(context, self, PART_DISK_TRIM, effects)->value = output->position;
@@ -350,6 +361,42 @@ uint32_t actor_run(const struct world_shape *shape, struct actor *actor, bool is
     return (uint32_t)count;
 }
 
+/* ---- disks that fail ---- */
+
+static void actor_disk_error(const struct part_context *context, struct actor *actor, const struct part_input *in,
+                             struct part_effects *effects)
+{
+    const struct world_shape *shape = context->shape;
+    bool exits = true;
+    if (shape->model->facts.takes_disk_errors) {
+        struct broker_output outputs[OUTPUTS_MAX];
+        struct broker_input input;
+        actor_input(context, &(struct part_input){.part = in->part, .kind = in->kind}, &input);
+        uint32_t count = actor_run(shape, actor, true, &input, outputs);
+        exits = count > 0 && outputs[count - 1].kind == OUTPUT_EXIT;
+        for (uint32_t i = 0; i < count - exits; i++)
+            output_perform(context, actor, in->part, &outputs[i], effects);
+    }
+    actor_observe(context, in, (enum observation_kind)OBSERVE_DISK_FAILED, effects);
+    effects->inputs[effects->input_count - 1].u.observation.value = !exits;
+    if (exits)
+        actor_crash(context, actor,
+                    &(struct part_input){.part = in->part, .flags = 1, .end = 1, .torn = in->torn, .value = in->value},
+                    effects);
+}
+
+static void actor_corrupt(const struct part_context *context, const struct actor *actor, const struct part_input *in,
+                          struct part_effects *effects)
+{
+    struct part_input *input = output_to_disk(context, in->part, PART_DISK_CORRUPT, effects);
+    input->flags = actor->up;
+    input->argument = in->argument;
+    input->keep[0] = in->keep[0];
+    input->value = in->value;
+}
+
+/* ---- the step ---- */
+
 void actor_step(const struct part_context *context, struct actor *actor, const struct part_input *in,
                 struct part_effects *effects)
 {
@@ -360,6 +407,14 @@ void actor_step(const struct part_context *context, struct actor *actor, const s
     }
     if (in->kind == PART_ACTOR_CRASH) {
         actor_crash(context, actor, in, effects);
+        return;
+    }
+    if (in->kind == PART_ACTOR_DISK_ERROR) {
+        actor_disk_error(context, actor, in, effects);
+        return;
+    }
+    if (in->kind == PART_ACTOR_CORRUPT) {
+        actor_corrupt(context, actor, in, effects);
         return;
     }
     if (actor_must_boot(context, actor, in)) {

@@ -34,6 +34,16 @@ static inline uint64_t actor_core_bytes(const struct world_shape *shape, uint32_
     return shape->actors[part].block_bytes - sizeof(struct actor);
 }
 
+/* See disk_damage.c. */
+struct disk_damage {
+    uint64_t from, to; /* hidden damage: the positions that it covers, from the start of a record; 0, 0: none */
+    uint32_t bit;      /* ... DAMAGE_BIT: counted from `from` */
+    uint8_t kind;      /* ... enum damage_kind */
+    uint8_t exposed;   /* the bytes of the log are damaged, from `whole` on */
+    uint8_t discarded; /* see struct disk_view */
+    uint8_t reserved[9];
+};
+
 /* A disk: one log. Positions count bytes since the log was created. */
 struct disk {
     uint64_t start, end; /* the log's bytes are [start, end) */
@@ -41,9 +51,10 @@ struct disk {
     uint64_t whole;      /* end of the whole records; less than `end` until a torn record is truncated */
     uint64_t offset;     /* index in bytes[] of position `start` */
     uint64_t fsync;      /* the end of the log that the fsync in flight covers; 0: no fsync is in flight */
+    struct disk_damage damage;
     uint8_t bytes[];
 };
-static_assert(sizeof(struct disk) == 48, "no padding in stored structs");
+static_assert(sizeof(struct disk) == 80, "no padding in stored structs");
 
 enum end_state {
     END_NONE,
@@ -83,9 +94,11 @@ enum budget_item {
     BUDGET_SUSPICIONS,
     BUDGET_RECONNECTS,
     BUDGET_TICKS,
-    BUDGET_FAULTS,   /* kills, power-offs, stops, disconnects and suspicions together */
+    BUDGET_FAULTS,   /* kills, power-offs, disk errors, stops, disconnects and suspicions together */
     BUDGET_ARRIVALS, /* messages of producers, if the check starts with the state of a run */
     BUDGET_STOPS,
+    BUDGET_DISK_ERRORS,
+    BUDGET_CORRUPTIONS,
     BUDGET_ITEMS
 };
 #define BUDGET_NOTHING BUDGET_ITEMS
@@ -120,6 +133,12 @@ void disk_step(const struct part_context *context, struct disk *disk, const stru
 uint64_t disk_record(const struct disk *disk, uint64_t position, struct record *ret_record);
 uint32_t disk_unsynced_records(const struct disk *disk);
 uint64_t disk_used_bytes(const struct disk *disk);
+/* disk_damage.c */
+uint32_t disk_sound_records(const struct disk *disk); /* synced ones; 0 if the bytes are damaged already */
+void disk_corrupt(const struct world_shape *shape, struct disk *disk, const struct part_input *in,
+                  struct part_effects *effects);
+void disk_expose_damage(struct disk *disk); /* hidden damage reaches the bytes */
+void disk_trim_damage(struct disk *disk);
 
 void connection_step(const struct part_context *context, struct connection *connection, const struct part_input *in,
                      struct part_effects *effects);

@@ -23,6 +23,10 @@ static uint32_t budget_limit(const struct world_shape *shape, enum budget_item i
         return check->power_offs;
     case BUDGET_STOPS:
         return check->stops;
+    case BUDGET_DISK_ERRORS:
+        return check->disk_errors;
+    case BUDGET_CORRUPTIONS:
+        return check->corruptions;
     case BUDGET_RESTARTS:
         return check->restarts;
     case BUDGET_DISCONNECTS:
@@ -100,7 +104,7 @@ uint32_t budgets_exhausted(const struct world_shape *shape, const void *budget_b
 bool budgets_allow_fault(const struct world_shape *shape, const void *budget_block)
 {
     const uint32_t kinds = 1u << BUDGET_KILLS | 1u << BUDGET_POWER_OFFS | 1u << BUDGET_STOPS |
-                           1u << BUDGET_DISCONNECTS | 1u << BUDGET_SUSPICIONS;
+                           1u << BUDGET_DISCONNECTS | 1u << BUDGET_SUSPICIONS | 1u << BUDGET_DISK_ERRORS;
     uint32_t exhausted = budgets_exhausted(shape, budget_block);
     return (exhausted & 1u << BUDGET_FAULTS) == 0 && (exhausted & kinds) != kinds;
 }

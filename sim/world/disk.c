@@ -5,7 +5,8 @@
  * was written. A power loss keeps the synced part, some whole records after it, and perhaps a torn piece of the next
  * one. Records are written in order, so a prefix of the log survives. The torn record may have its full length but not
  * its data (TORN_ZEROED), because file systems may store a file's new length before its contents (Pillai et al., "All
- * File Systems Are Not Created Equal", OSDI 2014). The model never reorders records, flips bits or loses synced data.
+ * File Systems Are Not Created Equal", OSDI 2014). A crash never reorders records or loses synced data. Only
+ * disk_damage.c changes synced data.
  *
  * Whole records end at `whole`. A node that mistakes torn bytes for records and writes behind them is faulty, and the
  * monitor reports it. The disk then no longer counts the records behind the gap as whole.
@@ -30,12 +31,18 @@ static uint8_t *disk_at(struct disk *disk, uint64_t position)
 void part_disk_view(const void *disk_block, struct disk_view *ret_view)
 {
     const struct disk *disk = disk_block;
-    *ret_view = (struct disk_view){.bytes = disk->bytes + disk->offset, .start = disk->start, .end = disk->end};
+    *ret_view = (struct disk_view){
+        .bytes = disk->bytes + disk->offset,
+        .start = disk->start,
+        .end = disk->end,
+        .synced = disk->damage.exposed || disk->synced < disk->whole ? disk->synced : disk->whole,
+        .discarded = disk->damage.discarded,
+    };
 }
 
 uint64_t disk_used_bytes(const struct disk *disk)
 {
-    if (disk->end == 0)
+    if (disk->end == 0 && !disk->damage.exposed && !disk->damage.discarded)
         return 0;
     return sizeof *disk + disk->offset + (disk->end - disk->start);
 }
@@ -143,6 +150,7 @@ static void disk_trim(struct disk *disk, uint64_t position)
     memset(disk_at(disk, disk->start), 0, gone);
     disk->start = position;
     disk->offset += gone;
+    disk_trim_damage(disk);
     if (disk->synced < position)
         disk->synced = position;
     if (disk->whole < position)
@@ -184,8 +192,9 @@ static void disk_crash(const struct part_context *context, struct disk *disk, co
 {
     if (in->torn == TORN_WIPED)
         memset(disk, 0, disk_used_bytes(disk));
-    else if (in->flags)
+    else if (in->flags && !disk->damage.exposed)
         disk_lose_power(disk, in);
+    disk_expose_damage(disk);
     disk->fsync = 0;
 
     struct observation *seen =
@@ -193,7 +202,15 @@ static void disk_crash(const struct part_context *context, struct disk *disk, co
     seen->kind = OBSERVE_CRASHED;
     seen->actor = (uint16_t)(in->part - shape_part_disk(context->shape, 0));
     seen->value = in->flags;
-    seen->position = disk->whole;
+    seen->position = disk->damage.exposed ? 0 : disk->whole;
+    seen->tag = (in->torn == TORN_WIPED ? CRASH_WIPED : 0U) | (disk->damage.exposed ? CRASH_DAMAGED : 0U) |
+                (in->end ? CRASH_EXITED : 0U);
+}
+
+static void disk_discard(struct disk *disk)
+{
+    memset(disk, 0, disk_used_bytes(disk));
+    disk->damage.discarded = 1;
 }
 
 void disk_step(const struct part_context *context, struct disk *disk, const struct part_input *in,
@@ -209,7 +226,13 @@ void disk_step(const struct part_context *context, struct disk *disk, const stru
         disk_fsync(disk, node, effects);
         return;
     case PART_DISK_TRUNCATE:
-        disk_end_at(disk, in->value);
+        if (in->flags)
+            disk_discard(disk);
+        else
+            disk_end_at(disk, in->value);
+        return;
+    case PART_DISK_CORRUPT:
+        disk_corrupt(context->shape, disk, in, effects);
         return;
     case PART_DISK_TRIM:
         disk_trim(disk, in->value);

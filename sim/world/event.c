@@ -102,6 +102,15 @@ const struct event_row event_rows[EVENT_KINDS] = {
     [EVENT_ALARM_CLEARED] = {"alarm-cleared", ABOUT_ACTOR, FAULT_NODES, "clears its %z alarm",
                              "a node has enough memory or disk space again"},
 
+    [EVENT_CORRUPTED] = {"corrupted", ABOUT_ACTOR, FAULT_NODES, "has %g in its log", "the log of a node was damaged"},
+    [EVENT_DAMAGE_FOUND] = {"damage-found", ABOUT_ACTOR, FAULT_NODES, "finds its log damaged, and discards it",
+                            "a restarted node cannot read a record that had its fsync"},
+    [EVENT_LOSS_REPORTED] = {"loss-reported", ABOUT_QUEUE, FAULT_NODES,
+                             "reports that it may have lost confirmed messages of %q",
+                             "after a damaged log, a node knows of no sound copy of a queue"},
+    [EVENT_REPAIRED] = {"repaired", ABOUT_QUEUE, FAULT_NODES, "has repaired its replica of %q",
+                        "after a damaged log, a node has the queue on its disk again"},
+
     [EVENT_DUE] = {"due", ABOUT_MESSAGE, 0, "wants to publish %m",
                    "a message came due at its producer; only in 'trace --all --as jsonl'"},
     [EVENT_DECLINED] = {"declined", ABOUT_MESSAGE, 0, "learned that %m is rejected",
@@ -131,6 +140,11 @@ static struct event event_at_end(const struct world_shape *shape, enum event_kin
 
 bool event_of_action(const struct world_shape *shape, const struct action *action, struct event *ret)
 {
+    if (action->kind == ACTION_CORRUPT) {
+        *ret = event_new(EVENT_CORRUPTED, action->actor);
+        ret->value = action->argument;
+        return true;
+    }
     enum event_kind kind = action->kind == ACTION_NOTICE        ? EVENT_DISCONNECTED
                            : action->kind == ACTION_GIVE_UP     ? EVENT_SUSPECTED
                            : action->kind == ACTION_HANG_UP     ? EVENT_SUSPECTED
@@ -300,6 +314,26 @@ static uint32_t events_of_alarm(struct role_seen *known, const struct observatio
     return count;
 }
 
+/* Each later start of a node reports its repairs again. */
+static uint32_t events_of_damage(const struct scenario *scenario, struct role_seen *roles,
+                                 const struct observation *seen, struct event *ret)
+{
+    if (seen->kind == OBSERVE_DAMAGE_FOUND) {
+        for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+            roles[role_index(scenario, seen->actor, queue)].damaged = true;
+        *ret = event_new(EVENT_DAMAGE_FOUND, seen->actor);
+        return 1;
+    }
+    *ret = event_new(seen->kind == OBSERVE_LOSS ? EVENT_LOSS_REPORTED : EVENT_REPAIRED, seen->actor);
+    ret->queue = seen->queue;
+    if (seen->kind == OBSERVE_LOSS)
+        return 1;
+    struct role_seen *known = &roles[role_index(scenario, seen->actor, seen->queue)];
+    bool damaged = known->damaged;
+    known->damaged = false;
+    return damaged;
+}
+
 static void rule_describe(const struct world_shape *shape, const struct observation *seen, struct event *event)
 {
     if (seen->kind == OBSERVE_EXHAUSTED)
@@ -334,6 +368,8 @@ uint32_t events_of_observation(const struct world *world, struct role_seen *role
     const struct world_shape *shape = world_shape(world);
     if (seen->kind == OBSERVE_ROLE)
         return events_of_role(shape->scenario, roles, seen, ret);
+    if (seen->kind >= OBSERVE_DAMAGE_FOUND && seen->kind <= OBSERVE_REPAIRED)
+        return events_of_damage(shape->scenario, roles, seen, ret);
     if (shape->guest != 0 && seen->actor == shape->guest && event_of_guest(seen, ret))
         return 1;
     if (seen->kind == OBSERVE_ALARM && shape->scenario->queue_count > 0)
@@ -363,7 +399,10 @@ uint32_t events_of_observation(const struct world *world, struct role_seen *role
     if (event.kind == EVENT_APPENDED && seen->queue < shape->scenario->queue_count &&
         world_queue(world, seen->actor, seen->queue).role == ROLE_BACKUP)
         event.kind = EVENT_REPLICATED;
-    if (event.kind == EVENT_KILLED && shape_is_node(shape, seen->actor) && seen->value == 1)
+    if (event.kind == EVENT_KILLED && shape_is_node(shape, seen->actor))
+        event.value = seen->tag;
+    if (event.kind == EVENT_KILLED && shape_is_node(shape, seen->actor) && seen->value == 1 &&
+        (seen->tag & CRASH_EXITED) == 0)
         event.kind = EVENT_LOST_POWER;
     *ret = event;
     return 1;

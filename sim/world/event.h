@@ -64,6 +64,11 @@ enum event_kind {
     EVENT_CAUGHT_UP,
     EVENT_ALARM,
     EVENT_ALARM_CLEARED,
+    /* damaged logs */
+    EVENT_CORRUPTED,
+    EVENT_DAMAGE_FOUND,
+    EVENT_LOSS_REPORTED,
+    EVENT_REPAIRED,
     /* the waits of clients; told only after story_tell_waits() */
     EVENT_DUE,
     EVENT_DECLINED,
@@ -89,7 +94,8 @@ struct event {
     uint32_t fault;         /* set by the story: index in scenario->faults; UINT32_MAX: none */
     /* Term, bits of nodes, or property; PUBLISHED, DELIVERED: 1: again; APPENDED: 1: in memory only; ACKNOWLEDGED: 1: a
      * rejection; REMOVED, EXPIRED, DROPPED, DEAD_LETTERED: 1 + enum removal, or 0, with REMOVED_STAYS; DEAD_END: enum
-     * dead_end; ALARM: enum alarm; KILLED, LOST_POWER: 1: the disk is lost; LOST: LOST_DEAD_LETTER, or the nodes
+     * dead_end; ALARM: enum alarm; KILLED, LOST_POWER: enum crash_flag; CORRUPTED: enum damage_kind;
+     * LOST: LOST_DEAD_LETTER, or the nodes
      * that had the message, with LOST_MEMORY or LOST_REMOVED, or LOST_NEVER_STORED, or 0 if they are not known;
      * SUSPECTED: 1: the connection stays open */
     uint64_t value;
@@ -136,6 +142,7 @@ struct role_seen {
     uint8_t role; /* enum broker_role */
     uint8_t alarms; /* of the node; only in the first queue */
     uint16_t in_sync;
+    bool damaged; /* it has found damage, and not repaired the queue yet */
 };
 static inline uint32_t role_index(const struct scenario *scenario, uint32_t node, uint32_t queue)
 {

@@ -260,6 +260,12 @@ static struct digest disk_digest(const struct world_shape *shape, uint32_t node,
                         disk->whole - disk->start,
                         disk->fsync == 0 ? 0 : 1 + (fsync > disk->start ? fsync - disk->start : 0)};
     struct digest digest = digest_bytes(marks, sizeof marks, disk->end > 0);
+    if (shape->oracle.damages) {
+        struct disk_damage damage = disk->damage;
+        damage.from -= damage.to != 0 ? disk->start : 0;
+        damage.to -= damage.to != 0 ? disk->start : 0;
+        digest = digest_fold(digest, digest_bytes(&damage, sizeof damage, 0));
+    }
     for (uint64_t at = disk->start; at < disk->end;) {
         struct record stored;
         uint64_t bytes = disk_record(disk, at, &stored);

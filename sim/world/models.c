@@ -10,7 +10,7 @@
     ROW(broker, .anchors = broker_anchors, .canonical = broker_canonical, .was_full = broker_was_full, \
         .log_slack_bytes = broker_log_slack_bytes, \
         .facts = {.histories = true, .audited = true, .election_times = true, .real_brokers = true, \
-                  .takes_suspicions = true}) \
+                  .takes_suspicions = true, .finds_damage = true, .takes_disk_errors = true}) \
     ROW(journal, .anchors = journal_anchors, .canonical = journal_canonical, .was_full = journal_was_full, \
         .log_slack_bytes = journal_log_slack_bytes, \
         .facts = {.keeps_messages = true, .fixed_queues = true, .raft_logs = true, .journal_marks = true}) \

@@ -44,6 +44,8 @@ enum part_input_kind {
     /* clears the block and its timers; effects: the disk crashes (the monitor is told instead if this is a client), and
      * the actor's ends of all connections die */
     PART_ACTOR_CRASH,
+    PART_ACTOR_DISK_ERROR, /* the core decides whether it crashes */
+    PART_ACTOR_CORRUPT,    /* passed on to the disk */
     /* to a disk */
     PART_DISK_APPEND,
     PART_DISK_FSYNC,
@@ -51,6 +53,7 @@ enum part_input_kind {
     PART_DISK_TRIM,
     PART_DISK_COMPLETE,
     PART_DISK_CRASH,
+    PART_DISK_CORRUPT,
     /* to a connection */
     PART_CONNECTION_OPEN,
     PART_CONNECTION_ACCEPT,
@@ -87,9 +90,12 @@ enum part_input_kind {
  *   ACTOR_TIMER        timer; value: size of the arriving message
  *   ACTOR_SYNCED       value: position
  *   ACTOR_CRASH        flags: power; torn; value: whole records kept; argument: enum action_in_flight
- *   DISK_CRASH         flags, torn, value as above
+ *                      end: 1: the node has exited
+ *   DISK_CRASH         flags, torn, value, end as above
+ *   DISK_ERROR         torn, value as above
+ *   *_CORRUPT          argument: enum damage_kind; keep[0]: records behind it; value: bit. DISK: flags: the node runs
  *   APPEND             u.record
- *   TRUNCATE, TRIM     value: position
+ *   TRUNCATE, TRIM     value: position; TRUNCATE: flags: the log is discarded
  *   CONNECTION_*       end: the end that acts (PUSH, PUSHED, CLOSE, END_DIES, GIVE_UP, BEAT, LOOK) or receives (POP,
  *                      NOTICE, WRITABLE, HEARTBEAT)
  *   SUSPICION_*        end: the end that acts

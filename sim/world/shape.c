@@ -121,6 +121,7 @@ static uint64_t check_copies(const struct scenario *scenario)
         producers += scenario->turns[i].target_count;
     const struct scenario_check *check = &scenario->check;
     uint64_t again = faults_expected(check->kills) + faults_expected(check->power_offs) +
+                     faults_expected(check->disk_errors) +
                      faults_expected(check->restarts) + faults_expected(check->disconnects) +
                      faults_expected(check->timeouts) + faults_expected(check->suspicions) +
                      check->ticks / 3; /* a failure detector gives up at its third check */

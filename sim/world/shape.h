@@ -83,6 +83,7 @@ struct world_shape {
     uint32_t promised;   /* bits of enum property: promised for the nodes or for at least one queue */
     int64_t silence_ns;  /* scenario_silence_ns() */
     int64_t drift_tolerance_ppm; /* see shape_clocks.h */
+    bool fails_disks;            /* a write or an fsync can fail */
     int64_t recovery_ns; /* in a run, the time that recovery may take after the last fault; NS_NEVER: unlimited */
 };
 

@@ -40,11 +40,23 @@ static bool may_crash(const struct world_shape *shape, bool power)
     const struct scenario *scenario = shape->scenario;
     if (shape_checks(shape) && (power ? scenario->check.power_offs : scenario->check.kills) > 0)
         return true;
+    if (shape_checks(shape) && power && scenario->check.disk_errors > 0)
+        return true;
     for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++)
         if (fault_crashes(&scenario->faults[i], false) &&
             ((fault_effects(&scenario->faults[i]) & FAULT_LOSES_POWER) != 0) == power)
             return true;
     return false;
+}
+
+static bool disks_may(const struct world_shape *shape, enum fault_disk what)
+{
+    const struct scenario *scenario = shape->scenario;
+    for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++)
+        if (scenario->faults[i].kind->disk == what)
+            return true;
+    return shape_checks(shape) &&
+           (what == FAULT_DAMAGES_DISK ? scenario->check.corruptions : scenario->check.disk_errors) > 0;
 }
 
 /* The most disks that a run can lose. */
@@ -555,13 +567,15 @@ void shape_promise(struct world_shape *shape)
         confirms |= scenario->producers[i].confirms;
     if (confirms)
         shape->oracle.promised |= 1u << PROPERTY_ROUTING;
+    shape->oracle.damages = disks_may(shape, FAULT_DAMAGES_DISK);
+    shape->fails_disks = disks_may(shape, FAULT_FAILS_DISK);
     if (restarts)
         shape->oracle.promised |= 1u << PROPERTY_RECOVERY;
     if (stored && shape->model->log_slack_bytes != NULL)
         shape->oracle.promised |= 1u << PROPERTY_BOUNDED_DISK;
     if (detectors_are_judged(shape))
         shape->oracle.promised |= 1u << PROPERTY_DETECTION;
-    shape->oracle.tracks_log = may_crash(shape, true);
+    shape->oracle.tracks_log = may_crash(shape, true) || shape->oracle.damages;
     shape->recovery_ns = simulated ? shape_drifted_recovery_ns(shape, recovery_ns(shape)) : NS_NEVER;
     for (uint32_t client = 0; client < shape->client_count; client++)
         if (client_lingers(shape, &shape->client[client]))

@@ -467,6 +467,12 @@ uint32_t world_unsynced_records(const struct world *world, uint32_t node)
     return disk_unsynced_records(world_block(world, shape_part_disk(world->shape, node)));
 }
 
+uint32_t world_sound_records(const struct world *world, uint32_t node)
+{
+    CHECK(node < world->shape->node_count);
+    return disk_sound_records(world_block(world, shape_part_disk(world->shape, node)));
+}
+
 uint64_t world_log_bytes(const struct world *world, uint32_t node)
 {
     CHECK(node < world->shape->node_count);

@@ -129,6 +129,7 @@ bool world_connection_open(const struct world *world, uint32_t connection); /* a
 uint64_t world_log_bytes(const struct world *world, uint32_t node); /* size of its log on disk */
 struct observation world_log(const struct world *world, uint32_t node); /* ... for the oracle; the node is up */
 uint32_t world_unsynced_records(const struct world *world, uint32_t node);
+uint32_t world_sound_records(const struct world *world, uint32_t node); /* synced ones that can be damaged */
 struct queue_view world_queue(const struct world *world, uint32_t node, uint16_t queue); /* all 0: the node is down */
 /* The node that serves a queue: up, with role PRIMARY or ALONE, in the highest epoch; among several the one with the
  * lowest number. UINT32_MAX: none. */

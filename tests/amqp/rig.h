@@ -74,7 +74,7 @@ static inline void rig_perform(struct rig *rig, const struct broker_output *outp
 
 static inline void rig_step(struct rig *rig, struct broker_input input)
 {
-    static const struct disk_view empty = {(const uint8_t *)"", 0, 0};
+    static const struct disk_view empty = {.bytes = (const uint8_t *)""};
     struct broker_output outputs[OUTPUTS_MAX];
     struct tape tape;
     for (bool continues = true; continues; input = (struct broker_input){.kind = INPUT_CONTINUE}) {

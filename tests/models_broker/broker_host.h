@@ -24,6 +24,7 @@ struct host_frame {
 };
 
 struct host {
+    uint64_t marked; /* disk_view.synced; only a test sets it */
     struct broker_config config;
     uint64_t block_bytes;
     struct node *node;
@@ -125,6 +126,8 @@ static inline void host_perform(struct host *host, int index)
         host->fsyncs_asked++;
         break;
     case OUTPUT_TRUNCATE:
+        if (output->flags & OUTPUT_DAMAGED)
+            host->start = host->marked = 0;
         assert_in_range(output->position, host->start, host->end);
         host->end = output->position;
         break;
@@ -165,7 +168,8 @@ static inline void host_spend(struct host *host, const struct broker_input *in)
 /* Performs only the first `cut` outputs of the step. */
 static inline void host_step_cut(struct host *host, struct broker_input in, int cut)
 {
-    struct disk_view disk = {.bytes = host->disk + host->start, .start = host->start, .end = host->end};
+    struct disk_view disk = {
+        .bytes = host->disk + host->start, .start = host->start, .end = host->end, .synced = host->marked};
     in.tape = &host->tape;
     if (in.kind == INPUT_BOOT || in.kind == INPUT_CONTINUE)
         in.disk = &disk;

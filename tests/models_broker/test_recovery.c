@@ -1,4 +1,4 @@
-/* Recovery from every possible crash image, and rejection of logs that no crash can cause. */
+/* Recovery from every possible crash image, and from logs that no crash can cause. */
 #include "broker_host.h"
 
 /* Messages 1 to `count` in queue 0, with an fsync for each. The messages in `settled` (bit i: message i) are
@@ -115,29 +115,81 @@ static void a_long_tail_of_zeroes_is_searched_in_bounded_steps_and_cut_off(void 
     host_free(host);
 }
 
-static void a_flipped_bit_before_the_tail_is_refused(void **state)
+/* Both queues report their loss, and the node serves with an empty log. */
+static void expect_discarded(struct host *host)
+{
+    assert_int_equal(host_seen(host, (enum observation_kind)OBSERVE_LOSS), 2);
+    assert_int_equal(host_seen(host, (enum observation_kind)OBSERVE_DAMAGE_FOUND), 1);
+    assert_int_equal(host_seen(host, OBSERVE_RECOVERED), 0);
+    assert_int_equal(host_last_seen(host, OBSERVE_RECOVERY_DONE)->value, REFUSE_NOTHING);
+    assert_int_equal(host->end, 0);
+    host_open(host, 0);
+    host_publish(host, 0, 0, 9);
+    host_crash_process(host);
+    expect_messages(host, (const uint64_t[]){9}, 1);
+}
+
+static void a_flipped_bit_in_the_last_record_is_damage_only_after_its_fsync(void **state)
+{
+    (void)state;
+    for (uint64_t byte = 2 * RECORD_MESSAGE_BYTES; byte < 3 * RECORD_MESSAGE_BYTES; byte++)
+        for (uint64_t synced = 2; synced <= 3; synced++) {
+            struct host *host = host_with_log(3, 0);
+            host->disk[byte] ^= 4;
+            host->marked = synced * RECORD_MESSAGE_BYTES;
+            host_boot(host);
+            if (synced == 3)
+                expect_discarded(host);
+            else
+                expect_messages(host, (const uint64_t[]){1, 2}, 2);
+            host_free(host);
+        }
+}
+
+static void a_log_that_ends_before_its_last_fsync_is_damaged(void **state)
+{
+    (void)state;
+    for (uint64_t kept = 0; kept < 3 * RECORD_MESSAGE_BYTES; kept += RECORD_SETTLE_BYTES) {
+        struct host *host = host_with_log(3, 0);
+        host->marked = host->end;
+        host->end = kept;
+        host_boot(host);
+        expect_discarded(host);
+        host_free(host);
+    }
+}
+
+static void a_damaged_log_stays_on_the_disk_until_all_losses_are_reported(void **state)
+{
+    (void)state;
+    struct host *host = host_with_log(200, 0);
+    host->marked = host->end--;
+    for (host_boot_begin(host); !host->done; host_continue(host))
+        assert_int_equal(host->end, host->marked - 1);
+    expect_discarded(host);
+    host_free(host);
+}
+
+static void a_flipped_bit_before_the_tail_is_damage(void **state)
 {
     (void)state;
     for (uint64_t byte = 0; byte < 2 * RECORD_MESSAGE_BYTES; byte++) {
         struct host *host = host_with_log(3, 0);
         host->disk[byte] ^= 4;
         host_boot(host);
-        assert_int_equal(host_last_seen(host, OBSERVE_RECOVERY_DONE)->value, REFUSE_CORRUPT);
-        assert_int_equal(truncated_at(host), UINT64_MAX);
-        host_open(host, 0);
-        assert_int_equal(host->closed[0], 1);
+        expect_discarded(host);
         host_free(host);
     }
 }
 
-static void a_record_missing_in_the_middle_is_refused(void **state)
+static void a_record_missing_in_the_middle_is_damage(void **state)
 {
     (void)state;
     struct host *host = host_with_log(4, 0);
     memmove(host->disk + RECORD_MESSAGE_BYTES, host->disk + 2 * RECORD_MESSAGE_BYTES, 2 * RECORD_MESSAGE_BYTES);
     host->end -= RECORD_MESSAGE_BYTES;
     host_boot(host);
-    assert_int_equal(host_last_seen(host, OBSERVE_RECOVERY_DONE)->value, REFUSE_CORRUPT);
+    expect_discarded(host);
     host_free(host);
 }
 
@@ -161,6 +213,9 @@ static void a_log_of_another_configuration_is_refused(void **state)
     host->config.queue[0].durable = 0;
     host_boot(host);
     assert_int_equal(host_last_seen(host, OBSERVE_RECOVERY_DONE)->value, REFUSE_CORRUPT);
+    assert_int_equal(truncated_at(host), UINT64_MAX);
+    host_open(host, 0);
+    assert_int_equal(host->closed[0], 1);
     host_free(host);
 }
 
@@ -233,8 +288,11 @@ int main(void)
         cmocka_unit_test(a_tail_torn_at_any_byte_is_cut_off),
         cmocka_unit_test(a_record_whose_length_arrived_without_its_data_is_cut_off),
         cmocka_unit_test(a_long_tail_of_zeroes_is_searched_in_bounded_steps_and_cut_off),
-        cmocka_unit_test(a_flipped_bit_before_the_tail_is_refused),
-        cmocka_unit_test(a_record_missing_in_the_middle_is_refused),
+        cmocka_unit_test(a_flipped_bit_in_the_last_record_is_damage_only_after_its_fsync),
+        cmocka_unit_test(a_log_that_ends_before_its_last_fsync_is_damaged),
+        cmocka_unit_test(a_damaged_log_stays_on_the_disk_until_all_losses_are_reported),
+        cmocka_unit_test(a_flipped_bit_before_the_tail_is_damage),
+        cmocka_unit_test(a_record_missing_in_the_middle_is_damage),
         cmocka_unit_test(an_older_record_behind_a_torn_one_does_not_make_it_corruption),
         cmocka_unit_test(a_log_of_another_configuration_is_refused),
         cmocka_unit_test(a_log_beyond_the_node_s_limits_is_refused),

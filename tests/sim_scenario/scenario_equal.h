@@ -154,6 +154,8 @@ static inline void assert_faults_equal(const struct scenario_fault *a, const str
     assert_int_equal(a->loss_ppm, b->loss_ppm);
     assert_int_equal(a->factor_ppm, b->factor_ppm);
     assert_int_equal(a->jump_ns, b->jump_ns);
+    assert_int_equal(a->damage << 2 | a->hits_last << 1 | a->fails_writes,
+                     b->damage << 2 | b->hits_last << 1 | b->fails_writes);
     assert_int_equal(a->how << 1 | a->wait, b->how << 1 | b->wait);
     assert_int_equal(a->gap_ns, b->gap_ns);
     assert_groups_equal(a, b);
@@ -190,6 +192,8 @@ static inline void assert_checks_equal(const struct scenario_check *a, const str
     assert_int_equal(a->power_offs, b->power_offs);
     assert_int_equal(a->disconnects, b->disconnects);
     assert_int_equal(a->stops, b->stops);
+    assert_int_equal(a->disk_errors, b->disk_errors);
+    assert_int_equal(a->corruptions, b->corruptions);
     assert_int_equal(a->suspicions, b->suspicions);
     assert_int_equal(a->restarts, b->restarts);
     assert_int_equal(a->timeouts, b->timeouts);

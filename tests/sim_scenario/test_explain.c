@@ -171,6 +171,7 @@ static void draw_fault(GRand *rand, GString *out)
                                "degrade: n3 -> %s, latency: uniform(1ms..2ms), loss: 1%, for: 1s";
     static const char groups[] = "stall: consumer c 1, for: 2s|slow-cpu: all, factor: 2.5|"
                                  "clock-jump: n2, by: -1.5h, for: 1s|clock-jump: all, by: +3ms|"
+                                 "corrupt: n2, damage: end, record: last|disk-error: all, fails: writes, for: 1s|"
                                  "clock-drift: n1, factor: 0.9999|"
                                  "slow-disk: [n1, n3], factor: 0.125, for: 1s|stop: n2, restart: 1s|"
                                  "rolling-restart: all, how: power-off, gap: 3s, wait: in-sync|rolling-restart: n1|"

@@ -1,4 +1,5 @@
 /* A single disk: the range that an fsync covers, and the data that a crash leaves. */
+#include "models/node/record.h"
 #include "tests/sim_world/parts.h"
 
 static int disk_setup(void **state)
@@ -391,6 +392,82 @@ static void what_lies_behind_a_torn_record_is_bytes_and_no_counters(void **state
 
 #define TEST(behaviour) cmocka_unit_test_setup_teardown(behaviour, disk_setup, disk_teardown)
 
+/* ---- damage ---- */
+
+static void damaged(struct lone_part *lone, enum damage_kind kind, uint32_t behind, bool running)
+{
+    lone_step(lone, (struct part_input){
+                        .kind = PART_DISK_CORRUPT, .flags = running, .argument = kind, .keep = {behind}, .value = 77});
+}
+
+/* The end of the records that a node can read. */
+static uint64_t readable_end(const struct lone_part *lone)
+{
+    struct disk_view view = view_of(lone);
+    struct record record;
+    uint64_t end = view.start;
+    while (record_read(&view, end, &record))
+        end += record.length;
+    return end;
+}
+
+static void each_damage_ends_the_readable_log_before_its_synced_position(void **state)
+{
+    (void)state;
+    static const uint64_t starts[] = {96, 64, 0};
+    for (enum damage_kind kind = DAMAGE_BIT; kind <= DAMAGE_END; kind++)
+        for (uint32_t behind = 0; behind < 3; behind++) {
+            struct lone_part *lone = lone_part_new(LONE_DISK);
+            synced_up_to(lone, 3);
+            appends(lone, 4, 4);
+            damaged(lone, kind, behind, false);
+            assert_int_equal(readable_end(lone), starts[behind]);
+            assert_int_equal(view_of(lone).synced, 160);
+            assert_int_equal(view_of(lone).end, kind == DAMAGE_END ? starts[behind] : 192);
+            lone_part_free(lone);
+        }
+}
+
+static void the_damage_of_a_running_node_appears_at_its_crash(void **state)
+{
+    struct lone_part *lone = *state;
+    synced_up_to(lone, 3);
+    damaged(lone, DAMAGE_END, 0, true);
+    appends(lone, 4, 5);
+    happens(lone, PART_DISK_FSYNC, 0);
+    happens(lone, PART_DISK_COMPLETE, 0);
+    happens(lone, PART_DISK_CRASH, 0);
+    assert_int_equal(lone->effects->inputs[0].u.observation.tag, CRASH_DAMAGED);
+    assert_int_equal(readable_end(lone), 96);
+    assert_int_equal(view_of(lone).end, 256);
+}
+
+static void a_trim_removes_damage_only_with_its_last_byte(void **state)
+{
+    (void)state;
+    for (enum damage_kind kind = DAMAGE_BIT; kind <= DAMAGE_BLOCK; kind++) {
+        struct lone_part *lone = lone_part_new(LONE_DISK);
+        synced_up_to(lone, 3);
+        damaged(lone, kind, 2, true);
+        happens(lone, PART_DISK_TRIM, 64);
+        happens(lone, PART_DISK_CRASH, 0);
+        assert_int_equal(readable_end(lone), kind == DAMAGE_BIT ? 160 : 64);
+        lone_part_free(lone);
+    }
+}
+
+static void a_disk_remembers_a_discarded_log_until_it_is_lost(void **state)
+{
+    struct lone_part *lone = *state;
+    synced_up_to(lone, 3);
+    damaged(lone, DAMAGE_BIT, 0, false);
+    lone_step(lone, (struct part_input){.kind = PART_DISK_TRUNCATE, .flags = 1});
+    loses_power(lone, 0, TORN_NOTHING);
+    assert_true(view_of(lone).discarded && view_of(lone).end == 0 && view_of(lone).synced == 0);
+    loses_power(lone, 0, TORN_WIPED);
+    assert_false(view_of(lone).discarded);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -411,6 +488,10 @@ int main(void)
         TEST(a_trimmed_log_keeps_its_positions_and_its_rest),
         TEST(trimming_gives_the_room_back),
         TEST(a_full_disk_is_a_bound),
+        TEST(each_damage_ends_the_readable_log_before_its_synced_position),
+        TEST(the_damage_of_a_running_node_appears_at_its_crash),
+        TEST(a_trim_removes_damage_only_with_its_last_byte),
+        TEST(a_disk_remembers_a_discarded_log_until_it_is_lost),
         TEST(logs_that_differ_only_in_where_they_begin_are_equal),
         TEST(what_is_synced_is_part_of_the_state_where_power_can_be_lost),
         TEST(records_that_say_different_things_are_not_equal),

@@ -148,7 +148,7 @@ static void draw_fault(struct drawing *drawing)
             "cut: n1 -> producer p0, for: |isolate: consumer c0, for: |"
             "degrade: n1 <-> producer p0, latency: +20ms, for: |pause: producer p0, for: |"
             "slow-cpu: @, factor: 100, for: |slow-cpu: consumer c0, factor: 10, for: |slow-disk: @, factor: 20, for: |"
-            "alarm: @, for: |full-disk: @, for: |"
+            "alarm: @, for: |full-disk: @, for: |disk-error: @, for: |disk-error: @, fails: writes, for: |"
             "clock-jump: @, by: -3s, for: |clock-drift: @, factor: 4, for: |clock-drift: @, factor: 0.3, for: |"
             "overload: producer p0, factor: 5, for: |stop: @, restart: |rolling-restart: all, gap: 200ms, restart: |"
             "rolling-restart: all, how: power-off, gap: 0s, wait: in-sync, restart: ");

@@ -26,6 +26,8 @@
     KIND(clock_drift)                                                                                                  \
     KIND(alarm)                                                                                                        \
     KIND(full_disk)                                                                                                    \
+    KIND(corrupt)                                                                                                      \
+    KIND(disk_error)                                                                                                   \
     KIND(overload)                                                                                                     \
     KIND(failures)                                                                                                     \
     KIND(chaos)

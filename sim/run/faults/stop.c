@@ -46,7 +46,8 @@ static void stop_now(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     bool more = shape_is_node(sim->shape, actor);
     while (more)
-        more = stop_apply(sim, actor, ACTION_CONTINUE) || stop_apply(sim, actor, ACTION_SYNCED);
+        more = stop_apply(sim, actor, ACTION_CONTINUE) ||
+               (sim->host_slots[actor].disk_error == 0 && stop_apply(sim, actor, ACTION_SYNCED));
     if (sim->status == SIMULATOR_RUNNING)
         fault_crash(sim, fault, actor, false);
 }
