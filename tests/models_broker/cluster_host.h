@@ -291,7 +291,7 @@ static inline void cluster_input(struct cluster *cluster, uint16_t self, struct 
     }
     if (in.kind == INPUT_BOOT || in.kind == INPUT_CONTINUE)
         in.disk = &disk;
-    in.now_ns = cluster->now_ns;
+    in.now_ns = in.wall_ns = cluster->now_ns;
     in.tape = &cluster->tape;
     cluster->tape.used = 0;
     cluster->tape.key = cluster->steps++;
