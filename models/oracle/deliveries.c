@@ -360,6 +360,30 @@ bool prefetch_held(const struct judgement *judgement, uint64_t *ret_tag, struct 
     return true;
 }
 
+static bool link_holds(const struct oracle *oracle, const struct link_view *link, uint32_t producer, uint64_t sequence)
+{
+    uint32_t at;
+    for (uint64_t tag = 0; omap_ceiling(&oracle->arena, &link->unacked, tag, &tag, &at); tag++)
+        if (unacked_at(oracle, at)->producer == producer && unacked_at(oracle, at)->sequence == sequence)
+            return true;
+    return false;
+}
+
+/* `live->held` can be too low. If all copies of a message are lost and it is sent again, the count begins at 0, and a
+ * holder of the lost copy lowers it when it lets go. */
+bool prefetch_has_holder(const struct oracle *oracle, const struct client_view *producer, uint64_t sequence)
+{
+    for (uint32_t client = 0; client < oracle->clients; client++) {
+        const struct client_view *consumer = client_view(oracle, client);
+        if (consumer->config.kind != ORACLE_CONSUMER || consumer->config.queue != producer->config.queue)
+            continue;
+        for (uint32_t link = 0; link < consumer->config.links; link++)
+            if (link_holds(oracle, link_view(oracle, consumer, link), view_number(oracle, producer), sequence))
+                return true;
+    }
+    return false;
+}
+
 void prefetch_acked(struct judgement *judgement)
 {
     struct oracle *oracle = judgement->oracle;

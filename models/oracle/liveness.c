@@ -152,7 +152,8 @@ static void live_at_rest(struct judgement *judgement, struct live *live, const s
     judge_exercise(judgement, PROPERTY_DELIVERED);
     if (live->in_flight > 0) /* no delivery is on its way any more, so this one was lost */
         judge_breach(judgement, PROPERTY_DURABILITY, message, MISMATCH(DELIVERY_LOST, 0));
-    else if (live->held == 0 && !successor_may_wait(oracle, message->route))
+    else if (live->held == 0 && !successor_may_wait(oracle, message->route) &&
+             !prefetch_has_holder(oracle, message_producer(oracle, message), message->sequence))
         judge_breach(judgement, PROPERTY_DELIVERED, message, MISMATCH(UNDELIVERED, live_holders(oracle, live)));
 }
 
@@ -320,13 +321,8 @@ static bool producer_waits(const struct oracle *oracle, const struct client_view
         struct live *live = live_at(oracle, (struct live_ref){at});
         if (!live_is_owed(live) || live->held > 0 || live->in_flight > 0)
             continue;
-        /* If it was lost and sent again, the holder of its first copy may have taken `held` along. */
-        if (sequence <= producer->forgotten && oracle->config.audits && live_claim(oracle, live)->moment != 0 &&
-            claim_is_open(oracle, live_claim(oracle, live)))
-            continue;
-        for (uint32_t left = leaders; left != 0; left &= left - 1)
-            if (live_held_by(live, (uint32_t)__builtin_ctz(left)))
-                return true;
+        if ((live_holders(oracle, live) & leaders) != 0 && !prefetch_has_holder(oracle, producer, sequence))
+            return true;
     }
     return false;
 }

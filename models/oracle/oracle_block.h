@@ -53,7 +53,7 @@ struct live {
     uint8_t flags;           /* enum live_flag */
     uint8_t failures;        /* in a queue with a delivery limit: how often its delivery has failed */
     uint16_t in_flight;      /* deliveries on their way to consumers with automatic acknowledgements */
-    uint16_t held : 14;      /* consumers that hold it unacknowledged */
+    uint16_t held : 14;      /* at least so many consumers hold it unacknowledged: prefetch_has_holder() */
     uint16_t rejected : 1;   /* it waits for the confirm of its dead letter, because a consumer has rejected it */
     uint16_t died : 1;       /* ... for another reason */
     uint16_t wiped;          /* bit per node: it has lost its disk, and received no copy since */
@@ -506,6 +506,8 @@ void prefetch_acked(struct judgement *judgement);
 /* The first message that the observing consumer holds with a tag up to that of its ack. Only its producer, sequence
  * number and queue are set. False: none. */
 bool prefetch_held(const struct judgement *judgement, uint64_t *ret_tag, struct message *ret_message);
+/* Whether a consumer holds this message unacknowledged. It searches, so ask `live->held` first. */
+bool prefetch_has_holder(const struct oracle *oracle, const struct client_view *producer, uint64_t sequence);
 void prefetch_forget(struct judgement *judgement, struct link_view *link);
 void recovery_crashed(struct judgement *judgement);
 void recovery_started(struct judgement *judgement);
