@@ -8,6 +8,7 @@
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
+#include "sim/world/suspicion.h"
 
 double result_value(const struct run_result *result, const char *path)
 {
@@ -198,6 +199,14 @@ static const char *nothing_happened(const struct experiment *experiment, enum pr
     return consumers && messages_counted(experiment, "messages.delivered") == 0 ? "nothing was delivered, so " : "";
 }
 
+/* Scenarios that held before `detection` knew other kinds than `heartbeat` must keep their exit status. Their result
+ * lists the property as not tested. */
+static bool property_needs_test(const struct world_shape *shape, enum property property)
+{
+    return (shape->promised >> property & 1) != 0 &&
+           (property != PROPERTY_DETECTION || detectors_are_judged(shape, false));
+}
+
 /* After a violation, the oracle tests no other property. */
 static char *vacuous_promise(const struct experiment *experiment, bool pending_too)
 {
@@ -205,7 +214,7 @@ static char *vacuous_promise(const struct experiment *experiment, bool pending_t
         if (result_at(experiment, i)->totals.violated != 0)
             return NULL;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
-        if ((experiment->shape->promised >> property & 1) == 0 || property_judged(experiment, property) > 0)
+        if (!property_needs_test(experiment->shape, property) || property_judged(experiment, property) > 0)
             continue;
         const char *reason = nothing_happened(experiment, (enum property)property);
         if (*reason != '\0')

@@ -501,21 +501,22 @@ static void nodes_promise_rules(struct world_shape *shape)
 }
 
 /* A run must last until the first check of a detector that counts bytes, and until the first heartbeat of another. */
-static bool detector_is_judged(const struct scenario *scenario, const struct detector_config *detector)
+static bool detector_is_judged(const struct scenario *scenario, const struct detector_config *detector, bool any_kind)
 {
     int64_t first_ns = detector_counts_bytes(detector) ? detector->timeout_ns : detector->interval_ns;
-    return detector_watches(detector) && first_ns < scenario->duration_ns + scenario->drain_ns;
+    return (any_kind || detector_counts_bytes(detector)) && detector_watches(detector) &&
+           first_ns < scenario->duration_ns + scenario->drain_ns;
 }
 
-static bool detectors_are_judged(const struct world_shape *shape)
+bool detectors_are_judged(const struct world_shape *shape, bool any_kind)
 {
     const struct scenario *scenario = shape->scenario;
     if (shape->purpose != SHAPE_RUN)
         return scenario->check.ticks > 0;
     for (uint32_t i = 0; shape->pair_count > 0 && i < scenario_detector_count(scenario); i++)
-        if (detector_is_judged(scenario, scenario_detector(scenario, i)))
+        if (detector_is_judged(scenario, scenario_detector(scenario, i), any_kind))
             return true;
-    return shape->client_count > 0 && detector_is_judged(scenario, clients_fastest_detector(shape));
+    return shape->client_count > 0 && detector_is_judged(scenario, clients_fastest_detector(shape), any_kind);
 }
 
 /* Whether a batch can outlast the deadlines of its messages, or the patience of the oracle. */
@@ -573,7 +574,7 @@ void shape_promise(struct world_shape *shape)
         shape->oracle.promised |= 1u << PROPERTY_RECOVERY;
     if (stored && shape->model->log_slack_bytes != NULL)
         shape->oracle.promised |= 1u << PROPERTY_BOUNDED_DISK;
-    if (detectors_are_judged(shape))
+    if (detectors_are_judged(shape, true))
         shape->oracle.promised |= 1u << PROPERTY_DETECTION;
     shape->oracle.tracks_log = may_crash(shape, true) || shape->oracle.damages;
     shape->recovery_ns = simulated ? shape_drifted_recovery_ns(shape, recovery_ns(shape)) : NS_NEVER;

@@ -15,6 +15,9 @@
 enum action_kind suspicion_action(const struct world_shape *shape, uint32_t detector);
 /* Whether some detector has this action. */
 bool suspicion_can(const struct world_shape *shape, enum action_kind kind);
+/* Whether a detector of the nodes or clients acts early enough for the property `detection`. Without `any_kind`, only
+ * the kind `heartbeat` counts. */
+bool detectors_are_judged(const struct world_shape *shape, bool any_kind);
 
 /* A heartbeat that is less late than this alarms no detector. NS_NEVER: there is none. */
 int64_t suspicion_tolerance_ns(const struct scenario *scenario);
