@@ -22,6 +22,29 @@ static const struct theme_range passive[] = {
     {0},
 };
 
+/* Default settings, one message, and only connections that break: the search then reaches a third fault. */
+static const struct theme_range resets[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "consumers", "4*0|1"},
+    {IN_CLUSTER, "nodes", "3"},
+    {IN_CLUSTER, "*", "-"},
+    {IN_QUEUE, "replication", "4*passive|quorum"},
+    {IN_QUEUE, "replicas", "-|2*2"},
+    {IN_QUEUE, "confirm-after", "2*-|one"},
+    {IN_QUEUE, "*", "-"},
+    {IN_PRODUCER, "connect", "4*-|<node>"},
+    {IN_PRODUCER, "batch", "-"},
+    {IN_CHECK, "messages", "1"},
+    {IN_CHECK, "kills", "0"},
+    {IN_CHECK, "power-offs", "0"},
+    {IN_CHECK, "suspicions", "0"},
+    {IN_CHECK, "from", "-|boot"},
+    {IN_CHECK, "reconnects", "0|1"},
+    {IN_CHECK, "states", "<300000..800000>"},
+    {IN_CHECK, "*", "-"},
+    {0},
+};
+
 static const struct theme_range quorum[] = {
     {IN_SCENARIO, "model", "4*-|journal"},
     {IN_CLUSTER, "nodes", "3"},
@@ -32,6 +55,9 @@ static const struct theme_range quorum[] = {
 static const struct theme_range active[] = {
     {IN_SCENARIO, "model", "-"},
     {IN_QUEUE, "replication", "active"},
+    {IN_QUEUE, "confirm-after", "-|one|majority"},
+    {IN_QUEUE, "max-length", "-|1"},
+    {IN_QUEUE, "overflow", "-|3*reject"},
     {0},
 };
 
@@ -45,9 +71,6 @@ static const struct theme_range single[] = {
 };
 
 const struct theme check_themes[] = {
-    {.weight = 5, .ranges = passive},
-    {.weight = 3, .ranges = quorum},
-    {.weight = 1, .ranges = active},
-    {.weight = 2, .ranges = single},
-    {0},
+    {.weight = 5, .ranges = passive}, {.weight = 2, .ranges = resets}, {.weight = 3, .ranges = quorum},
+    {.weight = 1, .ranges = active},  {.weight = 2, .ranges = single}, {0},
 };

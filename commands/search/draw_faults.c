@@ -2,7 +2,10 @@
  *
  *     storm     one fault, again and again
  *     pile-up   several faults within a moment, such as a slow disk, a cut link and the death of the leader
+ *     rotation  one fault at each replica in turn, so that each works for a while without the others
+ *     flapping  one link or node fails briefly, many times in quick succession
  *     ambush    one fault at several occurrences of an event, such as an election, an fsync or a copy
+ *     chase     a connection fails at each of several successive elections or changes of the in-sync set
  *
  * Kinds, their targets and keys, and events come from their tables, so new ones take part. */
 #include "commands/search/drawing.h"
@@ -17,6 +20,7 @@
     "3*random <-> random|2*random -> random|3*leader of <queue> <-> random|2*leader of <queue> -> all|2*all -> "       \
     "leader of <queue>|2*<node> <-> all|producer <producer> -> all|all -> producer <producer>|consumer <consumer> -> " \
     "all|all -> consumer <consumer>"
+#define PAIRS_RANGE "leader of <queue> <-> <node>|<node> -> leader of <queue>|leader of <queue> -> <node>"
 
 /* Most load phases of this length end calmly, because the next fault often frees a client that hangs. */
 #define CALM_RUN_NS (30 * NS_PER_S)
@@ -54,6 +58,17 @@ static const struct fault_kind *kind_draw(const struct plan *plan, uint64_t path
             chosen = fault_kinds[i];
     }
     return chosen;
+}
+
+/* The kind whose action is drawn from a range. */
+static const struct fault_kind *kind_named(const struct plan *plan, const char *range, struct stream *dice)
+{
+    g_autofree char *action = drawing_text(plan->drawing, range, dice);
+    size_t i = 0;
+    while (fault_kinds[i] != NULL && !g_str_equal(fault_kinds[i]->keys[0].name, action))
+        i++;
+    CHECK(fault_kinds[i] != NULL);
+    return fault_kinds[i];
 }
 
 /* ---- targets ---- */
@@ -187,21 +202,6 @@ static void storm_draw(const struct plan *plan, uint64_t path)
     fault_add(plan, fault, kind, NULL, path);
 }
 
-/* False: the theme has no such storm, or this scenario goes without it. */
-static bool theme_storm_draw(const struct plan *plan, const struct theme_storm *storm, uint64_t path)
-{
-    struct stream dice = drawing_dice(plan->drawing, path);
-    g_autofree char *action = storm->action != NULL ? drawing_text(plan->drawing, storm->action, &dice) : NULL;
-    for (size_t i = 0; action != NULL && fault_kinds[i] != NULL; i++) {
-        if (!g_str_equal(fault_kinds[i]->keys[0].name, action))
-            continue;
-        struct tree_node *fault = fault_new(path);
-        fault_key_draw(plan, fault, "every", path);
-        fault_add(plan, fault, fault_kinds[i], storm->targets, path);
-    }
-    return action != NULL;
-}
-
 /* It happens once, or periodically: faults with the same period keep their distances. */
 static void pile_up_draw(const struct plan *plan, uint64_t path)
 {
@@ -219,6 +219,46 @@ static void pile_up_draw(const struct plan *plan, uint64_t path)
         fault_add(plan, fault, kind_draw(plan, own, false), NULL, own);
         at_ms += draw_below(stream_next(&dice), gap_ms);
     }
+}
+
+/* The turns mostly overlap, so that a node returns only when the next one is gone. The first queue lies on the first
+ * nodes. */
+static void rotation_draw(const struct plan *plan, uint64_t path)
+{
+    struct stream dice = drawing_dice(plan->drawing, path);
+    const struct fault_kind *kind = kind_named(plan, "4*cut|4*isolate|pause|kill|power-off", &dice);
+    uint32_t replicas = drawing_replicas(plan->drawing), first = dice_below(&dice, 4) == 0 ? 1 : 0;
+    int64_t duration_ns = drawing_duration_ns(plan->drawing);
+    int64_t at_ns = (int64_t)draw_below(stream_next(&dice), (uint64_t)(duration_ns / NS_PER_MS / 2 + 1)) * NS_PER_MS;
+    for (uint64_t i = 0, turns = range_number(&dice, 2, 9); i < turns && at_ns < duration_ns; i++) {
+        g_autofree char *node = drawing_node_name(plan->drawing, (uint32_t)((first + i) % replicas));
+        g_autofree char *target = g_strconcat(node, kind->scope == FAULT_OF_LINK ? " <-> all" : "", NULL);
+        int64_t turn_ns = (int64_t)range_number(&dice, 400, 4000) * NS_PER_MS;
+        int64_t overlap_ns = (int64_t)range_number(&dice, 1, 300) * (dice_below(&dice, 4) == 0 ? -1 : 1) * NS_PER_MS;
+        struct tree_node *fault = fault_new(path);
+        text_put(fault, "at", duration_text(at_ns));
+        text_put(fault, kind->ends_with, duration_text(turn_ns + overlap_ns));
+        fault_add(plan, fault, kind, target, path_below(path, "turn", (uint32_t)i));
+        at_ns += turn_ns;
+    }
+}
+
+/* A reset makes a replica leave and join. A brief cut holds frames back, so that they arrive in a later situation. */
+static void flapping_draw(const struct plan *plan, uint64_t path)
+{
+    struct stream dice = drawing_dice(plan->drawing, path);
+    const struct fault_kind *kind = kind_named(plan, "disconnect|cut", &dice);
+    int64_t duration_ms = drawing_duration_ns(plan->drawing) / NS_PER_MS;
+    int64_t period_ms = (int64_t)range_number(&dice, 20, 400), length_ms = period_ms * 40;
+    int64_t from_ms = (int64_t)draw_below(stream_next(&dice), (uint64_t)MAX(duration_ms - length_ms, 1));
+    g_autofree char *period = g_strdup_printf("exponential(%" G_GINT64_FORMAT "ms)", period_ms);
+    struct tree_node *fault = fault_new(path);
+    text_put(fault, "every", g_strdup(period));
+    text_put(fault, "from", duration_text(from_ms * NS_PER_MS));
+    text_put(fault, "until", duration_text(MIN(from_ms + length_ms, duration_ms) * NS_PER_MS));
+    if (kind->ends_with != NULL)
+        text_put(fault, kind->ends_with, g_strdup(period));
+    fault_add(plan, fault, kind, kind->scope == FAULT_OF_LINK ? PAIRS_RANGE : "<node>", path);
 }
 
 static bool event_can_happen(const struct drawing *drawing, uint32_t kind)
@@ -288,6 +328,49 @@ static void ambush_draw(const struct plan *plan, uint64_t path)
     }
 }
 
+/* The next change begins while the frames of this one are on their way. It needs another fault to begin. */
+static void chase_draw(const struct plan *plan, uint64_t path)
+{
+    struct stream dice = drawing_dice(plan->drawing, path);
+    g_autofree char *event = drawing_text(plan->drawing, "2*in-sync|2*elected|follows|candidate", &dice);
+    uint64_t nth = range_number(&dice, 1, 6), faults = range_number(&dice, 3, 12);
+    for (uint32_t i = 0; i < faults; i++) {
+        const struct fault_kind *kind = kind_named(plan, "3*disconnect|2*cut", &dice);
+        uint64_t own = path_below(path, "fault", i);
+        struct tree_node *fault = fault_new(own), *when = fault_new(own);
+        text_put(when, "event", g_strdup(event));
+        text_put(when, "nth", g_strdup_printf("%" G_GUINT64_FORMAT, nth + i));
+        tree_put(fault, "when", when);
+        fault_key_draw(plan, fault, "after", own);
+        fault_add(plan, fault, kind,
+                  kind->scope == FAULT_OF_LINK ? "leader of <queue> <-> all|" PAIRS_RANGE : "leader of <queue>|random",
+                  own);
+    }
+}
+
+/* False: the theme has no such storm, or this scenario goes without it. */
+static bool theme_storm_draw(const struct plan *plan, const struct theme_storm *storm, uint64_t path)
+{
+    static const struct {
+        const char *name;
+        void (*draw)(const struct plan *, uint64_t);
+    } patterns[] = {{"rotation", rotation_draw}, {"flapping", flapping_draw}, {"chase", chase_draw}};
+    struct stream dice = drawing_dice(plan->drawing, path);
+    g_autofree char *action = storm->action != NULL ? drawing_text(plan->drawing, storm->action, &dice) : NULL;
+    if (action == NULL)
+        return false;
+    for (size_t i = 0; i < G_N_ELEMENTS(patterns); i++) {
+        if (g_str_equal(patterns[i].name, action)) {
+            patterns[i].draw(plan, path_below(path, action, 0));
+            return true;
+        }
+    }
+    struct tree_node *fault = fault_new(path);
+    fault_key_draw(plan, fault, "every", path);
+    fault_add(plan, fault, kind_named(plan, action, &dice), storm->targets, path);
+    return true;
+}
+
 /* Consumers stall early, so that faults meet long queues. */
 static void backlog_draw(const struct plan *plan, uint64_t path)
 {
@@ -318,11 +401,22 @@ static void straggler_draw(const struct plan *plan, uint64_t path)
     fault_add(plan, fault, &fault_degrade, "2*all -> <node>|<node> -> all|<node> <-> all|2*all <-> all", path);
 }
 
+/* Nodes lose power before their first records are safe. Random times seldom fall into these milliseconds. */
+static void false_start_draw(const struct plan *plan, uint64_t path)
+{
+    struct stream dice = drawing_dice(plan->drawing, path);
+    if (dice_below(&dice, 12) != 0)
+        return;
+    struct tree_node *fault = fault_new(path);
+    text_put(fault, "at", drawing_text(plan->drawing, "<100..30000>us", &dice));
+    fault_add(plan, fault, &fault_power_off, "all|2 random|<node>", path);
+}
+
 /* A single lost disk, which a quorum must survive. */
 static void lost_disk_draw(const struct plan *plan, uint64_t path)
 {
     struct stream dice = drawing_dice(plan->drawing, path);
-    if (drawing_nodes(plan->drawing) < 3 || dice_below(&dice, 12) != 0)
+    if (drawing_nodes(plan->drawing) < 3 || dice_below(&dice, 8) != 0)
         return;
     struct tree_node *fault = fault_new(path);
     fault_key_draw(plan, fault, "at", path);
@@ -397,9 +491,11 @@ static void farewell_draw(const struct plan *plan, uint64_t path)
 
 void faults_draw(struct drawing *drawing, struct tree_node *list, uint32_t patterns, uint64_t path)
 {
-    /* The first pattern is no ambush, because most events need another fault. */
-    static void (*const kinds[])(const struct plan *, uint64_t) = {storm_draw, storm_draw, pile_up_draw, ambush_draw,
-                                                                   ambush_draw};
+    /* The first pattern is none of the last six, because most events need another fault. */
+    static void (*const kinds[])(const struct plan *, uint64_t) = {
+        storm_draw,   storm_draw,   storm_draw,   storm_draw,    storm_draw,    storm_draw,
+        pile_up_draw, pile_up_draw, pile_up_draw, rotation_draw, flapping_draw, ambush_draw,
+        ambush_draw,  ambush_draw,  ambush_draw,  ambush_draw,   chase_draw};
     const struct plan plan = {.drawing = drawing, .list = list};
     if (drawing->check)
         return;
@@ -411,9 +507,10 @@ void faults_draw(struct drawing *drawing, struct tree_node *list, uint32_t patte
         storms += theme_storm_draw(&plan, &drawing->theme->storms[i], path_below(path, "theme", i));
     for (uint32_t i = storms; i < patterns; i++) {
         struct stream dice = drawing_dice(drawing, path_below(path, "which", i));
-        kinds[dice_below(&dice, i == 0 ? 3 : G_N_ELEMENTS(kinds))](&plan, path_below(path, "pattern", i));
+        kinds[dice_below(&dice, G_N_ELEMENTS(kinds) - (i == 0 ? 6 : 0))](&plan, path_below(path, "pattern", i));
     }
     if (patterns > 0) {
+        false_start_draw(&plan, path_below(path, "false start", 0));
         straggler_draw(&plan, path_below(path, "straggler", 0));
         lost_disk_draw(&plan, path_below(path, "lost disk", 0));
         disks_draw(&plan, path_below(path, "disks", 0));

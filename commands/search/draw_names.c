@@ -62,6 +62,14 @@ uint32_t drawing_nodes(const struct drawing *drawing)
                          : setting_count(setting(drawing->root, "cluster"), "nodes", NODES_MAX);
 }
 
+uint32_t drawing_replicas(const struct drawing *drawing)
+{
+    const struct tree_node *queues = setting(drawing->root, "queues");
+    const struct tree_node *first = drawing_entries(drawing, "queues") > 0 ? queues->items->pdata[1] : NULL;
+    uint32_t nodes = drawing_nodes(drawing);
+    return setting(first, "replicas") != NULL ? setting_count(first, "replicas", nodes) : nodes;
+}
+
 char *drawing_node_name(const struct drawing *drawing, uint32_t node)
 {
     const GPtrArray *names = node_names(drawing);

@@ -1,4 +1,4 @@
-/* Some situations need five or six settings at once, which independent draws seldom give. So two thirds of the
+/* Some situations need five or six settings at once, which independent draws seldom give. So most of the
  * scenarios have a theme: it replaces a few ranges, and begins the faults with its own storms. All other keys keep the
  * ranges of the table. */
 #include "commands/search/drawing.h"
@@ -37,6 +37,62 @@ static const struct theme_range splits[] = {
     {IN_FAULT, "every", "exponential(<400..3000>ms)"},
     {IN_FAULT, "for", "<600..2000>ms|exponential(<500..1500>ms)"},
     {IN_FAULT, "restart", "exponential(<20..1000>ms)"},
+    {0},
+};
+
+/* Replicas that lead in turn without each other. Nodes without a replica vote, so one replica can be elected alone. No
+ * restart hides a history that differs. */
+static const struct theme_range rivals[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<6..16>s"},
+    {IN_SCENARIO, "queues", "1"},
+    {IN_SCENARIO, "faults", "3*1|2"},
+    {IN_CLUSTER, "nodes", "4*3|4|5"},
+    {IN_DETECTOR, "timeout", "<100..400>ms"},
+    {IN_NETWORK, "latency", "-|exponential(<1..8>ms)"},
+    {IN_QUEUE, "replication", "passive"},
+    {IN_QUEUE, "replicas", "-|4*2|3"},
+    {IN_QUEUE, "confirm-after", "-|one|primary"},
+    {IN_ELECTION, "kind", "-|2*unclean"},
+    {IN_ELECTION, "on-suspect", "uniform(<1..50>ms..<100..300>ms)"},
+    {IN_ELECTION, "on-disconnect", "uniform(<1..50>ms..<100..300>ms)"},
+    {0},
+};
+
+/* The in-sync set changes all the time, faster than the slowest node answers. */
+static const struct theme_range flaps[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<4..12>s"},
+    {IN_SCENARIO, "queues", "1"},
+    {IN_SCENARIO, "consumers", "0|1"},
+    {IN_CLUSTER, "nodes", "4*3|4|5"},
+    {IN_DETECTOR, "timeout", "<200..600>ms"},
+    {IN_NETWORK, "latency", "exponential(<1..40>ms)"},
+    {IN_QUEUE, "replication", "5*passive|quorum"},
+    {IN_QUEUE, "replicas", "-|2*2|3"},
+    {IN_QUEUE, "fall-back-after", "3*-|<1..200>ms"},
+    {IN_QUEUE, "ship", "2*-|{}"},
+    {IN_ELECTION, "on-disconnect", "-|uniform(<1..50>ms..<100..300>ms)"},
+    {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
+    {IN_FAULT, "for", "exponential(<100..1000>ms)"},
+    {0},
+};
+
+/* Active replicas that answer differently, because some are full, slow or away. */
+static const struct theme_range dissent[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<3..12>s"},
+    {IN_SCENARIO, "queues", "1"},
+    {IN_CLUSTER, "nodes", "2|4*3|4|2*5"},
+    {IN_QUEUE, "replication", "active"},
+    {IN_QUEUE, "confirm-after", "-|one|majority"},
+    {IN_QUEUE, "max-length", "-|2*<1..30>"},
+    {IN_QUEUE, "overflow", "-|4*reject"},
+    {IN_PRODUCER, "messages", "<20..200>"},
+    {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
+    {IN_CONSUMER, "prefetch", "<1..8>"},
+    {IN_CONSUMER, "service", "exponential(<5..200>ms)"},
+    {IN_FAULT, "restart", "<1..20>ms|exponential(<20..1000>ms)"},
     {0},
 };
 
@@ -98,7 +154,10 @@ static const struct theme_range copies[] = {
     {IN_DETECTOR, "timeout", "<200..500>ms"},
     {IN_NETWORK, "latency", "uniform(0s..<5..50>ms)"},
     {IN_QUEUE, "replication", "passive|quorum"},
+    {IN_QUEUE, "single-active-consumer", "3*-|true"},
+    {IN_ELECTION, "kind", "2*-|unclean"},
     {IN_PRODUCER, "messages", "<20..150>"},
+    {IN_CONSUMER, "reject", "-|{}"},
     {IN_CONSUMER, "service", "exponential(<30..500>ms)"},
     {IN_FAULT, "every", "exponential(<200..2000>ms)"},
     {IN_FAULT, "restart", "exponential(<50..800>ms)"},
@@ -294,7 +353,7 @@ static const struct theme themes[] = {
     {3, splits, {{"partition", NULL}, {"kill|power-off|disconnect|2*-", NULL}}},
     {3,
      copies,
-     {{"2*kill|power-off", "1 random followers of <queue>|random"}, {"kill|power-off|isolate|disconnect", NULL}}},
+     {{"2*kill|power-off", "1 random followers of <queue>|random"}, {"kill|power-off|isolate|disconnect|chase", NULL}}},
     {2, relays, {{"cut", "leader of <queue> <-> random"}, {"kill|stop|disconnect|2*-", NULL}}},
     {2, relays, {{"2*kill|disconnect", "consumer <consumer>"}, {"kill|stop|disconnect|2*-", "leader of <queue>"}}},
     {2, routes, {{"3*power-off|kill|disconnect", "all"}}},
@@ -303,6 +362,9 @@ static const struct theme themes[] = {
     {4, deaths, {{"2*kill|2*power-off|disconnect|-", "random"}, {"cut|partition|pause|4*-", NULL}}},
     {3, precedence, {{"2*kill|stop|disconnect|-", "leader of <queue>|random"}, {"cut|kill|stall|alarm|3*-", NULL}}},
     {2, deadlines, {{"clock-jump|clock-drift", NULL}, {"kill|stop|clock-jump|clock-drift", "leader of <queue>"}}},
+    {4, rivals, {{"rotation", NULL}}},
+    {3, flaps, {{"flapping", NULL}, {"chase|flapping", NULL}}},
+    {3, dissent, {{"rotation|kill|power-off|disconnect", "random"}, {"flapping|2*-", NULL}}},
     {.weight = 2, .ranges = farewells},
     {.weight = 1, .ranges = fair_weather},
     {0},
@@ -328,7 +390,8 @@ static const char *range_find(const struct drawing *drawing, const struct theme_
     const char *range = NULL;
     uint32_t found = 0;
     for (const struct theme_range *row = rows; row != NULL && row->key != NULL; row++)
-        if (row->place == key->place && g_str_equal(row->key, key->name) && found++ <= drawing->entry)
+        if (row->place == key->place &&
+            (g_str_equal(row->key, key->name) ? found++ <= drawing->entry : found == 0 && g_str_equal(row->key, "*")))
             range = row->range;
     return range;
 }

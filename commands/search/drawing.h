@@ -10,10 +10,11 @@
 
 struct theme_range {
     enum key_place place;
-    const char *key, *range;
+    const char *key, *range; /* the key "*" stands for all keys of the place that no earlier row names */
 };
 struct theme_storm {
-    const char *action, *targets; /* ranges; no action: no storm; no targets: any */
+    /* Ranges. No action: no storm. No targets: any. The action can also be rotation, flapping or chase. */
+    const char *action, *targets;
 };
 struct theme {
     uint32_t weight;
@@ -54,6 +55,7 @@ const struct tree_node *setting(const struct tree_node *map, const char *key);
 bool setting_is(const struct tree_node *map, const char *key, const char *text);
 uint8_t drawing_model(const struct drawing *drawing); /* as in struct scenario */
 uint32_t drawing_nodes(const struct drawing *drawing);
+uint32_t drawing_replicas(const struct drawing *drawing); /* of the first queue; without that key, all nodes */
 char *drawing_node_name(const struct drawing *drawing, uint32_t node);
 /* The number of entries under "queues", "consumers", ... */
 uint32_t drawing_entries(const struct drawing *drawing, const char *section);
