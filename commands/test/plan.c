@@ -120,7 +120,7 @@ bool plan_equal(const struct plan *one, const struct plan *other)
     return equal;
 }
 
-enum fault_step { TO_DISCONNECT, TO_SECOND, TO_TEN_SECONDS, TO_AT_ONCE, FAULT_STEPS };
+enum fault_step { TO_DISCONNECT, TO_STOP, TO_SECOND, TO_TEN_SECONDS, TO_AT_ONCE, FAULT_STEPS };
 
 static void fault_simplify(struct planned_fault *fault, enum fault_step step)
 {
@@ -129,6 +129,9 @@ static void fault_simplify(struct planned_fault *fault, enum fault_step step)
         *fault = (struct planned_fault){.action = "disconnect", .moment = fault->moment};
     else if ((step == TO_SECOND || step == TO_TEN_SECONDS) && fault->keys == NULL && fault->length_ns > 2 * length_ns)
         fault->length_ns = length_ns;
+    else if (step == TO_STOP && fault->aim != AIM_PROGRAM &&
+             (g_str_equal(fault->action, "kill") || g_str_equal(fault->action, "power-off")))
+        fault->action = "stop";
     else if (step == TO_AT_ONCE)
         fault->moment.after_ns = 0;
 }
