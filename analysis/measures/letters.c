@@ -222,7 +222,8 @@ void letters_purge(struct recorder *recorder, uint32_t queue)
     }
 }
 
-/* Retries can go on until the run ends, so a letter that has just left is no loss. */
+/* Retries can go on until the run ends, so a letter that has just left is no loss. Nor is one that leaves after the
+ * end of a real program, because its host routes no more letters then. */
 enum letter_fate letter_end(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence)
 {
     const struct journey *journey = g_hash_table_lookup(producer->journeys, &sequence);
@@ -232,7 +233,8 @@ enum letter_fate letter_end(const struct recorder *recorder, const struct produc
         held = held || holdings_keep(recorder, stay->queue, stay->entry);
     bool recent = recorder->view == VIEW_ALL &&
                   journey->noted_ns > MAX(recorder->crashed_ns, recorder->end_ns - recorder->scenario->deadline_ns);
-    if (held || (journey->fate == LETTER_UNDER_WAY && recent))
+    bool unrouted = recorder->guest != UINT32_MAX && journey->noted_ns >= recorder->waits_end_ns;
+    if (held || (journey->fate == LETTER_UNDER_WAY && (recent || unrouted)))
         return LETTER_KEPT;
     return journey->fate == LETTER_DELIVERED || journey->fate == LETTER_REMOVED ? journey->fate : LETTER_LOST;
 }

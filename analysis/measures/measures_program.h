@@ -11,6 +11,7 @@
     FINDING("lost_without_confirms|lost_transient|lost_by_auto_ack", "messages that the program lost in these ways"),  \
         FINDING("nacked_not_sent_again|unconfirmed_not_sent_again", "lost messages that it did not send again"),       \
         FINDING("lost_after_confirm|lost_as_permitted|unroutable", "lost messages that do not fail it"),               \
+        FINDING("discarded", "messages that it rejected without requeue, and without a dead letter"),                  \
         FINDING("consumers_never_returned|never_reconnected", "consumers and connections that it did not replace"),    \
         FINDING("stalled_consumers|stalled_publishers|stalled_pollers", "activities that did not resume"),             \
         FINDING("no_longer_routed|queue_not_found", "queues that a fault removed and that it did not replace"),        \

@@ -59,6 +59,10 @@ static void findings_answer(const struct subject *subject, struct json_object *t
                      number, sentence);
         chapter_case(subject->chapter, CASE_FAILED, sentence, "finding %u: %s", i + 1, field_text(finding, "key"));
     }
+    for (guint i = 0; (finding = field_item(test, "others", i)) != NULL; i++) {
+        g_autofree char *sentence = problem_sentence(finding);
+        chapter_add(subject->chapter, BLOCK_ANSWER, "In some of these runs, also: %s", sentence);
+    }
     guess_answer(subject, test);
     for (guint i = 0; (finding = field_item(test, "undecided", i)) != NULL; i++) {
         g_autofree char *sentence = problem_sentence(field_item(finding, "problems", 0));

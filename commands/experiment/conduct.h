@@ -23,6 +23,7 @@ enum deed {
     DEED_AUTO_ACK,
     DEED_BROKER, /* it was confirmed, and the program has done nothing wrong */
     DEED_UNROUTABLE,
+    DEED_DISCARDED, /* rejected without requeue, and without a dead letter */
     DEED_PERMITTED, /* its queue may lose messages, or the ledger does not miss it */
     /* progress */
     DEED_CONSUMER_AWAY,

@@ -49,16 +49,23 @@ enum copy_flag {
     COPY_GONE = 32,
 };
 
+struct discard {
+    struct instance instance;
+    bool is_duplicate;
+};
+
 struct messages_seen {
     GArray *publishes;  /* struct publish, by sequence */
     GHashTable *copies; /* copy_key() -> enum copy_flag */
-    bool repeats;       /* confirmed messages, even without a fault */
+    GArray *discards;
+    bool repeats; /* confirmed messages, even without a fault */
 };
 
 struct messages_seen *messages_new(void)
 {
     struct messages_seen *messages = g_new0(struct messages_seen, 1);
     messages->publishes = g_array_set_size(g_array_new(FALSE, TRUE, sizeof(struct publish)), 1);
+    messages->discards = g_array_new(FALSE, FALSE, sizeof(struct discard));
     messages->copies = g_hash_table_new(NULL, NULL);
     return messages;
 }
@@ -66,6 +73,7 @@ struct messages_seen *messages_new(void)
 void messages_free(struct messages_seen *messages)
 {
     g_array_unref(messages->publishes);
+    g_array_unref(messages->discards);
     g_hash_table_unref(messages->copies);
     g_free(messages);
 }
@@ -189,6 +197,30 @@ static bool copy_mark(const struct conduct *conduct, gpointer key, enum copy_fla
     return (state & flag) != 0;
 }
 
+static void discard_add(const struct conduct *conduct, const struct history_event *event, bool is_duplicate)
+{
+    const struct scenario *scenario = conduct->shape->scenario;
+    const struct observation *seen = event->observation;
+    struct discard discard = {{.time_ns = event->time_ns, .message = seen->message}, is_duplicate};
+    discard.instance.message.route = seen->queue;
+    if (seen->queue < scenario->queue_count && scenario->queues[seen->queue].rules.dead_letters == DEAD_LETTERS_NONE &&
+        !queue_may_lose(scenario, seen->queue))
+        g_array_append_val(conduct->follow->messages->discards, discard);
+}
+
+/* Only a ledger tells an invalid message or a known duplicate from lost work. */
+static void discards_judge(struct conduct *conduct)
+{
+    const GArray *discards = conduct->follow->messages->discards;
+    for (guint i = 0; i < discards->len; i++) {
+        struct discard discard = g_array_index(discards, struct discard, i);
+        bool is_known = work_is_reported(conduct, discard.instance.message.route);
+        discard.instance.weight = is_known ? REMARK_FAILED : REMARK_NOTE;
+        if (is_known ? !work_is_settled(conduct, &discard.instance.message) : !discard.is_duplicate)
+            deed_add(conduct, DEED_DISCARDED, discard.instance);
+    }
+}
+
 /* A program that rejects a message expects to see it again. */
 static void delivery_follow(struct conduct *conduct, const struct history_event *event)
 {
@@ -199,6 +231,8 @@ static void delivery_follow(struct conduct *conduct, const struct history_event 
         if (copy_mark(conduct, key, COPY_RECEIVED) && !copy_mark(conduct, key, COPY_TWICE))
             note_add(conduct, DEED_TWICE, event);
     } else if ((seen->flags & FRAME_NEGATIVE) != 0) {
+        if ((seen->flags & FRAME_REQUEUE) == 0)
+            discard_add(conduct, event, (copy_get(conduct, key) & COPY_TWICE) != 0);
         copy_set(conduct, key, copy_get(conduct, key) & ~(guint)COPY_RECEIVED);
     }
 }
@@ -365,6 +399,7 @@ void messages_end(struct conduct *conduct)
 {
     for (uint32_t producer = conduct->shape->node_count; producer <= conduct->shape->guest; producer++)
         recorder_foreach_gone(conduct->follow->recorder, producer, publish_is_gone, conduct);
+    discards_judge(conduct);
     if (conduct->detailed && conduct->struck)
         confirms_judge(conduct);
 }

@@ -164,6 +164,9 @@ void work_judge(struct conduct *conduct);
 /* After work_judge(): whether the ledger shows that this loss does no harm; that all work is finished. */
 bool work_excuses(const struct conduct *conduct, const struct message *message);
 bool work_is_finished(const struct conduct *conduct);
+/* Whether it reports all work of this queue; whether the work of this message is done, refused or in another queue. */
+bool work_is_reported(const struct conduct *conduct, uint16_t queue);
+bool work_is_settled(const struct conduct *conduct, const struct message *message);
 /* Whether the program went on refusing work after `from_ns`, and had no more work by `until_ns`. */
 bool work_ran_out(const struct conduct *conduct, int64_t from_ns, int64_t until_ns);
 

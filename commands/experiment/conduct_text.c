@@ -43,6 +43,10 @@ static const struct deed_row {
     [DEED_UNROUTABLE] = {"unroutable", "message reached no queue, and the broker dropped it silently",
                          "messages reached no queue, and the broker dropped them silently",
                          "With the flag 'mandatory', the broker returns such messages."},
+    [DEED_DISCARDED] = {"discarded", "message was rejected without requeue, and is gone",
+                        "messages were rejected without requeue, and are gone",
+                        "Requeue a message after an error that can pass, or give the queue a dead-letter exchange. If "
+                        "the message is invalid, write 'refused ID' to the ledger."},
     [DEED_CONSUMER_AWAY] = {"consumers_never_returned", "consumer was cut off and never returned",
                             "consumers were cut off and never returned",
                             "Subscribe again after a lost connection, a closed channel and a basic.cancel."},
@@ -147,7 +151,7 @@ static const struct scenario_expectation *deed_expectation(const struct conduct 
 
 static enum remark_weight deed_weight(const struct conduct *conduct, enum deed deed)
 {
-    bool needs_fault = deed < DEED_WANTED || deed > DEED_UNFINISHED;
+    bool needs_fault = (deed < DEED_WANTED || deed > DEED_UNFINISHED) && deed != DEED_DISCARDED;
     if ((!conduct->struck && needs_fault) || deed_expectation(conduct, deed) != NULL)
         return REMARK_NOTE;
     return conduct->deeds[deed].first.weight;

@@ -43,9 +43,10 @@ struct fate {
 struct work_book {
     GArray *work; /* by number */
     GArray *fates;
-    GHashTable *index;     /* message -> 1 + its place in `fates` */
-    int64_t last_want_ns;  /* or `refused` */
-    int64_t refused_ns[2]; /* the last two lines `refused`, the latest first */
+    GHashTable *index;       /* message -> 1 + its place in `fates` */
+    int64_t last_want_ns;    /* or `refused` */
+    int64_t refused_ns[2];   /* the last two lines `refused`, the latest first */
+    enum coverage *coverage; /* at the end, by queue; NULL: there is no ledger */
     bool has_wants;
     bool reliable; /* at the end: the ledger can tell which losses do harm */
     bool finished; /* ... all work was known in advance, and is safe */
@@ -65,6 +66,7 @@ void work_free(struct work_book *book)
     g_array_unref(book->work);
     g_array_unref(book->fates);
     g_hash_table_unref(book->index);
+    g_free(book->coverage);
     g_free(book);
 }
 
@@ -280,9 +282,26 @@ static void open_add(struct conduct *conduct, enum deed deed, struct instance op
     deed_add(conduct, deed, open);
 }
 
+/* A program that catches up with a backlog has not done much later messages already. */
+static int64_t overtaken_before_ns(const struct conduct *conduct)
+{
+    const struct work_book *book = conduct->follow->book;
+    int64_t latest_ns = 0, slowest_ns = 0;
+    for (guint i = 0; i < book->fates->len; i++) {
+        const struct fate *fate = &g_array_index(book->fates, struct fate, i);
+        int64_t done_ns = work_at(book, fate->work)->done_ns;
+        if (fate->acknowledged_ns == NS_NEVER || done_ns == NS_NEVER)
+            continue;
+        latest_ns = MAX(latest_ns, fate->acknowledged_ns);
+        slowest_ns = MAX(slowest_ns, done_ns - fate->acknowledged_ns);
+    }
+    return latest_ns - MAX(patience_ns(conduct), 2 * slowest_ns);
+}
+
 static void acknowledged_judge(struct conduct *conduct, const enum coverage *coverage, bool catches_up)
 {
     const struct work_book *book = conduct->follow->book;
+    int64_t overtaken_ns = overtaken_before_ns(conduct);
     for (guint i = 0; i < book->fates->len; i++) {
         const struct fate *fate = &g_array_index(book->fates, struct fate, i);
         struct work *work = work_at(book, fate->work);
@@ -296,7 +315,8 @@ static void acknowledged_judge(struct conduct *conduct, const enum coverage *cov
         struct instance open = {
             .time_ns = fate->acknowledged_ns, .message = fate->message, .work = work->listed ? fate->work : 0};
         open_add(conduct, DEED_ACKNOWLEDGED, open,
-                 catches_up ? NS_NEVER : ns_later(open.time_ns, patience_short_ns(conduct)));
+                 catches_up && open.time_ns >= overtaken_ns ? NS_NEVER
+                                                            : ns_later(open.time_ns, patience_short_ns(conduct)));
     }
 }
 
@@ -311,7 +331,7 @@ void work_judge(struct conduct *conduct)
     }
     recorder_foreach_kept(conduct->follow->recorder, conduct->shape->guest, message_is_kept, conduct);
     recorder_foreach_gone(conduct->follow->recorder, conduct->shape->guest, message_is_gone, conduct);
-    g_autofree enum coverage *coverage = queues_coverage(conduct);
+    const enum coverage *coverage = book->coverage = queues_coverage(conduct);
     bool matched = false;
     uint64_t unknown = fates_apply(conduct, coverage, &matched), open_count = 0;
     bool catches_up = backlog_shrinks(conduct);
@@ -347,6 +367,21 @@ bool work_excuses(const struct conduct *conduct, const struct message *message)
         return false;
     const struct fate *fate = fate_find(book, message);
     return fate == NULL || !work_is_open(work_at(book, fate->work));
+}
+
+bool work_is_reported(const struct conduct *conduct, uint16_t queue)
+{
+    const struct work_book *book = conduct->follow->book;
+    return book->coverage != NULL && book->coverage[queue] == COVERS_ALL && !conduct->ledger.overflows &&
+           conduct->ledger.bad_lines == 0;
+}
+
+bool work_is_settled(const struct conduct *conduct, const struct message *message)
+{
+    const struct work_book *book = conduct->follow->book;
+    const struct fate *fate = fate_find(book, message);
+    const struct work *work = work_at(book, fate != NULL ? fate->work : 0);
+    return work->done_ns != NS_NEVER || work->refused || work->passed_on;
 }
 
 bool work_is_finished(const struct conduct *conduct)

@@ -12,24 +12,9 @@
 #define BACKOFF_MAX_NS SECONDS(30) /* as in the verdict */
 #define PATIENT_NS SECONDS(180)
 #define PATIENT_MIN_NS SECONDS(40) /* for a busy program, and at the real pace */
+#define DRAIN_NS SECONDS(3)
+#define PATIENT_DRAIN_NS SECONDS(30)
 #define PATIENT_EVENTS 20000.0
-
-/* The failures that concern only a program. */
-static const struct {
-    const char *name, *description;
-    struct planned_fault fault;
-} own_failures[] = {
-    {"disconnect", "its connections are reset", {.action = "disconnect", .aim = AIM_PROGRAM}},
-    {"queue-node-dies",
-     "the node of its queues is killed for 30 s, and the program is on another one",
-     {.action = "kill", .aim = AIM_HOME, .length_ns = SECONDS(30)}},
-    {"program-dies",
-     "the program is killed, and restarts after 1 s",
-     {.action = "kill", .aim = AIM_PROGRAM, .length_ns = SECONDS(1)}},
-    {"program-stops",
-     "the program gets SIGTERM, and restarts after 1 s",
-     {.action = "stop", .aim = AIM_PROGRAM, .length_ns = SECONDS(1)}},
-};
 
 /* ---- the standard failures ---- */
 
@@ -40,43 +25,67 @@ bool plans_vary_queues(const struct rig *rig, const struct traits *traits)
 
 static void plan_add(GArray *plans, const struct rig *rig, const struct traits *traits, struct plan plan)
 {
-    struct planned_fault *fault = plan.faults;
+    const struct planned_fault *fault = plan.faults;
     if (plan.count > 0 && (fault->aim == AIM_HOME || fault->aim == AIM_SPLIT) && rig->scenario->node_count == 1)
         return;
     plan.seed = rig->seed;
     plan.apart = plan.count > 0 && fault->aim == AIM_HOME;
-    fault->moment = fault->aim == AIM_PROGRAM && fault->length_ns > 0 ? traits->acknowledged : traits->usual;
     g_array_append_val(plans, plan);
     plan.quorum = true;
     if (plans_vary_queues(rig, traits))
         g_array_append_val(plans, plan);
 }
 
-static struct plan plan_of_audit(const struct standard_failure *failure, uint32_t nodes)
+static struct plan plan_of(const char *name, const char *description, const char *action, enum aim aim,
+                           int64_t length_s, struct moment moment)
 {
-    static const enum aim aims[] = {
-        [REACH_NODE] = AIM_NODE,   [REACH_SPLIT] = AIM_SPLIT, [REACH_LAST_NODE] = AIM_NODE,
-        [REACH_CLUSTER] = AIM_ALL, [REACH_IN_TURN] = AIM_ALL, [REACH_CONSUMERS] = AIM_PROGRAM};
-    struct plan plan = {.name = failure->name, .description = failure->description, .count = 1};
-    plan.faults[0] = (struct planned_fault){
-        .action = failure->action, .aim = aims[failure->reach], .length_ns = SECONDS(failure->length_s)};
+    return (struct plan){.name = name,
+                         .description = description,
+                         .count = 1,
+                         .faults = {{.action = action, .aim = aim, .length_ns = SECONDS(length_s), .moment = moment}}};
+}
+
+/* The failures of all nodes test the messages that the broker has confirmed. */
+static struct plan plan_of_audit(const struct standard_failure *failure, const struct traits *traits, uint32_t nodes)
+{
+    static const enum aim aims[] = {[REACH_NODE] = AIM_NODE,
+                                    [REACH_SPLIT] = AIM_SPLIT,
+                                    [REACH_LAST_NODE] = AIM_NODE,
+                                    [REACH_CLUSTER] = AIM_ALL,
+                                    [REACH_IN_TURN] = AIM_ALL};
+    if (failure->reach == REACH_CONSUMERS)
+        return plan_of("program-hangs", "the program freezes for 60 s", "pause", AIM_PROGRAM, failure->length_s,
+                       traits->acknowledged);
+    struct plan plan = plan_of(failure->name, failure->description, failure->action, aims[failure->reach],
+                               failure->length_s, aims[failure->reach] == AIM_ALL ? traits->answered : traits->usual);
     if (failure->reach == REACH_IN_TURN) {
         plan.faults[0].keys = failure->keys;
         plan.faults[0].length_ns *= nodes;
-    } else if (failure->reach == REACH_CONSUMERS) {
-        plan.faults[0].action = "pause";
-        plan.name = "program-hangs";
-        plan.description = "the program freezes for 60 s";
     }
     return plan;
 }
 
-static struct plan plan_of_own(size_t row)
+/* Without lines `want`, nothing says that a killed program still owed its unconfirmed message. It starts again when its
+ * node is back. */
+static void deaths_add(GArray *plans, const struct rig *rig, const struct traits *traits)
 {
-    return (struct plan){.name = own_failures[row].name,
-                         .description = own_failures[row].description,
-                         .count = 1,
-                         .faults = {own_failures[row].fault}};
+    plan_add(plans, rig, traits,
+             plan_of("program-dies", "the program is killed, and restarts after 1 s", "kill", AIM_PROGRAM, 1,
+                     traits->acknowledged));
+    if (traits->works)
+        plan_add(plans, rig, traits,
+                 plan_of("dies-at-work", "the same, between a delivery and its acknowledgement", "kill", AIM_PROGRAM, 1,
+                         traits->working));
+    plan_add(plans, rig, traits,
+             plan_of("program-stops", "the program gets SIGTERM, and restarts after 1 s", "stop", AIM_PROGRAM, 1,
+                     traits->works ? traits->working : traits->acknowledged));
+    struct plan both = plan_of("both-die", "its node loses power for 2 s, and the program is killed in between",
+                               "power-off", AIM_NODE, 2, traits->usual);
+    both.faults[both.count++] =
+        (struct planned_fault){.action = "kill", .length_ns = SECONDS(15), .moment = traits->usual};
+    both.faults[1].moment.after_ns += NS_PER_S / 2;
+    if (traits->wants && g_str_equal(traits->usual.event, "published"))
+        plan_add(plans, rig, traits, both);
 }
 
 GArray *plans_standard(const struct rig *rig, const struct traits *traits)
@@ -87,12 +96,15 @@ GArray *plans_standard(const struct rig *rig, const struct traits *traits)
              (struct plan){.name = standard_failures[0].name, .description = standard_failures[0].description});
     if (traits->halts)
         return g_array_set_size(plans, 1);
-    plan_add(plans, rig, traits, plan_of_own(0));
+    plan_add(plans, rig, traits,
+             plan_of("disconnect", "its connections are reset", "disconnect", AIM_PROGRAM, 0, traits->usual));
     for (const struct standard_failure *failure = standard_failures + 1; failure->name != NULL; failure++)
         if (standard_failure_applies(failure, rig->scenario))
-            plan_add(plans, rig, traits, plan_of_audit(failure, rig->scenario->node_count));
-    for (size_t row = 1; row < G_N_ELEMENTS(own_failures); row++)
-        plan_add(plans, rig, traits, plan_of_own(row));
+            plan_add(plans, rig, traits, plan_of_audit(failure, traits, rig->scenario->node_count));
+    plan_add(plans, rig, traits,
+             plan_of("queue-node-dies", "the node of its queues is killed for 30 s, and the program is on another one",
+                     "kill", AIM_HOME, 30, traits->usual));
+    deaths_add(plans, rig, traits);
     if (rig->scenario->fault_count > 0)
         plan_add(plans, rig, traits,
                  (struct plan){.name = "scenario", .description = "the faults of the scenario", .of_file = true});
@@ -136,7 +148,8 @@ static void fault_simplify(struct planned_fault *fault, enum fault_step step)
         fault->moment.after_ns = 0;
 }
 
-/* A later fault waits for the recovery from the first one, so that one stays. */
+/* A later fault waits for the recovery from the first one, so that one stays. A killed program must not start
+ * before its node. */
 bool plan_simplify(const struct traits *traits, const struct plan *plan, guint step, struct plan *ret_plan)
 {
     enum { ONE_FAULT, TWO_FAULTS, TOGETHER, CALM, USUAL_MOMENT, PLAN_STEPS };
@@ -154,7 +167,7 @@ bool plan_simplify(const struct traits *traits, const struct plan *plan, guint s
         simpler.fast = false;
     else if (step == USUAL_MOMENT && plan->name == NULL && plan->faults[0].moment.nth > traits->usual.nth)
         simpler.faults[0].moment = traits->usual;
-    else if (step >= PLAN_STEPS)
+    else if (step >= PLAN_STEPS && (plan->count == 1 || !fault_ends_program(&plan->faults[1])))
         fault_simplify(&simpler.faults[(step - PLAN_STEPS) / FAULT_STEPS], (step - PLAN_STEPS) % FAULT_STEPS);
     *ret_plan = simpler;
     return true;
@@ -249,6 +262,9 @@ struct tree_node *plan_scenario(const struct rig *rig, const struct traits *trai
         return tree;
     edit_remove(tree, "faults warm-up");
     expectations_fit(tree);
+    bool is_blind = field_number(traits->answer, "deliveries") > 0 && field_number(traits->answer, "ledger") == 0;
+    if (is_blind && !traits->discards && tree_get(edit_map(tree, "expect"), "program.discarded") == NULL)
+        tree_put(edit_map(tree, "expect"), "program.discarded", edit_value("0"));
     for (guint i = 0; i < traits->feeds->len && plan->fast; i++)
         tree_put(edit_map(edit_map(tree, "producers"), traits->feeds->pdata[i]), "every", edit_value(FEED_FAST));
     if (plan->apart)
@@ -258,7 +274,9 @@ struct tree_node *plan_scenario(const struct rig *rig, const struct traits *trai
     if (traits->length_ns == 0 && !plan->fast && tree_get(edit_map(tree, "program"), "min-length") == NULL)
         duration_put(edit_map(tree, "program"), "min-length", MAX(traits->seen_ns * 9 / 10 / NS_PER_S, 1) * NS_PER_S);
     duration_put(tree, "duration", plan_length_ns(traits, plan) + rig->scenario->program.patience_ns);
-    tree_put(tree, "drain", edit_value("{for: 3s}"));
+    int64_t drain_ns = tree_get(rig->tree, "drain") != NULL ? rig->scenario->drain_ns : DRAIN_NS;
+    tree_put(tree, "drain", edit_value("{}"));
+    duration_put(tree_get(tree, "drain"), "for", plan->patient ? MAX(drain_ns, PATIENT_DRAIN_NS) : drain_ns);
     if (plan->count > 0)
         tree_put(tree, "faults", edit_value("[]"));
     for (uint32_t i = 0; i < plan->count; i++)

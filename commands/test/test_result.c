@@ -248,6 +248,25 @@ static void findings_json(struct json *json, const char *key, const struct summa
     json_close(json, ']');
 }
 
+/* The mistakes that only ever followed another one. Those of a command that has ended too early are its consequences. */
+static void others_json(struct json *json, const struct summary *summary)
+{
+    g_autoptr(GHashTable) known = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < summary->findings->len; i++)
+        if (g_array_index(summary->findings, struct finding, i).fails)
+            g_hash_table_add(known,
+                             (char *)field_text(g_array_index(summary->findings, struct finding, i).reduced, "key"));
+    json_open(json, "others", '[');
+    for (guint run = 0; run < summary->records->len; run++) {
+        struct json_object *record = summary->records->pdata[run], *problem;
+        for (guint i = 1; !field_is(record, "exited", "true") && (problem = field_item(record, "problems", i)) != NULL;
+             i++)
+            if (record_outcome(problem) == TRIAL_FAILED && g_hash_table_add(known, (char *)field_text(problem, "key")))
+                json_copy(json, NULL, problem);
+    }
+    json_close(json, ']');
+}
+
 /* The runs in which the program did not fail, and the harm still occurred. */
 static void runs_with_json(struct json *json, const struct summary *summary)
 {
@@ -285,6 +304,7 @@ static char *summary_text(const struct summary *summary, bool unfinished, int *r
     json_open(&json, "test", '{');
     findings_json(&json, "findings", summary, true);
     findings_json(&json, "undecided", summary, false);
+    others_json(&json, summary);
     rows_json(&json, summary);
     json_open(&json, "search", '{');
     json_unsigned(&json, "runs", summary->runs - summary->standard);

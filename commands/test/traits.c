@@ -48,6 +48,28 @@ static void moments_add(struct traits *traits, struct json_object *times, const 
     }
 }
 
+/* A consumer that takes its messages in turn works on each from its delivery, or from the last acknowledgement, until
+ * its own one. */
+static void middles_add(struct traits *traits, struct json_object *times, int64_t from_ns)
+{
+    guint count = traits->moments->len;
+    for (guint i = 0; i < count; i++) {
+        struct moment moment = g_array_index(traits->moments, struct moment, i);
+        struct json_object *end = field_item(times, "acknowledged", moment.nth - 1);
+        if (!g_str_equal(moment.event, "delivered") || end == NULL)
+            continue;
+        int64_t begin_ns = moment.nth > 1 ? field_ns(field_item(times, "acknowledged", moment.nth - 2), "") : 0;
+        int64_t middle_ns = (MAX(begin_ns, moment.time_ns) + field_ns(end, "")) / 2;
+        moment.after_ns = (middle_ns - moment.time_ns) / NS_PER_MS * NS_PER_MS;
+        if (moment.after_ns <= 0 || moment.after_ns > ENDLESS_NS * 8)
+            continue;
+        g_array_append_val(traits->moments, moment);
+        if (!traits->works || traits->working.time_ns < from_ns)
+            traits->working = moment;
+        traits->works = true;
+    }
+}
+
 /* The first one of this event from a time on, or else its last one. `otherwise` if there is none. */
 static struct moment moment_find(const struct traits *traits, const char *event, int64_t from_ns,
                                  struct moment otherwise)
@@ -84,6 +106,9 @@ static void moments_find(struct traits *traits, struct json_object *survey)
     struct moment any = g_array_index(traits->moments, struct moment, 0);
     traits->usual = moment_find(traits, "published", from_ns, moment_find(traits, "delivered", from_ns, any));
     traits->acknowledged = moment_find(traits, "acknowledged", from_ns, traits->usual);
+    traits->answered = moment_find(traits, "answered", from_ns, traits->usual);
+    traits->answered.after_ns += CLAMP(last_ns - traits->answered.time_ns, 0, RHYTHM_NS) / 2 / NS_PER_MS * NS_PER_MS;
+    middles_add(traits, times, from_ns);
 }
 
 /* A program that ends only when its feed does is endless. */
@@ -95,6 +120,8 @@ void traits_measure(struct traits *traits)
     traits->heartbeat_ns = field_ns(survey, "heartbeat");
     traits->subscriptions = field_count(survey, "times.subscribed");
     traits->length_ns = field_is(answer, "exited", "true") && field_is(answer, "drained", "false") ? ended_ns : 0;
+    traits->wants = field_number(answer, "wanted") > 0;
+    traits->discards = field_number(answer, "discarded") > 0;
     traits->seen_ns = ended_ns;
     traits->is_real = field_count(answer, "limits") > 0;
     double begun_s =

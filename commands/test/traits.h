@@ -35,7 +35,9 @@ struct traits {
     bool is_real;      /* the clock had the real pace */
     /* After its start-up, in which a program may well refuse to run without its broker. Never empty. */
     GArray *moments;
-    struct moment usual, acknowledged; /* with a message on its way; after a piece of work */
+    struct moment usual, answered;       /* with a message on its way; soon after a confirm */
+    struct moment working, acknowledged; /* in the middle of a piece of work; after it */
+    bool works, wants, discards; /* it has such a middle; its ledger has lines `want`; it rejects messages for good */
 };
 
 void traits_init(struct traits *traits);

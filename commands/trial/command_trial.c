@@ -13,6 +13,9 @@
 
 #define AFTER_FAILURE                                                                                                  \
     "Catch the error, and connect again. If a supervisor restarts your program, put that loop into the command."
+#define AFTER_NO_LOGIN                                                                                                 \
+    "Read its output in the story. It must connect to localhost:5672 or to $AMQP_URL; other hosts, and servers that "  \
+    "the command does not start, need --share-network."
 #define AFTER_EXPECTATION "'crashq list measures' explains the measure."
 #define AFTER_BREACH "This is a bug of crashq, and not of the program. Please report it with the folder of this run."
 
@@ -93,7 +96,7 @@ static void remarks_take(GArray *problems, const struct conduct *conduct, enum r
         bool of_status = g_strcmp0(remark->key, REMARK_OF_STATUS) == 0;
         g_autofree char *beginning = g_strndup(remark->text, strcspn(remark->text, G_CSET_DIGITS));
         if (remark->weight != weight || g_strcmp0(remark->key, "untouched") == 0 ||
-            (weight == REMARK_UNDECIDED && (conduct->connections == 0 || (remark->too_soon && conduct->had_no_time))))
+            (weight == REMARK_UNDECIDED && remark->too_soon && conduct->had_no_time))
             continue;
         problem_note_at(problems, of_status ? 0 : problems->len,
                         weight == REMARK_FAILED ? TRIAL_FAILED : TRIAL_UNDECIDED,
@@ -102,20 +105,41 @@ static void remarks_take(GArray *problems, const struct conduct *conduct, enum r
     }
 }
 
+/* A finding of the verdict has better words than its expectation. */
+static void expectation_take(GArray *problems, const struct conduct *conduct, const struct expectation_result *result)
+{
+    const char *path = result->expectation->path;
+    for (guint i = 0; i < conduct->remarks->len && g_str_has_prefix(path, "program."); i++) {
+        const struct remark *remark = &g_array_index(conduct->remarks, struct remark, i);
+        if (g_strcmp0(remark->key, path + strlen("program.")) == 0) {
+            problem_note_at(problems, problems->len, TRIAL_FAILED, remark->key, remark->text, remark->remedy);
+            return;
+        }
+    }
+    g_autofree char *text =
+        g_strdup_printf("the expectation '%s' failed with %s", result->expectation->text, result->actual);
+    problem_note_at(problems, problems->len, TRIAL_FAILED, path, text, AFTER_EXPECTATION);
+}
+
 /* The gravest ones come first. */
 static GArray *problems_find(const struct trial *trial, const struct experiment *experiment)
 {
     const struct run_result *result = experiment->results->pdata[0];
+    const struct guest_end *end = &experiment->scenario->guest->end;
     GArray *list = g_array_new(FALSE, FALSE, sizeof(struct problem));
     g_array_set_clear_func(list, problem_clear);
-    remarks_take(list, result->conduct, REMARK_FAILED);
-    for (guint i = 0; i < experiment->expectations->len; i++) {
-        const struct expectation_result *it = &g_array_index(experiment->expectations, struct expectation_result, i);
+    if (result->conduct->connections == 0) {
         g_autofree char *text =
-            g_strdup_printf("the expectation '%s' failed with %s", it->expectation->text, it->actual);
-        if (it->verdict == EXPECTATION_FAILED)
-            problem_note_at(list, list->len, TRIAL_FAILED, it->expectation->path, text, AFTER_EXPECTATION);
+            end->status != 0 ? g_strdup_printf("the command ended with status %u, and did not log in", end->status)
+                             : g_strdup("the program did not log in");
+        problem_note_at(list, 0, TRIAL_UNDECIDED, TRIAL_NO_LOGIN, text, AFTER_NO_LOGIN);
+        return list;
     }
+    remarks_take(list, result->conduct, REMARK_FAILED);
+    for (guint i = 0; i < experiment->expectations->len; i++)
+        if (g_array_index(experiment->expectations, struct expectation_result, i).verdict == EXPECTATION_FAILED)
+            expectation_take(list, result->conduct,
+                             &g_array_index(experiment->expectations, struct expectation_result, i));
     if (run_violated(experiment, result) != 0) {
         const char *property = run_broken_property(experiment, result);
         g_autofree char *text = g_strdup_printf("the broker broke its promise %s", property);
@@ -129,10 +153,6 @@ static GArray *problems_find(const struct trial *trial, const struct experiment 
     if (result->failure != NULL)
         problem_note_at(list, list->len, TRIAL_UNDECIDED, "stopped", result->failure,
                         result->broken ? AFTER_BREACH : NULL);
-    if (result->conduct->connections == 0)
-        problem_note_at(list, list->len, TRIAL_UNDECIDED, TRIAL_NO_LOGIN, "the program did not log in",
-                        "It must connect to localhost:5672 or to $AMQP_URL. Other hosts, and servers that the command "
-                        "does not start, need --share-network.");
     remarks_take(list, result->conduct, REMARK_UNDECIDED);
     return list;
 }
@@ -211,6 +231,8 @@ static void numbers_json(struct json *json, const struct experiment *experiment)
     json_unsigned(json, "ledger", conduct->ledger.lines);
     json_unsigned(json, "unroutable", conduct->deeds[DEED_UNROUTABLE].count);
     json_unsigned(json, "permitted", conduct->deeds[DEED_PERMITTED].count);
+    json_unsigned(json, "discarded", conduct->deeds[DEED_DISCARDED].count);
+    json_unsigned(json, "wanted", conduct->ledger.wanted);
     json_unsigned(json, "twice", conduct->deeds[DEED_TWICE].count);
     json_number(json, "lost", result_value(result, "messages.lost"));
     json_number(json, "back",

@@ -38,6 +38,7 @@ struct run_story {
     int output;
     off_t read_bytes, freed_bytes;
     GString *line, *kept; /* the incomplete line; the output */
+    char *last;           /* the last line that it could show */
     bool in_escape;       /* a sequence for the terminal, such as a colour */
     GArray *entries;
     GHashTable *shapes; /* a line without its numbers -> the number of its entries << 16 | the index of the last one */
@@ -67,6 +68,7 @@ struct run_story *run_story_new(int output)
 void run_story_free(struct run_story *story)
 {
     g_string_free(story->line, TRUE);
+    g_free(story->last);
     g_string_free(story->kept, TRUE);
     g_array_unref(story->entries);
     g_hash_table_unref(story->shapes);
@@ -229,8 +231,9 @@ static void line_end(struct run_story *story, int64_t now_ns)
         g_string_erase(story->kept, 0, strchr(story->kept->str + OUTPUT_BYTES_MAX, '\n') + 1 - story->kept->str);
     if (!line_tells(text))
         return;
-    g_autofree char *shown = line_shortened(text);
-    entry_add(story, now_ns, OF_OUTPUT, shown);
+    g_free(story->last);
+    story->last = line_shortened(text);
+    entry_add(story, now_ns, OF_OUTPUT, story->last);
 }
 
 void run_story_hear(struct run_story *story, int64_t now_ns, const char *bytes, size_t count)
@@ -309,12 +312,25 @@ static gint entry_compare(gconstpointer one, gconstpointer other)
                : (a->source != OF_FAULT && a->text != NULL) - (b->source != OF_FAULT && b->text != NULL);
 }
 
+/* They usually name the error, even if they repeat an earlier line. */
+static void last_words_add(struct run_story *story, int64_t now_ns)
+{
+    guint at = story->entries->len;
+    while (at > 0 && entry_at(story, at - 1)->source != OF_OUTPUT)
+        at--;
+    g_hash_table_remove_all(story->shapes);
+    if (at > 0 && story->last != NULL && !g_str_equal(entry_at(story, at - 1)->text, story->last))
+        entry_add(story, now_ns, OF_OUTPUT, story->last);
+}
+
 void run_story_json(struct json *json, struct run_story *story, const struct guest_end *end)
 {
     if (end->how == GUEST_EXITED) /* otherwise the rest answers the signal that has ended the run */
         run_story_listen(story, end->time_ns);
     if (story->line->len > 0)
         line_end(story, end->time_ns);
+    if (end->status != 0)
+        last_words_add(story, end->time_ns);
     g_array_sort(story->entries, entry_compare);
     int64_t struck_ns = story->struck_ns == NS_NEVER ? 0 : story->struck_ns;
     guint early[SOURCES] = {0}, all[SOURCES] = {0}, passed[SOURCES] = {0}, left_out[SOURCES] = {0};

@@ -179,6 +179,34 @@ static void acknowledged_work_may_wait_in_another_queue(void **state)
     play_free(books.play);
 }
 
+static void discarded_work_must_be_refused(void **state)
+{
+    (void)state;
+    for (int faulty = 0; faulty <= 1; faulty++) {
+        struct books books = worker_books(faulty ? "done a\ndone b\ndone c\n" : "done a\ndone b\ndone c\nrefused d\n");
+        send_body(&books, 0, "d", CONFIRMED | NAMED);
+        answer_all(books.play, books.wire, FRAME_NEGATIVE);
+        pass_ms(books.play, 20);
+        assert_int_equal(books_close(&books, GUEST_EXITED), faulty ? EXIT_VIOLATED : EXIT_HELD);
+        assert_int_equal(deeds(books.play, DEED_DISCARDED), faulty);
+        play_free(books.play);
+    }
+}
+
+static void a_late_batch_does_not_excuse_much_older_work(void **state)
+{
+    (void)state;
+    struct books books = worker_books("done a\ndone c\n");
+    pass_ms(books.play, 20000);
+    send_body(&books, 0, "d", CONFIRMED | NAMED);
+    answer_all(books.play, books.wire, 0);
+    pass_ms(books.play, 3000);
+    note(&books, "done d\n");
+    assert_int_equal(books_close(&books, GUEST_OUTLASTED), EXIT_VIOLATED);
+    failure_has(books.play, "program.1/2");
+    play_free(books.play);
+}
+
 static void work_that_is_promised_once_must_not_be_done_twice(void **state)
 {
     (void)state;
@@ -303,6 +331,8 @@ int main(void)
         cmocka_unit_test(acknowledged_work_must_be_done_or_refused),
         cmocka_unit_test(a_worker_that_skips_most_of_its_work_never_holds),
         cmocka_unit_test(acknowledged_work_may_wait_in_another_queue),
+        cmocka_unit_test(discarded_work_must_be_refused),
+        cmocka_unit_test(a_late_batch_does_not_excuse_much_older_work),
         cmocka_unit_test(work_that_is_promised_once_must_not_be_done_twice),
         cmocka_unit_test(the_end_of_the_scenario_leaves_recent_work_in_progress),
         cmocka_unit_test(a_backlog_that_still_shrinks_is_undecided),

@@ -13,6 +13,8 @@
  *   hangs        waits for ever for a lost confirm          refuses   rejects each message
  *   ledger       writes one, which is no mistake           old       needs RabbitMQ 3 for its small frames
  *   quits        ends with status 0 after its first connection
+ *   skips        takes a redelivered message for done     drops     rejects a message after its first reconnect
+ *   marks        counts a message as sent, in a file, before its confirm
  *   once         fails if the file `seen` exists, and creates it */
 #include <amqp.h>
 #include <amqp_tcp_socket.h>
@@ -93,11 +95,12 @@ static void consume(amqp_bytes_t queue)
         if (frame.payload.method.id != AMQP_BASIC_DELIVER_METHOD)
             return;
         uint64_t tag = ((amqp_basic_deliver_t *)frame.payload.method.decoded)->delivery_tag;
+        bool redelivered = ((amqp_basic_deliver_t *)frame.payload.method.decoded)->redelivered;
         if (amqp_read_message(connection, 1, &message, 0).reply_type != AMQP_RESPONSE_NORMAL)
             return;
-        if (!has("hasty"))
+        if (!has("hasty") && !(has("skips") && redelivered))
             work(&message);
-        if (has("refuses"))
+        if (has("refuses") || (has("drops") && logins == 2 && tag == 3))
             amqp_basic_reject(connection, 1, tag, 0);
         else
             amqp_basic_ack(connection, 1, tag, 0);
@@ -118,6 +121,27 @@ static void subscribe(void)
         consume(queue->queue);
 }
 
+static void sent_store(int count)
+{
+    FILE *file = fopen("sent", "w");
+    fwrite(&count, sizeof count, 1, file);
+    fclose(file);
+}
+
+static void sent_load(void)
+{
+    const char *path = getenv("CRASHQ_LEDGER");
+    FILE *file = fopen("sent", "r"), *ledger = path != NULL ? fopen(path, "a") : NULL;
+    if (file != NULL && fread(&sent, sizeof sent, 1, file) == 1)
+        printf("%d were sent\n", sent);
+    for (int id = 0; id < MESSAGES && ledger != NULL; id++)
+        fprintf(ledger, "want %d\n", id);
+    if (file != NULL)
+        fclose(file);
+    if (ledger != NULL)
+        fclose(ledger);
+}
+
 static void send_all(void)
 {
     amqp_bytes_t shop = amqp_cstring_bytes("shop");
@@ -131,6 +155,8 @@ static void send_all(void)
         amqp_basic_properties_t properties = {._flags = AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_DELIVERY_MODE_FLAG,
                                               .message_id = amqp_cstring_bytes(id),
                                               .delivery_mode = 2};
+        if (has("marks"))
+            sent_store(sent + 1);
         if (amqp_basic_publish(connection, 1, shop, amqp_cstring_bytes("new"), 0, 0, &properties, shop) == 0 &&
             amqp_simple_wait_frame(connection, &frame) == AMQP_STATUS_OK &&
             frame.payload.method.id == AMQP_BASIC_ACK_METHOD)
@@ -149,6 +175,8 @@ int main(int count, char **arguments)
     habits = arguments;
     if (count < 2 || (has("once") && open("seen", O_WRONLY | O_CREAT | O_EXCL, 0600) < 0))
         return 2;
+    if (has("marks"))
+        sent_load();
     for (int attempt = 0;; attempt++) {
         if (log_in(5672 + attempt % 3)) {
             logins++;

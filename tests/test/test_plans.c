@@ -107,6 +107,7 @@ static void no_first_fault_strikes_during_the_start_up(void **state)
     struct setting *setting = setting_new(NULL, WORKER);
     assert_string_equal(setting->traits.usual.event, "delivered");
     assert_int_equal(setting->traits.usual.nth, 4);
+    assert_int_equal(setting->traits.working.after_ns, 50 * NS_PER_MS);
     assert_int_equal(setting->traits.acknowledged.time_ns, 2100 * NS_PER_MS);
     for (uint64_t seed = 0; seed < SEEDS; seed++) {
         struct plan plan = plan_draw(&setting->rig, &setting->traits, seed);

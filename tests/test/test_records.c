@@ -80,6 +80,18 @@ static void a_finding_is_classic_only_if_no_run_with_quorum_queues_has_it(void *
     }
 }
 
+static void a_mistake_behind_another_one_is_named(void **state)
+{
+    (void)state;
+#define BOTH(exited, key)                                                                                              \
+    SEARCHED("failed", ", 'key': 'a', 'exited': " exited ", 'problems': [{}, {'key': '" key "', 'outcome': "           \
+                       "'failed'}]")
+    g_autoptr(json_object) result = result_of(EXIT_VIOLATED, WORKS, HELD, BOTH("true", "b"), BOTH("false", "a"),
+                                              BOTH("false", "c"), BOTH("false", "c"), NULL);
+    assert_int_equal(field_count(result, "test.others"), 1);
+    assert_string_equal(field_text(field_item(result, "test.others", 0), "key"), "c");
+}
+
 /* ---- stories ---- */
 
 static void hear(struct run_story *story, int64_t time_s, const char *text)
@@ -135,6 +147,7 @@ int main(void)
         cmocka_unit_test(runs_that_show_nothing_do_not_hold),
         cmocka_unit_test(one_run_of_the_search_decides_the_verdict),
         cmocka_unit_test(a_finding_is_classic_only_if_no_run_with_quorum_queues_has_it),
+        cmocka_unit_test(a_mistake_behind_another_one_is_named),
         cmocka_unit_test(lines_that_differ_only_in_numbers_are_counted),
         cmocka_unit_test(a_long_output_keeps_its_beginning_and_its_end),
     };
