@@ -248,7 +248,7 @@ static void findings_json(struct json *json, const char *key, const struct summa
     json_close(json, ']');
 }
 
-/* The mistakes that only ever followed another one. Those of a command that has ended too early are its consequences. */
+/* The mistakes that only ever followed another one. Those of a command that has ended are mostly its consequences. */
 static void others_json(struct json *json, const struct summary *summary)
 {
     g_autoptr(GHashTable) known = g_hash_table_new(g_str_hash, g_str_equal);

@@ -80,7 +80,7 @@ static inline void rig_step(struct rig *rig, struct broker_input input)
     for (bool continues = true; continues; input = (struct broker_input){.kind = INPUT_CONTINUE}) {
         tape_draw(&tape, 1);
         input.tape = &tape;
-        input.now_ns = rig->now_ns;
+        input.now_ns = input.wall_ns = rig->now_ns;
         if (input.kind == INPUT_BOOT || input.kind == INPUT_CONTINUE)
             input.disk = &empty;
         continues = false;

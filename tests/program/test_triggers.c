@@ -38,6 +38,13 @@ static const char ruled[] =
     "  - {at: 1s, pause: n3, for: 500ms}\n"
     "  - {at: 2s, alarm: n2, for: 100ms}\n"
     "  - {at: 4s, kill: n1, restart: 1s}\n" WAITS;
+static const char damaged[] = "duration: 4s\n"
+                              "cluster: {nodes: 3}\n"
+                              "queues: {alone: {}, orders: {replication: quorum}}\n"
+                              "producers: {web: {queue: orders, rate: 10/s}, other: {queue: alone, rate: 10/s}}\n"
+                              "faults:\n"
+                              "  - {at: 1s, corrupt: n1}\n"
+                              "  - {at: 2s, kill: n1, restart: 500ms}\n" WAITS;
 
 struct seen {
     enum event_kind awaited;
@@ -99,6 +106,8 @@ static void a_fault_is_triggered_when_the_trace_tells_its_event(void **state)
             seen = run_awaiting(unrouted, kind);
         if (seen.told_ns == NS_NEVER)
             seen = run_awaiting(suspected, kind);
+        if (seen.told_ns == NS_NEVER)
+            seen = run_awaiting(damaged, kind);
         print_message("%s: %.6f s\n", event_rows[kind].name, (double)seen.told_ns / (double)NS_PER_S);
         assert_int_not_equal(seen.told_ns, NS_NEVER);
         assert_int_equal(seen.triggered_ns, seen.told_ns);
