@@ -284,6 +284,7 @@ static int campaign_begin(struct campaign *campaign, const char *options)
     int status = request->shards.number > 0 ? study_run_shard(study, directory, record_make, campaign)
                                             : campaign_finish(campaign, directory, campaign_jobs(campaign));
     tree_free(base.source);
+    *study = (struct study){0};
     return exit_worst(status, rig->status);
 }
 

@@ -75,7 +75,7 @@ static struct planned_fault fault_draw(struct stream *dice, const struct rig *ri
         return fault;
     int64_t heartbeat_ns = traits->heartbeat_ns > 0 ? traits->heartbeat_ns : HEARTBEAT_NS;
     int64_t silence_ns = heartbeat_ns / 10 * (int64_t)(1 + below(dice, 35));
-    double events = traits->length_ns > 0 ? 0 : traits->rate * (double)(silence_ns / NS_PER_S);
+    double events = traits->length_ns > 0 ? 0 : traits->rate * (double)silence_ns / (double)NS_PER_S;
     bool is_long = choice->length == SILENT && below(dice, 2) == 0 && !plan->fast && events < RUN_EVENTS;
     fault.length_ns = is_long ? silence_ns : length_draw(dice, 100 * NS_PER_MS, 2);
     return fault;

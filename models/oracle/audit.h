@@ -22,12 +22,12 @@ struct claim {
     uint32_t moment; /* 0: the message was not delivered */
     uint32_t tag;    /* the low half */
     uint16_t node, slot;
-    uint8_t failures; /* as the delivery says */
-    uint8_t requeued; /* by its consumer: the cause that this gives (redeliveries.c) */
+    uint8_t failures;      /* as the delivery says */
+    uint8_t requeued;      /* by its consumer: the cause that this gives (redeliveries.c) */
     uint8_t fragile : 1;   /* the next leader may not learn its acknowledgement */
     uint8_t inherited : 1; /* an earlier leader made it, and its node did not know the present one yet */
     uint8_t reserved : 6;
-    uint8_t shared;   /* several consumers may hold the message, so it is not judged any more */
+    uint8_t shared; /* several consumers may hold the message, so it is not judged any more */
 };
 static_assert(sizeof(struct claim) == UNIT_BYTES, "no padding in stored structs");
 
