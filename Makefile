@@ -16,7 +16,7 @@
 ##   make bench-live    measure the clients of `crashq live` on real brokers
 ##   make answers       test the figures in the answers of scenarios/questions
 ##   make studies       repeat scenarios/studies, with their figures and numbers
-##   make fidelity      compare predictions with recordings of real brokers, and renew the tables of the results
+##   make fidelity      compare predictions with recordings of real brokers, and renew the results and the table of the evidence
 ##   make record        measure these recordings again; CASES="nats rabbitmq-4.2/kill" chooses some
 ##   make clean         remove all builds
 ## Variables (after a change of flags: make clean)
@@ -190,8 +190,9 @@ record:
 fidelity:
 	@tests/setup table
 	@$(MAKE) $(PARALLEL) crashq
-	@tests/fidelity
 	@tests/live/table
+	@$(MAKE) $(PARALLEL) crashq
+	@tests/fidelity
 
 bench-live:
 	@tests/setup test live

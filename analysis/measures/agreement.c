@@ -29,3 +29,10 @@ bool agreement_holds(enum measure_unit unit, const struct spread *predicted, dou
     double near = fmax(NEAR_SHARE * measured, unit == MEASURE_SECONDS ? NEAR_S : 0);
     return (measured >= predicted->low && measured <= predicted->high) || fabs(predicted->median - measured) <= near;
 }
+
+double agreement_factor(enum measure_unit unit, const struct spread *predicted, double measured)
+{
+    double least = unit == MEASURE_SECONDS ? NEAR_S : 1;
+    double one = fmax(predicted->median, least), other = fmax(measured, least);
+    return agreement_holds(unit, predicted, measured) ? 1 : fmax(one / other, other / one);
+}

@@ -15,5 +15,7 @@ struct spread { /* all NAN: no values */
 /* Leaves out the NANs. The range leaves out the share `tail` of the values at each end. */
 struct spread spread_of(const double *values, size_t count, double tail);
 bool agreement_holds(enum measure_unit unit, const struct spread *predicted, double measured);
+/* The factor between the medians; 1 if they agree. Less than 0.2 s counts as 0.2 s, and a count of 0 as 1. */
+double agreement_factor(enum measure_unit unit, const struct spread *predicted, double measured);
 
 #endif

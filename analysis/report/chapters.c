@@ -235,6 +235,7 @@ static void head_write(const struct subject *subject, const struct result_kind *
         chapter_add(chapter, BLOCK_ANSWER, "The run stopped early: %s.", field_text(result, "stopped"));
     if (field(result, "evidence") != NULL && field(result, "live") == NULL)
         chapter_labelled(chapter, BLOCK_ANSWER, "evidence", "%s", field_text(result, "evidence"));
+    answers_copy(subject, "doubts", "");
     if (*member_text(subject->tree, "description") != '\0') {
         chapter_add(chapter, BLOCK_SECTION, "The scenario, in its author's words")->page_only = true;
         chapter_add(chapter, BLOCK_TEXT, "%s", member_text(subject->tree, "description"));

@@ -450,3 +450,32 @@ GPtrArray *conclusion_evidence(struct json_object *entries)
     }
     return lines;
 }
+
+static bool entry_doubts(struct json_object *entry, const char *text)
+{
+    for (guint i = 0; i < field_count(entry, "doubts"); i++)
+        if (field_is(field_item(entry, "doubts", i), "", text))
+            return true;
+    return false;
+}
+
+GPtrArray *conclusion_doubts(struct json_object *entries)
+{
+    GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GHashTable) told = g_hash_table_new(g_str_hash, g_str_equal);
+    guint count = field_count(entries, "");
+    for (guint i = 0; i < count; i++)
+        for (guint n = 0; n < field_count(field_item(entries, "", i), "doubts"); n++) {
+            char *text = (char *)field_text(field_item(field_item(entries, "", i), "doubts", n), "");
+            g_autoptr(GPtrArray) owners = g_ptr_array_new_with_free_func(g_free);
+            if (!g_hash_table_add(told, text))
+                continue;
+            for (guint other = i; other < count; other++)
+                if (entry_doubts(field_item(entries, "", other), text))
+                    g_ptr_array_add(owners, evidence_owner(field_item(entries, "", other)));
+            g_autofree char *list = list_words(owners);
+            g_ptr_array_add(lines, owners->len == count ? g_strdup(text)
+                                                        : g_strdup_printf("%s This concerns %s.", text, list));
+        }
+    return lines;
+}

@@ -14,6 +14,8 @@ void conclusion_of_sweep(struct chapter *chapter, struct json_object *result);
 void advice_add(struct chapter *chapter, struct json_object *list);
 /* Each different `evidence` of a list of variants or points, after their names unless all have the same. */
 GPtrArray *conclusion_evidence(struct json_object *entries);
+/* The same for their `doubts`. */
+GPtrArray *conclusion_doubts(struct json_object *entries);
 
 /* The names (const char*) of the variants of a sweep. The caller frees the array. */
 GPtrArray *sweep_variant_names(struct json_object *result);

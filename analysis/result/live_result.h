@@ -15,8 +15,8 @@ struct compared_measure {
     const char *path; /* below queues.NAME */
     enum measure_unit unit;
 };
-#define COMPARED_MEASURES 13
-#define COMPARED_ALWAYS 7 /* the others only in a scenario with rules */
+#define COMPARED_MEASURES 16
+#define COMPARED_ALWAYS 10 /* the others only in a scenario with rules */
 extern const struct compared_measure compared_measures[COMPARED_MEASURES];
 
 /* Whether this is a live result, or the directory of one of its runs. */

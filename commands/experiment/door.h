@@ -3,6 +3,7 @@
 #define CRASHQ_EXPERIMENT_DOOR_H
 
 #include "commands/experiment/conduct.h"
+#include "commands/experiment/doubts.h"
 #include "commands/experiment/estimate.h"
 #include "commands/experiment/experiment.h"
 #include "commands/experiment/experiment_json.h"

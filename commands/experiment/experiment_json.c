@@ -6,6 +6,7 @@
 #include "analysis/result/json.h"
 #include "analysis/text/severity.h"
 #include "commands/experiment/conduct.h"
+#include "commands/experiment/doubts.h"
 #include "commands/experiment/estimate.h"
 #include "commands/experiment/risk.h"
 #include "commands/experiment/struck.h"
@@ -190,6 +191,7 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_string(&json, "verdict", status_verdict(status));
     g_autofree char *evidence = evidence_text(experiment->scenario);
     json_string(&json, "evidence", evidence);
+    doubts_json(&json, experiment);
     json_string(&json, "vacuous", status == EXIT_VACUOUS ? vacuous : NULL);
     json_string(&json, "untested", status != EXIT_VACUOUS ? vacuous : NULL);
     json_string(&json, "stopped", result->failure);

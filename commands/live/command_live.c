@@ -8,9 +8,12 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 
+#define SEEDS_MAX 100000
+
 struct live_options {
     struct request request;
     const char *broker, *broker_dir, *against;
+    guint64 seeds;
 };
 
 /* ---- before anything starts ---- */
@@ -178,6 +181,7 @@ static int live_compare(const struct scenario *scenario, const struct live_optio
                                    field_text(prediction.measured, "version"), &profiled)) {
         status = EXIT_HELD;
         prediction.scenario = profiled != NULL ? profiled : scenario;
+        prediction.asked = options->seeds > 0 ? (guint)options->seeds : prediction.asked;
         prediction_simulate(&prediction, request);
         g_autofree char *json = prediction_json(&prediction, NULL);
         if (request->output.json)
@@ -202,6 +206,8 @@ static bool live_words_good(const struct live_options *options)
               request->seeds.runs_given || request->seeds.seed_given))
         cli_say(stderr, "crashq: --against starts no broker and writes no result; remove --broker, --broker-dir, "
                         "--runs, --seed and --out\n");
+    else if (options->against == NULL && options->seeds > 0)
+        cli_say(stderr, "crashq: --seeds needs --against. For the number of real runs, use --runs\n");
     else
         return true;
     return false;
@@ -234,12 +240,18 @@ static const char about[] =
     "The results are written to out/NAME-live-BROKER-NUMBER, with the logs of the nodes. 'crashq plot' and 'trace'\n"
     "read them. The exit status judges the measurement by 'expect:' and the properties, not by the prediction.";
 
+static bool option_seeds(const char *name, const char *text, void *member)
+{
+    return option_number(name, text, SEEDS_MAX, member);
+}
+
 #define OPTIONS struct live_options
 static const struct option_row rows[] = {
     {ARGUMENTS("FILE", request.input.files)},
     {"broker", "NAME", "rabbitmq or nats", STRING(broker)},
     {"broker-dir", "DIR", "the broker is installed below DIR (default: on PATH)", STRING(broker_dir)},
     {"against", "RESULT", "start no broker, and compare with an earlier result or its measured.json", STRING(against)},
+    {"seeds", "N", "with --against: simulate N seeds (default: 200)", PARSED(option_seeds, guint64, seeds)},
     OPTIONS_SEEDS(request.seeds, "measure N times, each with a new cluster and the next seed"),
     OPTIONS_INPUT(request.input),
     {"jobs", "N", "use N cores for the prediction (default: all)", PARSED(option_jobs, guint, request.jobs)},

@@ -4,11 +4,12 @@
 
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
+#include "commands/live/cases.h"
 #include "sim/scenario/profile.h"
 
 #define SEEDS 200
+#define CALM_SEEDS 5
 #define TAIL 0.05
-#define MACHINE_MAX_S 1e5
 #define BUSY_SHARE 0.9
 #define BUSY_LATE_NS (100 * NS_PER_MS)
 
@@ -110,7 +111,8 @@ static void queue_read(struct prediction *prediction, uint32_t queue, guint runs
     for (size_t i = 0; i < COMPARED_MEASURES; i++) {
         for (guint run = 0; run < runs; run++)
             values[run] = field_number(field_item(entry, compared_measures[i].key, run), "");
-        struct prediction_row row = {queue, &compared_measures[i], spread_of(values, runs, 0), spread_of(NULL, 0, 0)};
+        struct prediction_row row = {queue, &compared_measures[i], spread_of(values, runs, 0), spread_of(NULL, 0, 0),
+                                     spread_of(NULL, 0, 0)};
         if (!isnan(row.measured.median))
             g_array_append_val(prediction->rows, row);
     }
@@ -120,8 +122,10 @@ char *prediction_read(struct prediction *prediction, const struct scenario *scen
 {
     char *problem = NULL;
     struct json_object *measured = stored_json_parse(measurement, &problem);
-    *prediction = (struct prediction){
-        .scenario = scenario, .measured = measured, .rows = g_array_new(FALSE, FALSE, sizeof(struct prediction_row))};
+    *prediction = (struct prediction){.scenario = scenario,
+                                      .measured = measured,
+                                      .asked = SEEDS,
+                                      .rows = g_array_new(FALSE, FALSE, sizeof(struct prediction_row))};
     if (measured == NULL || (problem = stored_json_too_new(measured)) != NULL)
         return problem;
     double runs = field_number(measured, "runs");
@@ -169,6 +173,21 @@ static void clients_use_librabbitmq(struct scenario *scenario)
         scenario->consumers[i].access.idle_timers = scenario->consumers[i].closes_on_cancel = true;
 }
 
+static void calm_simulate(struct prediction *prediction, struct scenario calm, const struct request *request)
+{
+    calm.fault_count = 0;
+    struct experiment *experiment =
+        cli_interrupted() ? NULL : experiment_run(&calm, 1, CALM_SEEDS, request->jobs, TRUE);
+    if (experiment == NULL)
+        return;
+    for (guint i = 0; i < prediction->rows->len; i++) {
+        struct prediction_row *row = row_at(prediction, i);
+        g_autofree double *values = queue_values(experiment, row->queue, row->measure);
+        row->calm = spread_of(values, experiment->results->len, 0);
+    }
+    experiment_free(experiment);
+}
+
 void prediction_simulate(struct prediction *prediction, const struct request *request)
 {
     struct scenario here = *prediction->scenario;
@@ -184,7 +203,7 @@ void prediction_simulate(struct prediction *prediction, const struct request *re
         here.boot_time = (struct variate){
             .kind = VARIATE_UNIFORM, .a = machine_ns(prediction, "boot_min"), .b = machine_ns(prediction, "boot_max")};
     struct experiment *experiment =
-        cli_interrupted() ? NULL : experiment_run(&here, 1, SEEDS, request->jobs, request->output.quiet);
+        cli_interrupted() ? NULL : experiment_run(&here, 1, prediction->asked, request->jobs, request->output.quiet);
     if (experiment == NULL)
         return;
     prediction->seeds = experiment->results->len;
@@ -196,6 +215,8 @@ void prediction_simulate(struct prediction *prediction, const struct request *re
         row->predicted = spread_of(values, prediction->seeds, TAIL);
     }
     experiment_free(experiment);
+    if (here.fault_count > 0)
+        calm_simulate(prediction, here, request);
 }
 
 static const char *row_verdict(const struct prediction_row *row)
@@ -245,9 +266,11 @@ static void comparison_json(const struct prediction *prediction, struct json *js
         spread_json(json, "predicted", &row->predicted);
         spread_json(json, "measured", &row->measured);
         json_string(json, "verdict", row_verdict(row));
+        json_number(json, "factor", agreement_factor(row->measure->unit, &row->predicted, row->measured.median));
         json_close(json, '}');
     }
     json_close(json, ']');
+    cases_json(json, prediction);
 }
 
 char *prediction_json(const struct prediction *prediction, const GPtrArray *notes)

@@ -10,15 +10,19 @@
 #include "commands/experiment/door.h"
 #include "commands/live/live.h"
 
+#define MACHINE_MAX_S 1e5 /* a longer time of a measured machine is damage */
+
 struct prediction_row {
     uint32_t queue;
     const struct compared_measure *measure;
     struct spread measured, predicted; /* all runs; 5 to 95 % of the seeds */
+    struct spread calm;                /* of a few seeds without the faults */
 };
 
 struct prediction {
     const struct scenario *scenario;
     struct json_object *measured; /* see fields.h */
+    guint asked;                  /* seeds to simulate; prediction_read() sets the default */
     guint seeds, stopped;         /* simulated; of them, those that ended early */
     GArray *rows;                 /* struct prediction_row, for each measure that has a measured value */
 };

@@ -199,6 +199,14 @@ static bool key_is_written(const GPtrArray *paths, const char *key)
     return false;
 }
 
+bool live_applies(const char *key)
+{
+    for (const char *const *note = key_notes; note[0] != NULL; note += 2)
+        if (g_str_has_prefix(key, note[0]) && (key[strlen(note[0])] == '\0' || key[strlen(note[0])] == '.'))
+            return false;
+    return true;
+}
+
 /* One line for the keys that have the same reason. */
 static void keys_note(const GPtrArray *paths, const char *const *notes, const char *verdict, GPtrArray *lines)
 {

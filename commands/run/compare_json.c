@@ -77,6 +77,7 @@ static void json_variants(struct json *json, const struct comparing *comparing)
         json_string(json, "vacuous", vacuous);
         g_autofree char *evidence = evidence_text(experiment->scenario);
         json_string(json, "evidence", evidence);
+        doubts_json(json, experiment);
         json_open(json, "measures", '{');
         for (size_t measure = 0; measure < comparison->measures; measure++)
             estimate_json(json, comparison->paths[measure], &comparison_cell(comparison, measure, variant)->value);

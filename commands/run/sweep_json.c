@@ -47,6 +47,7 @@ static void json_point(struct json *json, const struct sweep *sweep, const struc
     experiment_struck_json(json, experiment);
     g_autofree char *evidence = evidence_text(point);
     json_string(json, "evidence", evidence);
+    doubts_json(json, experiment);
     json_open(json, "measures", '{');
     for (char **path = sweep->paths; *path != NULL; path++) {
         struct interval interval = estimate_interval(experiment, *path);

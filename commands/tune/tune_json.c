@@ -174,6 +174,8 @@ static char *tune_json_with(const struct tune *tune, char **conclusion)
     json_unsigned(&json, "runs", tune->seeds);
     json_string(&json, "verdict", status_verdict(tune->status));
     json_string(&json, "evidence", evidence);
+    if (tune->winner != NULL)
+        doubts_json(&json, tune->confirmed);
     json_search(&json, tune, conclusion);
     if (tune->winner != NULL)
         json_winner(&json, tune);

@@ -5,8 +5,18 @@
 #include "sim/scenario/recorded.h"
 #include "sim/scenario/rules_used.h"
 #include "sim/scenario/situations.h"
+#include "sim/scenario/text_file.h"
 
 #define OWN_BROKER "describes only crashq's own broker"
+#define ALL_FIGURES "outages and counts of messages"
+#define QUEUES_COMPARED_MAX 64 /* far more than a recording has, so further queues cannot change the first word */
+#define NAMED_MAX 8
+
+struct evidence {
+    char *line;
+    unsigned queues; /* bits of enum profile_scope; 0: the line describes only crashq's own broker */
+    GArray *doubts;  /* struct recorded_doubt, or NULL */
+};
 
 static void word_add(GPtrArray *words, const char *word)
 {
@@ -16,8 +26,10 @@ static void word_add(GPtrArray *words, const char *word)
 
 static void words_append(GString *line, const char *label, const GPtrArray *words)
 {
-    for (guint i = 0; i < words->len; i++)
+    for (guint i = 0; i < MIN(words->len, NAMED_MAX); i++)
         g_string_append_printf(line, "%s%s", i == 0 ? label : ", ", (const char *)words->pdata[i]);
+    if (words->len > NAMED_MAX)
+        g_string_append_printf(line, " and %u more", words->len - NAMED_MAX);
 }
 
 /* Whether a value differs from that of the profile, or else from the default. */
@@ -51,53 +63,84 @@ static void changes_add(GPtrArray *changes, const struct tree_node *map, enum ke
     }
 }
 
-static void clients_add(GPtrArray *clients, const struct tree_node *root, const char *section)
-{
-    const struct tree_node *group;
-    for (guint i = 0; (group = tree_entry(root, section, i)) != NULL; i++) {
-        const struct tree_node *client = tree_get(group, "client");
-        if (client && !g_str_equal(client->text, PROFILE_NONE) && !g_str_equal(client->text, RECORDED_CLIENT))
-            word_add(clients, client->text);
-    }
-}
+/* ---- rules that crashq lacks ---- */
 
-static void measured_append(GString *line, const struct scenario *scenario, const struct tree_node *root,
-                            const struct recorded_kind *kind, unsigned queues)
+/* Each struct profile_gap that matters if these faults strike; `struck` NULL: all of them. */
+static GArray *gaps_met(const struct scenario *scenario, unsigned queues, const bool *struck, unsigned unmet)
 {
-    unsigned quorum = (queues & FOR_QUORUM) != 0, single = (queues & FOR_SINGLE) != 0;
-    unsigned cases = quorum * kind->quorum.cases + single * kind->single.cases;
-    unsigned differing = quorum * kind->quorum.differing + single * kind->single.differing;
-    g_string_append_printf(
-        line, "measured on %s %s for a %u s %s of one node under light load; the prediction %s in %u of %u cases",
-        scenario->profile->title, kind->version, kind->length_s, kind->fault, differing > 0 ? "DIFFERS" : "agrees",
-        differing > 0 ? differing : cases, cases);
-    if (differing > 0)
-        g_string_append(line, " (docs/reference/fidelity.md)");
-    if ((fault_effects(scenario->faults) & FAULT_LOSES_POWER) != 0)
-        g_string_append(line, "; the real disk lost nothing");
-    g_autoptr(GPtrArray) clients = g_ptr_array_new();
-    clients_add(clients, root, "producers");
-    clients_add(clients, root, "consumers");
-    words_append(line, "; not measured: client ", clients);
+    static const struct profile_gap of_all_brokers[] = {
+        {FOR_QUEUES, WHEN_DISK_DAMAGED, .rule = "its reaction to a damaged disk"},
+        {FOR_QUEUES, WHEN_DISK_FAILS, .rule = "its reaction to a disk error"},
+        {0}};
+    const struct profile_gap *const tables[] = {of_all_brokers, scenario->profile->gaps};
+    GArray *gaps = g_array_new(FALSE, FALSE, sizeof(struct profile_gap));
+    unsigned situations = situations_of(scenario, struck) & ~unmet;
+    for (size_t i = 0; i < G_N_ELEMENTS(tables); i++)
+        for (const struct profile_gap *gap = tables[i]; gap->rule; gap++)
+            if ((gap->scope & queues) != 0 && (gap->when & situations) != 0 &&
+                (gap->only == 0 || (gap->only & scenario->profile->member) != 0))
+                g_array_append_val(gaps, *gap);
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        struct profile_gap gap = {.rule = scenario->faults[i].kind->unmodelled};
+        if (gap.rule && (!struck || struck[i]))
+            g_array_append_val(gaps, gap);
+    }
+    return gaps;
 }
 
 static void gaps_append(GString *line, const struct scenario *scenario, unsigned queues)
 {
+    g_autoptr(GArray) gaps = gaps_met(scenario, queues, NULL, 0);
     g_autoptr(GPtrArray) rules = g_ptr_array_new();
-    unsigned situations = situations_of(scenario);
-    if ((situations & WHEN_DISK_DAMAGED) != 0) /* measured on no broker */
-        word_add(rules, "its reaction to a damaged disk");
-    if ((situations & WHEN_DISK_FAILS) != 0)
-        word_add(rules, "its reaction to a disk error");
-    for (const struct profile_gap *gap = scenario->profile->gaps; gap->rule; gap++)
-        if ((gap->scope & queues) != 0 && (gap->when & situations) != 0 &&
-            (gap->only == 0 || (gap->only & scenario->profile->member) != 0))
-            word_add(rules, gap->rule);
-    for (uint32_t i = 0; i < scenario->fault_count; i++)
-        if (scenario->faults[i].kind->unmodelled)
-            word_add(rules, scenario->faults[i].kind->unmodelled);
+    for (guint i = 0; i < gaps->len; i++)
+        word_add(rules, g_array_index(gaps, struct profile_gap, i).rule);
     words_append(line, "; not modelled: ", rules);
 }
+
+/* ---- recordings ---- */
+
+/* False: the profile has no recording. */
+static bool coverage_find(struct coverage *coverage, const struct scenario *scenario, const struct tree_node *tree)
+{
+    g_autoptr(GPtrArray) cases = g_ptr_array_new();
+    for (const struct recorded_case *recorded = recorded_cases; recorded->profile; recorded++)
+        if (g_str_equal(recorded->profile, scenario->profile->name))
+            g_ptr_array_add(cases, (void *)recorded);
+    for (uint32_t queue = 0; cases->len > 0 && queue < MIN(scenario->queue_count, QUEUES_COMPARED_MAX); queue++) {
+        struct facts facts;
+        facts_init(&facts, scenario, tree, queue);
+        coverage_add(coverage, cases, &facts, queue);
+        facts_clear(&facts);
+    }
+    return cases->len > 0;
+}
+
+static void recorded_append(GString *line, const struct scenario *scenario, const struct coverage *coverage)
+{
+    const char *version = ((const struct recorded_case *)coverage->alike->pdata[0])->version;
+    guint agreeing = 0, count = coverage->alike->len;
+    for (guint i = 0; i < count; i++)
+        agreeing += ((const struct recorded_case *)coverage->alike->pdata[i])->differences[0].figure == NULL;
+    if (coverage->doubts->len > 0)
+        g_string_append_printf(line, "recorded on %s %s", scenario->profile->title, version);
+    else
+        g_string_append_printf(line,
+                               "measured on %s %s (" ALL_FIGURES "); the prediction agrees in %u of %u recorded case%s "
+                               "with these faults",
+                               scenario->profile->title, version, agreeing, count, count == 1 ? "" : "s");
+    if ((situations_of(scenario, NULL) & WHEN_POWER_FAILS) != 0)
+        g_string_append(line, "; the real disk lost nothing");
+}
+
+static void differences_append(GString *line, const GArray *doubts)
+{
+    g_autoptr(GPtrArray) figures = g_ptr_array_new();
+    for (guint i = 0; i < doubts->len; i++)
+        word_add(figures, g_array_index(doubts, struct recorded_doubt, i).difference->figure);
+    words_append(line, "; the prediction DIFFERS from similar recordings in ", figures);
+}
+
+/* ---- the line ---- */
 
 /* NULL: the broker has all rules of the scenario, which are then in *ret_rules. */
 static char *rules_refusal(const struct scenario *scenario, unsigned *ret_rules)
@@ -122,7 +165,8 @@ static void rules_append(GString *line, const char *label, unsigned rules)
         g_string_append_printf(line, "%s%s", rest == rules ? label : ", ", rule_name(rest));
 }
 
-char *evidence_find(const struct scenario *scenario, const struct tree_node *root)
+static char *line_find(struct evidence *evidence, const struct scenario *scenario, const struct tree_node *root,
+                       const struct tree_node *tree, bool served)
 {
     const struct profile *profile = scenario->profile;
     const struct tree_node *queue;
@@ -144,22 +188,115 @@ char *evidence_find(const struct scenario *scenario, const struct tree_node *roo
     char *refusal = rules_refusal(scenario, &rules);
     if (refusal)
         return refusal;
-    const struct recorded_kind *kind = changes->len == 0 && rules == 0 ? recorded_kind_of(scenario) : NULL;
-    GString *line = g_string_new(NULL);
-    if (kind)
-        measured_append(line, scenario, root, kind, queues);
-    else
+    struct coverage coverage;
+    coverage_init(&coverage);
+    bool recorded = coverage_find(&coverage, scenario, tree);
+    if (recorded && served)
+        g_ptr_array_insert(coverage.outside, 0, g_strdup("a real program"));
+    for (guint i = 0; i < coverage.unset->len; i++)
+        g_ptr_array_add(coverage.outside, g_strdup(coverage.unset->pdata[i]));
+    g_autoptr(GString) line = g_string_new(NULL);
+    if (recorded && coverage.outside->len == 0) {
+        recorded_append(line, scenario, &coverage);
+    } else {
         g_string_printf(line, "read in the source of %s %s (settings only), not measured", profile->title,
                         profile->version);
-    rules_append(line, "; modelled on RabbitMQ 4.2: ", rules);
-    words_append(line, "; the scenario changes ", changes);
+        rules_append(line, "; modelled on RabbitMQ 4.2: ", rules);
+        words_append(line, "; the scenario changes ", changes);
+        words_append(line, "; outside the recordings: ", coverage.outside);
+    }
+    differences_append(line, coverage.doubts);
     gaps_append(line, scenario, queues);
-    return g_string_free(line, FALSE);
+    evidence->queues = queues;
+    evidence->doubts = g_array_ref(coverage.doubts);
+    coverage_clear(&coverage);
+    return text_escaped(line->str, "");
+}
+
+struct evidence *evidence_find(const struct scenario *scenario, const struct tree_node *root,
+                               const struct tree_node *tree, bool served)
+{
+    struct evidence *evidence = g_new0(struct evidence, 1);
+    evidence->line = line_find(evidence, scenario, root, tree, served);
+    return evidence;
+}
+
+void evidence_free(struct evidence *evidence)
+{
+    if (!evidence)
+        return;
+    g_clear_pointer(&evidence->doubts, g_array_unref);
+    g_free(evidence->line);
+    g_free(evidence);
 }
 
 char *evidence_text(const struct scenario *scenario)
 {
     if (scenario->model != MODEL_BROKER)
         return g_strdup("describes only this model");
-    return g_strdup(scenario->evidence ? scenario->evidence : OWN_BROKER "; 'profile:' chooses a real one");
+    return g_strdup(scenario->evidence ? scenario->evidence->line : OWN_BROKER "; 'profile:' chooses a real one");
+}
+
+/* ---- doubts about runs ---- */
+
+static bool doubt_is_met(const struct scenario *scenario, const struct recorded_doubt *doubt, const bool *struck)
+{
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        if (struck[i] && scenario->faults[i].entry == doubt->entry)
+            return true;
+    return doubt->entry == UINT32_MAX;
+}
+
+/* Names the queues for which this figure is doubtful, and the recording that differs most. NULL: there is none. */
+static char *difference_sentence(const struct scenario *scenario, const char *figure, const bool *struck)
+{
+    const GArray *doubts = scenario->evidence->doubts;
+    const struct recorded_doubt *worst = NULL;
+    g_autoptr(GPtrArray) queues = g_ptr_array_new();
+    for (guint i = 0; i < doubts->len; i++) {
+        const struct recorded_doubt *doubt = &g_array_index(doubts, struct recorded_doubt, i);
+        if (!g_str_equal(doubt->difference->figure, figure) || !doubt_is_met(scenario, doubt, struck))
+            continue;
+        word_add(queues, scenario->queues[doubt->queue].name);
+        if (!worst || doubt->difference->factor > worst->difference->factor)
+            worst = doubt;
+    }
+    if (!worst)
+        return NULL;
+    GString *sentence = g_string_new("Doubtful: ");
+    words_append(g_string_append(sentence, figure), " in ", queues);
+    g_string_append_printf(sentence, ". In the similar recording %s, crashq predicts %s, and %s %s had %s.",
+                           worst->recorded->recording, worst->difference->predicted, scenario->profile->title,
+                           worst->recorded->version, worst->difference->measured);
+    return g_string_free(sentence, FALSE);
+}
+
+/* Takes the sentence, which can be NULL. */
+static void sentence_add(GPtrArray *sentences, char *sentence)
+{
+    if (sentence && !g_ptr_array_find_with_equal_func(sentences, sentence, g_str_equal, NULL))
+        g_ptr_array_add(sentences, sentence);
+    else
+        g_free(sentence);
+}
+
+GPtrArray *evidence_doubts(const struct scenario *scenario, const bool *struck, unsigned unmet)
+{
+    GPtrArray *sentences = g_ptr_array_new_with_free_func(g_free);
+    const struct evidence *evidence = scenario->evidence;
+    if (!evidence || evidence->queues == 0)
+        return sentences;
+    g_autoptr(GPtrArray) figures = g_ptr_array_new();
+    for (guint i = 0; i < evidence->doubts->len; i++)
+        word_add(figures, g_array_index(evidence->doubts, struct recorded_doubt, i).difference->figure);
+    for (guint i = 0; i < figures->len; i++)
+        sentence_add(sentences, difference_sentence(scenario, figures->pdata[i], struck));
+    g_autoptr(GArray) gaps = gaps_met(scenario, evidence->queues, struck, unmet);
+    for (guint i = 0; i < gaps->len; i++) {
+        const struct profile_gap *gap = &g_array_index(gaps, struct profile_gap, i);
+        sentence_add(sentences,
+                     g_strdup_printf("Doubtful: %s. Not modelled for %s: %s.", gap->figure ? gap->figure : ALL_FIGURES,
+                                     scenario->profile->title, gap->rule));
+    }
+    return sentences;
 }

@@ -1,14 +1,25 @@
-/* The evidence for an answer: its kind of case was measured on a real broker, its settings were read in the source of
- * one, or it describes only crashq's own broker. In doubt, the weaker statement is made. */
+/* The evidence for an answer: its cases lie within the recordings of a real broker, its settings were read in the
+ * source of one, or it describes only crashq's own broker. In doubt, the weaker statement is made. */
 #ifndef CRASHQ_SCENARIO_EVIDENCE_H
 #define CRASHQ_SCENARIO_EVIDENCE_H
 
+#include <glib.h>
+
 #include "sim/scenario/scenario.h"
 
-/* One line without a label or a full stop. It begins with "measured", "read" or "describes". The caller frees it. */
+/* One line without a label or a full stop. It begins with "measured", "recorded", "read" or "describes". The caller
+ * frees it. */
 char *evidence_text(const struct scenario *scenario);
 
-/* For the loader: the line of a valid scenario with a profile. `root` is its tree with the values of the profile. */
-char *evidence_find(const struct scenario *scenario, const struct tree_node *root);
+/* A sentence (char*) for each figure that runs have made doubtful: they met a rule that crashq lacks, or a fault of a
+ * recording that differs from its prediction. `struck` is by fault. `unmet`: bits of enum profile_situation that the
+ * runs rule out. The caller frees the array. */
+GPtrArray *evidence_doubts(const struct scenario *scenario, const bool *struck, unsigned unmet);
+
+/* For the loader, of a valid scenario with a profile. `root` is its tree with the values of the profile, and `tree` has
+ * every default. `served`: its clients include a real program. */
+struct evidence *evidence_find(const struct scenario *scenario, const struct tree_node *root,
+                               const struct tree_node *tree, bool served);
+void evidence_free(struct evidence *evidence);
 
 #endif

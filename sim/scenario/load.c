@@ -129,10 +129,12 @@ static void scenario_read(struct loading *loading, const struct tree_node *writt
     const struct tree_node *root = filled ? filled : written;
     sections_read(loading, root);
     bool valid = !problems_any(&loading->problems);
-    if (valid && scenario->profile)
-        scenario->evidence = evidence_find(scenario, root);
-    if (valid && !loading->problems.point)
+    if (valid && (scenario->profile || !loading->problems.point))
         scenario->tree = explain_fill(scenario, root);
+    if (valid && scenario->profile)
+        scenario->evidence = evidence_find(scenario, root, scenario->tree, loading->served);
+    if (loading->problems.point)
+        g_clear_pointer(&scenario->tree, tree_free);
     tree_free(filled);
 }
 

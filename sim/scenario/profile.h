@@ -55,6 +55,7 @@ enum profile_situation {
     WHEN_RANKED = 1 << 13,           /* some messages have a priority, and others have none */
     WHEN_DISK_DAMAGED = 1 << 16,
     WHEN_DISK_FAILS = 1 << 17,
+    WHEN_DISK_WIPED = 1 << 24,
     WHEN_NODE_FAILS = WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_NODES_SPLIT,
 };
 
@@ -79,6 +80,7 @@ struct profile_gap {
     unsigned scope, when;
     const char *rule;
     unsigned only;
+    const char *figure; /* that it makes doubtful, such as "lost messages"; NULL: all */
 };
 
 struct profile {

@@ -30,12 +30,12 @@ static const struct profile_row rows[] = {
 };
 
 static const struct profile_gap gaps[] = {
-    {FOR_QUEUES, WHEN_NODE_FAILS | WHEN_PRODUCER_FAILS, .rule = "idempotent producers"},
+    {FOR_QUEUES, WHEN_NODE_FAILS | WHEN_PRODUCER_FAILS, .rule = "idempotent producers", .figure = "duplicates"},
     {FOR_QUEUES,
      WHEN_NODE_FAILS | WHEN_CONSUMER_FAILS | WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_REJECTS | WHEN_CONSUMERS_SHARE,
-     .rule = "consumer groups and offsets"},
-    {FOR_PASSIVE, WHEN_NODE_FAILS, .rule = "separate controllers"},
-    {FOR_PASSIVE, WHEN_NODES_SPLIT | WHEN_NODE_SILENT, .rule = "replica.lag.time.max.ms"},
+     .rule = "consumer groups and offsets", .figure = "duplicates and the outage of delivery"},
+    {FOR_PASSIVE, WHEN_NODE_FAILS, .rule = "separate controllers", .figure = "outages"},
+    {FOR_PASSIVE, WHEN_NODES_SPLIT | WHEN_NODE_SILENT, .rule = "replica.lag.time.max.ms", .figure = "outages"},
     {0},
 };
 

@@ -21,9 +21,11 @@ static const struct profile_row rows[] = {
 };
 
 static const struct profile_gap gaps[] = {
-    {FOR_PASSIVE, WHEN_NODE_FAILS, .rule = "etcd, one leader for all queues, and its time to load them"},
-    {FOR_QUEUES, WHEN_CONSUMER_FAILS, .rule = "closing a silent client after one heartbeat timeout"},
-    {FOR_QUEUES, WHEN_BACKLOG_GROWS, .rule = "the limit of free disk space"},
+    {FOR_PASSIVE, WHEN_NODE_FAILS, .rule = "etcd, one leader for all queues, and its time to load them",
+     .figure = "outages"},
+    {FOR_QUEUES, WHEN_CONSUMER_FAILS, .rule = "closing a silent client after one heartbeat timeout",
+     .figure = "the outage of delivery"},
+    {FOR_QUEUES, WHEN_BACKLOG_GROWS, .rule = "the limit of free disk space", .figure = "the outage of publishing"},
     {0},
 };
 

@@ -27,10 +27,13 @@ static const struct profile_row rows[] = {
 };
 
 static const struct profile_gap gaps[] = {
-    {FOR_QUEUES, WHEN_CONSUMER_FAILS | WHEN_NODE_FAILS, .rule = "ack_wait for the messages of a lost connection"},
-    {FOR_QUORUM, WHEN_NODE_FAILS, .rule = "the consumer's own election"},
-    {FOR_QUORUM, WHEN_NODE_SILENT | WHEN_NODES_SPLIT, .rule = "publishes that a silent leader never answers"},
-    {FOR_QUEUES, WHEN_CONSUMERS_SHARE, .rule = "one max_ack_pending for all consumers"},
+    {FOR_QUEUES, WHEN_CONSUMER_FAILS | WHEN_NODE_FAILS, .rule = "ack_wait for the messages of a lost connection",
+     .figure = "the outage of delivery"},
+    {FOR_QUORUM, WHEN_NODE_FAILS, .rule = "the consumer's own election", .figure = "the outage of delivery"},
+    {FOR_QUORUM, WHEN_NODE_SILENT | WHEN_NODES_SPLIT, .rule = "publishes that a silent leader never answers",
+     .figure = "unanswered publishes"},
+    {FOR_QUEUES, WHEN_CONSUMERS_SHARE, .rule = "one max_ack_pending for all consumers",
+     .figure = "the latency of deliveries"},
     {0},
 };
 

@@ -1,93 +1,260 @@
+/* A case lies within the recordings if
+ *
+ * - a recorded case with its replication has the same faults, in the same order and on the same roles,
+ * - the keys of its faults lie within those of these cases, and
+ * - each other fact lies within the cases that have its replication and a fault of this kind, for each of its kinds.
+ *
+ * A difference between a recording and its prediction casts doubt on each case that shares a fault with it, unless a
+ * recording without that difference is nearer to the case, and further from it in no fact. */
 #include "sim/scenario/recorded.h"
 
-#include <glib.h>
+#include <math.h>
+#include <string.h>
 
-#include "models/base/bits.h"
-#include "models/base/units.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/distribution.h"
 #include "sim/scenario/situations.h"
+#include "sim/scenario/value.h"
 
-#define NODES 3
-#define LENGTH_MAX_NS (30 * NS_PER_S) /* longer faults meet timers that no recording has reached */
-#define UNRECORDED (WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_REJECTS | WHEN_CONSUMERS_SHARE | WHEN_BACKLOG_GROWS)
-
-/* tests/program/check_evidence compares the counts with the table that `make fidelity` writes. */
-static const struct recorded_kind kinds[] = {
-    {"rabbitmq-4.2", "4.2.5", "kill", 3, {5, 0}, {2, 0}},
-    {"rabbitmq-4.2", "4.2.5", "stop", 3, {5, 0}, {2, 1}},
-    {"rabbitmq-4.2", "4.2.5", "pause", 12, {5, 0}, {2, 0}},
-    {"rabbitmq-4.2", "4.2.5", "partition", 15, {5, 0}, {2, 0}},
-    {"rabbitmq-4.2", "4.2.5", "power-off", 12, {5, 0}, {2, 0}},
-    {"rabbitmq-3.10", "3.10.8", "kill", 3, {5, 0}, {2, 1}},
-    {"rabbitmq-3.10", "3.10.8", "pause", 12, {5, 0}, {2, 0}},
-    {"nats-jetstream", "2.9.10", "kill", 10, {5, 0}, {2, 1}},
+const struct recorded_case recorded_cases[] = {
+#include "sim/scenario/recorded_cases.inc"
     {0},
 };
 
-static uint32_t nodes_selected(const struct scenario_selector *selector)
+/* ---- values ---- */
+
+enum { QUANTITY_ENDS = 2 };
+
+struct quantity {
+    char unit;                /* 0: the text is a word */
+    double at[QUANTITY_ENDS]; /* the ends of a range; the median and the tail of a distribution */
+};
+
+static bool read_well(char *problem)
 {
-    if (selector->kind == SELECT_NODES)
-        return bits_count((uint32_t)selector->nodes);
-    if (selector->kind == SELECT_PRIMARY)
-        return 1;
-    return selector->kind < SELECT_PRODUCER && selector->count > 0 ? selector->count : NODES;
+    bool well = problem == NULL;
+    g_free(problem);
+    return well;
 }
 
-static uint32_t nodes_grouped(const struct scenario_group *group)
+static struct quantity quantity_of(const char *text)
 {
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < group->count; i++)
-        count += nodes_selected(&group->members[i]);
-    return count;
+    uint64_t amount;
+    uint32_t share_ppm;
+    int64_t low, high;
+    struct variate variate;
+    g_autofree char *file = NULL;
+    g_auto(GStrv) ends = g_strsplit(text, "..", 2);
+    if (text[0] == '\0')
+        return (struct quantity){0};
+    if (read_well(value_count(text, &amount)))
+        return (struct quantity){'n', {(double)amount, (double)amount}};
+    if (read_well(distribution_read(text, &variate, &file)) && file == NULL)
+        return (struct quantity){'s', {(double)variate_typical_ns(&variate), (double)variate_long_ns(&variate)}};
+    if (ends[1] != NULL && read_well(value_duration(ends[0], &low)) && read_well(value_duration(ends[1], &high)))
+        return (struct quantity){'s', {(double)low, (double)high}};
+    if (read_well(value_size(text, &amount)) || read_well(value_bandwidth(text, &amount)))
+        return (struct quantity){'B', {(double)amount, (double)amount}};
+    if (read_well(value_share(text, &share_ppm)))
+        return (struct quantity){'%', {share_ppm, share_ppm}};
+    if (read_well(value_rate(text, &low)))
+        return (struct quantity){'/', {(double)low, (double)low}};
+    return (struct quantity){0};
 }
 
-static bool fault_is_plain(const struct scenario_fault *fault)
+/* Appends the values (char*) that a recorded case has for the name of a fact. */
+static void values_add(GPtrArray *values, const struct recorded_case *recorded, const struct fact *fact)
 {
-    if (fault->recurring || fault->random || fault->when.given || fault->wipe || !fault->ends ||
-        fault->in_flight != IN_FLIGHT_DELIVERED || variate_long_ns(&fault->length) > LENGTH_MAX_NS)
-        return false;
-    if (fault->kind->scope != FAULT_OF_GROUPS)
-        return nodes_selected(&fault->target) == 1;
-    return fault->group_count == 2 && nodes_grouped(&fault->groups[0]) + nodes_grouped(&fault->groups[1]) == NODES;
-}
-
-static bool cluster_is_plain(const struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->queue_count; i++) {
-        const struct scenario_queue *queue = &scenario->queues[i];
-        if (queue->quorum ? bits_count(queue->replicas) != NODES : queue->replication != REPLICATION_NONE)
-            return false;
+    g_autofree char *start = g_strconcat("\n", fact->name, "=", NULL);
+    const char *at = strstr(recorded->facts, start);
+    const char *absent = g_str_has_prefix(fact->name, FACT_OF_PRODUCERS)   ? "\n" FACT_PRODUCER_COUNT "=0"
+                         : g_str_has_prefix(fact->name, FACT_OF_CONSUMERS) ? "\n" FACT_CONSUMER_COUNT "=0"
+                                                                           : NULL;
+    if (at == NULL && fact->usual != NULL && (absent == NULL || strstr(recorded->facts, absent) == NULL))
+        g_ptr_array_add(values, g_strdup(fact->usual));
+    for (; at != NULL; at = strstr(at, start)) {
+        at += strlen(start);
+        g_ptr_array_add(values, g_strndup(at, strcspn(at, "\n")));
     }
-    return scenario->node_count == NODES && scenario->loss_ppm == 0 &&
-           variate_typical_ns(&scenario->latency) < NS_PER_MS && variate_typical_ns(&scenario->cpu) < NS_PER_MS &&
-           variate_typical_ns(&scenario->disk_fsync) < 10 * NS_PER_MS;
 }
 
-static bool producer_is_plain(const struct scenario_producer *producer)
+static bool fact_is_within(const struct fact *fact, const GPtrArray *cases)
 {
-    return producer->confirms && producer->persistent && producer->attempts_max == 0 && producer->deadline_ns == 0 &&
-           producer->queue != SCENARIO_UNROUTABLE && producer->further_count == 0 && producer->size_bytes <= 1 << 16 &&
-           variate_typical_ns(&producer->interval) / producer->count >= NS_PER_MS;
+    g_autoptr(GPtrArray) values = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0, compared = 0; i < cases->len; i++)
+        for (values_add(values, cases->pdata[i], fact); compared < values->len; compared++)
+            if (g_str_equal(values->pdata[compared], fact->value))
+                return true;
+    struct quantity own = quantity_of(fact->value);
+    unsigned all = (1U << QUANTITY_ENDS) - 1, lower = fact->match == FACT_AT_MOST ? all : 0, higher = 0;
+    for (guint i = 0; own.unit != 0 && fact->match != FACT_EQUAL && i < values->len; i++) {
+        struct quantity other = quantity_of(values->pdata[i]);
+        for (unsigned end = 0; other.unit == own.unit && end < QUANTITY_ENDS; end++) {
+            lower |= (unsigned)(other.at[end] <= own.at[end]) << end;
+            higher |= (unsigned)(other.at[end] >= own.at[end]) << end;
+        }
+    }
+    return lower == all && higher == all;
 }
 
-static bool consumer_is_plain(const struct scenario_consumer *consumer)
+/* 1: the case covers this value. Otherwise the factor to its nearest value, or INFINITY. */
+static double fact_distance(const struct fact *fact, const struct recorded_case *recorded)
 {
-    return !consumer->auto_ack && consumer->ack_every == 1 && consumer->ack_again_ppm == 0 &&
-           variate_typical_ns(&consumer->service) <= 10 * NS_PER_MS;
+    g_autoptr(GPtrArray) values = g_ptr_array_new_with_free_func(g_free);
+    values_add(values, recorded, fact);
+    if (g_ptr_array_find_with_equal_func(values, fact->value, g_str_equal, NULL))
+        return 1;
+    struct quantity own = quantity_of(fact->value);
+    double nearest = INFINITY;
+    for (guint i = 0; own.unit != 0 && i < values->len; i++) {
+        struct quantity other = quantity_of(values->pdata[i]);
+        double factor = (1 + MAX(own.at[1], other.at[1])) / (1 + MIN(own.at[1], other.at[1]));
+        if (other.unit == own.unit)
+            nearest = MIN(nearest, fact->match == FACT_AT_MOST && own.at[1] <= other.at[1] ? 1 : factor);
+    }
+    return nearest;
 }
 
-const struct recorded_kind *recorded_kind_of(const struct scenario *scenario)
+/* ---- faults ---- */
+
+/* Whether the faults of a case have these words, followed by one of the characters `next` or by the end. */
+static bool faults_have(const char *faults, const char *words, const char *next)
 {
-    bool plain = scenario->fault_count == 1 && fault_is_plain(scenario->faults) && cluster_is_plain(scenario) &&
-                 scenario->consumer_count == scenario->queue_count && (situations_of(scenario) & UNRECORDED) == 0;
-    for (uint32_t i = 0; plain && i < scenario->producer_count; i++)
-        plain = producer_is_plain(&scenario->producers[i]);
-    for (uint32_t i = 0; plain && i < scenario->consumer_count; i++)
-        plain = consumer_is_plain(&scenario->consumers[i]);
-    for (const struct recorded_kind *kind = kinds; plain && kind->profile; kind++)
-        if (g_str_equal(kind->profile, scenario->profile->name) &&
-            g_str_equal(kind->fault, scenario->faults->kind->keys[0].name))
-            return kind;
-    return NULL;
+    for (const char *at = strstr(faults, words); at != NULL; at = strstr(at + 1, words))
+        if ((at == faults || at[-1] == ' ') && strchr(next, at[strlen(words)]) != NULL)
+            return true;
+    return false;
+}
+
+/* Those with this replication, and with these words among their faults; NULL: with any faults. */
+static GPtrArray *cases_with(const GPtrArray *cases, const char *replication, const char *action)
+{
+    GPtrArray *found = g_ptr_array_new();
+    for (guint i = 0; i < cases->len; i++) {
+        const struct recorded_case *recorded = cases->pdata[i];
+        if (g_str_equal(recorded->replication, replication) &&
+            (action == NULL || faults_have(recorded->faults, action, " ")))
+            g_ptr_array_add(found, cases->pdata[i]);
+    }
+    return found;
+}
+
+/* ---- the values outside ---- */
+
+/* Takes the text. */
+static void text_add(GPtrArray *texts, char *text)
+{
+    if (g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL))
+        g_free(text);
+    else
+        g_ptr_array_add(texts, text);
+}
+
+/* Of a client library that is outside, the defaults are not named one by one. They follow the fact `client`. */
+static void outside_add(struct coverage *coverage, const struct facts *facts, const GPtrArray *cases, bool of_faults)
+{
+    const char *foreign = NULL;
+    for (guint i = 0; cases->len > 0 && i < facts->list->len; i++) {
+        const struct fact *fact = &g_array_index(facts->list, struct fact, i);
+        bool library = g_str_has_suffix(fact->name, ".*.client");
+        bool follows = !library && !fact->written && foreign != NULL && g_str_has_prefix(fact->name, foreign);
+        if (g_str_has_prefix(fact->name, FACT_OF_FAULTS) != of_faults || follows || fact_is_within(fact, cases))
+            continue;
+        if (library)
+            foreign = g_str_has_prefix(fact->name, FACT_OF_PRODUCERS) ? FACT_OF_PRODUCERS : FACT_OF_CONSUMERS;
+        text_add(fact->written ? coverage->outside : coverage->unset,
+                 g_strdup_printf("%s: %s", library ? "client" : fact->name, fact->value));
+    }
+}
+
+/* ---- doubts ---- */
+
+static bool case_differs_in(const struct recorded_case *recorded, const char *figure)
+{
+    for (const struct recorded_difference *difference = recorded->differences; difference->figure != NULL; difference++)
+        if (g_str_equal(difference->figure, figure))
+            return true;
+    return false;
+}
+
+/* Whether `one` is nearer than `other` in its faults or in a fact, and further in no fact. */
+static bool case_is_nearer(const struct facts *facts, const struct recorded_case *one,
+                           const struct recorded_case *other)
+{
+    bool nearer = !g_str_equal(one->faults, other->faults);
+    if (nearer && !g_str_equal(one->faults, facts->faults))
+        return false;
+    for (guint i = 0; i < facts->list->len; i++) {
+        const struct fact *fact = &g_array_index(facts->list, struct fact, i);
+        double of_one = fact_distance(fact, one), of_other = fact_distance(fact, other);
+        if (of_one > of_other)
+            return false;
+        nearer |= of_one < of_other;
+    }
+    return nearer;
+}
+
+static bool doubt_is_refuted(const struct recorded_doubt *doubt, const GPtrArray *cases, const struct facts *facts)
+{
+    for (guint i = 0; i < cases->len; i++) {
+        const struct recorded_case *other = cases->pdata[i];
+        if (!case_differs_in(other, doubt->difference->figure) && case_is_nearer(facts, other, doubt->recorded))
+            return true;
+    }
+    return false;
+}
+
+static void doubts_add(struct coverage *coverage, const GPtrArray *cases, const struct facts *facts,
+                       struct recorded_doubt doubt)
+{
+    for (doubt.difference = doubt.recorded->differences; doubt.difference->figure != NULL; doubt.difference++)
+        if (!doubt_is_refuted(&doubt, cases, facts))
+            g_array_append_val(coverage->doubts, doubt);
+}
+
+/* ---- the coverage ---- */
+
+void coverage_init(struct coverage *coverage)
+{
+    *coverage = (struct coverage){.alike = g_ptr_array_new(),
+                                  .outside = g_ptr_array_new_with_free_func(g_free),
+                                  .unset = g_ptr_array_new_with_free_func(g_free),
+                                  .doubts = g_array_new(FALSE, FALSE, sizeof(struct recorded_doubt))};
+}
+
+void coverage_add(struct coverage *coverage, const GPtrArray *cases, const struct facts *facts, uint32_t queue)
+{
+    g_autoptr(GPtrArray) kin = cases_with(cases, facts->replication, NULL), alike = g_ptr_array_new();
+    for (guint i = 0; i < kin->len; i++) {
+        const struct recorded_case *recorded = kin->pdata[i];
+        if (g_str_equal(recorded->faults, facts->faults))
+            g_ptr_array_add(alike, kin->pdata[i]);
+        if (g_str_equal(recorded->faults, facts->faults) && !g_ptr_array_find(coverage->alike, recorded, NULL))
+            g_ptr_array_add(coverage->alike, kin->pdata[i]);
+        if (g_str_equal(recorded->faults, FACTS_NO_FAULT))
+            doubts_add(coverage, kin, facts, (struct recorded_doubt){recorded, NULL, queue, UINT32_MAX});
+        for (guint n = 0; n < facts->each_fault->len; n++) {
+            const struct fact_fault *fault = &g_array_index(facts->each_fault, struct fact_fault, n);
+            if (faults_have(recorded->faults, fault->words, ","))
+                doubts_add(coverage, kin, facts, (struct recorded_doubt){recorded, NULL, queue, fault->entry});
+        }
+    }
+    if (kin->len == 0)
+        text_add(coverage->outside, g_strdup_printf("replication: %s", facts->replication));
+    else if (alike->len == 0)
+        text_add(coverage->outside, g_strdup_printf("'%s' with replication: %s", facts->faults, facts->replication));
+    outside_add(coverage, facts, alike, true);
+    outside_add(coverage, facts, kin, false);
+    for (guint n = 0; n < facts->each_fault->len; n++) {
+        const char *action = g_array_index(facts->each_fault, struct fact_fault, n).action;
+        g_autoptr(GPtrArray) struck = cases_with(kin, facts->replication, action);
+        outside_add(coverage, facts, struck, false);
+    }
+}
+
+void coverage_clear(struct coverage *coverage)
+{
+    g_ptr_array_unref(coverage->alike);
+    g_ptr_array_unref(coverage->outside);
+    g_ptr_array_unref(coverage->unset);
+    g_array_unref(coverage->doubts);
 }

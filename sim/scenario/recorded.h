@@ -1,20 +1,47 @@
-/* The kinds of cases in scenarios/data/recorded: one fault of one node of three, with a light load. */
+/* The cases that were recorded on real brokers, and how far they cover a case of a scenario (facts.h).
+ *
+ * `make fidelity` derives the table from scenarios/data/recorded. No rule here names a broker, a fault or a value. */
 #ifndef CRASHQ_SCENARIO_RECORDED_H
 #define CRASHQ_SCENARIO_RECORDED_H
 
-#include "sim/scenario/scenario.h"
+#include "sim/scenario/facts.h"
 
-#define RECORDED_CLIENT "librabbitmq"
+#define RECORDED_DIFFERENCES_MAX 10
 
-struct recorded_kind {
-    const char *profile, *version, *fault;
-    unsigned length_s;
-    struct {
-        unsigned cases, differing;
-    } quorum, single;
+struct recorded_difference {
+    const char *figure; /* "duplicates" */
+    const char *predicted, *measured;
+    double factor; /* between them */
 };
 
-/* NULL: no recording has the profile, cluster, fault and kind of clients of this scenario. */
-const struct recorded_kind *recorded_kind_of(const struct scenario *scenario);
+struct recorded_case {
+    const char *profile, *version;
+    const char *recording, *queue; /* "rabbitmq-4.2/kill", and the name of a queue in it */
+    const char *replication, *faults;
+    const char *facts; /* "\nNAME=VALUE" for each value of the names that have an unusual one */
+    struct recorded_difference differences[RECORDED_DIFFERENCES_MAX + 1]; /* ends with a NULL figure */
+};
+
+/* Ends with a NULL profile. */
+extern const struct recorded_case recorded_cases[];
+
+struct recorded_doubt {
+    const struct recorded_case *recorded;
+    const struct recorded_difference *difference;
+    uint32_t queue;
+    uint32_t entry; /* of the scenario's fault that the recorded case has, too; UINT32_MAX: it has no fault */
+};
+
+struct coverage {
+    GPtrArray *alike;   /* struct recorded_case with the same replication and faults */
+    GPtrArray *outside; /* char*: faults and written values that no recording covers */
+    GPtrArray *unset;   /* char*: the same for defaults */
+    GArray *doubts;     /* struct recorded_doubt */
+};
+
+void coverage_init(struct coverage *coverage);
+/* Adds one queue. `cases` are those of the scenario's profile. */
+void coverage_add(struct coverage *coverage, const GPtrArray *cases, const struct facts *facts, uint32_t queue);
+void coverage_clear(struct coverage *coverage);
 
 #endif

@@ -1,4 +1,5 @@
 /* Frees a scenario. */
+#include "sim/scenario/evidence.h"
 #include "sim/scenario/headers.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
@@ -90,7 +91,7 @@ void scenario_free(struct scenario *scenario)
     g_free(scenario->name);
     g_free(scenario->variant);
     g_free(scenario->description);
-    g_free(scenario->evidence);
+    evidence_free(scenario->evidence);
     g_free(scenario->program.message_id);
     g_strfreev(scenario->program.may_lose);
     g_free(scenario->file);

@@ -448,7 +448,7 @@ struct scenario {
     struct scenario_varied *varied; /* only in a point: its values, in the order of `vary` */
     uint32_t varied_count;
     const struct profile *profile; /* of the broker (profile.h), or NULL */
-    char *evidence;                /* with a profile: see evidence.h */
+    struct evidence *evidence;     /* with a profile: see evidence.h */
     uint8_t model; /* its row in sim/world/models.c */
     uint64_t seed;
     int64_t duration_ns, warm_up_ns, drain_ns;

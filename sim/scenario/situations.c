@@ -5,8 +5,6 @@
 #include "models/base/units.h"
 #include "sim/scenario/profile.h"
 
-#define BACKLOG_BYTES 1e9 /* less raises no alarm on a common machine */
-
 static bool outlasts_patience(const struct scenario *scenario, const struct scenario_consumer *consumer, double ns)
 {
     int64_t patience_ns = scenario->profile->patience_s > 0
@@ -42,7 +40,7 @@ static unsigned target_situations(const struct scenario *scenario, const struct 
 
 static unsigned fault_situations(const struct scenario *scenario, const struct scenario_fault *fault)
 {
-    unsigned found = target_situations(scenario, fault, &fault->target);
+    unsigned found = target_situations(scenario, fault, &fault->target) | (fault->wipe ? WHEN_DISK_WIPED : 0U);
     if (fault->kind->scope == FAULT_OF_LINK)
         found |= target_situations(scenario, fault, &fault->other);
     for (uint32_t i = 0; i < fault->group_count; i++)
@@ -51,7 +49,7 @@ static unsigned fault_situations(const struct scenario *scenario, const struct s
     return found;
 }
 
-static double producer_messages(const struct scenario *scenario, const struct scenario_producer *producer)
+double producer_messages_planned(const struct scenario *scenario, const struct scenario_producer *producer)
 {
     if (producer->messages > 0 || producer->arrivals == ARRIVALS_TRACE)
         return (double)producer->count * (double)(producer->messages > 0 ? producer->messages : producer->trace_count);
@@ -78,12 +76,12 @@ static unsigned consumers_situations(const struct scenario *scenario, double mes
     return found;
 }
 
-unsigned situations_of(const struct scenario *scenario)
+unsigned situations_of(const struct scenario *scenario, const bool *struck)
 {
     double messages = 0, bytes = 0;
     uint32_t ranked = 0;
     for (uint32_t i = 0; i < scenario->producer_count; i++) {
-        double count = producer_messages(scenario, &scenario->producers[i]);
+        double count = producer_messages_planned(scenario, &scenario->producers[i]);
         ranked += scenario->producers[i].priority > 0;
         messages += count;
         bytes += count * scenario->producers[i].size_bytes;
@@ -98,7 +96,7 @@ unsigned situations_of(const struct scenario *scenario)
     if (ranked > 0 && ranked < scenario->producer_count)
         found |= WHEN_RANKED;
     for (uint32_t i = 0; i < scenario->fault_count; i++)
-        found |= fault_situations(scenario, &scenario->faults[i]);
+        found |= !struck || struck[i] ? fault_situations(scenario, &scenario->faults[i]) : 0;
     for (uint32_t i = 0; i < scenario->queue_count; i++) {
         if ((found & WHEN_POWER_FAILS) != 0 && scenario->queues[i].fsync != scenario->queues[0].fsync)
             found |= WHEN_SHARED_LOG_FAILS;

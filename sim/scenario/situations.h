@@ -4,8 +4,12 @@
 
 #include "sim/scenario/scenario.h"
 
-/* Bits of enum profile_situation. The scenario has a profile. */
-unsigned situations_of(const struct scenario *scenario);
+#define BACKLOG_BYTES 1e9 /* less raises no alarm on a common machine */
+
+/* Bits of enum profile_situation, if these faults strike; `struck` NULL: all of them. The scenario has a profile. */
+unsigned situations_of(const struct scenario *scenario, const bool *struck);
+/* The messages of a group in the load phase; for a closed loop, an estimate. */
+double producer_messages_planned(const struct scenario *scenario, const struct scenario_producer *producer);
 
 /* The time that 99.9 % of the draws do not exceed. */
 static inline int64_t variate_long_ns(const struct variate *variate)

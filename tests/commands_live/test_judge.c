@@ -235,6 +235,8 @@ static void a_prediction_agrees_within_its_range_or_near_the_measurement(G_GNUC_
     assert_true(agreement_holds(MEASURE_COUNT, &ten, 12) && !agreement_holds(MEASURE_COUNT, &ten, 13));
     assert_true(agreement_holds(MEASURE_SECONDS, &none, 0.19) && !agreement_holds(MEASURE_SECONDS, &none, 0.21));
     assert_false(agreement_holds(MEASURE_COUNT, &none, 0.19));
+    assert_true(agreement_factor(MEASURE_COUNT, &ten, 12) == 1 && agreement_factor(MEASURE_COUNT, &ten, 30) == 3);
+    assert_true(agreement_factor(MEASURE_COUNT, &ten, 0) == 10 && agreement_factor(MEASURE_SECONDS, &none, 1) == 5);
 }
 
 #define JUDGED(name) cmocka_unit_test_setup_teardown(name, begin, end)

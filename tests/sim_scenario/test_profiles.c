@@ -1,5 +1,6 @@
 /* Profiles and clients supply the values that a scenario leaves out. */
 #include "models/base/units.h"
+#include "sim/scenario/evidence.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/setting_names.h"
 #include "tests/sim_scenario/scenario_equal.h"
@@ -66,7 +67,8 @@ static void assert_explains_itself(const struct profile *broker, const struct pr
     g_autofree char *messages = problems_text(notes);
     assert_string_equal(messages, "");
     assert_scenarios_equal(scenario, again);
-    assert_string_equal(scenario->evidence, again->evidence);
+    g_autofree char *evidence = evidence_text(scenario), *evidence_again = evidence_text(again);
+    assert_string_equal(evidence, evidence_again);
 }
 
 static void every_combination_explains_itself_without_a_note(G_GNUC_UNUSED void **state)
