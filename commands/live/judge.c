@@ -13,12 +13,21 @@ struct client_view {
     uint64_t newest[LIVE_ACTORS_MAX]; /* by producer: the last message that it was the first to receive */
 };
 
+/* A broker also counts a delivery that its consumer never read. Such a delivery fails in an incident: a fault, or the
+ * loss of a consumer's connection. One incident fails each message once, and only as many as the consumers can hold. */
+struct unseen {
+    uint64_t incidents;
+    uint64_t needed; /* unseen deliveries with which all missing messages would have reached the delivery limit */
+};
+
 struct judge {
     const struct world_shape *shape;
     uint32_t unpromised;
     struct recorder *recorder;
     struct tally *tally;
     struct client_view *views; /* by actor */
+    struct unseen *unseen;     /* by queue */
+    uint32_t striking;         /* 1 + the fault whose targets were logged last; 0: a fault has ended since */
     int64_t now_ns;
     bool ended;
     struct live_judgement result;
@@ -129,6 +138,8 @@ static void observation_test(struct judge *judge, const struct observation *seen
         judge_test(judge, PROPERTY_ONE_ANSWER, awaited, seen->actor, message);
         if (awaited)
             view->answered->data[seen->tag - 1] = true;
+    } else if (seen->kind == OBSERVE_LOST && actor_producer(judge, seen->actor) == NULL) {
+        judge->unseen[seen->queue].incidents++;
     } else if (seen->kind == OBSERVE_ACKED) {
         view->acked = seen->tag;
     } else if (seen->kind == OBSERVE_DELIVERED) {
@@ -221,6 +232,9 @@ static void judge_fault(struct judge *judge, const struct history_event *change)
     bool begins = change->kind == HISTORY_FAULT_BEGINS;
     bool kills = fault_applied(fault) == &fault_kill || fault_applied(fault) == &fault_power_off;
     judge->result.totals.disturbed_ns = judge->now_ns;
+    for (uint32_t queue = 0; queue < judge->shape->scenario->queue_count; queue++)
+        judge->unseen[queue].incidents += begins && judge->striking != 1 + change->fault;
+    judge->striking = begins ? 1 + change->fault : 0;
     if (kills && !begins)
         return;
     struct event *event = judge_tell(judge,
@@ -233,10 +247,49 @@ static void judge_fault(struct judge *judge, const struct history_event *change)
     event->value = fault->wipe;
 }
 
+/* The deliveries that a message lacks to pass the limit. If the first one that was seen had the flag `redelivered`, an
+ * unseen one preceded it. */
+static uint64_t copy_lacks(const struct judge *judge, const struct message *message, const struct tally_copy *copy)
+{
+    uint64_t limit = judge->shape->scenario->queues[message->route].delivery_limit;
+    uint64_t known = copy->delivered + (copy->delivered > 0 && copy->fresh == 0);
+    return limit == 0 ? UINT64_MAX : limit + 1 - MIN(known, limit + 1);
+}
+
+/* A witness would have seen its removal. */
+static bool copy_may_be_exhausted(const struct judge *judge, const struct message *message,
+                                  const struct tally_copy *copy)
+{
+    uint64_t lacks = copy_lacks(judge, message, copy);
+    return copy->confirmed && copy->processed == 0 && !copy->kept && !copy->refused && lacks > 0 &&
+           lacks <= judge->unseen[message->route].incidents &&
+           !live_is_witnessed(&judge->shape->scenario->queues[message->route]);
+}
+
+static void copy_explain(struct judge *judge, const struct message *message, const struct tally_copy *copy)
+{
+    if (copy_may_be_exhausted(judge, message, copy))
+        judge->unseen[message->route].needed += copy_lacks(judge, message, copy);
+}
+
+static bool unseen_suffice(const struct judge *judge, uint32_t queue)
+{
+    const struct scenario *scenario = judge->shape->scenario;
+    uint64_t held = 0;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *consumer = &scenario->consumers[i];
+        if (consumer->queue == queue && consumer->prefetch == 0)
+            return true;
+        held += consumer->queue == queue ? (uint64_t)consumer->prefetch * consumer->count : 0;
+    }
+    return judge->unseen[queue].needed <= judge->unseen[queue].incidents * held;
+}
+
 static void copy_close(struct judge *judge, const struct message *message, const struct tally_copy *copy)
 {
-    uint32_t limit = judge->shape->scenario->queues[message->route].delivery_limit;
-    bool gone = copy->processed == 0 && !copy->kept, exhausted = limit > 0 && copy->delivered > limit;
+    bool undecided = copy_may_be_exhausted(judge, message, copy) && unseen_suffice(judge, message->route);
+    bool gone = copy->processed == 0 && !copy->kept, exhausted = undecided || copy_lacks(judge, message, copy) == 0;
+    judge->result.undecided += undecided;
     if (gone && copy->deaths == 0 && (exhausted || copy->refused))
         judge_record(
             judge, (struct observation){.kind = exhausted ? OBSERVE_EXHAUSTED : OBSERVE_DROPPED, .message = *message});
@@ -245,11 +298,12 @@ static void copy_close(struct judge *judge, const struct message *message, const
     if (copy->turn != NULL &&
         judge->shape->scenario->queues[copy->turn->queue].rules.dead_letters == DEAD_LETTERS_AT_LEAST_ONCE)
         settled = copy->letter_delivered == copy->deaths;
-    if (copy->confirmed)
+    if (copy->confirmed && !undecided)
         judge_test(judge, PROPERTY_DURABILITY, !gone || settled, UINT32_MAX, message);
 }
 
-static void messages_close(struct judge *judge)
+static void copies_visit(struct judge *judge,
+                         void (*visit)(struct judge *, const struct message *, const struct tally_copy *))
 {
     for (uint32_t actor = 0; actor < judge->shape->actor_count; actor++) {
         const struct scenario_producer *producer = actor_producer(judge, actor);
@@ -258,7 +312,7 @@ static void messages_close(struct judge *judge)
             struct message message = {
                 .producer = actor, .sequence = 1, .route = producer_queue_at(judge->shape->scenario, producer, i)};
             for (const struct tally_copy *copy; (copy = tally_find(judge->tally, &message)) != NULL; message.sequence++)
-                copy_close(judge, &message, copy);
+                visit(judge, &message, copy);
         }
     }
 }
@@ -287,6 +341,7 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
                           .tally = tally_new(shape),
                           .recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
                           .views = g_new0(struct client_view, shape->actor_count),
+                          .unseen = g_new0(struct unseen, shape->scenario->queue_count),
                           .result.events = g_array_new(FALSE, FALSE, sizeof(struct event))};
     struct history_totals *totals = &judge.result.totals;
     struct history_event event;
@@ -297,8 +352,10 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
         for (uint64_t i = 0; i < live_log_count(log); i++)
             if (live_log_at(log, i, &event) && (event.observation->kind == OBSERVE_RECOVERED) == rest)
                 judge_event(&judge, event);
-    if (!log->uncounted)
-        messages_close(&judge);
+    if (!log->uncounted) {
+        copies_visit(&judge, copy_explain);
+        copies_visit(&judge, copy_close);
+    }
     totals->exercised[PROPERTY_ANSWERED] = totals->exercised[PROPERTY_ONE_ANSWER] > 0 && judge.tally->unanswered == 0;
     totals->exercised[PROPERTY_DELIVERED] = totals->exercised[PROPERTY_NO_PHANTOM] > 0 && tally_is_done(judge.tally);
     totals->simulated_ns = judge.now_ns;
@@ -307,6 +364,7 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
     for (uint32_t actor = 0; actor < shape->actor_count; actor++)
         g_byte_array_unref(judge.views[actor].answered);
     g_free(judge.views);
+    g_free(judge.unseen);
     tally_free(judge.tally);
     recorder_free(judge.recorder);
     return judge.result;

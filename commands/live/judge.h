@@ -11,6 +11,7 @@ struct live_judgement { /* the caller frees `measures` and `events` */
     struct measures *measures;
     struct history_totals totals; /* a property that was not exercised is not tested */
     GArray *events;               /* struct event, with one EVENT_BROKEN or EVENT_LOST for each breach */
+    uint64_t undecided;           /* missing messages that may have reached a delivery limit; they count as exhausted */
 };
 
 /* `unpromised`: bits of the properties that the broker does not promise, whatever the shape says. */

@@ -69,6 +69,19 @@ static void breaches_note(const struct live_plan *plan, const GArray *events, st
     }
 }
 
+/* Why the result is incomplete, or NULL. The caller frees it. */
+static char *run_doubt(const struct live_log *log, uint64_t undecided)
+{
+    if (log->doubt[0] != '\0')
+        return g_utf8_make_valid(log->doubt, -1);
+    if (undecided == 0)
+        return NULL;
+    return g_strdup_printf("it is unknown whether the broker has lost %" G_GUINT64_FORMAT " missing message%s, because "
+                           "deliveries that no consumer read also count for 'delivery-limit'. Raise this limit, or add "
+                           "'dead-letter' to the queue",
+                           undecided, undecided == 1 ? "" : "s");
+}
+
 void live_runs_keep(struct live_runs *runs, const struct live_plan *plan, const struct live_log *log)
 {
     struct live_judgement judgement = live_judge(plan->shape, log, plan->broker->unpromised);
@@ -78,7 +91,7 @@ void live_runs_keep(struct live_runs *runs, const struct live_plan *plan, const 
                                   .measures = judgement.measures,
                                   .totals = judgement.totals,
                                   .faults = g_new0(struct fault_outcome, plan->shape->scenario->fault_count + 1),
-                                  .failure = log->doubt[0] != '\0' ? g_utf8_make_valid(log->doubt, -1) : NULL};
+                                  .failure = run_doubt(log, judgement.undecided)};
     for (uint64_t i = 0; i < live_log_count(log); i++)
         if (live_log_at(log, i, &event))
             fault_outcomes_note(result->faults, &event);

@@ -115,12 +115,25 @@ static void a_fault_that_never_struck_tests_nothing(G_GNUC_UNUSED void **state)
     concludes(NULL, "vacuous", LINES("Not fully tested: the fault 'death' never struck"));
 }
 
+static void a_message_that_may_have_reached_its_delivery_limit_is_not_called_held(G_GNUC_UNUSED void **state)
+{
+    published(500, 501, 1);
+    sees(502, CONSUMER, OBSERVE_DELIVERED, 1);
+    happens(1500, HISTORY_FAULT_BEGINS, NODE);
+    happens(4500, HISTORY_FAULT_ENDS, NODE);
+    concludes("queues.q.delivery-limit=1", "vacuous",
+              LINES("1 message was discarded",
+                    "Not fully tested: seed 1 stopped at 10.000 s: it is unknown whether the broker has lost 1"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(a_loss_leads_duplicates_and_outages, begin, end),
         cmocka_unit_test_setup_teardown(a_fault_between_messages_does_not_test_the_longest_outage, begin, end),
         cmocka_unit_test_setup_teardown(a_fault_that_never_struck_tests_nothing, begin, end),
+        cmocka_unit_test_setup_teardown(a_message_that_may_have_reached_its_delivery_limit_is_not_called_held, begin,
+                                        end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -164,6 +164,47 @@ static void refused_and_exhausted_messages_are_not_lost(G_GNUC_UNUSED void **sta
     assert_true(measure("messages.exhausted") == 1 && judged.measures->lost_from[0] == 0);
 }
 
+static void a_first_delivery_with_the_flag_proves_an_unseen_one(G_GNUC_UNUSED void **state)
+{
+    confirmed(1);
+    sees(CONSUMER, OBSERVE_DELIVERED, 1, 1, FRAME_REDELIVERED);
+    assert_int_equal(violated(0), 0);
+    assert_true(measure("messages.exhausted") == 1 && judged.undecided == 0);
+}
+
+/* The consumer reads one delivery, and loses its connection twice. */
+static void two_incidents(uint64_t missing)
+{
+    confirmed(missing);
+    sees(CONSUMER, OBSERVE_DELIVERED, 1, 1, 0);
+    sees(CONSUMER, OBSERVE_LOST, 0, 0, 0);
+    sees(CONSUMER, OBSERVE_LOST, 0, 0, 0);
+}
+
+static void messages_that_unseen_deliveries_can_exhaust_are_undecided(G_GNUC_UNUSED void **state)
+{
+    two_incidents(2);
+    assert_int_equal(violated(0), 0);
+    assert_int_equal(judged.undecided, 2);
+    assert_int_equal(judged.totals.exercised[PROPERTY_DURABILITY], 0);
+    assert_true(measure("messages.lost") == 0 && judged.measures->lost_from[0] == 0);
+}
+
+static void unseen_deliveries_explain_no_more_than_the_prefetch(G_GNUC_UNUSED void **state)
+{
+    two_incidents(3);
+    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+    assert_int_equal(judged.undecided, 0);
+}
+
+static void one_incident_fails_a_message_only_once(G_GNUC_UNUSED void **state)
+{
+    confirmed(1);
+    sees(CONSUMER, OBSERVE_LOST, 0, 0, 0);
+    sees(PRODUCER, OBSERVE_LOST, 0, 0, 0);
+    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+}
+
 static void a_poison_message_is_exhausted_although_a_stream_lists_it(G_GNUC_UNUSED void **state)
 {
     confirmed(1);
@@ -251,6 +292,10 @@ int main(void)
         JUDGED(a_dead_letter_that_its_target_lacks_is_lost),
         JUDGED(a_requeued_message_must_return),
         JUDGED(refused_and_exhausted_messages_are_not_lost),
+        JUDGED(a_first_delivery_with_the_flag_proves_an_unseen_one),
+        JUDGED(messages_that_unseen_deliveries_can_exhaust_are_undecided),
+        JUDGED(unseen_deliveries_explain_no_more_than_the_prefetch),
+        JUDGED(one_incident_fails_a_message_only_once),
         JUDGED(a_poison_message_is_exhausted_although_a_stream_lists_it),
         JUDGED(a_message_that_was_never_published_is_a_phantom),
         JUDGED(overtaking_breaks_the_order),
