@@ -53,6 +53,8 @@ struct live_broker {
     char *(*list)(const struct cluster *cluster, uint32_t queue);
     /* The leader of a replicated queue as this node sees it, or LIVE_NO_NODE. */
     uint32_t (*leader)(const struct cluster *cluster, uint32_t node, uint32_t queue);
+    /* Whether the leader of a replicated queue finds that all followers have caught up. */
+    bool (*in_sync)(const struct cluster *cluster, uint32_t leader, uint32_t queue);
     /* Sets the scenario's limits of memory and disk, and raises these alarms. The caller frees the problem that it
      * returns. NULL: it has no alarms. */
     char *(*alarm)(const struct cluster *cluster, uint32_t node, uint8_t alarms);

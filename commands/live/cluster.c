@@ -184,3 +184,20 @@ uint32_t cluster_leader(const struct cluster *cluster, uint32_t queue)
     }
     return LIVE_NO_NODE;
 }
+
+bool cluster_is_in_sync(const struct cluster *cluster)
+{
+    bool in_sync = cluster_serves(cluster);
+    for (uint32_t queue = 0; in_sync && queue < cluster->scenario->queue_count; queue++) {
+        const struct scenario_queue *declared = &cluster->scenario->queues[queue];
+        if (declared->replication != REPLICATION_PASSIVE)
+            continue;
+        for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
+            if ((declared->replicas >> node & 1) != 0 &&
+                (!cluster->members[node].serves || cluster->members[node].paused))
+                return false;
+        uint32_t leader = cluster_leader(cluster, queue);
+        in_sync = leader != LIVE_NO_NODE && cluster->plan->broker->in_sync(cluster, leader, queue);
+    }
+    return in_sync;
+}

@@ -38,6 +38,8 @@ void cluster_pause(struct cluster *cluster, uint32_t actor, bool paused);
 bool cluster_serves(const struct cluster *cluster);
 /* The living node that a majority of the replicas names as the leader, or LIVE_NO_NODE. */
 uint32_t cluster_leader(const struct cluster *cluster, uint32_t queue);
+/* Whether all wanted nodes serve, and all followers of all queues have caught up with their leaders. */
+bool cluster_is_in_sync(const struct cluster *cluster);
 
 /* For brokers. */
 bool cluster_spawn(struct cluster *cluster, uint32_t node, const char *const *argv, char **environment);

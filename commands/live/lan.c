@@ -138,16 +138,26 @@ bool lan_change(struct lan *lan, const struct lan_lanes *lanes)
 }
 
 /* ss lists the sockets that it has closed. */
-bool lan_reset(const struct lan *lan, uint32_t host, uint16_t port)
+static bool sockets_destroy(const struct lan *lan, uint32_t host, const char *state, uint16_t port)
 {
     g_autofree char *output = NULL;
     g_autofree char *filter = g_strdup_printf("dst " SUBNET "0/24 and not dst %s and sport %s :%u", lan->address[host],
                                               port != 0 ? "=" : ">", port);
     lan_enter(lan, host);
-    bool ran = program_run((const char *[]){"ss", "-KHtn", "state", "established", filter, NULL}, "", TOOL_PATIENCE_MS,
-                           &output);
+    bool ran =
+        program_run((const char *[]){"ss", "-KHtn", "state", state, filter, NULL}, "", TOOL_PATIENCE_MS, &output);
     lan_enter(lan, LAN_HUB);
     return ran && strstr(output, SUBNET) != NULL;
+}
+
+bool lan_reset(const struct lan *lan, uint32_t host, uint16_t port)
+{
+    return sockets_destroy(lan, host, "established", port);
+}
+
+void lan_forget(const struct lan *lan, uint32_t host)
+{
+    sockets_destroy(lan, host, "connected", 0);
 }
 
 static struct sockaddr_in host_address(const struct lan *lan, uint32_t host, uint16_t port)

@@ -31,6 +31,8 @@ void lan_enter(const struct lan *lan, uint32_t host);
 bool lan_change(struct lan *lan, const struct lan_lanes *lanes);
 /* Resets the connections between a host and the others, or only those at its `port`. False: there was none. */
 bool lan_reset(const struct lan *lan, uint32_t host, uint16_t port);
+/* Discards all connections of a host with their unsent data, as a loss of power does. Its lanes drop the resets. */
+void lan_forget(const struct lan *lan, uint32_t host);
 bool lan_accepts(const struct lan *lan, uint32_t host, uint16_t port);
 /* Tries the abilities of the kernel on a network of two hosts, and notes them in the log. */
 void lan_probe(struct lan *lan);

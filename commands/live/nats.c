@@ -147,6 +147,27 @@ static uint32_t nats_leader(const struct cluster *cluster, uint32_t node, uint32
     return leader;
 }
 
+static bool admin_is_current(struct admin *admin, const char *kind, uint32_t queue, uint32_t followers)
+{
+    admin_ask(admin, kind, "INFO", queue, "");
+    for (uint32_t i = 0; i < followers; i++) {
+        g_autofree char *pointer = g_strdup_printf("/cluster/replicas/%u/current", i);
+        if (!json_object_get_boolean(admin_value(admin, pointer)))
+            return false;
+    }
+    return true;
+}
+
+static bool nats_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queue)
+{
+    uint32_t followers = bits_count(cluster->scenario->queues[queue].replicas) - 1;
+    struct admin admin = admin_open(cluster, leader, LEADER_PATIENCE_MS);
+    bool current =
+        admin_is_current(&admin, "STREAM", queue, followers) && admin_is_current(&admin, "CONSUMER", queue, followers);
+    g_free(admin_close(&admin));
+    return current;
+}
+
 /* The sum over the consumers of a queue; -1: unlimited. */
 static int64_t queue_prefetch(const struct scenario *scenario, uint32_t queue)
 {
@@ -286,6 +307,9 @@ static void nats_close(struct session *session)
 {
     struct link *link = (struct link *)session;
     natsConnection_Close(link->connection);
+#if NATS_VERSION_NUMBER >= 0x030902 /* from this version on, the library leaves the socket to the event loop */
+    natsConnection_ProcessCloseEvent(&session->socket);
+#endif
     natsSubscription_Destroy(link->subscription);
     natsConnection_Destroy(link->connection);
     natsInbox_Destroy(link->inbox);
@@ -336,6 +360,7 @@ static struct session *nats_open(const struct session *wanted, uint32_t node, in
 {
     struct link *link = g_new0(struct link, 1);
     link->session = *wanted;
+    link->session.socket = -1;
     link->spent = g_ptr_array_new_with_free_func(message_destroy);
     g_autoptr(natsOptions) options = options_new(wanted->cluster, node, timeout_ns / NS_PER_MS);
     natsOptions_SetPingInterval(options, live_heartbeat_s(wanted->cluster->scenario) * 1000);
@@ -469,6 +494,7 @@ const struct live_broker live_nats = {
     .declare = nats_declare,
     .list = nats_list,
     .leader = nats_leader,
+    .in_sync = nats_in_sync,
     .redelivers = nats_redelivers,
     .open = nats_open,
     .send = nats_send,

@@ -108,6 +108,19 @@ static uint32_t rabbitmq_leader(const struct cluster *cluster, uint32_t node, ui
                                           : LIVE_NO_NODE;
 }
 
+/* A follower has caught up if it soon applies what the leader has applied now. */
+static bool rabbitmq_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queue)
+{
+    g_autofree char *value = queue_evaluate(
+        cluster, leader, queue,
+        "{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, queue, Name)), {Server, _} = amqqueue:get_pid(Q), "
+        "Applied = fun(Node) -> {ok, {{Index, _}, _}, _} = ra:local_query({Server, Node}, fun erlang:is_atom/1, 500), "
+        "Index end, "
+        "Goal = Applied(node()), {ok, Members, _} = ra:members({Server, node()}, 500), timer:sleep(20), "
+        "lists:all(fun({_, Node}) -> Applied(Node) >= Goal end, Members)");
+    return g_str_equal(value, "{ok, true}");
+}
+
 static char *rabbitmq_alarm(const struct cluster *cluster, uint32_t node, uint8_t alarms)
 {
     g_autofree char *expression = rabbitmq_alarms_expression(cluster->scenario, alarms);
@@ -471,6 +484,7 @@ const struct live_broker live_rabbitmq = {
     .list = rabbitmq_list,
     .alarm = rabbitmq_alarm,
     .leader = rabbitmq_leader,
+    .in_sync = rabbitmq_in_sync,
     .open = rabbitmq_open,
     .send = rabbitmq_send,
     .hold = rabbitmq_hold,

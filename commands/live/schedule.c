@@ -8,6 +8,8 @@
 #include "sim/run/faults/kinds.h"
 #include "sim/run/simulator.h"
 
+#define ASK_EVERY_NS (250 * NS_PER_MS) /* whether the replicas are in sync */
+
 struct hit {
     uint32_t fault, actor, other; /* as in struct history_event */
     int64_t ends_ns;
@@ -132,6 +134,10 @@ static void hit_begin(const struct schedule *schedule, struct hit *hit)
         return;
     bool graceful = fault_applied(fault) == &fault_stop && hit->actor < schedule->scenario->node_count;
     cluster->members[hit->actor].wipes |= fault->wipe;
+    if (fault_applied(fault) == &fault_power_off) { /* or the kernel would send the rest after the restart */
+        cluster_pause(cluster, hit->actor, true);
+        lan_forget(&cluster->lan, hit->actor);
+    }
     cluster_end(cluster, hit->actor, graceful ? cluster->plan->broker->stop_signal : SIGKILL);
     for (guint i = 0; i < schedule->hits->len; i++) {
         struct hit *other = hit_at(schedule, i);
@@ -276,6 +282,17 @@ static void turn_take(struct schedule *schedule, uint32_t index)
         actor_strike(schedule, index, (uint32_t)__builtin_ctz(course->turns));
 }
 
+static bool turn_is_due(struct schedule *schedule, uint32_t index, int64_t now_ns)
+{
+    struct course *course = &schedule->courses[index];
+    if (course->turns == 0 || course->hits > 0 || now_ns < course->rested_ns)
+        return false;
+    if (!schedule->scenario->faults[index].wait || cluster_is_in_sync(schedule->cluster))
+        return true;
+    course->rested_ns = schedule_now(schedule) + ASK_EVERY_NS;
+    return false;
+}
+
 static void fault_strike(struct schedule *schedule, uint32_t index)
 {
     const struct scenario_fault *fault = &schedule->scenario->faults[index];
@@ -322,7 +339,7 @@ static void fault_advance(struct schedule *schedule, uint32_t index, int64_t now
     const struct scenario_fault *fault = &schedule->scenario->faults[index];
     struct course *course = &schedule->courses[index];
     int64_t due_ns = course->due_ns;
-    if (now_ns >= course->rested_ns && (!fault->wait || cluster_serves(schedule->cluster)))
+    if (turn_is_due(schedule, index, now_ns))
         turn_take(schedule, index);
     if (due_ns > now_ns)
         return;

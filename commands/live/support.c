@@ -221,17 +221,18 @@ static void keys_note(const GPtrArray *paths, const char *const *notes, const ch
     }
 }
 
-static void fault_note(const struct scenario_fault *fault, GPtrArray *lines)
+static void fault_note(const struct live_plan *plan, const struct scenario_fault *fault, GPtrArray *lines)
 {
     if (fault_applied(fault) == &fault_power_off)
         line_add(lines,
                  "power-off is silence and a kill: data without fsync survives it here, unlike on a real machine");
+    if (fault_applied(fault) == &fault_power_off && !plan->resets)
+        line_add(lines, "this kernel cannot discard connections (CONFIG_INET_DIAG_DESTROY), so data that was unsent at "
+                        "a power-off can arrive after the restart");
     if (fault->in_flight != IN_FLIGHT_DELIVERED)
         line_add(lines, "not applied: in-flight (the kernel decides which packets of a killed process arrive)");
     if (fault->wipe)
         line_add(lines, "'disk: wipe' also deletes the definitions on that node, and no client declares them again");
-    if (fault->wait)
-        line_add(lines, "'wait: in-sync' waits only until all nodes accept connections");
     if (fault->latency.given && fault->latency.by.kind != VARIATE_CONSTANT)
         line_add(lines, "fault '%s' delays each packet by the median of its latency", fault->name);
 }
@@ -257,6 +258,6 @@ GPtrArray *live_notes(const struct live_plan *plan)
         if (plan->shape->client[i].balanced)
             line_add(lines, "not applied: cluster.balancer (its clients try the nodes in turn)");
     for (uint32_t i = 0; i < scenario->fault_count; i++)
-        fault_note(&scenario->faults[i], lines);
+        fault_note(plan, &scenario->faults[i], lines);
     return lines;
 }
