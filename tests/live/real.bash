@@ -1,7 +1,7 @@
-# Functions for tests with a real broker. Usage: . real.bash BUILD_DIR BROKER
+# Functions for tests with a real broker. Usage: . real.bash BUILD_DIR BROKER   (NATS=nats-2.15 replaces the broker nats)
 # shellcheck source=../program/cli.bash
 . "$(dirname "${BASH_SOURCE[0]}")/../program/cli.bash"
-broker_dir=$("$top/tests/brokers" "$2") || exit 1
+broker_dir=$("$top/tests/brokers" "${2/nats/${NATS:-nats}}") || exit 1
 broker=(--broker "${2%%-*}" --broker-dir "$broker_dir")
 
 # live STATUS [ARGUMENT...] <SCENARIO: the result is in ./result
