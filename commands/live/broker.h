@@ -7,10 +7,12 @@
 
 #include "commands/live/log.h"
 #include "commands/live/witness.h"
+#include "models/base/bits.h"
 #include "sim/world/shape.h"
 
 #define LIVE_NO_NODE UINT32_MAX
 #define LIVE_BODY_MIN 16 /* bytes that name a message */
+#define LIVE_OF_BROKER "the broker keeps its own behaviour"
 
 struct cluster;
 
@@ -28,13 +30,15 @@ struct session { /* a connection of a client; the first member of the broker's o
 };
 
 struct live_broker {
-    const char *name, *title; /* for --broker, and for readers */
-    const char *remedy;       /* how to install it */
-    const char *const *notes; /* pairs of a pattern of keys and the way in which this broker differs; then NULL */
+    const char *name, *title;   /* for --broker, and for readers */
+    const char *remedy;         /* how to install it */
+    const char *const *notes;   /* pairs of a pattern of keys and the way in which this broker differs; then NULL */
+    const char *const *ignored; /* the same for keys that only other brokers apply; NULL: none */
     uint16_t port;
     int stop_signal;
     bool exchanges;
-    bool rules; /* it applies all of struct queue_rules; otherwise only the consumer timeout */
+    bool rules;          /* it applies all of struct queue_rules; otherwise only the consumer timeout */
+    const char *mirrors; /* the beginning of the versions with passive replication; NULL: there is none */
     uint32_t size_max_bytes;
     uint32_t unpromised; /* bits of enum property that its protocol lacks */
 
@@ -61,7 +65,7 @@ struct live_broker {
     /* Whether a timer of the broker will deliver messages again. NULL: it has no such timer. */
     bool (*redelivers)(const struct cluster *cluster, uint32_t queue);
 
-    /* Returns a connected copy of `wanted`, or NULL. */
+    /* Returns a connected copy of `wanted`, or NULL. It can run beside other sessions, in another thread. */
     struct session *(*open)(const struct session *wanted, uint32_t node, int64_t timeout_ns);
     /* These two return false if the connection is lost. */
     bool (*send)(struct session *session, const struct frame *frame);
@@ -76,6 +80,18 @@ extern const struct live_broker live_rabbitmq, live_nats;
 extern const struct live_broker *const live_brokers[]; /* ends with NULL */
 
 void installation_clear(struct installation *installation);
+
+/* Whether the nodes form no cluster, because the clients replicate. Then all queues are active (support.h). */
+static inline bool live_is_active(const struct scenario *scenario)
+{
+    return scenario->queue_count > 0 && scenario->queues[0].replication == REPLICATION_ACTIVE;
+}
+
+/* The number of the client's link that uses this connection slot. */
+static inline uint32_t live_link_of(const struct client_config *config, uint16_t slot)
+{
+    return bits_count(config->replicas & ((1u << slot / 2) - 1));
+}
 
 /* Whole seconds of the scenario's client-detector; 0: no heartbeats. */
 int live_heartbeat_s(const struct scenario *scenario);

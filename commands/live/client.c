@@ -2,10 +2,12 @@
 
 #include <poll.h>
 #include <signal.h>
+#include <sys/eventfd.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
+#include "commands/live/connecting.h"
 #include "models/base/draw.h"
 #include "models/base/host.h"
 #include "models/base/intmath.h"
@@ -20,18 +22,28 @@
 #define BUSY_MESSAGES 100 /* within BUSY_NS */
 #define BUSY_NS (50 * NS_PER_MS)
 
+struct line { /* the real end of a link. A client of an active queue has one for each replica; others have one */
+    struct session *session;       /* NULL: not connected */
+    struct connecting *connecting; /* NULL: no attempt runs */
+    uint16_t slot;
+    bool broken, blocked;
+    uint64_t written_bytes; /* since the socket was known to be writable */
+    int64_t polled_ns;
+};
+
 struct driver {
     const struct live_broker *broker;
     struct live_log *log;
     const struct live_order *order;
     const struct client_config *config;
     struct client *client;
-    struct session wanted, *session; /* session NULL: not connected */
-    uint16_t slot;
-    bool opens, broken, blocked, continues;
-    bool behind;            /* the last batch has left work */
-    uint64_t written_bytes; /* since the socket was known to be writable */
-    int64_t timers_ns[CLIENT_TIMERS], polled_ns;
+    struct session wanted;
+    struct line lines[CLIENT_LINKS_MAX];
+    uint32_t line_count;
+    int wake; /* an eventfd: a connection attempt has ended */
+    bool continues;
+    bool behind; /* the last batch has left work */
+    int64_t timers_ns[CLIENT_TIMERS];
     int64_t arrival_ns;
     uint64_t arrivals;
     uint64_t messages;               /* published or delivered */
@@ -70,10 +82,21 @@ static int64_t timer_due(struct driver *driver, const struct broker_output *arm,
 
 /* ---- steps ---- */
 
-static void driver_close(struct driver *driver)
+static struct line *line_of(struct driver *driver, uint16_t slot)
 {
-    g_clear_pointer(&driver->session, driver->broker->close);
-    driver->opens = driver->broken = driver->blocked = false;
+    return &driver->lines[live_link_of(driver->config, slot)];
+}
+
+static bool line_is_open(const struct line *line)
+{
+    return line->session != NULL && !line->broken;
+}
+
+static void line_close(const struct driver *driver, struct line *line)
+{
+    g_clear_pointer(&line->session, driver->broker->close);
+    g_clear_pointer(&line->connecting, connecting_abandon);
+    line->broken = line->blocked = false;
 }
 
 static void on_retry_timeout(G_GNUC_UNUSED int number, siginfo_t *timer, G_GNUC_UNUSED void *context)
@@ -82,33 +105,37 @@ static void on_retry_timeout(G_GNUC_UNUSED int number, siginfo_t *timer, G_GNUC_
 }
 
 /* A library may wait until the socket has taken all of a large message. The retry timeout ends this wait. */
-static bool driver_send(struct driver *driver, const struct frame *frame)
+static bool line_send(const struct driver *driver, struct line *line, const struct frame *frame)
 {
     int64_t timeout_ns = driver->config->confirms ? driver->config->retry_timeout_ns : 0;
     struct sigevent alarm = {
-        .sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGALRM, .sigev_value.sival_int = driver->session->socket};
+        .sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGALRM, .sigev_value.sival_int = line->session->socket};
     timer_t timer;
-    driver->written_bytes += FRAMING_BYTES + frame->message.size_bytes;
-    if (timeout_ns == 0 || driver->written_bytes <= ROOM_BYTES || timer_create(CLOCK_MONOTONIC, &alarm, &timer) != 0)
-        return driver->broker->send(driver->session, frame);
+    line->written_bytes += FRAMING_BYTES + frame->message.size_bytes;
+    if (timeout_ns == 0 || line->written_bytes <= ROOM_BYTES || timer_create(CLOCK_MONOTONIC, &alarm, &timer) != 0)
+        return driver->broker->send(line->session, frame);
     timer_settime(timer, 0, &(struct itimerspec){.it_value = {timeout_ns / NS_PER_S, timeout_ns % NS_PER_S}}, NULL);
-    bool sent = driver->broker->send(driver->session, frame);
+    bool sent = driver->broker->send(line->session, frame);
     timer_delete(timer);
     return sent;
 }
 
 static void output_perform(struct driver *driver, const struct broker_output *output, int64_t now_ns)
 {
+    struct line *line;
     switch (output->kind) {
     case OUTPUT_SEND:
-        driver->broken = driver->broken || !driver_send(driver, &output->u.frame);
+        line = line_of(driver, output->connection);
+        line->broken = line->broken || !line_send(driver, line, &output->u.frame);
         break;
     case OUTPUT_OPEN:
-        driver->slot = output->connection;
-        driver->opens = true;
+        line = line_of(driver, output->connection);
+        line->slot = output->connection;
+        line->connecting = connecting_begin(driver->broker, &driver->wanted, line->slot / 2u,
+                                            driver->config->connect_timeout_ns, driver->wake);
         break;
     case OUTPUT_CLOSE:
-        driver_close(driver);
+        line_close(driver, line_of(driver, output->connection));
         break;
     case OUTPUT_ARM:
         driver->timers_ns[output->timer] = timer_due(driver, output, now_ns);
@@ -136,7 +163,6 @@ static void driver_step_once(struct driver *driver, struct broker_input input)
     struct tape tape = {0};
     tape_draw(&tape, stream_next(&driver->picks));
     input.tape = &tape;
-    input.connection = driver->slot;
     input.now_ns = live_now_ns(driver->log);
     int count = client_step(driver->client, &input, outputs);
     for (int i = 0; i < count; i++) {
@@ -155,13 +181,13 @@ static void driver_step_once(struct driver *driver, struct broker_input input)
 }
 
 /* A library would wait for a full socket, and the client's timers with it. */
-static bool socket_has_filled(struct driver *driver)
+static bool line_has_filled(struct line *line)
 {
-    if (driver->session == NULL || driver->blocked || driver->written_bytes < ROOM_BYTES)
+    if (line->session == NULL || line->blocked || line->written_bytes < ROOM_BYTES)
         return false;
-    driver->written_bytes = 0;
-    driver->blocked = poll(&(struct pollfd){.fd = driver->session->socket, .events = POLLOUT}, 1, 0) == 0;
-    return driver->blocked;
+    line->written_bytes = 0;
+    line->blocked = poll(&(struct pollfd){.fd = line->session->socket, .events = POLLOUT}, 1, 0) == 0;
+    return line->blocked;
 }
 
 static void driver_step(struct driver *driver, struct broker_input input)
@@ -169,21 +195,35 @@ static void driver_step(struct driver *driver, struct broker_input input)
     do {
         driver->continues = false;
         driver_step_once(driver, input);
-        if (socket_has_filled(driver))
-            driver_step_once(driver, (struct broker_input){.kind = INPUT_BLOCKED});
+        for (struct line *line = driver->lines; line < driver->lines + driver->line_count; line++)
+            if (line_has_filled(line))
+                driver_step_once(driver, (struct broker_input){.kind = INPUT_BLOCKED, .connection = line->slot});
         input = (struct broker_input){.kind = INPUT_CONTINUE};
     } while (driver->continues);
 }
 
 /* ---- waiting ---- */
 
-static void driver_receive(struct driver *driver)
+static void line_receive(struct driver *driver, struct line *line)
 {
-    driver->polled_ns = live_now_ns(driver->log);
-    driver->broken |= !driver->broker->poll(driver->session, g_array_set_size(driver->frames, 0));
-    for (guint i = 0; i < driver->frames->len && driver->session != NULL; i++)
+    line->polled_ns = live_now_ns(driver->log);
+    line->broken |= !driver->broker->poll(line->session, g_array_set_size(driver->frames, 0));
+    for (guint i = 0; i < driver->frames->len && line->session != NULL; i++)
         driver_step(driver, (struct broker_input){.kind = INPUT_FRAME,
+                                                  .connection = line->slot,
                                                   .frame = g_array_index(driver->frames, struct frame, i)});
+}
+
+/* Reads the open lines that were last read before this time. False: there was none. */
+static bool lines_receive(struct driver *driver, int64_t before_ns)
+{
+    bool any = false;
+    for (struct line *line = driver->lines; line < driver->lines + driver->line_count; line++)
+        if (line_is_open(line) && line->polled_ns < before_ns) {
+            line_receive(driver, line);
+            any = true;
+        }
+    return any;
 }
 
 /* A consumer with a single thread calls the library only between two tasks. */
@@ -205,35 +245,41 @@ static int64_t timers_fire(struct driver *driver)
             next = driver->timers_ns[timer] < driver->timers_ns[next] ? timer : next;
         if (driver->timers_ns[next] > now_ns || fired == TIMERS_IN_A_ROW)
             return driver->timers_ns[next];
-        if (next == TIMER_RETRY && driver->session != NULL && !driver->broken &&
-            driver->polled_ns < driver->timers_ns[next]) {
-            driver_receive(driver); /* the confirm may have arrived during a long write */
-            continue;
-        }
+        if (next == TIMER_RETRY && lines_receive(driver, driver->timers_ns[next]))
+            continue; /* the confirm may have arrived during a long write */
         bool sized = next == TIMER_ARRIVAL && producer != NULL && producer->trace_size != NULL;
         driver->timers_ns[next] = NS_NEVER;
         driver_step(driver, (struct broker_input){.kind = INPUT_TIMER,
                                                   .timer = next,
                                                   .value = sized ? producer->trace_size[driver->arrivals - 1] : 0});
-        if (next == TIMER_SERVICE && driver_is_busy(driver) && driver->session != NULL && !driver->broken)
-            driver_receive(driver);
+        if (next == TIMER_SERVICE && driver_is_busy(driver))
+            lines_receive(driver, NS_NEVER);
     }
 }
 
 static void driver_wait(struct driver *driver, int64_t until_ns)
 {
-    const struct session *session = driver_is_busy(driver) ? NULL : driver->session;
-    struct pollfd socket = {.fd = session != NULL ? session->socket : -1, .events = POLLIN};
-    int64_t now_ns = live_now_ns(driver->log);
-    if (session != NULL && (driver->blocked || session->unsent))
-        socket.events |= POLLOUT;
-    int64_t wait_ns = until_ns - now_ns;
-    ppoll(&socket, 1, &(struct timespec){.tv_nsec = CLAMP(wait_ns, 0, SLEEP_MAX_NS)}, NULL);
-    if (session != NULL && (socket.revents != 0 || now_ns >= driver->polled_ns + SLEEP_MAX_NS))
-        driver_receive(driver);
-    if (driver->blocked && (socket.revents & POLLOUT) != 0) {
-        driver->blocked = false;
-        driver_step(driver, (struct broker_input){.kind = INPUT_WRITABLE});
+    struct pollfd sockets[CLIENT_LINKS_MAX + 1];
+    uint32_t count = driver->line_count;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct session *session = driver_is_busy(driver) ? NULL : driver->lines[i].session;
+        bool writes = session != NULL && (driver->lines[i].blocked || session->unsent);
+        sockets[i] = (struct pollfd){session != NULL ? session->socket : -1, writes ? POLLIN | POLLOUT : POLLIN, 0};
+    }
+    sockets[count] = (struct pollfd){.fd = driver->wake, .events = POLLIN};
+    int64_t now_ns = live_now_ns(driver->log), wait_ns = until_ns - now_ns;
+    ppoll(sockets, count + 1, &(struct timespec){.tv_nsec = CLAMP(wait_ns, 0, SLEEP_MAX_NS)}, NULL);
+    if (sockets[count].revents != 0)
+        eventfd_read(driver->wake, &(eventfd_t){0});
+    for (uint32_t i = 0; i < count; i++) {
+        struct line *line = &driver->lines[i];
+        if (sockets[i].fd >= 0 && line_is_open(line) &&
+            (sockets[i].revents != 0 || now_ns >= line->polled_ns + SLEEP_MAX_NS))
+            line_receive(driver, line);
+        if (line->blocked && (sockets[i].revents & POLLOUT) != 0) {
+            line->blocked = false;
+            driver_step(driver, (struct broker_input){.kind = INPUT_WRITABLE, .connection = line->slot});
+        }
     }
 }
 
@@ -241,8 +287,10 @@ static void driver_wait(struct driver *driver, int64_t until_ns)
  * window, and stretch service times. */
 static bool driver_batches(const struct driver *driver)
 {
-    const struct session *session = driver->session;
-    if (session == NULL || driver->broken || driver->blocked || driver->timers_ns[TIMER_SERVICE] != NS_NEVER ||
+    const struct line *line = driver->lines;
+    const struct session *session = line->session;
+    if (driver->line_count > 1 || !line_is_open(line) || line->blocked ||
+        driver->timers_ns[TIMER_SERVICE] != NS_NEVER ||
         (session->producer != NULL && session->producer->arrivals == ARRIVALS_CLOSED_LOOP))
         return false;
     uint32_t window = session->producer != NULL ? session->producer->in_flight_max : driver->config->prefetch;
@@ -252,18 +300,19 @@ static bool driver_batches(const struct driver *driver)
 /* Returns the time of the next timer. */
 static int64_t driver_batch(struct driver *driver)
 {
-    int64_t rest_ns = driver->polled_ns + BATCH_NS - live_now_ns(driver->log);
+    struct line *line = driver->lines;
+    int64_t rest_ns = line->polled_ns + BATCH_NS - live_now_ns(driver->log);
     if (rest_ns > 0 && !driver->behind)
         g_usleep((gulong)(rest_ns / NS_PER_US));
-    driver->broker->hold(driver->session, true);
-    driver_receive(driver);
+    driver->broker->hold(line->session, true);
+    line_receive(driver, line);
     int64_t until_ns = timers_fire(driver);
     int unread_bytes = 0;
-    if (driver->session != NULL) {
-        ioctl(driver->session->socket, FIONREAD, &unread_bytes);
-        driver->broker->hold(driver->session, false);
+    if (line->session != NULL) {
+        ioctl(line->session->socket, FIONREAD, &unread_bytes);
+        driver->broker->hold(line->session, false);
     }
-    driver->behind = until_ns < driver->polled_ns || unread_bytes > ROOM_BYTES;
+    driver->behind = until_ns < line->polled_ns || unread_bytes > ROOM_BYTES;
     return until_ns;
 }
 
@@ -273,25 +322,38 @@ static bool driver_has_plans(const struct driver *driver)
     const int64_t *timers_ns = driver->timers_ns;
     if (driver->wanted.producer != NULL)
         return timers_ns[TIMER_ARRIVAL] != NS_NEVER;
-    return driver->opens || timers_ns[TIMER_SERVICE] != NS_NEVER || timers_ns[TIMER_RECONNECT] != NS_NEVER;
+    bool connects = false;
+    for (uint32_t i = 0; i < driver->line_count; i++)
+        connects |= driver->lines[i].connecting != NULL || timers_ns[TIMER_RECONNECT + i] != NS_NEVER;
+    return connects || timers_ns[TIMER_SERVICE] != NS_NEVER;
 }
 
-/* The libraries connect synchronously. Messages that come due meanwhile keep their intended times. */
+/* Tells the client of each connection that has opened or ended. False: there was none. */
+static bool lines_report(struct driver *driver)
+{
+    bool any = false;
+    for (struct line *line = driver->lines; line < driver->lines + driver->line_count; line++) {
+        if (line->broken)
+            line_close(driver, line);
+        else if (line->connecting != NULL && connecting_has_ended(line->connecting))
+            line->session = connecting_take(g_steal_pointer(&line->connecting));
+        else
+            continue;
+        driver_step(driver, (struct broker_input){.kind = line->session != NULL ? INPUT_OPENED : INPUT_LOST,
+                                                  .connection = line->slot});
+        any = true;
+    }
+    return any;
+}
+
 static void driver_turn(struct driver *driver)
 {
     int64_t until_ns = driver_batches(driver) ? driver_batch(driver) : timers_fire(driver);
     driver->log->attempts[driver->config->actor] = driver_has_plans(driver);
-    if (driver->opens) {
-        driver->opens = false;
-        driver->session = driver->broker->open(&driver->wanted, driver->slot / 2u, driver->config->connect_timeout_ns);
-        driver_step(driver, (struct broker_input){.kind = driver->session != NULL ? INPUT_OPENED : INPUT_LOST});
-    } else if (!driver->broken && !driver_batches(driver)) {
-        driver_wait(driver, until_ns);
-    }
-    if (driver->broken) {
-        driver_close(driver);
-        driver_step(driver, (struct broker_input){.kind = INPUT_LOST});
-    }
+    if (lines_report(driver) || driver_batches(driver))
+        return;
+    driver_wait(driver, until_ns);
+    lines_report(driver);
 }
 
 _Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor)
@@ -304,7 +366,9 @@ _Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor)
                             .config = &shape->client[actor - shape->node_count],
                             .client = host_reserve(self->block_bytes),
                             .wanted.cluster = cluster,
+                            .wake = eventfd(0, EFD_NONBLOCK),
                             .frames = g_array_new(FALSE, FALSE, sizeof(struct frame))};
+    driver.line_count = MAX(bits_count(driver.config->replicas), 1);
     if (self->kind == CLIENT_PRODUCER)
         driver.wanted.producer = &cluster->scenario->producers[self->group];
     else

@@ -1,4 +1,4 @@
-/* The process of a producer or consumer: steps models/client by the real clock, over a session with a real node. */
+/* The process of a producer or consumer: steps models/client by the real clock, over sessions with real nodes. */
 #ifndef CRASHQ_LIVE_CLIENT_H
 #define CRASHQ_LIVE_CLIENT_H
 

@@ -81,7 +81,7 @@ static void member_ended(struct cluster *cluster, uint32_t actor, int status, co
     bool client = actor >= cluster->scenario->node_count;
     member->pid = 0;
     member->serves = false;
-    cluster->wiped |= member->wipes && !client;
+    cluster->wiped |= member->wipes && !client ? 1u << actor : 0;
     if (member->wipes)
         sandbox_remove(home);
     if (client)
@@ -170,16 +170,28 @@ bool cluster_serves(const struct cluster *cluster)
     return true;
 }
 
+/* Bit per replica that serves and is not paused. */
+static uint32_t replicas_running(const struct cluster *cluster, const struct scenario_queue *queue)
+{
+    uint32_t running = 0;
+    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
+        running |= (uint32_t)(cluster->members[node].serves && !cluster->members[node].paused) << node;
+    return running & queue->replicas;
+}
+
 uint32_t cluster_leader(const struct cluster *cluster, uint32_t queue)
 {
     const struct scenario_queue *declared = &cluster->scenario->queues[queue];
-    uint32_t votes[NODES_MAX] = {0}, replicas = bits_count(declared->replicas);
+    uint32_t votes[NODES_MAX] = {0}, running = replicas_running(cluster, declared);
+    uint32_t voters = bits_count(declared->quorum ? declared->replicas : running);
     for (uint32_t node = 0; node < cluster->scenario->node_count; node++) {
-        const struct member *member = &cluster->members[node];
-        if ((declared->replicas >> node & 1) == 0 || !member->serves || (member->paused && replicas > 1))
+        if (declared->replication != REPLICATION_PASSIVE && (declared->replicas >> node & 1) != 0 &&
+            cluster->members[node].serves)
+            return node;
+        if ((running >> node & 1) == 0)
             continue;
-        uint32_t named = replicas == 1 ? node : cluster->plan->broker->leader(cluster, node, queue);
-        if (named < cluster->scenario->node_count && cluster->members[named].serves && ++votes[named] > replicas / 2)
+        uint32_t named = cluster->plan->broker->leader(cluster, node, queue);
+        if (named < cluster->scenario->node_count && cluster->members[named].serves && ++votes[named] > voters / 2)
             return named;
     }
     return LIVE_NO_NODE;
@@ -192,11 +204,8 @@ bool cluster_is_in_sync(const struct cluster *cluster)
         const struct scenario_queue *declared = &cluster->scenario->queues[queue];
         if (declared->replication != REPLICATION_PASSIVE)
             continue;
-        for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
-            if ((declared->replicas >> node & 1) != 0 &&
-                (!cluster->members[node].serves || cluster->members[node].paused))
-                return false;
-        uint32_t leader = cluster_leader(cluster, queue);
+        uint32_t leader =
+            replicas_running(cluster, declared) == declared->replicas ? cluster_leader(cluster, queue) : LIVE_NO_NODE;
         in_sync = leader != LIVE_NO_NODE && cluster->plan->broker->in_sync(cluster, leader, queue);
     }
     return in_sync;

@@ -23,7 +23,7 @@ struct cluster {
     const struct scenario *scenario;
     struct live_log *log;
     struct lan lan;
-    bool wiped;                      /* a node has lost its data */
+    uint32_t wiped;                  /* bit per node that has lost its data */
     bool shaken;                     /* a fault has hit a node or a link between nodes */
     uint8_t alarms[LIVE_ACTORS_MAX]; /* that the faults want */
     struct member members[LIVE_ACTORS_MAX];
@@ -36,7 +36,8 @@ void cluster_end(struct cluster *cluster, uint32_t actor, int number);
 void cluster_pause(struct cluster *cluster, uint32_t actor, bool paused);
 /* Whether all wanted nodes serve. */
 bool cluster_serves(const struct cluster *cluster);
-/* The living node that a majority of the replicas names as the leader, or LIVE_NO_NODE. */
+/* The living node that a majority of the replicas names as the leader, or LIVE_NO_NODE. Of mirrors, only those that
+ * run count. Of an active queue, it is the first living replica. */
 uint32_t cluster_leader(const struct cluster *cluster, uint32_t queue);
 /* Whether all wanted nodes serve, and all followers of all queues have caught up with their leaders. */
 bool cluster_is_in_sync(const struct cluster *cluster);

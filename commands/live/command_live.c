@@ -53,6 +53,8 @@ static int plan_complete(struct live_plan *plan, const struct live_options *opti
                 directory != NULL ? directory : "PATH", plan->broker->remedy);
         return EXIT_IO;
     }
+    if (!plan_is_possible(plan, request->input.files->pdata[0])) /* those of this version */
+        return EXIT_USAGE;
     g_autofree char *problem = live_probe(plan);
     if (problem != NULL) {
         cli_say(stderr, "crashq: %s\n", problem);

@@ -7,7 +7,7 @@
 #include "commands/live/tally.h"
 #include "sim/run/faults/kinds.h"
 
-struct client_view {
+struct link_view {
     GByteArray *answered;             /* by tag - 1, on this connection */
     uint64_t acked;                   /* the last tag on this connection; a consumer settles in order */
     uint64_t newest[LIVE_ACTORS_MAX]; /* by producer: the last message that it was the first to receive */
@@ -25,9 +25,9 @@ struct judge {
     uint32_t unpromised;
     struct recorder *recorder;
     struct tally *tally;
-    struct client_view *views; /* by actor */
-    struct unseen *unseen;     /* by queue */
-    uint32_t striking;         /* 1 + the fault whose targets were logged last; 0: a fault has ended since */
+    struct link_view *views; /* by actor, then by link */
+    struct unseen *unseen;   /* by queue */
+    uint32_t striking;       /* 1 + the fault whose targets were logged last; 0: a fault has ended since */
     int64_t now_ns;
     bool ended;
     struct live_judgement result;
@@ -80,6 +80,15 @@ static const struct scenario_producer *actor_producer(const struct judge *judge,
     return !it->is_node && it->kind == CLIENT_PRODUCER ? &judge->shape->scenario->producers[it->group] : NULL;
 }
 
+static struct link_view *view_of(const struct judge *judge, const struct observation *seen)
+{
+    const struct world_shape *shape = judge->shape;
+    uint32_t link = shape_is_node(shape, seen->actor)
+                        ? 0
+                        : live_link_of(&shape->client[seen->actor - shape->node_count], seen->connection);
+    return &judge->views[seen->actor * CLIENT_LINKS_MAX + link];
+}
+
 static void observation_tell(struct judge *judge, const struct observation *seen, const struct message *message)
 {
     static const uint8_t kinds[][2] = {{OBSERVE_SENT, EVENT_PUBLISHED},      {OBSERVE_ANSWERED, EVENT_ANSWERED},
@@ -110,7 +119,7 @@ static void delivery_test(struct judge *judge, const struct observation *seen)
     const struct client_config *config = &judge->shape->client[seen->actor - judge->shape->node_count];
     const struct message *message = &seen->message;
     const struct tally_copy *copy = tally_find(judge->tally, message);
-    struct client_view *view = &judge->views[seen->actor];
+    struct link_view *view = view_of(judge, seen);
     bool fresh = (seen->flags & FRAME_REDELIVERED) == 0;
     judge_test(judge, PROPERTY_NO_PHANTOM, copy != NULL && copy->sent > 0, seen->actor, message);
     if (copy == NULL)
@@ -127,7 +136,7 @@ static void delivery_test(struct judge *judge, const struct observation *seen)
 
 static void observation_test(struct judge *judge, const struct observation *seen, const struct message *message)
 {
-    struct client_view *view = &judge->views[seen->actor];
+    struct link_view *view = view_of(judge, seen);
     if (seen->kind == OBSERVE_OPENED) {
         g_byte_array_set_size(view->answered, 0);
         view->acked = 0;
@@ -336,18 +345,19 @@ static void judge_event(struct judge *judge, struct history_event event)
 
 struct live_judgement live_judge(const struct world_shape *shape, const struct live_log *log, uint32_t unpromised)
 {
+    uint32_t views = shape->actor_count * CLIENT_LINKS_MAX;
     struct judge judge = {.shape = shape,
                           .unpromised = unpromised,
                           .tally = tally_new(shape),
                           .recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
-                          .views = g_new0(struct client_view, shape->actor_count),
+                          .views = g_new0(struct link_view, views),
                           .unseen = g_new0(struct unseen, shape->scenario->queue_count),
                           .result.events = g_array_new(FALSE, FALSE, sizeof(struct event))};
     struct history_totals *totals = &judge.result.totals;
     struct history_event event;
     recorder_restrict(judge.recorder, log->uncounted ? VIEW_CLIENTS : VIEW_CLIENTS_AND_REST);
-    for (uint32_t actor = 0; actor < shape->actor_count; actor++)
-        judge.views[actor].answered = g_byte_array_new();
+    for (uint32_t i = 0; i < views; i++)
+        judge.views[i].answered = g_byte_array_new();
     for (int rest = 0; rest <= 1; rest++) /* a kept dead letter follows its removals, which were read later */
         for (uint64_t i = 0; i < live_log_count(log); i++)
             if (live_log_at(log, i, &event) && (event.observation->kind == OBSERVE_RECOVERED) == rest)
@@ -361,8 +371,8 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
     totals->simulated_ns = judge.now_ns;
     totals->events = live_log_count(log);
     judge.result.measures = recorder_measures(judge.recorder, totals);
-    for (uint32_t actor = 0; actor < shape->actor_count; actor++)
-        g_byte_array_unref(judge.views[actor].answered);
+    for (uint32_t i = 0; i < views; i++)
+        g_byte_array_unref(judge.views[i].answered);
     g_free(judge.views);
     g_free(judge.unseen);
     tally_free(judge.tally);

@@ -208,7 +208,7 @@ static bool run_count_witnessed(struct run *run)
 static bool run_count_rest(struct run *run)
 {
     bool recovered = false;
-    if (run->cluster.wiped && run->cluster.scenario->node_count == 1)
+    if (run->cluster.wiped != 0 && run->cluster.scenario->node_count == 1)
         return true; /* the queues themselves are gone */
     if (live_has_witness(run->cluster.scenario))
         return cluster_recover(run) && run_count_witnessed(run);

@@ -49,7 +49,7 @@ static bool nats_start(struct cluster *cluster, uint32_t node, const char *home)
         if ((scenario->queues[queue].replicas >> node & 1) != 0)
             g_string_append_printf(config, ", q%u", queue + 1);
     g_string_append(config, "]\n");
-    if (scenario->node_count > 1) {
+    if (scenario->node_count > 1 && !live_is_active(scenario)) {
         g_string_append_printf(config, "cluster {name: crashq, listen: \"%s:%d\", routes: [\n",
                                cluster->lan.address[node], ROUTE_PORT);
         for (uint32_t peer = 0; peer < scenario->node_count; peer++)
@@ -186,7 +186,7 @@ static void queue_declare(struct admin *admin, const struct scenario *scenario, 
     const struct scenario_queue *queue = &scenario->queues[index];
     g_autofree char *stream = g_strdup_printf(
         "{\"name\": \"q%u\", \"storage\": \"file\", \"num_replicas\": %u, \"placement\": {\"tags\": [\"q%u\"]}}",
-        index + 1, bits_count(queue->replicas), index + 1);
+        index + 1, live_is_active(scenario) ? 1 : bits_count(queue->replicas), index + 1);
     g_autofree char *consumer = g_strdup_printf(
         "{\"stream_name\": \"q%u\", \"config\": {\"durable_name\": \"" CONSUMER "\", \"ack_policy\": \"explicit\", "
         "\"deliver_subject\": \"deliver.q%u\", \"deliver_group\": \"" CONSUMER
@@ -212,21 +212,36 @@ static bool leaders_place(struct admin *admin, const struct scenario *scenario)
     return placed;
 }
 
-static char *nats_declare(const struct cluster *cluster)
+static char *node_declare(const struct cluster *cluster, uint32_t node)
 {
-    struct admin admin = admin_open(cluster, 0, ADMIN_PATIENCE_MS);
+    struct admin admin = admin_open(cluster, node, ADMIN_PATIENCE_MS);
     for (uint32_t queue = 0; queue < cluster->scenario->queue_count; queue++)
         queue_declare(&admin, cluster->scenario, queue);
-    if (!leaders_place(&admin, cluster->scenario) && admin.problem == NULL)
+    if (!live_is_active(cluster->scenario) && !leaders_place(&admin, cluster->scenario) && admin.problem == NULL)
         admin.problem = g_strdup("the leaders are not on their first nodes");
     return admin_close(&admin);
 }
 
-static bool nats_redelivers(const struct cluster *cluster, uint32_t queue)
+static char *nats_declare(const struct cluster *cluster)
+{
+    uint32_t nodes = live_is_active(cluster->scenario) ? cluster->scenario->node_count : 1;
+    char *problem = NULL;
+    for (uint32_t node = 0; node < nodes && problem == NULL; node++)
+        problem = node_declare(cluster, node);
+    return problem;
+}
+
+/* Bit per node to ask about a queue: in a cluster any one, otherwise each replica that still has its stream. */
+static uint32_t nodes_to_ask(const struct cluster *cluster, uint32_t queue)
 {
     uint32_t node = 0;
     while (node + 1 < cluster->scenario->node_count && !cluster->members[node].serves)
         node++;
+    return live_is_active(cluster->scenario) ? cluster->scenario->queues[queue].replicas & ~cluster->wiped : 1u << node;
+}
+
+static bool node_redelivers(const struct cluster *cluster, uint32_t node, uint32_t queue)
+{
     struct admin admin = admin_open(cluster, node, LEADER_PATIENCE_MS);
     bool more = !admin_ask(&admin, "CONSUMER", "INFO", queue, "") || admin_number(&admin, "/num_ack_pending") > 0 ||
                 admin_number(&admin, "/num_pending") > 0;
@@ -234,10 +249,18 @@ static bool nats_redelivers(const struct cluster *cluster, uint32_t queue)
     return more;
 }
 
-/* The stream keeps all messages, but its consumer will never return to those below its floor. */
-static char *nats_list(const struct cluster *cluster, uint32_t queue)
+static bool nats_redelivers(const struct cluster *cluster, uint32_t queue)
 {
-    struct admin admin = admin_open(cluster, 0, ADMIN_PATIENCE_MS);
+    for (uint32_t nodes = nodes_to_ask(cluster, queue); nodes != 0; nodes &= nodes - 1)
+        if (node_redelivers(cluster, (uint32_t)__builtin_ctz(nodes), queue))
+            return true;
+    return false;
+}
+
+/* The stream keeps all messages, but its consumer will never return to those below its floor. */
+static char *node_list(const struct cluster *cluster, uint32_t node, uint32_t queue)
+{
+    struct admin admin = admin_open(cluster, node, ADMIN_PATIENCE_MS);
     admin_ask(&admin, "CONSUMER", "INFO", queue, "");
     int64_t sequence = admin_number(&admin, "/ack_floor/stream_seq") + 1;
     admin_ask(&admin, "STREAM", "INFO", queue, "");
@@ -255,6 +278,14 @@ static char *nats_list(const struct cluster *cluster, uint32_t queue)
         cluster_kept(cluster, &message);
     }
     return admin_close(&admin);
+}
+
+static char *nats_list(const struct cluster *cluster, uint32_t queue)
+{
+    char *problem = NULL;
+    for (uint32_t nodes = nodes_to_ask(cluster, queue); nodes != 0 && problem == NULL; nodes &= nodes - 1)
+        problem = node_list(cluster, (uint32_t)__builtin_ctz(nodes), queue);
+    return problem;
 }
 
 /* ---- sessions ---- */
@@ -484,6 +515,8 @@ const struct live_broker live_nats = {
                                    "consumers.*.double-ack", "each ack is sent once", "producers.*.persistent",
                                    "all messages are stored", "producers.*.mandatory",
                                    "a message without a stream is rejected", NULL},
+    .ignored =
+        (const char *const[]){"cluster.detector", LIVE_OF_BROKER, "cluster.partition-handling", LIVE_OF_BROKER, NULL},
     .port = PORT,
     .stop_signal = SIGINT,
     .size_max_bytes = 1 << 20,

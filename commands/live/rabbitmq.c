@@ -1,132 +1,11 @@
-/* RabbitMQ 3.10 and 4.2, through librabbitmq. A queue without replication is a classic queue. Questions that AMQP
- * cannot ask go to erl_call, which answers in milliseconds; rabbitmqctl takes seconds. */
+/* RabbitMQ 3.10 and 4.2, through librabbitmq. A queue without replication is a classic queue, and a passive one has
+ * mirrors. An active queue is a classic queue on each of several nodes that form no cluster. */
 #include <netinet/tcp.h>
 #include <signal.h>
 #include <sys/time.h>
 
-#include "commands/live/program.h"
 #include "commands/live/rabbitmq_rules.h"
-
-#define PORT 5672
-#define NODE_NAME "rabbit@host"
-#define COOKIE "crashq" /* no secret: only the sandbox reaches the nodes */
-#define ADMIN_PATIENCE_S 20
-
-/* ---- the server ---- */
-
-static char *version_read(const char *server)
-{
-    g_autofree char *path = program_beside(server, "../plugins");
-    g_autoptr(GDir) plugins = g_dir_open(path, 0, NULL);
-    for (const char *name; plugins != NULL && (name = g_dir_read_name(plugins)) != NULL;)
-        if (g_str_has_prefix(name, "rabbit-"))
-            return g_strdup(name + strlen("rabbit-"));
-    return NULL;
-}
-
-/* Packages put a wrapper on PATH, which wants root and the system's directories. The real script is beside it. */
-static bool rabbitmq_find(const char *directory, struct installation *installation)
-{
-    g_autofree char *wrapper = program_find(directory, "rabbitmq-server"), *erl = program_find(directory, "erl");
-    if (erl == NULL)
-        erl = program_find(NULL, "erl");
-    if (wrapper == NULL || erl == NULL)
-        return false;
-    installation->server = program_beside(wrapper, "rabbitmq-server");
-    installation->runtime = program_beside(erl, ".");
-    installation->version = version_read(installation->server);
-    return installation->version != NULL;
-}
-
-/* Every path is set, so that the node reads no configuration of the host. RUNNING_UNDER_SYSTEMD makes the script exec
- * the virtual machine, which then gets the signals. The nodes share the cores, so they do not bind or spin. */
-static char **node_environment(const struct cluster *cluster, uint32_t node, const char *home)
-{
-    static const char *const paths[][2] = {{"HOME", ""},
-                                           {"RABBITMQ_MNESIA_BASE", "data"},
-                                           {"RABBITMQ_LOG_BASE", ""},
-                                           {"RABBITMQ_CONFIG_FILE", "rabbitmq.config"},
-                                           {"RABBITMQ_CONFIG_FILES", "conf.d"},
-                                           {"RABBITMQ_ADVANCED_CONFIG_FILE", "advanced.config"},
-                                           {"RABBITMQ_CONF_ENV_FILE", "env.conf"},
-                                           {"RABBITMQ_ENABLED_PLUGINS_FILE", "plugins"}};
-    g_autoptr(GString) text =
-        g_string_new("LANG=C.UTF-8\nRUNNING_UNDER_SYSTEMD=true\nERL_CRASH_DUMP_SECONDS=0\n"
-                     "RABBITMQ_LOGS=-\nRABBITMQ_SCHEDULER_BIND_TYPE=u\n"
-                     "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none\n");
-    for (size_t i = 0; i < G_N_ELEMENTS(paths); i++)
-        g_string_append_printf(text, "%s=%s/%s\n", paths[i][0], home, paths[i][1]);
-    g_string_append_printf(text, "RABBITMQ_NODENAME=" NODE_NAME "%u\nPATH=%s:/usr/bin:/bin", node + 1,
-                           cluster->plan->installation.runtime);
-    return g_strsplit(text->str, "\n", -1);
-}
-
-static bool rabbitmq_start(struct cluster *cluster, uint32_t node, const char *home)
-{
-    g_auto(GStrv) environment = node_environment(cluster, node, home);
-    g_autofree char *cookie = g_build_filename(home, ".erlang.cookie", NULL);
-    g_autoptr(GString) config = g_string_new("[{rabbit, [");
-    rabbitmq_timeouts_configure(config, cluster->scenario);
-    g_string_append_printf(config, "{loopback_users, []}, {heartbeat, %d}, {cluster_nodes, {[",
-                           live_heartbeat_s(cluster->scenario));
-    for (uint32_t peer = 0; peer < cluster->scenario->node_count; peer++)
-        g_string_append_printf(config, "%s" NODE_NAME "%u", peer > 0 ? ", " : "", peer + 1);
-    g_string_append(config, "], disc}}]}].\n");
-    return sandbox_write(cluster->log, g_environ_getenv(environment, "RABBITMQ_CONFIG_FILE"), config->str) &&
-           sandbox_write(cluster->log, cookie, COOKIE) &&
-           cluster_spawn(cluster, node, (const char *[]){cluster->plan->installation.server, NULL}, environment);
-}
-
-/* The value of an Erlang expression on a node as "{ok, VALUE}", or an error. The caller frees it. */
-static char *node_evaluate(const struct cluster *cluster, uint32_t node, const char *expression)
-{
-    g_autofree char *program = g_build_filename(cluster->plan->installation.runtime, "erl_call", NULL);
-    g_autofree char *address = g_strdup_printf("host%u:%d", node + 1, 20000 + PORT);
-    char *output;
-    program_run((const char *[]){program, "-address", address, "-c", COOKIE, "-r", "-e", NULL}, expression,
-                ADMIN_PATIENCE_S * 1000, &output);
-    return output;
-}
-
-/* The same with the name of a queue in the variable Name. */
-static char *queue_evaluate(const struct cluster *cluster, uint32_t node, uint32_t queue, const char *expression)
-{
-    const char *name = cluster->scenario->queues[queue].name;
-    g_autofree char *encoded = g_base64_encode((const guchar *)name, strlen(name));
-    g_autofree char *text = g_strdup_printf("Name = base64:decode(\"%s\"), %s.\n", encoded, expression);
-    return node_evaluate(cluster, node, text);
-}
-
-static uint32_t rabbitmq_leader(const struct cluster *cluster, uint32_t node, uint32_t queue)
-{
-    static const char named[] = "{ok, " NODE_NAME;
-    g_autofree char *value =
-        queue_evaluate(cluster, node, queue,
-                       "{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, queue, Name)), "
-                       "element(2, ra_leaderboard:lookup_leader(element(1, amqqueue:get_pid(Q))))");
-    return g_str_has_prefix(value, named) ? (uint32_t)g_ascii_strtoull(value + strlen(named), NULL, 10) - 1
-                                          : LIVE_NO_NODE;
-}
-
-/* A follower has caught up if it soon applies what the leader has applied now. */
-static bool rabbitmq_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queue)
-{
-    g_autofree char *value = queue_evaluate(
-        cluster, leader, queue,
-        "{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, queue, Name)), {Server, _} = amqqueue:get_pid(Q), "
-        "Applied = fun(Node) -> {ok, {{Index, _}, _}, _} = ra:local_query({Server, Node}, fun erlang:is_atom/1, 500), "
-        "Index end, "
-        "Goal = Applied(node()), {ok, Members, _} = ra:members({Server, node()}, 500), timer:sleep(20), "
-        "lists:all(fun({_, Node}) -> Applied(Node) >= Goal end, Members)");
-    return g_str_equal(value, "{ok, true}");
-}
-
-static char *rabbitmq_alarm(const struct cluster *cluster, uint32_t node, uint8_t alarms)
-{
-    g_autofree char *expression = rabbitmq_alarms_expression(cluster->scenario, alarms);
-    g_autofree char *value = node_evaluate(cluster, node, expression);
-    return g_str_equal(value, "{ok, ok}") ? NULL : g_steal_pointer(&value);
-}
+#include "commands/live/rabbitmq_server.h"
 
 /* ---- sessions ---- */
 
@@ -152,6 +31,15 @@ static void rabbitmq_close(struct session *session)
     g_free(channel);
 }
 
+/* A node without a cluster cannot get its definitions back after the loss of its disk, so each client declares. */
+static bool definitions_declare(amqp_connection_state_t amqp, const struct cluster *cluster)
+{
+    for (uint32_t queue = 0; queue < cluster->scenario->queue_count; queue++)
+        if (!rabbitmq_queue_declare(amqp, cluster, queue))
+            return false;
+    return rabbitmq_routes_declare(amqp, cluster->scenario);
+}
+
 static struct session *rabbitmq_open(const struct session *wanted, uint32_t node, int64_t timeout_ns)
 {
     struct timeval timeout = {timeout_ns / NS_PER_S, timeout_ns % NS_PER_S / NS_PER_US};
@@ -168,14 +56,15 @@ static struct session *rabbitmq_open(const struct session *wanted, uint32_t node
                                     {AMQP_FIELD_KIND_TABLE, {.table = {2, notices}}}};
     amqp_set_handshake_timeout(amqp, &timeout);
     amqp_set_rpc_timeout(amqp, &timeout);
-    bool open =
-        amqp_socket_open_noblock(amqp_tcp_socket_new(amqp), wanted->cluster->lan.address[node], PORT, &timeout) == 0 &&
-        amqp_login_with_properties(amqp, "/", 0, AMQP_DEFAULT_FRAME_SIZE,
-                                   client ? live_heartbeat_s(wanted->cluster->scenario) : 0,
-                                   &(amqp_table_t){1, &abilities}, AMQP_SASL_METHOD_PLAIN, "guest", "guest")
-                .reply_type == AMQP_RESPONSE_NORMAL &&
-        amqp_channel_open(amqp, CHANNEL) != NULL &&
-        (wanted->producer == NULL || !wanted->producer->confirms || amqp_confirm_select(amqp, CHANNEL) != NULL);
+    bool open = amqp_socket_open_noblock(amqp_tcp_socket_new(amqp), wanted->cluster->lan.address[node], RABBITMQ_PORT,
+                                         &timeout) == 0 &&
+                amqp_login_with_properties(amqp, "/", 0, AMQP_DEFAULT_FRAME_SIZE,
+                                           client ? live_heartbeat_s(wanted->cluster->scenario) : 0,
+                                           &(amqp_table_t){1, &abilities}, AMQP_SASL_METHOD_PLAIN, "guest", "guest")
+                        .reply_type == AMQP_RESPONSE_NORMAL &&
+                amqp_channel_open(amqp, CHANNEL) != NULL &&
+                (!client || !live_is_active(wanted->cluster->scenario) || definitions_declare(amqp, wanted->cluster)) &&
+                (wanted->producer == NULL || !wanted->producer->confirms || amqp_confirm_select(amqp, CHANNEL) != NULL);
     channel->session.socket = amqp_get_sockfd(amqp);
     if (open)
         return &channel->session;
@@ -335,7 +224,8 @@ static bool rabbitmq_poll(struct session *session, GArray *frames)
 static char *admin_run(const struct cluster *cluster, uint32_t node, bool (*work)(struct channel *, uint32_t),
                        uint32_t subject)
 {
-    struct session *session = rabbitmq_open(&(struct session){.cluster = cluster}, node, ADMIN_PATIENCE_S * NS_PER_S);
+    struct session *session =
+        rabbitmq_open(&(struct session){.cluster = cluster}, node, RABBITMQ_PATIENCE_S * NS_PER_S);
     struct channel *channel = (struct channel *)session;
     if (session == NULL)
         return g_strdup_printf("%s accepts no connection", cluster->scenario->nodes[node].name);
@@ -363,47 +253,21 @@ static bool queue_declare(struct channel *channel, uint32_t index)
 
 static bool routes_declare(struct channel *channel, G_GNUC_UNUSED uint32_t subject)
 {
-    return rabbitmq_routes_declare(channel->amqp, channel->session.cluster->scenario);
-}
-
-/* RabbitMQ would choose fewer replicas by itself, so a queue begins on all nodes and leaves the wrong ones. */
-static char *replicas_place(const struct cluster *cluster, uint32_t index)
-{
-    const struct scenario_queue *queue = &cluster->scenario->queues[index];
-    for (uint32_t node = 0; node < cluster->scenario->node_count; node++) {
-        if ((queue->replicas >> node & 1) != 0)
-            continue;
-        g_autofree char *call =
-            g_strdup_printf("rabbit_quorum_queue:delete_member(<<\"/\">>, Name, " NODE_NAME "%u)", node + 1);
-        g_autofree char *value = queue_evaluate(cluster, queue->first, index, call);
-        if (!g_str_equal(value, "{ok, ok}"))
-            return g_steal_pointer(&value);
-    }
-    if (cluster_leader(cluster, index) == queue->first)
-        return NULL;
-    g_free(queue_evaluate(cluster, queue->first, index,
-                          "{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, queue, Name)), "
-                          "rabbit_quorum_queue:transfer_leadership(Q, node())"));
-    return g_strdup_printf("%s does not lead %s", cluster->scenario->nodes[queue->first].name, queue->name);
+    const struct cluster *cluster = channel->session.cluster;
+    return live_is_active(cluster->scenario) ? definitions_declare(channel->amqp, cluster)
+                                             : rabbitmq_routes_declare(channel->amqp, cluster->scenario);
 }
 
 static char *rabbitmq_declare(const struct cluster *cluster)
 {
     const struct scenario *scenario = cluster->scenario;
-    g_autofree char *all = g_strdup_printf("{ok, %u}", scenario->node_count);
-    for (uint32_t node = 0; node < scenario->node_count; node++) {
-        g_autofree char *running =
-            node_evaluate(cluster, node, "true = rabbit:is_running(), length(rabbit_nodes:all_running()).\n");
-        if (!g_str_equal(running, all))
-            return g_strdup_printf("the nodes form no cluster; %s counts %s", scenario->nodes[node].name, running);
-    }
-    char *problem = NULL;
+    char *problem = rabbitmq_cluster_check(cluster);
     for (uint32_t queue = 0; queue < scenario->queue_count && problem == NULL; queue++)
         problem = admin_run(cluster, scenario->queues[queue].first, queue_declare, queue);
     for (uint32_t node = 0; node < scenario->node_count && problem == NULL; node++) /* then each node knows them */
         problem = admin_run(cluster, node, routes_declare, 0);
     for (uint32_t queue = 0; queue < scenario->queue_count && problem == NULL; queue++)
-        problem = scenario->queues[queue].quorum ? replicas_place(cluster, queue) : NULL;
+        problem = rabbitmq_replicas_place(cluster, queue);
     return problem;
 }
 
@@ -435,6 +299,8 @@ static bool queue_take(struct channel *channel, uint32_t queue, uint32_t count)
 static bool queue_empty(struct channel *channel, uint32_t queue)
 {
     amqp_bytes_t name = queue_name(channel, queue);
+    if (live_is_active(channel->session.cluster->scenario) && !queue_declare(channel, queue))
+        return false;
     const amqp_queue_declare_ok_t *state =
         amqp_queue_declare(channel->amqp, CHANNEL, name, 1, 1, 0, 0, amqp_empty_table);
     if (state == NULL || state->consumer_count > 0)
@@ -466,17 +332,19 @@ const struct live_broker live_rabbitmq = {
     .remedy = "Install Debian's package rabbitmq-server, or without root and service:\n"
               "  micromamba create -p ~/rabbitmq -c conda-forge rabbitmq-server=4.2\n"
               "and add --broker-dir ~/rabbitmq",
-    .notes = (const char *const[]){"queues.*.delivery-limit", "only quorum queues have it", "queues.*.priorities",
+    .notes = (const char *const[]){"cluster.detector", "only a heartbeat with 4 misses applies, as net_ticktime",
+                                   "queues.*.delivery-limit", "only quorum queues have it", "queues.*.priorities",
                                    "quorum queues keep their own priorities", "queues.*.consumer-timeout",
                                    "on version 3.10, the shortest applies to all queues", "queues.*.timeout-check",
                                    "the shortest applies to all queues", "queues.*.dead-letter.resend-after",
                                    "the shortest applies to all queues", "cluster.memory",
                                    "all growth of the node's process counts", "cluster.disk.capacity",
                                    "all growth on the disk of this machine counts", NULL},
-    .port = PORT,
+    .port = RABBITMQ_PORT,
     .stop_signal = SIGTERM,
     .exchanges = true,
     .rules = true,
+    .mirrors = "3.",
     .size_max_bytes = 16 << 20,
     .find = rabbitmq_find,
     .start = rabbitmq_start,

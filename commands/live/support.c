@@ -6,7 +6,6 @@
 #include "sim/scenario/tree.h"
 #include "sim/world/models.h"
 
-#define OF_BROKER "the broker keeps its own behaviour"
 #define OF_CLUSTER "cluster.client-detector applies to all clients"
 #define OF_LIBRARY "the client library has its own timers"
 #define OF_MACHINE "the run uses this machine as it is"
@@ -37,40 +36,30 @@ static const char *const key_notes[] = {"cluster.boot-time",
                                         OF_LIBRARY,
                                         "consumers.*.after-cancel",
                                         "a cancelled consumer always reconnects",
-                                        "cluster.detector",
-                                        OF_BROKER,
-                                        "cluster.partition-handling",
-                                        OF_BROKER,
                                         "cluster.routing",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "cluster.sizes",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "queues.*.election",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "queues.*.fsync",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "queues.*.unavailable",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "queues.*.dispatch",
-                                        OF_BROKER,
-                                        "queues.*.catch-up",
-                                        OF_BROKER,
-                                        "queues.*.ship",
-                                        OF_BROKER,
-                                        "queues.*.recovery",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "cluster.alarm-check",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "queues.*.on-timeout",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "queues.*.counted-requeues",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "queues.*.disconnected-timeout",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "queues.*.memory-per-message",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "consumers.*.weight",
-                                        OF_BROKER,
+                                        LIVE_OF_BROKER,
                                         "queues.*.durable",
                                         "all queues are durable",
                                         NULL};
@@ -144,6 +133,45 @@ static void rules_check(const struct live_broker *broker, const struct scenario 
     }
 }
 
+/* The setting of a passive queue that mirrors lack, or NULL. */
+static const char *mirrors_lack(const struct scenario_queue *queue)
+{
+    return queue->confirm_after != CONFIRM_AFTER_ALL              ? "confirm-after"
+           : queue->fall_back_ns > 0                              ? "fall-back-after"
+           : queue->ship_every_ns > 0 || queue->ship_delay_ns > 0 ? "ship"
+           : queue->min_in_sync > 1                               ? "min-in-sync"
+           : queue->delivers_committed                            ? "deliver-after"
+                                                                  : NULL;
+}
+
+static void passive_check(const struct live_plan *plan, const struct scenario_queue *queue, GPtrArray *lines)
+{
+    const char *version = plan->installation.version, *mirrors = plan->broker->mirrors; /* NULL: not yet known */
+    if (mirrors == NULL || (version != NULL && !g_str_has_prefix(version, mirrors)))
+        line_add(lines, "queue '%s': %s%s%s has no passive replication. Use RabbitMQ 3, or 'replication: quorum'",
+                 queue->name, plan->broker->title, version != NULL ? " " : "", version != NULL ? version : "");
+    else if (mirrors_lack(queue) != NULL)
+        line_add(lines, "queue '%s': a mirrored queue sends at once, and confirms after all its mirrors. Remove '%s'",
+                 queue->name, mirrors_lack(queue));
+}
+
+static void replication_check(const struct live_plan *plan, const struct scenario_queue *queue, GPtrArray *lines)
+{
+    bool active = queue->replication == REPLICATION_ACTIVE;
+    if (active != live_is_active(plan->shape->scenario))
+        line_add(lines,
+                 "queues '%s' and '%s': active replication runs on nodes that form no cluster. Make all queues "
+                 "active, or none",
+                 plan->shape->scenario->queues[0].name, queue->name);
+    if (active && (live_is_witnessed(queue) || queue->delivery_limit > 0))
+        line_add(lines,
+                 "queue '%s': a live run cannot count the removals of an active queue. Remove 'ttl', length limits "
+                 "and 'delivery-limit'",
+                 queue->name);
+    if (queue->replication == REPLICATION_PASSIVE && !queue->quorum)
+        passive_check(plan, queue, lines);
+}
+
 GPtrArray *live_obstacles(const struct live_plan *plan)
 {
     const struct scenario *scenario = plan->shape->scenario;
@@ -158,11 +186,7 @@ GPtrArray *live_obstacles(const struct live_plan *plan)
     if (scenario->client_detector.kind != DETECTOR_HEARTBEAT)
         line_add(lines, "real clients use heartbeats. Set cluster.client-detector.kind to heartbeat");
     for (uint32_t i = 0; i < scenario->queue_count; i++)
-        if (scenario->queues[i].replication != REPLICATION_NONE && !scenario->queues[i].quorum)
-            line_add(lines,
-                     "queue '%s': a live run needs 'replication: quorum' or 'none'. Change it, or choose a variant "
-                     "with --only",
-                     scenario->queues[i].name);
+        replication_check(plan, &scenario->queues[i], lines);
     rules_check(plan->broker, scenario, lines);
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         producer_check(plan->broker, &scenario->producers[i], lines);
@@ -231,7 +255,7 @@ static void fault_note(const struct live_plan *plan, const struct scenario_fault
                         "a power-off can arrive after the restart");
     if (fault->in_flight != IN_FLIGHT_DELIVERED)
         line_add(lines, "not applied: in-flight (the kernel decides which packets of a killed process arrive)");
-    if (fault->wipe)
+    if (fault->wipe && !(live_is_active(plan->shape->scenario) && plan->broker == &live_rabbitmq))
         line_add(lines, "'disk: wipe' also deletes the definitions on that node, and no client declares them again");
     if (fault->latency.given && fault->latency.by.kind != VARIATE_CONSTANT)
         line_add(lines, "fault '%s' delays each packet by the median of its latency", fault->name);
@@ -246,6 +270,8 @@ GPtrArray *live_notes(const struct live_plan *plan)
     if (scenario->variant != NULL)
         paths_collect(tree_get(tree_get(scenario->source, "variants"), scenario->variant), "", paths);
     keys_note(paths, key_notes, "not applied", lines);
+    if (plan->broker->ignored != NULL)
+        keys_note(paths, plan->broker->ignored, "not applied", lines);
     keys_note(paths, plan->broker->notes, "applied in part", lines);
     if (live_delay_ns(plan) > 0)
         line_add(lines, "each packet is delayed by the median of network.latency");

@@ -258,6 +258,32 @@ static void each_publish_permits_one_delivery_without_the_flag(G_GNUC_UNUSED voi
     assert_int_equal(judged.totals.breaches[PROPERTY_REDELIVERED], 1);
 }
 
+/* Both replicas confirm and deliver the message, each with its own tags. */
+static void each_link_of_an_active_queue_has_its_own_tags(G_GNUC_UNUSED void **state)
+{
+    enum { NODES = 2, WRITER = NODES, READER };
+    static const uint8_t steps[][2] = {{WRITER, OBSERVE_OPENED},    {READER, OBSERVE_OPENED}, {WRITER, OBSERVE_SENT},
+                                       {WRITER, OBSERVE_ANSWER},    {READER, OBSERVE_DELIVERED}};
+    shape_free(shape);
+    scenario_free(scenario);
+    scenario = loaded_with("cluster: {nodes: 2}\nqueues: {q: {replication: active}}\n"
+                           "producers: {p: {queue: q, rate: 1/s}}\nconsumers: {c: {queue: q, dedupe: {}}}\n",
+                           NULL);
+    shape = shape_new(scenario, SHAPE_RUN);
+    struct observation seen = {
+        .kind = OBSERVE_ATTEMPTED, .actor = WRITER, .tag = 1, .message = {.producer = WRITER, .sequence = 1}};
+    live_log_add(history, &(struct history_event){.observation = &seen});
+    for (size_t i = 0; i < NODES * G_N_ELEMENTS(steps); i++) {
+        seen.actor = steps[i / NODES][0];
+        seen.kind = steps[i / NODES][1];
+        seen.connection = (uint16_t)(2 * (i % NODES));
+        live_log_add(history, &(struct history_event){.observation = &seen});
+    }
+    assert_int_equal(violated(0), 0);
+    assert_int_equal(judged.totals.exercised[PROPERTY_ONE_ANSWER], NODES);
+    assert_int_equal(judged.totals.breaches[PROPERTY_ONE_ANSWER], 0);
+}
+
 static void a_changed_payload_names_no_message(G_GNUC_UNUSED void **state)
 {
     struct message message = {.producer = 1, .sequence = 7, .size_bytes = 40, .body = message_body(1, 0, 7, 40)};
@@ -302,6 +328,7 @@ int main(void)
         JUDGED(a_second_answer_is_one_too_many),
         JUDGED(the_third_held_message_exceeds_the_prefetch),
         JUDGED(each_publish_permits_one_delivery_without_the_flag),
+        JUDGED(each_link_of_an_active_queue_has_its_own_tags),
         cmocka_unit_test(a_changed_payload_names_no_message),
         cmocka_unit_test(a_prediction_agrees_within_its_range_or_near_the_measurement),
     };
