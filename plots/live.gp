@@ -1,5 +1,5 @@
-# Predicted beside measured: one panel for each measure, one row for each queue.
-#   row[]      names of the queues, for all panels; last[] has the last row of each panel
+# Predicted beside measured: one panel for each measure, one row for each queue and variant.
+#   row[]      their names, for all panels; last[] has the last row of each panel
 #   axis[], caption[], measured
 #   $pairs     panel row, the predicted and the measured median with their ranges, and 1 if they agree
 

@@ -35,7 +35,7 @@ const struct figure_kind *figure_kind_fitting(const struct results *results)
 {
     if (results->varied != NULL)
         return figure_kind_find("sweep");
-    if (results->variants->len == 1 &&
+    if (results->trees->len == 1 && results->variants->len > 0 &&
         field(((const struct result_variant *)results->variants->pdata[0])->result, "live.broker") != NULL)
         return figure_kind_find("live");
     if (tradeoff_has_harm(results))

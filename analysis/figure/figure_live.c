@@ -1,5 +1,5 @@
 /* The numbers for the figure of a live result: predicted beside measured, with a panel for each measure and a row for
- * each queue. */
+ * each queue and variant. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"
@@ -13,21 +13,53 @@ static struct interval side_read(struct json_object *side)
         .centre = field_number(side, "median"), .low = field_number(side, "low"), .high = field_number(side, "high")};
 }
 
-/* Adds the name of each row that is not 0 on both sides. */
-static void panel_write(struct drawing *drawing, struct json_object *result, const char *path, guint panel,
-                        GPtrArray *rows, struct axis *axis)
+static const struct result_variant *variant_at(const struct results *results, guint index)
+{
+    return results->variants->pdata[index];
+}
+
+static bool entry_is_zero(struct json_object *entry)
+{
+    return field_number(entry, "predicted.high") == 0 && field_number(entry, "measured.high") == 0;
+}
+
+/* Whether any variant has a value of this measure and queue above 0. */
+static bool variants_show(const struct results *results, const char *path, const char *queue)
 {
     struct json_object *entry;
-    for (guint i = 0; (entry = field_item(result, "live.comparison", i)) != NULL; i++) {
+    for (guint variant = 0; variant < results->variants->len; variant++)
+        for (guint i = 0; (entry = field_item(variant_at(results, variant)->result, "live.comparison", i)) != NULL; i++)
+            if (field_is(entry, "measure", path) && field_is(entry, "queue", queue) && !entry_is_zero(entry))
+                return true;
+    return false;
+}
+
+/* The queue, the variant, or both if there are several of each. The caller frees it. */
+static char *row_name(const struct results *results, const struct result_variant *variant, const char *queue)
+{
+    guint count = field_count(variant->result, "live.comparison");
+    bool several = !field_is(field_item(variant->result, "live.comparison", 0), "queue",
+                             field_text(field_item(variant->result, "live.comparison", count - 1), "queue"));
+    if (results->variants->len == 1)
+        return g_strdup(queue);
+    return several ? g_strdup_printf("%s, %s", variant->name, queue) : g_strdup(variant->name);
+}
+
+/* Adds the name of each row that it writes. */
+static void variant_write(struct drawing *drawing, const struct results *results, const struct result_variant *variant,
+                          const char *path, guint panel, GPtrArray *rows, struct axis *axis)
+{
+    struct json_object *entry;
+    for (guint i = 0; (entry = field_item(variant->result, "live.comparison", i)) != NULL; i++) {
         const char *queue = field_text(entry, "queue");
         struct interval predicted = side_read(field(entry, "predicted")),
                         measured = side_read(field(entry, "measured"));
         if (!field_is(entry, "measure", path) || isnan(predicted.centre + measured.centre) ||
-            (predicted.high == 0 && measured.high == 0))
+            !variants_show(results, path, queue))
             continue;
-        g_ptr_array_add(rows, (char *)queue);
+        g_ptr_array_add(rows, row_name(results, variant, queue));
         table_text(drawing, path);
-        table_text(drawing, queue);
+        table_text(drawing, rows->pdata[rows->len - 1]);
         table_position(drawing, panel);
         table_position(drawing, rows->len);
         table_interval(drawing, &predicted);
@@ -39,25 +71,39 @@ static void panel_write(struct drawing *drawing, struct json_object *result, con
     }
 }
 
+/* "measured on RabbitMQ 3.10.8", or "measured" if the brokers differ. NULL: one is no live result. */
+static char *measured_title(const struct results *results)
+{
+    struct json_object *first = results->variants->len > 0 ? variant_at(results, 0)->result : NULL;
+    const char *broker = field_text(first, "live.broker"), *version = field_text(first, "live.version");
+    bool same = true;
+    for (guint i = 0; i < results->variants->len; i++) {
+        struct json_object *result = variant_at(results, i)->result;
+        if (field_text_or_null(result, "live.broker") == NULL || field_text_or_null(result, "live.version") == NULL)
+            return NULL;
+        same = same && field_is(result, "live.broker", broker) && field_is(result, "live.version", version);
+    }
+    return same ? g_strdup_printf("measured on %s %s", broker, version) : g_strdup("measured");
+}
+
 int figure_live(struct drawing *drawing, const struct results *results)
 {
-    struct json_object *result =
-        results->variants->len == 1 ? ((const struct result_variant *)results->variants->pdata[0])->result : NULL;
-    const char *broker = field_text_or_null(result, "live.broker");
-    const char *version = field_text_or_null(result, "live.version");
-    if (broker == NULL || version == NULL) {
-        figure_refuse(drawing, "a figure of the kind live shows one result of 'crashq live'");
+    g_autofree char *measured = measured_title(results);
+    if (measured == NULL) {
+        figure_refuse(drawing, "a figure of the kind live shows only results of 'crashq live'");
         return EXIT_USAGE;
     }
-    g_autoptr(GPtrArray) rows = g_ptr_array_new(), captions = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) rows = g_ptr_array_new_with_free_func(g_free),
+                         captions = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GString) panels = g_string_new("array axis[caption_count]\narray last[caption_count]\n");
     table_begin(drawing, "pairs",
                 "measure,queue,predicted,predicted_low,predicted_high,measured,measured_low,measured_high,agrees");
     for (size_t i = 0; i < COMPARED_MEASURES; i++) {
         const char *path = compared_measures[i].path;
         struct axis axis = {.unit = compared_measures[i].unit};
-        if (drawing->measures == NULL || g_strv_contains((const char *const *)drawing->measures, path))
-            panel_write(drawing, result, path, captions->len + 1, rows, &axis);
+        bool wanted = drawing->measures == NULL || g_strv_contains((const char *const *)drawing->measures, path);
+        for (guint at = 0; wanted && at < results->variants->len; at++)
+            variant_write(drawing, results, variant_at(results, at), path, captions->len + 1, rows, &axis);
         if (!axis.values)
             continue;
         g_ptr_array_add(captions, measure_title(path, &axis));
@@ -72,12 +118,11 @@ int figure_live(struct drawing *drawing, const struct results *results)
                       rows->len, ROWS_MAX);
         return EXIT_USAGE;
     }
-    g_autofree char *measured = g_strdup_printf("measured on %s %s", broker, version);
     script_strings(drawing->script, "row", rows);
     script_strings(drawing->script, "caption", captions);
     g_string_append_printf(drawing->script, "%smeasured = ", panels->str);
     script_string(drawing->script, measured);
     g_string_append(drawing->caption, "Medians. Lines span 5 to 95 % of the simulated seeds, and all real runs. Counts "
-                                      "that are 0 on both sides are left out.");
+                                      "that are 0 everywhere are left out.");
     return EXIT_HELD;
 }

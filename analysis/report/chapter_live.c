@@ -5,6 +5,7 @@
 
 #include "analysis/measures/agreement.h"
 #include "analysis/report/parts.h"
+#include "analysis/report/run_answers.h"
 #include "models/base/check.h"
 
 static struct compared_measure measure_of(struct json_object *row)
@@ -138,4 +139,101 @@ void live_commands_add(const struct subject *subject)
     g_autoptr(GString) plot = g_string_new("crashq plot");
     command_add(plot, "", subject->wishes.directory);
     chapter_labelled(subject->chapter, BLOCK_CODE, "figure", "%s -o live.svg", plot->str);
+}
+
+/* ---- variants: each entry of `live_variants` is a result of its own ---- */
+
+static bool row_is_zero(struct json_object *row)
+{
+    return field_number(row, "predicted.high") == 0 && field_number(row, "measured.high") == 0;
+}
+
+/* Whether any variant has a value of this measure above 0. */
+static bool variants_have(struct json_object *entries, const char *path)
+{
+    struct json_object *entry, *row;
+    for (guint i = 0; (entry = field_item(entries, "", i)) != NULL; i++)
+        for (guint at = 0; (row = field_item(entry, "live.comparison", at)) != NULL; at++)
+            if (field_is(row, "measure", path) && !row_is_zero(row))
+                return true;
+    return false;
+}
+
+static void variant_rows_add(struct page_table *table, struct json_object *entry,
+                             const struct compared_measure *measure)
+{
+    struct json_object *row;
+    for (guint at = 0; (row = field_item(entry, "live.comparison", at)) != NULL; at++) {
+        if (!field_is(row, "measure", measure->path))
+            continue;
+        cell_add(table, measure->title);
+        cell_add(table, live_entry_name(entry));
+        cell_add(table, field_text(row, "queue"));
+        cell_take(table, spread_cell(field(row, "predicted"), measure->unit));
+        cell_take(table, spread_cell(field(row, "measured"), measure->unit));
+        cell_add(table, field_text(row, "verdict"));
+        row_mark(table, !field_is(row, "verdict", "agrees"));
+    }
+}
+
+static void variants_table_add(const struct subject *subject, struct json_object *entries)
+{
+    struct page_table *table = chapter_table(
+        subject->chapter,
+        "Medians of the simulated seeds (5 to 95 %), and of the real runs (lowest to highest). Lost messages are "
+        "always shown, and other measures unless they are 0 everywhere.",
+        "t:measure|k:variant|k:queue|n:predicted|n:measured|k:outcome");
+    for (size_t i = 0; i < COMPARED_MEASURES; i++) {
+        const struct compared_measure *measure = &compared_measures[i];
+        bool shown = g_str_equal(measure->key, "lost") || variants_have(entries, measure->path);
+        for (guint at = 0; shown && at < field_count(entries, ""); at++)
+            variant_rows_add(table, field_item(entries, "", at), measure);
+    }
+}
+
+/* The statements of the variant's own chapter about failures, harm and agreement, after its name. */
+static void variant_answers_add(const struct subject *subject, struct json_object *entry)
+{
+    struct subject own = {.chapter = chapter_new(), .result = entry, .status = subject->status};
+    g_autofree char *failures = run_failures(entry);
+    const char *name = live_entry_name(entry), *verdict = field_text_or_null(entry, "verdict");
+    if (*failures != '\0')
+        chapter_add(own.chapter, BLOCK_ANSWER, "%s", failures);
+    if (field(entry, "vacuous") != NULL)
+        chapter_add(own.chapter, BLOCK_ANSWER, "Not fully tested: %s.", field_text(entry, "vacuous"));
+    if (verdict != NULL) {
+        loss_answer_add(&own);
+        outage_answers_add(&own);
+        effect_answers_add(&own);
+        chapter_case(subject->chapter, verdict_outcome(verdict), chapter_headline(own.chapter), "%s: verdict", name);
+    }
+    guint harmless = own.chapter->blocks->len;
+    comparison_add(&own, field(entry, "live"));
+    warnings_add(&own, field(entry, "live"));
+    answers_copy(&own, "live.notes", "Note: ");
+    for (guint i = 0; i < own.chapter->blocks->len; i++) {
+        const struct page_block *block = own.chapter->blocks->pdata[i];
+        bool fails = i == 0 && (*failures != '\0' || field(entry, "vacuous") != NULL);
+        if (block->kind == BLOCK_ANSWER && (fails || i >= harmless || block->severity != SEVERITY_NONE))
+            chapter_harm(subject->chapter, block->severity, "%s: %s", name, block->text);
+    }
+    chapter_free(own.chapter);
+}
+
+void chapter_of_live_variants(struct subject *subject)
+{
+    struct json_object *entries = field(subject->result, "live_variants"), *first = field_item(entries, "", 0);
+    guint count = field_count(entries, "");
+    origin_add(subject, "%s %s", field_text(first, "live.broker"), field_text(first, "live.version"));
+    if (count < field_number(subject->result, "variants_asked"))
+        chapter_add(subject->chapter, BLOCK_ANSWER, "Not fully tested: only %u of %s variants were measured.", count,
+                    field_text(subject->result, "variants_asked"));
+    for (guint i = 0; i < count; i++)
+        variant_answers_add(subject, field_item(entries, "", i));
+    chapter_add(subject->chapter, BLOCK_SECTION, "Predicted beside measured");
+    if (count > 0)
+        figure_add(subject, (struct figure_wish){.kind = "live", .lead = "Simulation and real broker.", .wide = true});
+    variants_table_add(subject, entries);
+    chapter_add(subject->chapter, BLOCK_TEXT, "They agree if %s.", AGREEMENT_RULE);
+    live_commands_add(subject);
 }

@@ -21,6 +21,7 @@ static const struct result_kind {
     {"tune.measure", "Tuning", chapter_of_tuning, false, " of each finalist"},
     {"reproducer", "Replay", chapter_of_replay, false, ""},
     {"cells", "Audit", chapter_of_audit, false, " of each case"},
+    {"live_variants", "Variants on a real broker", chapter_of_live_variants, true, ""},
     {"variants", "Simulated comparison", chapter_of_comparison, true, " of each variant"},
     {"points", "Simulated sweep", chapter_of_sweep, true, " of each combination"},
     {"causes", "Hunt", chapter_of_hunt, false, ""},

@@ -69,6 +69,7 @@ void seeds_origin_add(const struct subject *subject, const char *path);
 
 void chapter_of_run(struct subject *subject); /* also of a live result */
 void chapter_of_comparison(struct subject *subject);
+void chapter_of_live_variants(struct subject *subject);
 void chapter_of_sweep(struct subject *subject);
 void chapter_of_check(struct subject *subject);
 void check_story_add(const struct subject *subject); /* only the counterexample of its violation */

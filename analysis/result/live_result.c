@@ -25,6 +25,11 @@ const struct compared_measure compared_measures[COMPARED_MEASURES] = {
     {"wait_low", "wait of the low priority", "wait_low_priority", MEASURE_SECONDS},
 };
 
+const char *live_entry_name(struct json_object *result)
+{
+    return *field_text(result, "live.variant") != '\0' ? field_text(result, "live.variant") : SCENARIO_BASE;
+}
+
 static bool file_is_in(const char *directory, const char *name)
 {
     g_autofree char *path = g_build_filename(directory, name, NULL);

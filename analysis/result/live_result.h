@@ -9,6 +9,7 @@
 #define LIVE_HISTORY_FILE "history.csv"
 #define LIVE_RUN_DIRECTORY "seed-%" G_GUINT64_FORMAT
 #define MEASURED_FILE "measured.json"
+#define LIVE_NOT_JUDGED "not judged" /* the verdict of predictions beside stored measurements */
 
 struct compared_measure {
     const char *key, *title;
@@ -18,6 +19,10 @@ struct compared_measure {
 #define COMPARED_MEASURES 16
 #define COMPARED_ALWAYS 10 /* the others only in a scenario with rules */
 extern const struct compared_measure compared_measures[COMPARED_MEASURES];
+
+struct json_object;
+/* The variant of a result that has the member `live`. */
+const char *live_entry_name(struct json_object *result);
 
 /* Whether this is a live result, or the directory of one of its runs. */
 bool live_result_is(const char *directory);

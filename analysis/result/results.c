@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "analysis/measures/comparison.h"
+#include "analysis/result/live_result.h"
 #include "analysis/result/parameters.h"
 #include "analysis/result/stored.h"
 #include "analysis/result/stored_csv.h"
@@ -185,6 +186,35 @@ static int comparison_read(struct results *results, const char *directory, struc
     return status == EXIT_HELD ? runs_read(results, first, directory, tree, comparison_row, variants) : status;
 }
 
+static void directory_add(struct results *results, const char *directory, struct json_object *tree)
+{
+    guint64 format = stored_json_format(tree);
+    g_ptr_array_add(results->directories, g_strdup(directory));
+    g_array_append_val(results->formats, format);
+}
+
+/* The variants of `crashq live` count as if their directories were given. A prediction beside a stored measurement has
+ * no files and no measures. */
+static int live_variants_read(struct results *results, const char *directory, struct json_object *tree)
+{
+    struct json_object *entry;
+    int status = EXIT_HELD;
+    for (guint i = 0; status == EXIT_HELD && (entry = field_item(tree, "live_variants", i)) != NULL; i++) {
+        const char *name = live_entry_name(entry);
+        g_autofree char *own = g_build_filename(directory, name, NULL);
+        if (strchr(name, '/') != NULL || g_str_equal(name, ".."))
+            return stored_refuse(directory, "result.json names '%s', which lies outside", name);
+        if (!variant_wanted(results, name))
+            continue;
+        directory_add(results, own, tree);
+        if (field(entry, "messages.attempted") != NULL)
+            status = run_read(results, own, entry);
+        else
+            variant_new(results, name, own, entry);
+    }
+    return status;
+}
+
 /* ---- sweeps ---- */
 
 struct sweep_reading {
@@ -299,8 +329,9 @@ static int result_read(struct results *results, const char *directory)
     struct json_object *tree = tree_read(results, directory, &status);
     if (tree == NULL)
         return status;
-    guint64 format = stored_json_format(tree);
-    g_array_append_val(results->formats, format);
+    if (field_count(tree, "live_variants") > 0)
+        return live_variants_read(results, directory, tree);
+    directory_add(results, directory, tree);
     if (variant_name(tree, 0) != NULL)
         return comparison_read(results, directory, tree);
     if (field(tree, "messages.attempted") != NULL)
@@ -355,10 +386,8 @@ struct results *results_read(const GPtrArray *directories, const char *only, int
     results->directories = g_ptr_array_new_with_free_func(g_free);
     results->formats = g_array_new(FALSE, FALSE, sizeof(guint64));
     *ret_status = EXIT_HELD;
-    for (guint i = 0; i < directories->len && *ret_status == EXIT_HELD; i++) {
-        g_ptr_array_add(results->directories, g_strdup(directories->pdata[i]));
+    for (guint i = 0; i < directories->len && *ret_status == EXIT_HELD; i++)
         *ret_status = result_read(results, directories->pdata[i]);
-    }
     if (*ret_status == EXIT_HELD)
         *ret_status = only_check(results);
     results_label(results);

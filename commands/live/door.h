@@ -5,6 +5,7 @@
 #include "commands/live/live.h"
 #include "commands/live/live_profile.h"
 #include "commands/live/live_runs.h"
+#include "commands/live/live_variants.h"
 #include "commands/live/prediction.h"
 #include "commands/live/support.h"
 

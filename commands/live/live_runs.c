@@ -4,6 +4,7 @@
 #include "analysis/story/door.h"
 #include "commands/folder/door.h"
 #include "commands/live/judge.h"
+#include "sim/scenario/load.h"
 
 #define PROGRESS_EVERY_MS 100
 
@@ -24,16 +25,17 @@ void live_runs_init(struct live_runs *runs, const struct scenario *scenario)
     *runs = (struct live_runs){.plan.shape = shape,
                                .experiment = g_new(struct experiment, 1),
                                .machines = g_array_new(FALSE, FALSE, sizeof(struct live_machine)),
+                               .recordings = recordings_new(),
                                .files = g_array_new(FALSE, FALSE, sizeof(struct result_file))};
     *runs->experiment = (struct experiment){
         .scenario = scenario, .shape = shape, .results = g_ptr_array_new_with_free_func(result_free)};
     g_array_set_clear_func(runs->files, file_clear);
 }
 
-void live_runs_use(struct live_runs *runs, const struct scenario *scenario)
+void live_runs_use(struct live_runs *runs, struct scenario *scenario)
 {
     shape_free(runs->experiment->shape);
-    runs->experiment->scenario = scenario;
+    runs->experiment->scenario = runs->replaced = scenario;
     runs->plan.shape = runs->experiment->shape = shape_new(scenario, SHAPE_RUN);
 }
 
@@ -44,6 +46,8 @@ void live_runs_clear(struct live_runs *runs)
     g_clear_pointer(&runs->notes, g_ptr_array_unref);
     g_array_unref(runs->machines);
     g_array_unref(runs->files);
+    g_ptr_array_unref(runs->recordings);
+    scenario_free(runs->replaced);
 }
 
 void live_runs_add_file(struct live_runs *runs, char *name, char *text)

@@ -7,16 +7,18 @@
 struct live_runs {
     struct live_plan plan;
     struct experiment *experiment;
-    uint32_t promised; /* bits of enum property. The shape keeps only those that were tested */
-    GPtrArray *notes;  /* char* */
-    GArray *machines;  /* struct live_machine, by run */
-    GArray *files;     /* struct result_file, with owned names and texts */
+    uint32_t promised;         /* bits of enum property. The shape keeps only those that were tested */
+    GPtrArray *notes;          /* char* */
+    GArray *machines;          /* struct live_machine, by run */
+    GArray *files;             /* struct result_file, with owned names and texts */
+    GPtrArray *recordings;     /* struct recording: the files that its scenario names */
+    struct scenario *replaced; /* of live_runs_use() */
 };
 
 /* The caller completes the plan. */
 void live_runs_init(struct live_runs *runs, const struct scenario *scenario);
-/* Replaces the scenario before the first run. */
-void live_runs_use(struct live_runs *runs, const struct scenario *scenario);
+/* Replaces the scenario before the first run, and takes ownership of the new one. */
+void live_runs_use(struct live_runs *runs, struct scenario *scenario);
 void live_runs_clear(struct live_runs *runs);
 /* Takes ownership of both texts. */
 void live_runs_add_file(struct live_runs *runs, char *name, char *text);

@@ -157,6 +157,11 @@ static int results_draw(struct drawing *drawing, struct results *results, const 
                 kind->name);
         return EXIT_USAGE;
     }
+    for (guint i = 0; !g_str_equal(kind->name, "live") && i < results->trees->len; i++)
+        if (field_is(results->trees->pdata[i], "verdict", LIVE_NOT_JUDGED)) {
+            cli_say(stderr, "crashq: a result of 'crashq live --against' has no runs. Try --kind live\n");
+            return EXIT_USAGE;
+        }
     int status = kind->draw(drawing, results);
     struck_caption_append(drawing->caption, results);
     return status == EXIT_HELD ? figure_write(drawing, kind, options) : status;

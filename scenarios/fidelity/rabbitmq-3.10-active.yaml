@@ -27,9 +27,9 @@ variants:
   pause: {faults: [{name: pause, at: uniform(2s..3s), pause: [n1, n2], for: 3s}]}
   last-copy: # n1 confirms alone, and then loses its disk
     duration: 5s
-    drain: {for: 15s}
+    drain: {for: 1s, heal: none}
     queues: {backlog-all: {replication: active}, backlog-majority: {replication: active, confirm-after: majority}}
     producers:
       p5: {queue: backlog-all, client: librabbitmq, every: 100ms, retry: *retry}
       p6: {queue: backlog-majority, client: librabbitmq, every: 100ms, retry: *retry}
-    faults: [{name: others, at: 2s, kill: [n2, n3], restart: 2500ms}, {name: wipe, at: 4s, kill: n1, disk: wipe, restart: 500ms}]
+    faults: [{name: others, at: 2s, kill: [n2, n3]}, {name: wipe, at: 4s, kill: n1, disk: wipe}]

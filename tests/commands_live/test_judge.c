@@ -262,8 +262,11 @@ static void each_publish_permits_one_delivery_without_the_flag(G_GNUC_UNUSED voi
 static void each_link_of_an_active_queue_has_its_own_tags(G_GNUC_UNUSED void **state)
 {
     enum { NODES = 2, WRITER = NODES, READER };
-    static const uint8_t steps[][2] = {{WRITER, OBSERVE_OPENED},    {READER, OBSERVE_OPENED}, {WRITER, OBSERVE_SENT},
-                                       {WRITER, OBSERVE_ANSWER},    {READER, OBSERVE_DELIVERED}};
+    static const uint8_t steps[][2] = {{WRITER, OBSERVE_OPENED},
+                                       {READER, OBSERVE_OPENED},
+                                       {WRITER, OBSERVE_SENT},
+                                       {WRITER, OBSERVE_ANSWER},
+                                       {READER, OBSERVE_DELIVERED}};
     shape_free(shape);
     scenario_free(scenario);
     scenario = loaded_with("cluster: {nodes: 2}\nqueues: {q: {replication: active}}\n"
