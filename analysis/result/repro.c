@@ -242,6 +242,11 @@ static gboolean directory_repeats(const char *directory)
                 directory);
     else if (variant != NULL)
         cli_say(stderr, "crashq: %s holds several results. Choose one of them, such as %s\n", directory, variant);
+    else if (field_is(result, "verdict", LIVE_NOT_JUDGED))
+        cli_say(stderr, "crashq: %s is a result of 'crashq live --against', which has no runs\n", directory);
+    else if (field(result, "live_variants") != NULL)
+        cli_say(stderr, "crashq: %s holds several real measurements. 'crashq trace' shows one, such as %s/%s\n",
+                directory, directory, live_entry_name(field_item(result, "live_variants", 0)));
     else if (directory_has(directory, "power-loss.yaml"))
         cli_say(stderr, "crashq: %s holds an audit. Run one of its cases first: crashq run %s/power-loss.yaml\n",
                 directory, directory);
