@@ -79,7 +79,7 @@ TEST_LIBS  = $(shell pkg-config --libs $(LIBS_TESTS) 2>/dev/null)
 
 # ---- nothing below here needs an edit to add a file ----
 
-HOST := models/base/host.c models/base/host_pages.c# what the pure zone asks of its host: linked beside the archives
+HOST := $(wildcard models/base/host*.c)# what the pure zone asks of its host: linked beside the archives
 SRC  = $(filter-out $(HOST),$(wildcard $(1)/*.c))
 OBJ  = $(patsubst %.c,$(BUILD)/%.o,$(call SRC,$(1)))
 LIB  = $(BUILD)/lib$(subst /,_,$(1)).a

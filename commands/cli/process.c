@@ -13,6 +13,7 @@
 
 #include "commands/cli/cli.h"
 #include "models/base/host.h"
+#include "models/base/host_guard.h"
 
 #define ECHO_US (100 * G_TIME_SPAN_MILLISECOND)
 #define STACK_BYTES (2u << 20)
@@ -134,6 +135,7 @@ void process_prepare(gboolean only_prints)
     signal_catch(SIGPIPE, only_prints ? on_failed_print : on_failed_write);
     signal_catch(SIGXFSZ, on_failed_write);
     signal_catch(SIGABRT, on_abort);
+    guard_catch_crashes();
     g_log_set_handler("GLib", G_LOG_LEVEL_ERROR | G_LOG_FLAG_FATAL, on_glib_error, NULL);
     if (host_limit_bytes() != HOST_UNLIMITED)
         threads_fit(host_limit_bytes());

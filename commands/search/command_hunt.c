@@ -38,7 +38,7 @@ static gboolean group_is_reduced(const struct hunt *hunt, const struct group *gr
 
 static gboolean group_reduce(const struct hunt *hunt, const struct group *group, const struct request *request)
 {
-    if (!hunt_cause_is_failure(group->cause) || group_is_reduced(hunt, group))
+    if (!hunt_cause_is_failure(group->cause) || cause_is_endless(group->cause) || group_is_reduced(hunt, group))
         return TRUE;
     g_autofree char *directory = group_directory(hunt, group);
     struct scenario *drawn = hunt->swarm != NULL ? group_draw(hunt, group) : NULL;

@@ -55,6 +55,8 @@ int hunt_request(const struct request *request);
 GArray *hunt_groups_new(void);
 /* Adds seeds to the group of their cause, which is copied. */
 void hunt_group_add(struct hunt *hunt, const struct group *seeds);
+/* Whether a step did not end. Such a seed cannot be repeated or reduced. */
+bool cause_is_endless(const char *cause);
 bool group_is_of_check(const struct group *group);
 /* With --swarm: the scenario in which the first seed of a group has failed. NULL: it cannot be drawn. */
 struct scenario *group_draw(const struct hunt *hunt, const struct group *group);

@@ -11,9 +11,11 @@
 #include "commands/search/shrink.h"
 #include "commands/search/small_check.h"
 #include "commands/shards/door.h"
+#include "models/base/host_guard.h"
 #include "models/base/units.h"
 
 #define WRITE_EVERY_US (30 * G_USEC_PER_SEC)
+#define STEP_LIMIT_NS (5 * NS_PER_S) /* a slice of a drawn run takes milliseconds */
 
 struct outcome {
     char *cause; /* "": the seed did not fail; NULL: it did not run */
@@ -33,7 +35,7 @@ struct search {
     struct progress progress;
     guint64 wanted;
     gint64 until_us;
-    gint found; /* --first: a task with a named failure; later ones need not run */
+    gint found; /* a task that ends the search; later ones need not run */
     struct outcome outcomes[GUIDE_ROUND_SEEDS];
 };
 
@@ -111,12 +113,20 @@ static struct outcome outcome_of_seed(const struct hunt *hunt, guint64 seed)
     if (scenario == NULL)
         return (struct outcome){.cause = g_strdup(HUNT_NOT_DRAWN)};
     struct world_shape *shape = failure_shape(scenario);
+    struct watchdog watchdog = watchdog_begin(STEP_LIMIT_NS);
     struct outcome outcome = outcome_of_run(shape, seed, TRUE);
     shape_free(shape);
     scenario_free(scenario);
     if (outcome.cause[0] == '\0' && hunt->check_every != 0 && seed % hunt->check_every == 0)
         outcome_add_check(&outcome, hunt->swarm, seed);
+    watchdog_end(&watchdog);
     return outcome;
+}
+
+/* After an endless step, each further seed could take seconds. */
+static bool outcome_ends_search(const struct hunt *hunt, const struct outcome *outcome)
+{
+    return (hunt->first && outcome->named) || (outcome->cause != NULL && cause_is_endless(outcome->cause));
 }
 
 /* A record of the journal is "MARKS EVENTS FAULTS FLAGS RISK CAUSE". MARKS has two words and the fingerprint, with
@@ -181,7 +191,7 @@ static void search_task(void *context, guint64 task)
     if (task > 0 && (g_get_monotonic_time() >= search->until_us || (gint)task > g_atomic_int_get(&search->found)))
         return;
     search->outcomes[task] = outcome_journaled(search, search->hunt->from + search->hunt->runs + task);
-    if (search->hunt->first && search->outcomes[task].named)
+    if (outcome_ends_search(search->hunt, &search->outcomes[task]))
         g_atomic_int_set(&search->found, (gint)task);
 }
 
@@ -243,7 +253,7 @@ static gboolean search_round(struct search *search)
         goes_on = goes_on && outcome->cause != NULL;
         if (goes_on)
             outcome_count(hunt, outcome);
-        goes_on = goes_on && !(hunt->first && outcome->named);
+        goes_on = goes_on && !outcome_ends_search(hunt, outcome);
         outcome_clear(outcome);
     }
     return goes_on && !cli_interrupted() && g_get_monotonic_time() < search->until_us;

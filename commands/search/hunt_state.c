@@ -1,5 +1,6 @@
 /* The files of a hunt. result.json is its result and its whole state. */
 #include <stdio.h>
+#include <string.h>
 
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
@@ -9,6 +10,7 @@
 #include "commands/search/failure.h"
 #include "commands/search/hunt.h"
 #include "commands/search/small_check.h"
+#include "models/base/host_guard.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
@@ -48,6 +50,11 @@ void hunt_group_add(struct hunt *hunt, const struct group *seeds)
     }
     g_array_index(hunt->groups, struct group, i).seeds += seeds->seeds;
     g_array_sort(hunt->groups, groups_compare);
+}
+
+bool cause_is_endless(const char *cause)
+{
+    return strstr(cause, "'" GUARD_STEP_ENDS "'") != NULL;
 }
 
 bool group_is_of_check(const struct group *group)
@@ -226,7 +233,7 @@ char *hunt_json(const struct hunt *hunt)
     json_open(&json, "causes", '[');
     for (guint i = 0; i < hunt->groups->len; i++) {
         struct group *group = &g_array_index(hunt->groups, struct group, i);
-        if (!group->repeated && hunt_cause_is_failure(group->cause))
+        if (!group->repeated && hunt_cause_is_failure(group->cause) && !cause_is_endless(group->cause))
             group_repeat(hunt, group);
         json_open(&json, NULL, '{');
         json_string(&json, "cause", group->cause);

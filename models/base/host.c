@@ -11,6 +11,7 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "models/base/host_guard.h"
 #include "models/base/host_kept.h"
 #include "models/base/host_pages.h"
 
@@ -19,12 +20,19 @@ struct trap {
     struct host_failure failure;
 };
 static _Thread_local struct trap *trap_set; /* by host_try() */
+static _Thread_local uint64_t tries;
+
+uint64_t host_try_number(void)
+{
+    return trap_set != NULL ? tries : 0;
+}
 
 bool host_try(void (*run)(void *context), void *context, struct host_failure *ret_failure)
 {
     struct trap trap;
     CHECK(trap_set == NULL);
     if (setjmp(trap.jump) == 0) {
+        tries++;
         trap_set = &trap;
         run(context);
         trap_set = NULL;

@@ -17,6 +17,7 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
+#include "models/base/host_guard.h"
 
 #define DENSE_LEAST_BYTES (UINT64_C(1) << 21) /* the size of a large page; smaller ranges gain nothing */
 
@@ -75,6 +76,8 @@ static void demand_on_fault(int number, siginfo_t *fault, void *context)
     uintptr_t at = (uintptr_t)fault->si_addr;
     const struct zone *zone = fault->si_code == SEGV_MAPERR ? zone_of(fault->si_addr) : NULL;
     if (zone == NULL) { /* a real crash */
+        if (fault->si_code > 0)
+            guard_crashed(number);
         sigaction(number, &demand.earlier, NULL);
         raise(number);
     } else if (!piece_map(at, zone == &demand.dense ? DENSE_LEAST_BYTES : SPARSE_PIECE_BYTES)) {
