@@ -5,7 +5,6 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include <time.h>
 
 /* The facts of the two CHECKs. */
 #define GUARD_NO_CRASH "a step does not crash"
@@ -19,7 +18,7 @@ void guard_crashed(int number);
 /* Between begin and end, one call of host_try() in this thread may use `limit_ns` of processor time, and fails before
  * it has used twice as much. If the system has no timer left, nothing is watched. */
 struct watchdog {
-    timer_t timer;
+    void *timer; /* timer_t */
     bool runs;
 };
 struct watchdog watchdog_begin(int64_t limit_ns);
