@@ -10,7 +10,7 @@ processor_tenths() { # process, clock ticks per second
 
 # Hunts until the first broken property, or until the processor time is used up, so the load of the machine does not
 # matter. Prints the time in tenths of a second, and stores the exit status.
-hunt_for() { # program, seconds, output
+hunt_for() { # program, seconds, output, seconds after which a failed CHECK also ends it (none: never)
   local pid now used=0 ticks
   ticks=$(getconf CLK_TCK)
   ( # a run that never ends would ignore the interrupt
@@ -20,7 +20,11 @@ hunt_for() { # program, seconds, output
   pid=$!
   while now=$(processor_tenths $pid "$ticks"); do
     used=$now
-    [ "$used" -lt $(($2 * 10)) ] || { kill -INT $pid; break; }
+    if [ "$used" -ge $(($2 * 10)) ] || { [ $((used % 10)) = 0 ] && [ "$used" -ge $((${4:-$2} * 10)) ] &&
+      grep -qs "the check '" "$3.d/.crashq-seeds" "$3.d/result.json"; }; then
+      kill -INT $pid
+      break
+    fi
     sleep 0.1
   done
   wait $pid 2>/dev/null
@@ -34,19 +38,25 @@ find_is_sound() { # program without the bug, output of the hunt, seed, run or ch
   case $? in 0 | 3) ;; *) return 1 ;; esac # 3: the run has not tested every promise
 }
 
-# Prints the result in words. Returns 0: a property names the bug; 1: the hunt found nothing; 2: neither.
-judge_hunt() { # program, program without the bug, seconds
+# Prints the first seed of a hunt that has broken a property, or else failed a CHECK: the seed, the command that repeats it, and
+# the property or 'CHECK'.
+first_find() { # output of the hunt
+  awk '$1 ~ /^[0-9]+$/ && ($4 == "broken" || $3 " " $4 == "the check") {
+    print $4 != "broken", $2, $NF == "checker" ? "check" : "run", $4 == "broken" ? $3 : "CHECK" }' "$1" | sort -n -k 1,1 -k 2,2 | cut -d ' ' -f 2-
+}
+
+# Prints the result in words. Returns 0: a property names the bug; 1: the hunt found nothing; 2: no verdict; 3: only a CHECK fails.
+judge_hunt() { # program, program without the bug, seconds, seconds after which a failed CHECK suffices (none: never)
   local out=$1.hunt used time seed property command
-  used=$(hunt_for "$1" "$3" "$out")
+  used=$(hunt_for "$1" "$3" "$out" "${4:-}")
   time="$((used / 10)).$((used % 10)) s"
-  read -r seed property command < <(awk '$1 ~ /^[0-9]+$/ && $4 == "broken" { print $2, $3, $NF == "checker" ? "check" : "run" }' "$out" | sort -n)
-  if [ -n "$property" ] && find_is_sound "$2" "$out" "$seed" "$command"; then
+  read -r seed command property < <(first_find "$out")
+  if [ -n "$seed" ] && find_is_sound "$2" "$out" "$seed" "$command"; then
+    [ "$property" != CHECK ] || { echo "only a CHECK, seed $seed, $time"; return 3; }
     echo "$property, seed $seed$([ "$command" = run ] || echo ' (check)'), $time"
     return 0
-  elif [ -n "$property" ]; then
+  elif [ -n "$seed" ]; then
     echo "seed $seed fails without any bug"
-  elif grep -q "the check '.*' failed" "$out"; then
-    echo "only a CHECK, $time"
   elif grep -q '^[0-9]* of [1-9][0-9]* .*failed' "$out"; then
     echo "nothing, $time"
     return 1

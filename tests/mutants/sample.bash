@@ -2,7 +2,7 @@
 # The part of tests/mutants/run that hunts a sample of drawn changes (tests/mutants/draw), and counts by folder how many the hunt names.
 # Nobody knows beforehand whether a drawn change does harm, so the others are listed with some evidence.
 #
-# The folder of a sample has the patches, and for each one NAME.outcome: a word (named, noticed or missed), and the details.
+# The folder of a sample has the patches, and for each one NAME.outcome: a word (property, check, unclear, missed or equal), and the details.
 # A person can add harmless.txt, with the lines 'NAME REASON'.
 
 # Prints the fingerprint of the first runs of a swarm. They take about a fifth of the time of a hunt.
@@ -49,9 +49,9 @@ sample_judge() { # folder of the sample, name
     echo 'equal the machine code is the same'
     return
   fi
-  words=$(judge_hunt "$tree/crashq" "$work/as-it-is/crashq" "${seconds:?}")
-  case $? in 0) word=named ;; 1) word=missed ;; *) word=noticed ;; esac
-  [ "$word" = named ] || words+="; $(evidence "$tree" "$1" "${2%%-*}")"
+  words=$(judge_hunt "$tree/crashq" "$work/as-it-is/crashq" "${seconds:?}" 5)
+  case $? in 0) word=property ;; 1) word=missed ;; 3) word=check ;; *) word=unclear ;; esac
+  [ "$word" != missed ] || words+="; $(evidence "$tree" "$1" "${2%%-*}")"
   echo "$word $words"
 }
 
@@ -59,26 +59,27 @@ harmless_reason() { # folder of the sample, name
   [ ! -f "$1/harmless.txt" ] || awk -v name="$2" '$1 == name { $1 = ""; print substr($0, 2); exit }' "$1/harmless.txt"
 }
 
-# Lists the changes that no property names, and then the table. A change counts as harmful until there is a reason against it.
+# Lists the changes that the hunt does not name, and then the table. A change counts as harmful until there is a reason against it.
 sample_report() { # folder of the sample, names
   local name word words reason counted=()
   for name in "${@:2}"; do
     read -r word words <"$1/$name.outcome"
     reason=$(harmless_reason "$1" "$name")
-    [ "$word" = named ] || printf '\n%s: %s\n%s\n' "$name" "$words${reason:+; harmless: $reason}" "$(sed -n '/^+++ /,$p' "$1/$name.patch")"
+    [[ $word =~ property|check ]] || printf '\n%s: %s\n%s\n' "$name" "$words${reason:+; harmless: $reason}" "$(sed -n '/^+++ /,$p' "$1/$name.patch")"
     [ "$word" != missed ] || [ -z "$reason" ] || word=equal
     counted+=("${name%%-*} $word")
   done
   printf '%s\n' "${counted[@]}" | awk '
-    function row(name, harmful) {
+    function row(name, harmful, named) {
       harmful = all[name] - count[name, "equal"]
-      printf "%-12s %7d %8d %5d %7d %6d  %s\n", name, all[name], count[name, "equal"], count[name, "named"], count[name, "noticed"],
-        count[name, "missed"], harmful ? sprintf("%d of %d, %d %%", count[name, "named"], harmful, 100 * count[name, "named"] / harmful) : "-"
+      named = count[name, "property"] + count[name, "check"]
+      printf "%-12s %7d %8d %8d %5d %6d  %s\n", name, all[name], count[name, "equal"], count[name, "property"], count[name, "check"],
+        harmful - named, harmful ? sprintf("%d of %d, %d %%", named, harmful, 100 * named / harmful) : "-"
     }
     !all[$1]++ { order[++folders] = $1 }
     { count[$1, $2]++; count["all", $2]++; all["all"]++ }
     END {
-      printf "\n%-12s %7s %8s %5s %7s %6s  %s\n", "folder", "changes", "harmless", "named", "noticed", "missed", "named of the harmful"
+      printf "\n%-12s %7s %8s %8s %5s %6s  %s\n", "folder", "changes", "harmless", "property", "CHECK", "missed", "named of the harmful"
       for (i = 1; i <= folders; i++) row(order[i])
       row("all")
     }'
