@@ -48,6 +48,10 @@ int broker_anchors(const struct node *node, struct anchor ret_anchors[ANCHORS_MA
 void broker_canonical(const struct node *node, const struct anchor *anchors, int count, struct node *ret_node,
                       uint64_t block_bytes);
 
+/* Between two steps: counts again what the node counts as it goes, and finds objects to which nothing refers. A
+ * difference fails a CHECK. `scratch` is a zeroed block of the same size, and is zero again afterwards. */
+void broker_verify(const struct node *node, struct node *scratch, uint64_t block_bytes);
+
 struct queue_view broker_queue_view(const struct node *node, uint16_t queue);
 /* Whether the node has refused a publish since its boot because its memory was full. Its later behaviour then differs
  * from that of a larger node. */

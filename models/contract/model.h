@@ -42,6 +42,7 @@ struct model {
     struct model_facts facts;
     const char *name; /* its word for the key `model`; NULL: "unnamed-" and the number of its row */
     const char *(*frame_name)(uint8_t kind); /* of a frame from FRAME_OWN on, for traces; NULL: "own frame" */
+    void (*verify)(const struct node *node, struct node *scratch, uint64_t block_bytes); /* NULL: nothing is tested */
 };
 
 /* Declares the functions that a model with this name can define. */
@@ -55,6 +56,7 @@ struct model {
                           uint64_t block_bytes);                                                                       \
     struct queue_view name##_queue_view(const struct node *node, uint16_t queue);                                      \
     bool name##_was_full(const struct node *node);                                                                     \
+    void name##_verify(const struct node *node, struct node *scratch, uint64_t block_bytes);                           \
     const char *name##_frame_name(uint8_t kind)
 
 static inline const char *model_frame_name(const struct model *model, uint8_t kind)

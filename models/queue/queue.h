@@ -211,6 +211,14 @@ void queue_set_status(struct pool *pool, struct queue *queue, struct entry_ref r
 void queue_remove(struct pool *pool, struct queue *queue, struct entry_ref ref); /* it is GONE afterwards */
 void queue_drop_index(struct pool *pool, struct queue *queue);                   /* all messages must be ready */
 
+/* ---- verification ---- */
+
+struct queue_sums { /* as in struct pool */
+    uint64_t messages, memory_bytes, disk_bytes;
+};
+/* Tests the counters and the consumers of a queue with CHECK, and adds its messages to `sums`. */
+void queue_verify(const struct pool *pool, const struct queue *queue, struct queue_sums *sums);
+
 /* ---- equal states ---- */
 
 /* UINT64_MAX: there is no message. The queue must be neither indexed nor ruled. */

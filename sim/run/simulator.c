@@ -9,6 +9,7 @@
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
 #include "sim/run/simulator_state.h"
+#include "sim/run/verify.h"
 #include "sim/run/watchers.h"
 #include "sim/run/wires.h"
 #include "sim/world/recycle.h"
@@ -130,6 +131,8 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     vector_init(&sim->targets, sizeof(struct fault_target));
     if (sim->scenario->guest != NULL)
         wires_init(sim);
+    if (sim->scenario->verifies)
+        sim->verifier = verifier_new(shape, sim->world);
     host_slots_init(sim);
     simulator_boot(sim);
     network_init(sim);
@@ -148,6 +151,7 @@ void simulator_free(struct simulator *sim)
 {
     if (sim == NULL)
         return;
+    verifier_free(sim->verifier);
     vector_free(&sim->targets);
     host_slots_free(sim->host_slots, sim->shape->actor_count);
     event_queue_free(&sim->queue);

@@ -159,6 +159,7 @@ struct simulator {
     struct vector targets; /* struct fault_target, of every fault, in the order in which they were hit */
     struct balancer balancer;
     struct node_clock clocks[NODES_MAX];
+    struct verifier *verifier; /* NULL without scenario->verifies */
     struct wires *wires; /* of scenario->guest; NULL: none */
     /* arrays in the same allocation, after this struct */
     struct host_slot *host_slots; /* by actor */

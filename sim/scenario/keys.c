@@ -38,11 +38,11 @@
      .range = "8*-|<3..4>", .kinds = 1 << DETECTOR_HEARTBEAT,                                                          \
      .line = "heartbeat: checks in a row without traffic after which the other side has failed"},                      \
     {in, "interval", KEY_DURATION, FIELD(detector_config, interval_ns), .min = MS, .max = INTERVAL_MAX,                \
-     .range = "<200..600>ms",                                                                                          \
+     .range = "4*<200..600>ms|<1..3>s",                                                                                \
      .fallback = "100ms", .kinds = 1 << DETECTOR_PHI | 1 << DETECTOR_FRESHNESS | 1 << DETECTOR_MONITOR | (more_kinds), \
      .line = "all but heartbeat: time between heartbeats"},                                                            \
     {in, "window", KEY_COUNT, FIELD(detector_config, window), .min = 1, .max = 10000, .fallback = "1000",              \
-     .range = "<2..100>",                                                                                              \
+     .range = "-|4*<2..100>",                                                                                          \
      .kinds = 1 << DETECTOR_PHI | 1 << DETECTOR_FRESHNESS | (more_kinds),                                              \
      .line = "phi, freshness, learned: heartbeats from which the next one is estimated"},                              \
     {in, "threshold", KEY_COUNT, FIELD(detector_config, threshold), .min = 1, .max = 18, .fallback = "8",              \
@@ -170,6 +170,8 @@ const struct key keys[] = {
     {IN_CLUSTER, "placement", KEY_OWN, .fallback = "balanced",
      .line = "the first leaders of the queues are spread over the nodes in their order; a node's name: all are there",
      .not_drawn = "a scenario with one queue has the same"},
+    {IN_CLUSTER, "verify", KEY_BOOL, FIELD(scenario, verifies), .fallback = "false", .range = "-|7*true",
+     .line = "a slower run, which also tests the counters and memory of nodes, and that clients follow their settings"},
     {IN_CLUSTER, "sizes", KEY_MAP, .inner = IN_SIZES, .optional = true,
      .line = "internal sizes of the nodes; small ones make rare situations common", .range = "-|5*{}"},
 

@@ -470,6 +470,7 @@ struct scenario {
     struct alarm_limits alarms;
     bool has_alarms; /* by a limit or by a fault */
     bool has_dead_letters;
+    bool verifies; /* see sim/run/verify.h */
     struct core_sizes sizes;
     int64_t step_gap_ns; /* before a node continues its work */
 

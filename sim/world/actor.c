@@ -430,6 +430,8 @@ void actor_step(const struct part_context *context, struct actor *actor, const s
     if (is_node && actor_reads_disk(actor, in))
         input.disk = context->disk;
     uint32_t count = actor_run(shape, actor, is_node, &input, outputs);
+    if (context->watcher != NULL)
+        context->watcher->stepped(context->watcher, in->part, actor_core(actor), &input, outputs, count);
     effects->outputs = count;
     uint32_t performed = outputs_performed(context, outputs, count);
     if (is_node)

@@ -152,12 +152,19 @@ struct guest_step {
     const struct address *address;         /* an input with the flag INPUT_ADDRESSED */
 };
 
+/* It sees each step of a node or client, before the host performs the outputs. */
+struct step_watcher {
+    void (*stepped)(struct step_watcher *watcher, uint32_t actor, const void *core, const struct broker_input *in,
+                    const struct broker_output *outputs, uint32_t count);
+};
+
 struct part_context {
     const struct world_shape *shape;
     const struct disk_view *disk; /* the acting node's disk, for START and CONTINUE; NULL: none */
     struct tape *tape;            /* actors */
     int64_t now_ns;
     const struct node_clock *clocks; /* by node; NULL: all show now_ns */
+    struct step_watcher *watcher;    /* NULL: none */
     uint32_t cut; /* actors: 0: all outputs are performed; otherwise only the first `cut` */
     const struct guest_step *guest_step; /* of ACTION_GUEST */
 };

@@ -97,6 +97,8 @@ static bool shortcut_step(struct shortcut *way, struct actor *actor, const struc
     struct world *world = way->cascade.world;
     bool is_node = shape_is_node(world->shape, way->self);
     uint32_t count = world->effects.outputs = actor_run(world->shape, actor, is_node, in, world->outputs);
+    if (world->watcher != NULL)
+        world->watcher->stepped(world->watcher, way->self, actor_core(actor), in, world->outputs, count);
     uint64_t stay = 0, leave = count > 0 ? UINT64_MAX >> (64 - count) : 0;
     for (uint32_t i = 0; i < count; i++)
         stay |= (uint64_t)(own >> world->outputs[i].kind % 32 & 1) << i;
@@ -171,6 +173,7 @@ enum shortcut_end shortcut_apply(struct world *world, const struct action *actio
     way.cascade.context.tape = tape;
     way.cascade.context.now_ns = now_ns;
     way.cascade.context.clocks = world->clocks;
+    way.cascade.context.watcher = world->watcher;
     way.cascade.actor = UINT32_MAX;
     way.cascade.input_count = way.cascade.cut = 0;
     way.crowded = false;

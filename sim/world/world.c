@@ -192,6 +192,11 @@ void world_use_clocks(struct world *world, const struct node_clock *clocks)
     world->clocks = clocks;
 }
 
+void world_use_watcher(struct world *world, struct step_watcher *watcher)
+{
+    world->watcher = watcher;
+}
+
 const struct guest_step *world_guest_step(const struct world *world)
 {
     return world->guest_step;
@@ -251,7 +256,7 @@ static bool cascade_apply(struct world *world, const struct action *action, int6
     CHECK(world_is_enabled(world, action) || (action->kind == ACTION_GUEST && world->guest_step != NULL));
     struct cascade cascade = {
         .world = world,
-        .context = {.shape = shape, .tape = tape, .now_ns = now_ns, .clocks = world->clocks},
+        .context = {.shape = shape, .tape = tape, .now_ns = now_ns, .clocks = world->clocks, .watcher = world->watcher},
         .actor = action_actor(shape, action),
         .cut = action->cut,
     };

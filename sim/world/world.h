@@ -91,6 +91,9 @@ const struct guest_step *world_guest_step(const struct world *world);
  * state. */
 struct node_clock;
 void world_use_clocks(struct world *world, const struct node_clock *clocks);
+/* The same for a watcher of the steps (part.h). */
+struct step_watcher;
+void world_use_watcher(struct world *world, struct step_watcher *watcher);
 
 /* Writes the limit that made world_apply() fail, and a remedy for the user. */
 #define WORLD_BOUND_TEXT 240

@@ -236,6 +236,7 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_int_equal(a->forwards, b->forwards);
     assert_int_equal(a->routing, b->routing);
     assert_int_equal(a->keeps_clients, b->keeps_clients);
+    assert_int_equal(a->verifies, b->verifies);
     assert_memory_equal(&a->detector, &b->detector, sizeof a->detector);
     assert_int_equal(a->further_detector_count, b->further_detector_count);
     assert_memory_equal(a->further_detectors, b->further_detectors, sizeof a->further_detectors);

@@ -1,0 +1,84 @@
+/* See verify.h. */
+#include "sim/run/verify.h"
+
+#include "models/base/host.h"
+#include "sim/run/verify_client.h"
+#include "sim/world/part.h"
+
+/* A node is verified after at least so many steps, and after more of them the more memory it uses. */
+#define STEPS_BETWEEN_MIN 64u
+#define UNITS_PER_STEP 8u
+
+struct watched {
+    uint32_t steps;       /* of a node, since it was verified */
+    uint32_t idle_steps;  /* in a row, which only asked for the next one */
+    struct shadow shadow; /* of a client */
+};
+
+struct verifier {
+    struct step_watcher watcher;
+    const struct world_shape *shape;
+    void *scratch; /* zero; as long as the largest node */
+    uint64_t scratch_bytes;
+    struct watched watched[]; /* by actor */
+};
+
+static uint64_t verifier_bytes(const struct world_shape *shape)
+{
+    return sizeof(struct verifier) + shape->actor_count * sizeof(struct watched);
+}
+
+static void node_verify(struct verifier *verifier, struct watched *watched, const struct arena *core)
+{
+    const struct model *model = verifier->shape->model;
+    if (model->verify == NULL ||
+        ++watched->steps < STEPS_BETWEEN_MIN + (core->top - core->freed_units) / UNITS_PER_STEP)
+        return;
+    watched->steps = 0;
+    model->verify((const void *)core, verifier->scratch, (uint64_t)core->limit * UNIT_BYTES);
+}
+
+/* Work without an output frees or passes at least one unit of memory in each step, unless it reads the disk. */
+static void progress_verify(struct watched *watched, const struct arena *core, const struct broker_input *in,
+                            const struct broker_output *outputs, uint32_t count)
+{
+    bool idle = in->kind == INPUT_CONTINUE && in->disk == NULL && count == 1 && outputs[0].kind == OUTPUT_CONTINUE;
+    watched->idle_steps = idle ? watched->idle_steps + 1 : 0;
+    DEMAND(watched->idle_steps <= core->top, "an actor that continues its work gets somewhere");
+}
+
+static void verifier_stepped(struct step_watcher *watcher, uint32_t actor, const void *core,
+                             const struct broker_input *in, const struct broker_output *outputs, uint32_t count)
+{
+    struct verifier *verifier = (struct verifier *)watcher;
+    const struct world_shape *shape = verifier->shape;
+    struct watched *watched = &verifier->watched[actor];
+    progress_verify(watched, core, in, outputs, count);
+    if (shape_is_node(shape, actor))
+        node_verify(verifier, watched, core);
+    else
+        shadow_step(&watched->shadow, &shape->client[actor - shape->node_count], core, in, outputs, count);
+}
+
+struct verifier *verifier_new(const struct world_shape *shape, struct world *world)
+{
+    struct verifier *verifier = host_reserve(verifier_bytes(shape));
+    verifier->watcher.stepped = verifier_stepped;
+    verifier->shape = shape;
+    for (uint32_t node = 0; node < shape->node_count; node++)
+        if (shape->actors[node].block_bytes > verifier->scratch_bytes)
+            verifier->scratch_bytes = shape->actors[node].block_bytes;
+    verifier->scratch = host_reserve(verifier->scratch_bytes);
+    world_use_watcher(world, &verifier->watcher);
+    return verifier;
+}
+
+void verifier_free(struct verifier *verifier)
+{
+    if (verifier == NULL)
+        return;
+    for (uint32_t actor = 0; actor < verifier->shape->actor_count; actor++)
+        shadow_free(&verifier->watched[actor].shadow);
+    host_release(verifier->scratch, verifier->scratch_bytes);
+    host_release(verifier, verifier_bytes(verifier->shape));
+}

@@ -1,0 +1,265 @@
+/* The connections and timers of a shadow (verify_client.h). */
+#include "sim/run/verify_client.h"
+
+#include "models/base/bits.h"
+
+#define DOUBLINGS_MAX 62
+#define REDIRECTS_MAX 8
+
+static const struct shadow_role *role_of(const struct shadow *shadow)
+{
+    return shadow->config->kind == CLIENT_PRODUCER ? &shadow_producer : &shadow_consumer;
+}
+
+static uint16_t node_bit(uint32_t node)
+{
+    return (uint16_t)(1U << node);
+}
+
+static struct shadow_link *link_of_slot(struct shadow *shadow, uint16_t slot)
+{
+    uint32_t replicas = shadow->config->replicas;
+    DEMAND(replicas == 0 || (replicas & node_bit(slot / 2U)) != 0, "a client of an active queue uses its replicas");
+    return &shadow->link[bits_count(replicas & (node_bit(slot / 2U) - 1U))];
+}
+
+/* ---- the next attempt ---- */
+
+static uint16_t known_nodes(const struct client_config *config)
+{
+    uint16_t nodes = 0;
+    for (uint32_t i = 0; i < client_address_count(config); i++)
+        nodes |= node_bit(client_address(config, i));
+    return nodes;
+}
+
+/* The first untried address behind the latest one. After a node that it does not know, it begins with the first. */
+static uint16_t next_in_list(const struct client_config *config, const struct shadow_link *link)
+{
+    uint32_t count = client_address_count(config), from = 0;
+    for (uint32_t i = count; i-- > 0;)
+        from = client_address(config, i) == link->node ? i + 1 : from;
+    while ((link->tried & node_bit(client_address(config, from % count))) != 0)
+        from++;
+    return node_bit(client_address(config, from % count));
+}
+
+static void next_attempt_plan(const struct client_config *config, struct shadow_link *link, bool broke)
+{
+    uint16_t own = node_bit(link->node), named = link->hint != 0 ? node_bit(link->hint - 1U) : own;
+    link->hurries = named != own && (link->tried & (own | named)) != (own | named);
+    link->tried |= own;
+    link->permitted = named;
+    link->hint = link->hurries && config->balanced ? link->hint : 0;
+    if (link->hurries)
+        return;
+    bool round_ends = (known_nodes(config) & ~link->tried) == 0;
+    bool waits_for_round = config->wait == WAIT_BEFORE_ROUND && broke && !config->balanced;
+    link->tried = round_ends ? 0 : link->tried;
+    link->permitted = next_in_list(config, link);
+    link->tried = waits_for_round ? 0 : link->tried;
+    link->hurries = !round_ends && !waits_for_round && !config->balanced && config->wait != WAIT_BEFORE_ATTEMPT;
+}
+
+static void link_end(struct shadow *shadow, struct shadow_link *link, bool redirected)
+{
+    bool broke = link->state == SHADOW_OPEN && !redirected;
+    if (link->state == SHADOW_OPEN)
+        role_of(shadow)->lost(shadow, link, broke);
+    link->state = SHADOW_DOWN;
+    link->window_full = link->stopped = link->alarmed = link->cancelled = link->hurries = false;
+    link->gave_up = broke && shadow->config->after_disconnect == AFTER_DISCONNECT_GIVE_UP;
+    if (shadow->config->replicas == 0)
+        next_attempt_plan(shadow->config, link, broke);
+}
+
+/* `late`: the wait was put off until the end of a task, and then always has a back-off. */
+static void wait_verify(const struct shadow *shadow, struct shadow_link *link, const struct broker_output *arm,
+                        bool late)
+{
+    const struct client_config *config = shadow->config;
+    int64_t ns = 0;
+    if (!link->hurries || late) {
+        bool longest =
+            link->doublings == DOUBLINGS_MAX || config->backoff_min_ns > config->backoff_max_ns >> link->doublings;
+        ns = longest ? config->backoff_max_ns : config->backoff_min_ns << link->doublings;
+        link->doublings += link->doublings < DOUBLINGS_MAX;
+    }
+    link->hurries = false;
+    DEMAND(arm->u.arm.min_ns == ns && arm->u.arm.max_ns == ns, "a client waits as its backoff and wait say");
+}
+
+/* ---- inputs ---- */
+
+static void shadow_boot(struct shadow *shadow, const struct client_config *config, const struct arena *memory)
+{
+    shadow_free(shadow);
+    *shadow = (struct shadow){.config = config, .memory = memory, .empty_units = memory->top};
+    shadow->links = config->replicas != 0 ? bits_count(config->replicas) : 1;
+    vector_init(&shadow->items, role_of(shadow)->item_bytes);
+    vector_init(&shadow->consumer.processed, sizeof(uint64_t));
+    uint32_t nodes = config->replicas != 0 ? config->replicas : node_bit(config->first_node);
+    for (struct shadow_link *link = shadow->link; nodes != 0; nodes &= nodes - 1, link++)
+        *link =
+            (struct shadow_link){.permitted = node_bit((uint32_t)__builtin_ctz(nodes)), .hurries = config->balanced};
+}
+
+static void frame_note(struct shadow *shadow, struct shadow_link *link, const struct frame *frame)
+{
+    if (frame->kind == FRAME_NOT_LEADER) {
+        link->hint = shadow->config->replicas == 0 ? (uint8_t)frame->hint : 0;
+        link->redirects += link->redirects < REDIRECTS_MAX && (link->tried & node_bit(link->node)) == 0;
+        link->doublings = link->redirects;
+        link->may_close = true;
+        return;
+    }
+    link->redirects = 0;
+    link->tried = 0;
+    if (frame->kind == FRAME_DELIVER)
+        link->doublings = 0;
+    if (frame->kind == FRAME_FLOW)
+        link->stopped = frame->count == 0;
+    if (frame->kind != FRAME_CANCEL || link->cancelled)
+        return;
+    link->may_close = shadow->config->closes_on_cancel;
+    if (!link->may_close)
+        role_of(shadow)->lost(shadow, link, true);
+    link->cancelled = !link->may_close;
+    link->gave_up = link->cancelled && shadow->config->after_disconnect == AFTER_DISCONNECT_GIVE_UP;
+    link->hurries = false;
+}
+
+/* The timer brings the choice of a load balancer. */
+static void wait_end(struct shadow *shadow, struct shadow_link *link)
+{
+    uint64_t choice = link->hint == 0 && shadow->config->balanced && link->state == SHADOW_DOWN ? shadow->in->value : 0;
+    link->hint = 0;
+    if (choice == 0 || choice > shadow->config->nodes)
+        return;
+    link->permitted = node_bit((uint32_t)choice - 1);
+    link->tried = 0;
+}
+
+static struct shadow_link *timer_note(struct shadow *shadow, uint16_t timer)
+{
+    shadow->armed &= ~(1U << timer);
+    if (timer < TIMER_RECONNECT || timer >= TIMER_BATCH)
+        return NULL;
+    struct shadow_link *link = &shadow->link[(timer - TIMER_RECONNECT) % CLIENT_LINKS_MAX];
+    if (timer >= TIMER_CONNECT)
+        link->may_close = true;
+    else
+        wait_end(shadow, link);
+    return link;
+}
+
+static struct shadow_link *input_note(struct shadow *shadow, const struct broker_input *in)
+{
+    shadow->continues &= in->kind != INPUT_CONTINUE;
+    if (in->kind == INPUT_BOOT || in->kind == INPUT_CONTINUE)
+        return NULL;
+    if (in->kind == INPUT_TIMER)
+        return timer_note(shadow, in->timer);
+    struct shadow_link *link = link_of_slot(shadow, in->connection);
+    if (in->kind == INPUT_FRAME) {
+        frame_note(shadow, link, &in->frame);
+    } else if (in->kind == INPUT_OPENED) {
+        link->state = SHADOW_OPEN;
+        link->doublings = 0;
+        link->tags = 0;
+    } else if (in->kind == INPUT_LOST) {
+        link_end(shadow, link, false);
+    } else {
+        link->window_full = in->kind == INPUT_BLOCKED;
+    }
+    return link;
+}
+
+/* ---- outputs ---- */
+
+static void open_verify(const struct shadow *shadow, struct shadow_link *link, uint16_t slot)
+{
+    uint32_t index = (uint32_t)(link - shadow->link);
+    bool boots = shadow->in->kind == INPUT_BOOT && !shadow->config->balanced;
+    DEMAND(link->state == SHADOW_DOWN && (boots || shadow_timer_fires(shadow, TIMER_RECONNECT + index)),
+           "a client connects when its wait is over");
+    DEMAND((link->permitted & node_bit(slot / 2U)) != 0, "a client tries its addresses and hints in their order");
+    link->state = SHADOW_CONNECTING;
+    link->node = (uint8_t)(slot / 2);
+    link->slot = slot;
+}
+
+static void arm_verify(struct shadow *shadow, const struct broker_output *arm)
+{
+    shadow->armed |= 1U << arm->timer;
+    shadow->due_ns[arm->timer] = shadow->in->now_ns + arm->u.arm.min_ns;
+    if (arm->timer >= TIMER_CONNECT && arm->timer < TIMER_BATCH) {
+        DEMAND(arm->u.arm.min_ns == shadow->config->connect_timeout_ns, "an attempt may take the connect-timeout");
+    } else if (arm->timer >= TIMER_RECONNECT && arm->timer < TIMER_CONNECT) {
+        struct shadow_link *link = &shadow->link[arm->timer - TIMER_RECONNECT];
+        bool late = shadow->config->shares_thread && shadow_timer_fires(shadow, TIMER_SERVICE) && !link->closed;
+        wait_verify(shadow, link, arm, late);
+    }
+}
+
+static struct shadow_link *output_verify(struct shadow *shadow, const struct broker_output *output)
+{
+    shadow->continues |= output->kind == OUTPUT_CONTINUE;
+    if (output->kind == OUTPUT_ARM)
+        arm_verify(shadow, output);
+    if (output->kind == OUTPUT_CANCEL)
+        shadow->armed &= ~(1U << output->timer);
+    if (output->kind != OUTPUT_OPEN && output->kind != OUTPUT_CLOSE && output->kind != OUTPUT_SEND)
+        return NULL;
+    struct shadow_link *link = link_of_slot(shadow, output->connection);
+    if (output->kind == OUTPUT_OPEN)
+        open_verify(shadow, link, output->connection);
+    if (output->kind == OUTPUT_CLOSE) {
+        bool lacks_memory = arena_room(shadow->memory, ARENA_SIZES) == 0;
+        DEMAND(link->may_close || lacks_memory, "a client closes a connection only for a reason");
+        link->closed = true;
+        link->must_close = false;
+        link_end(shadow, link, shadow->in->kind == INPUT_FRAME && shadow->in->frame.kind == FRAME_NOT_LEADER);
+    }
+    return link;
+}
+
+static void link_verify(struct shadow *shadow, uint32_t index)
+{
+    struct shadow_link *link = &shadow->link[index];
+    bool waits = (link->state == SHADOW_DOWN || link->cancelled) && !link->gave_up;
+    bool busy = shadow->config->shares_thread && shadow_is_armed(shadow, TIMER_SERVICE);
+    DEMAND(!link->must_close, "a client closes a connection that it cannot use");
+    DEMAND(shadow_is_armed(shadow, TIMER_RECONNECT + index) ? waits : !waits || busy,
+           "a client waits for its next attempt exactly while it lacks a connection or a subscription");
+    DEMAND(shadow_is_armed(shadow, TIMER_CONNECT + index) ==
+               (link->state == SHADOW_CONNECTING && shadow->config->connect_timeout_ns > 0),
+           "the connect-timeout runs exactly during an attempt");
+    link->may_close = link->closed = false;
+}
+
+void shadow_step(struct shadow *shadow, const struct client_config *config, const struct arena *memory,
+                 const struct broker_input *in, const struct broker_output *outputs, uint32_t count)
+{
+    if (in->kind == INPUT_BOOT)
+        shadow_boot(shadow, config, memory);
+    const struct shadow_role *role = role_of(shadow);
+    shadow->in = in;
+    struct shadow_link *link = input_note(shadow, in);
+    if (link != NULL)
+        link->must_close = link->may_close;
+    role->input(shadow, link);
+    for (uint32_t i = 0; i < count; i++)
+        role->output(shadow, output_verify(shadow, &outputs[i]), &outputs[i]);
+    role->end(shadow);
+    for (uint32_t index = 0; index < shadow->links; index++)
+        link_verify(shadow, index);
+}
+
+void shadow_free(struct shadow *shadow)
+{
+    if (shadow->config == NULL)
+        return;
+    vector_free(&shadow->items);
+    vector_free(&shadow->consumer.processed);
+}
