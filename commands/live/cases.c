@@ -27,15 +27,16 @@ static void text_add(GPtrArray *texts, const char *name, const char *value)
 }
 
 /* The value that the real run had; NULL: the usual one. */
-static const char *fact_measured(const struct fact *fact, bool of_rabbitmq)
+static const char *fact_measured(const struct fact *fact, const char *broker)
 {
     static const char *const of_library[][2] = {
         {".*.client", "librabbitmq"}, {".*.heartbeat-timers", "idle"}, {".*.after-cancel", "reconnect"}};
-    for (size_t i = 0; of_rabbitmq && i < G_N_ELEMENTS(of_library); i++)
+    for (size_t i = 0; g_str_equal(broker, live_rabbitmq.title) && i < G_N_ELEMENTS(of_library); i++)
         if (g_str_has_suffix(fact->name, of_library[i][0]))
             return of_library[i][1];
-    bool balances = g_str_has_suffix(fact->name, ".*.connect") && g_str_equal(fact->value, "balancer");
-    return balances || (!live_applies(fact->name) && (fact->written || fact->usual != NULL)) ? NULL : fact->value;
+    bool balances = g_str_has_suffix(fact->name, ".*.connect") && g_strcmp0(fact->value, "balancer") == 0;
+    return balances || (!live_applies(broker, fact->name) && (fact->written || fact->usual != NULL)) ? NULL
+                                                                                                     : fact->value;
 }
 
 /* A time of the machine is an input of the prediction, so the case covers the times from the default to this one. */
@@ -55,18 +56,18 @@ static void machine_add(GPtrArray *texts, const struct prediction *prediction, c
 /* Leaves out the names whose values are all usual. */
 static void facts_json(struct json *json, const struct prediction *prediction, const struct facts *facts)
 {
-    bool of_rabbitmq = field_is(prediction->measured, "broker", live_rabbitmq.title);
+    const char *broker = field_text(prediction->measured, "broker");
     g_autoptr(GHashTable) unusual = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < facts->list->len; i++) {
         const struct fact *fact = &g_array_index(facts->list, struct fact, i);
-        const char *value = fact_measured(fact, of_rabbitmq);
+        const char *value = fact_measured(fact, broker);
         if (value != NULL && g_strcmp0(value, fact->usual) != 0)
             g_hash_table_add(unusual, fact->name);
     }
     for (guint i = 0; i < facts->list->len; i++) {
         const struct fact *fact = &g_array_index(facts->list, struct fact, i);
-        const char *value = fact_measured(fact, of_rabbitmq);
+        const char *value = fact_measured(fact, broker);
         if (value != NULL && g_hash_table_contains(unusual, fact->name))
             text_add(texts, fact->name, value);
         machine_add(texts, prediction, fact);

@@ -223,12 +223,20 @@ static bool key_is_written(const GPtrArray *paths, const char *key)
     return false;
 }
 
-bool live_applies(const char *key)
+static bool key_is_noted(const char *const *notes, const char *key)
 {
-    for (const char *const *note = key_notes; note[0] != NULL; note += 2)
-        if (g_str_has_prefix(key, note[0]) && (key[strlen(note[0])] == '\0' || key[strlen(note[0])] == '.'))
+    for (; notes != NULL && notes[0] != NULL; notes += 2)
+        if (g_str_has_prefix(key, notes[0]) && (key[strlen(notes[0])] == '\0' || key[strlen(notes[0])] == '.'))
+            return true;
+    return false;
+}
+
+bool live_applies(const char *title, const char *key)
+{
+    for (size_t i = 0; live_brokers[i] != NULL; i++)
+        if (g_str_equal(live_brokers[i]->title, title) && key_is_noted(live_brokers[i]->ignored, key))
             return false;
-    return true;
+    return !key_is_noted(key_notes, key);
 }
 
 /* One line for the keys that have the same reason. */

@@ -8,7 +8,7 @@
 GPtrArray *live_obstacles(const struct live_plan *plan);
 /* Settings of the file that are not applied, and faults that differ from their simulation. */
 GPtrArray *live_notes(const struct live_plan *plan);
-/* Whether a real run follows a key, such as "queues.*.election.timeout". */
-bool live_applies(const char *key);
+/* Whether a run on the broker with this title follows a key, such as "queues.*.election.timeout". */
+bool live_applies(const char *title, const char *key);
 
 #endif

@@ -99,6 +99,17 @@ static void gaps_append(GString *line, const struct scenario *scenario, unsigned
 
 /* ---- recordings ---- */
 
+/* The enum profile_scope of a queue; 0: the broker has no such queue. Active replication needs only independent nodes,
+ * but counts only if it was recorded. */
+static unsigned queue_scope(const struct profile *profile, const struct tree_node *queue)
+{
+    unsigned scope = profile_queue_scope(queue);
+    for (const struct recorded_case *recorded = recorded_cases; scope == 0 && recorded->profile; recorded++)
+        if (g_str_equal(recorded->profile, profile->name) && g_str_equal(recorded->replication, "active"))
+            scope = FOR_SINGLE;
+    return scope & profile->queues;
+}
+
 /* False: the profile has no recording. */
 static bool coverage_find(struct coverage *coverage, const struct scenario *scenario, const struct tree_node *tree)
 {
@@ -176,10 +187,10 @@ static char *line_find(struct evidence *evidence, const struct scenario *scenari
         return g_strdup_printf(OWN_BROKER ", because %s has no exchanges", profile->title);
     changes_add(changes, tree_get(root, "cluster"), IN_CLUSTER);
     for (guint i = 0; (queue = tree_entry(root, "queues", i)) != NULL; i++) {
-        if ((profile_queue_scope(queue) & profile->queues) == 0)
+        if (queue_scope(profile, queue) == 0)
             return g_strdup_printf(OWN_BROKER ", because %s %s has no 'replication: %s'", profile->title,
                                    profile->version, tree_get(queue, "replication")->text);
-        queues |= profile_queue_scope(queue);
+        queues |= queue_scope(profile, queue);
         changes_add(changes, queue, IN_QUEUE);
     }
     if (!g_str_equal(tree_get(root, "profile-revision")->text, G_STRINGIFY(PROFILE_REVISION)))

@@ -199,6 +199,8 @@ static void nodes_append(const struct gathering *gathering, GString *words, uint
 
 static char *fault_words(struct gathering *gathering, const struct scenario_fault *fault, const char *action)
 {
+    if (fault->random != NULL)
+        return g_strconcat(action, " of random nodes", NULL);
     const struct fault_kind *kind = fault->kind;
     struct targets targets = {0};
     uint32_t grouped = groups_add(gathering, fault, &targets);

@@ -242,7 +242,7 @@ void coverage_add(struct coverage *coverage, const GPtrArray *cases, const struc
         text_add(coverage->outside, g_strdup_printf("replication: %s", facts->replication));
     else if (alike->len == 0)
         text_add(coverage->outside, g_strdup_printf("'%s' with replication: %s", facts->faults, facts->replication));
-    outside_add(coverage, facts, alike, true);
+    outside_add(coverage, facts, alike->len > 0 ? alike : kin, true);
     outside_add(coverage, facts, kin, false);
     for (guint n = 0; n < facts->each_fault->len; n++) {
         const char *action = g_array_index(facts->each_fault, struct fact_fault, n).action;

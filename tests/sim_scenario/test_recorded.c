@@ -87,7 +87,7 @@ static void faults_need_the_same_roles_and_order(G_GNUC_UNUSED void **state)
     assert_coverage(cases, SETS("faults.f.kill=n3"), "'kill of another node' with replication: none", 0);
     assert_coverage(cases, SETS("faults=[{at: 5s, kill: n1, restart: 3s}, {at: 1s, kill: n1, restart: 3s}]"), "", 0);
     assert_coverage(cases, SETS("faults=[{at: 2s, kill: n3, restart: 3s}, {at: 1s, kill: n1, restart: 3s}]"),
-                    "'" KILL ", meanwhile kill of another node' with replication: none", 0);
+                    "'" KILL ", meanwhile kill of another node' with replication: none; faults.distance: 1s", 0);
 }
 
 static void a_difference_casts_doubt_unless_an_agreeing_case_is_nearer(G_GNUC_UNUSED void **state)
