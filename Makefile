@@ -17,7 +17,7 @@
 ##   make answers       test the figures in the answers of scenarios/questions
 ##   make studies       repeat scenarios/studies, with their figures and numbers
 ##   make fidelity      compare predictions with recordings of real brokers, and renew the results and the table of the evidence
-##   make record        measure these recordings again; CASES="nats rabbitmq-4.2/kill" chooses some
+##   make record        measure these recordings again; CASES="nats rabbitmq-4.2/kill" chooses some. DRAW=30 SEED=1: drawn cases instead
 ##   make clean         remove all builds
 ## Variables (after a change of flags: make clean)
 ##   PREFIX=/usr/local, DESTDIR, CC, CFLAGS, CPPFLAGS, LDFLAGS   as usual
@@ -185,7 +185,7 @@ test-browser:
 record:
 	@tests/setup live
 	@$(MAKE) $(PARALLEL) crashq
-	@tests/record $(CASES)
+	@$(if $(DRAW),tests/live/drawn.py $(DRAW) $(SEED:%=--seed %) $(BROKER:%=--broker %) $(RUNS:%=--runs %) $(TRIES:%=--tries %) $(if $(KEEP),--keep),tests/record $(CASES))
 
 fidelity:
 	@tests/setup table
