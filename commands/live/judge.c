@@ -9,6 +9,7 @@
 
 struct link_view {
     GByteArray *answered;             /* by tag - 1, on this connection */
+    uint64_t delivered;               /* the last tag on this connection */
     uint64_t acked;                   /* the last tag on this connection; a consumer settles in order */
     uint64_t newest[LIVE_ACTORS_MAX]; /* by producer: the last message that it was the first to receive */
 };
@@ -139,7 +140,7 @@ static void observation_test(struct judge *judge, const struct observation *seen
     struct link_view *view = view_of(judge, seen);
     if (seen->kind == OBSERVE_OPENED) {
         g_byte_array_set_size(view->answered, 0);
-        view->acked = 0;
+        view->acked = view->delivered = 0;
     } else if (seen->kind == OBSERVE_SENT && seen->tag != 0) {
         g_byte_array_append(view->answered, &(guint8){false}, 1);
     } else if (seen->kind == OBSERVE_ANSWER) {
@@ -149,9 +150,11 @@ static void observation_test(struct judge *judge, const struct observation *seen
             view->answered->data[seen->tag - 1] = true;
     } else if (seen->kind == OBSERVE_LOST && actor_producer(judge, seen->actor) == NULL) {
         judge->unseen[seen->queue].incidents++;
+        view->delivered = 0;
     } else if (seen->kind == OBSERVE_ACKED) {
         view->acked = seen->tag;
     } else if (seen->kind == OBSERVE_DELIVERED) {
+        view->delivered = seen->tag;
         delivery_test(judge, seen);
     } else if (seen->kind == OBSERVE_COMPLETED && message_deaths(message) == 0 &&
                judge->shape->oracle_client[seen->actor - judge->shape->node_count].once &&
@@ -275,6 +278,22 @@ static bool copy_may_be_exhausted(const struct judge *judge, const struct messag
            !live_is_witnessed(&judge->shape->scenario->queues[message->route]);
 }
 
+/* The end of a run kills the consumers one by one. The messages of each go to the others, which read nothing more. */
+static void last_incidents_count(struct judge *judge, uint32_t queue)
+{
+    const struct world_shape *shape = judge->shape;
+    uint32_t consumers = 0;
+    bool held = false;
+    for (uint32_t actor = shape->node_count; actor < shape->actor_count; actor++) {
+        const struct link_view *view = &judge->views[(size_t)actor * CLIENT_LINKS_MAX];
+        if (actor_producer(judge, actor) != NULL || shape->client[actor - shape->node_count].queue != queue)
+            continue;
+        consumers++;
+        held |= view->delivered > view->acked;
+    }
+    judge->unseen[queue].incidents += held ? consumers : 0;
+}
+
 static void copy_explain(struct judge *judge, const struct message *message, const struct tally_copy *copy)
 {
     if (copy_may_be_exhausted(judge, message, copy))
@@ -363,6 +382,8 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
             if (live_log_at(log, i, &event) && (event.observation->kind == OBSERVE_RECOVERED) == rest)
                 judge_event(&judge, event);
     if (!log->uncounted) {
+        for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
+            last_incidents_count(&judge, queue);
         copies_visit(&judge, copy_explain);
         copies_visit(&judge, copy_close);
     }

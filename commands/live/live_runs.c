@@ -81,8 +81,8 @@ static char *run_doubt(const struct live_log *log, uint64_t undecided)
     if (undecided == 0)
         return NULL;
     return g_strdup_printf("it is unknown whether the broker has lost %" G_GUINT64_FORMAT " missing message%s, because "
-                           "deliveries that no consumer read also count for 'delivery-limit'. Raise this limit, or add "
-                           "'dead-letter' to the queue",
+                           "deliveries that no consumer read also count for 'delivery-limit'. Repeat the run with a "
+                           "higher limit",
                            undecided, undecided == 1 ? "" : "s");
 }
 

@@ -205,6 +205,14 @@ static void one_incident_fails_a_message_only_once(G_GNUC_UNUSED void **state)
     assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
 }
 
+static void the_end_of_the_run_fails_the_deliveries_of_a_busy_consumer(G_GNUC_UNUSED void **state)
+{
+    confirmed(1);
+    sees(CONSUMER, OBSERVE_DELIVERED, 1, 1, 0);
+    assert_int_equal(violated(0), 0);
+    assert_int_equal(judged.undecided, 1);
+}
+
 static void a_poison_message_is_exhausted_although_a_stream_lists_it(G_GNUC_UNUSED void **state)
 {
     confirmed(1);
@@ -325,6 +333,7 @@ int main(void)
         JUDGED(messages_that_unseen_deliveries_can_exhaust_are_undecided),
         JUDGED(unseen_deliveries_explain_no_more_than_the_prefetch),
         JUDGED(one_incident_fails_a_message_only_once),
+        JUDGED(the_end_of_the_run_fails_the_deliveries_of_a_busy_consumer),
         JUDGED(a_poison_message_is_exhausted_although_a_stream_lists_it),
         JUDGED(a_message_that_was_never_published_is_a_phantom),
         JUDGED(overtaking_breaks_the_order),
