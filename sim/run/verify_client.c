@@ -166,7 +166,7 @@ static struct shadow_link *input_note(struct shadow *shadow, const struct broker
     } else if (in->kind == INPUT_OPENED) {
         link->state = SHADOW_OPEN;
         link->doublings = 0;
-        link->tags = 0;
+        link->tags = link->answered = 0;
     } else if (in->kind == INPUT_LOST) {
         link_end(shadow, link, false);
     } else {

@@ -30,6 +30,7 @@ struct shadow_link {
     uint16_t tried;     /* bit per node, in this round */
     uint16_t permitted; /* bit per node, for the next attempt */
     uint64_t tags;      /* producer: of its last publish */
+    uint64_t answered;  /* producer: all publishes up to this tag are */
     uint64_t acks_due;  /* consumer: the sum of the digests of the acks that it has decided and not sent */
 };
 

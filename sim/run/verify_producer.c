@@ -132,6 +132,9 @@ static void flying_note(struct shadow *shadow, struct item *item, const struct f
 /* The retry timeout begins anew when an alarm begins or ends. */
 static void frame_note(struct shadow *shadow, struct shadow_link *link, const struct frame *frame)
 {
+    bool continues_row = frame->tag == link->answered + 1 || (frame->flags & FRAME_MULTIPLE) != 0;
+    if (frame->kind == FRAME_CONFIRM && frame->tag > link->answered && continues_row)
+        link->answered = frame->tag;
     if (frame->kind == FRAME_FLOW && link->alarmed == (frame->count == 0 && frame->hint != 0))
         return;
     if (frame->kind == FRAME_FLOW) {
@@ -279,6 +282,15 @@ static void rest_verify(struct shadow *shadow)
     DEMAND(!times || shadow_is_armed(shadow, TIMER_RETRY), "the retry timeout runs while a publish has no answer");
 }
 
+/* Whether the producer could send to each of its nodes, and waits for none of them. */
+static bool is_drained(const struct shadow *shadow)
+{
+    for (const struct shadow_link *link = shadow->link; link < shadow->link + shadow->links; link++)
+        if (!shadow_can_send(link) || link->answered != link->tags)
+            return false;
+    return !shadow->continues && shadow->producer.batch_first == 0;
+}
+
 static void producer_end(struct shadow *shadow)
 {
     const struct client_config *config = shadow->config;
@@ -293,7 +305,10 @@ static void producer_end(struct shadow *shadow)
            "the deadline runs while a message is not finished");
     if (shadow->links == 1 && !shadow->continues)
         rest_verify(shadow);
-    if (counts && shadow->producer.unfinished == 0 && (shadow->links == 1 || !config->catch_up))
+    bool finished = counts && shadow->producer.unfinished == 0;
+    DEMAND(!is_drained(shadow) || finished || !counts,
+           "a producer finishes a message that all its nodes have answered");
+    if (is_drained(shadow) || (finished && (shadow->links == 1 || !config->catch_up)))
         DEMAND(shadow_units(shadow) == 0, "a producer frees its finished messages");
 }
 

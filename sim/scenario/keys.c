@@ -210,7 +210,7 @@ const struct key keys[] = {
      .kinds = 1 << DETECTOR_LEARNED, .range = "<50..300>ms..<1..3>s",
      .line = "learned: limits of the time by which a heartbeat may be late"},
     {IN_DETECTOR, "action", KEY_WORD, FIELD(detector_config, only_suspects), .words = "close|suspect",
-     .fallback = "close", .range = "40*-|suspect",
+     .fallback = "close", .range = "12*-|suspect",
      .line = "close the connection to a failed node, or only suspect it until it is heard again (learned: always)"},
     DETECTOR(IN_CLIENT_DETECTOR, "5s", "", 0),
 
