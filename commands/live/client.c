@@ -381,8 +381,12 @@ _Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor)
     sigaction(SIGALRM, &(struct sigaction){.sa_sigaction = on_retry_timeout, .sa_flags = SA_SIGINFO}, NULL);
     prctl(PR_SET_TIMERSLACK, 1); /* the default adds 50 us to each service time */
     struct client_config config = *driver.config;
-    config.socket_bytes = 0;     /* the socket is real */
-    config.closes_on_cancel = 1; /* a subscription to a queue that is away would end the only channel */
+    config.socket_bytes = 0; /* the socket is real */
+    /* A subscription to a queue that is away would end the only channel. */
+    config.after_cancel = AFTER_CANCEL_RECONNECT;
+    config.jitter_ppm = 0;
+    if (config.kind == CLIENT_CONSUMER)
+        config.pending_ns = 0; /* the broker is real */
     client_init(driver.client, &config, self->block_bytes);
     driver_step(&driver, (struct broker_input){.kind = INPUT_BOOT});
     for (;;)

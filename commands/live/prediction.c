@@ -164,13 +164,23 @@ static struct prediction_row *row_at(const struct prediction *prediction, guint 
     return &g_array_index(prediction->rows, struct prediction_row, index);
 }
 
+static void access_use_librabbitmq(struct scenario_access *access)
+{
+    access->timers = TIMERS_IDLE;
+    access->has_detector = false;
+    access->tcp_timeout_ns = 0;
+    access->jitter_ppm = 0;
+}
+
 /* The real clients behave so, whichever library the scenario names. */
 static void clients_use_librabbitmq(struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->producer_count; i++)
-        scenario->producers[i].access.idle_timers = true;
-    for (uint32_t i = 0; i < scenario->consumer_count; i++)
-        scenario->consumers[i].access.idle_timers = scenario->consumers[i].closes_on_cancel = true;
+        access_use_librabbitmq(&scenario->producers[i].access);
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        access_use_librabbitmq(&scenario->consumers[i].access);
+        scenario->consumers[i].after_cancel = AFTER_CANCEL_RECONNECT;
+    }
 }
 
 static void calm_simulate(struct prediction *prediction, struct scenario calm, const struct request *request)

@@ -9,4 +9,10 @@ enum after_disconnect {
     AFTER_DISCONNECT_GIVE_UP,   /* the running task, and it never subscribes again */
 };
 
+enum after_cancel {
+    AFTER_CANCEL_RESUBSCRIBE, /* on the same connection */
+    AFTER_CANCEL_RECONNECT,
+    AFTER_CANCEL_IGNORE, /* it subscribes again only if its connection breaks */
+};
+
 #endif

@@ -4,6 +4,7 @@
  * knows the leader. The client follows the hint, also to a node that is not among its addresses, unless it had already
  * tried both nodes in this round: nodes that are cut off from the majority may name each other for ever. So the client
  * tries the leader after each back-off, and still asks every node. */
+#include "models/base/bits.h"
 #include "models/client/client_block.h"
 
 uint32_t client_known_nodes(const struct client_config *config)
@@ -29,16 +30,42 @@ bool address_follows_hint(struct link *link)
     return true;
 }
 
-bool address_advance(const struct client_config *config, struct link *link)
+static uint8_t address_drawn(struct step *step, const struct link *link)
+{
+    uint32_t left = client_known_nodes(&step->client->config) & ~(uint32_t)link->tried;
+    for (uint32_t skipped = choice_pick(step->in->tape, bits_count(left), CHOICE_CONNECT); skipped > 0; skipped--)
+        left &= left - 1;
+    return (uint8_t)__builtin_ctz(left);
+}
+
+static uint8_t address_after(const struct client_config *config, const struct link *link)
 {
     uint32_t count = client_address_count(config), index = 0;
-    bool over = (client_known_nodes(config) & ~(uint32_t)link->tried) == 0;
-    if (over)
-        link->tried = 0;
     while (index < count - 1 && client_address(config, index) != link->node)
         index++;
     do
-        link->node = client_address(config, ++index % count);
-    while (was_tried(link, link->node));
+        index++;
+    while (was_tried(link, client_address(config, index % count)));
+    return client_address(config, index % count);
+}
+
+void address_begin_round(struct step *step, struct link *link)
+{
+    const struct client_config *config = &step->client->config;
+    link->tried = 0;
+    if (config->order == ORDER_FIRST)
+        link->node = (uint8_t)config->first_node;
+    else
+        link->node = config->order == ORDER_RANDOM ? address_drawn(step, link) : address_after(config, link);
+}
+
+bool address_advance(struct step *step, struct link *link)
+{
+    const struct client_config *config = &step->client->config;
+    bool over = (client_known_nodes(config) & ~(uint32_t)link->tried) == 0;
+    if (over)
+        address_begin_round(step, link);
+    else
+        link->node = config->order == ORDER_RANDOM ? address_drawn(step, link) : address_after(config, link);
     return over;
 }

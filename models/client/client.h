@@ -62,6 +62,13 @@ enum client_wait {
     WAIT_AFTER_ROUND, /* the first round begins at once */
 };
 
+/* The address with which a round begins. */
+enum client_order {
+    ORDER_NEXT,   /* the one after the last attempt */
+    ORDER_FIRST,  /* `first_node`, even if its connection has just broken */
+    ORDER_RANDOM, /* any, and the others follow in a random order, too */
+};
+
 /* `value` of OBSERVE_LOST and OBSERVE_OPENED if only the subscription ends or begins, and the connection stays. */
 #define CLIENT_SUBSCRIPTION 1
 
@@ -117,14 +124,20 @@ struct client_config {
     uint8_t wait;           /* enum client_wait */
     uint8_t after_disconnect; /* consumer: enum after_disconnect */
     uint8_t shares_thread;    /* consumer: during a task it does not connect, and its host sends no heartbeats */
-    uint8_t closes_on_cancel; /* consumer: it subscribes again on a new connection */
+    uint8_t after_cancel;     /* consumer: enum after_cancel */
     int16_t priority;         /* producer: of its messages; consumer: its own */
     uint32_t socket_bytes; /* producer: its socket takes this much while the node reads nothing (buffers.c) */
     union {
         uint32_t batch_bytes; /* producer: a batch of this size does not linger */
         uint32_t crashes;     /* consumer: instead of rejecting a message, it drops its connection and its messages */
     };
-    int64_t linger_ns;     /* producer: a batch collects messages for this long; 0: there are no batches */
+    union {
+        int64_t linger_ns; /* producer: a batch collects messages for this long; 0: there are no batches */
+        /* consumer: the messages of a lost connection count against `prefetch` until so long after their delivery */
+        int64_t pending_ns;
+    };
+    uint32_t jitter_ppm; /* a back-off is longer or shorter by up to this share */
+    uint32_t order;      /* enum client_order */
 };
 
 #define CLIENT_ADDRESS_BITS 4u

@@ -56,9 +56,14 @@ struct held {
     struct message message;
     uint64_t tag;
     struct held_ref after;
-    uint8_t flags;    /* flags of its ack */
-    uint8_t times;    /* how often its ack is sent; 0: the ack still collects messages */
-    uint16_t covered; /* number of messages that the ack covers */
+    union {
+        struct {
+            uint8_t flags;    /* flags of its ack */
+            uint8_t times;    /* how often its ack is sent; 0: the ack still collects messages */
+            uint16_t covered; /* number of messages that the ack covers */
+        };
+        uint32_t delivered_ms; /* before that, with `pending_ns`: the low half of this time */
+    };
 };
 
 struct held_list {
@@ -89,7 +94,10 @@ struct link {
     /* producer */
     uint32_t sent;         /* messages sent on this connection and not answered */
     uint64_t next_tag;     /* tag of the next publish on this connection; 0: not open */
-    uint64_t retry_tag;    /* the publish for which the retry timer is armed; 0: one of another link */
+    union {
+        uint64_t retry_tag; /* the publish for which the retry timer is armed; 0: one of another link */
+        int64_t full_ns;    /* consumer: messages of a lost connection fill its prefetch until then */
+    };
     uint64_t answered_tag; /* all publishes up to this one are answered */
     struct outgoing_ref waiting, unsent;
     /* consumer */
@@ -128,8 +136,8 @@ struct client {
 static_assert(sizeof(struct outgoing_copy) == 32, "no padding in stored structs");
 static_assert(sizeof(struct held) == 48, "no padding in stored structs");
 static_assert(sizeof(struct link) == 64, "no padding in stored structs");
-static_assert(sizeof(struct client_config) == 136, "no padding in stored structs");
-static_assert(sizeof(struct client) == 48 + 136 + 16 + 24 + 28 + 12 + 40, "no padding in stored structs");
+static_assert(sizeof(struct client_config) == 144, "no padding in stored structs");
+static_assert(sizeof(struct client) == 48 + 144 + 16 + 24 + 28 + 12 + 40, "no padding in stored structs");
 static_assert(CLIENT_TIMERS <= TIMERS_MAX, "a timer of each kind per link");
 
 #define UNITS_OF(type) ((uint32_t)(sizeof(type) / UNIT_BYTES))
@@ -180,7 +188,8 @@ void connect_redirected(struct step *step, uint32_t link, const struct frame *fr
 
 /* addresses.c */
 bool address_follows_hint(struct link *link); /* notes a failed attempt; true: the hint is the next node */
-bool address_advance(const struct client_config *config, struct link *link); /* true: a new round begins */
+bool address_advance(struct step *step, struct link *link); /* true: a new round begins */
+void address_begin_round(struct step *step, struct link *link);
 
 /* buffers.c */
 void batch_add(struct step *step, const struct outgoing_copy *copy);

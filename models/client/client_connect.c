@@ -9,6 +9,7 @@
 #include "models/client/client_block.h"
 
 #define REDIRECTS_MAX 8 /* more doublings have no effect */
+#define PPM INT64_C(1000000)
 
 static void connect_start(struct step *step, uint32_t index)
 {
@@ -33,6 +34,21 @@ void connect_boot(struct step *step, uint32_t index)
         connect_start(step, index);
 }
 
+/* A subscription would bring nothing yet. So the consumer waits, as after a cancel. */
+static bool prefetch_is_full(const struct step *step, const struct link *link)
+{
+    return link->full_ns != 0 && link->full_ns > step->in->now_ns;
+}
+
+static void prefetch_await(struct step *step, uint32_t index)
+{
+    struct link *link = link_at(step->client, index);
+    if ((link->blocked & BLOCKED_BY_CANCEL) == 0)
+        client_observe(step, link, OBSERVE_LOST)->value = CLIENT_SUBSCRIPTION;
+    link->blocked |= BLOCKED_BY_CANCEL;
+    client_arm(step, TIMER_RECONNECT + index, 0, link->full_ns - step->in->now_ns);
+}
+
 void connect_opened(struct step *step, uint32_t index)
 {
     struct client *client = step->client;
@@ -45,6 +61,8 @@ void connect_opened(struct step *step, uint32_t index)
     client_observe(step, link, OBSERVE_OPENED);
     if (client->config.kind == CLIENT_PRODUCER)
         producer_opened(step, index);
+    else if (prefetch_is_full(step, link))
+        prefetch_await(step, index);
     else
         consumer_opened(step, index);
 }
@@ -60,24 +78,40 @@ static uint8_t backoff_doublings(const struct client_config *config, uint8_t mos
     return doublings;
 }
 
-static int64_t connect_backoff(const struct client *client, struct link *link)
+static int64_t share_of(int64_t ns, int64_t part, int64_t whole)
 {
-    int64_t ns;
+    return ns / whole * part + ns % whole * part / whole;
+}
+
+/* As in amqplib, the longest back-off includes its jitter. */
+static void backoff_arm(struct step *step, uint32_t index)
+{
+    const struct client *client = step->client;
+    struct link *link = link_at(client, index);
+    int64_t ns, most_ns = share_of(client->config.backoff_max_ns, PPM, PPM + client->config.jitter_ppm);
     link->backoff = backoff_doublings(&client->config, link->backoff, &ns);
     if (ns < client->config.backoff_max_ns && link->backoff < UINT8_MAX)
         link->backoff++;
-    return ns;
+    ns = ns < most_ns ? ns : most_ns;
+    int64_t jitter_ns = share_of(ns, client->config.jitter_ppm, PPM);
+    client_arm(step, TIMER_RECONNECT + index, 0, ns - jitter_ns);
+    step->outputs[step->count - 1].u.arm.max_ns = ns + jitter_ns;
 }
 
 /* Selects the next node to try. Returns whether to try it at once. */
-static bool connect_elsewhere(const struct client_config *config, struct link *link, bool broke)
+static bool connect_elsewhere(struct step *step, struct link *link, bool broke)
 {
+    const struct client_config *config = &step->client->config;
     bool follows = address_follows_hint(link);
     if (!follows || !config->balanced)
         link->hint = 0;
     if (follows)
         return true;
-    if (address_advance(config, link) || config->balanced)
+    if (broke && config->order != ORDER_NEXT && !config->balanced) {
+        address_begin_round(step, link);
+        return config->wait == WAIT_AFTER_ROUND;
+    }
+    if (address_advance(step, link) || config->balanced)
         return false;
     if (config->wait == WAIT_BEFORE_ROUND && broke) {
         link->tried = 0;
@@ -91,14 +125,21 @@ static void connect_later(struct step *step, uint32_t index, bool at_once)
     struct client *client = step->client;
     if (client->config.shares_thread && client->serving != 0)
         client->postponed |= (uint8_t)(1u << index);
+    else if (at_once)
+        client_arm(step, TIMER_RECONNECT + index, 0, 0);
     else
-        client_arm(step, TIMER_RECONNECT + index, 0, at_once ? 0 : connect_backoff(client, link_at(client, index)));
+        backoff_arm(step, index);
+}
+
+static bool round_begins_at_once(const struct client_config *config)
+{
+    return config->wait == WAIT_AFTER_ROUND && config->order != ORDER_NEXT && !config->balanced;
 }
 
 void connect_postponed(struct step *step)
 {
     for (uint32_t left = step->client->postponed; left != 0; left &= left - 1)
-        connect_later(step, (uint32_t)__builtin_ctz(left), false);
+        connect_later(step, (uint32_t)__builtin_ctz(left), round_begins_at_once(&step->client->config));
     step->client->postponed = 0;
 }
 
@@ -132,7 +173,7 @@ static void connect_next(struct step *step, uint32_t index, bool redirected)
     link->blocked = 0;
     link->slot = 0;
     if (!broke || config->after_disconnect != AFTER_DISCONNECT_GIVE_UP)
-        connect_later(step, index, config->replicas == 0 && connect_elsewhere(config, link, broke));
+        connect_later(step, index, config->replicas == 0 && connect_elsewhere(step, link, broke));
 }
 
 void connect_lost(struct step *step, uint32_t index)
@@ -183,14 +224,15 @@ void connect_cancelled(struct step *step, uint32_t index)
     if ((link->blocked & BLOCKED_BY_CANCEL) != 0)
         return;
     client_observe(step, link, (enum observation_kind)OBSERVE_CANCELLED);
-    if (step->client->config.closes_on_cancel) {
+    if (step->client->config.after_cancel == AFTER_CANCEL_RECONNECT) {
         connect_abandon(step, index);
         return;
     }
     link->blocked |= BLOCKED_BY_CANCEL;
     client_observe(step, link, OBSERVE_LOST)->value = CLIENT_SUBSCRIPTION;
     consumer_lost(step, index);
-    if (step->client->config.after_disconnect != AFTER_DISCONNECT_GIVE_UP)
+    if (step->client->config.after_disconnect != AFTER_DISCONNECT_GIVE_UP &&
+        step->client->config.after_cancel != AFTER_CANCEL_IGNORE)
         connect_later(step, index, false);
 }
 
@@ -218,6 +260,8 @@ void connect_resume(struct step *step, uint32_t index)
         connect_balanced(step, index);
     } else if (link->state == LINK_DOWN) {
         connect_start(step, index);
+    } else if (prefetch_is_full(step, link)) {
+        prefetch_await(step, index);
     } else if (link->blocked == BLOCKED_BY_CANCEL) {
         link->blocked = 0;
         client_observe(step, link, OBSERVE_OPENED)->value = CLIENT_SUBSCRIPTION;

@@ -6,6 +6,7 @@
  * until more messages arrive, as with real client libraries. A message is rejected alone, after an ack of the batch
  * before it. Messages of an incomplete batch are processed again after a lost connection. */
 #include "models/base/digest.h"
+#include "models/base/units.h"
 #include "models/client/client_block.h"
 
 static void held_put(struct client *client, struct held_list *list, struct held_ref ref)
@@ -99,6 +100,7 @@ static uint16_t ack_collect(struct client *client, struct link *link)
 {
     struct held_ref ref = held_take(client, &link->held);
     struct held *held = held_at(client, ref);
+    held->delivered_ms = 0;
     held->covered = 1;
     if (!ack_collects(client, link)) {
         held_put(client, &link->acks, ref);
@@ -201,10 +203,26 @@ static void consumer_orphan_task(struct client *client, struct link *link)
     client->serving = SERVING_ORPHAN;
 }
 
+/* NATS ties a delivery to no connection. It stays pending until its ack_wait is over, and nothing is delivered while
+ * max_ack_pending messages are (getNextMsg and checkPending in consumer.go). */
+static void pending_note(const struct step *step, struct link *link)
+{
+    const struct client *client = step->client;
+    uint32_t count = 0;
+    for (struct held_ref ref = link->held.first; ref.at != 0; ref = held_at(client, ref)->after)
+        count++;
+    if (count == 0 || count < client->config.prefetch)
+        return;
+    uint32_t age_ms = (uint32_t)(step->in->now_ns / NS_PER_MS) - held_at(client, link->held.first)->delivered_ms;
+    link->full_ns = ns_later(step->in->now_ns, client->config.pending_ns) - age_ms * NS_PER_MS;
+}
+
 void consumer_lost(struct step *step, uint32_t index)
 {
     struct client *client = step->client;
     struct link *link = link_at(client, index);
+    if (client->config.pending_ns > 0)
+        pending_note(step, link);
     if (client->serving == index + 1 && client->config.after_disconnect == AFTER_DISCONNECT_INTERRUPT) {
         client->serving = 0;
         client_cancel(step, TIMER_SERVICE);
@@ -275,6 +293,8 @@ void consumer_deliver(struct step *step, uint32_t index, const struct frame *fra
     }
     held_at(client, ref)->message = frame->message;
     held_at(client, ref)->tag = frame->tag;
+    if (client->config.pending_ns > 0)
+        held_at(client, ref)->delivered_ms = (uint32_t)(step->in->now_ns / NS_PER_MS);
     if (client->config.auto_ack)
         consumer_observe_ack(step, link, &frame->message, frame->tag, 0);
 }

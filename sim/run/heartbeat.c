@@ -75,30 +75,30 @@ void heartbeat_move(struct simulator *sim, const struct due *due, event_handle e
 
 /* ---- an end opens ---- */
 
+static struct client_timers heartbeat_timers(const struct simulator *sim, const struct due *due)
+{
+    if (shape_is_node(sim->shape, due->actor) || client_access(sim->shape, due->actor)->timers == TIMERS_PERIODIC)
+        return (struct client_timers){0};
+    return client_timers_of(sim->shape, due->actor);
+}
+
 /* For the `opening`th time that the end opens (from 0): the time until the detector's first check (1 ns to an
  * interval), or until its first heartbeat if it does not check at intervals. */
 static int64_t detector_phase_ns(const struct simulator *sim, const struct due *due, uint64_t opening)
 {
     const struct detector_config *detector = heartbeat_detector(sim, due);
-    int64_t check_ns = detector_check_ns(detector);
+    int64_t own_ns = heartbeat_timers(sim, due).check_ns, check_ns = own_ns > 0 ? own_ns : detector_check_ns(detector);
     uint64_t identity = lane_of(sim, due->connection, due->end)->identity;
     uint64_t index = (uint64_t)heartbeat_owner(due) << 32 | opening;
     uint64_t bits = draw_keyed(sim->options.seed, DRAW_DETECTOR, identity, index);
     return 1 + (int64_t)draw_below(bits, (uint64_t)(check_ns > 0 ? check_ns : detector->interval_ns));
 }
 
-/* Whether this is a client whose timers start again with each frame, as in librabbitmq. */
-static bool heartbeat_when_idle(const struct simulator *sim, const struct due *due)
-{
-    return !shape_is_node(sim->shape, due->actor) && client_access(sim->shape, due->actor)->idle_timers &&
-           detector_counts_bytes(heartbeat_detector(sim, due));
-}
-
 /* The silence after which the detector acts; 0: its kind decides. */
 static int64_t heartbeat_silence_ns(const struct simulator *sim, const struct due *due)
 {
-    if (heartbeat_when_idle(sim, due))
-        return ns_later(heartbeat_detector(sim, due)->timeout_ns, heartbeat_detector(sim, due)->timeout_ns);
+    if (!shape_is_node(sim->shape, due->actor))
+        return heartbeat_timers(sim, due).silence_ns;
     return shape_joins_nodes(sim->shape, due->connection) && heartbeat_owner(due) == 0 ? sim->shape->silence_ns : 0;
 }
 
@@ -137,7 +137,10 @@ static void heartbeat_begin(struct simulator *sim, const struct due *due, uint64
     struct watcher *watcher = heartbeat_watcher(sim, due);
     int64_t phase_ns = detector_phase_ns(sim, due, opening), silence_ns = heartbeat_silence_ns(sim, due);
     int64_t now_ns = heartbeat_now_ns(sim, due);
-    heartbeat_push(sim, DUE_HEARTBEAT_SEND, due, ns_later(now_ns, 1 + (phase_ns - 1) % detector_send_ns(detector)));
+    struct client_timers timers = heartbeat_timers(sim, due);
+    int64_t send_ns = timers.send_ns > 0 ? timers.send_ns : detector_send_ns(detector);
+    int64_t first_ns = silence_ns > 0 && timers.check_ns == 0 ? silence_ns : phase_ns;
+    heartbeat_push(sim, DUE_HEARTBEAT_SEND, due, ns_later(now_ns, 1 + (phase_ns - 1) % send_ns));
     watch_opened(&watcher->watch);
     if (detector_counts_bytes(detector))
         watch_allow(&watcher->watch, detector_spare_misses(detector));
@@ -146,7 +149,7 @@ static void heartbeat_begin(struct simulator *sim, const struct due *due, uint64
     if (heartbeat_sets_check(sim, due))
         heartbeat_await(sim, due);
     else
-        heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, ns_later(now_ns, silence_ns > 0 ? silence_ns : phase_ns));
+        heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, ns_later(now_ns, first_ns));
 }
 
 void heartbeat_opened(struct simulator *sim, uint32_t connection, unsigned end)
@@ -222,10 +225,14 @@ void heartbeat_send(struct simulator *sim, const struct due *due)
     if (!heartbeat_lives(sim, due))
         return;
     heartbeat_judge_times(sim, due);
+    struct client_timers timers = heartbeat_timers(sim, due);
     if (!detector_counts_bytes(detector)) {
         send_ns -= (send_ns - (int64_t)due->value) % every_ns;
         heartbeat_transmit(sim, due, 1 + (uint64_t)(send_ns / every_ns));
-    } else if (heartbeat_when_idle(sim, due)) {
+    } else if (timers.send_ns > 0) {
+        every_ns = timers.send_ns;
+        heartbeat_transmit(sim, due, 0);
+    } else if (timers.when_idle) {
         const struct lane *outward = lane_of(sim, due->connection, 1);
         every_ns = detector->timeout_ns;
         if (sim->now_ns - outward->sent_ns >= every_ns)
@@ -259,7 +266,11 @@ static void heartbeat_check_again(struct simulator *sim, const struct due *due)
     int64_t silence_ns = heartbeat_silence_ns(sim, due), now_ns = heartbeat_now_ns(sim, due);
     int64_t over_ns = ns_later(lane_of(sim, due->connection, due->end)->heard_ns, silence_ns);
     int64_t every_ns = silence_ns > 0 ? detector_send_ns(detector) : detector_check_ns(detector);
-    heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, over_ns > now_ns ? over_ns : ns_later(now_ns, every_ns));
+    int64_t own_ns = heartbeat_timers(sim, due).check_ns;
+    if (own_ns > 0)
+        heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, ns_later(now_ns, own_ns));
+    else
+        heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, over_ns > now_ns ? over_ns : ns_later(now_ns, every_ns));
 }
 
 /* Only the first suspicion of a peer counts for the measures. */

@@ -20,6 +20,7 @@
 #include "models/base/inlining.h"
 #include "models/base/units.h"
 #include "sim/run/clocks.h"
+#include "sim/world/client_setup.h"
 
 #define PPM 1000000u
 
@@ -215,6 +216,22 @@ static void lane_forget_stalls(struct lane *lane)
     lane->retransmitting = lane->retries = 0;
 }
 
+/* The rest of a client's `tcp-timeout`, which counts from its first retransmission (retransmits_timed_out() in
+ * net/ipv4/tcp_timer.c). NS_NEVER: it has none. */
+static int64_t lane_patience_ns(const struct simulator *sim, const struct due *due)
+{
+    if (due->end != 1 || shape_joins_nodes(sim->shape, due->connection) ||
+        !world_end_is_open(sim->world, due->connection, 0))
+        return NS_NEVER;
+    int64_t ns = client_access(sim->shape, shape_actor_at(sim->shape, due->connection, 0))->tcp_timeout_ns;
+    if (ns == 0)
+        return NS_NEVER;
+    ns += tcp_timeout_ns(0, 0);
+    for (unsigned retries = 0; retries < lane_of(sim, due->connection, 1)->retries; retries++)
+        ns -= tcp_timeout_ns(0, retries);
+    return ns;
+}
+
 NOT_INLINED
 static void network_try_again(struct simulator *sim, const struct due *due)
 {
@@ -222,7 +239,8 @@ static void network_try_again(struct simulator *sim, const struct due *due)
     struct due again = *due;
     again.kind = DUE_RETRANSMIT;
     lane->retransmitting = 1;
-    event_queue_push(&sim->queue, sim->now_ns + tcp_timeout_ns(0, lane->retries), &again);
+    int64_t wait_ns = tcp_timeout_ns(0, lane->retries), left_ns = lane_patience_ns(sim, due);
+    event_queue_push(&sim->queue, sim->now_ns + (left_ns > 0 && left_ns < wait_ns ? left_ns : wait_ns), &again);
     if (lane->retries <= TCP_RETRIES_MAX)
         lane->retries++;
 }
@@ -328,7 +346,12 @@ void network_retransmit(struct simulator *sim, const struct due *due)
     bool opening = due->end == 1 && lane->stalled[0] > 0;
     if (due->generation != sim->generations[due->connection])
         return;
-    if (lane->retries > TCP_RETRIES_MAX && !opening)
+    bool expired = lane_patience_ns(sim, due) <= 0;
+    if (expired && world_end_is_disconnected(sim->world, due->connection, 0)) {
+        network_notice_at(sim, due->connection, 0, sim->now_ns, true);
+        expired = false;
+    }
+    if (expired || (lane->retries > TCP_RETRIES_MAX && !opening))
         network_give_up(sim, due);
     else if (lane_is_cut(sim, due))
         network_try_again(sim, due);

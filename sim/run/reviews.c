@@ -106,13 +106,16 @@ static bool nodes_are_touched(const struct simulator *sim, uint32_t nodes)
     return false;
 }
 
-/* Whether the addresses of a client lead it to one of these nodes in time. A balancer may choose a node outside of them
- * again and again. */
+/* Whether the addresses of a client lead it to one of these nodes in time. A balancer, or a round that does not begin
+ * with the next address, may choose a node outside of them again and again. */
 static bool client_finds(const struct simulator *sim, uint32_t client, uint32_t nodes)
 {
     const struct client_config *config = &sim->shape->client[client - sim->shape->node_count];
     if (config->balanced)
         return sim->balancer.healthy == nodes;
+    for (uint32_t left = client_known_nodes(config) & ~nodes; config->order != ORDER_NEXT && left != 0; left &= left - 1)
+        if (world_actor_up(sim->world, (uint32_t)__builtin_ctz(left)))
+            return false;
     return config->address_count == 0 || (client_known_nodes(config) & nodes) != 0;
 }
 

@@ -9,9 +9,13 @@
     {in, "connect-timeout", KEY_DURATION, FIELD(group, connect_timeout_ns), .min = MS, .max = INTERVAL_MAX,            \
      .fallback = "5s", .range = "6*-|<1000..9000>ms",                                                                  \
      .line = "the client gives up a connection attempt after this time"},                                              \
-    {in, "heartbeat-timers", KEY_WORD, FIELD(group, access.idle_timers), .words = "periodic|idle",                     \
-     .fallback = "periodic", .range = "8*-|idle",                                                                      \
-     .line = "idle: the client sends a heartbeat after a whole timeout without traffic, and gives up after two"},      \
+    {in, "tcp-timeout", KEY_DURATION, FIELD(group, access.tcp_timeout_ns), .min = MS, .max = INT64_C(900000) * MS,     \
+     .zero = "never", .fallback = "never", .range = "8*-|<100..3000>ms",                                               \
+     .line = "the client gives up a connection whose packets it has retransmitted for so long (TCP_USER_TIMEOUT)"},    \
+    {in, "heartbeat-timers", KEY_WORD, FIELD(group, access.timers), .words = "periodic|idle|pika|java|celery",         \
+     .fallback = "periodic", .range = "16*-|2*idle|pika|java|celery",                                                  \
+     .line = "when the client sends heartbeats and gives up: as RabbitMQ (periodic), librabbitmq (idle) or the "       \
+             "named library"},                                                                                         \
     {in, "heartbeat-timeout", KEY_DURATION, FIELD(group, access.detector.timeout_ns), .min = MS, .zero = "never",      \
      .max = INTERVAL_MAX, .range = "12*-|<300..3000>ms",                                                               \
      .line = "heartbeats with this timeout replace cluster.client-detector for these clients"}
@@ -20,6 +24,10 @@
     {in, "backoff", KEY_RANGE, .offset = offsetof(struct group, backoff_min_ns), .bytes = 16, .min = 1,                \
      .fallback = "100ms..5s", .line = "wait before reconnecting; doubles from the first value to the second",          \
      .range = "-|2*<5..100>ms..<200..1000>ms"},                                                                        \
+    {in, "jitter", KEY_SHARE, FIELD(group, access.jitter_ppm), .max = 900000, .fallback = "0%",                        \
+     .range = "6*-|<5..50>%", .line = "each wait is longer or shorter by a random share up to this one"},              \
+    {in, "order", KEY_WORD, FIELD(group, access.order), .words = "next|first|random", .fallback = "next",              \
+     .range = "8*-|first|random", .line = "the address with which a round begins, also after a broken connection"},    \
     {in, "wait", KEY_WORD, FIELD(group, access.wait), .words = "before-attempt|before-round|after-round",              \
      .fallback = "before-attempt", .range = "6*-|before-round|after-round",                                            \
      .line = "when the backoff applies; a round tries each address once, without waiting"}
@@ -41,9 +49,14 @@
      .range = "20*-|6*interrupt|6*continue|give-up",                                                                   \
      .line = "the client still processes the running task (abandon), also prefetched messages (continue) or "          \
              "nothing (interrupt). give-up: as abandon, and it never consumes again"},                                 \
-    {IN_CONSUMER, "after-cancel", KEY_WORD, FIELD(scenario_consumer, closes_on_cancel),                                \
-     .words = "resubscribe|reconnect", .fallback = "resubscribe", .range = "3*-|reconnect",                            \
-     .line = "when the broker cancels it, the client subscribes again on the same connection or on a new one"},        \
+    {IN_CONSUMER, "after-cancel", KEY_WORD, FIELD(scenario_consumer, after_cancel),                                    \
+     .words = "resubscribe|reconnect|ignore", .fallback = "resubscribe", .range = "12*-|4*reconnect|ignore",           \
+     .line = "when the broker cancels it, the client subscribes again on the same connection, on a new one, or "       \
+             "only after its connection has broken (ignore)"},                                                         \
+    {IN_CONSUMER, "lost-prefetch", KEY_WORD, FIELD(scenario_consumer, stays_pending), .words = "freed|pending",        \
+     .fallback = "freed", .range = "5*-|pending",                                                                      \
+     .line = "pending: a consumer that loses its connection with a full prefetch gets nothing until the "              \
+             "consumer-timeout of the oldest of these messages"},                                                      \
     {IN_CONSUMER, "heartbeats", KEY_WORD, FIELD(scenario_consumer, shares_thread), .words = "separate|shared",         \
      .fallback = "separate", .range = "8*-|shared",                                                                    \
      .line = "shared: the client sends no heartbeats during a task, so a long one breaks the connection"},             \

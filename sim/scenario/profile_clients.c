@@ -11,6 +11,9 @@ static const struct profile_row pika[] = {
     {FOR_BOTH, "connect-timeout", "10s", .source = "connection.py: DEFAULT_SOCKET_TIMEOUT"},
     {FOR_BOTH, "retry.backoff", "2s..2s", .source = "connection.py: DEFAULT_RETRY_DELAY"},
     {FOR_BOTH, "retry.wait", "after-round", .source = "connection_workflow.py: _retry_pause"},
+    {FOR_BOTH, "retry.order", "first", "connection_workflow.py: _start_new_cycle_async", .since = 2},
+    {FOR_BOTH, "heartbeat-timers", "pika", "heartbeat.py: HeartbeatChecker", .since = 2},
+    {FOR_CONSUMERS, "after-cancel", "reconnect", "blocking_connection.py: a cancel ends consume()", .since = 2},
     {FOR_PRODUCERS, "retry.timeout", "never", .source = "blocking_connection.py: basic_publish has no timeout"},
     {FOR_PRODUCERS, "max-in-flight", "1", .source = "blocking_connection.py: basic_publish waits for the confirm"},
     {FOR_CONSUMERS, "heartbeats", "shared", .source = "blocking_connection.py: _dispatch_events runs the callbacks"},
@@ -21,9 +24,26 @@ static const struct profile_row java[] = {
     {FOR_BOTH, "connect-timeout", "60s", .source = "ConnectionFactory.java: DEFAULT_CONNECTION_TIMEOUT"},
     {FOR_BOTH, "retry.backoff", "5s..5s", .source = "ConnectionFactory.java: DEFAULT_NETWORK_RECOVERY_INTERVAL"},
     {FOR_BOTH, "retry.wait", "before-round", .source = "AutorecoveringConnection.java: beginAutomaticRecovery"},
+    {FOR_BOTH, "retry.order", "random", "AddressResolver.java: maybeShuffle", .since = 2},
+    {FOR_BOTH, "heartbeat-timers", "java", "AMQConnection.java: handleSocketTimeout", .since = 2},
+    {FOR_CONSUMERS, "after-cancel", "ignore", "DefaultConsumer.java: handleCancel does nothing", .since = 2},
     {FOR_PRODUCERS, "retry.timeout", "never", .source = "Channel.java: waitForConfirms"},
     {FOR_CONSUMERS, "after-disconnect", "continue",
      .source = "ConsumerDispatcher.java: the shutdown queues behind deliveries"},
+    {0},
+};
+
+/* RabbitTemplate and SimpleMessageListenerContainer, each with a CachingConnectionFactory. */
+static const struct profile_row spring[] = {
+    {FOR_BOTH, "connect-timeout", "60s", .source = "amqp-client 5.35.0: DEFAULT_CONNECTION_TIMEOUT"},
+    {FOR_BOTH, "heartbeat-timers", "java", .source = "amqp-client 5.35.0, AMQConnection.java: handleSocketTimeout"},
+    {FOR_BOTH, "retry.order", "random", .source = "AbstractConnectionFactory.java: addressShuffleMode"},
+    {FOR_BOTH, "retry.wait", "after-round", .source = "CachingConnectionFactory.java: createConnection on demand"},
+    {FOR_PRODUCERS, "confirms", "false", .source = "CachingConnectionFactory.java: confirmType"},
+    {FOR_CONSUMERS, "retry.backoff", "5s..5s",
+     .source = "AbstractMessageListenerContainer.java: DEFAULT_RECOVERY_INTERVAL"},
+    {FOR_CONSUMERS, "prefetch", "250", .source = "AbstractMessageListenerContainer.java: DEFAULT_PREFETCH_COUNT"},
+    {FOR_CONSUMERS, "after-disconnect", "abandon", .source = "BlockingQueueConsumer.java: checkShutdown"},
     {0},
 };
 
@@ -31,6 +51,8 @@ static const struct profile_row java[] = {
 static const struct profile_row amqplib[] = {
     {FOR_BOTH, "connect-timeout", "127s", .source = "connect.js sets none; Linux 6.1, tcp.h: TCP_SYN_RETRIES"},
     {FOR_BOTH, "retry.backoff", "100ms..30s", .source = "recovery.js: DEFAULT_RECOVERY"},
+    {FOR_BOTH, "retry.jitter", "20%", "recovery.js: calculateBuiltinDelay", .since = 2},
+    {FOR_CONSUMERS, "after-cancel", "ignore", "recovery.js: setup runs only on a new connection", .since = 2},
     {FOR_PRODUCERS, "retry.timeout", "never", .source = "channel_model.js: waitForConfirms"},
     {FOR_CONSUMERS, "after-disconnect", "continue",
      .source = "channel.js: handleDelivery starts each callback at once"},
@@ -39,14 +61,21 @@ static const struct profile_row amqplib[] = {
 
 /* With task_acks_late, and one process for each worker. */
 static const struct profile_row celery[] = {
-    {FOR_BOTH, "connect-timeout", "4s", .source = "defaults.py: broker_connection_timeout"},
-    {FOR_BOTH, "retry.wait", "after-round", .source = "kombu 5.6.2, connection.py: completes_cycle"},
-    {FOR_PRODUCERS, "confirms", "false", .source = "amqp 5.3.1, connection.py: confirm_publish"},
+    {FOR_PRODUCERS, "connect-timeout", "4s", .source = "defaults.py: broker_connection_timeout"},
+    {FOR_CONSUMERS, "connect-timeout", "4s", "defaults.py: broker_connection_timeout", .until = 1},
+    {FOR_CONSUMERS, "connect-timeout", "8s", "defaults.py: broker_connection_timeout, for tasks and again for events",
+     .since = 2},
+    {FOR_BOTH, "tcp-timeout", "1s", "amqp 5.4.2, transport.py: DEFAULT_SOCKET_SETTINGS", .since = 2},
+    {FOR_PRODUCERS, "heartbeat-timeout", "never", "base.py: connection_for_write has no heartbeat", .since = 2},
+    {FOR_CONSUMERS, "heartbeat-timers", "celery", "worker/heartbeat.py: Heart", .since = 2},
+    {FOR_CONSUMERS, "retry.order", "first", "consumer.py: connect makes a new list of addresses", .since = 2},
+    {FOR_BOTH, "retry.wait", "after-round", .source = "kombu 5.7.0, connection.py: completes_cycle"},
+    {FOR_PRODUCERS, "confirms", "false", .source = "amqp 5.4.2, connection.py: confirm_publish"},
     {FOR_PRODUCERS, "retry.backoff", "200ms..1s", .source = "defaults.py: task_publish_retry_policy"},
-    {FOR_CONSUMERS, "retry.backoff", "2s..30s", .source = "kombu 5.6.2, connection.py: _ensure_connection"},
+    {FOR_CONSUMERS, "retry.backoff", "2s..30s", .source = "kombu 5.7.0, connection.py: _ensure_connection"},
     {FOR_CONSUMERS, "prefetch", "4", .source = "defaults.py: worker_prefetch_multiplier"},
     {FOR_CONSUMERS, "after-disconnect", "abandon", .source = "consumer.py: on_close"},
-    {FOR_CONSUMERS, "after-cancel", "reconnect", .source = "amqp 5.3.1, exceptions.py: ConsumerCancelled"},
+    {FOR_CONSUMERS, "after-cancel", "reconnect", .source = "amqp 5.4.2, exceptions.py: ConsumerCancelled"},
     {0},
 };
 
@@ -80,10 +109,11 @@ static const struct profile_row kafka[] = {
 };
 
 const struct profile *const client_profiles[] = {
-    &(const struct profile){"pika", "pika", "1.3.1", .rows = pika},
+    &(const struct profile){"pika", "pika", "1.5.2", .rows = pika},
     &(const struct profile){"java", "RabbitMQ's Java client", "5.35.0", .rows = java},
+    &(const struct profile){"spring", "Spring AMQP", "4.2.1", .rows = spring},
     &(const struct profile){"amqplib", "amqplib", "2.4.4", .rows = amqplib},
-    &(const struct profile){"celery", "Celery", "5.6.3", .rows = celery},
+    &(const struct profile){"celery", "Celery", "5.7.0", .rows = celery},
     &(const struct profile){"librabbitmq", "rabbitmq-c", "0.11.0", .rows = librabbitmq},
     &(const struct profile){"nats", "nats.go", "1.53.1", .rows = nats},
     &(const struct profile){"kafka", "Kafka's Java client", "3.8.0", .rows = kafka},

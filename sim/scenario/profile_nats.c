@@ -22,6 +22,7 @@ static const struct profile_row rows[] = {
     {FOR_QUORUM, "election.on-disconnect", "uniform(4s..9s)", .source = ELECTION},
     {FOR_QUORUM, "election.pre-vote", "false", .source = "raft.go: switchToCandidate raises the term"},
     {FOR_CONSUMERS, "prefetch", "1000", .source = "consumer.go: JsDefaultMaxAckPending"},
+    {FOR_CONSUMERS, "lost-prefetch", "pending", "consumer.go: getNextMsg, errMaxAckPending", .since = 2},
     {FOR_CLIENT, "client", "nats", .source = "the client of the same project"},
     {0},
 };

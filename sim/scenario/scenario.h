@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "models/base/after_disconnect.h"
 #include "models/base/limits.h"
 #include "models/base/variate.h"
 #include "models/contract/contract.h"
@@ -108,12 +109,17 @@ enum scenario_arrivals { ARRIVALS_POISSON, ARRIVALS_PERIODIC, ARRIVALS_TRACE, AR
 #define SCENARIO_ANY_NODE UINT32_MAX
 #define SCENARIO_UNROUTABLE (UINT32_MAX - 1) /* the index of a queue that does not exist */
 
+enum heartbeat_timers { TIMERS_PERIODIC, TIMERS_IDLE, TIMERS_PIKA, TIMERS_JAVA, TIMERS_CELERY };
+
 struct scenario_access { /* how the clients of a group reach the nodes */
     uint8_t addresses[NODES_MAX]; /* the nodes that they know, in the order to try */
     uint8_t address_count;        /* 0: all nodes */
     bool balanced;                /* they connect through the load balancer */
     uint8_t wait;                 /* enum client_wait */
-    bool idle_timers;             /* heartbeat-timers: idle */
+    uint8_t order;                /* enum client_order */
+    uint32_t jitter_ppm;          /* of a back-off */
+    int64_t tcp_timeout_ns;       /* TCP_USER_TIMEOUT; 0: none */
+    uint8_t timers;               /* enum heartbeat_timers */
     bool has_detector;            /* `heartbeat-timeout` replaces the cluster's client detector */
     struct detector_config detector;
 };
@@ -195,7 +201,8 @@ struct scenario_consumer {
     uint32_t first_node;
     struct scenario_access access;
     uint8_t after_disconnect; /* enum after_disconnect */
-    bool closes_on_cancel;    /* after-cancel: reconnect */
+    uint8_t after_cancel;     /* enum after_cancel */
+    bool stays_pending;       /* lost-prefetch: pending */
     bool shares_thread;       /* heartbeats: shared */
     bool nacks;               /* reject.method: nack */
     uint8_t reject_method;    /* enum reject_method */

@@ -30,8 +30,16 @@ static void consumer_setup(const struct scenario_consumer *consumer, bool timed,
     config->priority = consumer->priority;
     config->nacks = consumer->nacks;
     config->crashes = consumer->reject_method == REJECT_BY_CRASH;
-    config->closes_on_cancel = consumer->closes_on_cancel;
+    config->after_cancel = consumer->after_cancel;
     config->shares_thread = timed && consumer->shares_thread;
+}
+
+/* A consumer that continues can still acknowledge its messages in NATS. */
+static int64_t pending_ns(const struct scenario *scenario, const struct scenario_consumer *consumer)
+{
+    bool stays = consumer->stays_pending && consumer->prefetch > 0 && !consumer->auto_ack &&
+                 consumer->after_disconnect != AFTER_DISCONNECT_CONTINUE;
+    return stays ? scenario->queues[consumer->queue].rules.consumer_timeout_ns : 0;
 }
 
 void client_setup(const struct scenario *scenario, uint32_t group, bool timed, struct client_config *config)
@@ -42,10 +50,14 @@ void client_setup(const struct scenario *scenario, uint32_t group, bool timed, s
     config->address_count = access->address_count;
     config->balanced = timed && access->balanced;
     config->wait = timed ? access->wait : WAIT_BEFORE_ATTEMPT;
+    config->order = timed ? access->order : ORDER_NEXT;
+    config->jitter_ppm = timed ? access->jitter_ppm : 0;
     if (config->kind == CLIENT_PRODUCER)
         producer_setup(&scenario->producers[group], timed, config);
     else
         consumer_setup(&scenario->consumers[group], timed, config);
+    if (config->kind == CLIENT_CONSUMER && timed)
+        config->pending_ns = pending_ns(scenario, &scenario->consumers[group]);
 }
 
 const struct scenario_access *client_access(const struct world_shape *shape, uint32_t actor)
@@ -57,6 +69,53 @@ const struct detector_config *client_detector_of(const struct world_shape *shape
 {
     const struct scenario_access *access = client_access(shape, actor);
     return access->has_detector ? &access->detector : &shape->scenario->client_detector;
+}
+
+#define PIKA_GRACE_NS (5 * NS_PER_S)
+#define CELERY_EVENTS_NS (2 * NS_PER_S)
+
+/* pika 1.5.2, heartbeat.py; the Java client 5.35.0, AMQConnection.java: handleSocketTimeout; Celery 5.7.0,
+ * worker/heartbeat.py and loops.py, with heartbeat_tick of amqp 5.4.2. */
+struct client_timers client_timers_of(const struct world_shape *shape, uint32_t actor)
+{
+    const struct detector_config *detector = client_detector_of(shape, actor);
+    int64_t ns = detector->timeout_ns, twice_ns = ns_later(ns, ns), graced_ns = ns_later(ns, PIKA_GRACE_NS);
+    switch (detector_counts_bytes(detector) ? (enum heartbeat_timers)client_access(shape, actor)->timers
+                                            : TIMERS_PERIODIC) {
+    case TIMERS_IDLE:
+        return (struct client_timers){.when_idle = true, .silence_ns = twice_ns};
+    case TIMERS_PIKA:
+        return (struct client_timers){.send_ns = ns / 2, .check_ns = graced_ns, .silence_ns = graced_ns};
+    case TIMERS_JAVA:
+        return (struct client_timers){.silence_ns = ns_later(twice_ns, ns / 4)};
+    case TIMERS_CELERY:
+        return (struct client_timers){.send_ns = ns / 2 < CELERY_EVENTS_NS ? ns / 2 : CELERY_EVENTS_NS,
+                                      .check_ns = ns / 3,
+                                      .silence_ns = twice_ns};
+    case TIMERS_PERIODIC:
+        break;
+    }
+    return (struct client_timers){0};
+}
+
+int64_t clients_slowest_ns(const struct world_shape *shape)
+{
+    int64_t slowest_ns = detector_slowest_ns(clients_slowest_detector(shape));
+    for (uint32_t actor = shape->node_count; actor < shape->actor_count; actor++) {
+        struct client_timers timers = client_timers_of(shape, actor);
+        int64_t ns = ns_later(timers.silence_ns, timers.check_ns);
+        slowest_ns = ns > slowest_ns ? ns : slowest_ns;
+    }
+    return slowest_ns;
+}
+
+int64_t clients_pending_ns(const struct world_shape *shape)
+{
+    int64_t longest_ns = 0;
+    for (uint32_t client = 0; client < shape->client_count; client++)
+        if (shape->client[client].kind == CLIENT_CONSUMER && shape->client[client].pending_ns > longest_ns)
+            longest_ns = shape->client[client].pending_ns;
+    return longest_ns;
 }
 
 static int64_t notices_ns(const struct detector_config *detector, bool at_latest)
@@ -88,19 +147,37 @@ const struct detector_config *clients_slowest_detector(const struct world_shape 
     return extreme_detector(shape, true);
 }
 
-bool clients_may_disconnect(const struct world_shape *shape)
+/* An idle node can be silent for a whole timeout, so pika bears only its grace as a delay, and no slow clock. */
+static bool client_is_strict(const struct world_shape *shape, uint32_t actor, int64_t delay_ns)
+{
+    bool drifts = false;
+    for (uint32_t i = 0; i < shape->scenario->fault_count; i++)
+        drifts |= shape->scenario->faults[i].kind->clock == FAULT_CLOCK_DRIFTS;
+    return client_access(shape, actor)->timers == TIMERS_PIKA && (drifts || delay_ns >= PIKA_GRACE_NS);
+}
+
+bool clients_may_disconnect(const struct world_shape *shape, int64_t delay_ns)
 {
     for (uint32_t client = 0; client < shape->client_count; client++)
-        if (shape->client[client].shares_thread ||
+        if (shape->client[client].shares_thread || client_is_strict(shape, shape->node_count + client, delay_ns) ||
             (shape->client[client].kind == CLIENT_CONSUMER && shape->client[client].crashes) ||
             (shape->client[client].balanced && shape->scenario->balancer.closes))
             return true;
     return false;
 }
 
+/* A node cancels consumers only if their session with another node cannot continue. */
+static bool client_may_stay_away(const struct world_shape *shape, const struct client_config *config)
+{
+    const struct scenario *scenario = shape->scenario;
+    return config->after_disconnect == AFTER_DISCONNECT_GIVE_UP ||
+           (config->after_cancel == AFTER_CANCEL_IGNORE && scenario_forwards(scenario, config->queue) &&
+            !scenario->queues[config->queue].quorum);
+}
+
 void clients_limit_promises(struct world_shape *shape)
 {
     for (uint32_t client = 0; client < shape->client_count; client++)
-        if (shape->client[client].after_disconnect == AFTER_DISCONNECT_GIVE_UP)
+        if (client_may_stay_away(shape, &shape->client[client]))
             shape->oracle_queue[shape->client[client].queue].promised &= ~(1u << PROPERTY_DELIVERED);
 }

@@ -10,12 +10,24 @@ void client_setup(const struct scenario *scenario, uint32_t group, bool timed, s
 const struct scenario_access *client_access(const struct world_shape *shape, uint32_t actor);
 /* The detector at both ends of the connections of a client. */
 const struct detector_config *client_detector_of(const struct world_shape *shape, uint32_t actor);
+
+struct client_timers { /* the heartbeats of a library. 0: as the detector itself */
+    bool when_idle;     /* it sends one after a whole timeout without traffic */
+    int64_t send_ns;    /* it sends one at this interval, even beside other traffic */
+    int64_t silence_ns; /* it gives up after this time without a byte */
+    int64_t check_ns;   /* ... but looks only at this interval */
+};
+struct client_timers client_timers_of(const struct world_shape *shape, uint32_t actor);
+/* The longest time until both ends of any client's connection have noticed a silence. */
+int64_t clients_slowest_ns(const struct world_shape *shape);
+/* The longest time for which messages of a lost connection can fill a prefetch. */
+int64_t clients_pending_ns(const struct world_shape *shape);
 /* Among the detectors of all clients, the first and the last one to notice a silence. */
 const struct detector_config *clients_fastest_detector(const struct world_shape *shape);
 const struct detector_config *clients_slowest_detector(const struct world_shape *shape);
 
-/* Whether a long task or the load balancer can end a connection to a living node. */
-bool clients_may_disconnect(const struct world_shape *shape);
+/* Whether a long task, the load balancer or a frame with this delay can end a connection to a living node. */
+bool clients_may_disconnect(const struct world_shape *shape, int64_t delay_ns);
 /* Withdraws the promises that the consumers of a queue keep it from fulfilling. */
 void clients_limit_promises(struct world_shape *shape);
 

@@ -149,7 +149,7 @@ static bool may_disconnect(const struct world_shape *shape)
             !shape_clock_fault_is_unnoticed(shape, &scenario->faults[i]))
             return true;
     return scenario->loss_ppm > 0 || may_be_late(shape, clients_fastest_detector(shape)) ||
-           clients_may_disconnect(shape);
+           clients_may_disconnect(shape, slowest_ns(shape));
 }
 
 static bool may_suspect(const struct world_shape *shape)
@@ -205,14 +205,14 @@ static int64_t recovery_ns(const struct world_shape *shape)
     const struct scenario *scenario = shape->scenario;
     bool silent = may_suspect(shape) || may_crash(shape, true) || (scenario->ignores_kills && may_crash(shape, false));
     int64_t nodes_ns = suspicion_settled_ns(scenario);
-    int64_t clients_ns = detector_slowest_ns(clients_slowest_detector(shape));
+    int64_t clients_ns = clients_slowest_ns(shape);
     if (silent && (nodes_ns == NS_NEVER || !detector_watches(clients_slowest_detector(shape))))
         return NS_NEVER;
     int64_t step_ns = ns_later(slowest_ns(shape), variate_at(&scenario->disk_fsync, ONE_IN_2_40));
     step_ns = ns_later(step_ns, variate_at(&scenario->cpu, ONE_IN_2_40));
     step_ns = ns_later(step_ns, retransmissions_ns(scenario->loss_ppm));
     int64_t ns = ns_later(RECOVERY_LEAST_NS, !silent ? 0 : nodes_ns > clients_ns ? nodes_ns : clients_ns);
-    ns = ns_later(ns, slowest_queue_ns(scenario));
+    ns = ns_later(ns, ns_later(slowest_queue_ns(scenario), clients_pending_ns(shape)));
     /* The frames of an election wait until all clients have connected again. */
     int64_t openings = RECOVERY_ELECTIONS * (int64_t)shape->client_count;
     ns = scenario->connect_ns > NS_NEVER / (openings + 1) ? NS_NEVER : ns_later(ns, openings * scenario->connect_ns);

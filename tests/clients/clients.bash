@@ -7,12 +7,12 @@ clients=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
 
 for_celery() { pip_install "$clients/requirements.txt"; }
 for_clients() {
-  javac -Xlint:all,-path,-classfile -Werror -cp "$cache/jars/*" -d . "$clients"/*.java
+  javac -Xlint:all,-path,-classfile -Werror -cp "$cache/jars/*" -d . "$clients"/{,applications/}*.java
   (cd "$programs/go" && go vet "$clients/with_amqp091.go" && go build -o "$cache/clients/amqp091" "$clients/with_amqp091.go")
 }
 prepare_all
 prepare celery "$clients/requirements.txt"
-prepare clients "$clients"/*.{java,go} "$programs/java/pom.xml" "$programs/go/go.sum"
+prepare clients "$clients"/*.{java,go} "$clients"/applications/*.java "$programs/java/pom.xml" "$programs/go/go.sum"
 
 # A wrapper such as that of pyenv would count as a part of the program.
 python=$(python3 -c 'import sys; print(sys.executable)')

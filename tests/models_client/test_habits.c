@@ -84,7 +84,8 @@ static void a_consumer_with_one_thread_reconnects_after_its_task(void **state)
 }
 
 /* The attempts after a lost connection, while all nodes refuse: a digit for the node, a dot for a back-off. */
-static void expect_attempts(uint64_t addresses, uint8_t count, enum client_wait wait, const char *expected)
+static void attempts_make(uint64_t addresses, uint8_t count, enum client_wait wait, enum client_order order,
+                          size_t most, char *ret_attempts)
 {
     struct client_config config = producer_config();
     config.nodes = 5;
@@ -92,17 +93,23 @@ static void expect_attempts(uint64_t addresses, uint8_t count, enum client_wait 
     config.address_count = count;
     config.first_node = client_address(&config, 0);
     config.wait = (uint8_t)wait;
+    config.order = order;
     struct host *host = host_open(config, 10);
-    char attempts[32] = "";
-    for (size_t length = 0; length < strlen(expected);) {
+    for (size_t length = 0; length < most;) {
         host_lose(host);
         if (host->timer[TIMER_RECONNECT].ns > 0)
-            attempts[length++] = '.';
+            ret_attempts[length++] = '.';
         host_fire(host, TIMER_RECONNECT);
-        attempts[length++] = (char)('0' + host->link[0].slot / 2);
+        ret_attempts[length++] = (char)('0' + host->link[0].slot / 2);
     }
-    assert_string_equal(attempts, expected);
     host_free(host);
+}
+
+static void expect_attempts(uint64_t addresses, uint8_t count, enum client_wait wait, const char *expected)
+{
+    char attempts[32] = "";
+    attempts_make(addresses, count, wait, ORDER_NEXT, strlen(expected), attempts);
+    assert_string_equal(attempts, expected);
 }
 
 static void a_client_tries_its_addresses_in_their_order(void **state)
@@ -112,6 +119,28 @@ static void a_client_tries_its_addresses_in_their_order(void **state)
     expect_attempts(0x024, 3, WAIT_BEFORE_ATTEMPT, ".2.0.4.2.0");
     expect_attempts(0x024, 3, WAIT_BEFORE_ROUND, ".204.204.2");
     expect_attempts(0x024, 3, WAIT_AFTER_ROUND, "20.420.420");
+}
+
+static void a_round_can_begin_with_the_address_that_has_just_failed(void **state)
+{
+    (void)state;
+    char attempts[32] = "";
+    attempts_make(0x024, 3, WAIT_AFTER_ROUND, ORDER_FIRST, 11, attempts);
+    assert_string_equal(attempts, "420.420.420");
+}
+
+static void a_random_round_tries_each_address_once(void **state)
+{
+    (void)state;
+    char attempts[96] = "";
+    unsigned firsts = 0;
+    attempts_make(0x024, 3, WAIT_BEFORE_ROUND, ORDER_RANDOM, 80, attempts);
+    for (const char *round = attempts; *round != '\0'; round += 4) {
+        assert_int_equal(round[0], '.');
+        assert_int_equal(1 << (round[1] - '0') | 1 << (round[2] - '0') | 1 << (round[3] - '0'), 0x15);
+        firsts |= 1U << (round[1] - '0');
+    }
+    assert_int_equal(firsts, 0x15);
 }
 
 static void a_balancer_chooses_the_node_unless_there_is_a_hint(void **state)
@@ -183,6 +212,8 @@ int main(void)
         cmocka_unit_test(a_consumer_that_gives_up_ends_its_task_and_stays_away),
         cmocka_unit_test(a_consumer_with_one_thread_reconnects_after_its_task),
         cmocka_unit_test(a_client_tries_its_addresses_in_their_order),
+        cmocka_unit_test(a_round_can_begin_with_the_address_that_has_just_failed),
+        cmocka_unit_test(a_random_round_tries_each_address_once),
         cmocka_unit_test(a_balancer_chooses_the_node_unless_there_is_a_hint),
         cmocka_unit_test(messages_in_the_socket_use_an_attempt),
         cmocka_unit_test(a_batch_leaves_when_it_is_full_or_old_and_is_lost_with_its_connection),

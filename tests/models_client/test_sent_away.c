@@ -98,7 +98,7 @@ static void a_cancelled_consumer_can_move_to_the_next_node(void **state)
     (void)state;
     struct client_config config = consumer_config(5);
     config.nodes = 2;
-    config.closes_on_cancel = 1;
+    config.after_cancel = AFTER_CANCEL_RECONNECT;
     struct host *host = host_open(config, 10);
     cancel(host);
     host_reconnect(host);

@@ -65,6 +65,14 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_int_equal(g_strcmp0(a->dead_letter_key, b->dead_letter_key), 0);
 }
 
+static inline void assert_accesses_equal(const struct scenario_access *a, const struct scenario_access *b)
+{
+    assert_int_equal(a->order, b->order);
+    assert_int_equal(a->jitter_ppm, b->jitter_ppm);
+    assert_int_equal(a->tcp_timeout_ns, b->tcp_timeout_ns);
+    assert_int_equal(a->timers, b->timers);
+}
+
 static inline void assert_producers_equal(const struct scenario_producer *a, const struct scenario_producer *b)
 {
     assert_string_equal(a->name, b->name);
@@ -98,6 +106,7 @@ static inline void assert_producers_equal(const struct scenario_producer *a, con
     assert_int_equal(a->backoff_max_ns, b->backoff_max_ns);
     assert_int_equal(a->connect_timeout_ns, b->connect_timeout_ns);
     assert_int_equal(a->first_node, b->first_node);
+    assert_accesses_equal(&a->access, &b->access);
 }
 
 static inline void assert_consumers_equal(const struct scenario_consumer *a, const struct scenario_consumer *b)
@@ -120,6 +129,9 @@ static inline void assert_consumers_equal(const struct scenario_consumer *a, con
     assert_int_equal(a->backoff_max_ns, b->backoff_max_ns);
     assert_int_equal(a->connect_timeout_ns, b->connect_timeout_ns);
     assert_int_equal(a->first_node, b->first_node);
+    assert_int_equal(a->after_cancel, b->after_cancel);
+    assert_int_equal(a->stays_pending, b->stays_pending);
+    assert_accesses_equal(&a->access, &b->access);
 }
 
 static inline void assert_groups_equal(const struct scenario_fault *a, const struct scenario_fault *b)
