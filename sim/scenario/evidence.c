@@ -14,8 +14,9 @@
 
 struct evidence {
     char *line;
-    unsigned queues; /* bits of enum profile_scope; 0: the line describes only crashq's own broker */
-    GArray *doubts;  /* struct recorded_doubt, or NULL */
+    unsigned queues;        /* bits of enum profile_scope; 0: the line describes only crashq's own broker */
+    GArray *doubts;         /* struct recorded_doubt, or NULL */
+    GPtrArray *client_gaps; /* struct profile_gap of the libraries of consumers, if their queue is in its scope */
 };
 
 static void word_add(GPtrArray *words, const char *word)
@@ -65,8 +66,22 @@ static void changes_add(GPtrArray *changes, const struct tree_node *map, enum ke
 
 /* ---- rules that crashq lacks ---- */
 
+static void client_gaps_find(struct evidence *evidence, const struct scenario *scenario, const struct tree_node *root)
+{
+    const struct tree_node *group;
+    for (guint i = 0; (group = tree_entry(root, "consumers", i)) != NULL; i++) {
+        const struct tree_node *name = tree_get(group, "client");
+        const struct profile *client = profile_find(client_profiles, name ? name->text : NULL);
+        unsigned scope = profile_queue_scope(tree_entry(root, "queues", scenario->consumers[i].queue));
+        for (const struct profile_gap *gap = client ? client->gaps : NULL; gap && gap->rule; gap++)
+            if ((gap->scope & scope) != 0 && !g_ptr_array_find(evidence->client_gaps, gap, NULL))
+                g_ptr_array_add(evidence->client_gaps, (void *)gap);
+    }
+}
+
 /* Each struct profile_gap that matters if these faults strike; `struck` NULL: all of them. */
-static GArray *gaps_met(const struct scenario *scenario, unsigned queues, const bool *struck, unsigned unmet)
+static GArray *gaps_met(const struct scenario *scenario, const struct evidence *evidence, const bool *struck,
+                        unsigned unmet)
 {
     static const struct profile_gap of_all_brokers[] = {
         {FOR_QUEUES, WHEN_DISK_DAMAGED, .rule = "its reaction to a damaged disk"},
@@ -77,9 +92,12 @@ static GArray *gaps_met(const struct scenario *scenario, unsigned queues, const 
     unsigned situations = situations_of(scenario, struck) & ~unmet;
     for (size_t i = 0; i < G_N_ELEMENTS(tables); i++)
         for (const struct profile_gap *gap = tables[i]; gap->rule; gap++)
-            if ((gap->scope & queues) != 0 && (gap->when & situations) != 0 &&
+            if ((gap->scope & evidence->queues) != 0 && (gap->when & situations) != 0 &&
                 (gap->only == 0 || (gap->only & scenario->profile->member) != 0))
                 g_array_append_val(gaps, *gap);
+    for (guint i = 0; i < evidence->client_gaps->len; i++)
+        if ((((const struct profile_gap *)evidence->client_gaps->pdata[i])->when & situations) != 0)
+            g_array_append_vals(gaps, evidence->client_gaps->pdata[i], 1);
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         struct profile_gap gap = {.rule = scenario->faults[i].kind->unmodelled};
         if (gap.rule && (!struck || struck[i]))
@@ -88,9 +106,9 @@ static GArray *gaps_met(const struct scenario *scenario, unsigned queues, const 
     return gaps;
 }
 
-static void gaps_append(GString *line, const struct scenario *scenario, unsigned queues)
+static void gaps_append(GString *line, const struct scenario *scenario, const struct evidence *evidence)
 {
-    g_autoptr(GArray) gaps = gaps_met(scenario, queues, NULL, 0);
+    g_autoptr(GArray) gaps = gaps_met(scenario, evidence, NULL, 0);
     g_autoptr(GPtrArray) rules = g_ptr_array_new();
     for (guint i = 0; i < gaps->len; i++)
         word_add(rules, g_array_index(gaps, struct profile_gap, i).rule);
@@ -217,8 +235,9 @@ static char *line_find(struct evidence *evidence, const struct scenario *scenari
         words_append(line, "; outside the recordings: ", coverage.outside);
     }
     differences_append(line, coverage.doubts);
-    gaps_append(line, scenario, queues);
     evidence->queues = queues;
+    client_gaps_find(evidence, scenario, root);
+    gaps_append(line, scenario, evidence);
     evidence->doubts = g_array_ref(coverage.doubts);
     coverage_clear(&coverage);
     return text_escaped(line->str, "");
@@ -228,6 +247,7 @@ struct evidence *evidence_find(const struct scenario *scenario, const struct tre
                                const struct tree_node *tree, bool served)
 {
     struct evidence *evidence = g_new0(struct evidence, 1);
+    evidence->client_gaps = g_ptr_array_new();
     evidence->line = line_find(evidence, scenario, root, tree, served);
     return evidence;
 }
@@ -237,6 +257,7 @@ void evidence_free(struct evidence *evidence)
     if (!evidence)
         return;
     g_clear_pointer(&evidence->doubts, g_array_unref);
+    g_ptr_array_unref(evidence->client_gaps);
     g_free(evidence->line);
     g_free(evidence);
 }
@@ -302,7 +323,7 @@ GPtrArray *evidence_doubts(const struct scenario *scenario, const bool *struck, 
         word_add(figures, g_array_index(evidence->doubts, struct recorded_doubt, i).difference->figure);
     for (guint i = 0; i < figures->len; i++)
         sentence_add(sentences, difference_sentence(scenario, figures->pdata[i], struck));
-    g_autoptr(GArray) gaps = gaps_met(scenario, evidence->queues, struck, unmet);
+    g_autoptr(GArray) gaps = gaps_met(scenario, evidence, struck, unmet);
     for (guint i = 0; i < gaps->len; i++) {
         const struct profile_gap *gap = &g_array_index(gaps, struct profile_gap, i);
         sentence_add(sentences,

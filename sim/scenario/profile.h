@@ -95,7 +95,7 @@ struct profile {
     bool exchanges;
     unsigned rules, quorum_rules;   /* those that the broker has in this form, by kind of queue */
     unsigned patience_s;            /* then it takes messages away from a consumer; 0: never */
-    const struct profile_gap *gaps; /* ends with a NULL rule */
+    const struct profile_gap *gaps; /* ends with a NULL rule. A library can have them, too: for its consumers */
 };
 
 /* Both end with NULL. The versions of a broker ascend. */

@@ -47,6 +47,12 @@ static const struct profile_row spring[] = {
     {0},
 };
 
+static const struct profile_gap spring_gaps[] = {
+    {FOR_SINGLE, WHEN_NODE_FAILS, "Spring's listener container, which stops for good if its queue is away for 15 s",
+     .figure = "the outage of delivery"},
+    {0},
+};
+
 /* With the option `recovery`. */
 static const struct profile_row amqplib[] = {
     {FOR_BOTH, "connect-timeout", "127s", .source = "connect.js sets none; Linux 6.1, tcp.h: TCP_SYN_RETRIES"},
@@ -76,6 +82,14 @@ static const struct profile_row celery[] = {
     {FOR_CONSUMERS, "prefetch", "4", .source = "defaults.py: worker_prefetch_multiplier"},
     {FOR_CONSUMERS, "after-disconnect", "abandon", .source = "consumer.py: on_close"},
     {FOR_CONSUMERS, "after-cancel", "reconnect", .source = "amqp 5.4.2, exceptions.py: ConsumerCancelled"},
+    {0},
+};
+
+static const struct profile_gap celery_gaps[] = {
+    {FOR_QUORUM, WHEN_NODE_DIES | WHEN_NODE_SILENT, "Celery's setup of delayed delivery, which waits for each address",
+     .figure = "the outage of delivery"},
+    {FOR_SINGLE, WHEN_NODE_FAILS, "Celery's worker, which ends if the node of its queue is down",
+     .figure = "the outage of delivery"},
     {0},
 };
 
@@ -111,9 +125,9 @@ static const struct profile_row kafka[] = {
 const struct profile *const client_profiles[] = {
     &(const struct profile){"pika", "pika", "1.5.2", .rows = pika},
     &(const struct profile){"java", "RabbitMQ's Java client", "5.35.0", .rows = java},
-    &(const struct profile){"spring", "Spring AMQP", "4.2.1", .rows = spring},
+    &(const struct profile){"spring", "Spring AMQP", "4.2.1", .rows = spring, .gaps = spring_gaps},
     &(const struct profile){"amqplib", "amqplib", "2.4.4", .rows = amqplib},
-    &(const struct profile){"celery", "Celery", "5.7.0", .rows = celery},
+    &(const struct profile){"celery", "Celery", "5.7.0", .rows = celery, .gaps = celery_gaps},
     &(const struct profile){"librabbitmq", "rabbitmq-c", "0.11.0", .rows = librabbitmq},
     &(const struct profile){"nats", "nats.go", "1.53.1", .rows = nats},
     &(const struct profile){"kafka", "Kafka's Java client", "3.8.0", .rows = kafka},
