@@ -113,7 +113,8 @@ static bool client_finds(const struct simulator *sim, uint32_t client, uint32_t 
     const struct client_config *config = &sim->shape->client[client - sim->shape->node_count];
     if (config->balanced)
         return sim->balancer.healthy == nodes;
-    for (uint32_t left = client_known_nodes(config) & ~nodes; config->order != ORDER_NEXT && left != 0; left &= left - 1)
+    uint32_t others = config->order == ORDER_NEXT ? 0 : client_known_nodes(config) & ~nodes;
+    for (uint32_t left = others; left != 0; left &= left - 1)
         if (world_actor_up(sim->world, (uint32_t)__builtin_ctz(left)))
             return false;
     return config->address_count == 0 || (client_known_nodes(config) & nodes) != 0;

@@ -67,8 +67,8 @@ static const struct profile_row amqplib[] = {
 
 /* With task_acks_late, and one process for each worker. */
 static const struct profile_row celery[] = {
-    {FOR_PRODUCERS, "connect-timeout", "4s", .source = "defaults.py: broker_connection_timeout"},
-    {FOR_CONSUMERS, "connect-timeout", "4s", "defaults.py: broker_connection_timeout", .until = 1},
+    {FOR_BOTH, "connect-timeout", "4s", "defaults.py: broker_connection_timeout", .until = 1},
+    {FOR_PRODUCERS, "connect-timeout", "4s", "defaults.py: broker_connection_timeout", .since = 2},
     {FOR_CONSUMERS, "connect-timeout", "8s", "defaults.py: broker_connection_timeout, for tasks and again for events",
      .since = 2},
     {FOR_BOTH, "tcp-timeout", "1s", "amqp 5.4.2, transport.py: DEFAULT_SOCKET_SETTINGS", .since = 2},

@@ -96,6 +96,7 @@ static void attempts_make(uint64_t addresses, uint8_t count, enum client_wait wa
     config.order = order;
     struct host *host = host_open(config, 10);
     for (size_t length = 0; length < most;) {
+        tape_draw(&host->tape, length);
         host_lose(host);
         if (host->timer[TIMER_RECONNECT].ns > 0)
             ret_attempts[length++] = '.';
