@@ -260,7 +260,7 @@ void connect_resume(struct step *step, uint32_t index)
         connect_balanced(step, index);
     } else if (link->state == LINK_DOWN) {
         connect_start(step, index);
-    } else if (prefetch_is_full(step, link)) {
+    } else if (link->blocked == BLOCKED_BY_CANCEL && prefetch_is_full(step, link)) {
         prefetch_await(step, index);
     } else if (link->blocked == BLOCKED_BY_CANCEL) {
         link->blocked = 0;

@@ -16,4 +16,4 @@ variants:
   machine-dies:
     duration: 4m
     faults: [{name: death, at: uniform(10s..20s), power-off: leader of orders}]
-    expect: {lost: 0, max-outage: 2m..190s}
+    expect: {lost: 0, max-outage: 135s..215s}

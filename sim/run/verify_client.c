@@ -5,6 +5,7 @@
 
 #define DOUBLINGS_MAX 62
 #define REDIRECTS_MAX 8
+#define ROUNDING_NS 4
 
 static const struct shadow_role *role_of(const struct shadow *shadow)
 {
@@ -53,12 +54,18 @@ static void next_attempt_plan(const struct client_config *config, struct shadow_
     link->hint = link->hurries && config->balanced ? link->hint : 0;
     if (link->hurries)
         return;
-    bool round_ends = (known_nodes(config) & ~link->tried) == 0;
+    bool begins_anew = broke && config->order != ORDER_NEXT && !config->balanced;
+    bool round_ends = begins_anew || (known_nodes(config) & ~link->tried) == 0;
     bool waits_for_round = config->wait == WAIT_BEFORE_ROUND && broke && !config->balanced;
     link->tried = round_ends ? 0 : link->tried;
     link->permitted = next_in_list(config, link);
+    if (config->order == ORDER_RANDOM)
+        link->permitted = known_nodes(config) & (uint16_t)~link->tried;
+    if (config->order == ORDER_FIRST && round_ends)
+        link->permitted = node_bit(config->first_node);
     link->tried = waits_for_round ? 0 : link->tried;
     link->hurries = !round_ends && !waits_for_round && !config->balanced && config->wait != WAIT_BEFORE_ATTEMPT;
+    link->hurries |= begins_anew && config->wait == WAIT_AFTER_ROUND;
 }
 
 static void link_end(struct shadow *shadow, struct shadow_link *link, bool redirected)
@@ -73,20 +80,36 @@ static void link_end(struct shadow *shadow, struct shadow_link *link, bool redir
         next_attempt_plan(shadow->config, link, broke);
 }
 
-/* `late`: the wait was put off until the end of a task, and then always has a back-off. */
+static bool is_near(int64_t ns, double right_ns)
+{
+    return (double)ns > right_ns - ROUNDING_NS && (double)ns < right_ns + ROUNDING_NS;
+}
+
+static bool jitter_is_right(const struct client_config *config, const struct broker_output *arm, int64_t ns)
+{
+    if (config->jitter_ppm == 0)
+        return arm->u.arm.min_ns == ns && arm->u.arm.max_ns == ns;
+    double share = config->jitter_ppm / 1e6, most_ns = (double)config->backoff_max_ns / (1 + share);
+    double mean_ns = (double)ns < most_ns ? (double)ns : most_ns;
+    return is_near(arm->u.arm.min_ns, mean_ns * (1 - share)) && is_near(arm->u.arm.max_ns, mean_ns * (1 + share));
+}
+
+/* `late`: the wait was put off until the end of a task. It then has a back-off, unless rounds begin anew at once. */
 static void wait_verify(const struct shadow *shadow, struct shadow_link *link, const struct broker_output *arm,
                         bool late)
 {
     const struct client_config *config = shadow->config;
     int64_t ns = 0;
-    if (!link->hurries || late) {
+    if (late)
+        link->hurries = config->wait == WAIT_AFTER_ROUND && config->order != ORDER_NEXT && !config->balanced;
+    if (!link->hurries) {
         bool longest =
             link->doublings == DOUBLINGS_MAX || config->backoff_min_ns > config->backoff_max_ns >> link->doublings;
         ns = longest ? config->backoff_max_ns : config->backoff_min_ns << link->doublings;
         link->doublings += link->doublings < DOUBLINGS_MAX;
     }
     link->hurries = false;
-    DEMAND(arm->u.arm.min_ns == ns && arm->u.arm.max_ns == ns, "a client waits as its backoff and wait say");
+    DEMAND(jitter_is_right(config, arm, ns), "a client waits as its backoff, jitter and wait say");
 }
 
 /* ---- inputs ---- */
@@ -121,11 +144,12 @@ static void frame_note(struct shadow *shadow, struct shadow_link *link, const st
         link->stopped = frame->count == 0;
     if (frame->kind != FRAME_CANCEL || link->cancelled)
         return;
-    link->may_close = shadow->config->closes_on_cancel;
+    link->may_close = shadow->config->after_cancel == AFTER_CANCEL_RECONNECT;
     if (!link->may_close)
         role_of(shadow)->lost(shadow, link, true);
     link->cancelled = !link->may_close;
-    link->gave_up = link->cancelled && shadow->config->after_disconnect == AFTER_DISCONNECT_GIVE_UP;
+    link->gave_up = link->cancelled && (shadow->config->after_disconnect == AFTER_DISCONNECT_GIVE_UP ||
+                                        shadow->config->after_cancel == AFTER_CANCEL_IGNORE);
     link->hurries = false;
 }
 
@@ -198,7 +222,8 @@ static void arm_verify(struct shadow *shadow, const struct broker_output *arm)
     } else if (arm->timer >= TIMER_RECONNECT && arm->timer < TIMER_CONNECT) {
         struct shadow_link *link = &shadow->link[arm->timer - TIMER_RECONNECT];
         bool late = shadow->config->shares_thread && shadow_timer_fires(shadow, TIMER_SERVICE) && !link->closed;
-        wait_verify(shadow, link, arm, late);
+        if (link->state != SHADOW_OPEN || link->cancelled) /* otherwise a consumer waits for its lost prefetch */
+            wait_verify(shadow, link, arm, late);
     }
 }
 

@@ -31,6 +31,7 @@ struct shadow_link {
     uint16_t permitted; /* bit per node, for the next attempt */
     uint64_t tags;      /* producer: of its last publish */
     uint64_t answered;  /* producer: all publishes up to this tag are */
+    int64_t full_ns;    /* consumer: its lost prefetch is pending until then */
     uint64_t acks_due;  /* consumer: the sum of the digests of the acks that it has decided and not sent */
 };
 

@@ -11,7 +11,7 @@ const struct scenario_access *client_access(const struct world_shape *shape, uin
 /* The detector at both ends of the connections of a client. */
 const struct detector_config *client_detector_of(const struct world_shape *shape, uint32_t actor);
 
-struct client_timers { /* the heartbeats of a library. 0: as the detector itself */
+struct client_timers {  /* the heartbeats of a library. 0: as the detector itself */
     bool when_idle;     /* it sends one after a whole timeout without traffic */
     int64_t send_ns;    /* it sends one at this interval, even beside other traffic */
     int64_t silence_ns; /* it gives up after this time without a byte */
