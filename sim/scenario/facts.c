@@ -76,7 +76,8 @@ static void number_add(struct gathering *gathering, char *name, double number, e
  * counts. A detector of the scenario replaces those of the profile, so its kind is never usual. */
 static const char *value_usual(const struct tree_node *node, const struct key *key, const char *name, bool optional)
 {
-    if (node->row != NULL && !g_str_has_prefix(name, FACT_OF_PRODUCERS) && !g_str_has_prefix(name, FACT_OF_CONSUMERS))
+    bool of_client = g_str_has_prefix(name, FACT_OF_PRODUCERS) || g_str_has_prefix(name, FACT_OF_CONSUMERS);
+    if (node->row != NULL && (!of_client || g_str_equal(key->name, "lost-prefetch"))) /* a rule of the broker */
         return node->row->value;
     if (g_str_equal(name, "profile-revision"))
         return G_STRINGIFY(PROFILE_REVISION);
