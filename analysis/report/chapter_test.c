@@ -290,7 +290,7 @@ static void finding_add(const struct subject *subject, struct json_object *findi
                         sentence);
     }
     faults_add(chapter, finding, fails);
-    struct page_table *table = chapter_table(chapter, "", "k:time|k:source|t:event");
+    struct page_table *table = chapter_table(chapter, "The story of this run:", "n:time|k:source|t:event");
     for (guint i = 0; (item = field_item(finding, "story", i)) != NULL; i++) {
         cell_take(table, g_strdup_printf(MOMENT, field_number(item, "time")));
         cell_add(table, field_text(item, "source"));
