@@ -33,6 +33,12 @@ bool disks_excuse(const struct recorder *recorder, uint32_t queue)
            (recorder->scenario->queues[queue].quorum ? traffic->outnumbered : traffic->unsound);
 }
 
+void disks_fault(struct recorder *recorder, const struct history_event *event)
+{
+    if (event->kind == HISTORY_FAULT_BEGINS && recorder->scenario->faults[event->fault].kind->disk == FAULT_DAMAGES_DISK)
+        recorder->disks.unread |= 1U << event->actor;
+}
+
 void disks_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
     struct disk_counts *disks = &recorder->disks;
@@ -47,6 +53,7 @@ void disks_observed(struct recorder *recorder, int64_t now_ns, const struct obse
         break;
     case OBSERVE_DAMAGE_FOUND:
         disks->damaged++;
+        disks->unread &= ~(1U << seen->actor);
         disks->found_ns[seen->actor] = now_ns;
         break;
     case OBSERVE_LOSS:
@@ -66,7 +73,7 @@ void disks_observed(struct recorder *recorder, int64_t now_ns, const struct obse
 double measured_disks(const struct measured_run *run)
 {
     const struct disk_counts *disks = &run->recorder->disks;
-    const uint64_t counts[] = {disks->errors, disks->damaged, disks->repairs, disks->losses};
+    const uint64_t counts[] = {disks->errors, disks->damaged, disks->repairs, disks->losses, bits_count(disks->unread)};
     return (double)counts[run->name];
 }
 

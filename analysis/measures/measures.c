@@ -522,8 +522,9 @@ const struct measure_row measure_rows[] = {
      "time in which a node had an alarm, which blocks publishers", measured_blocked},
     {"alarms.serve_limit", MEASURE_SECONDS, BARE_AT_MOST,
      "longest time for which 'crashq serve' blocked a publisher at its own limit of memory", measured_limit_block},
-    {"disks.errors|damaged|repairs|reported_losses", MEASURE_COUNT, BARE_EXACTLY,
-     "failed writes and fsyncs; damaged logs that nodes found; repaired replicas; queues that reported a loss",
+    {"disks.errors|damaged|repairs|reported_losses|unread", MEASURE_COUNT, BARE_EXACTLY,
+     "failed writes and fsyncs; damaged logs that nodes found; repaired replicas; queues that reported a loss; "
+     "nodes that never read their damage",
      measured_disks},
     {"disks.repair_time", MEASURE_SECONDS, BARE_AT_MOST,
      "longest time from the finding of a damaged log until the repair of a replica", measured_repair_time},

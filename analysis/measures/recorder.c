@@ -552,6 +552,7 @@ void recorder_sink(void *context, const struct history_event *event)
     case HISTORY_FAULT_ENDS:
         faults_change(recorder, event);
         stuck_fault(recorder, event);
+        disks_fault(recorder, event);
         service_changed(recorder, event->time_ns);
         break;
     case HISTORY_GAVE_UP:

@@ -206,6 +206,7 @@ struct producer_record {
 
 struct disk_counts {
     uint64_t errors, damaged, repairs, losses;
+    uint32_t unread;             /* bit per node whose log was damaged since it last found damage */
     int64_t found_ns[NODES_MAX]; /* by node: when it last found its log damaged */
     int64_t repair_ns;           /* the longest one */
 };
@@ -268,6 +269,7 @@ static inline bool recorder_dead_letters(const struct recorder *recorder, uint32
 /* disks.c */
 bool disks_excuse(const struct recorder *recorder, uint32_t queue); /* only the oracle can judge its losses */
 void disks_damaged(struct recorder *recorder, uint32_t node);
+void disks_fault(struct recorder *recorder, const struct history_event *event);
 void disks_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen); /* disk_observation */
 
 /* Whether a message with this intended time counts for latency, availability and throughput (recorder.c). */

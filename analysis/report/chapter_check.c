@@ -169,7 +169,7 @@ void check_story_add(const struct subject *subject)
 /* ---- the covered schedules ---- */
 
 /* " (kill, power-off or disconnect)". Earlier releases did not store them. */
-static void fault_kinds_append(GString *text, struct json_object *result)
+static void fault_kinds_append(GString *text, struct json_object *result, double faults)
 {
     guint count = field_count(result, "fault_kinds");
     if (field(result, "fault_kinds") == NULL)
@@ -179,9 +179,11 @@ static void fault_kinds_append(GString *text, struct json_object *result)
         g_string_append(text, i == 0 ? "" : i + 1 < count ? ", " : " or ");
         g_string_append(text, field_text(field_item(result, "fault_kinds", i), ""));
     }
-    const char *damaged = field_text(field(result, "bounds"), "corruptions");
-    if (field(field(result, "bounds"), "corruptions") != NULL)
-        g_string_append_printf(text, "; damaged logs: %s%s", g_str_equal(damaged, "any") ? "" : "up to ", damaged);
+    double damaged = fmin(field_number(field(result, "bounds"), "corruptions"), faults); /* each needs a crash */
+    if (field(field(result, "bounds"), "corruptions") != NULL && isnan(damaged))
+        g_string_append(text, "; damaged logs: any");
+    else if (field(field(result, "bounds"), "corruptions") != NULL)
+        g_string_append_printf(text, "; damaged logs: up to %.0f", damaged);
     g_string_append_c(text, ')');
 }
 
@@ -196,10 +198,10 @@ static char *round_words(struct json_object *result, struct json_object *round, 
     if (faults == 0) {
         g_string_append(text, "without faults");
     } else if (isnan(faults)) {
-        fault_kinds_append(g_string_append(text, "with any number of faults"), result);
+        fault_kinds_append(g_string_append(text, "with any number of faults"), result, faults);
     } else {
         g_string_append_printf(text, "with %.0f fault%s", faults, plural_ending(faults));
-        fault_kinds_append(text, result);
+        fault_kinds_append(text, result, faults);
         g_string_append(text, " at any moment");
     }
     if (field_is(round, "slow_disks", "true"))
@@ -298,16 +300,25 @@ static const char *conclusion_add(const struct subject *subject, struct json_obj
     return complete ? "held; the search is complete" : "held in the covered schedules";
 }
 
+/* The texts of a list in the result, as words; NULL: it is empty. */
+static char *listed_words(struct json_object *result, const char *key, const char *quote)
+{
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < field_count(result, key); i++)
+        g_ptr_array_add(texts, g_strconcat(quote, field_text(field_item(result, key, i), ""), quote, NULL));
+    return texts->len > 0 ? list_words(texts) : NULL;
+}
+
 static void left_out_add(const struct subject *subject)
 {
-    g_autoptr(GPtrArray) faults = g_ptr_array_new();
-    for (guint i = 0; i < field_count(subject->result, "faults_left_out"); i++)
-        g_ptr_array_add(faults, (char *)field_text(field_item(subject->result, "faults_left_out", i), ""));
-    g_autofree char *names = list_words(faults);
-    if (faults->len > 0)
+    g_autofree char *faults = listed_words(subject->result, "faults_left_out", "");
+    g_autofree char *expectations = listed_words(subject->result, "expectations_left_out", "'");
+    if (faults != NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "The faults of the check come from its bounds. They strike at any moment, not at the times of %s.",
-                    names);
+                    "The check leaves out %s. It tries only the kinds of faults in its bounds, at any moment.", faults);
+    if (expectations != NULL)
+        chapter_add(subject->chapter, BLOCK_ANSWER, "Not tested: %s. Of the expectations, a check tests only 'lost = 0'.",
+                    expectations);
 }
 
 void chapter_of_check(struct subject *subject)

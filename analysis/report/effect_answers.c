@@ -37,6 +37,8 @@ static const struct effect effects[] = {
     {"alarms.disk", WAS("disk alarm", "raised"), "alarms.blocked", "; alarms blocked publishers for"},
     {"disks.errors", .one = "write or fsync failed", .several = "writes or fsyncs failed"},
     {"disks.damaged", WAS("damaged log", "found and discarded")},
+    {"disks.unread", .one = "node never read the damage of its log, so its reaction was not tested",
+     .several = "nodes never read the damage of their logs, so their reaction was not tested"},
     {"disks.repairs", WAS("replica", "repaired"), "disks.repair_time", ", in up to"},
     {"disks.reported_losses", .one = "queue reported that it may have lost confirmed messages",
      .several = "queues reported that they may have lost confirmed messages"},

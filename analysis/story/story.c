@@ -327,9 +327,11 @@ void story_recorded(struct story *story, const struct history_event *event)
         return;
     }
     tell_held(story);
+    bool outlasted = !begins && story->stops[event->actor] == event->fault + 1 &&
+                     story->shape->scenario->faults[event->fault].kind->disk == FAULT_FAILS_DISK; /* by an idle node */
     if (!begins && story->stops[event->actor] == event->fault + 1)
-        story->stops[event->actor] = 0; /* an idle node outlasts a disk error */
-    if (!begins && crashes)
+        story->stops[event->actor] = 0;
+    if (!begins && crashes && !outlasted)
         return; /* the restart tells it */
     if (story->shape->scenario->faults[event->fault].kind->disk == FAULT_DAMAGES_DISK)
         return; /* its action tells it */

@@ -7,6 +7,7 @@
 #include "models/contract/quorum_entry.h"
 #include "models/base/check.h"
 #include "sim/scenario/text_file.h"
+#include "sim/scenario/value.h"
 #include "sim/world/guest.h"
 
 /* ---- frames ---- */
@@ -158,6 +159,10 @@ static void put_fault(GString *text, const struct world_shape *shape, const stru
     const struct scenario_fault *fault = &shape->scenario->faults[event->fault];
     bool alone = event->kind == EVENT_FAULT_BEGAN || event->kind == EVENT_FAULT_ENDED;
     g_string_append_printf(text, alone ? "fault '%s'" : " by fault '%s'", fault->name);
+    if (event->kind == EVENT_FAULT_BEGAN && fault->kind->clock == FAULT_CLOCK_JUMPS) {
+        g_autofree char *length = duration_text(ABS(fault->jump_ns));
+        g_string_append_printf(text, " (by %c%s)", fault->jump_ns < 0 ? '-' : '+', length);
+    }
     if (fault->when.given && event->kind != EVENT_FAULT_ENDED)
         g_string_append_printf(text, " (%s)", fault->when.text);
 }
@@ -218,10 +223,12 @@ static void put_subject(GString *text, const struct world_shape *shape, const st
         g_string_append_printf(text, " (%s)", shape->actors[client].name);
 }
 
-static const char *disk_after_crash(const struct event *event)
+static const char *disk_after_crash(const struct world_shape *shape, const struct event *event)
 {
     if (event->value & (CRASH_WIPED | CRASH_DAMAGED))
         return event->value & CRASH_WIPED ? ", lost its disk" : ", left with a damaged log";
+    if ((event->value & CRASH_EXITED) && event->fault != UINT32_MAX && shape->scenario->faults[event->fault].fails_writes)
+        return ", lost the record that it was writing";
     return event->kind == EVENT_KILLED && event->value == 0 ? ", written data kept"
                                                             : ", lost the data that was not on disk";
 }
@@ -253,7 +260,7 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
         if (event->peer < shape->actor_count)
             g_string_append_printf(text, " on the link to %s", shape->actors[event->peer].name);
     } else if (item == 'd') {
-        g_string_append(text, shape_is_node(shape, event->actor) ? disk_after_crash(event) : "");
+        g_string_append(text, shape_is_node(shape, event->actor) ? disk_after_crash(shape, event) : "");
     } else if (item == 'g') {
         static const char *const damages[] = {
             [DAMAGE_BIT] = "a flipped bit", [DAMAGE_BLOCK] = "a block of zeros", [DAMAGE_END] = "a lost end"};

@@ -110,6 +110,15 @@ static void json_faults_left_out(struct json *json, const struct scenario *scena
     json_close(json, ']');
 }
 
+static void json_expectations_left_out(struct json *json, const struct scenario *scenario)
+{
+    json_open(json, "expectations_left_out", '[');
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        if (!expectation_is_checked(&scenario->expectations[i]))
+            json_string(json, NULL, scenario->expectations[i].text);
+    json_close(json, ']');
+}
+
 static void json_check_properties(struct json *json, const struct checked *checked)
 {
     const struct check_result *result = &checked->result;
@@ -186,6 +195,7 @@ char *checked_json(const struct checked *checked, gboolean wall)
     json_bounds(&json, &checked->scenario->check);
     json_fault_kinds(&json, checked);
     json_faults_left_out(&json, checked->scenario);
+    json_expectations_left_out(&json, checked->scenario);
     json_rounds(&json, result);
     json_unsigned(&json, "states", result->states);
     json_unsigned(&json, "transitions", result->transitions);

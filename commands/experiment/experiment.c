@@ -127,9 +127,13 @@ static char *skipped_text(const struct experiment *experiment, guint fault)
                                        [SKIP_DISCONNECTED] = "was already disconnected",
                                        [SKIP_NO_LEADER] = "its queue had no leader",
                                        [SKIP_NO_LINK] = "its targets had no connections to each other",
-                                       [SKIP_NO_DATA] = "had no sound data with an fsync on its disk"};
+                                       [SKIP_NO_DATA] = "had no sound data with an fsync on its disk",
+                                       [SKIP_UNREAD] = "got damage that it never read: a node reads its log only when "
+                                                       "it starts, so restart it soon afterwards",
+                                       [SKIP_UNUSED] = "got a failing disk, and made no write or fsync of the kind "
+                                                       "that 'fails' names"};
         gboolean of_actor =
-            skipped->reason == SKIP_DOWN || skipped->reason == SKIP_DISCONNECTED || skipped->reason == SKIP_NO_DATA;
+            skipped->reason == SKIP_DOWN || skipped->reason == SKIP_DISCONNECTED || skipped->reason >= SKIP_NO_DATA;
         if (skipped->reason != 0)
             return g_strdup_printf("at %.3f s of seed %" G_GUINT64_FORMAT ", %s%s%s",
                                    (double)skipped->time_ns / (double)NS_PER_S, result->seed, of_actor ? actor : "",

@@ -18,6 +18,9 @@ struct breach {      /* the first violation of a property; without one, its firs
     struct mismatch mismatch;
 };
 
+/* Beside enum fault_skip: a fault of a disk has begun, and its node has not noticed it. */
+enum { SKIP_UNREAD = SKIP_NO_DATA + 1, SKIP_UNUSED };
+
 struct fault_outcome { /* in one run */
     uint16_t struck;   /* 1: at least once */
     uint16_t reason;   /* enum fault_skip of the first occurrence without effect; 0: none */

@@ -17,12 +17,44 @@
 struct observer {
     struct recorder *recorder;
     struct run_result *result;
+    const struct scenario *scenario;
+    guint16 *unnoticed; /* by fault of a disk: bit per node that it has hit, and that has not noticed it yet */
 };
+
+/* A fault of a disk tests nothing until a node finds the damage or gets an error. So only this counts as a strike. */
+NOT_INLINED
+static void disk_faults_notice(struct observer *observer, const struct observation *seen)
+{
+    if (seen->kind != OBSERVE_DAMAGE_FOUND && seen->kind != OBSERVE_DISK_FAILED)
+        return;
+    uint8_t disk = seen->kind == OBSERVE_DAMAGE_FOUND ? FAULT_DAMAGES_DISK : FAULT_FAILS_DISK;
+    for (guint fault = 0; fault < observer->scenario->fault_count; fault++)
+        if (observer->scenario->faults[fault].kind->disk == disk && (observer->unnoticed[fault] >> seen->actor & 1))
+            observer->result->faults[fault].struck = 1;
+}
+
+/* False: the event is no begin or end of a fault of a disk. */
+static bool disk_fault_note(struct observer *observer, const struct history_event *event)
+{
+    bool begins = event->kind == HISTORY_FAULT_BEGINS;
+    uint8_t disk = begins || event->kind == HISTORY_FAULT_ENDS ? observer->scenario->faults[event->fault].kind->disk : 0;
+    struct history_event idle = *event;
+    idle.kind = HISTORY_FAULT_SKIPPED;
+    idle.value = disk == FAULT_DAMAGES_DISK ? SKIP_UNREAD : SKIP_UNUSED;
+    if (disk != 0 && begins) {
+        observer->unnoticed[event->fault] |= (guint16)(1U << event->actor);
+        fault_outcomes_note(observer->result->faults, &idle);
+    } else if (disk == FAULT_FAILS_DISK) {
+        observer->unnoticed[event->fault] &= (guint16) ~(1U << event->actor);
+    }
+    return disk != 0;
+}
 
 NOT_INLINED
 static void observer_note(struct observer *observer, const struct history_event *event)
 {
-    fault_outcomes_note(observer->result->faults, event);
+    if (!disk_fault_note(observer, event))
+        fault_outcomes_note(observer->result->faults, event);
     if (event->kind != HISTORY_BREACH)
         return;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
@@ -44,6 +76,8 @@ static void observer_sink(void *context, const struct history_event *event)
     struct observer *observer = context;
     if (event->kind != HISTORY_OBSERVED)
         observer_note(observer, event);
+    else if (event->observation->kind >= OBSERVE_DAMAGED)
+        disk_faults_notice(observer, event->observation);
     recorder_sink(observer->recorder, event);
 }
 
@@ -129,8 +163,11 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
     gint64 began_us = g_get_monotonic_time();
     result->seed = seed;
     result->faults = g_new0(struct fault_outcome, shape->scenario->fault_count);
+    g_autofree guint16 *unnoticed = g_new0(guint16, shape->scenario->fault_count);
     struct observer observer = {.recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
-                                .result = result};
+                                .result = result,
+                                .scenario = shape->scenario,
+                                .unnoticed = unnoticed};
     result->busy = names == NULL ? g_new0(struct busy_times, shape->scenario->consumer_count) : NULL;
     struct simulator_options options = {
         .seed = seed, .sink = observer_sink, .sink_context = &observer, .tables = thread_tables()};

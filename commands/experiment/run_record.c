@@ -218,7 +218,7 @@ static gboolean indexes_fit(const struct experiment *experiment, const struct ru
     gboolean fit = (guint64)(result->breached | result->totals.violated) >> PROPERTY_COUNT == 0;
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         fit =
-            fit && result->faults[i].reason <= SKIP_NO_DATA && result->faults[i].actor < experiment->shape->actor_count;
+            fit && result->faults[i].reason <= SKIP_UNUSED && result->faults[i].actor < experiment->shape->actor_count;
     for (guint i = 0; i < measures->fault_spans->len; i++)
         fit = fit && g_array_index(measures->fault_spans, struct fault_span, i).fault < scenario->fault_count;
     for (guint i = 0; measures->downtimes != NULL && i < measures->downtimes->len; i++)

@@ -1,14 +1,17 @@
 #include "commands/replay/check_terms.h"
 
+bool expectation_is_checked(const struct scenario_expectation *expectation)
+{
+    bool none = expectation->condition == CONDITION_EQUAL && expectation->low == 0;
+    return none && g_str_equal(expectation->path, "messages.lost");
+}
+
 uint32_t properties_expected(const struct scenario *scenario)
 {
     uint32_t expected = 0;
-    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
-        const struct scenario_expectation *expectation = &scenario->expectations[i];
-        bool none = expectation->condition == CONDITION_EQUAL && expectation->low == 0;
-        if (none && g_str_equal(expectation->path, "messages.lost"))
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        if (expectation_is_checked(&scenario->expectations[i]))
             expected |= UINT32_C(1) << PROPERTY_DURABILITY;
-    }
     return expected;
 }
 

@@ -29,7 +29,7 @@ struct live *live_make(struct oracle *oracle, const struct message *message)
     struct live *live = producer == NULL ? NULL : producer_live(oracle, producer, message->sequence);
     if (live != NULL || producer == NULL)
         return live;
-    uint32_t at = arena_take(&oracle->arena, live_units(oracle));
+    uint32_t at = live_take(oracle);
     if (at == 0 || !omap_put(&oracle->arena, &producer->live, message->sequence, at)) {
         oracle->full = 1;
         return NULL;

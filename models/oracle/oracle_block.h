@@ -210,7 +210,8 @@ struct oracle {
     uint16_t excuses;       /* enum review_flag: for the next review */
     uint32_t rules_table;   /* 0: there are neither rules nor a guest (rules.h) */
     uint16_t damaged;       /* bit per node that has not found the damage of its log yet */
-    uint16_t reserved[7];
+    uint16_t reserved[5];
+    uint32_t free_lives; /* the first freed struct live, if that is too large for the free lists of the arena */
 };
 
 static_assert(sizeof(struct live) == 8 && sizeof(struct live_copies) == 6, "no padding in stored structs");
@@ -238,6 +239,7 @@ static inline uint32_t views_max(const struct oracle_config *config)
 void oracle_lay_out(struct oracle *oracle, const struct oracle_config *config, uint32_t clients, uint64_t block_bytes);
 void client_lay_out_links(struct oracle *oracle, struct client_view *client); /* its configuration must be set */
 uint32_t live_units(const struct oracle *oracle);
+uint32_t live_take(struct oracle *oracle); /* a zeroed struct live; 0: the block is full */
 
 /* oracle_step.c */
 void judge_observation(struct judgement *judgement);

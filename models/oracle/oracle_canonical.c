@@ -83,7 +83,7 @@ static void copy_live(const struct oracle *from, const struct client_view *view,
     uint64_t sequence = 0;
     uint32_t at;
     for (; omap_ceiling(&from->arena, &view->live, sequence, &sequence, &at); sequence++) {
-        uint32_t place = arena_take(&to->arena, live_units(to));
+        uint32_t place = live_take(to);
         CHECK(place != 0 && omap_put(&to->arena, &copy->live, sequence, place));
         memcpy(live_at(to, (struct live_ref){place}), live_at(from, (struct live_ref){at}),
                live_units(to) * UNIT_BYTES);

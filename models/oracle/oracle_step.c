@@ -50,6 +50,27 @@ uint32_t live_units(const struct oracle *oracle)
     return units_of(live_bytes(&oracle->config));
 }
 
+uint32_t live_take(struct oracle *oracle)
+{
+    uint32_t units = live_units(oracle), at = oracle->free_lives;
+    if (at == 0)
+        return units <= ARENA_SIZES ? arena_take(&oracle->arena, units) : arena_reserve(&oracle->arena, units);
+    memcpy(&oracle->free_lives, arena_at(&oracle->arena, at), sizeof at);
+    memset(arena_at(&oracle->arena, at), 0, (size_t)units * UNIT_BYTES);
+    return at;
+}
+
+static void live_give(struct oracle *oracle, uint32_t at)
+{
+    uint32_t units = live_units(oracle);
+    if (units <= ARENA_SIZES) {
+        arena_give(&oracle->arena, at, units);
+        return;
+    }
+    memcpy(arena_at(&oracle->arena, at), &oracle->free_lives, sizeof at);
+    oracle->free_lives = at;
+}
+
 void oracle_lay_out(struct oracle *oracle, const struct oracle_config *config, uint32_t clients, uint64_t block_bytes)
 {
     arena_init(&oracle->arena, sizeof *oracle, block_bytes);
@@ -239,7 +260,7 @@ void live_end(struct oracle *oracle, struct client_view *producer, uint64_t sequ
 {
     uint32_t at = omap_remove(&oracle->arena, &producer->live, sequence);
     if (at != 0)
-        arena_give(&oracle->arena, at, live_units(oracle));
+        live_give(oracle, at);
 }
 
 void live_foreach(struct judgement *judgement, live_visitor visit)

@@ -77,6 +77,26 @@ bool scenario_nodes_talk(const struct scenario *scenario)
     return false;
 }
 
+/* Without these keys, a check has one of each fault of a disk that the scenario lists. */
+static void disk_bounds_read(struct loading *loading, const struct tree_node *map, struct scenario_check *check)
+{
+    const struct tree_node *errors = map ? tree_get(map, "disk-errors") : NULL;
+    const struct tree_node *corruptions = map ? tree_get(map, "corruptions") : NULL;
+    uint32_t listed = 0;
+    for (uint32_t i = 0; i < loading->scenario->fault_count; i++)
+        listed |= loading->scenario->faults[i].kind ? 1u << loading->scenario->faults[i].kind->disk : 0;
+    if (!errors)
+        check->disk_errors = listed >> FAULT_FAILS_DISK & 1;
+    bool crashes = check->kills > 0 || check->power_offs > 0 || check->disk_errors > 0;
+    if (!corruptions)
+        check->corruptions = crashes && (listed >> FAULT_DAMAGES_DISK & 1);
+    else if (check->corruptions > 0 && !crashes)
+        problem_add(&loading->problems, corruptions->at,
+                    "a check damages only the log of a node that is down: allow 'kills' or 'power-offs'");
+    else if (check->corruptions > 0)
+        damage_check(loading, corruptions->at);
+}
+
 void load_check(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *map = tree_get(root, "check");
@@ -106,8 +126,7 @@ void load_check(struct loading *loading, const struct tree_node *root)
                                   detector_spare_misses(detector) > 0))
         problem_add(&loading->problems, ticks->at,
                     "'ticks' needs a single cluster.detector that closes after 2 misses; use 'suspicions' for others");
-    if (check->corruptions > 0)
-        damage_check(loading, tree_get(map, "corruptions")->at);
+    disk_bounds_read(loading, map, check);
     if (check->faults != 0)
         return;
     /* The scenario then promises as much as without faults. */
