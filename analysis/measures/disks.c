@@ -35,7 +35,8 @@ bool disks_excuse(const struct recorder *recorder, uint32_t queue)
 
 void disks_fault(struct recorder *recorder, const struct history_event *event)
 {
-    if (event->kind == HISTORY_FAULT_BEGINS && recorder->scenario->faults[event->fault].kind->disk == FAULT_DAMAGES_DISK)
+    if (event->kind == HISTORY_FAULT_BEGINS &&
+        recorder->scenario->faults[event->fault].kind->disk == FAULT_DAMAGES_DISK)
         recorder->disks.unread |= 1U << event->actor;
 }
 

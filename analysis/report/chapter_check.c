@@ -317,8 +317,8 @@ static void left_out_add(const struct subject *subject)
         chapter_add(subject->chapter, BLOCK_ANSWER,
                     "The check leaves out %s. It tries only the kinds of faults in its bounds, at any moment.", faults);
     if (expectations != NULL)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "Not tested: %s. Of the expectations, a check tests only 'lost = 0'.",
-                    expectations);
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "Not tested: %s. Of the expectations, a check tests only 'lost = 0'.", expectations);
 }
 
 void chapter_of_check(struct subject *subject)

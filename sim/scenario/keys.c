@@ -137,7 +137,7 @@ const struct key keys[] = {
      .fallback = "auto", .line = "shorter waits are no outage; auto: 25ms, or more if the cluster is slow"},
 
     {IN_CLUSTER, "nodes", KEY_OWN, .fallback = "1", .line = "a count, or a list of names",
-     .range = "5*1|3*2|20*3|4*4|7*5|<6..7>"},
+     .range = "10*1|6*2|40*3|8*4|14*5|2*<6..7>|<8..16>"},
     {IN_CLUSTER, "boot-time", KEY_DISTRIBUTION, FIELD(scenario, boot_time), .fallback = "0s",
      .line = "from the restart of a node's process until the node serves; RabbitMQ: uniform(4s..11s)",
      .range = "5*-|exponential(<1..500>ms)"},

@@ -14,6 +14,7 @@
 #define FRAME_BYTES_ABOUT 65                  /* size of a frame without the message body */
 #define ONE_IN_2_40 (UINT64_MAX << (64 - 40)) /* a draw that is exceeded once in 2^40 times, which no run reaches */
 #define ONE_IN_1000 (UINT64_MAX / 1000 * 999)
+#define USUAL_NODES_MAX 7
 #define NINE_IN_TEN (UINT64_MAX / 10 * 9)
 #define ELECTION_WAIT_NS (150 * NS_PER_MS) /* without a configured wait, candidates wait once to twice as long */
 
@@ -414,12 +415,16 @@ static bool elections_may_not_end(const struct scenario_queue *queue)
 }
 
 /* Raft's timing requirement (Ongaro 2014, 3.9): a candidate must usually get its votes before its wait is over, and
- * the others must usually hear of it before they stand themselves. The queues of a node share the timer. */
+ * the others must usually hear of it before they stand themselves. The queues of a node share the timer. In a large
+ * cluster, the next candidate stands sooner in proportion to the number of nodes. */
 static bool elections_are_too_slow(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
     int64_t way_ns = ns_later(variate_at(&scenario->latency, NINE_IN_TEN), variate_at(&scenario->cpu, NINE_IN_TEN));
     way_ns = ns_later(way_ns, variate_at(&scenario->disk_fsync, NINE_IN_TEN));
+    for (int64_t nodes = scenario->node_count, once_ns = way_ns; scenario->node_count > USUAL_NODES_MAX && nodes > 3;
+         nodes -= 3)
+        way_ns = ns_later(way_ns, once_ns);
     for (uint32_t i = 0; i < scenario->queue_count && shape->purpose == SHAPE_RUN; i++) {
         const struct scenario_queue *queue = &scenario->queues[i];
         int64_t least_ns = variate_at(&queue->on_disconnect, 0);

@@ -155,6 +155,19 @@ static void an_asynchronous_primary_promises_until_somebody_may_take_over(void *
     assert_true(promised(&small, SHAPE_CHECK) & BIT(PROPERTY_DURABILITY));
 }
 
+static void a_large_cluster_needs_more_time_between_its_candidates(void **state)
+{
+    (void)state;
+    for (uint32_t count = 7; count <= 9; count += 2) {
+        struct small_scenario small;
+        small_scenario_init(&small);
+        small_scenario_cluster(&small, count);
+        small.scenario.latency = variate_constant(30 * NS_PER_MS);
+        small.queues[0].on_disconnect = (struct variate){.kind = VARIATE_UNIFORM, .a = NS_PER_MS, .b = 160 * NS_PER_MS};
+        assert_int_equal((promised(&small, SHAPE_RUN) & BIT(PROPERTY_LEADER_RETURNS)) != 0, count == 7);
+    }
+}
+
 static void equal_waits_before_an_election_promise_no_leader(void **state)
 {
     (void)state;
@@ -195,6 +208,7 @@ int main(void)
         cmocka_unit_test(between_nodes_it_may_cost_a_primary_its_place),
         cmocka_unit_test(a_network_slower_than_an_election_timeout_may_cost_it_too),
         cmocka_unit_test(an_asynchronous_primary_promises_until_somebody_may_take_over),
+        cmocka_unit_test(a_large_cluster_needs_more_time_between_its_candidates),
         cmocka_unit_test(equal_waits_before_an_election_promise_no_leader),
         cmocka_unit_test(once_is_promised_where_the_window_holds_all_there_will_be),
     };
