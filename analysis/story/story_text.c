@@ -227,7 +227,8 @@ static const char *disk_after_crash(const struct world_shape *shape, const struc
 {
     if (event->value & (CRASH_WIPED | CRASH_DAMAGED))
         return event->value & CRASH_WIPED ? ", lost its disk" : ", left with a damaged log";
-    if ((event->value & CRASH_EXITED) && event->fault != UINT32_MAX && shape->scenario->faults[event->fault].fails_writes)
+    bool by_fault = (event->value & CRASH_EXITED) && event->fault != UINT32_MAX;
+    if (by_fault && shape->scenario->faults[event->fault].fails_writes)
         return ", lost the record that it was writing";
     return event->kind == EVENT_KILLED && event->value == 0 ? ", written data kept"
                                                             : ", lost the data that was not on disk";

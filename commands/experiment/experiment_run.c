@@ -36,8 +36,8 @@ static void disk_faults_notice(struct observer *observer, const struct observati
 /* False: the event is no begin or end of a fault of a disk. */
 static bool disk_fault_note(struct observer *observer, const struct history_event *event)
 {
-    bool begins = event->kind == HISTORY_FAULT_BEGINS;
-    uint8_t disk = begins || event->kind == HISTORY_FAULT_ENDS ? observer->scenario->faults[event->fault].kind->disk : 0;
+    bool begins = event->kind == HISTORY_FAULT_BEGINS, ends = event->kind == HISTORY_FAULT_ENDS;
+    uint8_t disk = begins || ends ? observer->scenario->faults[event->fault].kind->disk : 0;
     struct history_event idle = *event;
     idle.kind = HISTORY_FAULT_SKIPPED;
     idle.value = disk == FAULT_DAMAGES_DISK ? SKIP_UNREAD : SKIP_UNUSED;
