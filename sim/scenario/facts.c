@@ -190,7 +190,10 @@ static void nodes_append(const struct gathering *gathering, GString *words, uint
     const struct scenario_queue *queue = &gathering->scenario->queues[gathering->queue];
     const char *leader = queue->replication == REPLICATION_NONE ? "the queue's node" : "the leader";
     bool leads = (nodes >> queue->first & 1) != 0;
-    if (bits_count(nodes) == 1)
+    if (queue->replication == REPLICATION_ACTIVE)
+        g_string_append_printf(words, "%u of %u replicas", bits_count(nodes & queue->replicas),
+                               bits_count(queue->replicas));
+    else if (bits_count(nodes) == 1)
         g_string_append(words, leads ? leader : (nodes & queue->replicas) != 0 ? "a follower" : "another node");
     else if (nodes == nodes_all(gathering->scenario))
         g_string_append(words, "all nodes");

@@ -90,6 +90,16 @@ static void faults_need_the_same_roles_and_order(G_GNUC_UNUSED void **state)
                     "'" KILL ", meanwhile kill of another node' with replication: none; faults.distance: 1s", 0);
 }
 
+static void an_active_queue_has_no_leader(G_GNUC_UNUSED void **state)
+{
+    struct scenario *scenario = loaded_with(SCENARIO, SETS("queues.q.replication=active", "consumers.c.dedupe={}"));
+    struct facts facts;
+    facts_init(&facts, scenario, scenario->tree, 0);
+    assert_string_equal(facts.faults, "kill of 1 of 3 replicas");
+    facts_clear(&facts);
+    scenario_free(scenario);
+}
+
 static void a_difference_casts_doubt_unless_an_agreeing_case_is_nearer(G_GNUC_UNUSED void **state)
 {
     static const struct recorded_case cases[] = {
@@ -116,6 +126,7 @@ int main(void)
         cmocka_unit_test(a_value_counts_only_with_the_faults_of_its_recording),
         cmocka_unit_test(two_recorded_values_can_make_a_backlog_that_is_outside),
         cmocka_unit_test(faults_need_the_same_roles_and_order),
+        cmocka_unit_test(an_active_queue_has_no_leader),
         cmocka_unit_test(a_difference_casts_doubt_unless_an_agreeing_case_is_nearer),
         cmocka_unit_test(an_equal_case_that_agrees_does_not_refute_a_difference),
     };
