@@ -187,6 +187,7 @@ struct queue_view {
     uint8_t reserved[2];
     uint64_t pending;  /* records that the log needs besides messages and views, such as uncommitted entries */
     uint64_t consumers; /* at the leader */
+    uint64_t stored, committed; /* Raft groups: the last entry that this replica can vouch for, and its commit index */
 };
 
 #endif

@@ -320,8 +320,13 @@ struct queue_view journal_queue_view(const struct node *node, uint16_t queue)
 {
     const struct group *group = group_at(node, queue);
     struct raft_view view = raft_view(group_raft(node, group), &node->arena);
-    return (struct queue_view){
-        .ready = group->lines, .epoch = view.term, .in_sync = view.voters, .role = group->role, .leaves = view.leaves};
+    return (struct queue_view){.ready = group->lines,
+                               .epoch = view.term,
+                               .in_sync = view.voters,
+                               .role = group->role,
+                               .leaves = view.leaves,
+                               .stored = view.last,
+                               .committed = view.committed};
 }
 
 bool journal_was_full(const struct node *node)

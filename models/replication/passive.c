@@ -12,6 +12,7 @@
 /* Without a configured time, the other members ask again after this one. */
 #define ELECTION_NS_MIN (150 * NS_PER_MS)
 #define ELECTION_NS_MAX (300 * NS_PER_MS)
+#define BOOT_WAIT_NS (1500 * NS_PER_MS) /* a running node connects within this time (models/node/peers.c) */
 
 void replica_changed(struct node *node, uint16_t queue)
 {
@@ -245,9 +246,13 @@ static void passive_timeout(struct node *node, uint16_t queue)
     replica_changed(node, queue);
 }
 
+/* A node that needs neither votes nor the other members must give a living leader the time to connect. */
 static struct wait passive_wait(const struct node *node, uint16_t queue)
 {
     const struct replica *replica = replica_at(node, queue);
+    if (node->ignores && replica->settings.unclean && !replica->election.had_leader)
+        return (struct wait){ns_later(BOOT_WAIT_NS, replica->settings.election.min_ns),
+                             ns_later(BOOT_WAIT_NS, replica->settings.election.max_ns)};
     if (!replica_delays_election(replica))
         return (struct wait){ELECTION_NS_MIN, ELECTION_NS_MAX};
     return replica->election.suspects ? replica->settings.suspicion : replica->settings.election;

@@ -25,15 +25,19 @@
  * With PARTITION_IGNORE, none of this applies: the member whose turn it is takes over with a term of its own (one
  * modulo the number of nodes), so that positions stay unique. After a boot it first waits for all other members. It
  * also waits while a connected node follows a leader. Otherwise two nodes that reach a third, but not each other,
- * would depose each other for ever. */
+ * would depose each other for ever. If unclean elections are permitted, the wait after a boot ends with the timer. */
 #include "models/replication/passive.h"
+
+static uint32_t nodes_eligible(const struct node *node, const struct replica *replica)
+{
+    bool unclean = replica->settings.unclean && (replica->view.in_sync & nodes_present(node)) == 0;
+    return unclean ? replica->settings.replicas : replica->settings.replicas & replica->view.in_sync;
+}
 
 bool elect_is_possible(const struct node *node, uint16_t queue)
 {
     const struct replica *replica = replica_at(node, queue);
-    bool unclean = replica->settings.unclean && !node->ignores && (replica->view.in_sync & nodes_present(node)) == 0;
-    bool member =
-        (unclean ? replica->settings.replicas : replica->settings.replicas & replica->view.in_sync) >> node->node & 1;
+    bool member = nodes_eligible(node, replica) >> node->node & 1;
     return replica->booted && member && replica->view.term != 0 &&
            (replica->history.last.term != 0 || damage_leaves_no_history(node, queue)) && !replica->disk_lost &&
            !replica_trusts_leader(node, replica) && !role_leads(replica) &&
@@ -44,7 +48,7 @@ bool elect_is_possible(const struct node *node, uint16_t queue)
 static uint16_t elect_next_in_turn(const struct node *node, uint16_t queue)
 {
     const struct replica *replica = replica_at(node, queue);
-    uint32_t present = replica->view.in_sync & (uint32_t)nodes_present(node);
+    uint32_t present = (node->ignores ? nodes_eligible(node, replica) : replica->view.in_sync) & nodes_present(node);
     uint32_t others = present & ~(1u << replica->view.leader);
     if (present == 0)
         return NODES_MAX;
@@ -79,7 +83,8 @@ static bool elect_may_start(const struct node *node, uint16_t queue)
     bool in_turn = next && !replica_delays_election(replica);
     if (node->ignores)
         return (in_turn || (next && waited)) && !others_have_leader(node, queue) &&
-               (replica->election.had_leader || (replica->view.in_sync & ~open) == 0);
+               (replica->election.had_leader || (replica->view.in_sync & ~open) == 0 ||
+                (replica->settings.unclean && waited));
     return (in_turn || waited) && is_majority(node, nodes_without_leader(node, queue));
 }
 

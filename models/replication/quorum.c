@@ -398,6 +398,8 @@ static void quorum_view(const struct node *node, uint16_t queue, struct queue_vi
     view->paused = view->role == ROLE_LEADER && quorum->lost_connection;
     view->leaves = quorum->hands_over || raft.leaves;
     view->pending = quorum_pinned(node, queue);
+    view->stored = raft.lost || raft.voided ? 0 : raft.last;
+    view->committed = raft.committed;
     view->crowded = view->role == ROLE_LEADER && raft_wants_room(quorum_raft(node, quorum));
 }
 

@@ -220,25 +220,11 @@ static void fault_turn_at(struct simulator *sim, uint32_t fault, int64_t time_ns
     event_queue_push(&sim->queue, time_ns, &(struct due){.kind = DUE_FAULT_TURN, .argument = fault});
 }
 
-/* Whether every queue with `catch-up` has a leader, and all its replicas are in sync. */
-static bool replicas_in_sync(const struct simulator *sim)
-{
-    for (uint32_t queue = 0; queue < sim->scenario->queue_count; queue++) {
-        const struct scenario_queue *scenario = &sim->scenario->queues[queue];
-        if (scenario->replication != REPLICATION_PASSIVE || !scenario->catch_up || sim->shape->queue[queue].undeclared)
-            continue;
-        uint32_t leader = world_primary(sim->world, (uint16_t)queue);
-        if (leader == UINT32_MAX || world_queue(sim->world, leader, (uint16_t)queue).in_sync != scenario->replicas)
-            return false;
-    }
-    return true;
-}
-
 void fault_turn(struct simulator *sim, uint32_t fault)
 {
     if (sim->faults[fault].waiting == 0)
         return; /* all faults were ended at the end of the load phase */
-    if (sim->scenario->faults[fault].wait && !replicas_in_sync(sim))
+    if (sim->scenario->faults[fault].wait && !rolling_restart_may_continue(sim, fault))
         fault_turn_at(sim, fault, sim->now_ns + TURN_POLL_NS);
     else
         fault_hit_next(sim, fault);

@@ -36,6 +36,9 @@ void fault_end_of_process(struct simulator *sim, uint32_t actor);
 /* faults.c: ends one of the pauses or stalls of an actor, which continues after the last one. */
 void fault_release(struct simulator *sim, uint32_t actor, uint16_t *holds);
 
+/* faults/rolling_restart.c: whether `wait: in-sync` is over. It is asked until it says so. */
+bool rolling_restart_may_continue(struct simulator *sim, uint32_t fault);
+
 /* fault_targets.c: begin a fault of links. Return false if it affects no link. */
 bool fault_begin_between(struct simulator *sim, uint32_t fault);   /* OF_LINK, OF_BORDER */
 bool fault_begin_partition(struct simulator *sim, uint32_t fault); /* OF_GROUPS */

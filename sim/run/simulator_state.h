@@ -122,6 +122,8 @@ struct fault_state {
     uint32_t active;        /* number of its active targets */
     uint32_t nodes;         /* `when`: the bit of the node at which the last event of a guest happened; or 0 */
     uint64_t waiting;       /* in_turn: nodes that it will still hit */
+    uint64_t awaited_entry; /* ... 1 + the entry that the replicas of `awaited_queue` must have first; 0: none yet */
+    uint32_t awaited_queue; /* ... the Raft groups before this one have caught up */
     int64_t quiet_until_ns; /* chaos: end of the last occurrence, and `quiet` */
     int64_t ended_ns;       /* in a repetition: when its current occurrence ended in the earlier run; otherwise 0 */
 };

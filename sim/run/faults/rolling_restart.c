@@ -11,7 +11,7 @@ static const struct key rolling_restart_keys[] = {
     {IN_FAULT, "gap", KEY_DURATION, FAULT_FIELD(gap_ns), .fallback = "10s",
      .line = "time from the start of a node to the next node", .range = "<1..2000>ms"},
     {IN_FAULT, "wait", KEY_WORD, FAULT_FIELD(wait), .words = "none|in-sync", .fallback = "none",
-     .line = "in-sync: the next node also waits until all replicas are in sync"},
+     .line = "in-sync: the next node also waits until the last one has booted, and all replicas are in sync"},
     {.name = NULL},
 };
 
@@ -25,6 +25,72 @@ static bool rolling_restart_begin(struct simulator *sim, uint32_t fault, uint32_
 static void rolling_restart_end(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     rolling_restart_ways[sim->scenario->faults[fault].how]->end(sim, fault, actor);
+}
+
+/* ---- wait: in-sync ---- */
+
+static bool queue_catches_up(const struct simulator *sim, uint16_t queue)
+{
+    const struct scenario_queue *scenario = &sim->scenario->queues[queue];
+    return scenario->replication == REPLICATION_PASSIVE && scenario->catch_up && !sim->shape->queue[queue].undeclared;
+}
+
+/* Whether all replicas of a Raft group follow its leader, and have the entries up to `entry`. */
+static bool followers_have(const struct simulator *sim, uint16_t queue, uint32_t leader, uint64_t entry)
+{
+    uint64_t term = world_queue(sim->world, leader, queue).epoch;
+    for (uint32_t left = sim->scenario->queues[queue].replicas & ~(1U << leader); left != 0; left &= left - 1) {
+        struct queue_view follower = world_queue(sim->world, (uint32_t)__builtin_ctz(left), queue);
+        if (follower.epoch != term || follower.role == ROLE_SEEKING || follower.stored < entry)
+            return false;
+    }
+    return true;
+}
+
+static bool replicas_are_present(const struct simulator *sim, uint16_t queue)
+{
+    const struct scenario_queue *scenario = &sim->scenario->queues[queue];
+    uint32_t leader = world_primary(sim->world, queue);
+    return leader != UINT32_MAX && world_queue(sim->world, leader, queue).in_sync == scenario->replicas &&
+           (scenario->confirm_after != CONFIRM_AFTER_MAJORITY || followers_have(sim, queue, leader, 0));
+}
+
+static bool all_are_present(const struct simulator *sim)
+{
+    for (uint16_t node = 0; node < (uint16_t)sim->shape->node_count; node++)
+        if (world_is_enabled(sim->world, &(struct action){.kind = ACTION_SERVE, .actor = node}))
+            return false; /* it still boots */
+    for (uint16_t queue = 0; queue < (uint16_t)sim->scenario->queue_count; queue++)
+        if (queue_catches_up(sim, queue) && !replicas_are_present(sim, queue))
+            return false;
+    return true;
+}
+
+/* A Raft group has no in-sync set, and under load a slow follower never has the newest entry. So it must have those
+ * that were committed when the wait for its group began. */
+static bool groups_have_caught_up(const struct simulator *sim, struct fault_state *state)
+{
+    for (; state->awaited_queue < sim->scenario->queue_count; state->awaited_queue++, state->awaited_entry = 0) {
+        uint16_t queue = (uint16_t)state->awaited_queue;
+        if (!queue_catches_up(sim, queue) || sim->scenario->queues[queue].confirm_after != CONFIRM_AFTER_MAJORITY)
+            continue;
+        uint32_t leader = world_primary(sim->world, queue);
+        if (state->awaited_entry == 0)
+            state->awaited_entry = 1 + world_queue(sim->world, leader, queue).committed;
+        if (!followers_have(sim, queue, leader, state->awaited_entry - 1))
+            return false;
+    }
+    return true;
+}
+
+bool rolling_restart_may_continue(struct simulator *sim, uint32_t fault)
+{
+    struct fault_state *state = &sim->faults[fault];
+    bool present = all_are_present(sim);
+    if (present && !groups_have_caught_up(sim, state))
+        return false;
+    state->awaited_entry = state->awaited_queue = 0;
+    return present;
 }
 
 const struct fault_kind fault_rolling_restart = {
