@@ -67,7 +67,7 @@ char *frame_text(const struct world_shape *shape, const struct frame *frame)
         [FRAME_COUNT] = "asks for the length of the queue",
         [FRAME_PURGE] = "purges the queue",
         [FRAME_QOS] = "sets the prefetch",
-        [FRAME_CLOSE] = "closes a channel",
+        [FRAME_CLOSE] = "closes a channel, or announces its stop",
         [FRAME_DONE] = "answers a request",
     };
     if (frame->kind >= FRAME_KINDS)

@@ -199,6 +199,7 @@ static const struct config_row rows[] = {
     {"cluster_formation.classic_config.nodes.*", .read = node_read},
     {"cluster_formation.target_cluster_size_hint", size_hint_read, .least = 1, .most = NODES_MAX},
     {OPERATOR_POLICIES "*.*", operator_policy_read, .most = G_MAXUINT32},
+    {"classic_queue.default_version", queue_default_read, "queue-version", .least = 1, .most = 2},
     {"consumer_timeout", queue_default_read, "consumer-timeout", .least = 1, .most = G_MAXINT64 / 2},
     {"consumer_disconnected_timeout", queue_default_read, "consumer-disconnected-timeout", .least = 1,
      .most = G_MAXINT64 / 2},

@@ -5,6 +5,7 @@
 #include "commands/import/exchanges.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
+#include "sim/scenario/profile.h"
 #include "sim/scenario/value.h"
 
 static void rule_note(const struct settings *settings, const char *name, const char *fact)
@@ -71,6 +72,23 @@ void rule_timeout_write(const struct settings *settings, const char *name, const
         return;
     settings = ignored ? &plain : settings;
     number_put(settings, name, key_find(IN_QUEUE, key), settings_number(settings, name, -1));
+}
+
+/* A classic queue of version 2 stores messages as all do from 4.0 on, so the profile of 4.2 has its values. */
+void rule_version_write(const struct settings *settings, const char *name, const char *key)
+{
+    static const char inner[] = "ack-buffer.";
+    if (settings->type != TYPE_CLASSIC || settings->import->version >= VERSION(4, 0) ||
+        settings_number(settings, name, 1) != 2)
+        return;
+    put_text(settings->queue, key, "never");
+    if (tree_get(settings->queue, "replication") != NULL)
+        return;
+    struct tree_node *buffer = tree_collection(TREE_MAP, NOWHERE);
+    for (const struct profile_row *row = profile_rabbitmq_4_2.rows; row->path != NULL; row++)
+        if (g_str_has_prefix(row->path, inner) && profile_has_row(&profile_rabbitmq_4_2, row, PROFILE_REVISION))
+            put_text(buffer, row->path + strlen(inner), row->value);
+    tree_put(settings->queue, "ack-buffer", buffer);
 }
 
 static bool has_limit(const struct settings *settings)

@@ -9,6 +9,7 @@ typedef void rule_write(const struct settings *settings, const char *name, const
 
 rule_write rule_number_write; /* milliseconds, bytes or a count, as the key demands */
 rule_write rule_priorities_write, rule_flag_write, rule_overflow_write, rule_dead_letter_write, rule_timeout_write;
+rule_write rule_version_write;
 
 /* After all bindings. Dead letters keep the key that the broker knows, also if their queue has another name here. */
 void rules_keep_keys(struct import *import);

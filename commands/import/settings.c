@@ -55,7 +55,7 @@ static const struct setting_row rows[] = {
     {"ha-promote-on-shutdown", TYPE_ANY, ONLY_POLICY, .silent = true},
     {"alternate-exchange", TYPE_ANY, ONLY_POLICY, .silent = true},
     {"queue-mode", TYPE_ANY, ARGUMENT_WINS, .silent = true},
-    {"queue-version", TYPE_ANY, ARGUMENT_WINS, .silent = true},
+    {"queue-version", TYPE_ANY, ARGUMENT_WINS, rule_version_write, .key = "fsync"},
     {"max-in-memory-length", TYPE_ANY, LOWER_WINS, .silent = true},
     {"max-in-memory-bytes", TYPE_ANY, LOWER_WINS, .silent = true},
 };

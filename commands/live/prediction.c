@@ -172,6 +172,17 @@ static void access_use_librabbitmq(struct scenario_access *access)
     access->jitter_ppm = 0;
 }
 
+/* A real fault comes as late as a timer of the machine. A punctual one could always meet the same phase of a periodic
+ * producer, such as the moment before a publish, when no consumer has a message to repeat. */
+static void faults_delay(struct scenario *scenario, int64_t late_ns)
+{
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        struct variate *time = &scenario->faults[i].at;
+        if (time->kind == VARIATE_CONSTANT && !scenario->faults[i].recurring)
+            *time = (struct variate){.kind = VARIATE_UNIFORM, .a = time->a, .b = ns_later(time->a, late_ns)};
+    }
+}
+
 /* The real clients behave so, whichever library the scenario names. */
 static void clients_use_librabbitmq(struct scenario *scenario)
 {
@@ -203,6 +214,10 @@ void prediction_simulate(struct prediction *prediction, const struct request *re
     struct scenario here = *prediction->scenario;
     g_autofree void *producers = g_memdup2(here.producers, here.producer_count * sizeof *here.producers);
     g_autofree void *consumers = g_memdup2(here.consumers, here.consumer_count * sizeof *here.consumers);
+    g_autofree void *faults = g_memdup2(here.faults, here.fault_count * sizeof *here.faults);
+    here.faults = faults;
+    if (machine_has_time(prediction, "late_max"))
+        faults_delay(&here, machine_ns(prediction, "late_max"));
     here.producers = producers;
     here.consumers = consumers;
     if (g_str_equal(field_text(prediction->measured, "broker"), live_rabbitmq.title))

@@ -175,6 +175,11 @@ static bool always(const struct context *context)
     return true;
 }
 
+static bool has_replicas(const struct context *context)
+{
+    return setting(context->map, "replication") != NULL && !setting_is(context->map, "replication", "none");
+}
+
 static bool has_no_length_limit(const struct context *context)
 {
     return setting(context->map, "max-length") == NULL && setting(context->map, "max-bytes") == NULL;
@@ -225,6 +230,7 @@ static const struct {
     {IN_SCENARIO, "bindings", has_many_queues, "<8..48>"},
     {IN_ELECTION, "timeout", is_passive, NULL},
     {IN_ELECTION, "pre-vote", is_passive, NULL},
+    {IN_ELECTION, "votes", is_passive, NULL},
     {IN_ELECTION, "kind", is_not_passive, NULL},
     {IN_PRODUCER, "messages", is_closed_loop, "<messages>"},
     {IN_PRODUCER, "messages", has_fixed_arrivals, NULL},
@@ -233,6 +239,8 @@ static const struct {
     {IN_CONSUMER, "dedupe", consumes_active_queue, "-|5*{}"},
     {IN_QUEUE, "overflow", has_no_length_limit, NULL},
     {IN_QUEUE, "on-timeout", has_no_consumer_timeout, NULL},
+    {IN_QUEUE, "counted-timeouts", has_no_consumer_timeout, NULL},
+    {IN_QUEUE, "ack-buffer", has_replicas, NULL},
     {IN_QUEUE, "timeout-check", has_no_consumer_timeout, NULL},
     {IN_QUEUE, "dead-letter", must_not_spread_letters, NULL},
     {IN_DEAD_LETTER, "queue", always, "<next-queue>"},

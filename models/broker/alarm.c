@@ -3,7 +3,11 @@
  *
  * A connection is blocked by its first publish during the alarm. RabbitMQ 4.2 stops reading from the socket before the
  * body of that message (publish_received/1 in rabbit_reader.erl). Here, this publish and those behind it are parked,
- * and end with their connection. */
+ * and end with their connection.
+ *
+ * With `first_publish_blocks`, publishes are also parked until the first forwarded one of their connection has its
+ * answer. A new channel of RabbitMQ waits for the other node there: see delegate/3 in delegate.erl, and enqueue/4 in
+ * rabbit_fifo_client.erl. Real programs are exempt, because their other requests would overtake parked publishes. */
 #include "models/broker/rulebook.h"
 
 #define ALARM_BITS 2
@@ -111,7 +115,8 @@ bool alarms_hold(struct step *step, uint16_t slot, const struct frame *publish)
     struct node *node = step->node;
     struct broker *broker = broker_of(node);
     struct connection *connection = connection_at(node, slot);
-    bool parks = (broker->alarms != 0 || connection->parked != 0) && !(step->in->flags & INPUT_ADDRESSED) &&
+    bool waits = connection->first == FIRST_WAITS;
+    bool parks = (broker->alarms != 0 || connection->parked != 0 || waits) && !(step->in->flags & INPUT_ADDRESSED) &&
                  !channel_has_errors(node, publish->channel);
     connection_alarm(step, slot);
     if (parks && connection->parked == UINT16_MAX) {
@@ -121,23 +126,51 @@ bool alarms_hold(struct step *step, uint16_t slot, const struct frame *publish)
         item->slot = slot;
         item->frame = *publish;
         connection->parked++;
+        broker->parked_wait &= waits;
+        if (waits)
+            flow_review(step, channel_at(node, connection->channels));
     }
     return parks;
+}
+
+/* Removes the publish behind `before`, or the first one if that is 0. */
+static struct buffered parked_take(struct node *node, uint32_t before)
+{
+    struct list *parked = &broker_of(node)->parked;
+    if (before == 0)
+        return buffered_pop(node, parked);
+    uint32_t *link = list_link(&node->pool.arena, before);
+    struct list rest = {.first = *link, .last = parked->last};
+    struct buffered item = buffered_pop(node, &rest);
+    *link = rest.first;
+    parked->last = rest.first != 0 ? rest.last : before;
+    return item;
 }
 
 void alarms_release(struct step *step)
 {
     struct node *node = step->node;
-    if (!step_afford(step, PUBLISH_OUTPUTS))
+    uint32_t before = 0, at = broker_of(node)->parked.first;
+    for (const struct buffered *item; at != 0; before = at, at = item->next) {
+        item = object_at(node, at);
+        if (connection_at(node, (uint16_t)item->slot)->first != FIRST_WAITS)
+            break;
+    }
+    broker_of(node)->parked_wait = at == 0;
+    if (at == 0 || !step_afford(step, PUBLISH_OUTPUTS))
         return;
-    struct buffered item = buffered_pop(node, &broker_of(node)->parked);
-    connection_at(node, (uint16_t)item.slot)->parked--;
+    struct buffered item = parked_take(node, before);
+    struct connection *connection = connection_at(node, (uint16_t)item.slot);
+    connection->parked--;
     step->prepaid = true;
     recv_publish(step, (uint16_t)item.slot, &item.frame);
+    if (connection->stopped && connection->first != FIRST_NONE)
+        flow_review(step, channel_at(node, connection->channels));
 }
 
 void alarms_forget(struct node *node, uint16_t slot)
 {
+    broker_of(node)->parked_wait = 0;
     if (connection_at(node, slot)->parked != 0)
         buffered_drop(node, &broker_of(node)->parked, slot);
 }

@@ -20,6 +20,10 @@ static bool recv_of_peer(struct step *step, uint16_t peer, const struct frame *f
         alarms_of_peer(step, peer, frame->count);
         return true;
     }
+    if (frame->kind == FRAME_CLOSE) {
+        broker_of(node)->leaving |= (uint16_t)(1U << peer);
+        return true;
+    }
     if (!queue_exists(node, frame->queue))
         return frame->queue < node->queues;
     if (frame->term >> GENERATION_SHIFT != generation_of(&node->pool, frame->queue))
@@ -30,6 +34,8 @@ static bool recv_of_peer(struct step *step, uint16_t peer, const struct frame *f
         plain.term = (uint32_t)plain.term;
         frame = &plain;
     }
+    if (queue_at(node, frame->queue)->repeats_missed)
+        missed_repeat(step, peer, frame);
     struct request request;
     struct reply reply;
     if (request_decode(&node->pool, frame, &request))
@@ -46,7 +52,8 @@ static bool recv_of_client(struct step *step, uint16_t slot, const struct frame 
     const struct broker *broker = broker_of(step->node);
     if (channel_has_errors(step->node, frame->channel) && channel_ignores(step->node, slot, frame))
         return true;
-    if ((broker->alarms | broker->parked.first) != 0 && frame->kind == FRAME_PUBLISH && alarms_hold(step, slot, frame))
+    bool may_park = (broker->alarms | broker->parked.first | broker->first_publish_blocks) != 0;
+    if (may_park && frame->kind == FRAME_PUBLISH && alarms_hold(step, slot, frame))
         return true;
     if (frame->kind == FRAME_PUBLISH && (step->in->flags & INPUT_ADDRESSED))
         recv_addressed(step, slot, frame, step->in->address);
@@ -137,6 +144,7 @@ static void recv_input(struct step *step, const struct broker_input *in)
         return;
     case INPUT_HAND_OVER:
         CHECK(broker->phase == PHASE_SERVING);
+        rules_leave(step);
         replication_hand_over(step->node);
         return;
     case INPUT_ALARM:
@@ -183,7 +191,7 @@ static bool work_next_kind(struct step *step)
         replication_send(step);
     else if (work_exists(node, WORK_DELIVER))
         leaders_deliver(step);
-    else if (broker_of(node)->parked.first != 0 && broker_of(node)->alarms == 0)
+    else if (broker_of(node)->parked.first != 0 && broker_of(node)->alarms == 0 && !broker_of(node)->parked_wait)
         alarms_release(step);
     else
         return false;

@@ -227,6 +227,8 @@ static void queue_copy(struct canonical *canonical, uint16_t queue)
     mover_list(mover, &leader_at(node, queue)->outbox, UNITS_OF(struct buffered), safety_moved, canonical);
     if (queue_at(node, queue)->ruled)
         mover_map(mover, &rule_state_at(node, queue)->absent, 0, 0, NULL, NULL);
+    if (queue_at(node, queue)->buffers_acks)
+        ack_buffer_move(mover, ack_buffer_at(node, queue));
 }
 
 void broker_canonical(const struct node *node, const struct anchor *anchors, int count, struct node *ret_node,

@@ -34,6 +34,10 @@ static void ticket_leave_channel(struct node *node, struct channel *channel, str
     *(ticket->after != 0 ? &ticket_at(node, ticket->after)->before : &channel->last_ticket) = ticket->before;
     connection->unconfirmed -= ticket->tag != 0;
     connection->forwarded -= ticket->forwarded;
+    if (connection->first == FIRST_WAITS && connection->forwarded == 0) {
+        connection->first = FIRST_ANSWERED;
+        broker_of(node)->parked_wait = 0;
+    }
     *ticket = (struct ticket){.next = ticket->next, .tag = ticket->tag != 0, .waits = ticket->waits};
 }
 
@@ -53,7 +57,8 @@ void flow_review(struct step *step, const struct channel *channel)
     struct node *node = step->node;
     struct connection *connection = connection_at(node, channel->slot);
     uint32_t many = broker_of(node)->forwarded_many;
-    bool stops = connection->forwarded >= (connection->stopped ? many / 2 + 1 : many);
+    uint32_t open = connection->forwarded + (connection->first != FIRST_NONE ? connection->parked : 0U);
+    bool stops = open >= (connection->stopped ? many / 2 + 1 : many);
     if (stops == connection->stopped)
         return;
     mark_if(&node->marks, MARK_PUBLISHER_STOPPED, stops);

@@ -26,6 +26,8 @@ static void peer_opened(struct step *step, uint16_t slot)
         connection_close(step, peer_slot(node, peer));
     peers_opened(peers_at(node), slot);
     bit_set(&node->open, peer, true);
+    bit_set(&broker_of(node)->leaving, peer, false);
+    missed_connected(node, peer);
     replication_peer(node, peer, PEER_CONNECTED);
     if (broker_of(node)->alarms != 0)
         alarms_tell(step, peer);
@@ -155,7 +157,7 @@ void connections_forget_queue(struct node *node, uint16_t queue)
         struct connection *connection = connection_at(node, slot);
         for (uint32_t left = connection->unsent_count; left > 0; left--) {
             struct buffered item = buffered_pop(node, &connection->unsent);
-            if (item.frame.queue != queue || item.frame.kind == FRAME_ALARM)
+            if (item.frame.queue != queue || item.frame.kind == FRAME_ALARM || item.frame.kind == FRAME_CLOSE)
                 buffered_add(node, &connection->unsent)->frame = item.frame;
             else if (--connection->unsent_count == 0)
                 connection_flushes(node, slot, false);

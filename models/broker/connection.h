@@ -11,6 +11,9 @@ enum connection_state {
     CONNECTION_CLOSING, /* the node has forgotten it, and had no room for the OUTPUT_CLOSE yet */
 };
 
+/* With broker.first_publish_blocks: the first publish of a connection that its node has forwarded. */
+enum first_publish { FIRST_NONE, FIRST_WAITS, FIRST_ANSWERED };
+
 struct connection {
     struct list unsent; /* struct buffered: frames */
     uint32_t unsent_count;
@@ -20,9 +23,11 @@ struct connection {
     uint8_t state;        /* enum connection_state */
     uint8_t blocked;      /* its send window is full */
     uint8_t paused;       /* ... or was, and frames still wait: its consumers take no messages */
-    uint8_t stopped;      /* its client must wait with further publishes, because of `forwarded` */
-    uint16_t alarms;      /* ... because of these */
-    uint16_t parked;      /* its publishes in broker.parked */
+    uint8_t first : 2;    /* enum first_publish */
+    uint8_t reserved : 5;
+    uint8_t stopped : 1; /* its client must wait with further publishes, because of `forwarded` */
+    uint16_t alarms;     /* ... because of these */
+    uint16_t parked;     /* its publishes in broker.parked */
 };
 static_assert(sizeof(struct connection) == 32, "no padding in stored structs");
 

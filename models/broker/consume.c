@@ -183,6 +183,8 @@ static void subscription_cancel(struct step *step, uint32_t at, bool more)
     uint32_t *link = &channel->subscriptions, held;
     bool evicted = leadership_at(node, subscription->queue)->stage == LEAD_ACTIVE;
     struct request_cancel cancel = {.outcome = evicted ? QUEUE_REQUEUED : QUEUE_FAILED, .more = more};
+    if (subscription->spared)
+        cancel.outcome = QUEUE_REQUEUED;
     withheld_return(step, subscription);
     deliveries_give_back(step, at, cancel.outcome);
     for (uint64_t tag = 0; subscription->holds > 0 && omap_ceiling(block, &channel->unacked, tag, &tag, &held); tag++) {
@@ -269,6 +271,11 @@ static void delivery_answer(struct step *step, uint32_t at, uint8_t flags)
     const struct subscription *subscription = subscription_at(node, delivery->subscription);
     struct session *session = session_at(node, subscription->queue);
     CHECK(holder != 0);
+    if (delivery->place == 0) {
+        delivery_leave(node, delivery);
+        arena_give(&node->pool.arena, at, UNITS_OF(struct delivery));
+        return;
+    }
     struct request request = {.kind = REQUEST_ACK, .ack = ack_of_client(node, subscription->queue, flags)};
     request.ack.place = delivery->place;
     request.ack.late = delivery_leave(node, delivery);
@@ -350,7 +357,8 @@ void subscription_hand(struct step *step, uint32_t taker, const struct reply_del
     connection_send(step, channel->slot,
                     &(struct frame){.kind = FRAME_DELIVER,
                                     .flags = (deliver->redelivered ? FRAME_REDELIVERED : 0) |
-                                             (subscription->asker ? FRAME_FIRST : 0),
+                                             (subscription->asker ? FRAME_FIRST : 0) |
+                                             (deliver->place == 0 ? FRAME_LAST : 0),
                                     .queue = subscription->queue,
                                     .tag = tag,
                                     .message = deliver->message,
@@ -358,7 +366,10 @@ void subscription_hand(struct step *step, uint32_t taker, const struct reply_del
                                     .consumer = subscription_number(subscription)});
     if (!subscription->auto_ack) {
         pool_put(&node->pool, &channel->unacked, tag, at);
-        if (subscription->timed)
+        delivery_at(node, at)->overdue = deliver->place == 0;
+        if (deliver->place == 0)
+            rulebook_of(node)->overdue++;
+        else if (subscription->timed)
             timeout_begin(step, subscription, delivery_at(node, at));
         return;
     }
@@ -416,6 +427,7 @@ static void subscription_interrupt(struct step *step, uint32_t at)
     if (subscription->asks != FRAME_NONE)
         question_interrupt(step, subscription);
     if (session_at(step->node, subscription->queue)->resumes) {
+        subscription->outlived = queue_at(step->node, subscription->queue)->repeats_missed;
         subscription_tidy(step, at);
         return;
     }

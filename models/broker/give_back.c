@@ -29,6 +29,11 @@ static bool places_ascend(const struct node *node, const struct omap *deliveries
     return true;
 }
 
+static bool delivery_is_held(const struct delivery *delivery, uint32_t holder)
+{
+    return delivery->subscription == holder && !delivery->overdue;
+}
+
 void deliveries_give_back(struct step *step, uint32_t holder, uint8_t outcome)
 {
     struct node *node = step->node;
@@ -42,7 +47,7 @@ void deliveries_give_back(struct step *step, uint32_t holder, uint8_t outcome)
         rules_of(&node->pool, subscription->queue)->timeout_redelivers)
         return;
     for (uint64_t tag = 0; omap_ceiling(block, unacked, tag, &tag, &at); tag++)
-        if (((const struct delivery *)object_at(node, at))->subscription == holder)
+        if (delivery_is_held(object_at(node, at), holder))
             pool_put(&node->pool, &own, subscription->asker ? text_key(tag) : tag, at);
     bool names = !places_ascend(node, &own);
     for (uint64_t key = 0; names && omap_ceiling(block, &own, key, &key, &at); key++) {

@@ -56,9 +56,25 @@ static bool rules_all(const struct broker_config *config)
     return config->exchange_bytes > 0 || config->alarms.memory_bytes != 0 || config->alarms.disk_bytes != 0;
 }
 
+static bool buffers_acks(const struct broker_config *config)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < config->queues; i++)
+        any |= config->queue[i].ack_buffer.size != 0;
+    return any;
+}
+
+static bool repeats_missed(const struct broker_config *config)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < config->queues; i++)
+        any |= config->queue[i].repeats_missed != 0;
+    return any;
+}
+
 static bool has_rules(const struct broker_config *config)
 {
-    bool any = rules_all(config);
+    bool any = rules_all(config) || buffers_acks(config) || repeats_missed(config);
     for (uint32_t i = 0; i < config->queues && !any; i++) {
         const struct queue_rules *rules = &config->queue[i].rules;
         any = rules_are_observed(rules) || rules->consumer_timeout_ns != 0 || rules->disconnected_timeout_ns != 0 ||
@@ -87,6 +103,8 @@ static struct rulebook rulebook_lay_out(const struct broker_config *config, uint
     book.turn_table = table_add(units, routes->turns * sizeof *routes->turn);
     book.trail_table = table_add(units, routes->producers * sizeof *routes->producer_trail);
     book.plot_table = table_add(units, config->exchange_bytes > 0 ? config->queues * sizeof(struct plot) : 0);
+    book.buffer_table = table_add(units, buffers_acks(config) ? config->queues * sizeof(struct ack_buffer) : 0);
+    book.missed_table = table_add(units, repeats_missed(config) ? config->queues * sizeof(struct missed) : 0);
     return book;
 }
 
@@ -201,6 +219,9 @@ static void rulebook_init(struct node *node, const struct broker_config *config)
     struct rulebook *book = rulebook_of(node);
     uint32_t units = broker_of(node)->rulebook_table;
     *book = rulebook_lay_out(config, &units);
+    for (uint16_t queue = 0; queue < config->queues; queue++)
+        if (queue_at(node, queue)->buffers_acks)
+            ack_buffer_at(node, queue)->config = config->queue[queue].ack_buffer;
     if (routes->turns == 0)
         return;
     memcpy(node_table(node, book->turn_table), routes->turn, routes->turns * sizeof *routes->turn);
@@ -231,6 +252,8 @@ static void queue_init(struct node *node, uint16_t queue, const struct broker_co
 {
     const struct queue_config *settings = &config->queue[queue];
     CHECK(node->clustered || !replication_needs_peers(settings));
+    CHECK(settings->ack_buffer.size == 0 || settings->replication == REPLICATION_NONE);
+    CHECK(config->exchange_bytes == 0 || (settings->ack_buffer.size == 0 && !settings->repeats_missed));
     replication_init(node, queue, config, settings);
     if (node->pool.ruling_table != 0)
         queue_rule(&node->pool, queue_at(node, queue), settings, rules_all(config));
@@ -270,6 +293,7 @@ void broker_init(struct node *node, const struct broker_config *config, uint64_t
     broker->routes = (uint16_t)config->routes;
     broker->keeps_clients = config->keeps_clients;
     broker->channel_errors = config->channel_errors;
+    broker->first_publish_blocks = config->first_publish_blocks;
     broker->connections = config->connections;
     broker->peer_slots = config->nodes > 1 ? config->peer_slots : config->connections;
     CHECK(broker->peer_slots == config->connections || broker->peer_slots + 2 * config->nodes <= config->connections);

@@ -261,6 +261,16 @@ static uint32_t publish_admit(struct node *node, uint16_t slot, const struct fra
     return channel_find(node, slot, frame->channel);
 }
 
+static void publish_forwarded(struct step *step, const struct channel *channel)
+{
+    const struct node *node = step->node;
+    struct connection *connection = connection_at(node, channel->slot);
+    if (broker_of(node)->first_publish_blocks && connection->first == FIRST_NONE &&
+        !channel_has_errors(node, channel->number))
+        connection->first = FIRST_WAITS;
+    flow_review(step, channel);
+}
+
 void publish_to(struct step *step, uint16_t slot, const struct frame *frame, const uint16_t *queues, uint32_t count)
 {
     struct node *node = step->node;
@@ -299,7 +309,7 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
     if (ticket != 0)
         ticket_answer(node, ticket, ways >> WAY_REJECT & 1);
     if (ways >> WAY_FORWARD & 1)
-        flow_review(step, channel_at(node, channel));
+        publish_forwarded(step, channel_at(node, channel));
     if (frame->flags & FRAME_LAST)
         admissions_end_commit(node, channel_at(node, channel));
 }

@@ -52,6 +52,8 @@ void rules_schedule(struct step *step, uint16_t queue)
     if (leadership_at(node, queue)->stage == LEAD_SERVING && leadership_at(node, queue)->accepts) {
         head_expires(step, queue, &state->due_ms);
         state->due_ms = ms_earlier(state->due_ms, state->retry_ms);
+        if (queue_at(node, queue)->buffers_acks)
+            state->due_ms = ms_earlier(state->due_ms, ack_buffer_at(node, queue)->idle_ms);
         state->due_ms = ms_earlier(state->due_ms, (int64_t)(absent_first(node, state) >> ABSENT_SHIFT));
     }
     work_change(node, WORK_TIMED, queue, state->due_ms != 0);
@@ -142,6 +144,28 @@ static struct observation *consumer_observe(struct step *step, enum rule_observa
     return seen;
 }
 
+static bool node_leaves(const struct node *node, uint16_t of)
+{
+    return (broker_of(node)->leaving >> of & 1) != 0;
+}
+
+/* The disconnected timeout is for a node that may still have its consumers, so the others must know the difference. */
+void rules_leave(struct step *step)
+{
+    struct node *node = step->node;
+    bool awaited = false;
+    for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++) {
+        awaited |= rules_of(&node->pool, queue)->disconnected_timeout_ns != 0;
+        if (!queue_at(node, queue)->buffers_acks || leadership_at(node, queue)->stage != LEAD_SERVING)
+            continue;
+        broker_of(node)->leaving |= (uint16_t)(1U << node->node);
+        work_add(node, WORK_SERVE, queue);
+    }
+    for (uint16_t peer = 0; awaited && peer < node->nodes; peer++)
+        if (peer_is_open(node, peer))
+            connection_send(step, peer_slot(node, peer), &(struct frame){.kind = FRAME_CLOSE});
+}
+
 static void node_part(struct step *step, uint16_t queue, struct rule_state *state)
 {
     struct node *node = step->node;
@@ -153,8 +177,10 @@ static void node_part(struct step *step, uint16_t queue, struct rule_state *stat
     if (ruling->observed)
         consumer_observe(step, OBSERVE_UNSUBSCRIBED, queue, consumer_name(of, 0, 0, 0))->flags = FRAME_MULTIPLE;
     absent_remove(node, state, of);
-    if (wait_ns != 0 && ms_rounded_up(wait_ns) <= TIMEOUT_MS_MAX && queue_at(node, queue)->lent > 0)
-        pool_put(&node->pool, &state->absent, (uint64_t)step_ms_after(step, wait_ns) << ABSENT_SHIFT | of, 1);
+    if (wait_ns == 0 || ms_rounded_up(wait_ns) > TIMEOUT_MS_MAX || queue_at(node, queue)->lent == 0)
+        return;
+    int64_t due_ms = node_leaves(node, of) ? step_ms(step) : step_ms_after(step, wait_ns);
+    pool_put(&node->pool, &state->absent, (uint64_t)due_ms << ABSENT_SHIFT | of, 1);
 }
 
 static void node_reclaim(struct step *step, uint16_t queue, struct rule_state *state)
@@ -172,6 +198,15 @@ static bool must_announce(const struct node *node, uint16_t queue)
     const struct ruling *ruling = ruling_at(&node->pool, queue);
     return ruling->heir != rule_state_at(node, queue)->announced &&
            (ruling->heir == 0 || (ruling->active && leadership_at(node, queue)->hidden != 1));
+}
+
+static bool must_flush(const struct step *step, uint16_t queue)
+{
+    const struct node *node = step->node;
+    const struct ack_buffer *buffer = ack_buffer_at(node, queue);
+    return buffer->unwritten.count > 0 &&
+           (buffer->flushes || node_leaves(node, node->node) ||
+            (buffer->idle_ms != 0 && has_come(step, rule_state_at(node, queue), buffer->idle_ms)));
 }
 
 static bool meets_ready_messages(const struct request *request)
@@ -205,6 +240,8 @@ enum rule_task rule_task_next(const struct step *step, uint16_t queue, const str
         return TASK_NONE;
     if (state->absent.count > 0 && has_come(step, state, (int64_t)(absent_first(node, state) >> ABSENT_SHIFT)))
         return TASK_RECLAIM;
+    if (queue_at(node, queue)->buffers_acks && must_flush(step, queue))
+        return TASK_FLUSH;
     if (must_announce(node, queue))
         return TASK_ANNOUNCE;
     if (head_expires(step, queue, &expiry_ms) && has_come(step, state, expiry_ms))
@@ -244,6 +281,9 @@ void rule_task_perform(struct step *step, uint16_t queue, enum rule_task task)
         return;
     case TASK_RECLAIM:
         node_reclaim(step, queue, state);
+        return;
+    case TASK_FLUSH:
+        ack_buffer_write(step, queue);
         return;
     case TASK_ANNOUNCE:
         state->announced = ruling_at(&node->pool, queue)->heir;
@@ -332,6 +372,8 @@ static struct safety change_record(struct step *step, uint16_t queue, uint16_t s
     const struct node *node = step->node;
     struct message message = entry_copy(&node->pool, entry_at(&node->pool, effect->entry));
     step_touch(step, queue);
+    if (queue_at(node, queue)->buffers_acks && ack_buffer_add(step, queue, effect))
+        return (struct safety){0};
     struct safety safety = replication_record(step, queue, effect, sender);
     if (effect->change > CHANGE_SETTLED && effect->reason < REMOVAL_PURGED &&
         rules_of(&node->pool, queue)->dead_letters != DEAD_LETTERS_NONE) {
@@ -358,6 +400,8 @@ struct safety rules_record(struct step *step, uint16_t queue, const struct queue
     work_add(step->node, WORK_SERVE, queue);
     if (effect->change != CHANGE_NONE)
         safety = change_record(step, queue, command->node, effect);
+    if (queue_at(step->node, queue)->buffers_acks)
+        ack_buffer_review(step, queue, effect);
     if (effect->retires)
         replication_cancel(step->node, queue, command->consumer);
     if (command->kind == QUEUE_PASSED && command->answer == QUEUE_REJECTED)

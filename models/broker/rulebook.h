@@ -20,18 +20,35 @@ struct rule_state {
     uint32_t crossings; /* of every node, across terms: see admission.c */
 };
 
+/* Of a queue that `buffers_acks`. */
+struct ack_buffer {
+    struct ack_buffer_config config;
+    struct omap unwritten; /* place -> entry, which is GONE */
+    int64_t idle_ms;       /* when it counts as idle; 0: never */
+    uint64_t flushes;      /* 1: all of them must be written */
+};
+
+/* Of a queue that `repeats_missed`. */
+struct missed {
+    uint64_t until;     /* the entries up to here were committed when the connection to the leader opened */
+    uint64_t connected; /* bit per node whose connection has opened since the last frame of a leader */
+};
+
 /* Only in a node that has pool.ruling_table. */
 struct rulebook {
     struct bell task_bell, consumer_bell, alarm_bell;
     struct alarm_limits limits;
     uint32_t turn_table, trail_table; /* see struct dead_routes */
     uint32_t turns, producers;
-    uint32_t plot_table;  /* node.c */
-    uint32_t overdue;     /* deliveries that have timed out and still await their answer */
-    struct omap admitted; /* admission.c */
+    uint32_t plot_table;                 /* node.c */
+    uint32_t overdue;                    /* deliveries that have timed out and still await their answer */
+    struct omap admitted;                /* admission.c */
+    uint32_t buffer_table, missed_table; /* by queue; empty unless a queue needs them */
     struct rule_state state[];
 };
-static_assert(sizeof(struct rule_state) == 48 && sizeof(struct rulebook) == 104, "no padding in stored structs");
+static_assert(sizeof(struct rule_state) == 48 && sizeof(struct rulebook) == 112 && sizeof(struct ack_buffer) == 40 &&
+                  sizeof(struct missed) == 16,
+              "no padding in stored structs");
 
 static inline struct rulebook *rulebook_of(const struct node *node)
 {
@@ -44,11 +61,18 @@ static inline struct rule_state *rule_state_at(const struct node *node, uint16_t
     return &rulebook_of(node)->state[queue];
 }
 
+static inline struct ack_buffer *ack_buffer_at(const struct node *node, uint16_t queue)
+{
+    CHECK(queue_at(node, queue)->buffers_acks);
+    return (struct ack_buffer *)node_table(node, rulebook_of(node)->buffer_table) + queue;
+}
+
 /* rule_tasks.c: only for queues that are `ruled` */
 enum rule_task {
     TASK_NONE,
     TASK_PART,     /* a node is gone */
     TASK_RECLAIM,  /* ... and has stayed away */
+    TASK_FLUSH,    /* an acknowledgement is to be written */
     TASK_ANNOUNCE, /* another consumer is the active one */
     TASK_EXPIRE,
     TASK_DELIVER, /* before a limit or the next request looks at the ready messages */
@@ -64,11 +88,22 @@ void rules_schedule(struct step *step, uint16_t queue);                         
 void rules_timer(struct step *step);
 void rules_reported(struct step *step, uint16_t queue, uint16_t of); /* a session has begun */
 void rules_end(struct node *node, uint16_t queue);
+void rules_leave(struct step *step); /* the node will stop in good order */
 /* False: the queue is full. Otherwise it may exchange the content for one with its expiry. */
 bool rules_admit(struct step *step, uint16_t queue, struct content_ref *content);
 /* Instead of replication_record(), and also for effects without a change. */
 struct safety rules_record(struct step *step, uint16_t queue, const struct queue_command *command,
                            const struct queue_effect *effect);
+
+/* ack_buffer.c. The first one replaces replication_record(); false: the effect is not buffered. */
+bool ack_buffer_add(struct step *step, uint16_t queue, const struct queue_effect *effect);
+void ack_buffer_review(const struct step *step, uint16_t queue, const struct queue_effect *effect); /* each command */
+void ack_buffer_write(struct step *step, uint16_t queue);                                           /* one of them */
+void ack_buffer_move(struct mover *mover, struct ack_buffer *buffer);
+
+/* missed.c */
+void missed_connected(struct node *node, uint16_t peer);
+void missed_repeat(struct step *step, uint16_t peer, const struct frame *frame); /* before replication receives it */
 
 /* admission.c */
 void admission_hear(struct node *node, const struct reply *reply);

@@ -77,13 +77,15 @@ struct subscription {
     uint32_t phase_ms; /* of the ticks of its timeout */
     uint32_t behind;   /* its question waits until so many more publishes were sent, at most; 0: it does not wait */
     int16_t priority;
-    uint8_t asks;        /* the frame of its client's open request; FRAME_NONE: it has none */
-    uint8_t retired : 1; /* it takes no messages by itself */
-    uint8_t asker : 1;   /* ... and never did */
-    uint8_t got : 1;     /* the message for its GET has arrived */
-    uint8_t timed : 1;   /* its queue has a consumer timeout */
-    uint8_t known : 1;   /* SUBSCRIBED has arrived */
-    uint8_t reserved : 3;
+    uint8_t asks;         /* the frame of its client's open request; FRAME_NONE: it has none */
+    uint8_t retired : 1;  /* it takes no messages by itself */
+    uint8_t asker : 1;    /* ... and never did */
+    uint8_t got : 1;      /* the message for its GET has arrived */
+    uint8_t timed : 1;    /* its queue has a consumer timeout */
+    uint8_t known : 1;    /* SUBSCRIBED has arrived */
+    uint8_t spared : 1;   /* it has timed out, which does not count as a failure of its deliveries */
+    uint8_t outlived : 1; /* with queue.repeats_missed: it had an earlier session */
+    uint8_t reserved : 1;
 };
 
 /* A message that a client holds, or has settled. */
@@ -93,9 +95,9 @@ struct delivery {
         uint32_t due_ms; /* before that: the low half of the time of its timeout */
     };
     uint32_t subscription; /* 0: it is settled */
-    uint64_t place : 48;
-    uint64_t outcome : 8; /* enum queue_answer, once it is settled */
-    uint64_t overdue : 8; /* it has timed out, so its message has returned */
+    uint64_t place : 48;   /* 0: the queue has taken it back before it was sent (missed.c). It counts as overdue */
+    uint64_t outcome : 8;  /* enum queue_answer, once it is settled */
+    uint64_t overdue : 8;  /* it has timed out, so its message has returned */
 };
 
 enum session_count {

@@ -45,7 +45,8 @@ static int64_t noticed_ms(const struct step *step, const struct subscription *su
 static bool delivery_time_out(struct step *step, struct channel *channel, uint64_t tag, struct delivery *delivery)
 {
     struct node *node = step->node;
-    const struct subscription *subscription = subscription_at(node, delivery->subscription);
+    struct subscription *subscription = subscription_at(node, delivery->subscription);
+    bool spares = queue_at(node, subscription->queue)->spares_timeouts;
     bool room = rulebook_of(node)->overdue < node->pool.messages_max;
     observe_or_defer(step, &(struct observation){.kind = OBSERVE_TIMED_OUT,
                                                  .connection = channel->slot,
@@ -55,12 +56,13 @@ static bool delivery_time_out(struct step *step, struct channel *channel, uint64
                                                  .value = delivery->place});
     node->full |= !room;
     if (!room || !rules_of(&node->pool, subscription->queue)->timeout_redelivers) {
+        subscription->spared = spares;
         channel_fail(step, channel, CHANNEL_TIMED_OUT, tag);
         return false;
     }
     rulebook_of(node)->overdue++;
     delivery->overdue = 1;
-    struct request_ack ack = {.place = delivery->place, .outcome = QUEUE_FAILED};
+    struct request_ack ack = {.place = delivery->place, .outcome = spares ? QUEUE_REQUEUED : QUEUE_FAILED};
     subscription_request(step, subscription, &(struct request){.kind = REQUEST_ACK, .ack = ack});
     return true;
 }

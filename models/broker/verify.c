@@ -64,6 +64,20 @@ static void session_count(struct recount *recount, uint16_t queue)
         recount->entering += ((const struct buffered *)object_at(node, at))->request.kind == REQUEST_FORWARD;
 }
 
+/* A queue still counts the entries of its ack buffer, but cannot reach them. */
+static void messages_verify(const struct node *node, uint16_t number, struct queue_sums *sums)
+{
+    struct queue queue = *queue_at(node, number);
+    const struct omap *unwritten = queue.buffers_acks ? &ack_buffer_at(node, number)->unwritten : &(struct omap){0};
+    struct entry_ref ref;
+    for (uint64_t place = 0; omap_ceiling(&node->pool.arena, unwritten, place, &place, &ref.at); place++) {
+        CHECK(entry_at(&node->pool, ref)->state == ENTRY_GONE);
+        queue.failed -= entry_at(&node->pool, ref)->failures > 0;
+        sums->messages++;
+    }
+    queue_verify(&node->pool, &queue, sums);
+}
+
 static void counters_verify(const struct node *node)
 {
     const struct broker *broker = broker_of(node);
@@ -73,7 +87,7 @@ static void counters_verify(const struct node *node)
         connection_count(&recount, connection_at(node, slot));
     for (uint16_t queue = 0; queue < node->queues; queue++) {
         session_count(&recount, queue);
-        queue_verify(&node->pool, queue_at(node, queue), &sums);
+        messages_verify(node, queue, &sums);
     }
     recount.buffered += length_of(node, &broker->deferred) + length_of(node, &broker->parked);
     CHECK(broker->buffered == recount.buffered);

@@ -95,7 +95,9 @@ enum frame_kind {
      * weighted: the weight of the consumer, 0: 1; consistent-hash: a number that it keeps when it reconnects, 0: its
      * slot. tag: its priority, an int16_t */
     FRAME_CONSUME,
-    FRAME_DELIVER, /* node -> client. queue; tag: delivery tag on the channel, from 1; FRAME_REDELIVERED */
+    /* node -> client. queue; tag: delivery tag on the channel, from 1; FRAME_REDELIVERED. FRAME_LAST: the queue has
+     * taken it back already, see queue_config.repeats_missed */
+    FRAME_DELIVER,
     FRAME_ACK,     /* client -> node. tag; FRAME_MULTIPLE; FRAME_NEGATIVE: a nack; with it FRAME_REQUEUE */
     /* node -> client, the answer to a PUBLISH (tag) or CONSUME that this node may not accept. queue; hint: 1 + the node
      * that leads it, 0: unknown. The node then closes the connection, and ignores later PUBLISHes on it */
@@ -162,7 +164,7 @@ enum frame_kind {
     FRAME_COUNT,
     FRAME_PURGE,
     FRAME_QOS,
-    FRAME_CLOSE,
+    FRAME_CLOSE, /* also node -> node, about no queue: the sender will stop in good order */
     FRAME_DONE,
 };
 #define FRAME_KINDS (FRAME_DONE + 1)
@@ -419,6 +421,8 @@ enum rule_observation {
     OBSERVE_ALARM,     /* value: its own alarms; tag: those of the cluster, as it knows them. A boot begins with none */
     OBSERVE_DELETED,   /* `queue` is gone from this node, with all its messages */
     OBSERVE_CANCELLED, /* by a consumer: the node on `connection` has cancelled it */
+    /* by a node with an ack buffer: the record of an earlier SETTLED, whose position was 0, ends at `position` */
+    OBSERVE_FLUSHED,
 };
 
 /* REVIEW: circumstances that excuse a queue without progress. */

@@ -56,6 +56,14 @@ enum unavailable {                     /* the answer to publishes while no node 
 
 #define DELIVERY_LIMIT_MAX 250
 
+/* Acknowledgements stay in the memory of the process until the next persistent message enters their queue. */
+struct ack_buffer_config {
+    int64_t idle_ns;    /* ... or the queue has been idle for so long; 0: never */
+    uint32_t size;      /* ... or there are so many. 0: each is written at once */
+    uint8_t when_empty; /* ... or the queue is empty */
+    uint8_t reserved[3];
+};
+
 struct queue_config {
     uint8_t durable;     /* it survives a restart, with its persistent messages */
     uint8_t fsync;       /* enum fsync_policy. Durable queues on the same node share its log, with the strictest policy:
@@ -86,6 +94,12 @@ struct queue_config {
     /* PASSIVE: after a confirm has waited so long for followers, none waits until they catch up; 0: never */
     int64_t fall_back_ns;
     struct queue_rules rules;
+    struct ack_buffer_config ack_buffer; /* only with REPLICATION_NONE, and not in a node that gets declarations */
+    uint8_t votes_by_log;    /* CONFIRM_AFTER_MAJORITY: see struct raft_config */
+    uint8_t repeats_missed;  /* ... and `forwards`: see models/broker/missed.c. Not in a node that gets declarations */
+    uint8_t spares_timeouts; /* a consumer timeout does not count towards the delivery limit */
+    uint8_t counts_lost_nodes; /* ... but the loss of a consumer's node does, unless there is a disconnected timeout */
+    uint8_t reserved[4];
 };
 
 /* The queues that messages of one exchange and routing key enter: queue_number[first .. first + count), ascending. */
@@ -129,6 +143,7 @@ struct broker_config {
     struct dead_routes dead_routes;
     struct alarm_limits alarms;
     uint8_t channel_errors; /* see requests.h */
+    uint8_t first_publish_blocks; /* later publishes of a connection wait for the answer to its first forwarded one */
 };
 
 /* The timers of a node. Those marked OUTPUT_TIMEOUT are its time-outs. A model numbers its own timers from

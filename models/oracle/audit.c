@@ -240,10 +240,19 @@ static void wire_seen(struct judgement *judgement)
     }
 }
 
+/* Until OBSERVE_FLUSHED or a crash, the log has a copy that no consumer can get. */
+static void buffer_changed(const struct judgement *judgement, bool settled)
+{
+    const struct observation *seen = judgement->seen;
+    struct live *live = message_live(judgement->oracle, &seen->message);
+    if (live != NULL)
+        live_claim(judgement->oracle, live)->buffered = settled && live->at[seen->actor].written > 0;
+}
+
 void audit_step(struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
-    switch ((enum observation_kind)seen->kind) {
+    switch (seen->kind) {
     case OBSERVE_WIRE:
         wire_seen(judgement);
         break;
@@ -259,13 +268,20 @@ void audit_step(struct judgement *judgement)
         break;
     case OBSERVE_RECOVERED:
         contents_changed(judgement, true);
+        buffer_changed(judgement, false);
         break;
     case OBSERVE_APPENDED:
         contents_changed(judgement, true);
         publishes_entered(judgement);
         replica_performed(judgement);
         break;
+    case OBSERVE_FLUSHED:
+        buffer_changed(judgement, false);
+        break;
     case OBSERVE_SETTLED:
+        if (seen->position == 0)
+            buffer_changed(judgement, true);
+        /* fall through */
     case OBSERVE_DROPPED:
     case OBSERVE_DISCARDED:
     case OBSERVE_EXHAUSTED:

@@ -26,7 +26,8 @@ struct claim {
     uint8_t requeued;      /* by its consumer: the cause that this gives (redeliveries.c) */
     uint8_t fragile : 1;   /* the next leader may not learn its acknowledgement */
     uint8_t inherited : 1; /* an earlier leader made it, and its node did not know the present one yet */
-    uint8_t reserved : 6;
+    uint8_t buffered : 1;  /* it has left its queue, but the record of that is not written yet */
+    uint8_t reserved : 5;
     uint8_t shared; /* several consumers may hold the message, so it is not judged any more */
 };
 static_assert(sizeof(struct claim) == UNIT_BYTES, "no padding in stored structs");

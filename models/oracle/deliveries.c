@@ -208,7 +208,7 @@ void fifo_delivered(struct judgement *judgement)
  * The leader reports each failed delivery that counts, with the number that it has counted. The judge counts them as
  * well. A new leader of a quorum queue may lack the last failure, because the message was not delivered again yet. In
  * queues without durability, it may lack more, and so may a node after a power loss. A killed process keeps
- * its records, and so the number. */
+ * its records, and so the number. If lost nodes count, deliveries can fail again and again without a commit. */
 
 /* The least number that the leader may have counted, including this failure. */
 static uint32_t failures_least(const struct queue_state *queue, const struct live *live)
@@ -217,7 +217,7 @@ static uint32_t failures_least(const struct queue_state *queue, const struct liv
                    (queue->config.promised >> PROPERTY_DURABILITY & 1) != 0;
     if ((live->flags & LIVE_UNSURE) == 0)
         return live->failures + 1u;
-    return durable ? live->failures : 1;
+    return durable && !queue->config.counts_lost_nodes ? live->failures : 1;
 }
 
 /* Whether the judge can count the failures of this message: its queue has a limit and this leader, and no other copy of

@@ -101,7 +101,9 @@ struct oracle_queue {
     uint8_t limited : 1;    /* it refuses publishes when it is full */
     uint8_t awaits : 1;     /* messages stay with the consumers of a lost node until a time-out */
     uint8_t min_in_sync;    /* no publish is confirmed with fewer replicas in sync; ACTIVE: with fewer answers */
-    uint8_t drops;          /* messages are confirmed and discarded while no node serves the queue */
+    uint8_t drops : 1;      /* messages are confirmed and discarded while no node serves the queue */
+    uint8_t counts_lost_nodes : 1; /* the deliveries of a node that the leader loses count as failed */
+    uint8_t reserved : 6;
     uint8_t delivery_limit; /* a message is removed when its delivery fails more often; 0: never */
     /* for the audit */
     uint8_t dispatch : 3; /* enum dispatch_policy */

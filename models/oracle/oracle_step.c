@@ -433,6 +433,8 @@ static void seen_at_any(struct judgement *judgement)
     default:
         if (judgement->seen->kind >= OBSERVE_DAMAGED)
             damage_observed(judgement);
+        else if (judgement->seen->kind == OBSERVE_FLUSHED)
+            durability_removed(judgement);
         break;
     }
 }

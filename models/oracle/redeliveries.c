@@ -79,6 +79,8 @@ static bool failures_fit(const struct oracle *oracle, uint16_t queue, const stru
 {
     if (cause == CAUSE_FAILED)
         return next->failures > last->failures;
+    if (cause == CAUSE_APART && queue_state(oracle, queue)->config.counts_lost_nodes)
+        return true;
     bool spared = cause == CAUSE_SPARED || claim_is_open(oracle, last);
     const struct audit_queue *audited = audit_queue(oracle, queue);
     bool unseen = audited->cancelled || (audited->deserted > claims_since(last, next) &&
@@ -111,6 +113,7 @@ static void claim_replace(struct judgement *judgement, struct claim *last, struc
 {
     const struct oracle *oracle = judgement->oracle;
     const struct observation *seen = judgement->seen;
+    next.buffered = last->buffered;
     if (last->shared || publishes_repeated(oracle, &seen->message) ||
         !audit_judges(oracle, seen->queue, PROPERTY_REDELIVERY_CAUSE)) {
         *last = next;

@@ -156,6 +156,8 @@ static bool message_waits(const struct review *review, uint16_t queue, struct li
     if (live == NULL || live_is_dying(live) || !live_held_by(live, liveness_leader(oracle, queue, review->nodes)))
         return false;
     const struct claim *claim = live_claim(oracle, live);
+    if (claim->buffered)
+        return false;
     if (claim->shared)
         return !(audit_queue(oracle, queue)->found & FOUND_HOLDER);
     return claim->moment == 0 || (claim->moment < audit_of(oracle)->reviewed && !claim_is_open(oracle, claim));

@@ -254,7 +254,7 @@ static struct queue_effect cancel(struct pool *pool, struct queue *queue, struct
 }
 
 /* Lent messages were delivered, so they are among the first ones. */
-static void reclaim(struct pool *pool, struct queue *queue, uint16_t node)
+static void reclaim(struct pool *pool, struct queue *queue, uint16_t node, bool fails)
 {
     struct entry_ref ref;
     uint32_t left = queue->lent;
@@ -262,7 +262,7 @@ static void reclaim(struct pool *pool, struct queue *queue, uint16_t node)
         const struct entry *entry = entry_at(pool, ref);
         left -= entry->state == ENTRY_LENT;
         if (entry->state == ENTRY_LENT && entry->holder == node)
-            return_later(pool, queue, ref, false);
+            return_later(pool, queue, ref, fails);
     }
 }
 
@@ -278,12 +278,12 @@ static void node_apply(struct pool *pool, struct queue *queue, const struct queu
         while (waits && consumer_at(pool, ref)->held.count > 0)
             entry_become(pool, queue, map_pop(pool, &consumer_at(pool, ref)->held), ENTRY_LENT);
         if (command->kind == QUEUE_NODE_DOWN)
-            cancel(pool, queue, ref, false);
+            cancel(pool, queue, ref, queue->counts_lost_nodes);
         else
             pause_set(pool, queue, ref, PAUSED_BY_NODE, command->pauses);
     }
     if (command->kind == QUEUE_NODE_DOWN && !waits)
-        reclaim(pool, queue, command->node);
+        reclaim(pool, queue, command->node, queue->counts_lost_nodes);
 }
 
 static void resign(struct pool *pool, struct queue *queue)
@@ -329,7 +329,7 @@ struct queue_effect queue_apply(struct pool *pool, struct queue *queue, const st
     case QUEUE_CANCEL:
         return cancel(pool, queue, consumer_find(pool, queue, command->consumer), command->answer == QUEUE_FAILED);
     case QUEUE_RECLAIM:
-        reclaim(pool, queue, command->node);
+        reclaim(pool, queue, command->node, false);
         break;
     case QUEUE_PAUSE_NODE:
     case QUEUE_NODE_DOWN:

@@ -118,6 +118,11 @@ uint16_t queue_status(const struct queue *queue, const struct entry *entry)
     return (uint16_t)status;
 }
 
+bool status_is_lent(uint32_t status, uint16_t node)
+{
+    return (status & (STATUS_LENT | STATUS_DEAD)) == STATUS_LENT && (status >> STATUS_HOLDER_SHIFT & 15U) == node;
+}
+
 void queue_set_status(struct pool *pool, struct queue *queue, struct entry_ref ref, uint32_t status)
 {
     struct entry *entry = entry_at(pool, ref);

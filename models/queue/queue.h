@@ -39,7 +39,9 @@ struct queue {
     uint8_t ruled;          /* its messages and consumers pass through its ruling */
     uint8_t ranked : 1;     /* its messages have priorities */
     uint8_t gathers : 1;    /* no setting: the last command had `more` */
-    uint8_t reserved : 6;
+    uint8_t buffers_acks : 1, repeats_missed : 1, spares_timeouts : 1; /* for the caller; see struct queue_config */
+    uint8_t counts_lost_nodes : 1;
+    uint8_t reserved : 2;
 };
 static_assert(sizeof(struct queue) == 96, "no padding in stored structs");
 
@@ -191,6 +193,8 @@ void queue_pass_again(struct pool *pool, const struct queue *queue, enum passing
 /* All that replicas know about a message besides its content: its failures (8 bits), and if the queue lends, whether it
  * was delivered, and which node holds it or why it has died. 0: a new message. */
 uint16_t queue_status(const struct queue *queue, const struct entry *entry);
+
+bool status_is_lent(uint32_t status, uint16_t node); /* to a consumer of this node */
 
 static inline uint8_t status_failures(uint32_t status)
 {

@@ -22,7 +22,10 @@ void queue_rule(struct pool *pool, struct queue *queue, const struct queue_confi
         rules->disconnected_timeout_ns = 0;
     pool->generations |= settings->generation != 0;
     queue->ranked = rules->max_priority != 0 || rules->fair_priorities;
-    queue->ruled = always || ruling->observed || rules->disconnected_timeout_ns != 0;
+    queue->buffers_acks = settings->ack_buffer.size != 0;
+    queue->repeats_missed = settings->repeats_missed && queue->lends && settings->forwards;
+    queue->spares_timeouts = settings->spares_timeouts != 0;
+    queue->ruled = always || ruling->observed || rules->disconnected_timeout_ns != 0 || queue->buffers_acks;
 }
 
 /* ---- priorities ---- */

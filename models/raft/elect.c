@@ -11,7 +11,11 @@
  *   that steps down sends one (TERM) to its followers.
  * - A follower that enters a higher term sends TERM to its former leader, which would otherwise ignore its requests.
  * - A leader that reaches no majority steps down when its election timer fires (6.2). Otherwise its last followers
- *   would ignore the requests of the others, who could need their votes. */
+ *   would ignore the requests of the others, who could need their votes.
+ *
+ * With `votes_by_log`, a follower compares only the logs, as in Ra (process_pre_vote/3 in ra_server.erl, 2.17.2). So a
+ * node that has lost only its own link to the leader takes over. If its log is behind, the follower doubts the leader,
+ * and stands itself unless the leader sends something in time. */
 #include "models/base/bits.h"
 #include "models/raft/raft_block.h"
 
@@ -155,7 +159,7 @@ void raft_timeout(struct raft *raft, struct arena *block)
             raft->transfer = raft->handed = 0;
         else if (!raft_is_majority(raft, raft_reached(raft)))
             raft_take_role(raft, RAFT_FOLLOWER);
-    } else if (!raft_trusts_leader(raft) && raft_may_stand(raft)) {
+    } else if ((!raft_trusts_leader(raft) || raft->doubts) && raft_may_stand(raft)) {
         if (raft->pre_vote) {
             raft_become_candidate(raft, RAFT_PRE_CANDIDATE);
             raft_count_votes(raft, block);
@@ -176,6 +180,9 @@ static bool raft_is_as_new(const struct raft *raft, const struct arena *block, u
 
 void raft_receive_request(struct raft *raft, struct arena *block, uint16_t peer, const struct raft_message *message)
 {
+    if (message->kind == RAFT_PRE_VOTE && raft_trusts_leader(raft) &&
+        !raft_is_as_new(raft, block, message->index, message->entry_term))
+        raft->doubts = 1;
     if (raft_is_silenced(raft) || !raft_reaches_floor(raft, message->index, message->entry_term) ||
         !raft_is_as_new(raft, block, message->index, message->entry_term))
         return;

@@ -14,6 +14,7 @@
 void raft_leave_leader(struct raft *raft)
 {
     raft->leader = 0;
+    raft->doubts = 0;
     raft->phase = RAFT_PHASE_NONE;
     raft->matched = raft->reported = raft->possible = 0;
 }
@@ -95,6 +96,10 @@ void raft_receive_entry(struct raft *raft, struct arena *block, uint16_t peer, c
     CHECK(raft->role != RAFT_LEADER);
     if (raft->leader != 1 + peer)
         raft_follow(raft, peer);
+    if (raft->doubts) {
+        raft->doubts = 0;
+        raft_take_role(raft, RAFT_FOLLOWER);
+    }
     if ((message->flags & RAFT_RENEWED) != 0)
         raft_renew(raft);
     if ((message->flags & RAFT_QUESTION) != 0 || raft->phase == RAFT_PHASE_MATCHES || raft->phase == RAFT_PHASE_FLOWS)

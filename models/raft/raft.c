@@ -31,6 +31,7 @@ uint32_t raft_init(struct arena *block, const struct raft_config *config)
     raft->nodes = config->nodes;
     raft->window = config->window;
     raft->pre_vote = config->pre_vote;
+    raft->votes_by_log = config->votes_by_log;
     raft->speculative = config->speculative;
     raft->log.plain = config->speculative != 0;
     raft->commit_lag = config->commit_lag;
@@ -111,7 +112,8 @@ static bool raft_heed(struct raft *raft, uint16_t peer, const struct raft_messag
     if (raft->leader == 1 + peer && (!of_leader || message->term > raft->term))
         raft_leave_leader(raft);
     bool transfer = (message->flags & RAFT_TRANSFER) != 0 && message->term > raft->term;
-    if (request && raft_trusts_leader(raft) && !transfer) {
+    bool yields = raft->votes_by_log && (raft->role != RAFT_LEADER || message->term > raft->term);
+    if (request && raft_trusts_leader(raft) && !transfer && !yields) {
         if (raft->role == RAFT_LEADER && message->term <= raft->term)
             raft_correct(raft, peer);
         return false;
@@ -229,7 +231,7 @@ bool raft_wants_timer(struct raft *raft, bool *ret_anew)
     raft->timer_anew = 0;
     if (raft->role == RAFT_LEADER)
         return raft->transfer != 0 || !raft_is_majority(raft, raft_reached(raft));
-    return !raft_trusts_leader(raft) && raft_may_stand(raft);
+    return (!raft_trusts_leader(raft) || raft->doubts) && raft_may_stand(raft);
 }
 
 struct raft_view raft_view(const struct raft *raft, const struct arena *block)

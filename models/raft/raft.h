@@ -126,6 +126,7 @@ struct raft_config {
     uint8_t speculative;
     uint8_t commit_lag; /* a follower may miss so many commits before the leader sends a message only to tell them */
     uint16_t spare; /* room beyond entries_max, only for the first entries of leaders that commit nothing */
+    uint8_t votes_by_log; /* 1: a node that has a leader answers requests for votes, too (elect.c) */
 };
 
 struct raft; /* raft_block.h */
@@ -192,8 +193,9 @@ bool raft_next_message(struct raft *raft, struct arena *block, uint16_t peer, st
 bool raft_next_applied(struct raft *raft, struct arena *block, uint64_t *ret_index, struct raft_entry *ret_entry);
 /* Whether a record needs an fsync that has not begun yet. */
 bool raft_wants_sync(const struct raft *raft);
-/* The election timer. It runs while the node could stand for an election and knows no leader, and while a leader
- * reaches no majority or transfers its leadership. *ret_anew: a running timer must start again, with a new time. */
+/* The election timer. It runs while the node could stand for an election and knows no leader or doubts it, and while a
+ * leader reaches no majority or transfers its leadership. *ret_anew: a running timer must start again, with a new
+ * time. */
 bool raft_wants_timer(struct raft *raft, bool *ret_anew);
 
 /* ---- copies of the state ----

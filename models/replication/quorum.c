@@ -53,6 +53,7 @@ static void quorum_init(struct node *node, uint16_t queue, const struct broker_c
         quorum->stride /= 2;
     raft.commit_lag = STRIDE_MAX;
     raft.pre_vote = !settings->hasty;
+    raft.votes_by_log = settings->votes_by_log;
     quorum->raft = raft_init(&node->pool.arena, &raft);
     CHECK(quorum->raft != 0);
 }
@@ -174,8 +175,8 @@ static void timer_review(struct node *node, uint16_t queue, const struct raft_vi
     bool anew, wants = raft_wants_timer(quorum_raft(node, quorum), &anew);
     if (view->role == RAFT_LEADER && !view->leaves)
         wants = quorum->lost_connection && (node->open & quorum->replicas) != 0;
-    if (trusted_leader(node, view) != 0)
-        quorum->suspects = 0;
+    if (trusted_leader(node, view) != 0) /* a follower that doubts its leader waits as long as after a suspicion */
+        quorum->suspects = wants && view->role != RAFT_LEADER;
     node->election_anew |= anew;
     work_change(node, WORK_SEEK, queue, wants && !quorum->suspects);
     work_change(node, WORK_SUSPECT, queue, wants && quorum->suspects);
@@ -270,10 +271,11 @@ static void quorum_peer(struct node *node, uint16_t queue, uint16_t peer, enum p
 static bool is_routine(const struct node *node, uint16_t queue, uint16_t peer, const struct raft_message *message)
 {
     const struct leadership *leadership = leadership_at(node, queue);
+    bool doubts = quorum_at(node, queue)->suspects && !(node->suspected >> peer & 1);
     if (message->term != leadership->term || message->flags != 0)
         return false;
     if (message->kind == RAFT_ENTRY)
-        return leadership->leader == 1 + peer;
+        return leadership->leader == 1 + peer && !doubts;
     return message->kind == RAFT_APPENDED && leadership->stage == LEAD_SERVING && !quorum_at(node, queue)->hands_over &&
            leadership->hidden == 0;
 }
@@ -384,6 +386,30 @@ static void quorum_hand_over(struct node *node, uint16_t queue)
 {
     quorum_at(node, queue)->hands_over = 1;
     work_add(node, WORK_REVIEW, queue);
+}
+
+bool replication_preview(const struct node *node, const struct frame *frame, struct preview *ret_preview)
+{
+    struct quorum_message message;
+    uint16_t queue = addressed_queue(frame);
+    CHECK(queue_at(node, queue)->lends);
+    if (!quorum_decode(frame, &message) || message.kind != QUORUM_RAFT ||
+        (message.raft.kind != RAFT_APPEND && message.raft.kind != RAFT_ENTRY))
+        return false;
+    *ret_preview = (struct preview){.committed = message.raft.commit};
+    if (message.raft.kind != RAFT_ENTRY || message.raft.index != raft_last(quorum_raft(node, quorum_at(node, queue))))
+        return true;
+    union quorum_entry entry = quorum_entry_of(&message.raft.entry);
+    struct entry_ref ref = {0};
+    if (entry.change.kind == QUORUM_STATUS && !status_is_lent(entry.change.before, node->node))
+        ref = queue_find(&node->pool, queue_at(node, queue), entry.change.place);
+    if ((entry.change.kind != QUORUM_ENTER && ref.at == 0) || !status_is_lent(entry.change.status, node->node))
+        return true;
+    ret_preview->lending = message.raft.index + 1;
+    ret_preview->message = ref.at != 0 ? entry_copy(&node->pool, entry_at(&node->pool, ref)) : entry.message;
+    ret_preview->message.failures = status_failures(entry.change.status);
+    message_unstamp(&ret_preview->message);
+    return true;
 }
 
 /* ---- the row ---- */

@@ -77,6 +77,7 @@ void replication_init(struct node *node, uint16_t queue, const struct broker_con
     *queue_at(node, queue) = (struct queue){.number = queue,
                                             .dispatch = settings->dispatch,
                                             .delivery_limit = (uint8_t)settings->delivery_limit,
+                                            .counts_lost_nodes = settings->counts_lost_nodes != 0,
                                             .indexed = 1};
     *leadership_at(node, queue) = (struct leadership){.mode = mode_number(settings), .durable = settings->durable};
     mode_of(node, queue)->init(node, queue, config, settings);

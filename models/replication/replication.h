@@ -120,6 +120,15 @@ void replication_finish(struct step *step); /* at the end of a step: compaction,
 
 /* ---- questions ---- */
 
+/* What a frame of the leader of a queue that lends will tell this replica. */
+struct preview {
+    uint64_t committed; /* the leader's commit index */
+    uint64_t lending;   /* the next entry has this index, and lends `message` to this node; 0: it does not */
+    struct message message;
+};
+/* Before replication_receive(). False: the frame is of another kind. */
+bool replication_preview(const struct node *node, const struct frame *frame, struct preview *ret_preview);
+
 uint16_t replication_hint(const struct node *node, uint16_t queue); /* 1 + the node that clients should try; 0: none */
 struct queue_view replication_view(const struct node *node, uint16_t queue);
 /* Completes a canonical form. Positions in the log are lowered by `by`. */

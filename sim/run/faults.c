@@ -14,6 +14,7 @@
 #include "sim/run/clocks.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/faults.h"
+#include "sim/run/minority.h"
 #include "sim/run/wires.h"
 #include "sim/world/guest.h"
 
@@ -149,6 +150,7 @@ void fault_end_of_process(struct simulator *sim, uint32_t actor)
 static void fault_ends_boot(struct simulator *sim, uint32_t actor)
 {
     struct action serve = {.kind = ACTION_SERVE, .actor = (uint16_t)actor};
+    minority_end(sim, actor);
     if (event_queue_cancel(&sim->queue, sim->host_slots[actor].boot))
         simulator_apply(sim, &serve);
 }
@@ -476,7 +478,8 @@ void fault_restart(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     struct action action = {.kind = ACTION_RESTART, .actor = (uint16_t)actor};
     bool silent = sim->host_slots[actor].silent != 0 || sim->host_slots[actor].unnoticed != 0;
-    if (!world_is_enabled(sim->world, &action) || another_keeps_down(sim, fault, actor))
+    if (!world_is_enabled(sim->world, &action) || another_keeps_down(sim, fault, actor) ||
+        sim->host_slots[actor].in_minority)
         return;
     sim->host_slots[actor].silent = sim->host_slots[actor].unnoticed = 0;
     simulator_apply(sim, &action);

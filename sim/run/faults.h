@@ -36,6 +36,10 @@ void fault_end_of_process(struct simulator *sim, uint32_t actor);
 /* faults.c: ends one of the pauses or stalls of an actor, which continues after the last one. */
 void fault_release(struct simulator *sim, uint32_t actor, uint16_t *holds);
 
+/* faults/stop.c: the steps of a graceful shutdown. False: there is nothing of this kind to do. */
+bool stop_apply(struct simulator *sim, uint32_t node, enum action_kind kind);
+void stop_complete_work(struct simulator *sim, uint32_t actor);
+
 /* faults/rolling_restart.c: whether `wait: in-sync` is over. It is asked until it says so. */
 bool rolling_restart_may_continue(struct simulator *sim, uint32_t fault);
 

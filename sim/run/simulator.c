@@ -8,6 +8,7 @@
 #include "models/base/inlining.h"
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
+#include "sim/run/minority.h"
 #include "sim/run/simulator_state.h"
 #include "sim/run/verify.h"
 #include "sim/run/watchers.h"
@@ -260,6 +261,9 @@ void simulator_apply(struct simulator *sim, struct action *action)
         network_send_dropped(sim, effects);
     if (action->kind == ACTION_ACCEPT || action->kind == ACTION_ESTABLISHED)
         heartbeat_opened(sim, action->connection, action->kind == ACTION_ACCEPT);
+    if (scenario_stops_minority(sim->scenario) && sim->shape->pair_count > 0 && action->kind != ACTION_DELIVER &&
+        shape_is_node(sim->shape, action_stepper(sim, action)))
+        minority_watch(sim, action_stepper(sim, action));
     if (action->kind == ACTION_SERVE)
         reviews_disturbed(sim);
     if (sim->options.applied != NULL)
@@ -359,6 +363,9 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
         break;
     case DUE_HEALTH_CHECK:
         balancer_check(sim, due);
+        break;
+    case DUE_MINORITY:
+        minority_due(sim, due);
         break;
     case DUE_REVIEW:
         reviews_due(sim);

@@ -39,6 +39,7 @@ enum due_kind {
     DUE_FAULT_TURN,        /* argument: the fault, which hits its next node */
     DUE_FAULT_OVER, /* argument: the fault; actor: its target; connection: the far end of a link, or the target again */
     DUE_HEALTH_CHECK, /* actor: the node that the load balancer checks */
+    DUE_MINORITY,     /* actor: the node counts the others; value: bit per node that it has just lost */
     DUE_REVIEW,
     DUE_LOAD_ENDS,
     DUE_END,
@@ -97,6 +98,8 @@ struct host_slot { /* the simulator's state of one actor */
     uint16_t stalls;               /* active faults that suspend the work of a consumer */
     uint16_t silent;               /* without power: peers hear nothing until it is back */
     uint16_t unnoticed;            /* killed, and only their detectors tell the other nodes */
+    uint16_t peers;                /* minority.h: bit per node that it is connected to */
+    uint16_t in_minority;          /* ... it has stopped, and waits for a majority */
     uint32_t disk_error;           /* 1 + the active fault that fails its disk; 0: none */
     uint32_t failed_writes;        /* ... since it began */
     event_handle timer[TIMERS_MAX];

@@ -55,6 +55,7 @@ const char *key_place_name(enum key_place place)
         [IN_NETWORK] = "network",
         [IN_QUEUE] = "queues.NAME",
         [IN_FSYNC] = "queues.NAME.fsync",
+        [IN_ACK_BUFFER] = "queues.NAME.ack-buffer",
         [IN_SHIP] = "queues.NAME.ship",
         [IN_ELECTION] = "queues.NAME.election",
         [IN_DEAD_LETTER] = "queues.NAME.dead-letter",

@@ -156,6 +156,9 @@ const struct key keys[] = {
      .words = "pause-minority|ignore", .fallback = "pause-minority",
      .line = "a node that reaches no majority stops serving (pause-minority) or continues (ignore)",
      .range = "15*-|ignore"},
+    {IN_CLUSTER, "minority", KEY_WORD, FIELD(scenario, stops_minority), .words = "pause|stop", .fallback = "pause",
+     .line = "with pause-minority: such a node pauses its passive queues, or it stops, and boots again when it reaches "
+             "a majority", .range = "12*-|stop"},
     {IN_CLUSTER, "routing", KEY_WORD, FIELD(scenario, routing), .words = "auto|forward|redirect", .fallback = "auto",
      .line = "clients use a queue through any node (forward), or only through its leader (redirect). auto: forward "
              "for quorum queues and for messages that enter queues on several nodes",
@@ -163,6 +166,9 @@ const struct key keys[] = {
     {IN_CLUSTER, "keep-clients", KEY_BOOL, FIELD(scenario, keeps_clients), .fallback = "false",
      .line = "a leader that forwards keeps its clients when it loses its leadership or its majority, and they wait; "
              "false: it disconnects them. Followers always keep theirs", .range = "-|true"},
+    {IN_CLUSTER, "first-publish-blocks", KEY_BOOL, FIELD(scenario, first_publish_blocks), .fallback = "false",
+     .line = "a node that forwards the first publish of a connection holds back the next ones until it has the answer",
+     .range = "7*-|true"},
     {IN_CLUSTER, "notice-kills", KEY_WORD, FIELD(scenario, ignores_kills), .words = "at-once|by-detector",
      .fallback = "at-once",
      .line = "when nodes react to a killed peer; by-detector: after its silence or its restart, as in Kafka",
@@ -264,6 +270,19 @@ const struct key keys[] = {
      .fallback = "each",
      .line = "before a confirm: an fsync for each message, or one for many ({group: 1ms}). Otherwise an fsync follows "
              "later ({background: 2m}) or never", .range = "18*-|8*{}|never"},
+    {IN_QUEUE, "fsync-for", KEY_WORD, FIELD(scenario_queue, syncs_for_confirms), .words = "all|confirms",
+     .fallback = "all", .range = "15*-|confirms",
+     .line = "confirms: the queue has 'fsync: never' if none of its producers asks for confirms"},
+    {IN_QUEUE, "fsync-below", KEY_SIZE, FIELD(scenario_queue, fsync_below_bytes), .min = 1, .max = 1 << 30,
+     .zero = "unlimited", .fallback = "unlimited", .range = "40*-|<1..4>KiB",
+     .line = "the queue has 'fsync: never' if it receives messages of at least this size"},
+    {IN_QUEUE, "ack-buffer", KEY_MAP, .inner = IN_ACK_BUFFER, .optional = true, .range = "3*-|{}",
+     .line = "without replication: acknowledgements stay in the process until the next persistent message enters, so a "
+             "crash repeats their messages (default: they are written at once)"},
+    {IN_QUEUE, "missed-deliveries", KEY_WORD, FIELD(scenario_queue, repeats_missed), .words = "skip|repeat",
+     .with = "quorum", .fallback = "skip", .range = "7*-|repeat",
+     .line = "quorum: a replica that reconnects and catches up also sends its consumers the deliveries that they "
+             "missed, although the queue delivers them again (repeat)"},
     {IN_QUEUE, "dispatch", KEY_WORD, FIELD(scenario_queue, dispatch),
      .words = "round-robin|random|least-loaded|two-choices|weighted|consistent-hash", .fallback = "round-robin",
      .line = "which consumer receives the next message; consistent-hash: by producer",
@@ -278,6 +297,13 @@ const struct key keys[] = {
      .line = "one fsync covers all messages of this interval", .range = "<1..100>ms"},
     {IN_FSYNC, "background", KEY_DURATION, FIELD(scenario_queue, fsync_interval_ns), .min = 1,
      .line = "confirms do not wait, and an fsync follows within this time, as in NATS", .range = "<5..2000>ms"},
+
+    {IN_ACK_BUFFER, "size", KEY_COUNT, FIELD(scenario_queue, ack_buffer.size), .min = 1, .max = 65536,
+     .fallback = "2048", .range = "-|<2..50>", .line = "they are also written when there are so many; 1: at once"},
+    {IN_ACK_BUFFER, "idle", KEY_DURATION, FIELD(scenario_queue, ack_buffer.idle_ns), .min = MS, .max = INTERVAL_MAX,
+     .fallback = "1s", .range = "-|<5..500>ms", .line = "they are also written when the queue has been idle so long"},
+    {IN_ACK_BUFFER, "when-empty", KEY_BOOL, FIELD(scenario_queue, ack_buffer.when_empty), .fallback = "true",
+     .range = "-|false", .line = "they are also written when the queue becomes empty"},
 
     {IN_SHIP, "every", KEY_DURATION, FIELD(scenario_queue, ship_every_ns), .fallback = "0s",
      .line = "copies messages in batches, once per interval", .range = "<1..300>ms"},
@@ -302,6 +328,10 @@ const struct key keys[] = {
     {IN_ELECTION, "pre-vote", KEY_BOOL, FIELD(scenario_queue, pre_vote), .fallback = "true",
      .line = "quorum: a follower stands only if a majority has no leader; false: it raises the term at once, and can "
              "depose a working leader", .range = "2*-|false"},
+    {IN_ELECTION, "votes", KEY_WORD, FIELD(scenario_queue, votes_by_log), .words = "without-leader|by-log",
+     .fallback = "without-leader", .range = "4*-|by-log",
+     .line = "quorum: a follower votes only if it has no leader, or for any node whose log is complete. Then one cut "
+             "link can move the leadership"},
 
     {IN_EXCHANGE, "type", KEY_WORD, FIELD(scenario_exchange, type), .words = "direct|fanout|topic|headers",
      .fallback = "direct",

@@ -22,6 +22,7 @@ enum key_place {
     IN_NETWORK,
     IN_QUEUE,
     IN_FSYNC,
+    IN_ACK_BUFFER,
     IN_SHIP,
     IN_ELECTION,
     IN_DEAD_LETTER,

@@ -28,6 +28,11 @@
      .line = "close: the consumer loses its connection and all its messages; redeliver: only that message returns"},   \
     {IN_QUEUE, "timeout-check", KEY_DURATION, RULE(consumer_tick_ns), .max = INTERVAL_MAX, .fallback = "0s",           \
      .range = "3*-|<50..1000>ms", .line = "time between two checks of the consumer timeout; 0s: it acts at once"},     \
+    {IN_QUEUE, "counted-timeouts", KEY_WORD, FIELD(scenario_queue, spares_timeouts), .words = "all|none",              \
+     .fallback = "all", .range = "2*-|none", .line = "consumer timeouts that count for the delivery limit"},           \
+    {IN_QUEUE, "counted-lost-nodes", KEY_WORD, FIELD(scenario_queue, counts_lost_nodes), .words = "none|all",          \
+     .with = "quorum", .fallback = "none", .range = "5*-|all",                                                         \
+     .line = "quorum: all: messages that return at once after the loss of a node count for the delivery limit"},       \
     {IN_QUEUE, "disconnected-timeout", KEY_DURATION, RULE(disconnected_timeout_ns), .max = TIMEOUT_MS_MAX * MS,        \
      .with = "quorum", .fallback = "0s", .range = "10*-|<100..3000>ms",                                                \
      .line = "quorum: the consumers of a lost node keep their messages for this long"},                                \

@@ -106,6 +106,56 @@ static void queue_read(struct loading *loading, const struct tree_node *map, str
             "no confirm waits for a follower: write 'confirm-after: one' or 'all', or remove 'fall-back-after'");
 }
 
+/* ---- storage ---- */
+
+static bool producer_reaches(const struct scenario_producer *producer, uint32_t size_bytes)
+{
+    bool reaches = producer->trace_size == NULL && producer->size_bytes >= size_bytes;
+    for (uint64_t i = 0; producer->trace_size != NULL && i < producer->trace_count && !reaches; i++)
+        reaches = producer->trace_size[i] >= size_bytes;
+    return reaches;
+}
+
+/* All records of a node share one log, in which an fsync for a small message would also save a large one. So the whole
+ * queue loses its fsync. Dead letters can come from any producer, and a real program may ask for confirms. */
+static bool queue_skips_fsync(const struct loading *loading, uint32_t number)
+{
+    const struct scenario *scenario = loading->scenario;
+    const struct scenario_queue *queue = &scenario->queues[number];
+    bool fed = queue->receives_letters, confirmed = loading->served, large = false;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        bool enters = scenario_producer_enters(producer, number);
+        fed |= enters;
+        confirmed |= enters && producer->confirms;
+        large |= (enters || queue->receives_letters) && queue->fsync_below_bytes > 0 &&
+                 producer_reaches(producer, queue->fsync_below_bytes);
+    }
+    return large || (queue->syncs_for_confirms && fed && !confirmed);
+}
+
+/* A message that is lost on its way to such a consumer would count as kept while its acknowledgement is buffered. */
+static bool queue_acknowledges_itself(const struct scenario *scenario, uint32_t number)
+{
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        if (scenario->consumers[i].queue == number && scenario->consumers[i].auto_ack)
+            return true;
+    return false;
+}
+
+static void storage_read(const struct loading *loading, const struct tree_node *map, uint32_t number)
+{
+    struct scenario_queue *queue = &loading->scenario->queues[number];
+    if (!tree_get(map, "ack-buffer") || queue->ack_buffer.size <= 1 ||
+        queue_acknowledges_itself(loading->scenario, number))
+        queue->ack_buffer = (struct ack_buffer_config){0};
+    loading->scenario->buffers_acks |= queue->ack_buffer.size > 0 && queue->replication == REPLICATION_NONE;
+    if ((queue->syncs_for_confirms || queue->fsync_below_bytes > 0) && queue_skips_fsync(loading, number)) {
+        queue->fsync = FSYNC_NEVER;
+        queue->fsync_interval_ns = 0;
+    }
+}
+
 /* ---- clients ---- */
 
 static void producer_read(struct loading *loading, const struct tree_node *map, struct scenario_producer *producer)
@@ -199,4 +249,6 @@ void load_rules(struct loading *loading, const struct tree_node *root)
         rules_refuse(loading, root);
     if (scenario->has_dead_letters && !problems_any(&loading->problems))
         dead_letters_trace(loading, root);
+    for (uint32_t i = 0; i < scenario->queue_count && !problems_any(&loading->problems); i++)
+        storage_read(loading, tree_entry(root, "queues", i), i);
 }

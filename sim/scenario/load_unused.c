@@ -3,11 +3,13 @@
  * variant uses it. Defaults, as `--explain` prints them, are never noted, nor are values that describe the actual
  * behaviour.
  *
- * Consumers that process duplicates of an active queue are noted as well. */
+ * Consumers that process duplicates of an active queue are noted as well, and crashes that can never hit their work. */
+#include "models/base/units.h"
 #include "models/contract/contract.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/usage.h"
+#include "sim/scenario/value.h"
 
 static bool takes_all(const struct usage *usage, uint32_t consumer)
 {
@@ -85,7 +87,17 @@ static bool always_needs_a_majority(const struct usage *usage, uint32_t cluster)
     for (uint32_t i = 0; i < usage->scenario->queue_count; i++)
         if (usage->scenario->queues[i].replication == REPLICATION_PASSIVE && !usage->scenario->queues[i].quorum)
             return false;
-    return true;
+    return !usage->scenario->stops_minority;
+}
+
+static bool never_stops(const struct usage *usage, uint32_t cluster)
+{
+    return has_no_peers(usage, cluster) || !scenario_stops_minority(usage->scenario);
+}
+
+static bool has_replicas(const struct usage *usage, uint32_t queue)
+{
+    return usage->scenario->queues[queue].replication != REPLICATION_NONE;
 }
 
 static bool forwards_nothing(const struct usage *usage, uint32_t cluster)
@@ -105,7 +117,8 @@ static bool routes_as_without(const struct usage *usage, uint32_t cluster)
 
 static bool restarts_no_node(const struct usage *usage, uint32_t cluster)
 {
-    (void)cluster;
+    if (!never_stops(usage, cluster))
+        return false;
     for (uint32_t i = 0; i < usage->scenario->fault_count; i++) {
         const struct scenario_fault *fault = &usage->scenario->faults[i];
         bool of_node = fault->target.kind < SELECT_PRODUCER && (fault_effects(fault) & FAULT_CRASHES) != 0;
@@ -282,12 +295,15 @@ static const struct {
     {IN_QUEUE, NULL, "delivery-limit", "unlimited", returns_nothing,
      "only consumers with 'ack: manual' return messages, and the queue has none"},
     {IN_QUEUE, NULL, "counted-requeues", NULL, has_no_delivery_limit, "the queue has no 'delivery-limit'"},
+    {IN_QUEUE, NULL, "counted-lost-nodes", NULL, has_no_delivery_limit, "the queue has no 'delivery-limit'"},
     {IN_QUEUE, NULL, "overflow", NULL, has_no_limit, "the queue has neither 'max-length' nor 'max-bytes'"},
     {IN_QUEUE, NULL, "dead-letter", NULL, removes_nothing,
      "the queue has no TTL or limit, and no consumer has 'reject' with 'requeue: false'"},
     {IN_QUEUE, "dead-letter", "resend-after", NULL, sends_letters_once, "it needs 'strategy: at-least-once'"},
     {IN_QUEUE, NULL, "consumer-timeout", NULL, returns_nothing, "the queue has no consumer with 'ack: manual'"},
     {IN_QUEUE, NULL, "on-timeout", NULL, has_no_timeout, "the queue has no 'consumer-timeout'"},
+    {IN_QUEUE, NULL, "counted-timeouts", NULL, has_no_timeout, "the queue has no 'consumer-timeout'"},
+    {IN_QUEUE, NULL, "ack-buffer", NULL, has_replicas, "only a queue without 'replication' has one"},
     {IN_QUEUE, NULL, "timeout-check", NULL, has_no_timeout, "the queue has no 'consumer-timeout'"},
     {IN_QUEUE, NULL, "priorities", NULL, ranks_no_message, "no producer has a 'priority'"},
     {IN_QUEUE, NULL, "single-active-consumer", NULL, has_one_consumer, "the queue has no second consumer"},
@@ -309,6 +325,9 @@ static const struct {
     {IN_CLUSTER, "detector", "action", NULL, has_no_peers, no_peers},
     {IN_CLUSTER, NULL, "partition-handling", NULL, always_needs_a_majority,
      "only queues with 'replication: passive' use it"},
+    {IN_CLUSTER, NULL, "minority", NULL, never_stops,
+     "it needs 'partition-handling: pause-minority', and nodes that exchange messages"},
+    {IN_CLUSTER, NULL, "first-publish-blocks", NULL, forwards_nothing, "no node forwards; see 'cluster.routing'"},
     {IN_CLUSTER, NULL, "routing", NULL, routes_as_without, "no node forwards here, with or without it"},
     {IN_CLUSTER, NULL, "keep-clients", "false", forwards_nothing, "no node forwards; see 'cluster.routing'"},
     {IN_CLUSTER, NULL, "boot-time", NULL, restarts_no_node, "no fault restarts a node"},
@@ -400,6 +419,43 @@ static void damage_note(struct loading *loading)
     }
 }
 
+/* A consumer that works for at least a tenth of the time, but has always finished when the next message of this
+ * producer comes; NULL: there is none. */
+static const struct scenario_consumer *consumer_in_step(const struct scenario *scenario,
+                                                        const struct scenario_producer *producer)
+{
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *consumer = &scenario->consumers[i];
+        if (scenario_producer_enters(producer, consumer->queue) && !consumer->auto_ack &&
+            consumer->service.kind == VARIATE_CONSTANT && consumer->service.a >= producer->interval.a / 10 &&
+            consumer->service.a < producer->interval.a / producer->count)
+            return consumer;
+    }
+    return NULL;
+}
+
+/* With a profile, the absence of duplicates would seem to be a fact about the real broker. */
+static void coincidence_note(struct loading *loading, const struct scenario_fault *fault)
+{
+    const struct scenario *scenario = loading->scenario;
+    if (scenario->profile == NULL || (fault_effects(fault) & FAULT_CRASHES) == 0 || fault->recurring ||
+        fault->when.given || fault->at.kind != VARIATE_CONSTANT)
+        return;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        int64_t every_ns = producer->interval.a;
+        if (producer->arrivals != ARRIVALS_PERIODIC || producer->interval.kind != VARIATE_CONSTANT || every_ns <= 0 ||
+            producer->messages != 0 || fault->at.a % every_ns != 0 || consumer_in_step(scenario, producer) == NULL)
+            continue;
+        g_autofree char *from = duration_text(fault->at.a), *to = duration_text(ns_later(fault->at.a, every_ns));
+        problem_note(&loading->problems, (struct place){.line = fault->place.line, .column = fault->place.column}, true,
+                     "this fault comes just before a publish of '%s', when '%s' is always idle. A real one can also "
+                     "repeat a task: write 'at: uniform(%s..%s)'",
+                     producer->name, consumer_in_step(scenario, producer)->name, from, to);
+        return;
+    }
+}
+
 void load_unused(struct loading *loading, const struct tree_node *root)
 {
     if (problems_any(&loading->problems))
@@ -416,5 +472,7 @@ void load_unused(struct loading *loading, const struct tree_node *root)
     named_apply(loading, IN_CONSUMER, tree_get(root, "consumers"));
     duplicates_note(loading, tree_get(root, "queues"));
     damage_note(loading);
+    for (uint32_t i = 0; i < loading->scenario->fault_count; i++)
+        coincidence_note(loading, &loading->scenario->faults[i]);
     g_clear_pointer(&loading->usage, usage_free);
 }

@@ -53,6 +53,8 @@ enum profile_situation {
     WHEN_QUORUM_SUSPECTS = 1 << 11,  /* a node is silent, and some queue is a quorum queue */
     WHEN_MEMORY_FILLS = 1 << 12,     /* or the disk: the scenario has a limit */
     WHEN_RANKED = 1 << 13,           /* some messages have a priority, and others have none */
+    WHEN_UNCONFIRMED_DIE = 1 << 14,  /* a node dies, and a producer asks for no confirms */
+    WHEN_CONFIRMS_MIX = 1 << 15,     /* power fails, and only some producers ask for confirms */
     WHEN_DISK_DAMAGED = 1 << 16,
     WHEN_DISK_FAILS = 1 << 17,
     WHEN_DISK_WIPED = 1 << 24,

@@ -11,6 +11,7 @@ static const struct profile_row rows[] = {
     {FOR_CLUSTER, "client-detector.timeout", "300s", .source = "config/options.cr: heartbeat"},
     {FOR_REPLICATION, "replication", "passive", .source = "clustering/server.cr: followers receive all files"},
     {FOR_QUEUES, "fsync", "each", .source = "persister.cr: syncfs before each confirm"},
+    {FOR_QUEUES, "fsync-for", "confirms", "persister.cr: publish_confirm_loop", .since = 2},
     {FOR_QUEUES, "timeout-check", "1m", .source = "config/options.cr: consumer_timeout_loop_interval"},
     {FOR_PASSIVE, "confirm-after", "all", .source = "persister.cr: wait_for_followers"},
     {FOR_PASSIVE, "catch-up", "true", .source = "clustering/follower.cr: full_sync"},
@@ -25,6 +26,8 @@ static const struct profile_gap gaps[] = {
      .figure = "outages"},
     {FOR_QUEUES, WHEN_CONSUMER_FAILS, .rule = "closing a silent client after one heartbeat timeout",
      .figure = "the outage of delivery"},
+    {FOR_QUEUES, WHEN_CONFIRMS_MIX, .rule = "the loss of messages without confirms beside confirmed ones",
+     .figure = "missing messages"},
     {FOR_QUEUES, WHEN_BACKLOG_GROWS, .rule = "the limit of free disk space", .figure = "the outage of publishing"},
     {0},
 };

@@ -50,6 +50,10 @@ struct scenario_queue {
     uint8_t delivers_committed; /* PASSIVE: `deliver-after: all` */
     uint8_t unclean;            /* PASSIVE: `election.kind: unclean` */
     int64_t fall_back_ns;       /* PASSIVE: a confirm waits at most so long for followers; 0: no limit */
+    uint8_t votes_by_log, repeats_missed, counts_lost_nodes, spares_timeouts; /* see struct queue_config */
+    uint8_t syncs_for_confirms; /* `fsync-for: confirms`. `fsync` has the effect of this and of the next member */
+    uint32_t fsync_below_bytes; /* 0: no limit */
+    struct ack_buffer_config ack_buffer;
     struct queue_rules rules;
     uint32_t priorities;           /* as written, with UINT32_MAX for `fair`; `rules` has its effect */
     uint32_t dead_letter_exchange; /* with rules.dead_letters: index; SCENARIO_NO_EXCHANGE: the default exchange */
@@ -478,6 +482,7 @@ struct scenario {
     bool has_alarms; /* by a limit or by a fault */
     bool has_dead_letters;
     bool verifies; /* see sim/run/verify.h */
+    bool buffers_acks; /* at least one queue does */
     struct core_sizes sizes;
     int64_t step_gap_ns; /* before a node continues its work */
 
@@ -485,6 +490,8 @@ struct scenario {
     bool forwards;                /* at least one queue does, see scenario_forwards() */
     uint8_t routing;              /* enum routing */
     bool keeps_clients;           /* a node that stops serving a queue that forwards keeps its clients */
+    bool stops_minority;          /* `minority: stop`; see scenario_stops_minority() */
+    bool first_publish_blocks;    /* see struct broker_config */
     bool ignores_kills;           /* only detectors tell a node that the process of a peer was killed */
     struct detector_config detector, client_detector; /* between nodes, and between clients and nodes */
     struct detector_config further_detectors[DETECTORS_MAX - 1]; /* between nodes, after `detector` */
@@ -540,6 +547,12 @@ static inline bool scenario_forwards(const struct scenario *scenario, uint32_t q
 static inline bool scenario_relays(const struct scenario *scenario)
 {
     return scenario->forwards || (scenario->node_count > 1 && (scenario->has_alarms || scenario->has_dead_letters));
+}
+
+/* Whether a node stops when it loses the majority of the nodes. */
+static inline bool scenario_stops_minority(const struct scenario *scenario)
+{
+    return scenario->stops_minority && scenario->partition_handling == PARTITION_PAUSE_MINORITY;
 }
 
 /* The failure detectors between nodes. */

@@ -79,10 +79,11 @@ static unsigned consumers_situations(const struct scenario *scenario, double mes
 unsigned situations_of(const struct scenario *scenario, const bool *struck)
 {
     double messages = 0, bytes = 0;
-    uint32_t ranked = 0;
+    uint32_t ranked = 0, confirming = 0;
     for (uint32_t i = 0; i < scenario->producer_count; i++) {
         double count = producer_messages_planned(scenario, &scenario->producers[i]);
         ranked += scenario->producers[i].priority > 0;
+        confirming += scenario->producers[i].confirms;
         messages += count;
         bytes += count * scenario->producers[i].size_bytes;
     }
@@ -97,6 +98,8 @@ unsigned situations_of(const struct scenario *scenario, const bool *struck)
         found |= WHEN_RANKED;
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         found |= !struck || struck[i] ? fault_situations(scenario, &scenario->faults[i]) : 0;
+    if ((found & WHEN_NODE_DIES) != 0 && confirming < scenario->producer_count)
+        found |= WHEN_UNCONFIRMED_DIE | ((found & WHEN_POWER_FAILS) != 0 && confirming > 0 ? WHEN_CONFIRMS_MIX : 0U);
     for (uint32_t i = 0; i < scenario->queue_count; i++) {
         if ((found & WHEN_POWER_FAILS) != 0 && scenario->queues[i].fsync != scenario->queues[0].fsync)
             found |= WHEN_SHARED_LOG_FAILS;

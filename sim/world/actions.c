@@ -186,7 +186,8 @@ bool part_offers_action(const struct world_shape *shape, const void *block, cons
         return shape_is_node(shape, action->actor) ? disk_offers_image(shape, action, disk_unsynced_records(disk))
                                                    : client_offers_crash(shape, actor, action);
     case ACTION_HAND_OVER:
-        return shape_is_node(shape, action->actor) && shape->pair_count > 0 && actor->up && !actor->recovering;
+        return shape_is_node(shape, action->actor) && (shape->pair_count > 0 || shape->scenario->buffers_acks) &&
+               actor->up && !actor->recovering;
     case ACTION_ALARM:
         return shape->purpose != SHAPE_CHECK && shape->scenario->has_alarms && shape_is_node(shape, action->actor) &&
                actor->up && !actor->recovering;

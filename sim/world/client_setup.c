@@ -181,3 +181,15 @@ void clients_limit_promises(struct world_shape *shape)
         if (client_may_stay_away(shape, &shape->client[client]))
             shape->oracle_queue[shape->client[client].queue].promised &= ~(1u << PROPERTY_DELIVERED);
 }
+
+uint32_t clients_max_size(const struct scenario *scenario)
+{
+    uint32_t largest = 0;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        largest = producer->size_bytes > largest ? producer->size_bytes : largest;
+        for (uint64_t message = 0; producer->trace_size != NULL && message < producer->trace_count; message++)
+            largest = producer->trace_size[message] > largest ? producer->trace_size[message] : largest;
+    }
+    return largest;
+}

@@ -30,5 +30,6 @@ const struct detector_config *clients_slowest_detector(const struct world_shape 
 bool clients_may_disconnect(const struct world_shape *shape, int64_t delay_ns);
 /* Withdraws the promises that the consumers of a queue keep it from fulfilling. */
 void clients_limit_promises(struct world_shape *shape);
+uint32_t clients_max_size(const struct scenario *scenario); /* of a message, in bytes */
 
 #endif

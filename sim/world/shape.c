@@ -203,23 +203,10 @@ static char *name_put(char **names, const char *name, uint32_t number)
 
 /* ---- configurations ---- */
 
-/* How long a follower waits after its node closed the silent connection to the leader: for the rest of its timeout, if
- * it has one. A check has no clock, and needs no further wait. As in RabbitMQ, a detector of kind `heartbeat` belongs
- * to the connection, which it closes like any other error. */
-static struct variate suspicion_wait(const struct world_shape *shape, const struct scenario_queue *queue)
-{
-    const struct variate *timeout = &queue->timeout;
-    if (variate_at(timeout, 0) > 0 && is_run(shape->scenario, shape->purpose))
-        return (struct variate){.kind = VARIATE_UNIFORM,
-                                .a = variate_at(timeout, 0) - shape->silence_ns,
-                                .b = variate_at(timeout, UINT64_MAX) - shape->silence_ns};
-    return scenario_uses_on_suspect(shape->scenario) ? queue->on_suspect : queue->on_disconnect;
-}
-
 struct queue_config shape_queue_config(const struct world_shape *shape, const struct scenario_queue *scenario)
 {
     bool runs = is_run(shape->scenario, shape->purpose);
-    const struct variate *disconnect = &scenario->on_disconnect, suspect = suspicion_wait(shape, scenario);
+    const struct variate *disconnect = &scenario->on_disconnect, suspect = shape_suspicion_wait(shape, scenario, runs);
     return (struct queue_config){
         .durable = scenario->durable,
         .fsync = scenario->fsync,
@@ -245,6 +232,11 @@ struct queue_config shape_queue_config(const struct world_shape *shape, const st
         .unclean = scenario->unclean,
         .fall_back_ns = scenario->fall_back_ns,
         .rules = shape_queue_rules(shape->scenario, scenario, runs),
+        .ack_buffer = shape_ack_buffer(shape->scenario, scenario, runs),
+        .votes_by_log = scenario->votes_by_log,
+        .repeats_missed = scenario->repeats_missed && shape->scenario->guest == NULL,
+        .spares_timeouts = scenario->spares_timeouts,
+        .counts_lost_nodes = scenario->counts_lost_nodes,
         .delivery_limit =
             runs || scenario->delivery_limit <= CHECK_DELIVERY_LIMIT_MAX ? (uint16_t)scenario->delivery_limit : 0,
     };
@@ -270,6 +262,7 @@ static void shape_configure_node(struct world_shape *shape, uint32_t node)
         .dead_routes = shape->dead_routes,
         .alarms = shape_alarm_limits(scenario, is_run(scenario, shape->purpose)),
         .keeps_clients = scenario->keeps_clients,
+        .first_publish_blocks = scenario->first_publish_blocks,
         .sizes = scenario->sizes,
         .operations_max = shape->pair_count == 0 && scenario->guest == NULL ? 0 : operations,
         .unconfirmed_max = (uint32_t)messages_room(shape, RUN_UNCONFIRMED_MAX),

@@ -36,9 +36,18 @@ static bool fault_crashes(const struct scenario_fault *fault, bool a_client)
     return (fault_effects(fault) & FAULT_CRASHES) && (fault->target.kind >= SELECT_PRODUCER) == a_client;
 }
 
+static bool may_suspect(const struct world_shape *shape);
+
+static bool stops_minority(const struct world_shape *shape)
+{
+    return shape_runs(shape) && scenario_stops_minority(shape->scenario) && shape->pair_count > 0;
+}
+
 static bool may_crash(const struct world_shape *shape, bool power)
 {
     const struct scenario *scenario = shape->scenario;
+    if (!power && stops_minority(shape) && (may_suspect(shape) || may_crash(shape, true)))
+        return true;
     if (shape_checks(shape) && (power ? scenario->check.power_offs : scenario->check.kills) > 0)
         return true;
     if (shape_checks(shape) && power && scenario->check.disk_errors > 0)
@@ -80,7 +89,7 @@ static uint32_t disks_lost(const struct world_shape *shape)
 static bool may_restart(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
-    if (shape_checks(shape) && scenario->check.restarts > 0)
+    if ((shape_checks(shape) && scenario->check.restarts > 0) || (stops_minority(shape) && may_suspect(shape)))
         return true;
     for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++)
         if (fault_crashes(&scenario->faults[i], false) && (scenario->faults[i].ends || scenario->heal))
@@ -97,24 +106,13 @@ static bool may_crash_clients(const struct world_shape *shape)
     return false;
 }
 
-static uint32_t largest_message(const struct scenario *scenario)
-{
-    uint32_t largest = 0;
-    for (uint32_t i = 0; i < scenario->producer_count; i++) {
-        const struct scenario_producer *producer = &scenario->producers[i];
-        largest = producer->size_bytes > largest ? producer->size_bytes : largest;
-        for (uint64_t message = 0; producer->trace_size != NULL && message < producer->trace_count; message++)
-            largest = producer->trace_size[message] > largest ? producer->trace_size[message] : largest;
-    }
-    return largest;
-}
-
 /* The longest delay of a frame on a link without faults: a slow frame behind a full window of the largest messages. */
 static int64_t slowest_ns(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
     int64_t latency_ns = variate_at(&scenario->latency, ONE_IN_2_40);
-    int64_t window_bytes = (int64_t)shape->connection_frames * (FRAME_BYTES_ABOUT + (int64_t)largest_message(scenario));
+    int64_t frame_bytes = FRAME_BYTES_ABOUT + (int64_t)clients_max_size(scenario);
+    int64_t window_bytes = (int64_t)shape->connection_frames * frame_bytes;
     if (scenario->bandwidth == 0 || scenario->bandwidth > INT64_MAX)
         return latency_ns;
     int64_t waits_ns = intmath_mul_div(window_bytes, NS_PER_S, (int64_t)scenario->bandwidth);
@@ -459,7 +457,8 @@ static struct oracle_queue queue_promise(const struct scenario_queue *scenario, 
         .elected = question->partition_handling == PARTITION_PAUSE_MINORITY,
         .min_in_sync =
             scenario->replication == REPLICATION_ACTIVE ? (uint8_t)scenario->acks_needed : question->min_in_sync,
-        .drops = question->drops,
+        .drops = question->drops != 0,
+        .counts_lost_nodes = scenario->counts_lost_nodes != 0,
         .delivery_limit = question->delivery_limit,
         .dispatch = (uint8_t)(question->audits * scenario->dispatch) & 7u,
         .falls_back = question->falls_back != 0,
@@ -482,6 +481,8 @@ static void queue_promise_rules(struct world_shape *shape, uint32_t number, cons
     queue->counts = (shape->oracle.audits ? rules->counted_requeues : 0) & 3u;
     if (asked->second_hand)
         queue->promised &= ~of_publishes;
+    if (shape->queue[number].repeats_missed && (asked->question.suspicion || asked->question.power_loss))
+        queue->promised &= ~(1u << PROPERTY_PREFETCH);
     if (shape->purpose == SHAPE_RUN)
         queue->promised |= oracle_rule_promises(rules);
     if (shape->oracle.guests)

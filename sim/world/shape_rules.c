@@ -11,6 +11,29 @@ struct queue_rules shape_queue_rules(const struct scenario *scenario, const stru
     return rules;
 }
 
+/* A pending timer would excuse other queues in a check. A node whose queues come and go has no buffers. */
+struct ack_buffer_config shape_ack_buffer(const struct scenario *scenario, const struct scenario_queue *queue,
+                                          bool timed)
+{
+    struct ack_buffer_config buffer = queue->ack_buffer;
+    if (!timed)
+        buffer.idle_ns = 0;
+    return queue->replication == REPLICATION_NONE && scenario->guest == NULL ? buffer : (struct ack_buffer_config){0};
+}
+
+/* How long a follower waits after its node closed the silent connection to the leader: for the rest of its timeout, if
+ * it has one. A check has no clock, and needs no further wait. As in RabbitMQ, a detector of kind `heartbeat` belongs
+ * to the connection, which it closes like any other error. */
+struct variate shape_suspicion_wait(const struct world_shape *shape, const struct scenario_queue *queue, bool timed)
+{
+    const struct variate *timeout = &queue->timeout;
+    if (variate_at(timeout, 0) > 0 && timed)
+        return (struct variate){.kind = VARIATE_UNIFORM,
+                                .a = variate_at(timeout, 0) - shape->silence_ns,
+                                .b = variate_at(timeout, UINT64_MAX) - shape->silence_ns};
+    return scenario_uses_on_suspect(shape->scenario) ? queue->on_suspect : queue->on_disconnect;
+}
+
 struct alarm_limits shape_alarm_limits(const struct scenario *scenario, bool timed)
 {
     struct alarm_limits limits = scenario->alarms;

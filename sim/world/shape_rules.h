@@ -5,6 +5,9 @@
 #include "sim/world/shape.h"
 
 struct queue_rules shape_queue_rules(const struct scenario *scenario, const struct scenario_queue *queue, bool timed);
+struct ack_buffer_config shape_ack_buffer(const struct scenario *scenario, const struct scenario_queue *queue,
+                                          bool timed);
+struct variate shape_suspicion_wait(const struct world_shape *shape, const struct scenario_queue *queue, bool timed);
 struct alarm_limits shape_alarm_limits(const struct scenario *scenario, bool timed);
 /* Whether a dead letter can enter several queues. In a cycle, the copies of one message then have no limit. */
 bool dead_letters_multiply(const struct scenario *scenario);

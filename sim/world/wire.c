@@ -57,6 +57,8 @@ static void frame_sent(const struct world_shape *shape, uint32_t node, const str
                        struct part_effects *effects)
 {
     const struct frame *frame = &output->u.frame;
+    if (frame->kind == FRAME_DELIVER && (frame->flags & FRAME_LAST) && shape->queue[frame->queue].repeats_missed)
+        return; /* no decision of the queue */
     if (frame->kind == FRAME_DELIVER && slot_is_of_client(shape, output->connection)) {
         struct observation *seen = wire_report(shape, node, output->connection, WIRE_DELIVERY, effects);
         seen->queue = frame->queue;

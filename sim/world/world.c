@@ -386,10 +386,12 @@ void world_judge(struct world *world, const struct observation *seen, uint32_t c
     *ret_effects = &world->effects;
 }
 
+/* The timer of consumer timeouts stays armed after the last answer, and would excuse the end of most runs. */
 static bool node_awaits_timeout(const struct world *world, uint32_t node)
 {
     const struct actor *actor = world_block(world, node);
-    for (unsigned armed = actor->armed; armed != 0; armed &= armed - 1)
+    unsigned ignored = world->shape->purpose == SHAPE_RUN ? 1U << BROKER_TIMER_CONSUMER : 0;
+    for (unsigned armed = actor->armed & ~ignored; armed != 0; armed &= armed - 1)
         if (shape_timer_is_timeout(world->shape, node, (uint32_t)__builtin_ctz(armed)))
             return true;
     return false;

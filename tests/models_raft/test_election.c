@@ -154,6 +154,47 @@ static void a_node_that_has_a_leader_does_not_vote(void **state)
     group_free(group);
 }
 
+/* n1 leads, and n3 reaches only n2. */
+static struct group *group_that_votes_by_log(void)
+{
+    struct group *group = group_new(3, 0x7);
+    group_elect(group, N1);
+    for (uint16_t node = N1; node <= N3; node++)
+        group->member[node].raft->votes_by_log = 1;
+    group_cut(group, N1, N3);
+    group_settle(group);
+    return group;
+}
+
+static void with_votes_by_log_one_cut_link_moves_the_leadership(void **state)
+{
+    (void)state;
+    struct group *group = group_that_votes_by_log();
+    group_timeout(group, N3);
+    group_settle(group);
+    assert_true(group_leads(group, N3));
+    assert_false(group_leads(group, N1));
+    group_free(group);
+}
+
+static void a_follower_that_refuses_a_pre_vote_stands_unless_its_leader_sends_something(void **state)
+{
+    (void)state;
+    struct group *group = group_that_votes_by_log();
+    for (int round = 0; round < 2; round++) {
+        group_propose(group, N1);
+        group_settle(group);
+        assert_false(group->member[N2].timer);
+        group_timeout(group, N3);
+        group_settle(group);
+        assert_true(group->member[N2].timer);
+    }
+    group_timeout(group, N2);
+    group_settle(group);
+    assert_true(group_leads(group, N2));
+    group_free(group);
+}
+
 static void a_leader_steps_down_if_it_reaches_no_majority(void **state)
 {
     (void)state;
@@ -250,6 +291,8 @@ int main(void)
         cmocka_unit_test(records_of_a_crashed_process_count_only_after_an_fsync),
         cmocka_unit_test(a_node_that_was_alone_does_not_disturb_the_leader),
         cmocka_unit_test(a_node_that_has_a_leader_does_not_vote),
+        cmocka_unit_test(with_votes_by_log_one_cut_link_moves_the_leadership),
+        cmocka_unit_test(a_follower_that_refuses_a_pre_vote_stands_unless_its_leader_sends_something),
         cmocka_unit_test(a_leader_steps_down_if_it_reaches_no_majority),
         cmocka_unit_test(a_leader_hands_over_to_a_node_with_a_complete_log),
         cmocka_unit_test(the_voter_with_the_most_entries_succeeds_a_leader_that_stops),

@@ -267,6 +267,7 @@ static uint64_t run_seed(uint64_t seed, bool canonical)
     group->lazy = (unsigned)below(&schedule, 8);
     group->config.window = 1 + (uint32_t)below(&schedule, 6); /* from the next restart of a node on */
     group->config.pre_vote = below(&schedule, 4) != 0;
+    group->config.votes_by_log = group->config.window == 3;
     for (int step = 0; step < STEPS; step++)
         act(&schedule, step);
     expect_progress(&schedule);

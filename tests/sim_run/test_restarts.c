@@ -103,6 +103,18 @@ static void a_rolling_restart_can_wait_for_the_replicas(void **state)
     assert_in_range(when(run, "crash n2", 1), 12 * S, 20 * S);
 }
 
+static void a_rolling_restart_waits_until_a_follower_of_a_quorum_queue_has_caught_up(void **state)
+{
+    struct run *run = *state;
+    rolling(run)->wait = true;
+    quorum_of_three(run);
+    SENDS_AT(run, 0, 1600 * MS, 1700 * MS, 1800 * MS);
+    small_scenario_fault(&run->small, &fault_isolate, 1500 * MS, 10500 * MS)->target =
+        (struct scenario_selector){.kind = SELECT_NODES, .nodes = 1};
+    run_until(run, 30 * S);
+    assert_in_range(when(run, "crash n2", 1), 12 * S, 20 * S);
+}
+
 static void a_rolling_restart_skips_a_node_that_is_down(void **state)
 {
     struct run *run = *state;
@@ -163,6 +175,7 @@ int main(void)
         ON_A_RUN(a_pause_during_a_shutdown_ends_with_the_process),
         ON_A_RUN(a_rolling_restart_takes_one_node_after_the_other),
         ON_A_RUN(a_rolling_restart_can_wait_for_the_replicas),
+        ON_A_RUN(a_rolling_restart_waits_until_a_follower_of_a_quorum_queue_has_caught_up),
         ON_A_RUN(a_rolling_restart_skips_a_node_that_is_down),
         ON_A_RUN(the_end_of_the_load_phase_ends_a_rolling_restart),
         ON_A_RUN(a_restarted_node_serves_when_it_has_booted),

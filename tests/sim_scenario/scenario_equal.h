@@ -60,6 +60,13 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_int_equal(a->delivery_limit, b->delivery_limit);
     assert_int_equal(a->pre_vote, b->pre_vote);
     assert_int_equal(a->fall_back_ns, b->fall_back_ns);
+    assert_int_equal(a->votes_by_log, b->votes_by_log);
+    assert_int_equal(a->repeats_missed, b->repeats_missed);
+    assert_int_equal(a->counts_lost_nodes, b->counts_lost_nodes);
+    assert_int_equal(a->spares_timeouts, b->spares_timeouts);
+    assert_int_equal(a->syncs_for_confirms, b->syncs_for_confirms);
+    assert_int_equal(a->fsync_below_bytes, b->fsync_below_bytes);
+    assert_memory_equal(&a->ack_buffer, &b->ack_buffer, sizeof a->ack_buffer);
     assert_memory_equal(&a->rules, &b->rules, sizeof a->rules);
     assert_int_equal(a->dead_letter_exchange, b->dead_letter_exchange);
     assert_int_equal(g_strcmp0(a->dead_letter_key, b->dead_letter_key), 0);
@@ -249,6 +256,8 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_int_equal(a->routing, b->routing);
     assert_int_equal(a->keeps_clients, b->keeps_clients);
     assert_int_equal(a->verifies, b->verifies);
+    assert_int_equal(a->stops_minority, b->stops_minority);
+    assert_int_equal(a->first_publish_blocks, b->first_publish_blocks);
     assert_memory_equal(&a->detector, &b->detector, sizeof a->detector);
     assert_int_equal(a->further_detector_count, b->further_detector_count);
     assert_memory_equal(a->further_detectors, b->further_detectors, sizeof a->further_detectors);

@@ -17,8 +17,7 @@ static const struct key stop_keys[] = {
     {.name = NULL},
 };
 
-/* False: there is nothing of this kind to do. */
-static bool stop_apply(struct simulator *sim, uint32_t node, enum action_kind kind)
+bool stop_apply(struct simulator *sim, uint32_t node, enum action_kind kind)
 {
     struct action action = {.kind = (uint8_t)kind, .actor = (uint16_t)node};
     if (sim->status != SIMULATOR_RUNNING || !world_is_enabled(sim->world, &action))
@@ -42,12 +41,17 @@ static bool stop_must_wait(const struct simulator *sim, uint32_t node)
     return false;
 }
 
-static void stop_now(struct simulator *sim, uint32_t fault, uint32_t actor)
+void stop_complete_work(struct simulator *sim, uint32_t actor)
 {
     bool more = shape_is_node(sim->shape, actor);
     while (more)
         more = stop_apply(sim, actor, ACTION_CONTINUE) ||
                (sim->host_slots[actor].disk_error == 0 && stop_apply(sim, actor, ACTION_SYNCED));
+}
+
+static void stop_now(struct simulator *sim, uint32_t fault, uint32_t actor)
+{
+    stop_complete_work(sim, actor);
     if (sim->status == SIMULATOR_RUNNING)
         fault_crash(sim, fault, actor, false);
 }

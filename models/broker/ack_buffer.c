@@ -1,0 +1,57 @@
+/* Acknowledgements that are still in the memory of the process. If the process dies, their messages return.
+ *
+ * A classic queue of RabbitMQ writes them together with the next confirmed message, when it has collected many, or when
+ * it is idle (next_state/1 in rabbit_amqqueue_process.erl). Version 2 also deletes a file as soon as all its messages
+ * are acknowledged (update_ack_state/3 in rabbit_classic_queue_index_v2.erl). So there, only a backlog is affected.
+ *
+ * The message has left its queue, but keeps its entry, so the log keeps its record. */
+#include "models/broker/rulebook.h"
+
+bool ack_buffer_add(struct step *step, uint16_t queue, const struct queue_effect *effect)
+{
+    struct node *node = step->node;
+    const struct entry *entry = entry_at(&node->pool, effect->entry);
+    if (effect->change != CHANGE_SETTLED || entry->record == 0)
+        return false;
+    pool_put(&node->pool, &ack_buffer_at(node, queue)->unwritten, entry->place, effect->entry.at);
+    step_observe(step, OBSERVE_SETTLED, entry)->position = 0;
+    return true;
+}
+
+void ack_buffer_review(const struct step *step, uint16_t queue, const struct queue_effect *effect)
+{
+    const struct node *node = step->node;
+    const struct queue *messages = queue_at(node, queue);
+    struct ack_buffer *buffer = ack_buffer_at(node, queue);
+    if (buffer->unwritten.count == 0)
+        return;
+    bool writes = effect->change == CHANGE_ENTERED && entry_at(&node->pool, effect->entry)->record != 0;
+    bool empty = messages->ready == 0 && messages->unacked == 0;
+    buffer->flushes |= writes || (empty && buffer->config.when_empty) || buffer->unwritten.count >= buffer->config.size;
+    buffer->idle_ms = buffer->config.idle_ns == 0 ? 0 : step_ms_after(step, buffer->config.idle_ns);
+}
+
+void ack_buffer_write(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct ack_buffer *buffer = ack_buffer_at(node, queue);
+    struct entry_ref ref;
+    uint64_t place;
+    CHECK(omap_ceiling(&node->pool.arena, &buffer->unwritten, 0, &place, &ref.at));
+    omap_remove(&node->pool.arena, &buffer->unwritten, place);
+    log_append_entry(step, RECORD_SETTLE, ref, 0, 0);
+    step_observe(step, (enum observation_kind)OBSERVE_FLUSHED, entry_at(&node->pool, ref));
+    log_forget(node, ref);
+    buffer->flushes = buffer->unwritten.count > 0;
+    buffer->idle_ms = 0;
+}
+
+static void unwritten_moved(void *mover, void *copy)
+{
+    content_move(mover, &((struct entry *)copy)->content);
+}
+
+void ack_buffer_move(struct mover *mover, struct ack_buffer *buffer)
+{
+    mover_map(mover, &buffer->unwritten, 0, UNITS_OF(struct entry), unwritten_moved, mover);
+}

@@ -1,0 +1,93 @@
+/* The pause_minority of RabbitMQ 3 (handle_dead_node/2 in rabbit_node_monitor.erl, 3.13.7). When the connection to a
+ * node ends, the node counts the others that it is connected to, or that answer a ping. Without a majority, it stops
+ * the broker in good order. Its Erlang machine keeps running, answers pings, and counts again each second. */
+#include "sim/run/minority.h"
+
+#include "models/base/bits.h"
+#include "sim/run/faults.h"
+
+#define PING_NS NS_PER_S /* RABBIT_DOWN_PING_INTERVAL */
+
+static uint16_t peers_connected(const struct simulator *sim, uint32_t node)
+{
+    uint32_t peers = 0;
+    for (uint32_t peer = 0; peer < sim->shape->node_count; peer++)
+        for (uint32_t turn = 0; turn < 2 && peer != node; turn++) {
+            uint32_t connection = shape_connection_between(sim->shape, node, peer, turn);
+            if (world_end_is_open(sim->world, connection, shape_end_of(sim->shape, connection, node)))
+                peers |= 1U << peer;
+        }
+    return (uint16_t)peers;
+}
+
+static bool peer_answers(const struct simulator *sim, uint32_t node, uint32_t peer)
+{
+    const struct host_slot *host = &sim->host_slots[peer];
+    uint32_t connection = shape_connection_between(sim->shape, node, peer, 0);
+    bool boots = world_is_enabled(sim->world, &(struct action){.kind = ACTION_SERVE, .actor = (uint16_t)peer});
+    return (world_actor_up(sim->world, peer) || boots || host->in_minority) && host->pauses == 0 &&
+           lane_of(sim, connection, 0)->cuts == 0 && lane_of(sim, connection, 1)->cuts == 0;
+}
+
+/* `lost`: bit per node that does not count. */
+static bool majority_is_there(const struct simulator *sim, uint32_t node, uint64_t lost)
+{
+    uint32_t nodes = 1U << node | peers_connected(sim, node);
+    for (uint32_t peer = 0; peer < sim->shape->node_count; peer++)
+        if (peer != node && !(lost >> peer & 1) && peer_answers(sim, node, peer))
+            nodes |= 1U << peer;
+    return 2 * (uint32_t)bits_count(nodes) > sim->shape->node_count;
+}
+
+static void count_schedule(struct simulator *sim, uint32_t node, int64_t time_ns, uint64_t lost)
+{
+    struct due due = {
+        .kind = DUE_MINORITY, .actor = (uint16_t)node, .generation = sim->host_slots[node].generation, .value = lost};
+    event_queue_push(&sim->queue, time_ns, &due);
+}
+
+void minority_watch(struct simulator *sim, uint32_t node)
+{
+    struct host_slot *host = &sim->host_slots[node];
+    uint32_t before = host->peers;
+    host->peers = peers_connected(sim, node);
+    if ((before & ~(uint32_t)host->peers) != 0 && world_actor_up(sim->world, node))
+        count_schedule(sim, node, sim->now_ns, before & ~(uint32_t)host->peers);
+}
+
+static void node_stop(struct simulator *sim, uint32_t node)
+{
+    stop_apply(sim, node, ACTION_HAND_OVER);
+    stop_complete_work(sim, node);
+    if (sim->status != SIMULATOR_RUNNING)
+        return;
+    simulator_apply(sim, &(struct action){.kind = ACTION_CRASH, .actor = (uint16_t)node});
+    sim->host_slots[node].in_minority = 1;
+    reviews_disturbed(sim);
+    fault_end_of_process(sim, node);
+    count_schedule(sim, node, sim->now_ns + PING_NS, 0);
+}
+
+void minority_end(struct simulator *sim, uint32_t node)
+{
+    if (!sim->host_slots[node].in_minority)
+        return;
+    sim->host_slots[node].in_minority = 0;
+    reviews_disturbed(sim);
+    stop_apply(sim, node, ACTION_RESTART);
+}
+
+/* A node that a fault is stopping already must stay down until that fault ends. */
+void minority_due(struct simulator *sim, const struct due *due)
+{
+    const struct host_slot *host = &sim->host_slots[due->actor];
+    if (due->generation != host->generation || host->stop != 0 || host->pauses > 0)
+        return;
+    bool majority = majority_is_there(sim, due->actor, due->value);
+    if (host->in_minority && majority)
+        minority_end(sim, due->actor);
+    else if (host->in_minority)
+        count_schedule(sim, due->actor, sim->now_ns + PING_NS, 0);
+    else if (!majority && due->value != 0)
+        node_stop(sim, due->actor);
+}
