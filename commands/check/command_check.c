@@ -231,7 +231,10 @@ static int check_file(const char *file, const struct check_command_options *opti
     if (scenario == NULL)
         return status;
     struct world_shape *shape = shape_new(scenario, SHAPE_CHECK);
-    if (shape_can_be_checked(shape)) {
+    if (scenario_is_in_memory(scenario)) {
+        cli_say(stderr, "%s: a check cannot lose the replicas of a queue in memory. Use 'crashq hunt'\n", file);
+        status = EXIT_USAGE;
+    } else if (shape_can_be_checked(shape)) {
         status = check_scenario(scenario, shape, options);
     } else {
         cli_say(stderr,

@@ -185,8 +185,9 @@ static void queue_declare(struct admin *admin, const struct scenario *scenario, 
 {
     const struct scenario_queue *queue = &scenario->queues[index];
     g_autofree char *stream = g_strdup_printf(
-        "{\"name\": \"q%u\", \"storage\": \"file\", \"num_replicas\": %u, \"placement\": {\"tags\": [\"q%u\"]}}",
-        index + 1, live_is_active(scenario) ? 1 : bits_count(queue->replicas), index + 1);
+        "{\"name\": \"q%u\", \"storage\": \"%s\", \"num_replicas\": %u, \"placement\": {\"tags\": [\"q%u\"]}}",
+        index + 1, queue->in_memory ? "memory" : "file", live_is_active(scenario) ? 1 : bits_count(queue->replicas),
+        index + 1);
     g_autofree char *consumer = g_strdup_printf(
         "{\"stream_name\": \"q%u\", \"config\": {\"durable_name\": \"" CONSUMER "\", \"ack_policy\": \"explicit\", "
         "\"deliver_subject\": \"deliver.q%u\", \"deliver_group\": \"" CONSUMER

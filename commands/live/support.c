@@ -71,7 +71,7 @@ static const char *const key_notes[] = {"cluster.boot-time",
                                         "consumers.*.weight",
                                         LIVE_OF_BROKER,
                                         "queues.*.durable",
-                                        "all queues are durable",
+                                        "all queues are durable, except for replicated streams of NATS",
                                         NULL};
 
 static G_GNUC_PRINTF(2, 3) void line_add(GPtrArray *lines, const char *format, ...)

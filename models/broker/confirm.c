@@ -41,6 +41,16 @@ static void ticket_leave_channel(struct node *node, struct channel *channel, str
     *ticket = (struct ticket){.next = ticket->next, .tag = ticket->tag != 0, .waits = ticket->waits};
 }
 
+void ticket_lapse(struct step *step, uint32_t at)
+{
+    struct ticket *ticket = ticket_at(step->node, at);
+    struct channel *channel = channel_at(step->node, ticket->channel);
+    channel->lapsed = 1;
+    ticket_leave_channel(step->node, channel, ticket);
+    if (connection_at(step->node, channel->slot)->stopped)
+        flow_review(step, channel);
+}
+
 void tickets_orphan(struct node *node, struct channel *channel)
 {
     if (channel->first_ticket == 0)
@@ -88,7 +98,7 @@ static void confirm_send(struct step *step, struct ticket *ticket)
                           .flags = ticket->rejected ? FRAME_NEGATIVE : 0,
                           .tag = ticket->tag,
                           .channel = channel->number};
-    bool oldest = ticket->before == 0 && ticket_is_confirmed(ticket);
+    bool oldest = ticket->before == 0 && !channel->lapsed && ticket_is_confirmed(ticket);
     ticket_leave_channel(node, channel, ticket);
     while (oldest && channel->first_ticket != 0 && ticket_is_confirmed(ticket_at(node, channel->first_ticket))) {
         frame.flags = FRAME_MULTIPLE;

@@ -45,7 +45,8 @@ struct channel {
     uint16_t prefetch;    /* of all its consumers together; 0: unlimited */
     uint8_t limited;      /* ... is reached */
     uint8_t failed;       /* it waits for the CLOSE of its client */
-    uint32_t consumes;    /* it has had a subscription, so its delivery tags count */
+    uint16_t consumes;    /* it has had a subscription, so its delivery tags count */
+    uint16_t lapsed;      /* a publish gets no answer, so no confirm may cover earlier ones */
 };
 static_assert(sizeof(struct channel) == 64, "no padding in stored structs");
 

@@ -153,6 +153,8 @@ void parcels_abandon(struct step *step, uint16_t queue)
         mark_if(&node->marks, MARK_FORWARD_ABANDONED, channel != 0);
         if (channel != 0 && session->unavailable == UNAVAILABLE_BUFFER)
             connection_close(step, channel_at(node, channel)->slot);
+        else if (channel != 0 && session->unavailable == UNAVAILABLE_NO_RESPONDERS)
+            ticket_lapse(step, parcel_at(node, at)->ticket);
         parcel_end(node, at, session->unavailable != UNAVAILABLE_DROP);
     }
 }
@@ -167,6 +169,13 @@ void parcels_forget(struct node *node)
 
 enum way { WAY_HERE, WAY_FORWARD, WAY_REDIRECT, WAY_REJECT, WAY_DROP };
 
+/* NATS routes a publish to the leader as long as it knows its subscription, and a silent node cannot end that. */
+static bool leader_is_only_silent(const struct node *node, const struct session *session)
+{
+    return session->unavailable == UNAVAILABLE_NO_RESPONDERS && session->leader != 0 &&
+           (node->suspected >> (session->leader - 1) & 1) != 0;
+}
+
 /* A node that has not met a leader since its boot does not know whether the queue is unavailable. */
 static enum way way_to(const struct node *node, uint16_t queue)
 {
@@ -177,8 +186,8 @@ static enum way way_to(const struct node *node, uint16_t queue)
     if (!queue_exists(node, queue))
         return WAY_DROP;
     bool away = leadership->had_leader && (leadership->leader == 0 || leadership->stage != LEAD_NONE);
-    if (away && session->unavailable != UNAVAILABLE_BUFFER)
-        return session->unavailable == UNAVAILABLE_REJECT ? WAY_REJECT : WAY_DROP;
+    if (away && session->unavailable != UNAVAILABLE_BUFFER && !leader_is_only_silent(node, session))
+        return session->unavailable == UNAVAILABLE_DROP ? WAY_DROP : WAY_REJECT;
     return session->redirects ? WAY_REDIRECT : WAY_FORWARD;
 }
 

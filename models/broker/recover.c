@@ -153,6 +153,8 @@ static void recover_rebuild(struct step *step)
     for (; *queue < node->queues; ++*queue)
         if (!recover_rebuild_queue(step, *queue))
             return;
+    for (uint16_t each = 0; each < node->queues && !node->first_boot; each++)
+        leadership_at(node, each)->had_leader |= session_at(node, each)->unavailable == UNAVAILABLE_NO_RESPONDERS;
     *queue = node->first_boot = 0;
     if (broker_of(node)->damaged) {
         broker_of(node)->damaged = 0;

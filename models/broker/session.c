@@ -63,10 +63,10 @@ void session_end(struct step *step, uint16_t queue)
     session->full = 0;
     session->leader = session->asked = 0;
     session->term = 0;
-    if (!session->resumes)
-        parcels_abandon(step, queue);
-    else if (session->sent_count > 0)
+    if (session->resumes && session->sent_count > 0)
         session->count = COUNT_DOUBTED;
+    if (!session->resumes || session->unavailable == UNAVAILABLE_NO_RESPONDERS)
+        parcels_abandon(step, queue);
     subscriptions_interrupt(step, queue);
 }
 

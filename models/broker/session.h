@@ -31,7 +31,8 @@
  *   ack tag 1 ----------> | -- ACK place 1 ------------> |  A leaves the queue
  *
  * Other queues cannot continue a session. When it ends, the node cancels its consumers, and the queue's setting
- * `unavailable` decides how the node answers the open publishes. */
+ * `unavailable` decides how the node answers the open publishes. With `unavailable: no-responders`, the session of a
+ * quorum queue also gives up its open publishes. */
 #ifndef CRASHQ_BROKER_SESSION_H
 #define CRASHQ_BROKER_SESSION_H
 
@@ -176,6 +177,7 @@ void parcels_forget(struct node *node); /* the unsent ones that their clients wi
 /* confirm.c */
 uint32_t ticket_new(struct node *node, uint32_t channel, uint64_t tag, bool forwarded); /* it waits once */
 void ticket_answer(struct node *node, uint32_t at, bool rejected);                      /* ends one wait */
+void ticket_lapse(struct step *step, uint32_t at);                                      /* its client gets no answer */
 void tickets_orphan(struct node *node, struct channel *channel);
 void flow_review(struct step *step, const struct channel *channel);
 void flow_send(struct step *step, uint16_t slot, uint16_t channel); /* whether its client may publish */

@@ -52,6 +52,9 @@ enum unavailable {                     /* the answer to publishes while no node 
                    UNAVAILABLE_BUFFER, /* NOT_LEADER: the publisher keeps the message and tries again */
                    UNAVAILABLE_REJECT, /* a negative confirm */
                    UNAVAILABLE_DROP,   /* a confirm, although the message is discarded */
+                   /* A negative confirm, also after a restart. But a silent leader still gets publishes, and those that
+                    * a leader does not answer get no answer at all */
+                   UNAVAILABLE_NO_RESPONDERS,
 };
 
 #define DELIVERY_LIMIT_MAX 250

@@ -260,10 +260,11 @@ const struct key keys[] = {
     {IN_QUEUE, "deliver-after", KEY_WORD, FIELD(scenario_queue, delivers_committed), .words = "primary|all",
      .with = "passive", .fallback = "primary", .range = "5*-|all",
      .line = "passive: consumers get a message when the leader has it, or all replicas in sync (as in Kafka)"},
-    {IN_QUEUE, "unavailable", KEY_WORD, FIELD(scenario_queue, unavailable), .words = "buffer|reject|drop",
-     .fallback = "buffer",
+    {IN_QUEUE, "unavailable", KEY_WORD, FIELD(scenario_queue, unavailable), .fallback = "buffer",
+     .words = "buffer|reject|drop|no-responders",
      .line = "without a leader, or if the only node is down: publishes wait in the client (buffer), are rejected, or "
-             "are confirmed and lost (drop)", .range = "20*-|4*reject|drop"},
+             "are confirmed and lost (drop). no-responders: rejected, but those to a silent or lost leader get no "
+             "answer", .range = "20*-|4*reject|drop|no-responders"},
     {IN_QUEUE, "durable", KEY_BOOL, FIELD(scenario_queue, durable), .fallback = "true",
      .line = "the queue and its persistent messages survive a restart", .range = "24*-|false"},
     {IN_QUEUE, "fsync", KEY_OWN, .inner = IN_FSYNC, .words = "each|group|background|never",

@@ -8,6 +8,7 @@
 #include "models/contract/contract.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/other_names.h"
+#include "sim/scenario/profile.h"
 #include "sim/scenario/value.h"
 
 const char *const confirm_after_passive = "primary|one|all", *const confirm_after_active = "one|majority|all";
@@ -102,7 +103,9 @@ static void election_read(struct loading *loading, const struct tree_node *map, 
  * */
 static void quorum_read(struct loading *loading, const struct tree_node *map, struct scenario_queue *queue)
 {
-    if (!queue->durable)
+    const struct profile *profile = loading->scenario->profile;
+    queue->in_memory = !queue->durable && profile && profile->in_memory;
+    if (!queue->durable && !queue->in_memory)
         problem_add(&loading->problems, tree_get(map, "durable")->at,
                     "a quorum queue is always durable: remove 'durable: false'");
     queue->durable = queue->catch_up = queue->quorum = true;
@@ -244,6 +247,17 @@ static void name_check(struct loading *loading, const struct tree_node *name)
                     shown);
 }
 
+static void memory_check(struct loading *loading, const struct tree_node *queues)
+{
+    const struct scenario *scenario = loading->scenario;
+    bool in_memory = scenario_is_in_memory(scenario);
+    for (uint32_t i = 0; in_memory && i < scenario->queue_count; i++)
+        if (scenario->queues[i].durable && !scenario->queues[i].in_memory)
+            problem_add(&loading->problems, ((const struct tree_node *)queues->items->pdata[2 * i])->at,
+                        "a node has one log, so a durable queue cannot stand beside a replicated one in memory: write "
+                        "'durable: false', or use two scenarios");
+}
+
 void load_queues(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *queues = tree_get(root, "queues");
@@ -270,6 +284,7 @@ void load_queues(struct loading *loading, const struct tree_node *root)
             queue->forwards = scenario->routing == ROUTING_AUTO && queue->quorum;
         scenario->forwards |= queue->forwards;
     }
+    memory_check(loading, queues);
 }
 
 uint32_t scenario_queue_find(const struct loading *loading, const char *name)

@@ -95,6 +95,7 @@ struct profile {
     unsigned from[2]; /* it is the nearest profile from this major and minor version on */
     unsigned queues;  /* the kinds that the broker has */
     bool exchanges;
+    bool in_memory;                 /* it has quorum queues with `durable: false` */
     unsigned rules, quorum_rules;   /* those that the broker has in this form, by kind of queue */
     unsigned patience_s;            /* then it takes messages away from a consumer; 0: never */
     const struct profile_gap *gaps; /* ends with a NULL rule. A library can have them, too: for its consumers */
@@ -103,7 +104,7 @@ struct profile {
 /* Both end with NULL. The versions of a broker ascend. */
 extern const struct profile *const broker_profiles[], *const client_profiles[];
 extern const struct profile profile_rabbitmq_3_10, profile_rabbitmq_3_13, profile_rabbitmq_4_2, profile_rabbitmq_4_3,
-    profile_nats, profile_kafka, profile_lavinmq;
+    profile_nats_2_9, profile_nats, profile_kafka, profile_lavinmq;
 
 const struct profile *profile_find(const struct profile *const *profiles, const char *name);
 /* The nearest profile of ("RabbitMQ", "3.12.1"). NULL: an unknown broker, or the version begins with no number. */

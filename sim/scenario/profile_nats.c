@@ -1,5 +1,8 @@
-/* NATS JetStream. A queue is a stream in files with one durable consumer. */
+/* NATS JetStream. A queue is a stream in files with one durable consumer. A row without a version was read in 2.9.10
+ * and 2.15.3. */
 #include "sim/scenario/profile.h"
+
+enum { V2_9 = 1, CURRENT = 2 };
 
 #define ELECTION "raft.go: minElectionTimeoutDefault, maxElectionTimeoutDefault"
 
@@ -10,11 +13,15 @@ static const struct profile_row rows[] = {
     {FOR_CLUSTER, "detector.1.timeout", "2s", .source = "raft.go: twice hbIntervalDefault"},
     {FOR_CLUSTER, "detector.1.action", "suspect", .source = "raft.go: switchToCandidate closes no route"},
     {FOR_CLUSTER, "detector.2.kind", "heartbeat", .source = "const.go: DEFAULT_PING_MAX_OUT"},
-    {FOR_CLUSTER, "detector.2.timeout", "30s", .source = "route.go: defaultRouteMaxPingInterval"},
+    {FOR_CLUSTER, "detector.2.timeout", "30s", "route.go: defaultRouteMaxPingInterval", .only = CURRENT},
+    {FOR_CLUSTER, "detector.2.timeout", "2m", "const.go: DEFAULT_PING_INTERVAL", .only = V2_9},
     {FOR_CLUSTER, "client-detector.kind", "heartbeat", .source = "const.go: DEFAULT_PING_MAX_OUT"},
     {FOR_CLUSTER, "client-detector.timeout", "2m", .source = "const.go: DEFAULT_PING_INTERVAL"},
-    {FOR_QUEUES, "fsync", "{background: 2m}", .source = "filestore.go: defaultSyncInterval"},
-    {FOR_QUEUES, "unavailable", "reject", .source = "client.go: status 503, no responders"},
+    {FOR_QUEUES, "fsync", "{background: 2m}", "filestore.go: defaultSyncInterval", .only = CURRENT},
+    {FOR_QUEUES, "fsync", "{background: 1m}", "filestore.go: defaultSyncInterval", .only = V2_9},
+    {FOR_QUEUES, "unavailable", "reject", "client.go: status 503, no responders", .until = 1},
+    {FOR_QUEUES, "unavailable", "no-responders", "client.go: status 503, if no node has subscribed", .since = 2},
+    {FOR_CLUSTER, "sizes.forwarded", "65535", "client.go: processInboundClientMsg waits for no answer", .since = 2},
     {FOR_QUEUES, "delivery-limit", "unlimited", .source = "consumer.go: setConsumerConfigDefaults, MaxDeliver"},
     {FOR_QUEUES, "consumer-timeout", "30s", .source = "consumer.go: JsAckWaitDefault"},
     {FOR_QUEUES, "on-timeout", "redeliver", .source = "consumer.go: checkPending"},
@@ -28,15 +35,23 @@ static const struct profile_row rows[] = {
 };
 
 static const struct profile_gap gaps[] = {
-    {FOR_QUEUES, WHEN_CONSUMER_FAILS | WHEN_NODE_FAILS, .rule = "ack_wait for the messages of a lost connection",
+    {FOR_QUEUES, WHEN_CONSUMER_FAILS | WHEN_NODE_FAILS,
+     .rule = "ack_wait for single messages of a lost connection, and for lost acknowledgements",
      .figure = "the outage of delivery"},
     {FOR_QUORUM, WHEN_NODE_FAILS, .rule = "the consumer's own election", .figure = "the outage of delivery"},
-    {FOR_QUORUM, WHEN_NODE_SILENT | WHEN_NODES_SPLIT, .rule = "publishes that a silent leader never answers",
-     .figure = "unanswered publishes"},
+    {FOR_QUORUM, WHEN_NODES_SPLIT, "a leader that rejects publishes after 10 to 20 s without a majority",
+     .figure = "the numbers of rejected and of unanswered publishes"},
+    {FOR_QUORUM, WHEN_NODE_SILENT,
+     "a bug: a follower that continues after a pause can depose the leader, and the next election takes 4 s or more",
+     V2_9, "outages and rejected publishes"},
+    {FOR_QUORUM, WHEN_NODE_SILENT, "a follower that deposes the leader after a pause, for up to 0.8 s", CURRENT,
+     "outages and rejected publishes"},
     {FOR_QUEUES, WHEN_CONSUMERS_SHARE, .rule = "one max_ack_pending for all consumers",
      .figure = "the latency of deliveries"},
     {0},
 };
 
-const struct profile profile_nats = {"nats-jetstream", "NATS", "2.14.5", rows, .queues = FOR_SINGLE | FOR_QUORUM,
-                                     .gaps = gaps};
+#define NATS .title = "NATS", .rows = rows, .gaps = gaps, .queues = FOR_SINGLE | FOR_QUORUM, .in_memory = true
+
+const struct profile profile_nats_2_9 = {"nats-2.9", NATS, .version = "2.9.10", .member = V2_9};
+const struct profile profile_nats = {"nats-jetstream", NATS, .version = "2.15.3", .member = CURRENT, .from = {2, 10}};

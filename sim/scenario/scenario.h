@@ -33,6 +33,7 @@ struct scenario_queue {
     uint8_t replication;   /* enum replication */
     uint8_t confirm_after; /* PASSIVE: enum confirm_after */
     bool quorum; /* `replication: quorum`: PASSIVE with CONFIRM_AFTER_MAJORITY */
+    bool in_memory; /* quorum with `durable: false`: a node that goes down loses its log */
     bool catch_up;
     uint16_t replicas; /* bit per node; NONE: `first` alone */
     uint16_t first;    /* node: the first primary, or the only one */
@@ -541,6 +542,15 @@ static inline bool scenario_forwards(const struct scenario *scenario, uint32_t q
 {
     return scenario->forwards && queue < scenario->queue_count &&
            (scenario->queues[queue].quorum || scenario->queues[queue].forwards);
+}
+
+/* Whether a node loses its log when it goes down. The loader permits no durable queue beside such a queue. */
+static inline bool scenario_is_in_memory(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        if (scenario->queues[i].in_memory)
+            return true;
+    return false;
 }
 
 /* Whether nodes pass publishes, dead letters or alarms to each other. */

@@ -76,7 +76,7 @@ static uint32_t disks_lost(const struct world_shape *shape)
     uint32_t disks = 0;
     for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++) {
         const struct scenario_fault *fault = &scenario->faults[i];
-        if (!fault_crashes(fault, false) || !fault->wipe)
+        if (!fault_crashes(fault, false) || !(fault->wipe || scenario_is_in_memory(scenario)))
             continue;
         bool one = !fault->recurring && (fault->target.kind == SELECT_PRIMARY ||
                                          (fault->target.kind == SELECT_NODES && bits_count(fault->target.nodes) == 1) ||
@@ -463,8 +463,19 @@ static struct oracle_queue queue_promise(const struct scenario_queue *scenario, 
         .dispatch = (uint8_t)(question->audits * scenario->dispatch) & 7u,
         .falls_back = question->falls_back != 0,
         .retakes = question->retakes != 0,
-        .rejects = question->audits && scenario->unavailable == UNAVAILABLE_REJECT,
+        .rejects = question->audits && (scenario->unavailable == UNAVAILABLE_REJECT ||
+                                        scenario->unavailable == UNAVAILABLE_NO_RESPONDERS),
     };
+}
+
+/* A publish that gets no answer from one queue gets none for the others of its exchange. */
+static bool answers_may_lapse(const struct scenario *scenario, uint32_t number, const struct promise_question *question)
+{
+    bool lapses = false;
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        lapses |= scenario->queues[i].unavailable == UNAVAILABLE_NO_RESPONDERS &&
+                  (i == number || scenario->exchange_count > 0);
+    return lapses && (question->crash || question->power_loss || question->suspicion);
 }
 
 static void queue_promise_rules(struct world_shape *shape, uint32_t number, const struct asked *asked)
@@ -479,6 +490,8 @@ static void queue_promise_rules(struct world_shape *shape, uint32_t number, cons
     queue->limited = bounded && rules->overflow != OVERFLOW_DROP_HEAD;
     queue->passes_on = rules->dead_letters == DEAD_LETTERS_AT_LEAST_ONCE && (!bounded || queue->limited);
     queue->counts = (shape->oracle.audits ? rules->counted_requeues : 0) & 3u;
+    if (answers_may_lapse(shape->scenario, number, &asked->question))
+        queue->promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
     if (asked->second_hand)
         queue->promised &= ~of_publishes;
     if (shape->queue[number].repeats_missed && (asked->question.suspicion || asked->question.power_loss))

@@ -33,7 +33,7 @@ class Broker:
 BROKERS = (
     Broker("rabbitmq-4.2", "rabbitmq-4.2", 5, (5, 8), ("quorum", "quorum", "none")),
     Broker("rabbitmq-3.10", "rabbitmq-3.10", 3, (5, 8), ("quorum", "none", "passive", "passive", "active")),
-    Broker("nats", "nats-jetstream", 2, (0, 0), ("quorum", "quorum", "none")),
+    Broker("nats", "nats-2.9", 2, (0, 0), ("quorum", "quorum", "none")),
 )
 
 

@@ -44,6 +44,7 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_int_equal(a->fsync_interval_ns, b->fsync_interval_ns);
     assert_int_equal(a->replication, b->replication);
     assert_int_equal(a->confirm_after, b->confirm_after);
+    assert_int_equal(a->in_memory, b->in_memory);
     assert_int_equal(a->catch_up, b->catch_up);
     assert_int_equal(a->min_in_sync, b->min_in_sync);
     assert_int_equal(a->delivers_committed, b->delivers_committed);

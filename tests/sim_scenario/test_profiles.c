@@ -87,6 +87,8 @@ static void a_version_has_the_nearest_profile(G_GNUC_UNUSED void **state)
                                            {"4.2.5", "rabbitmq-4.2"},   {"4.10.0-rc.1", "rabbitmq-4.3"}};
     for (size_t i = 0; i < G_N_ELEMENTS(pairs); i++)
         assert_string_equal(profile_of_version("RabbitMQ", pairs[i][0])->name, pairs[i][1]);
+    assert_ptr_equal(profile_of_version("NATS", "2.9.10"), &profile_nats_2_9);
+    assert_ptr_equal(profile_of_version("NATS", "2.10.0"), &profile_nats);
     assert_null(profile_of_version("RabbitMQ", "latest"));
     assert_null(profile_of_version("Other", "4.2"));
 }
