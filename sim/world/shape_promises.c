@@ -6,8 +6,8 @@
 #include "models/base/host.h"
 #include "models/base/intmath.h"
 #include "models/base/units.h"
-#include "sim/world/models.h"
 #include "sim/world/client_setup.h"
+#include "sim/world/models.h"
 #include "sim/world/shape_clocks.h"
 #include "sim/world/suspicion.h"
 
@@ -349,8 +349,8 @@ static void timeouts_ask(const struct world_shape *shape, const struct queue_rul
                          struct promise_question *question)
 {
     int64_t end_ns = shape_checks(shape) ? NS_NEVER : ns_later(shape->scenario->duration_ns, shape->scenario->drain_ns);
-    question->times_out = rules->consumer_timeout_ns != 0 &&
-                          rules->consumer_timeout_ns <= shape_fastest_count_ns(shape, end_ns);
+    question->times_out =
+        rules->consumer_timeout_ns != 0 && rules->consumer_timeout_ns <= shape_fastest_count_ns(shape, end_ns);
     question->retakes = question->times_out && rules->timeout_redelivers;
 }
 
