@@ -1,0 +1,203 @@
+/* See shape_risks.h. */
+#include "sim/world/shape_risks.h"
+
+#include "models/base/bits.h"
+#include "models/base/intmath.h"
+#include "models/base/units.h"
+#include "sim/world/client_setup.h"
+#include "sim/world/shape_clocks.h"
+#include "sim/world/suspicion.h"
+
+#define FRAME_BYTES_ABOUT 65                  /* size of a frame without the message body */
+#define ONE_IN_2_40 (UINT64_MAX << (64 - 40)) /* a draw that is exceeded once in 2^40 times, which no run reaches */
+
+bool shape_checks(const struct world_shape *shape)
+{
+    return shape->purpose != SHAPE_RUN;
+}
+
+static bool shape_runs(const struct world_shape *shape)
+{
+    return shape->purpose == SHAPE_RUN || shape->scenario->check.from == CHECK_FROM_RUN;
+}
+
+static bool fault_crashes(const struct scenario_fault *fault, bool a_client)
+{
+    return (fault_effects(fault) & FAULT_CRASHES) && (fault->target.kind >= SELECT_PRODUCER) == a_client;
+}
+
+static bool stops_minority(const struct world_shape *shape)
+{
+    return shape_runs(shape) && scenario_stops_minority(shape->scenario) && shape->pair_count > 0;
+}
+
+bool shape_may_crash(const struct world_shape *shape, bool power)
+{
+    const struct scenario *scenario = shape->scenario;
+    if (!power && stops_minority(shape) && (shape_may_suspect(shape) || shape_may_crash(shape, true)))
+        return true;
+    if (shape_checks(shape) && (power ? scenario->check.power_offs : scenario->check.kills) > 0)
+        return true;
+    if (shape_checks(shape) && power && scenario->check.disk_errors > 0)
+        return true;
+    for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++)
+        if (fault_crashes(&scenario->faults[i], false) &&
+            ((fault_effects(&scenario->faults[i]) & FAULT_LOSES_POWER) != 0) == power)
+            return true;
+    return false;
+}
+
+bool shape_disks_may(const struct world_shape *shape, enum fault_disk what)
+{
+    const struct scenario *scenario = shape->scenario;
+    for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++)
+        if (scenario->faults[i].kind->disk == what)
+            return true;
+    return shape_checks(shape) &&
+           (what == FAULT_DAMAGES_DISK ? scenario->check.corruptions : scenario->check.disk_errors) > 0;
+}
+
+uint32_t shape_disks_lost(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    uint32_t disks = 0;
+    for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &scenario->faults[i];
+        if (!fault_crashes(fault, false) || !(fault->wipe || scenario_is_in_memory(scenario)))
+            continue;
+        bool one = !fault->recurring && (fault->target.kind == SELECT_PRIMARY ||
+                                         (fault->target.kind == SELECT_NODES && bits_count(fault->target.nodes) == 1) ||
+                                         (fault->target.kind == SELECT_RANDOM_NODES && fault->target.count == 1));
+        disks += one && fault->when.times <= 1 ? 1 : scenario->node_count;
+    }
+    return disks;
+}
+
+bool shape_may_restart(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    if ((shape_checks(shape) && scenario->check.restarts > 0) || (stops_minority(shape) && shape_may_suspect(shape)))
+        return true;
+    for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++)
+        if (fault_crashes(&scenario->faults[i], false) && (scenario->faults[i].ends || scenario->heal))
+            return true;
+    return false;
+}
+
+bool shape_may_crash_clients(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++)
+        if (fault_crashes(&scenario->faults[i], true))
+            return true;
+    return false;
+}
+
+int64_t shape_slowest_ns(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    int64_t latency_ns = variate_at(&scenario->latency, ONE_IN_2_40);
+    int64_t frame_bytes = FRAME_BYTES_ABOUT + (int64_t)clients_max_size(scenario);
+    int64_t window_bytes = (int64_t)shape->connection_frames * frame_bytes;
+    if (scenario->bandwidth == 0 || scenario->bandwidth > INT64_MAX)
+        return latency_ns;
+    int64_t waits_ns = intmath_mul_div(window_bytes, NS_PER_S, (int64_t)scenario->bandwidth);
+    return latency_ns > INT64_MAX - waits_ns ? INT64_MAX : latency_ns + waits_ns;
+}
+
+/* Whether a detector may suspect a living peer, because the network delays its heartbeats. */
+static bool may_be_late(const struct world_shape *shape, const struct detector_config *detector)
+{
+    return shape_runs(shape) && detector_watches(detector) &&
+           shape_slowest_ns(shape) >= detector_tolerance_ns(detector);
+}
+
+/* Whether a node may give up a living peer because of an `election.timeout`. On a new connection, the first heartbeat
+ * is late by two delays, because the peer opens its end later. */
+static bool may_seem_silent(const struct world_shape *shape)
+{
+    int64_t spare_ns = shape->silence_ns - detector_silence_ns(&shape->scenario->detector);
+    return shape_runs(shape) && shape->silence_ns > 0 && shape_slowest_ns(shape) >= spare_ns / 2;
+}
+
+bool shape_may_disconnect(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    if (shape_checks(shape) && (scenario->check.disconnects | scenario->check.timeouts) > 0)
+        return true;
+    if (!shape_runs(shape))
+        return false;
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        if (fault_effects(&scenario->faults[i]) & (FAULT_DISCONNECTS | FAULT_SILENCES | FAULT_DELAYS) &&
+            !shape_clock_fault_is_unnoticed(shape, &scenario->faults[i]))
+            return true;
+    return scenario->loss_ppm > 0 || may_be_late(shape, clients_fastest_detector(shape)) ||
+           clients_may_disconnect(shape, shape_slowest_ns(shape));
+}
+
+bool shape_may_suspect(const struct world_shape *shape)
+{
+    bool late = shape_runs(shape) && shape_slowest_ns(shape) >= suspicion_tolerance_ns(shape->scenario);
+    return shape_may_disconnect(shape) || late || may_seem_silent(shape) ||
+           (shape_checks(shape) && (shape->scenario->check.suspicions | shape->scenario->check.ticks) > 0);
+}
+
+/* ---- how long recovery may take ---- */
+
+#define RECOVERY_LEAST_NS (4 * NS_PER_S) /* enough for a dozen elections and connection attempts */
+#define RECOVERY_ELECTIONS 4             /* that follow each other without a result */
+#define RECOVERY_STEPS 10                /* messages, fsyncs and similar steps that follow each other */
+#define LOST_IN_A_ROW_PER_BILLION 1
+
+/* The longest time that one packet spends on retransmissions (200 ms, 400 ms, ...), ignoring cases of less than one in
+ * a billion. */
+static int64_t retransmissions_ns(uint32_t loss_ppm)
+{
+    uint64_t per_billion = 1000000000;
+    int64_t ns = 0;
+    for (int64_t wait_ns = 200 * NS_PER_MS; loss_ppm > 0 && per_billion > LOST_IN_A_ROW_PER_BILLION; wait_ns *= 2) {
+        per_billion = per_billion * loss_ppm / 1000000;
+        ns += wait_ns;
+        if (wait_ns > 1000 * NS_PER_S)
+            return NS_NEVER;
+    }
+    return ns;
+}
+
+static int64_t slowest_queue_ns(const struct scenario *scenario)
+{
+    int64_t slowest_ns = 0;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        const struct scenario_queue *it = &scenario->queues[queue];
+        int64_t fsync_ns = fsync_before_confirm(it->fsync) ? it->fsync_interval_ns : 0;
+        int64_t ns = ns_later(ns_later(fsync_ns, it->ship_delay_ns), 2 * it->ship_every_ns);
+        if (it->replication == REPLICATION_PASSIVE)
+            ns = ns_later(ns, RECOVERY_ELECTIONS * variate_at(&it->on_disconnect, UINT64_MAX));
+        if (it->replication == REPLICATION_PASSIVE && scenario_uses_on_suspect(scenario))
+            ns = ns_later(ns, variate_at(&it->on_suspect, UINT64_MAX));
+        ns = ns_later(ns, variate_at(&it->timeout, UINT64_MAX));
+        ns = ns_later(ns, ns_later(it->fall_back_ns, it->rules.disconnected_timeout_ns));
+        slowest_ns = ns > slowest_ns ? ns : slowest_ns;
+    }
+    return slowest_ns;
+}
+
+int64_t shape_recovery_ns(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    bool silent = shape_may_suspect(shape) || shape_may_crash(shape, true) ||
+                  (scenario->ignores_kills && shape_may_crash(shape, false));
+    int64_t nodes_ns = suspicion_settled_ns(scenario);
+    int64_t clients_ns = clients_slowest_ns(shape);
+    if (silent && (nodes_ns == NS_NEVER || !detector_watches(clients_slowest_detector(shape))))
+        return NS_NEVER;
+    int64_t step_ns = ns_later(shape_slowest_ns(shape), variate_at(&scenario->disk_fsync, ONE_IN_2_40));
+    step_ns = ns_later(step_ns, variate_at(&scenario->cpu, ONE_IN_2_40));
+    step_ns = ns_later(step_ns, retransmissions_ns(scenario->loss_ppm));
+    int64_t ns = ns_later(RECOVERY_LEAST_NS, !silent ? 0 : nodes_ns > clients_ns ? nodes_ns : clients_ns);
+    ns = ns_later(ns, ns_later(slowest_queue_ns(scenario), clients_pending_ns(shape)));
+    /* The frames of an election wait until all clients have connected again. */
+    int64_t openings = RECOVERY_ELECTIONS * (int64_t)shape->client_count;
+    ns = scenario->connect_ns > NS_NEVER / (openings + 1) ? NS_NEVER : ns_later(ns, openings * scenario->connect_ns);
+    return step_ns > NS_NEVER / RECOVERY_STEPS ? NS_NEVER : ns_later(ns, RECOVERY_STEPS * step_ns);
+}

@@ -1,0 +1,26 @@
+/* The faults that can happen, and the time that a recovery from them may take. A run has the faults of its scenario,
+ * and a check has those that `check:` permits. */
+#ifndef CRASHQ_WORLD_SHAPE_RISKS_H
+#define CRASHQ_WORLD_SHAPE_RISKS_H
+
+#include "sim/world/shape.h"
+
+/* A check that starts with the state of a run has the faults of both. */
+bool shape_checks(const struct world_shape *shape);
+bool shape_may_crash(const struct world_shape *shape, bool power);
+bool shape_disks_may(const struct world_shape *shape, enum fault_disk what);
+/* The most disks that a run can lose. */
+uint32_t shape_disks_lost(const struct world_shape *shape);
+bool shape_may_restart(const struct world_shape *shape);
+bool shape_may_crash_clients(const struct world_shape *shape);
+/* The longest delay of a frame on a link without faults: a slow frame behind a full window of the largest messages. */
+int64_t shape_slowest_ns(const struct world_shape *shape);
+/* Whether one end of a connection can lose it while the other end still considers it open. The causes are resets and
+ * long silences: a cut, a pause, retransmissions, or a network that is too slow for the failure detector. A stalled
+ * consumer is not silent. */
+bool shape_may_disconnect(const struct world_shape *shape);
+bool shape_may_suspect(const struct world_shape *shape);
+/* Only detectors notice silent faults. */
+int64_t shape_recovery_ns(const struct world_shape *shape);
+
+#endif
