@@ -88,6 +88,7 @@ static void counters_verify(const struct node *node)
     for (uint16_t queue = 0; queue < node->queues; queue++) {
         session_count(&recount, queue);
         messages_verify(node, queue, &sums);
+        replication_verify(node, queue);
     }
     recount.buffered += length_of(node, &broker->deferred) + length_of(node, &broker->parked);
     CHECK(broker->buffered == recount.buffered);

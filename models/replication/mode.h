@@ -69,6 +69,7 @@ struct mode {
     void (*checkpoint)(struct step *step, uint16_t queue); /* the next records that move its pin */
     void (*end)(struct node *node, uint16_t queue);        /* frees its objects */
     void (*move)(struct mover *mover, struct node *node, uint16_t queue, uint64_t by);
+    void (*verify)(const struct node *node, uint16_t queue);
 };
 
 extern const struct mode single_mode, passive_mode, quorum_mode;

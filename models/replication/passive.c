@@ -309,6 +309,7 @@ const struct mode passive_mode = {
     .hand_over = passive_hand_over,
     .end = passive_end,
     .move = passive_move,
+    .verify = passive_verify,
     .review = replica_review,
     .checkpoint = view_append,
 };

@@ -409,6 +409,9 @@ void operation_message(const struct node *node, uint16_t queue, uint64_t index, 
 void ship_timer(struct step *step); /* BROKER_TIMER_SHIP, which all queues share */
 void ship_arm(struct step *step);
 
+/* passive_verify.c */
+void passive_verify(const struct node *node, uint16_t queue);
+
 /* passive_fall_back.c. The first four need a leader with settings.fall_back_ns. */
 void fall_back_entered(struct step *step, uint16_t queue, struct operation *operation);
 uint64_t fall_back_committed(struct node *node, uint16_t queue, uint64_t replicated); /* for leadership.committed */

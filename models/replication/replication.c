@@ -289,3 +289,9 @@ void replication_move(struct mover *mover, struct node *node, uint16_t queue, ui
     if (queue_exists(node, queue) && mode_of(node, queue)->move != NULL)
         mode_of(node, queue)->move(mover, node, queue, by);
 }
+
+void replication_verify(const struct node *node, uint16_t queue)
+{
+    if (queue_exists(node, queue) && mode_of(node, queue)->verify != NULL)
+        mode_of(node, queue)->verify(node, queue);
+}

@@ -133,5 +133,6 @@ uint16_t replication_hint(const struct node *node, uint16_t queue); /* 1 + the n
 struct queue_view replication_view(const struct node *node, uint16_t queue);
 /* Completes a canonical form. Positions in the log are lowered by `by`. */
 void replication_move(struct mover *mover, struct node *node, uint16_t queue, uint64_t by);
+void replication_verify(const struct node *node, uint16_t queue); /* see broker_verify() */
 
 #endif

@@ -38,13 +38,14 @@ static void node_verify(struct verifier *verifier, struct watched *watched, cons
     model->verify((const void *)core, verifier->scratch, (uint64_t)core->limit * UNIT_BYTES);
 }
 
-/* Work without an output frees or passes at least one unit of memory in each step, unless it reads the disk. */
+/* Work without an output frees or passes at least one unit of memory in each step, or reads the disk. */
 static void progress_verify(struct watched *watched, const struct arena *core, const struct broker_input *in,
                             const struct broker_output *outputs, uint32_t count)
 {
-    bool idle = in->kind == INPUT_CONTINUE && in->disk == NULL && count == 1 && outputs[0].kind == OUTPUT_CONTINUE;
+    bool idle = in->kind == INPUT_CONTINUE && count == 1 && outputs[0].kind == OUTPUT_CONTINUE;
+    uint64_t disk_bytes = in->disk != NULL ? in->disk->end - in->disk->start : 0;
     watched->idle_steps = idle ? watched->idle_steps + 1 : 0;
-    DEMAND(watched->idle_steps <= core->top, "an actor that continues its work gets somewhere");
+    DEMAND(watched->idle_steps <= core->top + disk_bytes, "an actor that continues its work gets somewhere");
 }
 
 static void verifier_stepped(struct step_watcher *watcher, uint32_t actor, const void *core,

@@ -1,0 +1,53 @@
+/* Compares what a replica has noted about its history with the operations themselves.
+ *
+ * A wrong note breaks no property: a follower gets a copy where the difference would do, or confirms fall back at the
+ * wrong time. */
+#include "models/replication/passive.h"
+
+static void history_verify(const struct node *node, uint16_t queue)
+{
+    const struct history *history = &replica_at(node, queue)->history;
+    CHECK(history->last.index == history->older[0].index + history->ring.count);
+    CHECK(history_term(node, queue, history->last.index) == history->last.term);
+    CHECK(history_term(node, queue, history->last.index + 1) == 0);
+    for (uint32_t i = 0; i < TERMS_KNOWN && history->older[i].term != 0; i++)
+        CHECK(history_term(node, queue, history->older[i].index) == history->older[i].term);
+}
+
+/* The last operation of this term that added a message; 0: the history has none. */
+static uint64_t last_publish(const struct node *node, uint16_t queue)
+{
+    const struct replica *replica = replica_at(node, queue);
+    for (uint64_t index = replica->history.last.index; index >= history_first(node, queue); index--) {
+        const struct operation *operation = operation_at(node, queue, index);
+        if (operation->term != replica->term)
+            break;
+        if (operation->kind == OPERATION_ENTER)
+            return index;
+    }
+    return 0;
+}
+
+static void fall_back_verify(const struct node *node, uint16_t queue)
+{
+    const struct leader_state *leader = as_leader(replica_at(node, queue));
+    const struct leadership *leadership = leadership_at(node, queue);
+    const struct fall_back *state = &leader->fall_back;
+    uint64_t published = last_publish(node, queue);
+    CHECK(published != 0 ? state->published == published : state->published < history_first(node, queue));
+    if (work_next(node, WORK_REVIEW, queue) == queue)
+        return;
+    bool waits = published > state->replicated && published > leadership->relied;
+    bool may_fall_back = state->risk == 0 && !leadership->rejects && !leader->paused;
+    CHECK(!waits || !may_fall_back || (state->deadline_ns != 0 && work_next(node, WORK_DELAY, queue) == queue));
+}
+
+void passive_verify(const struct node *node, uint16_t queue)
+{
+    const struct replica *replica = replica_at(node, queue);
+    if (!replica->booted)
+        return;
+    history_verify(node, queue);
+    if (replica->role == ROLE_LEADER && replica->settings.fall_back_ns != 0)
+        fall_back_verify(node, queue);
+}
