@@ -157,7 +157,8 @@ static void faults_wait_for_every_event_and_clusters_have_every_size(void **stat
         for (uint32_t fault = 0; fault < scenario->fault_count; fault++)
             events |= (uint64_t)scenario->faults[fault].when.given << scenario->faults[fault].when.event;
     }
-    assert_int_equal(sizes, 0xfe);
+    assert_int_equal(sizes & 0xff, 0xfe);
+    assert_in_range(sizes >> 8, 1, (1 << (NODES_MAX - 7)) - 1);
     assert_int_equal(events, wanted);
 }
 

@@ -93,7 +93,7 @@ static const char *drawn_value(GRand *rand, const struct key *key)
                                                                 : key->max > 0 && key->max < 99 ? "1|2"
                                                                                                 : "1|2|99");
     case KEY_SHARE:
-        return one_of(rand, "0.0001%|1%|33.3333%|98.7%");
+        return one_of(rand, key->max == 0 || key->max >= 987000 ? "0.0001%|1%|33.3333%|98.7%" : "0.0001%|1%|33.3333%");
     case KEY_SIZE:
         if (key->place == IN_DISK) /* above disk-free-limit */
             return one_of(rand, "unlimited|500GB");
