@@ -59,7 +59,7 @@ static void replication_sets(const struct remedy_target *target, GPtrArray *sets
     struct tree_node *queue = own->kind == TREE_MAP ? tree_copy(own) : edit_value("{}");
     edit_remove(queue, "replicas confirm-after ship election recovery catch-up min-in-sync unavailable durable fsync");
     edit_remove(queue, "fsync-for fsync-below ack-buffer");
-    edit_remove(queue, "fall-back-after deliver-after");
+    edit_remove(queue, "fall-back-after deliver-after failover");
     if (is_rabbitmq(target)) /* its quorum queues have their own */
         edit_remove(queue, "priorities");
     if (queue_of(target)->rules.overflow == OVERFLOW_REJECT_DEAD_LETTER)

@@ -173,26 +173,34 @@ static bool delivery_leave(const struct node *node, struct delivery *delivery)
     return true;
 }
 
-/* Takes a consumer and its deliveries from its channel. The queue returns these messages by itself. */
-static void subscription_cancel(struct step *step, uint32_t at, bool more)
+static void deliveries_forget(struct node *node, uint32_t at)
 {
-    struct node *node = step->node;
     struct arena *block = &node->pool.arena;
-    struct subscription *subscription = subscription_at(node, at);
+    const struct subscription *subscription = subscription_at(node, at);
     struct channel *channel = channel_at(node, subscription->channel);
-    uint32_t *link = &channel->subscriptions, held;
-    bool evicted = leadership_at(node, subscription->queue)->stage == LEAD_ACTIVE;
-    struct request_cancel cancel = {.outcome = evicted ? QUEUE_REQUEUED : QUEUE_FAILED, .more = more};
-    if (subscription->spared)
-        cancel.outcome = QUEUE_REQUEUED;
-    withheld_return(step, subscription);
-    deliveries_give_back(step, at, cancel.outcome);
+    uint32_t held;
     for (uint64_t tag = 0; subscription->holds > 0 && omap_ceiling(block, &channel->unacked, tag, &tag, &held); tag++) {
         if (delivery_at(node, held)->subscription != at)
             continue;
         delivery_leave(node, delivery_at(node, held));
         arena_give(block, omap_remove(block, &channel->unacked, tag), UNITS_OF(struct delivery));
     }
+}
+
+/* Takes a consumer and its deliveries from its channel. The queue returns these messages by itself. */
+static void subscription_cancel(struct step *step, uint32_t at, bool more)
+{
+    struct node *node = step->node;
+    struct subscription *subscription = subscription_at(node, at);
+    struct channel *channel = channel_at(node, subscription->channel);
+    uint32_t *link = &channel->subscriptions;
+    bool evicted = leadership_at(node, subscription->queue)->stage == LEAD_ACTIVE;
+    struct request_cancel cancel = {.outcome = evicted ? QUEUE_REQUEUED : QUEUE_FAILED, .more = more};
+    if (subscription->spared)
+        cancel.outcome = QUEUE_REQUEUED;
+    withheld_return(step, subscription);
+    deliveries_give_back(step, at, cancel.outcome);
+    deliveries_forget(node, at);
     while (*link != at)
         link = &subscription_at(node, *link)->next;
     *link = subscription->next;
@@ -432,9 +440,15 @@ static void subscription_interrupt(struct step *step, uint32_t at)
         return;
     }
     channel->cancelled = 1;
-    if (!subscription->retired)
+    if (subscription->retired) {
+        subscription_cancel(step, at, false);
+    } else if (queue_at(step->node, subscription->queue)->continues) {
+        deliveries_forget(step->node, at);
+        subscription->known = 0;
+    } else {
         cancel_send(step, channel->slot, channel->number, subscription->queue, subscription_number(subscription));
-    subscription_cancel(step, at, false);
+        subscription_cancel(step, at, false);
+    }
     prefetch_review(step, channel);
 }
 

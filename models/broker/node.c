@@ -259,6 +259,7 @@ static void queue_init(struct node *node, uint16_t queue, const struct broker_co
         queue_rule(&node->pool, queue_at(node, queue), settings, rules_all(config));
     *session_at(node, queue) = (struct session){
         .redirects = !settings->forwards, .unavailable = settings->unavailable & 3u, .count = COUNT_KNOWN};
+    queue_at(node, queue)->continues = settings->continues && settings->forwards && !queue_at(node, queue)->lends;
     if (settings->forwards)
         session_forward(node, queue);
 }

@@ -68,7 +68,8 @@ static void parcel_send(struct step *step, uint16_t queue, uint32_t at)
     struct session *session = session_at(node, queue);
     struct parcel *parcel = parcel_at(node, at);
     struct content_ref content = parcel->content;
-    parcel->content = session->resumes ? content_share(&node->pool, content) : (struct content_ref){0};
+    bool may_repeat = session->resumes || queue_at(node, queue)->continues;
+    parcel->content = may_repeat ? content_share(&node->pool, content) : (struct content_ref){0};
     parcel->before = session->sent.last;
     list_push(&node->pool.arena, &session->sent, at);
     session->sent_count++;
@@ -113,6 +114,18 @@ void parcels_answered(struct step *step, const struct reply *reply)
         parcels_send(step, reply->queue);
 }
 
+void parcels_take_back(struct node *node, uint16_t queue)
+{
+    struct session *session = session_at(node, queue);
+    struct list again = {0};
+    while (session->sent.first != 0)
+        list_push(&node->pool.arena, &again, sent_remove(node, session, session->sent.first));
+    while (session->unsent.first != 0)
+        list_push(&node->pool.arena, &again, list_pop(&node->pool.arena, &session->unsent));
+    session->unsent = again;
+    unsent_forget(node, queue);
+}
+
 /* The publishes of a node enter in their order, so the count tells which ones did. It can only be out of range if the
  * queue has lost committed entries. */
 void parcels_resumed(struct step *step, const struct reply *reply)
@@ -120,22 +133,16 @@ void parcels_resumed(struct step *step, const struct reply *reply)
     struct node *node = step->node;
     struct session *session = session_at(node, reply->queue);
     CHECK(reply->kind == REPLY_RESUMED && session->asked);
-    struct list again = {0};
     uint32_t entered = (uint16_t)(reply->resumed.entered - session->entered);
     entered = entered <= session->sent_count ? entered : 0;
     mark_if(&node->marks, MARK_FORWARDER_ELECTED, entered > 0 && session->leader == 1 + node->node);
     mark_if(&node->marks, MARK_FORWARD_REPEATED, entered < session->sent_count);
     for (; entered > 0; entered--)
         parcel_end(node, sent_remove(node, session, session->sent.first), false);
-    while (session->sent.first != 0)
-        list_push(&node->pool.arena, &again, sent_remove(node, session, session->sent.first));
-    while (session->unsent.first != 0)
-        list_push(&node->pool.arena, &again, list_pop(&node->pool.arena, &session->unsent));
-    session->unsent = again;
+    parcels_take_back(node, reply->queue);
     session->entered = reply->resumed.entered;
     session->count = COUNT_KNOWN;
     session->asked = 0;
-    unsent_forget(node, reply->queue);
     parcels_send(step, reply->queue);
 }
 

@@ -65,7 +65,9 @@ void session_end(struct step *step, uint16_t queue)
     session->term = 0;
     if (session->resumes && session->sent_count > 0)
         session->count = COUNT_DOUBTED;
-    if (!session->resumes || session->unavailable == UNAVAILABLE_NO_RESPONDERS)
+    if (queue_at(step->node, queue)->continues && session->unavailable == UNAVAILABLE_BUFFER)
+        parcels_take_back(step->node, queue);
+    else if (!session->resumes || session->unavailable == UNAVAILABLE_NO_RESPONDERS)
         parcels_abandon(step, queue);
     subscriptions_interrupt(step, queue);
 }

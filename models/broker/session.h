@@ -32,7 +32,12 @@
  *
  * Other queues cannot continue a session. When it ends, the node cancels its consumers, and the queue's setting
  * `unavailable` decides how the node answers the open publishes. With `unavailable: no-responders`, the session of a
- * quorum queue also gives up its open publishes. */
+ * quorum queue also gives up its open publishes.
+ *
+ * With `continues`, the node of a passive queue hides the end from its clients, as with a mirrored queue of RabbitMQ
+ * (queue_down_consumer_action/2 in rabbit_channel.erl, 3.10.8). It forgets the deliveries of its consumers, subscribes
+ * them again, and sends its open publishes to the next leader. A mirror of RabbitMQ recognises those that it has
+ * already; here they enter twice. */
 #ifndef CRASHQ_BROKER_SESSION_H
 #define CRASHQ_BROKER_SESSION_H
 
@@ -172,7 +177,8 @@ void parcels_send(struct step *step, uint16_t queue);
 void parcels_answered(struct step *step, const struct reply *reply); /* COMMITTED */
 void parcels_resumed(struct step *step, const struct reply *reply);  /* RESUMED */
 void parcels_abandon(struct step *step, uint16_t queue);             /* no answer will come */
-void parcels_forget(struct node *node); /* the unsent ones that their clients will send again */
+void parcels_take_back(struct node *node, uint16_t queue); /* those that were sent wait again, before the others */
+void parcels_forget(struct node *node);                    /* the unsent ones that their clients will send again */
 
 /* confirm.c */
 uint32_t ticket_new(struct node *node, uint32_t channel, uint64_t tag, bool forwarded); /* it waits once */

@@ -102,7 +102,8 @@ struct queue_config {
     uint8_t repeats_missed;  /* ... and `forwards`: see models/broker/missed.c. Not in a node that gets declarations */
     uint8_t spares_timeouts; /* a consumer timeout does not count towards the delivery limit */
     uint8_t counts_lost_nodes; /* ... but the loss of a consumer's node does, unless there is a disconnected timeout */
-    uint8_t reserved[4];
+    uint8_t continues;         /* PASSIVE without a majority, and `forwards`: see models/broker/session.h */
+    uint8_t reserved[3];
 };
 
 /* The queues that messages of one exchange and routing key enter: queue_number[first .. first + count), ascending. */

@@ -260,6 +260,10 @@ const struct key keys[] = {
     {IN_QUEUE, "deliver-after", KEY_WORD, FIELD(scenario_queue, delivers_committed), .words = "primary|all",
      .with = "passive", .fallback = "primary", .range = "5*-|all",
      .line = "passive: consumers get a message when the leader has it, or all replicas in sync (as in Kafka)"},
+    {IN_QUEUE, "failover", KEY_WORD, FIELD(scenario_queue, continues), .words = "cancel|continue", .with = "passive",
+     .fallback = "cancel", .range = "5*-|continue",
+     .line = "passive: a node that loses the leader cancels its consumers and gives up its publishes, or continues "
+             "both with the next leader"},
     {IN_QUEUE, "unavailable", KEY_WORD, FIELD(scenario_queue, unavailable), .fallback = "buffer",
      .words = "buffer|reject|drop|no-responders",
      .line = "without a leader, or if the only node is down: publishes wait in the client (buffer), are rejected, or "

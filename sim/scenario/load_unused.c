@@ -47,6 +47,11 @@ static bool answers_for_itself(const struct usage *usage, uint32_t queue)
     return usage->scenario->node_count == 1 || usage->scenario->queues[queue].replication == REPLICATION_ACTIVE;
 }
 
+static bool is_not_forwarded(const struct usage *usage, uint32_t queue)
+{
+    return !scenario_forwards(usage->scenario, queue);
+}
+
 static bool reaches_a_queue(const struct usage *usage, uint32_t producer)
 {
     return usage->scenario->producers[producer].queue < usage->scenario->queue_count;
@@ -292,6 +297,7 @@ static const struct {
      "all queues of a node share a log, and another one has a stricter 'fsync'"},
     {IN_QUEUE, NULL, "unavailable", NULL, answers_for_itself,
      "only other nodes answer so, and only for queues that are not active"},
+    {IN_QUEUE, NULL, "failover", NULL, is_not_forwarded, "no node forwards to this queue; see 'cluster.routing'"},
     {IN_QUEUE, NULL, "delivery-limit", "unlimited", returns_nothing,
      "only consumers with 'ack: manual' return messages, and the queue has none"},
     {IN_QUEUE, NULL, "counted-requeues", NULL, has_no_delivery_limit, "the queue has no 'delivery-limit'"},

@@ -48,6 +48,7 @@ static const struct profile_row rows[] = {
     {FOR_SINGLE, "unavailable", "reject", "rabbit_classic_queue.erl: handle_event(down)", .only = V3_13 | V4},
     {FOR_PASSIVE, "confirm-after", "all", .source = "rabbit_mirror_queue_slave.erl: confirm_messages"},
     {FOR_PASSIVE, "catch-up", "false", .source = "rabbit_mirror_queue_misc.erl: maybe_auto_sync needs ha-sync-mode"},
+    {FOR_PASSIVE, "failover", "continue", "rabbit_channel.erl: queue_down_consumer_action", .only = V3, .since = 2},
     {FOR_PASSIVE, "election.on-disconnect", "0s",
      .source = "rabbit_mirror_queue_slave.erl: promote_me after gm_deaths"},
     {FOR_PASSIVE, "election.on-suspect", "0s", .source = "rabbit_mirror_queue_slave.erl: promote_me after gm_deaths"},

@@ -52,6 +52,7 @@ struct scenario_queue {
     uint8_t unclean;            /* PASSIVE: `election.kind: unclean` */
     int64_t fall_back_ns;       /* PASSIVE: a confirm waits at most so long for followers; 0: no limit */
     uint8_t votes_by_log, repeats_missed, counts_lost_nodes, spares_timeouts; /* see struct queue_config */
+    uint8_t continues;          /* PASSIVE: `failover: continue` */
     uint8_t syncs_for_confirms; /* `fsync-for: confirms`. `fsync` has the effect of this and of the next member */
     uint32_t fsync_below_bytes; /* 0: no limit */
     struct ack_buffer_config ack_buffer;

@@ -235,6 +235,7 @@ struct queue_config shape_queue_config(const struct world_shape *shape, const st
         .ack_buffer = shape_ack_buffer(shape->scenario, scenario, runs),
         .votes_by_log = scenario->votes_by_log,
         .repeats_missed = scenario->repeats_missed && shape->scenario->guest == NULL,
+        .continues = scenario->continues && shape->scenario->guest == NULL,
         .spares_timeouts = scenario->spares_timeouts,
         .counts_lost_nodes = scenario->counts_lost_nodes,
         .delivery_limit =

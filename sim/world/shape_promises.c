@@ -297,6 +297,10 @@ static void queue_promise_rules(struct world_shape *shape, uint32_t number, cons
         queue->promised &= ~(1u << PROPERTY_PREFETCH);
     if (shape->purpose == SHAPE_RUN)
         queue->promised |= oracle_rule_promises(rules);
+    bool loses_leader = asked->question.suspicion || asked->question.crash || asked->question.power_loss;
+    if (shape->queue[number].continues && loses_leader)
+        queue->promised &= ~(1u << PROPERTY_PREFETCH | 1u << PROPERTY_CONSUMER_TIMEOUT | 1u << PROPERTY_ENQUEUED_ONCE |
+                             1u << PROPERTY_REDELIVERY_CAUSE);
     if (shape->oracle.guests)
         queue->promised &= ~PROPERTIES_OF_LIVENESS;
     if (rules->dead_letters != DEAD_LETTERS_NONE)

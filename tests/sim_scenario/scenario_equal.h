@@ -63,6 +63,7 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_int_equal(a->fall_back_ns, b->fall_back_ns);
     assert_int_equal(a->votes_by_log, b->votes_by_log);
     assert_int_equal(a->repeats_missed, b->repeats_missed);
+    assert_int_equal(a->continues, b->continues);
     assert_int_equal(a->counts_lost_nodes, b->counts_lost_nodes);
     assert_int_equal(a->spares_timeouts, b->spares_timeouts);
     assert_int_equal(a->syncs_for_confirms, b->syncs_for_confirms);
