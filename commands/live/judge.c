@@ -3,6 +3,7 @@
  * the scenario does not say how long a real broker may take. */
 #include "commands/live/judge.h"
 
+#include "commands/live/removals.h"
 #include "commands/live/schedule.h"
 #include "commands/live/tally.h"
 #include "sim/run/faults/kinds.h"
@@ -362,6 +363,41 @@ static void judge_event(struct judge *judge, struct history_event event)
     judge->ended = event.kind == HISTORY_PHASE && event.value == PHASE_END;
 }
 
+/* Judges the removals before this delivery, and marks their records. A message that a consumer has had may have left
+ * later. */
+static void removals_judge(struct judge *judge, const struct live_log *log, struct removals *removals,
+                           const struct history_event *delivery, bool *judged)
+{
+    struct history_event death;
+    for (uint64_t index = 0; removals_next(removals, &delivery->observation->message, &index);) {
+        if (judged[index] || !live_log_at(log, index, &death))
+            continue;
+        const struct tally_copy *copy = tally_find(judge->tally, &death.observation->message);
+        if (copy == NULL || copy->sent == 0 || copy->delivered > 0)
+            continue;
+        judged[index] = true;
+        death.time_ns = delivery->time_ns;
+        judge_event(judge, death);
+    }
+}
+
+static void log_judge(struct judge *judge, const struct live_log *log)
+{
+    struct removals *removals = removals_new(log);
+    g_autofree bool *judged = g_new0(bool, live_log_count(log) + 1);
+    struct history_event event;
+    for (int rest = 0; rest <= 1; rest++) /* a kept dead letter follows its removals, which were read later */
+        for (uint64_t i = 0; i < live_log_count(log); i++) {
+            if (judged[i] || !live_log_at(log, i, &event) || (event.observation->kind == OBSERVE_RECOVERED) != rest)
+                continue;
+            if (event.kind == HISTORY_OBSERVED && event.observation->kind == OBSERVE_DELIVERED)
+                removals_judge(judge, log, removals, &event, judged);
+            judged[i] = true;
+            judge_event(judge, event);
+        }
+    removals_free(removals);
+}
+
 struct live_judgement live_judge(const struct world_shape *shape, const struct live_log *log, uint32_t unpromised)
 {
     uint32_t views = shape->actor_count * CLIENT_LINKS_MAX;
@@ -373,14 +409,10 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
                           .unseen = g_new0(struct unseen, shape->scenario->queue_count),
                           .result.events = g_array_new(FALSE, FALSE, sizeof(struct event))};
     struct history_totals *totals = &judge.result.totals;
-    struct history_event event;
     recorder_restrict(judge.recorder, log->uncounted ? VIEW_CLIENTS : VIEW_CLIENTS_AND_REST);
     for (uint32_t i = 0; i < views; i++)
         judge.views[i].answered = g_byte_array_new();
-    for (int rest = 0; rest <= 1; rest++) /* a kept dead letter follows its removals, which were read later */
-        for (uint64_t i = 0; i < live_log_count(log); i++)
-            if (live_log_at(log, i, &event) && (event.observation->kind == OBSERVE_RECOVERED) == rest)
-                judge_event(&judge, event);
+    log_judge(&judge, log);
     if (!log->uncounted) {
         for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
             last_incidents_count(&judge, queue);

@@ -137,6 +137,23 @@ static void a_message_that_the_witness_lacks_is_lost_or_after_a_fault_unknown(G_
     assert_true(doubtful(true) && !doubtful(false));
 }
 
+static void a_removed_message_waits_only_until_a_later_one_is_delivered(G_GNUC_UNUSED void **state)
+{
+    shape_free(shape);
+    scenario_free(scenario);
+    scenario = loaded_with(
+        "queues: {q: {max-length: 1}}\nproducers: {p: {queue: q, rate: 1/s}}\nconsumers: {c: {queue: q}}\n", NULL);
+    shape = shape_new(scenario, SHAPE_RUN);
+    confirmed(3);
+    consumed(3, 1, 0);
+    live_log_add(history, &(struct history_event){.time_ns = 20 * NS_PER_S, .kind = HISTORY_PHASE, .value = PHASE_END});
+    sees(NODE, OBSERVE_DIED, 2, 0, REMOVAL_OVERFLOW);
+    sees(NODE, OBSERVE_DIED, 1, 0, REMOVAL_OVERFLOW);
+    judged = live_judge(shape, history, 0);
+    assert_int_equal(judged.totals.violated, 0);
+    assert_true(measure("messages.expired") == 2 && measure("outage.delivery.total") == 0);
+}
+
 static void a_dead_letter_that_its_target_lacks_is_lost(G_GNUC_UNUSED void **state)
 {
     one_expires("ttl: 1ms, dead-letter: {queue: other, strategy: at-least-once}");
@@ -326,6 +343,7 @@ int main(void)
         JUDGED(a_message_is_lost_only_if_the_queue_has_not_kept_it),
         JUDGED(losses_are_unknown_if_the_queue_could_not_be_read),
         JUDGED(a_message_that_the_witness_lacks_is_lost_or_after_a_fault_unknown),
+        JUDGED(a_removed_message_waits_only_until_a_later_one_is_delivered),
         JUDGED(a_dead_letter_that_its_target_lacks_is_lost),
         JUDGED(a_requeued_message_must_return),
         JUDGED(refused_and_exhausted_messages_are_not_lost),
