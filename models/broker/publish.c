@@ -192,7 +192,9 @@ static enum way way_to(const struct node *node, uint16_t queue)
         return WAY_HERE;
     if (!queue_exists(node, queue))
         return WAY_DROP;
-    bool away = leadership->had_leader && (leadership->leader == 0 || leadership->stage != LEAD_NONE);
+    bool keeps_subscription = session->unavailable == UNAVAILABLE_NO_RESPONDERS; /* also without a majority */
+    bool refuses = leadership->stage != LEAD_NONE && !keeps_subscription;
+    bool away = leadership->had_leader && (leadership->leader == 0 || refuses);
     if (away && session->unavailable != UNAVAILABLE_BUFFER && !leader_is_only_silent(node, session))
         return session->unavailable == UNAVAILABLE_DROP ? WAY_DROP : WAY_REJECT;
     return session->redirects ? WAY_REDIRECT : WAY_FORWARD;
