@@ -27,6 +27,8 @@ static const struct {
     {"availability.delivery.requests", "messages delivered in time", "share delivered within measures.deadline"},
     {"outage.publish.longest", "longest outage of publishing", "longest time in which a queue kept producers waiting"},
     {"outage.delivery.longest", "longest outage of delivery", "longest time in which a queue kept consumers waiting"},
+    {"outage.publish.total", "total outage of publishing", NULL},
+    {"outage.delivery.total", "total outage of delivery", NULL},
     {"system.downtime", "longest unnoticed downtime", "longest time without service that no outage shows"},
     {"availability.publish.max_outage", "longest failed period of publishing",
      "longest series of windows in which a queue confirmed too few publishes within measures.deadline"},
