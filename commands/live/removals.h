@@ -1,5 +1,6 @@
-/* The witness reports expired and dropped messages only at the end of a run, so they would seem to wait until then. But a
- * queue keeps the order of each producer. When it delivers a message, it has removed the earlier ones that it skipped. */
+/* The witness reports expired and dropped messages only at the end of a run, so they would seem to wait until then.
+ * But a queue keeps the order of each producer. When it delivers a message, it has removed the earlier ones that it
+ * has skipped. */
 #ifndef CRASHQ_LIVE_REMOVALS_H
 #define CRASHQ_LIVE_REMOVALS_H
 

@@ -130,6 +130,7 @@ static void draw_fields(GRand *rand, GString *out, enum key_place place, unsigne
                             g_str_equal(key->name, "min-in-sync") || g_str_equal(key->name, "deliver-after") ||
                             g_str_equal(key->name, "fall-back-after") || g_str_equal(key->name, "dead-letter") ||
                             g_strcmp0(key->with, "quorum") == 0 || g_str_equal(key->name, "overflow") ||
+                            g_str_equal(key->name, "failover") ||
                             g_str_equal(key->name, "model"); /* a journal has no consumers */
         if (key->place != place || !bound || later_word || decided_here ||
             (key->kinds != 0 && (key->kinds >> kind & 1) == 0) || g_rand_boolean(rand))
@@ -195,7 +196,7 @@ static void draw_fault(GRand *rand, GString *out)
     "passive\n    ship: {delay: 5ms}|passive\n    confirm-after: one\n    catch-up: false\n    ship: {every: 1s}|"     \
     "passive\n    fall-back-after: 1s\n    overflow: reject-dead-letter\n    dead-letter: {exchange: \"\"}|"           \
     "passive\n    overflow: reject\n    dead-letter: {queue: q, strategy: at-least-once}|"                             \
-    "passive\n    min-in-sync: 2\n    deliver-after: all|"                                                             \
+    "passive\n    min-in-sync: 2\n    deliver-after: all|passive\n    failover: continue|"                             \
     "passive\n    election: {on-disconnect: uniform(1s..2s)}|passive\n    election: {on-suspect: uniform(7ms..8ms)}"
 
 static char *drawn_scenario(GRand *rand)
