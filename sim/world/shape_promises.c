@@ -178,7 +178,8 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
         ret_asked[queue].question = queue_question(&scenario->queues[queue], &faults);
         if (scenario->queues[queue].replication != REPLICATION_ACTIVE)
             ret_asked[queue].question.delivery_limit = (uint8_t)shape->queue[queue].delivery_limit;
-        ret_asked[queue].question.few_wipes = 2 * shape_disks_lost(shape) < bits_count(scenario->queues[queue].replicas);
+        ret_asked[queue].question.few_wipes =
+            2 * shape_disks_lost(shape) < bits_count(scenario->queues[queue].replicas);
         timeouts_ask(shape, &shape->queue[queue].rules, &ret_asked[queue].question);
         if (shape->oracle.guests)
             asked_add_guest(&ret_asked[queue], shape->oracle_queue[queue].promised);
