@@ -124,7 +124,7 @@ static char *downtime_gap(const struct question *question, size_t run)
     const GArray *downtimes = question->runs[run]->downtimes;
     for (guint i = 0; downtimes != NULL && i < downtimes->len; i++) {
         const struct downtime *down = &g_array_index(downtimes, struct downtime, i);
-        if (!down->has_producers || !scope_has(question, down->queue) ||
+        if (!down->has_producers || down->lasts || !scope_has(question, down->queue) ||
             !would_fail(question, run, outage_if_waited(question, down->longest_ns, down->total_ns)))
             continue;
         g_autofree char *length = value_words(MEASURE_SECONDS, seconds(down->longest_ns));
@@ -164,9 +164,34 @@ static char *no_message_gap(const struct question *question)
     return hidden ? g_strdup("no message was due during a fault") : NULL;
 }
 
+/* The measures end with the load, so they say nothing about the length of an outage that has no end. */
+static char *open_end_gap(const struct question *question)
+{
+    bool limits =
+        question->expectation->condition == CONDITION_LESS || question->expectation->condition == CONDITION_AT_MOST;
+    for (size_t run = 0; limits && !g_str_has_suffix(question->name, ".count") && run < question->count; run++) {
+        const GArray *downtimes = question->runs[run]->downtimes;
+        for (guint i = 0; downtimes != NULL && i < downtimes->len; i++) {
+            const struct downtime *down = &g_array_index(downtimes, struct downtime, i);
+            if (!down->lasts || !scope_has(question, down->queue))
+                continue;
+            g_autofree char *seed = seed_words(question, run);
+            return g_strdup_printf("the queue %s was still down when the run ended%s",
+                                   question->scenario->queues[down->queue].name, seed);
+        }
+    }
+    return NULL;
+}
+
+static char *delivery_gap(const struct question *question)
+{
+    char *reason = open_end_gap(question);
+    return reason != NULL ? reason : no_message_gap(question);
+}
+
 static char *publish_gap(const struct question *question)
 {
-    char *reason = NULL;
+    char *reason = open_end_gap(question);
     for (size_t run = 0; run < question->count && reason == NULL; run++)
         reason = downtime_gap(question, run);
     return reason != NULL ? reason : no_message_gap(question);
@@ -191,8 +216,10 @@ char *expectation_gap(const struct scenario *scenario, const struct scenario_exp
                 {"outage.publish.total", publish_gap},
                 {"outage.publish.count", publish_gap},
                 {"availability.publish.max_outage", windows_gap},
-                {"outage.delivery.longest", no_message_gap},
-                {"outage.delivery.total", no_message_gap},
+                {"availability.publish.max_gap", open_end_gap},
+                {"availability.delivery.max_gap", open_end_gap},
+                {"outage.delivery.longest", delivery_gap},
+                {"outage.delivery.total", delivery_gap},
                 {"outage.delivery.count", no_message_gap}};
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
         if (!g_str_has_suffix(expectation->path, rows[i].name))

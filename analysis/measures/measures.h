@@ -46,7 +46,8 @@ int64_t outage_min_length_ns(const struct scenario *scenario, uint32_t queue);
 /* The periods in which a queue with clients could not serve, as far as its outages of publishing do not show them. */
 struct downtime {
     uint32_t queue;
-    uint32_t has_producers;
+    uint16_t has_producers;
+    uint16_t lasts; /* with `heal: none`, it was still down when the run ended. Such an entry has no times */
     int64_t longest_ns, total_ns;
 };
 

@@ -134,7 +134,7 @@ static int64_t period_shown_ns(const struct down_period *period, const GArray *o
 }
 
 /* An outage begins only with the next message, so it may be a tenth shorter than the period. */
-GArray *service_downtimes(struct recorder *recorder)
+static GArray *unnoticed_downtimes(struct recorder *recorder)
 {
     GArray *periods = recorder->down_periods, *downtimes = NULL;
     struct downtime *last = NULL;
@@ -150,7 +150,8 @@ GArray *service_downtimes(struct recorder *recorder)
             MAX(serving->min_length_ns, length_ns / 10))
             continue;
         if (last == NULL || last->queue != period->queue) {
-            struct downtime first = {period->queue, recorder->watches[period->queue].has_producers, 0, 0};
+            struct downtime first = {.queue = period->queue,
+                                     .has_producers = recorder->watches[period->queue].has_producers};
             downtimes = downtimes != NULL ? downtimes : g_array_new(FALSE, FALSE, sizeof first);
             g_array_append_val(downtimes, first);
             last = &g_array_index(downtimes, struct downtime, downtimes->len - 1);
@@ -158,6 +159,20 @@ GArray *service_downtimes(struct recorder *recorder)
         last->longest_ns = MAX(last->longest_ns, length_ns);
         last->total_ns += length_ns;
         recorder->downtime_ns = MAX(recorder->downtime_ns, length_ns);
+    }
+    return downtimes;
+}
+
+GArray *service_downtimes(struct recorder *recorder)
+{
+    const struct scenario *scenario = recorder->scenario;
+    GArray *downtimes = unnoticed_downtimes(recorder);
+    for (uint32_t queue = 0; recorder->view == VIEW_ALL && !scenario->heal && queue < scenario->queue_count; queue++) {
+        if (!recorder->watches[queue].has_producers || !queue_is_down(recorder, queue))
+            continue;
+        struct downtime open = {.queue = queue, .has_producers = true, .lasts = true};
+        downtimes = downtimes != NULL ? downtimes : g_array_new(FALSE, FALSE, sizeof open);
+        g_array_append_val(downtimes, open);
     }
     return downtimes;
 }
