@@ -51,8 +51,11 @@ static int plan_complete(struct live_plan *plan, const struct live_options *opti
         !result_directory_available(request))
         return EXIT_USAGE;
     if (!plan->broker->find(directory, &plan->installation)) {
-        cli_say(stderr, "crashq: found no %s %s %s. %s\n", plan->broker->title, directory != NULL ? "below" : "on",
-                directory != NULL ? directory : "PATH", plan->broker->remedy);
+        cli_say(stderr, "crashq: found no %s %s %s. ", plan->broker->title, directory != NULL ? "below" : "on",
+                directory != NULL ? directory : "PATH");
+        g_auto(GStrv) lines = g_strsplit(plan->broker->remedy, "\n", -1);
+        for (char **line = lines; *line != NULL; line++)
+            cli_say(stderr, "%s\n", *line);
         return EXIT_IO;
     }
     if (!plan_is_possible(plan, request->input.files->pdata[0])) /* those of this version */
