@@ -130,35 +130,52 @@ static unsigned queue_scope(const struct profile *profile, const struct tree_nod
     return scope & profile->queues;
 }
 
-/* False: the profile has no recording. */
+/* Those of the profile, or those of all profiles with its broker and major version. */
+static GPtrArray *cases_of(const struct profile *profile, bool related)
+{
+    GPtrArray *cases = g_ptr_array_new();
+    for (const struct recorded_case *recorded = recorded_cases; recorded->profile; recorded++) {
+        const struct profile *other = profile_find(broker_profiles, recorded->profile);
+        bool relative = g_str_equal(other->title, profile->title) &&
+                        strncmp(other->version, profile->version, strcspn(profile->version, ".") + 1) == 0;
+        if (related ? relative : other == profile)
+            g_ptr_array_add(cases, (void *)recorded);
+    }
+    return cases;
+}
+
+/* False: the profile has no recording. Those of its relatives then cover nothing, but their differences cast doubt. */
 static bool coverage_find(struct coverage *coverage, const struct scenario *scenario, const struct tree_node *tree)
 {
-    g_autoptr(GPtrArray) cases = g_ptr_array_new();
-    for (const struct recorded_case *recorded = recorded_cases; recorded->profile; recorded++)
-        if (g_str_equal(recorded->profile, scenario->profile->name))
-            g_ptr_array_add(cases, (void *)recorded);
+    g_autoptr(GPtrArray) own = cases_of(scenario->profile, false), cases = cases_of(scenario->profile, own->len == 0);
     for (uint32_t queue = 0; cases->len > 0 && queue < MIN(scenario->queue_count, QUEUES_COMPARED_MAX); queue++) {
         struct facts facts;
         facts_init(&facts, scenario, tree, queue);
         coverage_add(coverage, cases, &facts, queue);
         facts_clear(&facts);
     }
-    return cases->len > 0;
+    if (own->len == 0) {
+        g_ptr_array_set_size(coverage->outside, 0);
+        g_ptr_array_set_size(coverage->unset, 0);
+    }
+    return own->len > 0;
 }
 
-static void recorded_append(GString *line, const struct scenario *scenario, const struct coverage *coverage)
+static void recorded_append(GString *line, const struct scenario *scenario, const struct coverage *coverage,
+                            bool lacks_rules)
 {
     const char *version = ((const struct recorded_case *)coverage->alike->pdata[0])->version;
     guint agreeing = 0, count = coverage->alike->len;
     for (guint i = 0; i < count; i++)
         agreeing += ((const struct recorded_case *)coverage->alike->pdata[i])->differences[0].figure == NULL;
-    if (coverage->doubts->len > 0)
+    if (coverage->doubts->len > 0 || lacks_rules)
         g_string_append_printf(line, "recorded on %s %s", scenario->profile->title, version);
     else
         g_string_append_printf(line,
                                "measured on %s %s (" ALL_FIGURES "); the prediction agrees in %u of %u recorded case%s "
-                               "with these faults",
-                               scenario->profile->title, version, agreeing, count, count == 1 ? "" : "s");
+                               "with these faults%s",
+                               scenario->profile->title, version, agreeing, count, count == 1 ? "" : "s",
+                               agreeing < count ? ", and the others are less like this scenario" : "");
     if ((situations_of(scenario, NULL) & WHEN_POWER_FAILS) != 0)
         g_string_append(line, "; the real disk lost nothing");
 }
@@ -227,8 +244,11 @@ static char *line_find(struct evidence *evidence, const struct scenario *scenari
     for (guint i = 0; i < coverage.unset->len; i++)
         g_ptr_array_add(coverage.outside, g_strdup(coverage.unset->pdata[i]));
     g_autoptr(GString) line = g_string_new(NULL);
+    evidence->queues = queues;
+    client_gaps_find(evidence, scenario, root);
     if (recorded && coverage.outside->len == 0) {
-        recorded_append(line, scenario, &coverage);
+        g_autoptr(GArray) gaps = gaps_met(scenario, evidence, NULL, 0);
+        recorded_append(line, scenario, &coverage, gaps->len > 0);
     } else {
         g_string_printf(line, "read in the source of %s %s (settings only), not measured", profile->title,
                         profile->version);
@@ -237,8 +257,6 @@ static char *line_find(struct evidence *evidence, const struct scenario *scenari
         words_append(line, "; outside the recordings: ", coverage.outside);
     }
     differences_append(line, coverage.doubts);
-    evidence->queues = queues;
-    client_gaps_find(evidence, scenario, root);
     gaps_append(line, scenario, evidence);
     evidence->doubts = g_array_ref(coverage.doubts);
     coverage_clear(&coverage);

@@ -234,7 +234,9 @@ static void fault_gather(struct gathering *gathering, const struct scenario_faul
 {
     const struct fault_kind *kind = fault->random != NULL ? fault->random : fault->kind;
     const char *action = kind->keys[0].name;
-    struct fact_fault named = {action, fault_words(gathering, fault, action), fault->entry};
+    struct fact_fault named = {action, fault_words(gathering, fault, action), NULL, fault->entry};
+    if (kind->scope == FAULT_OF_BORDER)
+        named.akin = g_strconcat("partition", named.words + strlen(action), NULL);
     g_array_append_val(gathering->facts->each_fault, named);
     for (guint i = 0; i < map->items->len; i += 2) {
         const char *word = ((const struct tree_node *)map->items->pdata[i])->text;
@@ -362,8 +364,10 @@ void facts_clear(struct facts *facts)
         g_free(fact->value);
         g_free(fact->usual);
     }
-    for (guint i = 0; i < facts->each_fault->len; i++)
+    for (guint i = 0; i < facts->each_fault->len; i++) {
         g_free(g_array_index(facts->each_fault, struct fact_fault, i).words);
+        g_free(g_array_index(facts->each_fault, struct fact_fault, i).akin);
+    }
     g_array_unref(facts->list);
     g_array_unref(facts->each_fault);
     g_free(facts->faults);

@@ -34,6 +34,7 @@ struct fact {
 struct fact_fault {
     const char *action;
     char *words;    /* "kill of the leader", by the first places of the replicas */
+    char *akin;     /* the words of another fault that the other nodes cannot tell from it; NULL: there is none */
     uint32_t entry; /* in the list of the scenario */
 };
 

@@ -57,6 +57,7 @@ enum profile_situation {
     WHEN_CONFIRMS_MIX = 1 << 15,     /* power fails, and only some producers ask for confirms */
     WHEN_DISK_DAMAGED = 1 << 16,
     WHEN_DISK_FAILS = 1 << 17,
+    WHEN_NODES_FAIL_AGAIN = 1 << 18, /* a node can fail after one has returned */
     WHEN_DISK_WIPED = 1 << 24,
     WHEN_NODE_FAILS = WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_NODES_SPLIT,
 };

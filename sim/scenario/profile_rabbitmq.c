@@ -100,7 +100,7 @@ static const struct profile_gap gaps[] = {
      .figure = "the order of deliveries"},
     {FOR_PASSIVE, WHEN_QUORUM_SUSPECTS, .rule = "the wait of mirrors for net_ticktime beside quorum queues",
      .figure = "the outages of mirrored queues"},
-    {FOR_PASSIVE, WHEN_NODE_FAILS, .rule = "promotion of unsynchronised mirrors"},
+    {FOR_PASSIVE, WHEN_NODES_FAIL_AGAIN, .rule = "promotion of unsynchronised mirrors"},
     {0},
 };
 

@@ -1,7 +1,7 @@
 /* A case lies within the recordings if
  *
  * - a recorded case with its replication has the same faults, in the same order and on the same roles,
- * - the keys of its faults lie within those of these cases, and
+ * - the keys of its faults, and the places of its clients, lie within those of these cases, and
  * - each other fact lies within the cases that have its replication and a fault of this kind, for each of its kinds.
  *
  * A difference between a recording and its prediction casts doubt on each case that shares a fault with it, unless a
@@ -157,7 +157,8 @@ static void outside_add(struct coverage *coverage, const struct facts *facts, co
         const struct fact *fact = &g_array_index(facts->list, struct fact, i);
         bool library = g_str_has_suffix(fact->name, ".*.client");
         bool follows = !library && !fact->written && foreign != NULL && g_str_has_prefix(fact->name, foreign);
-        if (g_str_has_prefix(fact->name, FACT_OF_FAULTS) != of_faults || follows || fact_is_within(fact, cases))
+        bool of_fault = g_str_has_prefix(fact->name, FACT_OF_FAULTS) || g_str_has_suffix(fact->name, ".*.connect");
+        if (of_fault != of_faults || follows || fact_is_within(fact, cases))
             continue;
         if (library)
             foreign = g_str_has_prefix(fact->name, FACT_OF_PRODUCERS) ? FACT_OF_PRODUCERS : FACT_OF_CONSUMERS;
@@ -234,7 +235,8 @@ void coverage_add(struct coverage *coverage, const GPtrArray *cases, const struc
             doubts_add(coverage, kin, facts, (struct recorded_doubt){recorded, NULL, queue, UINT32_MAX});
         for (guint n = 0; n < facts->each_fault->len; n++) {
             const struct fact_fault *fault = &g_array_index(facts->each_fault, struct fact_fault, n);
-            if (faults_have(recorded->faults, fault->words, ","))
+            if (faults_have(recorded->faults, fault->words, ",") ||
+                (fault->akin != NULL && faults_have(recorded->faults, fault->akin, ",")))
                 doubts_add(coverage, kin, facts, (struct recorded_doubt){recorded, NULL, queue, fault->entry});
         }
     }

@@ -96,8 +96,14 @@ unsigned situations_of(const struct scenario *scenario, const bool *struck)
              (scenario->check.disk_errors > 0 ? WHEN_DISK_FAILS : 0U);
     if (ranked > 0 && ranked < scenario->producer_count)
         found |= WHEN_RANKED;
-    for (uint32_t i = 0; i < scenario->fault_count; i++)
-        found |= !struck || struck[i] ? fault_situations(scenario, &scenario->faults[i]) : 0;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &scenario->faults[i];
+        unsigned own = !struck || struck[i] ? fault_situations(scenario, fault) : 0;
+        bool repeats = fault->recurring || fault->when.times > 1 || fault->kind->in_turn;
+        if ((own & WHEN_NODE_FAILS) != 0 && (repeats || (found & WHEN_NODE_FAILS) != 0))
+            own |= WHEN_NODES_FAIL_AGAIN;
+        found |= own;
+    }
     if ((found & WHEN_NODE_DIES) != 0 && confirming < scenario->producer_count)
         found |= WHEN_UNCONFIRMED_DIE | ((found & WHEN_POWER_FAILS) != 0 && confirming > 0 ? WHEN_CONFIRMS_MIX : 0U);
     for (uint32_t i = 0; i < scenario->queue_count; i++) {
