@@ -41,6 +41,7 @@ static uint8_t address_drawn(struct step *step, const struct link *link)
 static uint8_t address_after(const struct client_config *config, const struct link *link)
 {
     uint32_t count = client_address_count(config), index = 0;
+    CHECK(count > 0);
     while (index < count - 1 && client_address(config, index) != link->node)
         index++;
     do

@@ -38,6 +38,7 @@ static uint16_t known_nodes(const struct client_config *config)
 static uint16_t next_in_list(const struct client_config *config, const struct shadow_link *link)
 {
     uint32_t count = client_address_count(config), from = 0;
+    CHECK(count > 0);
     for (uint32_t i = count; i-- > 0;)
         from = client_address(config, i) == link->node ? i + 1 : from;
     while ((link->tried & node_bit(client_address(config, from % count))) != 0)
