@@ -120,7 +120,7 @@ void replication_finish(struct step *step); /* at the end of a step: compaction,
 
 /* ---- questions ---- */
 
-/* What a frame of the leader of a queue that lends will tell this replica. */
+/* The content of a frame from the leader of a quorum queue, read before this replica applies it. */
 struct preview {
     uint64_t committed; /* the leader's commit index */
     uint64_t lending;   /* the next entry has this index, and lends `message` to this node; 0: it does not */
