@@ -59,6 +59,7 @@ const char *key_place_name(enum key_place place)
         [IN_SHIP] = "queues.NAME.ship",
         [IN_ELECTION] = "queues.NAME.election",
         [IN_DEAD_LETTER] = "queues.NAME.dead-letter",
+        [IN_RETENTION] = "queues.NAME.retention",
         [IN_EXCHANGE] = "exchanges.NAME",
         [IN_BINDING] = "a binding",
         [IN_PRODUCER] = "producers.NAME",

@@ -14,6 +14,7 @@
 
 #include "models/contract/contract.h"
 #include "sim/scenario/keys_clients.h"
+#include "sim/scenario/keys_logs.h"
 #include "sim/scenario/keys_rules.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/tables.h"
@@ -229,6 +230,7 @@ const struct key keys[] = {
      .line = "share of lost packets; TCP repairs a loss after the next packet, or after 200 ms",
      .range = "15*-|0.<1..9>%"},
 
+    LOG_KEYS,
     {IN_QUEUE, "replication", KEY_WORD, FIELD(scenario_queue, replication),
      .words = "none|active|passive|quorum", .fallback = "none",
      .line = "quorum: a majority of the replicas stores each message and elects the leader (Raft); passive: a leader "
@@ -380,6 +382,7 @@ const struct key keys[] = {
     {IN_PRODUCER, "size", KEY_SIZE, FIELD(scenario_producer, size_bytes), .min = 1, .max = 1 << 27, .fallback = "256B",
      .line = "size of a message", .range = "3*-|<1..8000>B"},
     MESSAGE_KEYS,
+    KEYED_KEYS,
     {IN_PRODUCER, "bodies", KEY_TEXT, FIELD(scenario_producer, bodies), .not_drawn = "it needs a file",
      .line = "crashq serve: a file with a body on each line; {{id}} becomes the message's id, and {{n}} its number"},
     {IN_PRODUCER, "body", KEY_TEXT, FIELD(scenario_producer, body), .not_drawn = NO_EFFECT,
@@ -436,6 +439,7 @@ const struct key keys[] = {
      .range = "12*-|<1..10>%"},
     ACCESS_KEYS(IN_CONSUMER, scenario_consumer),
     TASK_KEYS,
+    GROUP_KEYS,
     BACKOFF_KEYS(IN_RECONNECT, scenario_consumer),
     {IN_CONSUMER, "weight", KEY_COUNT, FIELD(scenario_consumer, weight), .min = 1, .max = CONSUMER_WEIGHT_MAX,
      .fallback = "1", .line = "dispatch: weighted: share of the queue's messages, relative to the other consumers",

@@ -26,6 +26,7 @@ enum key_place {
     IN_SHIP,
     IN_ELECTION,
     IN_DEAD_LETTER,
+    IN_RETENTION,
     IN_EXCHANGE,
     IN_BINDING,
     IN_PRODUCER,

@@ -78,8 +78,10 @@ void scenario_free(struct scenario *scenario)
         g_free(scenario->queues[i].name);
         g_free(scenario->queues[i].dead_letter_key);
     }
-    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
         g_free(scenario->consumers[i].name);
+        g_free(scenario->consumers[i].member.group);
+    }
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         fault_clear(&scenario->faults[i]);
     g_free(scenario->nodes);

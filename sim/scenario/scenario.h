@@ -61,6 +61,10 @@ struct scenario_queue {
     uint32_t dead_letter_exchange; /* with rules.dead_letters: index; SCENARIO_NO_EXCHANGE: the default exchange */
     char *dead_letter_key;         /* ... NULL: a message keeps its key */
     bool receives_letters;         /* it is a target of a turn */
+    bool is_log;                   /* `kind: log` */
+    uint32_t partitions;
+    int64_t retention_ns;     /* 0: unlimited */
+    uint64_t retention_bytes; /* of each partition; 0: unlimited */
 };
 
 /* Whether a TTL or a length limit can remove or refuse messages. */
@@ -166,6 +170,7 @@ struct scenario_producer {
     struct scenario_headers headers;
     char *bodies, *body, *content_type; /* for real consumers: a file, its only line, and a property; or NULL */
     uint16_t trail; /* of its messages before their first death; 0: none */
+    uint32_t keys;  /* of a log; 0: its messages have none */
 };
 
 /* The position of a queue among those that the messages of a producer enter; UINT32_MAX: they do not enter it. */
@@ -191,6 +196,16 @@ static inline bool scenario_producer_enters(const struct scenario_producer *prod
 
 enum reject_method { REJECT_BY_REJECT, REJECT_BY_NACK, REJECT_BY_CRASH };
 
+enum assignment { ASSIGNMENT_RANGE, ASSIGNMENT_ROUND_ROBIN, ASSIGNMENT_COOPERATIVE };
+
+struct scenario_member { /* a consumer of a log */
+    char *group;         /* NULL: the group of all consumers that name none */
+    bool commits_manually, resets_to_latest;
+    uint8_t assignment; /* enum assignment */
+    uint32_t poll_records;
+    int64_t commit_ns, session_ns, heartbeat_ns, poll_ns;
+};
+
 struct scenario_consumer {
     char *name;
     uint32_t count;
@@ -213,6 +228,7 @@ struct scenario_consumer {
     bool nacks;               /* reject.method: nack */
     uint8_t reject_method;    /* enum reject_method */
     int16_t priority;
+    struct scenario_member member;
 };
 
 struct key;  /* sim/scenario/keys.h */
