@@ -15,6 +15,7 @@
 #include "models/contract/contract.h"
 #include "sim/scenario/keys_clients.h"
 #include "sim/scenario/keys_logs.h"
+#include "sim/scenario/keys_in_sync.h"
 #include "sim/scenario/keys_rules.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/tables.h"
@@ -153,6 +154,7 @@ const struct key keys[] = {
      .inner = IN_CLIENT_DETECTOR, .line = "how clients and nodes detect that the other side failed"},
     BALANCER_KEYS,
     ALARM_KEYS,
+    CONTROLLER_KEYS,
     {IN_CLUSTER, "partition-handling", KEY_WORD, FIELD(scenario, partition_handling),
      .words = "pause-minority|ignore", .fallback = "pause-minority",
      .line = "a node that reaches no majority stops serving (pause-minority) or continues (ignore)",
@@ -298,6 +300,7 @@ const struct key keys[] = {
      .zero = "unlimited", .fallback = "unlimited",
      .line = "a message that consumers reject, or lose with their connection, more often than this is removed "
              "(quorum: 20)", .range = "4*-|3*<1..5>|unlimited"},
+    IN_SYNC_KEYS,
     QUEUE_RULE_KEYS,
 
     {IN_FSYNC, "group", KEY_DURATION, FIELD(scenario_queue, fsync_interval_ns), .min = 1,
@@ -391,6 +394,7 @@ const struct key keys[] = {
      .line = "crashq serve: this property of its messages, such as application/json"},
     {IN_PRODUCER, "confirms", KEY_BOOL, FIELD(scenario_producer, confirms), .fallback = "true",
      .line = "the broker confirms each message", .range = "20*-|false"},
+    ACKS_KEYS,
     {IN_PRODUCER, "mandatory", KEY_BOOL, FIELD(scenario_producer, mandatory), .fallback = "false",
      .line = "the broker returns messages that reach no queue; they count as rejected"},
     {IN_PRODUCER, "persistent", KEY_BOOL, FIELD(scenario_producer, persistent), .fallback = "true",

@@ -196,6 +196,7 @@ static void producer_read(struct loading *loading, const struct tree_node *name,
     const struct tree_node *key = tree_get(node, "routing-key");
     if (key && producer->routing_key && strlen(producer->routing_key) > BROKER_NAME_MAX_BYTES)
         problem_add(&loading->problems, key->at, "a routing key can have at most %d bytes", BROKER_NAME_MAX_BYTES);
+    producer->confirms &= producer->acks != ACKS_NONE;
     content_check(loading, node, "bodies", producer->bodies);
     content_check(loading, node, "body", producer->body);
     if (producer->body && producer->bodies)

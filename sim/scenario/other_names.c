@@ -5,9 +5,6 @@
 #define KINDS_OF_QUEUES                                                                                                \
     "write 'replication: quorum' for a quorum queue, 'none' for a classic queue, or 'passive' for a mirrored queue "   \
     "or a Kafka partition"
-#define ACKS                                                                                                           \
-    "for acks=all, give the queue 'replication: passive' and 'confirm-after: all'; for acks=1, 'confirm-after: "       \
-    "primary'; for acks=0, give the producer 'confirms: false'"
 
 static const struct {
     enum key_place place;
@@ -25,7 +22,7 @@ static const struct {
     {IN_CLUSTER, "cluster-partition-handling", "write 'partition-handling'"},
     {IN_CLUSTER, "vm-memory-high-watermark", "write 'memory', such as 'memory: 2GiB'"},
     {IN_QUEUE, "type|queue-type|x-queue-type|quorum", KINDS_OF_QUEUES},
-    {IN_QUEUE, "acks", ACKS},
+    {IN_QUEUE, "acks", "give 'acks' to the producer"},
     {IN_QUEUE, "replication-factor|num-replicas|x-quorum-initial-group-size|ha-params",
      "write 'replicas', with 'replication: quorum' or 'replication: passive'"},
     {IN_QUEUE, "min-insync-replicas|min-isr", "write 'min-in-sync'"},
@@ -38,7 +35,6 @@ static const struct {
     {IN_QUEUE, "flush-messages|flush-ms|sync-interval", "write 'fsync'"},
     {IN_QUEUE, "max-deliver", "write 'delivery-limit'"},
     {IN_QUEUE, "ack-wait|visibility-timeout", "write 'consumer-timeout'"},
-    {IN_PRODUCER, "acks", ACKS},
     {IN_PRODUCER, "publisher-confirms|confirm-select", "write 'confirms'"},
     {IN_PRODUCER, "delivery-mode", "write 'persistent: true' for mode 2, or 'persistent: false'"},
     {IN_PRODUCER, "retries", "write 'retry: {attempts: 4}'; the first attempt counts, too"},
@@ -47,8 +43,7 @@ static const struct {
     {IN_PRODUCER, "linger-ms|batch-size", "write 'batch: {linger: 5ms, size: 16KiB}'"},
     {IN_PRODUCER, "topic|subject", "write 'queue'"},
     {IN_PRODUCER, "message-size|payload", "write 'size', such as 'size: 1KiB'"},
-    {IN_PRODUCER, "enable-idempotence",
-     "the simulated broker stores a repeated publish again; consumers remove duplicates with 'dedupe'"},
+    {IN_PRODUCER, "enable-idempotence|idempotence", "write 'idempotent: true'"},
     {IN_CONSUMER, "prefetch-count|qos|max-poll-records|max-ack-pending", "write 'prefetch'"},
     {IN_CONSUMER, "auto-ack|no-ack|enable-auto-commit", "write 'ack: auto' or 'ack: manual'"},
     {IN_CONSUMER, "group|group-id", "the consumers of a queue are one group; another group needs its own queue"},

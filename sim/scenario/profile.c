@@ -2,9 +2,9 @@
 
 #include <glib.h>
 
-const struct profile *const broker_profiles[] = {&profile_rabbitmq_3_10, &profile_rabbitmq_3_13, &profile_rabbitmq_4_2,
-                                                 &profile_rabbitmq_4_3,  &profile_nats_2_9,      &profile_nats,
-                                                 &profile_kafka,         &profile_lavinmq,       NULL};
+const struct profile *const broker_profiles[] = {
+    &profile_rabbitmq_3_10, &profile_rabbitmq_3_13, &profile_rabbitmq_4_2, &profile_rabbitmq_4_3, &profile_nats_2_9,
+    &profile_nats,          &profile_kafka,         &profile_kafka_4,      &profile_lavinmq,      NULL};
 
 const struct profile *profile_find(const struct profile *const *profiles, const char *name)
 {

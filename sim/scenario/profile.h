@@ -105,7 +105,7 @@ struct profile {
 /* Both end with NULL. The versions of a broker ascend. */
 extern const struct profile *const broker_profiles[], *const client_profiles[];
 extern const struct profile profile_rabbitmq_3_10, profile_rabbitmq_3_13, profile_rabbitmq_4_2, profile_rabbitmq_4_3,
-    profile_nats_2_9, profile_nats, profile_kafka, profile_lavinmq;
+    profile_nats_2_9, profile_nats, profile_kafka, profile_kafka_4, profile_lavinmq;
 
 const struct profile *profile_find(const struct profile *const *profiles, const char *name);
 /* The nearest profile of ("RabbitMQ", "3.12.1"). NULL: an unknown broker, or the version begins with no number. */

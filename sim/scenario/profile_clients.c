@@ -122,6 +122,17 @@ static const struct profile_row kafka[] = {
     {0},
 };
 
+static const struct profile_row librdkafka[] = {
+    {FOR_BOTH, "connect-timeout", "30s", .source = "rdkafka_conf.c: socket.connection.setup.timeout.ms"},
+    {FOR_BOTH, "retry.backoff", "100ms..10s", .source = "rdkafka_conf.c: reconnect.backoff.ms"},
+    {FOR_PRODUCERS, "deadline", "5m", .source = "rdkafka_conf.c: message.timeout.ms"},
+    {FOR_PRODUCERS, "retry.timeout", "60s", .source = "rdkafka_conf.c: socket.timeout.ms"},
+    {FOR_PRODUCERS, "retry.errors", "retriable", .source = "rdkafka_request.c: rd_kafka_handle_Produce_error"},
+    {FOR_PRODUCERS, "batch.linger", "5ms", .source = "rdkafka_conf.c: queue.buffering.max.ms"},
+    {FOR_PRODUCERS, "batch.size", "1MB", .source = "rdkafka_conf.c: batch.size"},
+    {0},
+};
+
 const struct profile *const client_profiles[] = {
     &(const struct profile){"pika", "pika", "1.5.2", .rows = pika},
     &(const struct profile){"java", "RabbitMQ's Java client", "5.35.0", .rows = java},
@@ -131,5 +142,6 @@ const struct profile *const client_profiles[] = {
     &(const struct profile){"librabbitmq", "rabbitmq-c", "0.11.0", .rows = librabbitmq},
     &(const struct profile){"nats", "nats.go", "1.53.1", .rows = nats},
     &(const struct profile){"kafka", "Kafka's Java client", "3.8.0", .rows = kafka},
+    &(const struct profile){"librdkafka", "librdkafka", "2.0.2", .rows = librdkafka},
     NULL,
 };

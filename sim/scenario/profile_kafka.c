@@ -41,3 +41,6 @@ static const struct profile_gap gaps[] = {
 
 const struct profile profile_kafka = {"kafka",           "Kafka",     "3.8.0", rows, .queues = FOR_SINGLE | FOR_PASSIVE,
                                       .patience_s = 300, .gaps = gaps};
+const struct profile profile_kafka_4 = {
+    "kafka-4",         "Kafka",     "4.4.0", rows, .from = {4, 0}, .queues = FOR_SINGLE | FOR_PASSIVE,
+    .patience_s = 300, .gaps = gaps};

@@ -50,6 +50,8 @@ struct scenario_queue {
     bool forwards;           /* see scenario_forwards() */
     uint8_t delivers_committed; /* PASSIVE: `deliver-after: all` */
     uint8_t unclean;            /* PASSIVE: `election.kind: unclean` */
+    uint8_t elects_eligible;    /* PASSIVE: `election.eligible` */
+    int64_t lag_timeout_ns;     /* PASSIVE: a follower that lags for so long leaves the in-sync set; 0: never */
     int64_t fall_back_ns;       /* PASSIVE: a confirm waits at most so long for followers; 0: no limit */
     uint8_t votes_by_log, repeats_missed, counts_lost_nodes, spares_timeouts; /* see struct queue_config */
     uint8_t continues;          /* PASSIVE: `failover: continue` */
@@ -141,6 +143,9 @@ struct scenario_balancer { /* its health check */
     bool closes;       /* the connections of a node that counts as down */
 };
 
+enum scenario_acks { ACKS_AUTO, ACKS_NONE, ACKS_LEADER, ACKS_ALL };
+enum scenario_idempotence { IDEMPOTENCE_OFF, IDEMPOTENCE_ON, IDEMPOTENCE_AUTO };
+
 struct scenario_producer {
     char *name;
     uint32_t count;
@@ -151,6 +156,9 @@ struct scenario_producer {
     uint32_t further_count;
     uint8_t arrivals; /* enum scenario_arrivals */
     bool confirms, mandatory, persistent;
+    uint8_t acks;           /* enum scenario_acks, as written; scenario_acks() has its effect */
+    uint8_t idempotence;    /* enum scenario_idempotence, as written; scenario_is_idempotent() has its effect */
+    uint8_t retries_errors; /* `retry.errors: retriable` */
     struct variate interval; /* POISSON: exponential; PERIODIC: any distribution */
     int64_t *trace_ns;       /* TRACE: times since the load phase began */
     uint32_t *trace_size;    /* TRACE: bytes, or NULL */
@@ -489,6 +497,7 @@ struct scenario {
 
     struct scenario_node *nodes;
     uint32_t node_count;
+    uint32_t controllers; /* separate nodes that elect the leaders; 0: the brokers do */
     uint32_t placement; /* 1 + the first node of all queues; 0: they are balanced */
     struct variate boot_time;     /* from the restart of a node's process until the node serves */
     struct variate cpu;           /* per message at a node */
@@ -559,6 +568,27 @@ static inline bool scenario_forwards(const struct scenario *scenario, uint32_t q
 {
     return scenario->forwards && queue < scenario->queue_count &&
            (scenario->queues[queue].quorum || scenario->queues[queue].forwards);
+}
+
+/* What a confirm to this producer waits for. Never ACKS_AUTO. */
+static inline enum scenario_acks scenario_acks(const struct scenario *scenario,
+                                               const struct scenario_producer *producer)
+{
+    if (!producer->confirms)
+        return ACKS_NONE;
+    if (producer->acks != ACKS_AUTO)
+        return producer->acks;
+    bool early = producer->queue < scenario->queue_count &&
+                 scenario->queues[producer->queue].replication == REPLICATION_PASSIVE &&
+                 scenario->queues[producer->queue].confirm_after == CONFIRM_AFTER_PRIMARY;
+    return early ? ACKS_LEADER : ACKS_ALL;
+}
+
+static inline bool scenario_is_idempotent(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    if (producer->idempotence != IDEMPOTENCE_AUTO)
+        return producer->idempotence == IDEMPOTENCE_ON;
+    return scenario_acks(scenario, producer) == ACKS_ALL && producer->attempts_max != 1;
 }
 
 /* Whether a node loses its log when it goes down. The loader permits no durable queue beside such a queue. */

@@ -49,6 +49,8 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_int_equal(a->min_in_sync, b->min_in_sync);
     assert_int_equal(a->delivers_committed, b->delivers_committed);
     assert_int_equal(a->unclean, b->unclean);
+    assert_int_equal(a->elects_eligible, b->elects_eligible);
+    assert_int_equal(a->lag_timeout_ns, b->lag_timeout_ns);
     assert_int_equal(a->unavailable, b->unavailable);
     assert_int_equal(a->replicas, b->replicas);
     assert_int_equal(a->first, b->first);
@@ -108,6 +110,9 @@ static inline void assert_producers_equal(const struct scenario_producer *a, con
     assert_int_equal(a->has_ttl + a->ttl_ns, b->has_ttl + b->ttl_ns);
     assert_headers_equal(&a->headers, &b->headers);
     assert_int_equal(a->in_flight_max, b->in_flight_max);
+    assert_int_equal(a->acks, b->acks);
+    assert_int_equal(a->idempotence, b->idempotence);
+    assert_int_equal(a->retries_errors, b->retries_errors);
     assert_int_equal(a->attempts_max, b->attempts_max);
     assert_int_equal(a->deadline_ns, b->deadline_ns);
     assert_int_equal(a->retry_timeout_ns, b->retry_timeout_ns);
@@ -257,6 +262,7 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_int_equal(a->forwards, b->forwards);
     assert_int_equal(a->routing, b->routing);
     assert_int_equal(a->keeps_clients, b->keeps_clients);
+    assert_int_equal(a->controllers, b->controllers);
     assert_int_equal(a->verifies, b->verifies);
     assert_int_equal(a->stops_minority, b->stops_minority);
     assert_int_equal(a->first_publish_blocks, b->first_publish_blocks);
