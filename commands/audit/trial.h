@@ -28,6 +28,7 @@ struct audit_figure {
 
 struct cell {
     struct audit_figure figures[HARMS];
+    double confirm_s; /* the median time until a confirm, in the slowest case without a backlog */
 };
 
 struct trial {
@@ -40,10 +41,17 @@ struct trial {
     bool sound; /* no case has a problem */
 };
 
+static inline bool queue_is_unsynced(const struct scenario *scenario, uint32_t queue)
+{
+    return scenario->queues[queue].fsync == FSYNC_NEVER || scenario->queues[queue].fsync == FSYNC_BACKGROUND;
+}
+
+/* cases.c */
 struct trial *trial_new(const struct standard_failure *failure, const struct setup *setup);
 void trial_free(struct trial *trial);
 /* The scenario of a case. The caller frees it. */
 struct tree_node *audit_case_tree(const struct audit_case *one);
+
 /* Runs the unfinished trials with --runs seeds. `title` is for the progress. False: interrupted. */
 bool trials_run(const GPtrArray *trials, const struct request *request, const char *title);
 
