@@ -80,19 +80,23 @@ static int audit_file(const struct audit_options *options)
 {
     const struct request *request = &options->request;
     int status = EXIT_USAGE;
-    struct import_file file;
-    g_autofree char *bytes = imported_read(request->input.files->pdata[0], &file, &status);
-    if (bytes == NULL)
+    struct import_input *input = import_input_open(&request->input, options->config, &status);
+    if (input == NULL)
         return status;
-    if (definitions_recognize(&file)) {
-        g_autoptr(GPtrArray) notes = NULL;
-        g_autofree char *text = imported_scenario(&file, &request->input, options->config, &notes, &status);
-        return text != NULL ? audit_text(&(struct import_file){file.name, text, strlen(text)}, notes, options) : status;
+    const struct import_file *file = input->request.files;
+    if (!import_input_is_scenario(input)) {
+        struct imported *imported = imported_scenario(input, &status);
+        if (imported != NULL)
+            status = audit_text(&(struct import_file){file->name, imported->text, strlen(imported->text)},
+                                imported->notes, options);
+        imported_free(imported);
+    } else if (options->config == NULL) {
+        status = audit_text(file, NULL, options);
+    } else {
+        cli_say(stderr, "crashq: --config needs the definitions of a broker, but %s is a scenario\n", file->name);
     }
-    if (options->config == NULL)
-        return audit_text(&file, NULL, options);
-    cli_say(stderr, "crashq: --config needs the definitions of a broker, but %s is a scenario\n", file.name);
-    return EXIT_USAGE;
+    import_input_close(input);
+    return status;
 }
 
 static int audit_main(const void *parsed)
@@ -100,8 +104,8 @@ static int audit_main(const void *parsed)
     const struct audit_options *options = parsed;
     const struct request *request = &options->request;
     int status = EXIT_USAGE;
-    if (request->input.files->len != 1)
-        cli_say(stderr, "crashq: audit takes one scenario or definitions file. Try: crashq audit definitions.json\n");
+    if (request->input.files->len == 0)
+        cli_say(stderr, "crashq: audit takes one scenario, or the files of a broker. Try: crashq audit FILE\n");
     else if (result_directory_available(request))
         status = audit_file(options);
     return status;
@@ -118,7 +122,7 @@ static const char about[] =
 
 #define OPTIONS struct audit_options
 static const struct option_row rows[] = {
-    {ARGUMENTS("FILE", request.input.files)},
+    {ARGUMENTS("FILE...", request.input.files)},
     OPTION_CONFIG(config),
     {"all", NULL, "print a row for each queue and failure, also with many queues", FLAG(all)},
     OPTIONS_SEEDS(request.seeds, "run each case with N seeds, starting at --seed"),

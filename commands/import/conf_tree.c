@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "sim/scenario/pasted.h"
-#include "sim/scenario/text_file.h"
 
 #define BLANKS " \t"
 #define KEY_CHARACTERS G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "_-.\\"
@@ -42,33 +41,15 @@ static void line_read(struct tree_node *map, const char *line, uint32_t number, 
     }
 }
 
-/* NULL after a problem. Comments may be in any encoding. */
-static char *text_new(const char *bytes, gsize length, struct problems *problems)
+void conf_tree_read(struct tree_node *map, const char *text, struct place origin, bool spans, struct problems *problems)
 {
-    struct place at = {.line = 1, .column = 1};
-    g_autoptr(GError) error = NULL;
-    g_autofree char *decoded = text_decode(bytes, length, &length, &error);
-    if (decoded == NULL || strlen(decoded) != length) {
-        problem_add(problems, at, "%s", error != NULL ? error->message : "this is not a text file");
-        return NULL;
-    }
-    g_autofree char *text = g_utf8_make_valid(decoded, -1);
-    pasted_fence_blank(text);
-    char *repaired = pasted_repaired(text, strlen(text), &at);
-    return repaired != NULL ? repaired : g_steal_pointer(&text);
-}
-
-struct tree_node *conf_tree_read(const char *bytes, gsize length, struct problems *problems)
-{
-    struct tree_node *map = tree_collection(TREE_MAP, (struct place){0});
-    g_autofree char *text = text_new(bytes, length, problems);
-    const char *rest = text != NULL ? text : "";
-    for (uint32_t number = 1; *rest != '\0' && !problems_any(problems); number++) {
+    g_autofree char *repaired = pasted_repaired(text, strlen(text), &(struct place){0});
+    const char *rest = repaired != NULL ? repaired : text;
+    for (uint32_t number = origin.line; *rest != '\0' && !problems_any(problems); number += spans) {
         g_autofree char *line = g_strndup(rest, strcspn(rest, "\r\n"));
         line_read(map, line, number, problems);
         rest += strlen(line);
         rest += *rest == '\r';
         rest += *rest == '\n';
     }
-    return map;
 }

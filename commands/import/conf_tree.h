@@ -4,7 +4,9 @@
 
 #include "sim/scenario/tree.h"
 
-/* Of two values for a key, the last one counts. Lines with a problem are left out. The caller frees the mapping. */
-struct tree_node *conf_tree_read(const char *bytes, gsize length, struct problems *problems);
+/* Adds the lines of a valid UTF-8 text to `map`; of two values for a key, the last one counts. The text begins at
+ * `origin`. Unless it `spans` the lines of its file, all its settings have that place. */
+void conf_tree_read(struct tree_node *map, const char *text, struct place origin, bool spans,
+                    struct problems *problems);
 
 #endif

@@ -1,4 +1,4 @@
-/* Reads the definitions of a RabbitMQ broker as a scenario. */
+/* Reads the files of a broker as a scenario. */
 #ifndef CRASHQ_IMPORT_DOOR_H
 #define CRASHQ_IMPORT_DOOR_H
 

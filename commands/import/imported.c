@@ -2,7 +2,7 @@
 
 #include "sim/scenario/text_file.h"
 
-char *imported_read(const char *path, struct import_file *ret_file, int *ret_status)
+static bool file_read(const char *path, struct import_file *ret_file, int *ret_status)
 {
     g_autoptr(GError) error = NULL;
     gsize length;
@@ -10,28 +10,56 @@ char *imported_read(const char *path, struct import_file *ret_file, int *ret_sta
     if (bytes == NULL) {
         cli_say(stderr, "crashq: %s: %s\n", path, error->message);
         *ret_status = error->code == TEXT_FILE_UNREADABLE ? EXIT_IO : EXIT_USAGE;
-        return NULL;
+        return false;
     }
     *ret_file = (struct import_file){.name = g_str_equal(path, "-") ? "stdin" : path, .bytes = bytes, .length = length};
-    return bytes;
+    return true;
 }
 
-char *imported_scenario(const struct import_file *definitions, const struct input_options *input, const char *config,
-                        GPtrArray **ret_notes, int *ret_status)
+struct import_input *import_input_open(const struct input_options *input, const char *config, int *ret_status)
 {
-    struct import_request request = {.definitions = *definitions, .sets = input->sets};
-    if (g_strcmp0(config, "-") == 0 && g_str_equal(input->files->pdata[0], "-")) {
-        cli_say(stderr, "crashq: only one of the definitions and --config can come from standard input\n");
+    guint piped = g_strcmp0(config, "-") == 0;
+    for (guint i = 0; i < input->files->len; i++)
+        piped += g_str_equal(input->files->pdata[i], "-") ? 1 : 0;
+    if (piped > 1) {
+        cli_say(stderr, "crashq: only one of the files can come from standard input\n");
         *ret_status = EXIT_USAGE;
         return NULL;
     }
-    g_autofree char *bytes = config != NULL ? imported_read(config, &request.config, ret_status) : NULL;
-    if (config != NULL && bytes == NULL)
-        return NULL;
-    char *text = definitions_import(&request, ret_notes);
-    if (text == NULL) {
-        cli_problems_print(*ret_notes);
+    struct import_file *files = g_new0(struct import_file, input->files->len);
+    struct import_input *opened = g_new(struct import_input, 1);
+    opened->request = (struct import_request){.files = files, .file_count = input->files->len, .sets = input->sets};
+    bool read = true;
+    for (guint i = 0; read && i < input->files->len; i++)
+        read = file_read(input->files->pdata[i], &files[i], ret_status);
+    if (!read || (config != NULL && !file_read(config, &opened->request.config, ret_status)))
+        g_clear_pointer(&opened, import_input_close);
+    return opened;
+}
+
+void import_input_close(struct import_input *input)
+{
+    if (input == NULL)
+        return;
+    for (guint i = 0; i < input->request.file_count; i++)
+        g_free((char *)input->request.files[i].bytes);
+    g_free((char *)input->request.config.bytes);
+    g_free((struct import_file *)input->request.files);
+    g_free(input);
+}
+
+bool import_input_is_scenario(const struct import_input *input)
+{
+    return input->request.file_count == 1 && file_kind_of(input->request.files) == FILE_OTHER;
+}
+
+struct imported *imported_scenario(const struct import_input *input, int *ret_status)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    struct imported *imported = import_convert(&input->request, &problems);
+    if (imported == NULL) {
+        cli_problems_print(problems);
         *ret_status = EXIT_USAGE;
     }
-    return text;
+    return imported;
 }

@@ -1,16 +1,23 @@
-/* The input files of `import` and `audit`. Both functions print problems, and then return NULL and an exit status. The
- * caller frees the results. */
+/* The input files of the commands that import. A function that returns NULL has printed the problem, and has set the
+ * exit status. */
 #ifndef CRASHQ_IMPORT_IMPORTED_H
 #define CRASHQ_IMPORT_IMPORTED_H
 
 #include "commands/cli/door.h"
-#include "commands/import/definitions.h"
+#include "commands/import/convert.h"
 
-/* Returns the bytes of *ret_file. */
-char *imported_read(const char *path, struct import_file *ret_file, int *ret_status);
-/* The definitions with --config and --set as a scenario; see definitions_import(). */
-char *imported_scenario(const struct import_file *definitions, const struct input_options *input, const char *config,
-                        GPtrArray **ret_notes, int *ret_status);
+struct import_input {
+    struct import_request request; /* owns its files */
+};
+
+/* Reads the files of `input`, at least one, and `config`, which can be NULL. Both must outlive the result. */
+struct import_input *import_input_open(const struct input_options *input, const char *config, int *ret_status);
+void import_input_close(struct import_input *input);
+/* Whether it is one file that only the loader of scenarios can judge. */
+bool import_input_is_scenario(const struct import_input *input);
+
+/* See import_convert(). The caller frees the result. */
+struct imported *imported_scenario(const struct import_input *input, int *ret_status);
 
 #define OPTION_CONFIG(member)                                                                                          \
     {                                                                                                                  \

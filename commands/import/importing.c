@@ -1,6 +1,56 @@
 #include "commands/import/importing.h"
 
+#include <string.h>
+
+#include "sim/scenario/value.h"
 #include "sim/scenario/yaml_tree.h"
+
+void put_count(struct tree_node *map, const char *key, guint64 number)
+{
+    g_autofree char *text = decimal_text(number, 0);
+    put_text(map, key, text);
+}
+
+const char *import_set_value(const struct import *import, const char *beginning)
+{
+    const char *value = NULL;
+    for (const char *const *set = import->problems.sets; set != NULL && *set != NULL; set++)
+        if (g_str_has_prefix(*set, beginning))
+            value = *set + strlen(beginning);
+    return value;
+}
+
+/* Whether 3.13.7 is a release of 3.13. */
+static bool version_is_within(const char *version, const char *series)
+{
+    return g_str_has_prefix(version, series) && !g_ascii_isdigit(version[strlen(series)]);
+}
+
+void import_version_put(struct import *import, const char *text, struct place at)
+{
+    enum { VERSION_MAX_BYTES = 20 };
+    text += strspn(text, "v ");
+    size_t length = MIN(strspn(text, G_CSET_DIGITS "."), VERSION_MAX_BYTES);
+    while (length > 0 && text[length - 1] == '.')
+        length--;
+    g_autofree char *version = g_strndup(text, length);
+    const char *known = import->named_version;
+    if (!g_ascii_isdigit(*version) || (known != NULL && version_is_within(known, version)))
+        return;
+    if (known != NULL && !version_is_within(version, known))
+        problem_note(&import->problems, at, true, "the files name the versions %s and %s: the import follows %s", known,
+                     version, version);
+    g_free(import->named_version);
+    import->named_version = g_steal_pointer(&version);
+}
+
+struct origin *import_origin_put(struct import *import, const char *name, struct imported_queue queue, struct place at)
+{
+    struct origin *origin = g_new(struct origin, 1);
+    *origin = (struct origin){.queue = queue, .at = at};
+    g_hash_table_insert(import->origins, g_strdup(name), origin);
+    return origin;
+}
 
 guint list_length(const struct tree_node *map, const char *key)
 {

@@ -2,6 +2,8 @@
 #ifndef CRASHQ_IMPORT_IMPORTING_H
 #define CRASHQ_IMPORT_IMPORTING_H
 
+#include "commands/import/convert.h"
+#include "commands/import/document.h"
 #include "commands/import/names.h"
 #include "commands/import/notes.h"
 #include "sim/scenario/load.h"
@@ -27,11 +29,30 @@ struct import_defaults {
     uint32_t quorum_size, nodes_listed, nodes_hinted;
 };
 
+/* Where a queue of the scenario comes from. */
+struct origin {
+    struct imported_queue queue;
+    struct place at;
+    const struct tree_node *observed; /* see struct import; or NULL */
+};
+
 struct import {
-    const struct tree_node *root; /* of the definitions */
     struct problems problems;
     struct notes *notes;
+    GPtrArray *unread; /* see struct imported */
+    enum import_broker broker;
+
+    /* The readers fill these. */
+    struct tree_node *root;     /* the description of the broker: its definitions, streams or topics */
+    struct tree_node *settings; /* key -> text, as in rabbitmq.conf or server.properties */
+    struct tree_node *observed; /* the state of running queues, by identity_new() */
+    char *named_version;
+    uint32_t nodes_named; /* 0: no file names them */
+
+    GHashTable *origins; /* name in the scenario -> struct origin */
+    bool has_traffic;    /* a file has given the rate of a queue */
     const char *profile;
+    bool version_guessed;
     unsigned version; /* VERSION() from which the profile applies */
     struct import_defaults defaults;
     const char *first_host; /* of the queues and exchanges, or else of the policies */
@@ -66,6 +87,15 @@ static inline void put_text(struct tree_node *map, const char *key, const char *
     node->quoted = tree_null(node);
     tree_put(map, key, node);
 }
+
+void put_count(struct tree_node *map, const char *key, guint64 number);
+
+/* The value of the last --set with this beginning, or NULL. */
+const char *import_set_value(const struct import *import, const char *beginning);
+/* A file names the version. A text that begins with no number does not count. */
+void import_version_put(struct import *import, const char *text, struct place at);
+/* Remembers where a queue of the scenario comes from. The texts of `queue` must be those of the description. */
+struct origin *import_origin_put(struct import *import, const char *name, struct imported_queue queue, struct place at);
 
 guint list_length(const struct tree_node *map, const char *key);
 /* Whether a value is null, false or an empty collection. */

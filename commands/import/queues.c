@@ -167,7 +167,9 @@ static void queue_add(struct import *import, const struct tree_node *entry, cons
 void import_queue(struct import *import, const struct tree_node *entry)
 {
     const char *own = text_of(entry, "name", "");
-    queue_add(import, entry, names_declare(import->queue_names, host_of(import, entry), own, entry->at), NULL);
+    const char *host = host_of(import, entry), *name = names_declare(import->queue_names, host, own, entry->at);
+    import_origin_put(import, name, (struct imported_queue){.name = own, .host = host, .entry = entry}, entry->at);
+    queue_add(import, entry, name, NULL);
 }
 
 void import_example_queue(struct import *import)

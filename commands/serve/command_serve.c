@@ -20,7 +20,7 @@ static const char about[] =
 
 #define OPTIONS struct serve_options
 static const struct option_row rows[] = {
-    {ARGUMENTS("[FILE] [-- COMMAND...]", request.input.files)},
+    {ARGUMENTS("[FILE...] [-- COMMAND...]", request.input.files)},
     {REST(server.command)},
     {"port", "N", "the AMQP port of the first node (default: 5672); the others follow. 0: free ports",
      OPTION_SERVICE(server.services, SERVICE_AMQP)},

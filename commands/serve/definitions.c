@@ -3,43 +3,40 @@
 #include "commands/management/door.h"
 #include "sim/scenario/text_file.h"
 
-/* A scenario in JSON has its queues and exchanges in objects. */
 bool definitions_are_in(const char *path)
 {
-    static const char object[] =
-        "\\A(?:\\s++|(?:#|//|```).*+|/[*](?s:.*?)[*]/)*+[{]"; /* behind comments, or a code fence */
-    static const char signs[] =
-        "\"rabbit(mq)?_version\"\\s*:\\s*\"|\"(users|vhosts|permissions|policies)\"\\s*:\\s*\\[|"
-        "\"(queues|exchanges)\"\\s*:\\s*\\[\\s*[{]";
-    g_autofree char *text = g_file_test(path, G_FILE_TEST_IS_REGULAR) ? text_file_read(path, NULL, NULL) : NULL;
-    return text != NULL && g_regex_match_simple(object, text, G_REGEX_RAW, 0) &&
-           g_regex_match_simple(signs, text, G_REGEX_RAW, 0);
+    gsize length;
+    g_autofree char *text = g_file_test(path, G_FILE_TEST_IS_REGULAR) ? text_file_read(path, &length, NULL) : NULL;
+    return text != NULL && file_kind_of(&(struct import_file){path, text, length}) == FILE_OF_BROKER;
 }
 
-struct definitions *definitions_open(const char *path, int *ret_status)
+struct definitions *definitions_open(GPtrArray *paths, int *ret_status)
 {
-    struct definitions *definitions = g_new0(struct definitions, 1);
-    if (imported_read(path, &definitions->file, ret_status) == NULL) {
-        g_free(definitions);
+    struct import_input *input = import_input_open(&(struct input_options){.files = paths}, NULL, ret_status);
+    if (input == NULL)
         return NULL;
-    }
-    struct problems problems;
-    problems_init(&problems, definitions->file.name);
-    definitions->root = definitions_parse(definitions->file.bytes, definitions->file.length, &problems);
-    if (definitions->root == NULL || problems_any(&problems)) {
-        g_autoptr(GPtrArray) list = problems_list(&problems);
-        cli_problems_print(list);
-        g_clear_pointer(&definitions, definitions_close);
-        *ret_status = EXIT_USAGE;
-    }
-    problems_clear(&problems);
-    return definitions;
+    g_autoptr(GPtrArray) problems = NULL;
+    struct definitions *definitions = g_new(struct definitions, 1);
+    *definitions = (struct definitions){.input = input, .gathered = import_gather(&input->request, &problems)};
+    definitions->root = definitions->gathered != NULL ? definitions->gathered->definitions : NULL;
+    if (definitions->root != NULL)
+        return definitions;
+    if (problems != NULL)
+        cli_problems_print(problems);
+    else
+        cli_say(stderr,
+                "crashq: %s describes %s, but a program can reach the simulated cluster only with AMQP 0-9-1. Try: "
+                "crashq audit FILE\n",
+                input->request.files->name, definitions->gathered->broker == BROKER_NATS ? "NATS" : "Kafka");
+    definitions_close(definitions);
+    *ret_status = EXIT_USAGE;
+    return NULL;
 }
 
 void definitions_close(struct definitions *definitions)
 {
-    tree_free(definitions->root);
-    g_free((char *)definitions->file.bytes);
+    imported_free(definitions->gathered);
+    import_input_close(definitions->input);
     g_free(definitions);
 }
 
@@ -63,21 +60,22 @@ bool definitions_merge(const struct definitions *definitions, struct tree_node *
 {
     const char *profile = entry_text(scenario, "profile", NULL),
                *nodes = entry_text(tree_get(scenario, "cluster"), "nodes", NULL);
-    g_autoptr(GPtrArray) sets = g_ptr_array_new_with_free_func(g_free), notes = NULL;
+    g_autoptr(GPtrArray) sets = g_ptr_array_new_with_free_func(g_free), problems = NULL;
     if (profile != NULL)
         g_ptr_array_add(sets, g_strconcat("profile=", profile, NULL));
     if (nodes != NULL)
         g_ptr_array_add(sets, g_strconcat("cluster.nodes=", nodes, NULL));
     g_ptr_array_add(sets, NULL);
-    struct import_request request = {
-        .definitions = definitions->file, .sets = (const char *const *)sets->pdata, .hosts = hosts};
-    struct tree_node *imported = definitions_convert(&request, &notes);
+    struct import_request request = definitions->input->request;
+    request.sets = (const char *const *)sets->pdata;
+    request.hosts = hosts;
+    struct imported *imported = import_convert(&request, &problems);
     if (imported == NULL || !quiet)
-        cli_problems_print(notes);
+        cli_problems_print(imported != NULL ? imported->notes : problems);
     if (imported == NULL)
         return false;
-    tree_remove(imported, "name");
-    tree_fill(scenario, imported);
-    tree_free(imported);
+    tree_remove(imported->tree, "name");
+    tree_fill(scenario, imported->tree);
+    imported_free(imported);
     return true;
 }

@@ -105,7 +105,9 @@ static bool passwords_are_own(const struct logins *logins, const char *address)
 
 static bool entry_refuse(const struct definitions *definitions, const struct tree_node *entry, const char *flaw)
 {
-    cli_say(stderr, "%s:%u:%u: %s\n", definitions->file.name, entry->at.line, entry->at.column, flaw);
+    struct place at = entry->at;
+    const char *file = imported_place(definitions->gathered, &at);
+    cli_say(stderr, "%s:%u:%u: %s\n", file, at.line, at.column, flaw);
     return false;
 }
 

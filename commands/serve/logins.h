@@ -7,15 +7,14 @@
 #include "commands/serve/definitions.h"
 
 struct login_options {
-    const char **users, **hosts;
-    const char *definitions;
+    const char **users, **hosts, **definitions;
 };
 
 /* clang-format off */
 // NOLINTBEGIN(bugprone-macro-parentheses): the parameter is a member
 #define OPTIONS_LOGINS(member)                                                                                         \
-    {"definitions", "FILE", "start with the users, queues and exchanges of this export of RabbitMQ",                   \
-     STRING(member.definitions)},                                                                                      \
+    {"definitions", "FILE", "start with the users, queues and exchanges of this file of RabbitMQ; repeatable",         \
+     REPEATED(option_append, member.definitions)},                                                                     \
     {"user", "NAME:PASSWORD", "add a user with all permissions; repeatable. NAME alone takes CRASHQ_PASSWORD", \
      REPEATED(option_append, member.users)},                                                                           \
     {"vhost", "NAME", "add a virtual host; repeatable. The first one has the queues of the scenario",                  \

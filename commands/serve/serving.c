@@ -183,18 +183,22 @@ static int serve_open(const struct serve_options *options, struct scenario **ret
     struct virtual_run run = options->virtual_run;
     server.quiet = request->output.quiet;
     server.json = request->output.json;
-    if (request->input.files->len > 1 || (server.command != NULL && *server.command == NULL)) {
+    g_autoptr(GPtrArray) exported = g_ptr_array_new(), scenarios = g_ptr_array_new();
+    for (const char **path = options->logins.definitions; path != NULL && *path != NULL; path++)
+        g_ptr_array_add(exported, (char *)*path);
+    for (guint i = 0; i < request->input.files->len; i++) {
+        char *path = request->input.files->pdata[i];
+        g_ptr_array_add(definitions_are_in(path) ? exported : scenarios, path);
+    }
+    if (scenarios->len > 1 || (server.command != NULL && *server.command == NULL)) {
         cli_say(stderr, "crashq: serve takes at most one scenario, and a command after '--'. Try: crashq serve "
                         "leader-dies.yaml -- python3 worker.py\n");
         return EXIT_USAGE;
     }
     int status = EXIT_USAGE;
-    const char *file = request->input.files->len > 0 ? request->input.files->pdata[0] : NULL;
-    const char *exported = options->logins.definitions;
-    if (exported == NULL && file != NULL && definitions_are_in(file))
-        exported = g_steal_pointer(&file);
-    struct definitions *definitions = exported != NULL ? definitions_open(exported, &status) : NULL;
-    if (exported != NULL && definitions == NULL)
+    const char *file = scenarios->len > 0 ? scenarios->pdata[0] : NULL;
+    struct definitions *definitions = exported->len > 0 ? definitions_open(exported, &status) : NULL;
+    if (exported->len > 0 && definitions == NULL)
         return status;
     server.definitions = definitions != NULL ? definitions->root : NULL;
     server.logins = logins_new(

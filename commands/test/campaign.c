@@ -210,7 +210,8 @@ static struct tree_node *study_source(const struct campaign *campaign)
     const struct rig *rig = campaign->rig;
     g_autoptr(GChecksum) checksum = g_checksum_new(G_CHECKSUM_SHA256);
     g_autoptr(json_object) program = program_described(rig, &campaign->traits, campaign->standard->len);
-    const char *const words[] = {rig->file,
+    const GPtrArray *files = campaign->request->input.files;
+    const char *const words[] = {files->len > 0 ? files->pdata[0] : NULL,
                                  rig->bodies,
                                  rig->queues,
                                  campaign->request->input.only,
@@ -219,6 +220,8 @@ static struct tree_node *study_source(const struct campaign *campaign)
                                  field_text(program, "standard")};
     for (size_t i = 0; i < G_N_ELEMENTS(words); i++)
         word_digest(checksum, words[i]);
+    for (guint i = 1; i < files->len; i++)
+        word_digest(checksum, files->pdata[i]);
     for (const char **set = campaign->request->input.sets; *set != NULL; set++)
         word_digest(checksum, *set);
     for (char **word = rig->command; *word != NULL; word++)
@@ -236,8 +239,9 @@ static char *options_text(const struct rig *rig)
     const struct input_options *input = &rig->request->input;
     GString *line = g_string_new(NULL);
     g_string_printf(line, "--seed %" G_GUINT64_FORMAT, rig->seed);
-    const char *const pairs[][2] = {
-        {"", rig->file}, {"--bodies", rig->bodies}, {"--queues", rig->queues}, {"--only", input->only}};
+    for (guint i = 0; i < input->files->len; i++)
+        command_add(line, "", input->files->pdata[i]);
+    const char *const pairs[][2] = {{"--bodies", rig->bodies}, {"--queues", rig->queues}, {"--only", input->only}};
     for (size_t i = 0; i < G_N_ELEMENTS(pairs); i++)
         if (pairs[i][1] != NULL)
             command_add(line, pairs[i][0], pairs[i][1]);

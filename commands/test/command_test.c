@@ -35,10 +35,8 @@ static GPtrArray *serving_new(const struct test_options *options)
 static bool options_valid(const struct test_options *options)
 {
     const struct request *request = &options->request;
-    if (request->input.files->len > 1 || options->command == NULL || *options->command == NULL)
-        cli_say(
-            stderr,
-            "crashq: test takes at most one file, and a command after '--'. Try: crashq test -- python3 worker.py\n");
+    if (options->command == NULL || *options->command == NULL)
+        cli_say(stderr, "crashq: test takes a command after '--'. Try: crashq test -- python3 worker.py\n");
     else if (options->queues != NULL && !g_str_equal(options->queues, "classic") &&
              !g_str_equal(options->queues, "quorum"))
         cli_say(stderr, "crashq: --queues takes classic or quorum, not '%s'\n", options->queues);
@@ -65,7 +63,6 @@ static int test_main(const void *parsed)
         request.jobs = 1;
     struct rig rig = {.request = &request,
                       .command = options->command,
-                      .file = request.input.files->len > 0 ? request.input.files->pdata[0] : NULL,
                       .bodies = options->bodies,
                       .queues = options->queues,
                       .serving = serving_new(options)};
@@ -90,7 +87,7 @@ static const char about[] =
 
 #define OPTIONS struct test_options
 static const struct option_row rows[] = {
-    {ARGUMENTS("[FILE] -- COMMAND...", request.input.files)},
+    {ARGUMENTS("[FILE...] -- COMMAND...", request.input.files)},
     {REST(command)},
     {"for", "DURATION", "end the search after this time (default: 60s, unless --runs is given)", DURATION(for_ns)},
     OPTIONS_SEEDS(request.seeds, "end after N runs. The standard failures always run, so 1 leaves out the search"),

@@ -15,7 +15,7 @@
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"
 
-#define NODES "3"
+#define NODES 3
 #define LATENCY "1ms"   /* a threaded client has time for a mistake during a round trip */
 #define INTERRUPT_MS 50 /* a run looks for an interrupt this often */
 #define ERROR_BYTES_MAX 4096
@@ -58,31 +58,57 @@ static void bodies_anchor(const struct rig *rig)
     }
 }
 
+/* Sorts the files. Returns the exit status. *ret_nodes: those that the files of the broker name, or else NODES. */
+static int files_sort(struct rig *rig, uint32_t *ret_nodes)
+{
+    const GPtrArray *files = rig->request->input.files;
+    g_autoptr(GPtrArray) paths = g_ptr_array_new();
+    int status = EXIT_HELD;
+    for (guint i = 0; i < files->len; i++) {
+        if (definitions_are_in(files->pdata[i])) {
+            g_ptr_array_add(paths, files->pdata[i]);
+            g_ptr_array_add(rig->definitions, g_strconcat("--definitions=", files->pdata[i], NULL));
+        } else if (rig->file == NULL) {
+            rig->file = files->pdata[i];
+        } else {
+            cli_say(stderr, "crashq: test takes at most one scenario, but neither %s nor %s is a file of a broker\n",
+                    rig->file, (const char *)files->pdata[i]);
+            return EXIT_USAGE;
+        }
+    }
+    struct definitions *definitions = paths->len > 0 ? definitions_open(paths, &status) : NULL;
+    *ret_nodes = definitions != NULL && definitions->gathered->nodes > 0 ? definitions->gathered->nodes : NODES;
+    g_clear_pointer(&definitions, definitions_close);
+    return status;
+}
+
 int rig_load(struct rig *rig)
 {
     const struct input_options *input = &rig->request->input;
     g_autoptr(GPtrArray) problems = NULL;
     bool io_error = false;
     g_mutex_init(&rig->mutex);
-    rig->has_definitions = rig->file != NULL && definitions_are_in(rig->file);
-    rig->tree =
-        scenario_read_tree(rig->has_definitions ? NULL : rig->file, input->only, input->sets, &problems, &io_error);
+    rig->definitions = g_ptr_array_new_with_free_func(g_free);
+    uint32_t nodes = 0;
+    int status = files_sort(rig, &nodes);
+    if (status != EXIT_HELD)
+        return status;
+    rig->tree = scenario_read_tree(rig->file, input->only, input->sets, &problems, &io_error);
     cli_problems_print(problems);
     if (rig->tree == NULL)
         return io_error ? EXIT_IO : EXIT_USAGE;
-    g_autofree char *name = program_name(rig->command);
+    g_autofree char *name = program_name(rig->command), *count = g_strdup_printf("%u", nodes);
     default_put(rig->tree, "name", name);
-    rig->guesses_profile = !rig->has_definitions && tree_get(rig->tree, "profile") == NULL;
+    rig->guesses_profile = rig->definitions->len == 0 && tree_get(rig->tree, "profile") == NULL;
     if (rig->guesses_profile)
         default_put(rig->tree, "profile", RIG_PROFILE);
-    default_put(section_of(rig->tree, "cluster"), "nodes", NODES);
+    default_put(section_of(rig->tree, "cluster"), "nodes", count);
     default_put(section_of(rig->tree, "network"), "latency", LATENCY);
     const char *none[] = {NULL};
     struct serve_options options = {.request = {.input = *input, .output.quiet = rig->request->output.quiet},
                                     .server.command = rig->command,
                                     .logins = {.users = none, .hosts = none},
                                     .tree = rig->tree};
-    int status;
     rig->scenario = serve_inspect(&options, &status);
     if (rig->scenario == NULL)
         return status;
@@ -101,6 +127,7 @@ void rig_clear(struct rig *rig)
     g_clear_pointer(&rig->tree, tree_free);
     g_clear_pointer(&rig->scenario, scenario_free);
     g_clear_pointer(&rig->serving, g_ptr_array_unref);
+    g_clear_pointer(&rig->definitions, g_ptr_array_unref);
 }
 
 void words_append(GString *line, char *const *words, size_t count)
@@ -165,6 +192,7 @@ static GPid trial_start(struct rig *rig, const int files[3], bool learns, guint 
         if (first[i] != NULL)
             g_ptr_array_add(words, (char *)first[i]);
     g_ptr_array_extend(words, rig->serving, NULL, NULL);
+    g_ptr_array_extend(words, rig->definitions, NULL, NULL);
     g_ptr_array_add(words, "--");
     for (char **word = rig->command; *word != NULL; word++)
         g_ptr_array_add(words, *word);

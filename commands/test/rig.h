@@ -15,10 +15,11 @@
 struct rig {
     const struct request *request;
     char **command;
-    const char *file;   /* NULL: there is none */
-    const char *bodies; /* the same */
+    const char *bodies; /* NULL: there are none */
     const char *queues; /* the type of the added queues; NULL: both */
-    bool has_definitions, guesses_profile;
+    const char *file;       /* the scenario among the files of the request, or NULL */
+    GPtrArray *definitions; /* char*: the other files, as options of `serve` */
+    bool guesses_profile;
     GPtrArray *serving;        /* char*: the options that `serve` needs for such a run */
     struct tree_node *tree;    /* the scenario of the file, with the things that the program needs */
     struct scenario *scenario; /* the same without these things */

@@ -31,13 +31,13 @@ struct summary {
 
 /* ---- the program ---- */
 
-static void texts_json(struct json *json, const char *key, const GPtrArray *texts, const char *last)
+static void texts_json(struct json *json, const char *key, const GPtrArray *texts, const GPtrArray *more)
 {
     json_open(json, key, '[');
     for (guint i = 0; i < texts->len; i++)
         json_string(json, NULL, texts->pdata[i]);
-    if (last != NULL)
-        json_string(json, NULL, last);
+    for (guint i = 0; more != NULL && i < more->len; i++)
+        json_string(json, NULL, more->pdata[i]);
     json_close(json, ']');
 }
 
@@ -45,7 +45,6 @@ struct json_object *program_described(const struct rig *rig, const struct traits
 {
     struct json_object *answer = traits->answer;
     struct json json = {.text = g_string_new(NULL)};
-    g_autofree char *definitions = rig->has_definitions ? g_strconcat("--definitions=", rig->file, NULL) : NULL;
     json_open(&json, NULL, '{');
     json_string(&json, "name", rig->scenario->name);
     json_unsigned(&json, "seed", rig->seed);
@@ -69,7 +68,7 @@ struct json_object *program_described(const struct rig *rig, const struct traits
     json_bool(&json, "ledger", field_number(answer, "ledger") > 0);
     json_number(&json, "heartbeat", field_number(answer, "survey.heartbeat"));
     json_number(&json, "ends_after", traits->length_ns > 0 ? field_number(answer, "ended") : NAN);
-    texts_json(&json, "serve_options", rig->serving, definitions);
+    texts_json(&json, "serve_options", rig->serving, rig->definitions);
     g_autofree char *text = json_finish(&json), *problem = NULL;
     return stored_json_parse(text, &problem);
 }

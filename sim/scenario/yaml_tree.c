@@ -17,6 +17,7 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/pasted.h"
 
+enum { FOREIGN_DEPTH_MAX = 64 };
 enum { DEPTH_MAX = 24, VALUES_MAX = 4000000, COPIES_MAX = 500000, ANCHORS_MAX_COUNT = 1000 };
 
 struct reader {
@@ -30,6 +31,7 @@ struct reader {
     size_t cursor_index;
     unsigned nodes, copies;
     bool failed; /* the text cannot be read */
+    GPtrArray *documents; /* of a file of another program; NULL: it is a scenario */
 };
 
 static struct place place_of(const struct reader *reader, yaml_mark_t mark)
@@ -62,9 +64,9 @@ static bool bytes_check(struct reader *reader)
     const char *end = reader->bytes + reader->length;
     for (const char *c = reader->bytes; c < end;) {
         gunichar code = g_utf8_get_char_validated(c, end - c);
-        if (*c == '\t')
+        if (*c == '\t' && !reader->documents)
             return fail(reader, at, "YAML does not allow tabs here: use spaces"), false;
-        if (code == (gunichar)-1 || code == (gunichar)-2 || !printable(code))
+        if (code == (gunichar)-1 || code == (gunichar)-2 || (!printable(code) && code != '\t'))
             return fail(reader, at, "this is not a text file in UTF-8"), false;
         at.column++;
         if (code == '\n') {
@@ -199,7 +201,7 @@ static struct tree_node *alias_read(struct reader *reader, const yaml_event_t *e
     const struct tree_node *named = g_hash_table_lookup(reader->anchors, name);
     if (named)
         return node_copy(reader, named, at);
-    g_autofree char *shown = problem_shown(name);
+    g_autofree char *shown = problem_shown(reader->documents ? "..." : name);
     g_autofree char *message =
         g_strdup_printf("there is no anchor for the alias *%s: put text that starts with '*' in quotes", shown);
     return fail(reader, at, message);
@@ -223,7 +225,7 @@ static struct tree_node *text_read(struct reader *reader, const yaml_event_t *ev
         problem_note(reader->problems, at, true,
                      "the typographic character U+%04X is a part of this text: remove it, or use straight quotes",
                      g_utf8_get_char(value));
-    if (event->data.scalar.tag)
+    if (event->data.scalar.tag && !reader->documents)
         problem_add(reader->problems, at, "tags (!) are not supported: write only the value");
     if (strlen(value) != event->data.scalar.length)
         problem_add(reader->problems, at, "text must not contain a zero byte");
@@ -270,6 +272,18 @@ static bool key_check(struct reader *reader, const struct tree_node *key, GHashT
     return true;
 }
 
+/* Copies the keys that `map` lacks from a mapping, or from a list of them. */
+static void merge_apply(struct tree_node *map, const struct tree_node *merged)
+{
+    for (guint i = 0; merged->kind == TREE_LIST && i < merged->items->len; i++)
+        merge_apply(map, merged->items->pdata[i]);
+    for (guint i = 0; merged->kind == TREE_MAP && i < merged->items->len; i += 2) {
+        const struct tree_node *key = merged->items->pdata[i];
+        if (!tree_get(map, key->text))
+            tree_put(map, key->text, tree_copy(merged->items->pdata[i + 1]));
+    }
+}
+
 static void entry_read(struct reader *reader, struct tree_node *map, GHashTable *lines, yaml_event_t *event,
                        unsigned depth)
 {
@@ -281,7 +295,12 @@ static void entry_read(struct reader *reader, struct tree_node *map, GHashTable 
     }
     struct tree_node *value = node_read(reader, &value_event, depth);
     yaml_event_delete(&value_event);
-    if (value && key_check(reader, key, lines)) {
+    bool foreign = value && reader->documents && key->kind == TREE_TEXT;
+    if (foreign && !key->quoted && g_str_equal(key->text, "<<")) {
+        merge_apply(map, value);
+    } else if (foreign && tree_get(map, key->text)) {
+        tree_put(map, key->text, g_steal_pointer(&value));
+    } else if (foreign || (value && key_check(reader, key, lines))) {
         g_ptr_array_add(map->items, key);
         g_ptr_array_add(map->items, value);
         return;
@@ -294,9 +313,9 @@ static struct tree_node *collection_read(struct reader *reader, const yaml_event
 {
     bool is_map = start->type == YAML_MAPPING_START_EVENT;
     struct place at = place_of(reader, start->start_mark);
-    if (depth >= DEPTH_MAX)
+    if (depth >= (reader->documents ? FOREIGN_DEPTH_MAX : DEPTH_MAX))
         return fail(reader, at, "too many nested levels");
-    if (is_map ? start->data.mapping_start.tag : start->data.sequence_start.tag)
+    if (!reader->documents && (is_map ? start->data.mapping_start.tag : start->data.sequence_start.tag))
         problem_add(reader->problems, at, "tags (!) are not supported: write only the value");
     struct tree_node *node = tree_collection(is_map ? TREE_MAP : TREE_LIST, at);
     g_autoptr(GHashTable) lines = g_hash_table_new(g_str_hash, g_str_equal); /* key -> line; borrowed from the node */
@@ -340,7 +359,7 @@ static struct tree_node *node_read(struct reader *reader, yaml_event_t *event, u
     }
 }
 
-/* Reads the only document of the stream. */
+/* Reads the only document of a scenario, or collects all documents. */
 static struct tree_node *document_read(struct reader *reader)
 {
     struct tree_node *root = NULL;
@@ -350,21 +369,26 @@ static struct tree_node *document_read(struct reader *reader)
         if (event.type == YAML_DOCUMENT_START_EVENT && root)
             fail(reader, place_of(reader, event.start_mark),
                  "a second document ('---'): a file can contain only one scenario");
-        else if (event.type == YAML_DOCUMENT_START_EVENT && event.data.document_start.version_directive)
+        else if (event.type == YAML_DOCUMENT_START_EVENT && event.data.document_start.version_directive &&
+                 !reader->documents)
             problem_add(reader->problems, place_of(reader, event.start_mark), "directives (%%) are not supported");
         else if (event.type == YAML_STREAM_END_EVENT)
             goes_on = false;
         else if (event.type != YAML_STREAM_START_EVENT && event.type != YAML_DOCUMENT_START_EVENT &&
                  event.type != YAML_DOCUMENT_END_EVENT)
             root = node_read(reader, &event, 0);
+        if (root && reader->documents)
+            g_ptr_array_add(reader->documents, g_steal_pointer(&root));
         yaml_event_delete(&event);
     }
     return root;
 }
 
-struct tree_node *tree_read(const char *bytes, gsize length, struct place origin, struct problems *problems)
+static struct tree_node *stream_read(const char *bytes, gsize length, struct place origin, GPtrArray *documents,
+                                     struct problems *problems)
 {
-    struct reader reader = {.bytes = bytes, .length = length, .origin = origin, .problems = problems, .cursor = bytes};
+    struct reader reader = {.bytes = bytes, .length = length, .origin = origin, .problems = problems, .cursor = bytes,
+                            .documents = documents};
     if (!bytes_check(&reader))
         return NULL;
     if (!yaml_parser_initialize(&reader.parser))
@@ -380,6 +404,16 @@ struct tree_node *tree_read(const char *bytes, gsize length, struct place origin
         return NULL;
     }
     return root;
+}
+
+struct tree_node *tree_read(const char *bytes, gsize length, struct place origin, struct problems *problems)
+{
+    return stream_read(bytes, length, origin, NULL, problems);
+}
+
+void tree_read_documents(const char *text, GPtrArray *documents, struct problems *problems)
+{
+    stream_read(text, strlen(text), (struct place){.line = 1, .column = 1}, documents, problems);
 }
 
 /* ---- writing, for `--explain` and the files of a result ----

@@ -7,6 +7,9 @@
 /* Reads `length` bytes. Places count from `origin`, which is 1:1 for a file. Returns NULL if the text is unreadable.
  * The caller frees the tree. */
 struct tree_node *tree_read(const char *bytes, gsize length, struct place origin, struct problems *problems);
+/* Reads the YAML of another program, and appends its documents to an array, which then owns them. Tabs, tags and merge
+ * keys are allowed, and the last of two equal keys counts. No problem quotes a value. */
+void tree_read_documents(const char *text, GPtrArray *documents, struct problems *problems);
 
 /* Writes a value as YAML on one line. The caller frees it. */
 char *tree_inline(const struct tree_node *node);

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "commands/import/definitions.h"
+#include "commands/import/convert.h"
 #include "models/base/check.h"
 #include "sim/scenario/load.h"
 #include "tests/bench/bench.h"
@@ -36,16 +36,19 @@ static struct times times_measure(unsigned queues, bool fanout)
     g_autofree char *definitions = definitions_new(queues, fanout);
     struct times best = {G_MAXDOUBLE, G_MAXDOUBLE};
     for (unsigned i = 0; i < REPEATS; i++) {
-        g_autoptr(GPtrArray) notes = NULL, problems = NULL;
+        g_autoptr(GPtrArray) problems = NULL;
         double began_s = bench_seconds();
-        struct import_request request = {.definitions = {"bench.json", definitions, strlen(definitions)}};
-        g_autofree char *text = definitions_import(&request, &notes);
+        struct import_file file = {"bench.json", definitions, strlen(definitions)};
+        struct imported *imported =
+            import_convert(&(struct import_request){.files = &file, .file_count = 1}, &problems);
         double imported_s = bench_seconds();
-        CHECK(text != NULL);
+        CHECK(imported != NULL);
+        const char *text = imported->text;
         struct scenario *scenario = scenario_load_bytes("bench.yaml", text, strlen(text), NULL, &problems);
         double validated_s = bench_seconds();
         CHECK(scenario != NULL && scenario->producer_count == queues);
         scenario_free(scenario);
+        imported_free(imported);
         best.import_s = MIN(best.import_s, imported_s - began_s);
         best.validate_s = MIN(best.validate_s, validated_s - imported_s);
     }

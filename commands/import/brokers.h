@@ -1,0 +1,26 @@
+/* The brokers of an import: which one the files describe, its profile and its nodes. */
+#ifndef CRASHQ_IMPORT_BROKERS_H
+#define CRASHQ_IMPORT_BROKERS_H
+
+#include "commands/import/importing.h"
+
+struct broker_row {
+    enum import_broker broker;
+    const char *title; /* that of its profiles */
+    /* Fills the queues, the clients and the cluster of an import that has read all files, and has a profile. */
+    void (*convert)(struct import *import);
+};
+
+/* The first of these brokers. */
+const struct broker_row *broker_row_of(unsigned brokers);
+/* "RabbitMQ and Kafka". The caller frees it. */
+char *brokers_named(unsigned brokers);
+/* The broker of --set profile=NAME, or 0. */
+unsigned broker_wanted(const struct import *import);
+
+/* Sets `profile`, `version` and `version_guessed`. */
+void profile_choose(struct import *import);
+/* Sets `nodes` and `nodes_known`, from --set, the files and the settings. */
+void nodes_choose(struct import *import);
+
+#endif
