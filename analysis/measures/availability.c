@@ -10,6 +10,7 @@
 #define UNDER_WAY_NS (100 * NS_PER_MS)
 
 struct window {
+    guint index; /* from time 0 */
     uint32_t attempted, succeeded;
     int64_t failed_ns; /* intended time of the first request that failed; NS_NEVER: none did */
 };
@@ -22,7 +23,7 @@ struct reason { /* valid until the next reason begins */
 struct availability {
     int64_t window_ns, deadline_ns, end_ns;
     uint32_t threshold_ppm;
-    GArray *windows; /* struct window, from time 0 */
+    GArray *windows; /* struct window: those with requests, in ascending order */
     GArray *reasons; /* struct reason, the first from time 0 */
 };
 
@@ -48,13 +49,30 @@ void availability_free(struct availability *availability)
     g_free(availability);
 }
 
+/* The position of the first window with this index or a higher one. */
+static guint window_position(const GArray *windows, guint index)
+{
+    const struct window *all = (const struct window *)(const void *)windows->data;
+    if (windows->len == 0 || all[windows->len - 1].index < index)
+        return windows->len;
+    guint high = windows->len - 1, low = high - MIN(high, all[high].index - index);
+    while (all[low].index < index) { /* without gaps, `low` is right at once */
+        guint middle = low + (high - low) / 2;
+        if (all[middle].index < index)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
 static struct window *availability_window(const struct availability *availability, int64_t intended_ns)
 {
     guint index = (guint)(MIN(intended_ns, availability->end_ns - 1) / availability->window_ns);
-    const struct window empty = {.failed_ns = NS_NEVER};
-    while (index >= availability->windows->len)
-        g_array_append_val(availability->windows, empty);
-    return &g_array_index(availability->windows, struct window, index);
+    guint at = window_position(availability->windows, index);
+    if (at == availability->windows->len || g_array_index(availability->windows, struct window, at).index != index)
+        g_array_insert_vals(availability->windows, at, &(struct window){.index = index, .failed_ns = NS_NEVER}, 1);
+    return &g_array_index(availability->windows, struct window, at);
 }
 
 void availability_attempt(struct availability *availability, int64_t intended_ns)
@@ -84,11 +102,15 @@ void availability_cause(struct availability *availability, int64_t now_ns, struc
         g_array_append_val(availability->reasons, reason);
 }
 
+static bool window_is_down(const struct availability *queue, const struct window *window)
+{
+    return (uint64_t)window->succeeded * 1000000 < (uint64_t)window->attempted * queue->threshold_ppm;
+}
+
 /* The same window of several queues. */
 struct common_window {
     uint64_t attempted, succeeded;
-    const struct availability *down; /* the queue below the threshold whose first request failed first; NULL: none */
-    int64_t failed_ns;               /* the time of that request */
+    bool down; /* a queue is below the threshold */
 };
 
 struct common {                         /* queues that are judged together */
@@ -96,25 +118,23 @@ struct common {                         /* queues that are judged together */
     size_t count;
     int64_t window_ns, end_ns;
     guint windows;
+    struct common_window *sums; /* by index */
 };
 
-static struct common_window common_at(const struct common *common, guint index)
+/* The caller frees them. */
+static struct common_window *common_sums(const struct common *common)
 {
-    struct common_window sum = {.failed_ns = NS_NEVER};
+    struct common_window *sums = g_new0(struct common_window, common->windows);
     for (size_t i = 0; i < common->count; i++) {
         const struct availability *queue = common->queues[i];
-        if (index >= queue->windows->len)
-            continue;
-        const struct window *window = &g_array_index(queue->windows, struct window, index);
-        sum.attempted += window->attempted;
-        sum.succeeded += window->succeeded;
-        if ((uint64_t)window->succeeded * 1000000 < (uint64_t)window->attempted * queue->threshold_ppm &&
-            (sum.down == NULL || window->failed_ns < sum.failed_ns)) {
-            sum.down = queue;
-            sum.failed_ns = window->failed_ns;
+        for (guint at = 0; at < queue->windows->len; at++) {
+            const struct window *window = &g_array_index(queue->windows, struct window, at);
+            sums[window->index].attempted += window->attempted;
+            sums[window->index].succeeded += window->succeeded;
+            sums[window->index].down |= window_is_down(queue, window);
         }
     }
-    return sum;
+    return sums;
 }
 
 /* The lowest success share in any period of `length_ns`, which slides by one window. */
@@ -126,12 +146,13 @@ static double common_worst(const struct common *common, int64_t length_ns)
     uint64_t attempted = 0, succeeded = 0;
     double worst = NAN;
     for (guint i = 0; i < common->windows; i++) {
-        struct common_window last = common_at(common, i), before = {0};
+        struct common_window last = common->sums[i], before = {0};
         if (i >= stretch)
-            before = common_at(common, i - stretch);
+            before = common->sums[i - stretch];
         attempted += last.attempted - before.attempted;
         succeeded += last.succeeded - before.succeeded;
-        if (i + 1 >= stretch && attempted > 0) {
+        bool changed = i + 1 == stretch || last.attempted + last.succeeded + before.attempted + before.succeeded > 0;
+        if (i + 1 >= stretch && attempted > 0 && changed) {
             double share = (double)succeeded / (double)attempted;
             worst = isnan(worst) ? share : fmin(worst, share);
         }
@@ -178,25 +199,24 @@ void availability_blame(const struct availability *availability, struct outage *
 
 static void queue_outages(const struct availability *queue, GArray *outages)
 {
-    const struct common alone = {.queues = &queue, .count = 1};
     struct outage *open = NULL;
     for (guint i = 0; i < queue->windows->len; i++) {
-        struct common_window window = common_at(&alone, i);
+        struct window window = g_array_index(queue->windows, struct window, i);
         if (window.attempted == 0)
             continue;
-        if (window.down == NULL) {
+        if (!window_is_down(queue, &window)) {
             open = NULL;
             continue;
         }
         if (open == NULL) {
             struct cause cause = outage_cause(queue, window.failed_ns);
-            struct outage outage = {.start_ns = (int64_t)i * queue->window_ns,
+            struct outage outage = {.start_ns = (int64_t)window.index * queue->window_ns,
                                     .cause = cause.fault == NULL ? "none" : cause.fault,
                                     .cause_since_ns = cause.since_ns};
             g_array_append_val(outages, outage);
             open = &g_array_index(outages, struct outage, outages->len - 1);
         }
-        open->end_ns = MIN((int64_t)(i + 1) * queue->window_ns, queue->end_ns);
+        open->end_ns = MIN((int64_t)(window.index + 1) * queue->window_ns, queue->end_ns);
     }
 }
 
@@ -229,9 +249,9 @@ static void common_up_time(const struct common *common, struct availability_repo
     guint counted = 0, up = 0;
     int64_t up_ns = 0;
     for (guint i = 0; i < common->windows; i++) {
-        struct common_window window = common_at(common, i);
+        struct common_window window = common->sums[i];
         counted += window.attempted > 0;
-        if (window.attempted == 0 || window.down != NULL)
+        if (window.attempted == 0 || window.down)
             continue;
         up++;
         up_ns += MIN(common->window_ns, common->end_ns - (int64_t)i * common->window_ns);
@@ -259,14 +279,16 @@ void availability_judge(const struct availability *const *queues, size_t count, 
     g_autofree const struct availability **busy = g_new(const struct availability *, count);
     struct common common = {.queues = busy, .window_ns = queues[0]->window_ns, .end_ns = queues[0]->end_ns};
     for (size_t i = 0; i < count; i++) {
-        if (queues[i]->windows->len > 0)
-            busy[common.count++] = queues[i];
-        common.windows = MAX(common.windows, queues[i]->windows->len);
+        const GArray *windows = queues[i]->windows;
+        if (windows->len == 0)
+            continue;
+        busy[common.count++] = queues[i];
+        common.windows = MAX(common.windows, g_array_index(windows, struct window, windows->len - 1).index + 1);
     }
+    g_autofree struct common_window *sums = common.sums = common_sums(&common);
     for (guint i = 0; i < common.windows; i++) {
-        struct common_window window = common_at(&common, i);
-        report.attempted += window.attempted;
-        report.succeeded += window.succeeded;
+        report.attempted += sums[i].attempted;
+        report.succeeded += sums[i].succeeded;
     }
     report.requests = report.attempted == 0 ? NAN : (double)report.succeeded / (double)report.attempted;
     report.nines = report.succeeded == report.attempted ? NAN : -log10(1 - report.requests);

@@ -1,15 +1,19 @@
 /* Bucket 0 has a slot for each value below 1,024. Bucket b holds the values in [2^(b+9), 2^(b+10)) in steps of
  * 2^(b-1).
  *
- * New values wait in a short list, and enter their slots together. So their cache misses overlap, and a histogram with
- * few values needs no buckets. */
+ * New values wait in a list, and enter their slots together. So their cache misses overlap, and a histogram with few
+ * values needs no buckets, which take 8 KiB each. */
 #include "analysis/measures/histogram.h"
 
 #include <glib.h>
+#include <gsl/gsl_statistics_long.h>
+#include <stdbool.h>
 
 #define SLOTS 1024u
 #define BUCKETS (63 - 10 + 1)
-#define RECENT_MAX 256u
+#define RECENT_FIRST 32u
+#define RECENT_MAX 256u        /* once there are buckets */
+#define RECENT_ALONE_MAX 4096u /* before that */
 
 __extension__ typedef __int128 int128;
 
@@ -22,10 +26,9 @@ struct histogram {
     uint64_t count;
     int64_t max_ns;
     int128 sum_ns;
-    uint32_t recent_count;
-    uint32_t sorted; /* so many of the recent values are in ascending order */
+    uint32_t recent_count, recent_room;
+    int64_t *recent;
     struct bucket *buckets[BUCKETS]; /* NULL: empty */
-    int64_t recent[RECENT_MAX];
 };
 
 static uint32_t value_bucket(int64_t value)
@@ -50,8 +53,11 @@ struct histogram *histogram_new(void)
 
 void histogram_free(struct histogram *histogram)
 {
-    for (uint32_t bucket = 0; histogram != NULL && bucket < BUCKETS; bucket++)
+    if (histogram == NULL)
+        return;
+    for (uint32_t bucket = 0; bucket < BUCKETS; bucket++)
         g_free(histogram->buckets[bucket]);
+    g_free(histogram->recent);
     g_free(histogram);
 }
 
@@ -70,30 +76,26 @@ static void recent_flush(struct histogram *histogram)
         bucket->slots[value_slot(histogram->recent[i], number)]++;
         bucket->count++;
     }
-    histogram->recent_count = histogram->sorted = 0;
+    histogram->recent_count = 0;
+    histogram->recent_room = MIN(histogram->recent_room, RECENT_MAX);
+}
+
+static void recent_make_room(struct histogram *histogram)
+{
+    bool alone = histogram->count <= histogram->recent_count;
+    if (histogram->recent_room >= (alone ? RECENT_ALONE_MAX : RECENT_MAX)) {
+        recent_flush(histogram);
+        return;
+    }
+    histogram->recent_room = MAX(2 * histogram->recent_room, RECENT_FIRST);
+    histogram->recent = g_renew(int64_t, histogram->recent, histogram->recent_room);
 }
 
 static void recent_add(struct histogram *histogram, int64_t value_ns)
 {
-    if (histogram->recent_count == RECENT_MAX)
-        recent_flush(histogram);
+    if (histogram->recent_count == histogram->recent_room)
+        recent_make_room(histogram);
     histogram->recent[histogram->recent_count++] = value_ns;
-}
-
-/* Shell's sort, with the gaps of Ciura 2001. Further percentiles find the values sorted. */
-static void recent_sort(struct histogram *histogram)
-{
-    static const uint32_t gaps[] = {23, 10, 4, 1};
-    int64_t *recent = histogram->recent;
-    for (size_t i = 0; i < G_N_ELEMENTS(gaps) && histogram->sorted < histogram->recent_count; i++)
-        for (uint32_t gap = gaps[i], next = gap; next < histogram->recent_count; next++) {
-            int64_t value = recent[next];
-            uint32_t at = next;
-            for (; at >= gap && recent[at - gap] > value; at -= gap)
-                recent[at] = recent[at - gap];
-            recent[at] = value;
-        }
-    histogram->sorted = histogram->recent_count;
 }
 
 void histogram_add(struct histogram *histogram, int64_t value_ns)
@@ -142,8 +144,7 @@ int64_t histogram_percentile_ns(struct histogram *histogram, uint32_t per_100k)
 {
     int128 wanted = MAX(((int128)histogram->count * per_100k + 99999) / 100000, 1);
     if (histogram->count == histogram->recent_count && wanted <= histogram->count) {
-        recent_sort(histogram);
-        int64_t value = histogram->recent[(uint32_t)wanted - 1];
+        int64_t value = gsl_stats_long_select(histogram->recent, 1, histogram->recent_count, (size_t)wanted - 1);
         return MIN(slot_upper(value_bucket(value), value_slot(value, value_bucket(value))), histogram->max_ns);
     }
     recent_flush(histogram);

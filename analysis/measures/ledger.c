@@ -5,7 +5,7 @@
 
 #include "models/base/check.h"
 
-#define WINDOW_FIRST 1024u
+#define WINDOW_FIRST 16u /* small, so that the windows of many producers stay in the cache */
 #define WINDOW_PINNED 65536u /* with more entries than this, open messages at the old end become stragglers */
 
 struct ledger {

@@ -553,7 +553,7 @@ void recorder_sink(void *context, const struct history_event *event)
         faults_change(recorder, event);
         stuck_fault(recorder, event);
         disks_fault(recorder, event);
-        service_changed(recorder, event->time_ns);
+        service_fault(recorder, event);
         break;
     case HISTORY_GAVE_UP:
         cluster_gave_up(recorder, event->time_ns, event);

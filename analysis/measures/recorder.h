@@ -238,6 +238,8 @@ struct recorder {
     struct silence *silences; /* faults.c */
     GArray *lost;             /* struct lost_message; filled at the end of the run */
     GArray *failovers;        /* struct failover */
+    int32_t isolations[NODES_MAX]; /* by node: its links that are cut because it is isolated */
+    bool service_over;             /* service_fault() has seen the end of the load */
     GArray *down_periods;     /* service.c; NULL: none */
     int64_t downtime_ns;      /* the longest one of measures.downtimes; set at the end of the run */
     uint64_t elections_held, elections_split, detections, mistakes;
@@ -331,7 +333,8 @@ void cluster_trusted(struct recorder *recorder, const struct history_event *even
 void cluster_watched(struct recorder *recorder, int64_t now_ns); /* counts the time of detectors until now */
 
 /* service.c */
-void service_changed(struct recorder *recorder, int64_t now_ns);              /* a node or a fault; also at the end */
+void service_changed(struct recorder *recorder, int64_t now_ns);              /* a node; also at the end */
+void service_fault(struct recorder *recorder, const struct history_event *event);
 void service_role(struct recorder *recorder, int64_t now_ns, uint32_t queue); /* a role in the queue */
 /* At the end of the run, before outages_judge(). Returns measures.downtimes. */
 GArray *service_downtimes(struct recorder *recorder);

@@ -71,12 +71,9 @@ struct down_period {
 /* Bit per node that can accept publishes, as far as isolation and alarms decide it. */
 static uint32_t nodes_open(const struct recorder *recorder)
 {
-    uint32_t open = recorder->alarmed.holders > 0 ? 0 : UINT32_MAX;
-    for (guint i = 0; i < recorder->active_faults->len; i++) {
-        const struct active_fault *active = &g_array_index(recorder->active_faults, struct active_fault, i);
-        if (recorder->scenario->faults[active->fault].kind->scope == FAULT_OF_BORDER && active->actor < recorder->nodes)
-            open &= ~(1u << active->actor);
-    }
+    uint32_t open = 0;
+    for (uint32_t node = 0; node < recorder->nodes && recorder->alarmed.holders == 0; node++)
+        open |= (uint32_t)(recorder->isolations[node] == 0) << node;
     return open;
 }
 
@@ -204,4 +201,16 @@ void service_changed(struct recorder *recorder, int64_t now_ns)
 {
     for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++)
         service_role(recorder, now_ns, queue);
+}
+
+/* A fault of a client changes the service of no queue. After the load, any fault ends the open downtimes. */
+void service_fault(struct recorder *recorder, const struct history_event *event)
+{
+    if (event->actor < recorder->nodes && recorder->scenario->faults[event->fault].kind->scope == FAULT_OF_BORDER)
+        recorder->isolations[event->actor] += event->kind == HISTORY_FAULT_BEGINS ? 1 : -1;
+    bool over = event->time_ns >= recorder->scenario->duration_ns;
+    bool of_client = MIN(event->actor, event->value) >= recorder->nodes;
+    if (!of_client || (over && !recorder->service_over) || recorder->guest != UINT32_MAX)
+        service_changed(recorder, event->time_ns);
+    recorder->service_over = over;
 }

@@ -364,7 +364,7 @@ void durability_arrived(struct judgement *judgement, const struct unacked_delive
 /* Copies on nodes outside the new in-sync set do not count any more. */
 static void live_viewed(struct judgement *judgement, struct live *live, const struct message *message)
 {
-    if (message->route != judgement->seen->queue || (live->flags & LIVE_CONFIRMED) == 0)
+    if ((live->flags & LIVE_CONFIRMED) == 0)
         return;
     replicas_agree_answered(judgement, live, message);
     live_judge(judgement, live, message);
@@ -372,14 +372,14 @@ static void live_viewed(struct judgement *judgement, struct live *live, const st
 
 static void live_inherited(struct judgement *judgement, struct live *live, const struct message *message)
 {
-    if (live->failures > 0 && message->route == judgement->seen->queue)
+    if (live->failures > 0)
         live->flags |= LIVE_UNSURE;
     live_viewed(judgement, live, message);
 }
 
 void durability_view(struct judgement *judgement, bool inherits)
 {
-    live_foreach(judgement, inherits ? live_inherited : live_viewed);
+    live_foreach_in(judgement, judgement->seen->queue, inherits ? live_inherited : live_viewed);
 }
 
 /* ---- crashes and boots ---- */

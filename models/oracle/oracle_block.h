@@ -453,6 +453,7 @@ struct live *live_make(struct oracle *oracle, const struct message *message);
  * and queue. The visitor may end the life of the message that it visits. */
 typedef void (*live_visitor)(struct judgement *judgement, struct live *live, const struct message *message);
 void live_foreach(struct judgement *judgement, live_visitor visit);
+void live_foreach_in(struct judgement *judgement, uint16_t queue, live_visitor visit); /* only those of one queue */
 void live_end(struct oracle *oracle, struct client_view *producer, uint64_t sequence);
 
 /* one file for each family of properties */

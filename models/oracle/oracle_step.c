@@ -263,19 +263,30 @@ void live_end(struct oracle *oracle, struct client_view *producer, uint64_t sequ
         live_give(oracle, at);
 }
 
-void live_foreach(struct judgement *judgement, live_visitor visit)
+static void view_foreach_live(struct judgement *judgement, uint32_t view, live_visitor visit)
 {
     struct oracle *oracle = judgement->oracle;
-    for (uint32_t view = 0; view < oracle->views; view++) {
-        struct client_view *producer = client_view(oracle, view);
-        uint64_t sequence = 0;
-        uint32_t at;
-        while (omap_ceiling(&oracle->arena, &producer->live, sequence, &sequence, &at)) {
-            struct message message = view_message(oracle, view, sequence);
-            visit(judgement, live_at(oracle, (struct live_ref){at}), &message);
-            sequence++;
-        }
+    struct client_view *producer = client_view(oracle, view);
+    uint64_t sequence = 0;
+    uint32_t at;
+    while (omap_ceiling(&oracle->arena, &producer->live, sequence, &sequence, &at)) {
+        struct message message = view_message(oracle, view, sequence);
+        visit(judgement, live_at(oracle, (struct live_ref){at}), &message);
+        sequence++;
     }
+}
+
+void live_foreach(struct judgement *judgement, live_visitor visit)
+{
+    for (uint32_t view = 0; view < judgement->oracle->views; view++)
+        view_foreach_live(judgement, view, visit);
+}
+
+void live_foreach_in(struct judgement *judgement, uint16_t queue, live_visitor visit)
+{
+    for (uint32_t view = 0; view < judgement->oracle->views; view++)
+        if (client_view(judgement->oracle, view)->config.queue == queue)
+            view_foreach_live(judgement, view, visit);
 }
 
 /* ---- the observations ---- */

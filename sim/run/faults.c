@@ -86,10 +86,19 @@ void fault_started(struct simulator *sim, uint32_t fault, uint32_t actor, uint32
     struct fault_target target = {.fault = fault, .actor = (uint16_t)actor, .other = (uint16_t)other};
     *(struct fault_target *)vector_push(&sim->targets) = target;
     sim->faults[fault].active++;
-    sim->slowed += sim->scenario->faults[fault].kind->slows != FAULT_SLOWS_NOTHING;
+    if (sim->scenario->faults[fault].kind->slows != FAULT_SLOWS_NOTHING)
+        *(uint32_t *)vector_push(&sim->host_slots[actor].slowing) = fault;
     if (sim->scenario->faults[fault].kind->slows == FAULT_SLOWS_DISK)
         pending_disk_speed(sim, actor, sim->scenario->faults[fault].factor_ppm, PPM);
     fault_record(sim, HISTORY_FAULT_BEGINS, &target);
+}
+
+static void slowing_remove(struct vector *slowing, uint32_t fault)
+{
+    uint64_t index = 0;
+    while (index < slowing->count && *(const uint32_t *)vector_at(slowing, index) != fault)
+        index++;
+    vector_remove(slowing, index, 1);
 }
 
 static void fault_ended(struct simulator *sim, uint64_t index)
@@ -98,7 +107,8 @@ static void fault_ended(struct simulator *sim, uint64_t index)
     CHECK(sim->faults[target.fault].active > 0);
     vector_remove(&sim->targets, index, 1);
     sim->faults[target.fault].active--;
-    sim->slowed -= sim->scenario->faults[target.fault].kind->slows != FAULT_SLOWS_NOTHING;
+    if (sim->scenario->faults[target.fault].kind->slows != FAULT_SLOWS_NOTHING)
+        slowing_remove(&sim->host_slots[target.actor].slowing, target.fault);
     if (sim->scenario->faults[target.fault].kind->slows == FAULT_SLOWS_DISK)
         pending_disk_speed(sim, target.actor, PPM, sim->scenario->faults[target.fault].factor_ppm);
     fault_record(sim, HISTORY_FAULT_ENDS, &target);
@@ -371,10 +381,10 @@ void fault_over(struct simulator *sim, const struct due *due)
 
 int64_t faults_slow(const struct simulator *sim, uint32_t actor, enum fault_slows slows, int64_t length_ns)
 {
-    for (uint64_t i = 0; sim->slowed > 0 && i < sim->targets.count; i++) {
-        const struct fault_target *target = vector_at(&sim->targets, i);
-        const struct scenario_fault *fault = &sim->scenario->faults[target->fault];
-        if (target->actor != actor || fault->kind->slows != slows)
+    const struct vector *slowing = &sim->host_slots[actor].slowing;
+    for (uint64_t i = 0; i < slowing->count; i++) {
+        const struct scenario_fault *fault = &sim->scenario->faults[*(const uint32_t *)vector_at(slowing, i)];
+        if (fault->kind->slows != slows)
             continue;
         bool inverse = slows == FAULT_SPEEDS_ARRIVALS;
         length_ns = intmath_mul_div(length_ns, inverse ? PPM : fault->factor_ppm, inverse ? fault->factor_ppm : PPM);
@@ -384,12 +394,7 @@ int64_t faults_slow(const struct simulator *sim, uint32_t actor, enum fault_slow
 
 bool faults_slow_any(const struct simulator *sim, uint32_t actor)
 {
-    for (uint64_t i = 0; sim->slowed > 0 && i < sim->targets.count; i++) {
-        const struct fault_target *target = vector_at(&sim->targets, i);
-        if (target->actor == actor && sim->scenario->faults[target->fault].kind->slows != FAULT_SLOWS_NOTHING)
-            return true;
-    }
-    return false;
+    return sim->host_slots[actor].slowing.count > 0;
 }
 
 /* The end of a `stop` can complete the shutdown. The pauses of the process then die with it. */

@@ -94,6 +94,7 @@ static void host_slots_init(struct simulator *sim)
         sim->host_slots[actor].identity = digest_bytes(name, strlen(name), 0).low;
         vector_init(&sim->host_slots[actor].waiting, sizeof(struct due));
         vector_init(&sim->host_slots[actor].cpu_queue, sizeof(struct due));
+        vector_init(&sim->host_slots[actor].slowing, sizeof(uint32_t));
     }
 }
 
@@ -102,6 +103,7 @@ static void host_slots_free(struct host_slot *host_slots, uint32_t actors)
     for (uint32_t actor = 0; actor < actors; actor++) {
         vector_free(&host_slots[actor].waiting);
         vector_free(&host_slots[actor].cpu_queue);
+        vector_free(&host_slots[actor].slowing);
     }
 }
 

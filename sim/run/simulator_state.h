@@ -107,6 +107,7 @@ struct host_slot { /* the simulator's state of one actor */
     int64_t corrected_ns;         /* the gain of that clock that was taken out of its wall clock */
     struct vector waiting;   /* struct due: tokens that wait for the end of a pause, or of a task */
     struct vector cpu_queue; /* struct due: tokens that wait for the CPU of a node */
+    struct vector slowing;   /* uint32_t: the active faults that change its speed, in the order of their begin */
     uint64_t cpu_taken;      /* tokens at the head of cpu_queue that were already taken */
 };
 
@@ -158,7 +159,6 @@ struct simulator {
     bool half_open; /* a lane was `forgotten` */
     bool drifted;   /* the monotonic clock of some node may differ from the true time */
     bool disturbed;        /* a fault began or ended since the last review */
-    uint32_t slowed;       /* targets of faults that slow something */
     uint32_t armed;        /* number of faults that exist by now; a guest injects further ones */
     uint64_t awaited;      /* bit per enum event_kind that a fault waits for */
     struct vector targets; /* struct fault_target, of every fault, in the order in which they were hit */

@@ -121,12 +121,65 @@ static void print_idle_cluster(void)
     scenario_free(scenario);
 }
 
+/* Classic and quorum queues, each with a producer and a consumer, lose the machine n1. With `backlog`, each client has
+ * faults of its own, as in an audit. Free the text with g_free(). */
+static char *busy_queues(uint32_t queues, bool backlog)
+{
+    GString *text = g_string_new("profile: rabbitmq-4.2\ncluster: {nodes: 3}\nduration: 240s\ndrain: {for: 60s}\n"
+                                 "measures: {window: 100ms, deadline: 1s}\nqueues:\n");
+    for (uint32_t i = 0; i < queues; i++)
+        g_string_append_printf(text, "  q%u: {%s}\n", i, i % 2 == 1 ? "replication: quorum" : "");
+    g_string_append(text, "producers:\n");
+    for (uint32_t i = 0; i < queues; i++)
+        g_string_append_printf(text, "  p%u: {queue: q%u, every: uniform(250ms..750ms), connect: n2}\n", i, i);
+    g_string_append(text, "consumers:\n");
+    for (uint32_t i = 0; i < queues; i++)
+        g_string_append_printf(text, "  c%u: {queue: q%u, connect: n2}\n", i, i);
+    g_string_append(text, "faults:\n  - {at: 10057ms, power-off: n1, restart: 200s}\n");
+    for (uint32_t i = 0; backlog && i < queues; i++)
+        g_string_append_printf(text,
+                               "  - {at: 5s, stall: consumer c%u}\n"
+                               "  - {at: 9037ms, overload: producer p%u, factor: 25, for: 800ms}\n"
+                               "  - {at: 9837ms, overload: producer p%u, factor: 500, for: 221ms}\n",
+                               i, i, i);
+    return g_string_free(text, FALSE);
+}
+
+/* Seconds from the text of a scenario to the measures of one run. */
+static double run_seconds(const char *text)
+{
+    double begin = bench_seconds();
+    struct scenario *scenario = scenario_of(text);
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    gint64 cut_ns;
+    run_result_free(run_one(shape, 1, FALSE, &cut_ns));
+    shape_free(shape);
+    scenario_free(scenario);
+    return bench_seconds() - begin;
+}
+
+static void print_busy_queues(bool backlog)
+{
+    g_autofree char *few = busy_queues(20, backlog), *many = busy_queues(200, backlog);
+    double least[2] = {1e9, 1e9};
+    for (int turn = 0; turn < 3; turn++) {
+        least[0] = MIN(least[0], run_seconds(few));
+        least[1] = MIN(least[1], run_seconds(many));
+    }
+    printf("  200 busy queues lose a machine%s: %.2f s, %.1f times as long as 20 (goal: 11)\n",
+           backlog ? ", with a backlog" : "", least[1], least[1] / least[0]);
+}
+
 int main(int argc, char **argv)
 {
     uint64_t messages = argc > 1 ? strtoull(argv[1], NULL, 10) : 1000000;
     printf("scale\n");
     print_waiting(messages);
     if (argc > 2 && strcmp(argv[2], "waiting") == 0)
+        return 0;
+    print_busy_queues(false);
+    print_busy_queues(true);
+    if (argc > 2 && strcmp(argv[2], "busy") == 0)
         return 0;
     print_idle_queues(1, "{}");
     print_idle_queues(3, "{replication: passive}");
