@@ -6,7 +6,7 @@
 ##   make test          install the tools of the tests, and run the tests
 ##   make transcripts   rewrite the transcripts of the protocol tests in tests/transcripts
 ##   make test-long     the tests that take minutes: other compilers, aarch64 in qemu, theory
-##   make test-real     install RabbitMQ and NATS into a cache, test `crashq live` with them, and `--on slurm` on a private Slurm
+##   make test-real     install RabbitMQ, NATS and Kafka into a cache, test `crashq live` with them, and `--on slurm` on a private Slurm
 ##   make test-browser  install Chromium, and test the pages of `crashq report` in it
 ##   make test-install  install the last commit from a clone and from a package, and use it
 ##   make lint          clang-format, clang-tidy, shellcheck, gofmt, tsc and eslint
@@ -70,7 +70,7 @@ PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 PURE  := $(patsubst %/,%,$(sort $(dir $(wildcard models/*/*.c)))) sim/world sim/run sim/run/faults sim/check
 HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*/*.c commands/*/*.c)))))
 HOT   := $(PURE) analysis/statistics analysis/text analysis/measures commands/experiment# tuned by a profile
-LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra libevent_openssl openssl librabbitmq libnats
+LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra libevent_openssl openssl librabbitmq libnats rdkafka
 LIBS_TESTS  := cmocka
 
 PKG_CFLAGS = $(shell pkg-config --cflags $(LIBS_HOSTED) 2>/dev/null)
@@ -174,6 +174,7 @@ test-real:
 	@tests/amqp/run $(BUILD)
 	@tests/clients/run $(BUILD)
 	@tests/monitoring/run $(BUILD)
+	@tests/setup kafka
 	@tests/live/run $(BUILD)
 	@tests/slurm/run $(BUILD)
 
@@ -183,7 +184,7 @@ test-browser:
 	@tests/browser/run $(BUILD)
 
 record:
-	@tests/setup live
+	@tests/setup live kafka
 	@$(MAKE) $(PARALLEL) crashq
 	@$(if $(DRAW),tests/live/drawn.py $(DRAW) $(SEED:%=--seed %) $(BROKER:%=--broker %) $(RUNS:%=--runs %) $(TRIES:%=--tries %) $(if $(KEEP),--keep),tests/record $(CASES))
 

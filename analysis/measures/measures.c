@@ -169,7 +169,7 @@ static double availability_gap(const struct measured_run *run)
 
 static double connections_lost(const struct measured_run *run)
 {
-    return (double)run->traffic->continuity[run->subject].connections_lost;
+    return run->recorder->hides_connections ? NAN : (double)run->traffic->continuity[run->subject].connections_lost;
 }
 
 static double outage_time(const struct measured_run *run)

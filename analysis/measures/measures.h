@@ -43,11 +43,13 @@ enum { OUTAGES_LISTED = 1000, OUTAGES_LISTED_OF_MANY_RUNS = 100 }; /* the longes
 /* The length below which a wait in this queue is ordinary latency. */
 int64_t outage_min_length_ns(const struct scenario *scenario, uint32_t queue);
 
+enum { DOWNTIME_LASTS = 1, DOWNTIME_MAY_LAST }; /* with `heal: none`; no client of a real broker saw its end */
+
 /* The periods in which a queue with clients could not serve, as far as its outages of publishing do not show them. */
 struct downtime {
     uint32_t queue;
     uint16_t has_producers;
-    uint16_t lasts; /* with `heal: none`, it was still down when the run ended. Such an entry has no times */
+    uint16_t lasts; /* not 0: it was still down when the run ended. Such an entry has no times */
     int64_t longest_ns, total_ns;
 };
 
@@ -73,6 +75,8 @@ enum recorder_view {
     VIEW_CLIENTS,
 };
 void recorder_restrict(struct recorder *recorder, enum recorder_view view);
+/* A client library keeps its connections to itself. */
+void recorder_hide_connections(struct recorder *recorder);
 /* The trail of a dead letter that the scenario does not route is this plus the queue of its first death, or 0. */
 #define TRAIL_FROM_QUEUE 0x8000u
 /* Instead of recorder_measures(): each struct message of messages.dead_letters_lost. The caller frees the array. */

@@ -98,6 +98,11 @@ void recorder_restrict(struct recorder *recorder, enum recorder_view view)
     recorder->view = view;
 }
 
+void recorder_hide_connections(struct recorder *recorder)
+{
+    recorder->hides_connections = true;
+}
+
 void recorder_free(struct recorder *recorder)
 {
     if (recorder == NULL)

@@ -214,6 +214,7 @@ struct disk_counts {
 struct recorder {
     const struct scenario *scenario;
     enum recorder_view view;
+    bool hides_connections;
     uint32_t nodes, clients;
     uint32_t producing;                /* number of producers; they are the first clients */
     struct producer_record *producers; /* by client, then one for each further queue of a producer */

@@ -1,6 +1,6 @@
 #include "commands/live/broker.h"
 
-const struct live_broker *const live_brokers[] = {&live_rabbitmq, &live_nats, NULL};
+const struct live_broker *const live_brokers[] = {&live_rabbitmq, &live_nats, &live_kafka, NULL};
 
 struct body_head {
     uint64_t sequence;

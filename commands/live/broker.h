@@ -1,7 +1,8 @@
 /* A real broker. To add one, write a file that defines a struct live_broker, and list it in broker.c.
  *
  * The clients are those of the simulator (models/client). A session translates their frames into calls of the
- * broker's client library, and its answers back into frames. */
+ * broker's client library, and its answers back into frames. A broker with client_run() has its own clients
+ * instead, and no sessions. */
 #ifndef CRASHQ_LIVE_BROKER_H
 #define CRASHQ_LIVE_BROKER_H
 
@@ -15,6 +16,7 @@
 #define LIVE_OF_BROKER "the broker keeps its own behaviour"
 
 struct cluster;
+struct live_plan;
 
 struct installation { /* owns its texts */
     char *server, *version;
@@ -34,6 +36,7 @@ struct live_broker {
     const char *remedy;         /* how to install it */
     const char *const *notes;   /* pairs of a pattern of keys and the way in which this broker differs; then NULL */
     const char *const *ignored; /* the same for keys that only other brokers apply; NULL: none */
+    const char *const *applied; /* patterns of keys that only this broker applies, then NULL; NULL: none */
     uint16_t port;
     int stop_signal;
     bool exchanges;
@@ -44,11 +47,15 @@ struct live_broker {
 
     /* `directory` NULL: on PATH. */
     bool (*find)(const char *directory, struct installation *installation);
+    /* Adds the obstacles of its queues and clients with live_line_add(). NULL: the members above describe them. */
+    void (*check)(const struct live_plan *plan, GPtrArray *lines);
 
     /* The following functions run in the sandbox. */
 
     /* Configures a node below `home`, and starts it with cluster_spawn(). */
     bool (*start)(struct cluster *cluster, uint32_t node, const char *home);
+    /* The part of the last start in which the node waited for the cluster. NULL: a node opens its port first. */
+    int64_t (*waited_ns)(uint32_t node);
     /* These two are repeated until they return NULL. Otherwise the caller frees the reason. */
     /* Declares the exchanges, queues and bindings, with each leader on its first node. */
     char *(*declare)(const struct cluster *cluster);
@@ -65,6 +72,9 @@ struct live_broker {
     /* Whether a timer of the broker will deliver messages again. NULL: it has no such timer. */
     bool (*redelivers)(const struct cluster *cluster, uint32_t queue);
 
+    /* The process of a client. It starts before the load, and sets its `ready` in the log. `stop_signal` ends it. */
+    void (*client_run)(const struct cluster *cluster, uint32_t actor);
+
     /* Returns a connected copy of `wanted`, or NULL. It can run beside other sessions, in another thread. */
     struct session *(*open)(const struct session *wanted, uint32_t node, int64_t timeout_ns);
     /* These two return false if the connection is lost. */
@@ -76,7 +86,7 @@ struct live_broker {
     void (*close)(struct session *session);
 };
 
-extern const struct live_broker live_rabbitmq, live_nats;
+extern const struct live_broker live_rabbitmq, live_nats, live_kafka;
 extern const struct live_broker *const live_brokers[]; /* ends with NULL */
 
 void installation_clear(struct installation *installation);

@@ -8,9 +8,8 @@
 #include <sys/socket.h>
 
 #include "commands/live/connecting.h"
-#include "models/base/draw.h"
+#include "commands/live/pace.h"
 #include "models/base/host.h"
-#include "models/base/intmath.h"
 
 #define SLEEP_MAX_NS (50 * NS_PER_MS) /* the libraries send heartbeats only when they are called */
 #define STALL_POLL_NS (2 * NS_PER_MS)
@@ -44,40 +43,20 @@ struct driver {
     bool continues;
     bool behind; /* the last batch has left work */
     int64_t timers_ns[CLIENT_TIMERS];
-    int64_t arrival_ns;
-    uint64_t arrivals;
+    struct pace pace;
     uint64_t messages;               /* published or delivered */
     int64_t counted_ns, batching_ns; /* when `messages` was last a multiple of BUSY_MESSAGES; the end of batching */
-    struct stream times, picks;
+    struct stream picks;
     GArray *frames;
 };
 
-/* ---- arrivals and service times ---- */
-
-static int64_t arrival_next(struct driver *driver, int64_t now_ns, int64_t factor_ppm)
-{
-    const struct scenario_producer *producer = driver->wanted.producer;
-    uint64_t index = driver->arrivals++;
-    if (producer->arrivals == ARRIVALS_CLOSED_LOOP)
-        return now_ns;
-    if (producer->arrivals == ARRIVALS_TRACE)
-        return index < producer->trace_count ? producer->trace_ns[index] : NS_NEVER;
-    int64_t interval_ns = variate_at(&producer->interval, stream_next(&driver->times));
-    return ns_later(driver->arrival_ns, intmath_mul_div(interval_ns, LIVE_PPM, factor_ppm));
-}
-
 static int64_t timer_due(struct driver *driver, const struct broker_output *arm, int64_t now_ns)
 {
-    int64_t factor_ppm = driver->order->factor_ppm;
-    factor_ppm = factor_ppm != 0 ? factor_ppm : LIVE_PPM;
-    if (arm->timer == TIMER_SERVICE) {
-        int64_t service_ns = variate_at(&driver->wanted.consumer->service, stream_next(&driver->times));
-        return ns_later(now_ns, intmath_mul_div(service_ns, factor_ppm, LIVE_PPM));
-    }
-    if (arm->timer != TIMER_ARRIVAL)
-        return ns_later(now_ns, MAX(arm->u.arm.min_ns, 0));
-    driver->arrival_ns = arrival_next(driver, now_ns, factor_ppm);
-    return driver->arrival_ns <= driver->wanted.cluster->scenario->duration_ns ? driver->arrival_ns : NS_NEVER;
+    if (arm->timer == TIMER_SERVICE)
+        return ns_later(now_ns, pace_service_ns(&driver->pace, driver->wanted.consumer));
+    if (arm->timer == TIMER_ARRIVAL)
+        return pace_arrival_ns(&driver->pace, driver->wanted.producer, now_ns);
+    return ns_later(now_ns, MAX(arm->u.arm.min_ns, 0));
 }
 
 /* ---- steps ---- */
@@ -169,7 +148,7 @@ static void driver_step_once(struct driver *driver, struct broker_input input)
         struct observation *seen = &outputs[i].u.observation;
         if (outputs[i].kind != OUTPUT_OBSERVE)
             continue;
-        int64_t late_ns = seen->kind == OBSERVE_ATTEMPTED ? input.now_ns - driver->arrival_ns : 0;
+        int64_t late_ns = seen->kind == OBSERVE_ATTEMPTED ? input.now_ns - driver->pace.arrival_ns : 0;
         if (seen->kind == OBSERVE_SENT || seen->kind == OBSERVE_DELIVERED)
             message_count(driver, input.now_ns);
         seen->actor = driver->config->actor;
@@ -249,9 +228,10 @@ static int64_t timers_fire(struct driver *driver)
             continue; /* the confirm may have arrived during a long write */
         bool sized = next == TIMER_ARRIVAL && producer != NULL && producer->trace_size != NULL;
         driver->timers_ns[next] = NS_NEVER;
-        driver_step(driver, (struct broker_input){.kind = INPUT_TIMER,
-                                                  .timer = next,
-                                                  .value = sized ? producer->trace_size[driver->arrivals - 1] : 0});
+        driver_step(driver,
+                    (struct broker_input){.kind = INPUT_TIMER,
+                                          .timer = next,
+                                          .value = sized ? producer->trace_size[driver->pace.arrivals - 1] : 0});
         if (next == TIMER_SERVICE && driver_is_busy(driver))
             lines_receive(driver, NS_NEVER);
     }
@@ -366,6 +346,7 @@ _Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor)
                             .config = &shape->client[actor - shape->node_count],
                             .client = host_reserve(self->block_bytes),
                             .wanted.cluster = cluster,
+                            .pace = pace_of(cluster, actor),
                             .wake = eventfd(0, EFD_NONBLOCK),
                             .frames = g_array_new(FALSE, FALSE, sizeof(struct frame))};
     driver.line_count = MAX(bits_count(driver.config->replicas), 1);
@@ -373,8 +354,7 @@ _Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor)
         driver.wanted.producer = &cluster->scenario->producers[self->group];
     else
         driver.wanted.consumer = &cluster->scenario->consumers[self->group];
-    uint64_t identity = digest_bytes(self->name, strlen(self->name), 0).low; /* the arrivals of the simulated seed */
-    stream_seed(&driver.times, cluster->plan->seed, DRAW_ARRIVAL, identity);
+    uint64_t identity = digest_bytes(self->name, strlen(self->name), 0).low;
     stream_seed(&driver.picks, cluster->plan->seed, DRAW_PICK, identity);
     for (int timer = 0; timer < CLIENT_TIMERS; timer++)
         driver.timers_ns[timer] = NS_NEVER;

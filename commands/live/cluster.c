@@ -35,6 +35,12 @@ void cluster_kept(const struct cluster *cluster, const struct message *message)
                      &(struct observation){.kind = OBSERVE_RECOVERED, .queue = message->route, .message = *message});
 }
 
+void cluster_passed(const struct cluster *cluster, const struct message *message)
+{
+    live_log_observe(cluster->log,
+                     &(struct observation){.kind = OBSERVE_DISCARDED, .queue = message->route, .message = *message});
+}
+
 /* Logs the message as it was before this death. */
 void cluster_died(const struct cluster *cluster, const struct message *letter, const struct live_death *death)
 {
@@ -53,7 +59,7 @@ static bool client_start(struct cluster *cluster, uint32_t actor)
     pid_t pid = fork();
     if (pid == 0) {
         lan_enter(&cluster->lan, actor);
-        live_client_run(cluster, actor);
+        (cluster->log->by_library ? cluster->plan->broker->client_run : live_client_run)(cluster, actor);
     }
     cluster->members[actor].pid = MAX(pid, 0);
     return pid > 0 || live_fail(cluster->log, "cannot start a client: %s", g_strerror(errno));
@@ -106,6 +112,8 @@ static void node_probe(struct cluster *cluster, uint32_t node, int64_t now_ns)
     if (!member->serves || cluster->log->stage < STAGE_LOAD)
         return;
     int64_t boot_ns = now_ns - member->started_ns;
+    if (cluster->plan->broker->waited_ns != NULL)
+        boot_ns = MAX(boot_ns - cluster->plan->broker->waited_ns(node), 1);
     machine->boot_min_ns = machine->boot_max_ns == 0 ? boot_ns : MIN(machine->boot_min_ns, boot_ns);
     machine->boot_max_ns = MAX(machine->boot_max_ns, boot_ns);
 }

@@ -45,6 +45,8 @@ bool cluster_is_in_sync(const struct cluster *cluster);
 /* For brokers. */
 bool cluster_spawn(struct cluster *cluster, uint32_t node, const char *const *argv, char **environment);
 void cluster_kept(const struct cluster *cluster, const struct message *message);
+/* A log still has this message, but its consumers have passed it. */
+void cluster_passed(const struct cluster *cluster, const struct message *message);
 void cluster_died(const struct cluster *cluster, const struct message *letter, const struct live_death *death);
 
 #endif

@@ -373,9 +373,9 @@ static int live_main(const void *parsed)
 }
 
 static const char about[] =
-    "Starts a private cluster of RabbitMQ or NATS, declares the scenario's queues, runs its clients and faults in\n"
-    "real time, and stops everything. It needs no root, and touches no other broker and no network of the host. Then\n"
-    "it simulates 200 seeds, and prints for each queue whether prediction and measurement agree.\n"
+    "Starts a private cluster of RabbitMQ, NATS or Kafka, declares the scenario's queues, runs its clients and faults\n"
+    "in real time, and stops everything. It needs no root, and touches no other broker and no network of the host.\n"
+    "Then it simulates 200 seeds, and prints for each queue whether prediction and measurement agree.\n"
     "\n"
     "  crashq example leader-killed | crashq live - --broker rabbitmq\n"
     "\n"
@@ -392,7 +392,7 @@ static bool option_seeds(const char *name, const char *text, void *member)
 #define OPTIONS struct live_options
 static const struct option_row rows[] = {
     {ARGUMENTS("FILE", request.input.files)},
-    {"broker", "NAME", "rabbitmq or nats", STRING(broker)},
+    {"broker", "NAME", "rabbitmq, nats or kafka", STRING(broker)},
     {"broker-dir", "DIR", "the broker is installed below DIR (default: on PATH)", STRING(broker_dir)},
     {"against", "RESULT", "start no broker, and compare with an earlier result or its measured.json", STRING(against)},
     {"seeds", "N", "with --against: simulate N seeds (default: 200)", PARSED(option_seeds, guint64, seeds)},

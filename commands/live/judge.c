@@ -30,8 +30,10 @@ struct judge {
     struct link_view *views; /* by actor, then by link */
     struct unseen *unseen;   /* by queue */
     uint32_t striking;       /* 1 + the fault whose targets were logged last; 0: a fault has ended since */
+    uint64_t answers;
     int64_t now_ns;
-    bool ended;
+    bool ended, by_library;
+    GHashTable *newest; /* by_library: as in a view, by consumer, producer and partition */
     struct live_judgement result;
 };
 
@@ -115,6 +117,21 @@ static void observation_tell(struct judge *judge, const struct observation *seen
     }
 }
 
+/* The library hides its publishes, and a log has no flag for a repeated record. Only a partition has an order. */
+static void record_test(struct judge *judge, const struct observation *seen)
+{
+    const struct message *message = &seen->message;
+    const struct tally_copy *copy = tally_find(judge->tally, message);
+    judge_test(judge, PROPERTY_NO_PHANTOM, copy != NULL, seen->actor, message);
+    if (copy == NULL || copy->delivered > 1)
+        return;
+    void *key =
+        GSIZE_TO_POINTER((seen->position * LIVE_ACTORS_MAX + seen->actor) * LIVE_ACTORS_MAX + message->producer);
+    uint64_t newest = GPOINTER_TO_SIZE(g_hash_table_lookup(judge->newest, key));
+    judge_test(judge, PROPERTY_FIFO, message->sequence > newest, seen->actor, message);
+    g_hash_table_insert(judge->newest, key, GSIZE_TO_POINTER(MAX(newest, message->sequence)));
+}
+
 /* Each publish can put a copy into the queue, whose first delivery has no flag. */
 static void delivery_test(struct judge *judge, const struct observation *seen)
 {
@@ -139,6 +156,7 @@ static void delivery_test(struct judge *judge, const struct observation *seen)
 static void observation_test(struct judge *judge, const struct observation *seen, const struct message *message)
 {
     struct link_view *view = view_of(judge, seen);
+    judge->answers += seen->kind == (judge->by_library ? OBSERVE_ANSWERED : OBSERVE_ANSWER);
     if (seen->kind == OBSERVE_OPENED) {
         g_byte_array_set_size(view->answered, 0);
         view->acked = view->delivered = 0;
@@ -156,7 +174,7 @@ static void observation_test(struct judge *judge, const struct observation *seen
         view->acked = seen->tag;
     } else if (seen->kind == OBSERVE_DELIVERED) {
         view->delivered = seen->tag;
-        delivery_test(judge, seen);
+        (judge->by_library ? record_test : delivery_test)(judge, seen);
     } else if (seen->kind == OBSERVE_COMPLETED && message_deaths(message) == 0 &&
                judge->shape->oracle_client[seen->actor - judge->shape->node_count].once &&
                judge->shape->oracle_queue[message->route].consumers == 1) {
@@ -403,6 +421,8 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
     uint32_t views = shape->actor_count * CLIENT_LINKS_MAX;
     struct judge judge = {.shape = shape,
                           .unpromised = unpromised,
+                          .by_library = log->by_library,
+                          .newest = g_hash_table_new(NULL, NULL),
                           .tally = tally_new(shape),
                           .recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
                           .views = g_new0(struct link_view, views),
@@ -410,6 +430,8 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
                           .result.events = g_array_new(FALSE, FALSE, sizeof(struct event))};
     struct history_totals *totals = &judge.result.totals;
     recorder_restrict(judge.recorder, log->uncounted ? VIEW_CLIENTS : VIEW_CLIENTS_AND_REST);
+    if (log->by_library)
+        recorder_hide_connections(judge.recorder);
     for (uint32_t i = 0; i < views; i++)
         judge.views[i].answered = g_byte_array_new();
     log_judge(&judge, log);
@@ -419,7 +441,7 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
         copies_visit(&judge, copy_explain);
         copies_visit(&judge, copy_close);
     }
-    totals->exercised[PROPERTY_ANSWERED] = totals->exercised[PROPERTY_ONE_ANSWER] > 0 && judge.tally->unanswered == 0;
+    totals->exercised[PROPERTY_ANSWERED] = judge.answers > 0 && judge.tally->unanswered == 0;
     totals->exercised[PROPERTY_DELIVERED] = totals->exercised[PROPERTY_NO_PHANTOM] > 0 && tally_is_done(judge.tally);
     totals->simulated_ns = judge.now_ns;
     totals->events = live_log_count(log);
@@ -428,6 +450,7 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
         g_byte_array_unref(judge.views[i].answered);
     g_free(judge.views);
     g_free(judge.unseen);
+    g_hash_table_unref(judge.newest);
     tally_free(judge.tally);
     recorder_free(judge.recorder);
     return judge.result;

@@ -42,6 +42,20 @@ static bool nodes_await(struct run *run)
     return true;
 }
 
+static bool clients_await(struct run *run)
+{
+    struct cluster *cluster = &run->cluster;
+    int64_t since_ns = live_clock_ns();
+    for (uint32_t actor = cluster->scenario->node_count; actor < cluster->plan->shape->actor_count; actor++)
+        cluster->members[actor].wanted = true;
+    for (uint32_t actor = cluster->scenario->node_count; actor < cluster->plan->shape->actor_count; actor++)
+        while (!cluster->log->ready[actor])
+            if (!run_has_patience(run, since_ns))
+                return live_fail(cluster->log, "%s was not ready within %d s", cluster->plan->shape->actors[actor].name,
+                                 PATIENCE_S);
+    return true;
+}
+
 static bool run_boot(struct run *run)
 {
     struct cluster *cluster = &run->cluster;
@@ -58,7 +72,7 @@ static bool run_boot(struct run *run)
     for (int64_t since_ns = live_clock_ns();;) {
         g_autofree char *problem = cluster->plan->broker->declare(cluster);
         if (problem == NULL)
-            return true;
+            return !log->by_library || clients_await(run);
         if (!run_has_patience(run, since_ns))
             return live_fail(log, "cannot declare the queues: %s", problem);
     }
@@ -276,6 +290,7 @@ bool live_begin(const struct live_plan *plan, struct live_log *log, struct sandb
     run->cluster.plan = plan;
     run->cluster.scenario = plan->shape->scenario;
     run->cluster.log = log;
+    log->by_library = plan->broker->client_run != NULL;
     return sandbox_open(sandbox, log, run_inside, run);
 }
 

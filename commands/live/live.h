@@ -24,7 +24,7 @@ int64_t live_delay_ns(const struct live_plan *plan);
 
 /* Begins a run; see sandbox_open(). It has succeeded if it ends at STAGE_DONE. */
 bool live_begin(const struct live_plan *plan, struct live_log *log, struct sandbox *sandbox);
-/* The output of a node so far, as UTF-8. The caller frees it. */
+/* The output of a node or a client so far, as UTF-8. The caller frees it. */
 char *live_node_output(const struct sandbox *sandbox, uint32_t node);
 
 #endif

@@ -137,7 +137,7 @@ static bool run_perform(struct live_runs *runs, struct progress *progress)
     if (live_begin(&plan, log, &sandbox)) {
         while (!sandbox_wait(&sandbox, PROGRESS_EVERY_MS) && !cli_interrupted())
             progress_tell(progress, runs->experiment, log);
-        for (uint32_t node = 0; node < plan.shape->node_count; node++) {
+        for (uint32_t node = 0; node < (log->by_library ? plan.shape->actor_count : plan.shape->node_count); node++) {
             g_autofree char *name = g_uri_escape_string(plan.shape->actors[node].name, NULL, TRUE);
             live_runs_add_file(runs, g_strdup_printf(LIVE_RUN_DIRECTORY "/%s.log", plan.seed, name),
                                live_node_output(&sandbox, node));

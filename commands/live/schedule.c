@@ -132,7 +132,8 @@ static void hit_begin(const struct schedule *schedule, struct hit *hit)
     schedule_log(schedule, HISTORY_FAULT_BEGINS, hit);
     if ((fault_effects(fault) & FAULT_CRASHES) == 0)
         return;
-    bool graceful = fault_applied(fault) == &fault_stop && hit->actor < schedule->scenario->node_count;
+    bool graceful = fault_applied(fault) == &fault_stop &&
+                    (hit->actor < schedule->scenario->node_count || cluster->log->by_library);
     cluster->members[hit->actor].wipes |= fault->wipe;
     if (fault_applied(fault) == &fault_power_off) { /* or the kernel would send the rest after the restart */
         cluster_pause(cluster, hit->actor, true);

@@ -74,7 +74,7 @@ static const char *const key_notes[] = {"cluster.boot-time",
                                         "all queues are durable, except for replicated streams of NATS",
                                         NULL};
 
-static G_GNUC_PRINTF(2, 3) void line_add(GPtrArray *lines, const char *format, ...)
+void live_line_add(GPtrArray *lines, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
@@ -113,33 +113,30 @@ static void producer_check(const struct live_broker *broker, const struct scenar
     for (uint64_t i = 0; producer->trace_size != NULL && i < producer->trace_count; i++)
         size_bytes = MAX(size_bytes, producer->trace_size[i]);
     if (size_bytes > broker->size_max_bytes)
-        line_add(lines, "producer '%s': messages to %s can have at most %u bytes. Lower 'size'", producer->name,
-                 broker->title, broker->size_max_bytes);
+        live_line_add(lines, "producer '%s': messages to %s can have at most %u bytes. Lower 'size'", producer->name,
+                      broker->title, broker->size_max_bytes);
     if (producer->exchange != SCENARIO_NO_EXCHANGE && !broker->exchanges)
-        line_add(lines, "producer '%s': %s has no exchanges. Publish to a 'queue'", producer->name, broker->title);
+        live_line_add(lines, "producer '%s': %s has no exchanges. Publish to a 'queue'", producer->name, broker->title);
 }
 
 static void rules_check(const struct live_broker *broker, const struct scenario *scenario, GPtrArray *lines)
 {
-    if (scenario->has_alarms && broker->alarm == NULL)
-        line_add(lines, "%s has no alarms. Remove 'alarm', 'full-disk', cluster.memory and cluster.disk.capacity",
-                 broker->title);
     for (uint32_t i = 0; i < scenario->queue_count; i++) {
         const struct scenario_queue *queue = &scenario->queues[i];
         if (rules_are_observed(&queue->rules) && !broker->rules)
-            line_add(
+            live_line_add(
                 lines,
                 "queue '%s': its rules are those of RabbitMQ. Keep only 'consumer-timeout' and 'delivery-limit' for %s",
                 queue->name, broker->title);
         else if (queue->rules.dead_letters == DEAD_LETTERS_AT_LEAST_ONCE && !queue->quorum)
-            line_add(lines, "queue '%s': dead letters 'at-least-once' need 'replication: quorum'", queue->name);
+            live_line_add(lines, "queue '%s': dead letters 'at-least-once' need 'replication: quorum'", queue->name);
     }
     for (uint32_t i = 0; i < scenario->turn_count; i++) {
         const struct scenario_queue *queue = &scenario->queues[scenario->turns[i].queue];
         if (queue->rules.dead_letters == DEAD_LETTERS_AT_LEAST_ONCE && scenario->turns[i].target_count == 0)
-            line_add(lines,
-                     "queue '%s': a live run cannot count dead letters that wait for a target. Give each one a queue",
-                     queue->name);
+            live_line_add(
+                lines, "queue '%s': a live run cannot count dead letters that wait for a target. Give each one a queue",
+                queue->name);
     }
 }
 
@@ -158,28 +155,56 @@ static void passive_check(const struct live_plan *plan, const struct scenario_qu
 {
     const char *version = plan->installation.version, *mirrors = plan->broker->mirrors; /* NULL: not yet known */
     if (mirrors == NULL || (version != NULL && !g_str_has_prefix(version, mirrors)))
-        line_add(lines, "queue '%s': %s%s%s has no passive replication. Use RabbitMQ 3, or 'replication: quorum'",
-                 queue->name, plan->broker->title, version != NULL ? " " : "", version != NULL ? version : "");
+        live_line_add(lines, "queue '%s': %s%s%s has no passive replication. Use RabbitMQ 3, or 'replication: quorum'",
+                      queue->name, plan->broker->title, version != NULL ? " " : "", version != NULL ? version : "");
     else if (mirrors_lack(queue) != NULL)
-        line_add(lines, "queue '%s': a mirrored queue sends at once, and confirms after all its mirrors. Remove '%s'",
-                 queue->name, mirrors_lack(queue));
+        live_line_add(lines,
+                      "queue '%s': a mirrored queue sends at once, and confirms after all its mirrors. Remove '%s'",
+                      queue->name, mirrors_lack(queue));
 }
 
 static void replication_check(const struct live_plan *plan, const struct scenario_queue *queue, GPtrArray *lines)
 {
     bool active = queue->replication == REPLICATION_ACTIVE;
     if (active != live_is_active(plan->shape->scenario))
-        line_add(lines,
-                 "queues '%s' and '%s': active replication runs on nodes that form no cluster. Make all queues "
-                 "active, or none",
-                 plan->shape->scenario->queues[0].name, queue->name);
+        live_line_add(lines,
+                      "queues '%s' and '%s': active replication runs on nodes that form no cluster. Make all queues "
+                      "active, or none",
+                      plan->shape->scenario->queues[0].name, queue->name);
     if (active && (live_is_witnessed(queue) || queue->delivery_limit > 0))
-        line_add(lines,
-                 "queue '%s': a live run cannot count the removals of an active queue. Remove 'ttl', length limits "
-                 "and 'delivery-limit'",
-                 queue->name);
+        live_line_add(
+            lines,
+            "queue '%s': a live run cannot count the removals of an active queue. Remove 'ttl', length limits "
+            "and 'delivery-limit'",
+            queue->name);
     if (queue->replication == REPLICATION_PASSIVE && !queue->quorum)
         passive_check(plan, queue, lines);
+}
+
+static bool scenario_needs_kafka(const struct scenario *scenario)
+{
+    bool needs = scenario->controllers > 0;
+    for (const struct scenario_queue *queue = scenario->queues; queue < scenario->queues + scenario->queue_count;
+         queue++)
+        needs |= queue->is_log || queue->lag_timeout_ns > 0 || queue->elects_eligible;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        needs |= scenario->producers[i].acks > ACKS_NONE || scenario->producers[i].idempotence != IDEMPOTENCE_OFF;
+    return needs;
+}
+
+static void queues_check(const struct live_plan *plan, GPtrArray *lines)
+{
+    const struct scenario *scenario = plan->shape->scenario;
+    if (scenario->client_detector.kind != DETECTOR_HEARTBEAT)
+        live_line_add(lines, "real clients use heartbeats. Set cluster.client-detector.kind to heartbeat");
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        replication_check(plan, &scenario->queues[i], lines);
+    rules_check(plan->broker, scenario, lines);
+    if (scenario_needs_kafka(scenario))
+        live_line_add(lines,
+                      "%s has no 'kind: log', 'controllers', 'lag-timeout', 'eligible', 'acks' or 'idempotent'. "
+                      "Remove them, or use --broker kafka",
+                      plan->broker->title);
 }
 
 GPtrArray *live_obstacles(const struct live_plan *plan)
@@ -187,24 +212,23 @@ GPtrArray *live_obstacles(const struct live_plan *plan)
     const struct scenario *scenario = plan->shape->scenario;
     GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
     if (!models[scenario->model].facts.real_brokers)
-        line_add(lines, "only 'model: broker' has a real counterpart. Use 'crashq run'");
+        live_line_add(lines, "only 'model: broker' has a real counterpart. Use 'crashq run'");
     if (scenario->point_count > 0)
-        line_add(lines, "a live run has no 'vary'. Choose one value of each path with --set PATH=VALUE");
+        live_line_add(lines, "a live run has no 'vary'. Choose one value of each path with --set PATH=VALUE");
     if (plan->shape->client_count > LIVE_CLIENTS_MAX)
-        line_add(lines, "a live run has at most %d clients, not %u. Lower their 'count'", LIVE_CLIENTS_MAX,
-                 plan->shape->client_count);
-    if (scenario->client_detector.kind != DETECTOR_HEARTBEAT)
-        line_add(lines, "real clients use heartbeats. Set cluster.client-detector.kind to heartbeat");
-    for (uint32_t i = 0; i < scenario->queue_count; i++)
-        replication_check(plan, &scenario->queues[i], lines);
-    rules_check(plan->broker, scenario, lines);
+        live_line_add(lines, "a live run has at most %d clients, not %u. Lower their 'count'", LIVE_CLIENTS_MAX,
+                      plan->shape->client_count);
+    if (scenario->has_alarms && plan->broker->alarm == NULL)
+        live_line_add(lines, "%s has no alarms. Remove 'alarm', 'full-disk', cluster.memory and cluster.disk.capacity",
+                      plan->broker->title);
+    (plan->broker->check != NULL ? plan->broker->check : queues_check)(plan, lines);
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         producer_check(plan->broker, &scenario->producers[i], lines);
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct scenario_fault *fault = &scenario->faults[i];
         const char *obstacle = fault_obstacle(plan, fault);
         if (obstacle != NULL)
-            line_add(lines, "fault '%s': %s", fault->name, obstacle);
+            live_line_add(lines, "fault '%s': %s", fault->name, obstacle);
     }
     return lines;
 }
@@ -241,11 +265,25 @@ static bool key_is_noted(const char *const *notes, const char *key)
     return false;
 }
 
+static bool key_is_applied(const struct live_broker *broker, const char *key)
+{
+    g_autofree char *path = g_str_has_suffix(key, ".") ? g_strndup(key, strlen(key) - 1) : g_strdup(key);
+    for (const char *const *pattern = broker->applied; pattern != NULL && *pattern != NULL; pattern++)
+        if (g_pattern_match_simple(*pattern, path))
+            return true;
+    return false;
+}
+
 bool live_applies(const char *title, const char *key)
 {
-    for (size_t i = 0; live_brokers[i] != NULL; i++)
-        if (g_str_equal(live_brokers[i]->title, title) && key_is_noted(live_brokers[i]->ignored, key))
+    for (size_t i = 0; live_brokers[i] != NULL; i++) {
+        if (!g_str_equal(live_brokers[i]->title, title))
+            continue;
+        if (key_is_applied(live_brokers[i], key))
+            return true;
+        if (key_is_noted(live_brokers[i]->ignored, key))
             return false;
+    }
     return !key_is_noted(key_notes, key);
 }
 
@@ -257,7 +295,7 @@ static void keys_note(const GPtrArray *paths, const char *const *notes, const ch
         if (key_is_written(paths, notes[0]))
             g_string_append_printf(keys, "%s%s", keys->len > 0 ? ", " : "", notes[0]);
         if (keys->len > 0 && (notes[2] == NULL || !g_str_equal(notes[1], notes[3]))) {
-            line_add(lines, "%s: %s (%s)", verdict, keys->str, notes[1]);
+            live_line_add(lines, "%s: %s (%s)", verdict, keys->str, notes[1]);
             g_string_truncate(keys, 0);
         }
     }
@@ -266,17 +304,19 @@ static void keys_note(const GPtrArray *paths, const char *const *notes, const ch
 static void fault_note(const struct live_plan *plan, const struct scenario_fault *fault, GPtrArray *lines)
 {
     if (fault_applied(fault) == &fault_power_off)
-        line_add(lines,
-                 "power-off is silence and a kill: data without fsync survives it here, unlike on a real machine");
+        live_line_add(lines,
+                      "power-off is silence and a kill: data without fsync survives it here, unlike on a real machine");
     if (fault_applied(fault) == &fault_power_off && !plan->resets)
-        line_add(lines, "this kernel cannot discard connections (CONFIG_INET_DIAG_DESTROY), so data that was unsent at "
-                        "a power-off can arrive after the restart");
+        live_line_add(lines,
+                      "this kernel cannot discard connections (CONFIG_INET_DIAG_DESTROY), so data that was unsent at "
+                      "a power-off can arrive after the restart");
     if (fault->in_flight != IN_FLIGHT_DELIVERED)
-        line_add(lines, "not applied: in-flight (the kernel decides which packets of a killed process arrive)");
+        live_line_add(lines, "not applied: in-flight (the kernel decides which packets of a killed process arrive)");
     if (fault->wipe && !(live_is_active(plan->shape->scenario) && plan->broker == &live_rabbitmq))
-        line_add(lines, "'disk: wipe' also deletes the definitions on that node, and no client declares them again");
+        live_line_add(lines,
+                      "'disk: wipe' also deletes the definitions on that node, and no client declares them again");
     if (fault->latency.given && fault->latency.by.kind != VARIATE_CONSTANT)
-        line_add(lines, "fault '%s' delays each packet by the median of its latency", fault->name);
+        live_line_add(lines, "fault '%s' delays each packet by the median of its latency", fault->name);
 }
 
 GPtrArray *live_notes(const struct live_plan *plan)
@@ -287,20 +327,24 @@ GPtrArray *live_notes(const struct live_plan *plan)
     paths_collect(scenario->source, "", paths);
     if (scenario->variant != NULL)
         paths_collect(tree_get(tree_get(scenario->source, "variants"), scenario->variant), "", paths);
+    for (guint i = paths->len; i-- > 0;)
+        if (key_is_applied(plan->broker, paths->pdata[i]))
+            g_ptr_array_remove_index(paths, i);
     keys_note(paths, key_notes, "not applied", lines);
     if (plan->broker->ignored != NULL)
         keys_note(paths, plan->broker->ignored, "not applied", lines);
     keys_note(paths, plan->broker->notes, "applied in part", lines);
     if (live_delay_ns(plan) > 0)
-        line_add(lines, "each packet is delayed by the median of network.latency");
+        live_line_add(lines, "each packet is delayed by the median of network.latency");
     else if (key_is_written(paths, "network.latency"))
-        line_add(lines, "not applied: network.latency (%s)",
-                 plan->delays ? "it is below 1 ms" : "this kernel has no netem");
-    if (scenario->client_detector.timeout_ns != live_heartbeat_s(scenario) * NS_PER_S)
-        line_add(lines, "cluster.client-detector.timeout is rounded to %d s", live_heartbeat_s(scenario));
+        live_line_add(lines, "not applied: network.latency (%s)",
+                      plan->delays ? "it is below 1 ms" : "this kernel has no netem");
+    if (plan->broker->client_run == NULL &&
+        scenario->client_detector.timeout_ns != live_heartbeat_s(scenario) * NS_PER_S)
+        live_line_add(lines, "cluster.client-detector.timeout is rounded to %d s", live_heartbeat_s(scenario));
     for (uint32_t i = 0; i < plan->shape->client_count; i++)
         if (plan->shape->client[i].balanced)
-            line_add(lines, "not applied: cluster.balancer (its clients try the nodes in turn)");
+            live_line_add(lines, "not applied: cluster.balancer (its clients try the nodes in turn)");
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         fault_note(plan, &scenario->faults[i], lines);
     return lines;

@@ -1,8 +1,10 @@
-/* The files of a live result: any bytes are a measured.json, a history.csv that can be traced, or an error. */
+/* The files of a live result: any bytes are a measured.json, a history.csv that can be traced, the output of a node of
+ * Kafka, or an error. */
 #include <unistd.h>
 
 #include "analysis/story/live_history.h"
 #include "analysis/story/trace_formats.h"
+#include "commands/live/kafka.h"
 #include "commands/live/prediction.h"
 #include "commands/trace/door.h"
 #include "models/base/check.h"
@@ -38,6 +40,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (problem == NULL)
         g_free(prediction_json(&prediction, NULL));
     prediction_clear(&prediction);
+    CHECK(kafka_registration_ns(measurement) >= 0);
 
     g_autofree char *directory = g_dir_make_tmp(NULL, NULL),
                     *path = g_build_filename(directory, LIVE_HISTORY_FILE, NULL);
