@@ -176,8 +176,10 @@ static char *open_end_gap(const struct question *question)
             if (!down->lasts || !scope_has(question, down->queue))
                 continue;
             g_autofree char *seed = seed_words(question, run);
-            return g_strdup_printf("the queue %s was still down when the run ended%s",
-                                   question->scenario->queues[down->queue].name, seed);
+            const char *name = question->scenario->queues[down->queue].name;
+            return down->lasts == DOWNTIME_LASTS
+                       ? g_strdup_printf("the queue %s was still down when the run ended%s", name, seed)
+                       : g_strdup_printf("no client saw that the queue %s works after the faults%s", name, seed);
         }
     }
     return NULL;

@@ -167,7 +167,7 @@ GArray *service_downtimes(struct recorder *recorder)
     for (uint32_t queue = 0; recorder->view == VIEW_ALL && !scenario->heal && queue < scenario->queue_count; queue++) {
         if (!recorder->watches[queue].has_producers || !queue_is_down(recorder, queue))
             continue;
-        struct downtime open = {.queue = queue, .has_producers = true, .lasts = true};
+        struct downtime open = {.queue = queue, .has_producers = true, .lasts = DOWNTIME_LASTS};
         downtimes = downtimes != NULL ? downtimes : g_array_new(FALSE, FALSE, sizeof open);
         g_array_append_val(downtimes, open);
     }

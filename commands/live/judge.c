@@ -3,6 +3,7 @@
  * the scenario does not say how long a real broker may take. */
 #include "commands/live/judge.h"
 
+#include "commands/live/recovery.h"
 #include "commands/live/removals.h"
 #include "commands/live/schedule.h"
 #include "commands/live/tally.h"
@@ -446,6 +447,7 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
     totals->simulated_ns = judge.now_ns;
     totals->events = live_log_count(log);
     judge.result.measures = recorder_measures(judge.recorder, totals);
+    recovery_judge(log, judge.tally, judge.result.measures);
     for (uint32_t i = 0; i < views; i++)
         g_byte_array_unref(judge.views[i].answered);
     g_free(judge.views);

@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "analysis/measures/agreement.h"
+#include "analysis/measures/expect.h"
 #include "commands/live/broker.h"
 #include "commands/live/judge.h"
 #include "commands/live/tally.h"
@@ -334,6 +335,86 @@ static void a_prediction_agrees_within_its_range_or_near_the_measurement(G_GNUC_
     assert_true(agreement_factor(MEASURE_COUNT, &ten, 0) == 10 && agreement_factor(MEASURE_SECONDS, &none, 1) == 5);
 }
 
+/* ---- a queue that does not return ---- */
+
+static void outage_is_limited(void)
+{
+    shape_free(shape);
+    scenario_free(scenario);
+    scenario = loaded_with("queues: {q: {}}\nproducers: {p: {queue: q, rate: 1/s}}\nconsumers: {c: {queue: q}}\n"
+                           "faults: [{at: 0s, kill: n1}]\nexpect: {max-outage: 1m}\n",
+                           NULL);
+    shape = shape_new(scenario, SHAPE_RUN);
+}
+
+static void fault(enum history_kind kind)
+{
+    live_log_add(history, &(struct history_event){.time_ns = (int64_t)history->count * NS_PER_MS, .kind = kind});
+}
+
+static bool limit_is_tested(void)
+{
+    violated(0);
+    const struct measures *run = judged.measures;
+    g_autofree char *gap = expectation_gap(scenario, &scenario->expectations[0], &run, (uint64_t[]){1}, 1);
+    assert_true(gap == NULL || strstr(gap, "no client saw that the queue q works") != NULL);
+    return gap == NULL;
+}
+
+static void an_outage_without_an_end_tests_no_limit(G_GNUC_UNUSED void **state)
+{
+    outage_is_limited();
+    confirmed(1);
+    fault(HISTORY_FAULT_BEGINS);
+    sees(PRODUCER, OBSERVE_ATTEMPTED, 2, 0, 0);
+    fault(HISTORY_FAULT_ENDS);
+    assert_false(limit_is_tested());
+}
+
+static void a_confirm_before_a_lasting_fault_tests_no_limit(G_GNUC_UNUSED void **state)
+{
+    outage_is_limited();
+    confirmed(1);
+    fault(HISTORY_FAULT_BEGINS);
+    assert_false(limit_is_tested());
+}
+
+static void a_confirm_during_a_lasting_fault_shows_the_return(G_GNUC_UNUSED void **state)
+{
+    outage_is_limited();
+    fault(HISTORY_FAULT_BEGINS);
+    confirmed(1);
+    assert_true(limit_is_tested());
+}
+
+/* ---- clients of a library ---- */
+
+static void record_arrives(uint64_t sequence, uint64_t partition)
+{
+    sees(CONSUMER, OBSERVE_DELIVERED, sequence, sequence, 0);
+    history->records[history->count - 1].seen.position = partition;
+}
+
+static void only_a_partition_has_an_order_and_the_library_hides_the_rest(G_GNUC_UNUSED void **state)
+{
+    history->by_library = true;
+    for (uint64_t sequence = 1; sequence <= 4; sequence++) {
+        sees(PRODUCER, OBSERVE_ATTEMPTED, sequence, 0, 0);
+        sees(PRODUCER, OBSERVE_ANSWERED, sequence, 1, 0);
+    }
+    record_arrives(2, 1);
+    record_arrives(1, 0);
+    record_arrives(4, 0);
+    record_arrives(3, 0);
+    record_arrives(1, 0);
+    violated(4);
+    assert_int_equal(judged.totals.breaches[PROPERTY_FIFO], 1);
+    assert_int_equal(judged.totals.breaches[PROPERTY_NO_PHANTOM], 0);
+    assert_int_equal(judged.totals.exercised[PROPERTY_ANSWERED], 1);
+    assert_int_equal(judged.totals.exercised[PROPERTY_PREFETCH] + judged.totals.exercised[PROPERTY_REDELIVERED], 0);
+    assert_true(isnan(measure("availability.publish.connections_lost")));
+}
+
 #define JUDGED(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -359,6 +440,10 @@ int main(void)
         JUDGED(the_third_held_message_exceeds_the_prefetch),
         JUDGED(each_publish_permits_one_delivery_without_the_flag),
         JUDGED(each_link_of_an_active_queue_has_its_own_tags),
+        JUDGED(an_outage_without_an_end_tests_no_limit),
+        JUDGED(a_confirm_before_a_lasting_fault_tests_no_limit),
+        JUDGED(a_confirm_during_a_lasting_fault_shows_the_return),
+        JUDGED(only_a_partition_has_an_order_and_the_library_hides_the_rest),
         cmocka_unit_test(a_changed_payload_names_no_message),
         cmocka_unit_test(a_prediction_agrees_within_its_range_or_near_the_measurement),
     };
