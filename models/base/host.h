@@ -15,6 +15,8 @@ void *host_reserve(uint64_t bytes);
  * Release it with host_release() too. */
 void *host_reserve_dense(uint64_t bytes);
 void host_release(void *range, uint64_t bytes);
+/* Lets the system commit large pages within a part of a range from host_reserve(), if it has any. */
+void host_prefer_large_pages(void *part, uint64_t bytes);
 /* Exempts whole pages of a dense range from large pages. False: the system does not do it. */
 bool host_prefer_small_pages(void *pages, uint64_t bytes);
 /* Gives the memory of whole pages back, but keeps their addresses, which then read as zero. */

@@ -182,6 +182,14 @@ void *host_pages_reserve(uint64_t bytes, bool dense)
     return range;
 }
 
+void host_prefer_large_pages(void *part, uint64_t bytes)
+{
+    uintptr_t start = ((uintptr_t)part + DENSE_LEAST_BYTES - 1) / DENSE_LEAST_BYTES * DENSE_LEAST_BYTES;
+    uintptr_t end = ((uintptr_t)part + bytes) / DENSE_LEAST_BYTES * DENSE_LEAST_BYTES;
+    if (start < end && zone_of(part) == NULL)
+        (void)madvise((void *)start, end - start, MADV_HUGEPAGE);
+}
+
 bool host_prefer_small_pages(void *pages, uint64_t bytes)
 {
     return zone_of(pages) == NULL && madvise(pages, bytes, MADV_NOHUGEPAGE) == 0;

@@ -14,6 +14,7 @@
 #include "sim/world/wire.h"
 
 #define BLOCK_ALIGNMENT UINT64_C(64)
+#define MANY_CLIENTS 100
 
 /* ---- life ---- */
 
@@ -66,6 +67,19 @@ static void world_lay_out(struct memory_range *range, const struct world_shape *
     ret_world->scratch = range_take(range, largest);
 }
 
+/* The messages of many clients are scattered over the blocks of nodes, disks and oracle, so that most accesses to small
+ * pages would miss the TLB. */
+static void world_prefer_large_pages(const struct world *world)
+{
+    const struct world_shape *shape = world->shape;
+    uint32_t monitor = shape_part_monitor(shape);
+    host_prefer_large_pages(world_block(world, monitor), part_block_bytes(shape, monitor));
+    for (uint32_t node = 0; node < shape->node_count; node++) {
+        host_prefer_large_pages(world_block(world, node), part_block_bytes(shape, node));
+        host_prefer_large_pages(world_block(world, shape_part_disk(shape, node)), shape->disk_bytes);
+    }
+}
+
 struct world *world_new(const struct world_shape *shape)
 {
     struct memory_range measure = {0};
@@ -82,6 +96,8 @@ struct world *world_new(const struct world_shape *shape)
     world->effects.pending = world->pendings;
     world->effects.observations = world->observations;
     world->effects.verdicts = world->verdicts;
+    if (shape->purpose == SHAPE_RUN && shape->client_count >= MANY_CLIENTS)
+        world_prefer_large_pages(world);
     return world;
 }
 

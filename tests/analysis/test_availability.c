@@ -130,6 +130,24 @@ static void a_request_under_way_fails_by_the_fault_that_begins(void **state)
     assert_string_equal(CAUSE(before, over, too_late), "none");
 }
 
+/* A producer that was paused attempts its messages after later ones of other producers. */
+static void late_requests_count_in_their_own_windows(void **state)
+{
+    (void)state;
+    static const int seconds[] = {50, 7, 90, 8, 0, 49, 7, 20, 51, 9};
+    struct availability *availability = availability_new(NS_PER_S, 990000, NS_PER_S, NS_NEVER);
+    for (size_t i = 0; i < G_N_ELEMENTS(seconds); i++)
+        availability_attempt(availability, seconds[i] * NS_PER_S);
+    for (size_t i = 0; i < G_N_ELEMENTS(seconds); i++)
+        availability_answer(availability, seconds[i] * NS_PER_S, seconds[i] >= 8 && seconds[i] <= 49 ? NS_NEVER : 0);
+    struct availability_report report = judged(availability);
+    assert_true(fabs(report.time - 5.0 / 9) < 1e-12);
+    assert_int_equal(report.outages->len, 1);
+    assert_true(report.max_outage_s == 42);
+    g_array_unref(report.outages);
+    availability_free(availability);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -137,6 +155,7 @@ int main(void)
         cmocka_unit_test(a_service_without_failures_has_no_nines_and_no_outage),
         cmocka_unit_test(a_window_just_at_the_threshold_is_up),
         cmocka_unit_test(an_outage_is_put_down_to_the_latest_fault_at_its_first_failure),
+        cmocka_unit_test(late_requests_count_in_their_own_windows),
         cmocka_unit_test(a_request_under_way_fails_by_the_fault_that_begins),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
