@@ -236,18 +236,19 @@ static bool remedies_search(struct audit *audit)
     return complete;
 }
 
-bool audit_run(struct audit *audit)
+bool audit_run(struct audit *audit, struct runner *runner)
 {
+    audit->runner = runner;
     for (const struct standard_failure *failure = standard_failures; failure->name != NULL; failure++)
         if (standard_failure_applies(failure, audit->scenario))
             trial_with(audit, failure, 0);
     audit->failures = audit->trials->len;
-    if (!trials_run(audit->trials, audit->request, "failures"))
+    if (!trials_run(audit->trials, runner, "failures"))
         return false;
     risks_list(audit);
     for (unsigned round = 1; !audit->interrupted && !remedies_search(audit); round++) {
         g_autofree char *title = g_strdup_printf("remedies, round %u", round);
-        audit->interrupted = !trials_run(audit->trials, audit->request, title);
+        audit->interrupted = !trials_run(audit->trials, runner, title);
     }
     if (audit->interrupted)
         g_ptr_array_insert(audit->notes, 0, g_strdup("INTERRUPTED: the search for remedies is not complete"));

@@ -8,7 +8,7 @@
 #ifndef CRASHQ_AUDIT_AUDIT_H
 #define CRASHQ_AUDIT_AUDIT_H
 
-#include "commands/cli/door.h"
+#include "commands/audit/runner.h"
 
 /* `tree` is that of `scenario`. The `notes` of an import (struct scenario_problem, or NULL) are repeated in the
  * results. Returns NULL after it has printed a problem. */
@@ -17,7 +17,7 @@ struct audit *audit_new(const struct scenario *scenario, const struct tree_node 
 void audit_free(struct audit *audit);
 
 /* False: it was interrupted before the table was complete. */
-bool audit_run(struct audit *audit);
+bool audit_run(struct audit *audit, struct runner *runner);
 /* The exit status. Risks are findings, so they do not change it. */
 int audit_status(const struct audit *audit);
 

@@ -168,7 +168,7 @@ bool audit_write(const struct audit *audit, const char *json, const char *direct
 {
     g_autoptr(GPtrArray) cases = audit_cases(audit), recordings = recordings_new();
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
-    g_autofree struct result_file *files = g_new0(struct result_file, cases->len + 2);
+    g_autofree struct result_file *files = g_new0(struct result_file, cases->len + 3);
     for (guint i = 0; i < cases->len; i++) {
         files[i].name = ((const struct audit_case *)cases->pdata[i])->file;
         g_ptr_array_add(texts, stored_text(audit, audit_case_tree(cases->pdata[i]), recordings));
@@ -179,5 +179,7 @@ bool audit_write(const struct audit *audit, const char *json, const char *direct
     g_ptr_array_add(texts, g_strdup(json));
     for (guint i = 0; i < texts->len; i++)
         files[i].text = texts->pdata[i];
-    return result_write(&audit->request->output, directory, files, texts->len, recordings);
+    files[texts->len] = files[texts->len - 1]; /* result.json stays the last one */
+    files[texts->len - 1] = runner_stamp(audit->runner);
+    return result_write(&audit->request->output, directory, files, texts->len + 1, recordings);
 }

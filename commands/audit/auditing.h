@@ -15,6 +15,7 @@ struct audit_risk {
 
 struct audit {
     const struct request *request;
+    struct runner *runner; /* of audit_run() */
     const struct scenario *scenario; /* of the user */
     const struct tree_node *tree;
     guint64 seed;

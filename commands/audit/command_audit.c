@@ -13,11 +13,10 @@ struct audit_options {
     bool all;
 };
 
-static int audit_finish(struct audit *audit, const struct audit_options *options, const char *directory)
+static int audit_finish(struct audit *audit, struct runner *runner, const struct audit_options *options,
+                        const char *directory)
 {
-    if (!result_directory_usable(directory))
-        return EXIT_IO;
-    if (!audit_run(audit)) {
+    if (!audit_run(audit, runner)) {
         cli_say(stderr, "crashq: interrupted before all failures were simulated: there is no result\n");
         return EXIT_INTERRUPTED;
     }
@@ -51,7 +50,11 @@ static int audit_scenario(const struct scenario *scenario, const GPtrArray *note
         return EXIT_USAGE;
     g_autofree char *suffix = g_strdup_printf("audit-%" G_GUINT64_FORMAT, request_seed(request, scenario));
     g_autofree char *directory = result_directory(request, scenario->name, suffix);
-    int status = audit_finish(audit, options, directory);
+    struct runner *runner = runner_new(request);
+    int status = runner_claim(runner, scenario, directory);
+    if (status == EXIT_HELD)
+        status = audit_finish(audit, runner, options, directory);
+    runner_free(runner, status);
     audit_free(audit);
     return status;
 }
@@ -128,6 +131,7 @@ static const struct option_row rows[] = {
     OPTIONS_SEEDS(request.seeds, "run each case with N seeds, starting at --seed"),
     OPTIONS_INPUT(request.input),
     OPTION_JOBS(request.jobs),
+    {"resume", NULL, "continue from the runs that this command has finished", FLAG(request.output.resume)},
     OPTIONS_OUTPUT(request.output),
 };
 

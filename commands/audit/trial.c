@@ -3,10 +3,8 @@
 #include <math.h>
 
 #include "analysis/text/severity.h"
-#include "commands/experiment/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/evidence.h"
-#include "sim/scenario/load.h"
 
 /* ---- the figures of one run ---- */
 
@@ -127,73 +125,38 @@ static void run_read(struct audit_case *one, const struct experiment *experiment
 
 /* ---- running ---- */
 
-struct batch {
-    GPtrArray *cases;
-    guint64 runs; /* of each case */
-    const char *title;
-    struct progress progress;
-    GMutex mutex; /* protects the trials */
-};
-
-static void batch_run_one(void *context, guint64 task)
+static struct tree_node *case_tree(void *cases, guint index)
 {
-    struct batch *batch = context;
-    struct audit_case *one = batch->cases->pdata[task / batch->runs];
-    const struct scenario *base = one->trial->setup->scenario;
-    guint64 seed = base->seed + task % batch->runs;
-    g_autoptr(GPtrArray) problems = NULL;
-    struct tree_node *tree = audit_case_tree(one);
-    struct scenario *scenario = scenario_load_tree(base->file, tree, NULL, &problems);
-    tree_free(tree);
-    if (scenario == NULL) {
-        g_mutex_lock(&batch->mutex);
-        problem_offer(one, seed, EXIT_VACUOUS, g_strdup(((struct scenario_problem *)problems->pdata[0])->message));
-        g_mutex_unlock(&batch->mutex);
-        return;
-    }
-    struct experiment experiment = {.scenario = scenario, .shape = shape_new(scenario, SHAPE_RUN)};
-    gint64 cut_ns;
-    struct run_result *run = run_one(experiment.shape, seed, TRUE, &cut_ns);
-    g_mutex_lock(&batch->mutex);
+    return audit_case_tree(((GPtrArray *)cases)->pdata[index]);
+}
+
+static void case_read(void *cases, guint index, const struct experiment *experiment, const struct run_result *run)
+{
+    struct audit_case *one = ((GPtrArray *)cases)->pdata[index];
     if (one->evidence == NULL)
-        one->evidence = evidence_text(scenario);
-    if (run != NULL)
-        run_read(one, &experiment, run);
-    g_mutex_unlock(&batch->mutex);
-    run_result_free(run);
-    shape_free(experiment.shape);
-    scenario_free(scenario);
+        one->evidence = evidence_text(experiment->scenario);
+    run_read(one, experiment, run);
 }
 
-static void batch_watch(void *context, guint64 done, gboolean interrupted)
+static void case_refuse(void *cases, guint index, const char *problem)
 {
-    (void)interrupted;
-    struct batch *batch = context;
-    guint64 all = batch->cases->len * batch->runs;
-    g_autofree char *text =
-        g_strdup_printf("%s: %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs", batch->title, done, all);
-    progress_show(&batch->progress, done, all, text);
+    struct audit_case *one = ((GPtrArray *)cases)->pdata[index];
+    problem_offer(one, one->trial->setup->scenario->seed, EXIT_VACUOUS, g_strdup(problem));
 }
 
-bool trials_run(const GPtrArray *trials, const struct request *request, const char *title)
+bool trials_run(const GPtrArray *trials, struct runner *runner, const char *title)
 {
     g_autoptr(GPtrArray) cases = g_ptr_array_new();
+    struct batch batch = {
+        .title = title, .context = cases, .tree = case_tree, .read = case_read, .refuse = case_refuse};
     for (guint i = 0; i < trials->len; i++) {
         struct trial *trial = trials->pdata[i];
+        batch.file = trial->setup->scenario->file;
         for (guint one = 0; !trial->finished && one < trial->case_count; one++)
             g_ptr_array_add(cases, &trial->cases[one]);
     }
-    struct batch batch = {.cases = cases, .runs = request->seeds.runs, .title = title};
-    progress_begin(&batch.progress, request->output.quiet);
-    g_mutex_init(&batch.mutex);
-    parallel_run(&(struct parallel){.tasks = cases->len * batch.runs,
-                                    .jobs = request->jobs,
-                                    .run = batch_run_one,
-                                    .context = &batch,
-                                    .watch = batch_watch});
-    g_mutex_clear(&batch.mutex);
-    progress_end(&batch.progress);
-    if (cli_interrupted())
+    batch.cases = cases->len;
+    if (!runner_run(runner, &batch))
         return false;
     for (guint i = 0; i < trials->len; i++)
         ((struct trial *)trials->pdata[i])->finished = true;

@@ -4,6 +4,7 @@
 
 #include "commands/audit/failures.h"
 #include "commands/audit/harm.h"
+#include "commands/audit/runner.h"
 #include "commands/audit/setup.h"
 #include "commands/cli/door.h"
 
@@ -53,6 +54,6 @@ void trial_free(struct trial *trial);
 struct tree_node *audit_case_tree(const struct audit_case *one);
 
 /* Runs the unfinished trials with --runs seeds. `title` is for the progress. False: interrupted. */
-bool trials_run(const GPtrArray *trials, const struct request *request, const char *title);
+bool trials_run(const GPtrArray *trials, struct runner *runner, const char *title);
 
 #endif
