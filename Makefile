@@ -176,6 +176,7 @@ test-real:
 	@tests/monitoring/run $(BUILD)
 	@tests/setup kafka
 	@tests/live/run $(BUILD)
+	@tests/audit/real_plan $(BUILD) && tests/audit/real_gain $(BUILD) && echo "  ok    audit/real_plan, real_gain"
 	@tests/slurm/run $(BUILD)
 
 test-browser:

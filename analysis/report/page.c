@@ -9,6 +9,8 @@ static void block_free(void *data)
         g_ptr_array_unref(block->table.cells);
         g_string_free(block->table.aligns, TRUE);
         g_array_unref(block->table.marked);
+        if (block->table.tones != NULL)
+            g_string_free(block->table.tones, TRUE);
         if (block->table.diagram != NULL) {
             g_string_free(block->table.diagram, TRUE);
             g_string_free(block->table.narrow_diagram, TRUE);
@@ -84,7 +86,8 @@ void chapter_harm(struct chapter *chapter, enum severity severity, const char *f
 
 static gint worse_first(gconstpointer a, gconstpointer b)
 {
-    return (gint)(*(struct page_block *const *)b)->severity - (gint)(*(struct page_block *const *)a)->severity;
+    const struct page_block *one = *(struct page_block *const *)a, *other = *(struct page_block *const *)b;
+    return one->leads || other->leads ? other->leads - one->leads : (gint)other->severity - (gint)one->severity;
 }
 
 void chapter_rank(struct chapter *chapter)
@@ -220,6 +223,14 @@ void table_omit(struct page_table *table, double rows)
 {
     if (rows > 0 && rows < 1e15)
         table->omitted += (guint64)rows * table->aligns->len;
+}
+
+void cell_tone(struct page_table *table, enum grid_tone tone)
+{
+    if (table->tones == NULL)
+        table->tones = g_string_new(NULL);
+    while (table->tones->len < table->cells->len)
+        g_string_append_c(table->tones, table->tones->len + 1 < table->cells->len ? TONE_NONE : (char)tone);
 }
 
 void row_mark(struct page_table *table, bool harmed)

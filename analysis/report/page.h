@@ -28,6 +28,9 @@ enum block_kind {
 
 enum { TABLE_ROWS_MAX = 200 };
 
+/* The colours of a grid. Each cell also tells its state in words. */
+enum grid_tone { TONE_NONE = '-', TONE_GOOD = 'g', TONE_UNCOUNTED = 'u', TONE_RISK = 'r', TONE_LOSS = 'l' };
+
 struct page_table {
     GPtrArray *cells; /* char*: row by row, the head first. A second line is a remark, such as an interval */
     GString *aligns;  /* a letter for each column: t for text, n for numbers, k for short keys, d for definitions */
@@ -35,6 +38,8 @@ struct page_table {
     guint64 omitted;  /* cells after TABLE_ROWS_MAX rows */
     bool folds;       /* a name and a number in each row: the terminal puts several rows on a line */
     bool flush;       /* the terminal does not indent it */
+    /* A grid: a letter of enum grid_tone for each cell. HTML shows it above the conclusion. NULL: a plain table */
+    GString *tones;
     /* SVG of the same events, for wide and narrow screens. HTML shows it, and folds the table. NULL or empty: none */
     GString *diagram, *narrow_diagram;
 };
@@ -45,6 +50,7 @@ struct page_block {
     /* A word such as "repeat", for a statement, text or code of one line. The terminal ends with these lines. */
     const char *label;
     enum severity severity; /* of the harm that a statement tells */
+    bool leads;             /* a statement that comes even before the worst harm */
     /* The flags of a heading apply to its section, except for the blocks with a label. */
     bool detail;    /* the terminal shows it only with --verbose */
     bool page_only; /* the terminal never shows it */
@@ -81,7 +87,7 @@ struct page_block *chapter_labelled(struct chapter *chapter, enum block_kind kin
                                     const char *format, ...) G_GNUC_PRINTF(4, 5);
 /* Adds a statement of the conclusion that tells harm. With SEVERITY_NONE, it is like any other statement. */
 void chapter_harm(struct chapter *chapter, enum severity severity, const char *format, ...) G_GNUC_PRINTF(3, 4);
-/* Moves the statements that tell harm before all others, the worst first. */
+/* Moves the leading statements before all others, and then those that tell harm, the worst first. */
 void chapter_rank(struct chapter *chapter);
 enum severity chapter_severity(const struct chapter *chapter);
 /* Whether it held although harm occurred. Such a result has a colour of its own. */
@@ -108,6 +114,8 @@ void cell_add(struct page_table *table, const char *text);
 void cell_take(struct page_table *table, char *text);
 /* Counts rows that the result does not list. The writers give their number. */
 void table_omit(struct page_table *table, double rows);
+/* Makes the table a grid, and gives the last cell a colour. */
+void cell_tone(struct page_table *table, enum grid_tone tone);
 void row_mark(struct page_table *table, bool harmed); /* after its last cell */
 bool row_is_marked(const struct page_table *table, guint row);
 guint page_table_rows(const struct page_table *table); /* with the head */

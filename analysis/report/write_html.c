@@ -54,8 +54,12 @@ static void row_write(GString *out, const struct page_table *table, guint row)
     g_string_append(out, row_is_marked(table, row) ? "<tr class=\"harm\">" : "<tr>");
     for (gsize column = 0; column < table->aligns->len; column++) {
         g_auto(GStrv) lines = g_strsplit(table->cells->pdata[row * table->aligns->len + column], "\n", 2);
-        g_string_append_printf(out, "<%s class=\"%c\">", row == 0 ? "th scope=\"col\"" : "td",
+        gsize cell = row * table->aligns->len + column;
+        g_string_append_printf(out, "<%s class=\"%c", row == 0 ? "th scope=\"col\"" : "td",
                                table->aligns->str[column] == 'd' ? 't' : table->aligns->str[column]);
+        if (table->tones != NULL && cell < table->tones->len && table->tones->str[cell] != TONE_NONE)
+            g_string_append_printf(out, " tone-%c", table->tones->str[cell]);
+        g_string_append(out, "\">");
         for (guint i = 0; lines[i] != NULL; i++) {
             g_string_append(out, i > 0 ? " <small>" : "");
             breakable(out, lines[i], row > 0 && table->aligns->str[column] == 'n');
@@ -154,6 +158,29 @@ static void poster_write(struct html *html, const struct chapter *chapter, guint
     }
 }
 
+static bool is_grid(const struct page_block *block)
+{
+    return block->kind == BLOCK_TABLE && block->table.tones != NULL;
+}
+
+/* Side by side, with the note that follows the last one. */
+static void grids_write(struct html *html, const struct chapter *chapter)
+{
+    const char *before = "<div class=\"grids\">";
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        const struct page_block *next = i + 1 < chapter->blocks->len ? chapter->blocks->pdata[i + 1] : NULL;
+        if (!is_grid(block))
+            continue;
+        g_string_append(html->out, before);
+        table_write(html, block);
+        before = next != NULL && is_grid(next) ? "" : "<div class=\"grids\">";
+        g_string_append(html->out, *before != '\0' ? "</div>\n" : "");
+        if (next != NULL && next->kind == BLOCK_NOTE)
+            sentence(html->out, "<p class=\"note\">", next, "</p>\n");
+    }
+}
+
 static void block_write(struct html *html, const struct page_block *block)
 {
     if (block->kind == BLOCK_TEXT || block->kind == BLOCK_NOTE)
@@ -217,10 +244,13 @@ static void chapter_write(struct html *html, const struct chapter *chapter)
     verdict_write(out, chapter);
     element(out, "", chapter->origin, "</p>\n");
     poster_write(html, chapter, html->chapter);
+    grids_write(html, chapter);
     conclusion_write(html, chapter);
     for (guint i = 0; i < chapter->blocks->len; i++) {
         const struct page_block *block = chapter->blocks->pdata[i];
         bool folded = block->kind == BLOCK_FOLDED;
+        if (is_grid(block) || (block->kind == BLOCK_NOTE && i > 0 && is_grid(chapter->blocks->pdata[i - 1])))
+            continue;
         if (!folded && block->kind != BLOCK_SECTION) {
             block_write(html, block);
             continue;

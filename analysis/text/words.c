@@ -96,9 +96,13 @@ char *interval_words(const char *path, struct interval interval, bool difference
 
 char *list_words(const GPtrArray *names)
 {
-    enum { NAMES_MAX = 8 };
+    return names_words(names, 8);
+}
+
+char *names_words(const GPtrArray *names, guint most)
+{
     GString *text = g_string_new(NULL);
-    guint shown = names->len > NAMES_MAX ? NAMES_MAX - 1 : names->len;
+    guint shown = names->len > most ? most - 1 : names->len;
     for (guint i = 0; i < shown; i++)
         g_string_append_printf(text, "%s%s",
                                i == 0                ? ""

@@ -14,6 +14,8 @@ char *measure_definition(const char *path);
 char *interval_words(const char *path, struct interval interval, bool difference);
 /* "a, b and c"; a long list ends with "and 5 more". */
 char *list_words(const GPtrArray *names);
+/* The same for a list that is long with more than `most` names, at least 2. */
+char *names_words(const GPtrArray *names, guint most);
 static inline const char *plural_ending(double count)
 {
     return count == 1 ? "" : "s";

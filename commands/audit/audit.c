@@ -1,279 +1,269 @@
-/* The table, its risks, and the search for their remedies.
- *
- * Some risks need several changes, such as a durable queue and persistent messages. So the search first tries all
- * remedies that could help together. If they do, it leaves out one after the other, the largest change first, as long
- * as the result stays as good. All risks share their trials, which run in rounds. */
+/* The steps of an audit, and the order of its rows. */
 #include "commands/audit/auditing.h"
 
 #include <math.h>
 
-#include "commands/audit/edit.h"
-#include "commands/audit/load.h"
+#include "commands/audit/gate.h"
+#include "commands/audit/mistakes.h"
+#include "commands/audit/plan.h"
+#include "commands/audit/rewrite.h"
+#include "commands/audit/search.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"
 
-#define TOLERATED_S 20.0 /* three heartbeats of 5 s, and a reconnect */
-#define REDUCED_MAX 0.5  /* of the harm: a remedy that leaves more is none */
-#define AS_GOOD 1.2
+enum { PROBES_USUAL = 25 }; /* for the estimate of the progress */
 
-static double tolerated_s(const struct scenario *scenario)
+static void note_add(struct audit *audit, const char *text)
 {
-    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
-        const struct scenario_expectation *expectation = &scenario->expectations[i];
-        bool of_outage = g_str_equal(expectation->path, "outage.publish.longest") ||
-                         g_str_equal(expectation->path, "availability.publish.max_outage");
-        if (of_outage && (expectation->condition == CONDITION_AT_MOST || expectation->condition == CONDITION_LESS))
-            return expectation->low;
-    }
-    return TOLERATED_S;
+    g_ptr_array_add(audit->notes, g_strdup(text));
 }
 
-static void limits_note(struct audit *audit, const GPtrArray *notes)
+static void limits_note(struct audit *audit)
 {
+    const struct scenario *scenario = audit->input.scenario;
+    const struct imported *imported = audit->input.imported;
+    if (imported != NULL)
+        note_add(audit, "the clients are examples with confirms, persistent messages and manual acks: to audit yours, "
+                        "edit the output of 'crashq import'");
     for (const struct standard_failure *failure = standard_failures; failure->name != NULL; failure++)
-        if (!standard_failure_applies(failure, audit->scenario))
+        if (!standard_failure_applies(failure, scenario))
             g_ptr_array_add(audit->notes, g_strdup_printf("the failure '%s' is not simulated for %s", failure->name,
-                                                          audit->scenario->profile->title));
-    for (guint i = 0; notes != NULL && i < notes->len; i++)
-        g_ptr_array_add(audit->notes, g_strdup(((const struct scenario_problem *)notes->pdata[i])->message));
-    if (notes != NULL)
-        g_ptr_array_add(audit->notes, g_strdup("the clients are examples with confirms, persistent messages and manual "
-                                               "acks: to audit yours, edit the output of 'crashq import'"));
+                                                          scenario->profile->title));
+    for (guint i = 0; imported != NULL && i < imported->notes->len; i++)
+        note_add(audit, ((const struct scenario_problem *)imported->notes->pdata[i])->message);
     bool confirms = true;
-    for (uint32_t i = 0; i < audit->scenario->producer_count; i++)
-        confirms = confirms && audit->scenario->producers[i].confirms;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        confirms = confirms && scenario->producers[i].confirms;
     if (!confirms)
-        g_ptr_array_add(audit->notes, g_strdup("without confirms, an outage of publishing covers only the time until a "
-                                               "message was sent: what was sent to a dead node counts as lost"));
-    if (variate_mean(&audit->scenario->boot_time) == 0)
-        g_ptr_array_add(
-            audit->notes,
-            g_strdup("nodes serve at once after a restart: add your time with --set cluster.boot-time=10s"));
+        note_add(audit, "without confirms, an outage of publishing covers only the time until a message was sent: what "
+                        "was sent to a dead node counts as lost");
+    if (variate_mean(&scenario->boot_time) == 0)
+        note_add(audit, "nodes serve at once after a restart: add your time with --set cluster.boot-time=10s");
 }
 
-struct audit *audit_new(const struct scenario *scenario, const struct tree_node *tree, const GPtrArray *notes,
-                        const struct request *request)
+/* Queues of one kind must also have the same findings and remedies. */
+static guint64 *marks_new(const struct audit *audit)
+{
+    guint64 *marks = g_new(guint64, audit->input.scenario->queue_count);
+    for (uint32_t queue = 0; queue < audit->input.scenario->queue_count; queue++)
+        marks[queue] = audit->barred[queue] << HARMS | audit->judge.assumed[queue];
+    return marks;
+}
+
+struct audit *audit_new(const struct audit_input *input, const struct request *request)
 {
     struct audit *audit = g_new(struct audit, 1);
-    *audit = (struct audit){.request = request,
-                            .scenario = scenario,
-                            .tree = tree,
-                            .seed = request_seed(request, scenario),
-                            .tolerated_s = tolerated_s(scenario),
-                            .setups = g_ptr_array_new_with_free_func((GDestroyNotify)setup_free),
-                            .trials = g_ptr_array_new_with_free_func((GDestroyNotify)trial_free),
+    *audit = (struct audit){.input = *input,
+                            .request = request,
+                            .seed = request_seed(request, input->scenario),
+                            .judge = judge_new(input->scenario, input->tree, input->imported),
+                            .mistakes = mistakes_find(input->scenario, input->imported),
                             .rows = g_array_new(FALSE, FALSE, sizeof(struct audit_row)),
-                            .risks = g_array_new(FALSE, FALSE, sizeof(struct audit_risk)),
+                            .setups = g_ptr_array_new_with_free_func((GDestroyNotify)setup_free),
+                            .probes = g_ptr_array_new_with_free_func((GDestroyNotify)trial_free),
                             .notes = g_ptr_array_new_with_free_func(g_free)};
-    limits_note(audit, notes);
-    struct tree_node *steady = tree_copy(tree);
-    audit_load_put(steady, scenario, audit->notes);
-    tree_put(steady, "seed", edit_value("%" G_GUINT64_FORMAT, audit->seed));
+    audit->barred = rewrite_bars(input->scenario, input->imported, audit->mistakes);
+    limits_note(audit);
+    g_autofree guint64 *marks = marks_new(audit);
     g_autoptr(GPtrArray) problems = NULL;
-    struct setup *setup = setup_new(scenario->file, steady, &problems);
-    if (setup == NULL) {
+    struct table_wishes wishes = {marks, input->imported != NULL, audit->seed, "", audit->notes};
+    audit->table = table_new(input->scenario, input->tree, &wishes, &problems);
+    if (audit->table == NULL) {
         cli_problems_print(problems);
         audit_free(audit);
         return NULL;
     }
-    g_ptr_array_add(audit->setups, setup);
+    if (audit->table->kinds->loose)
+        note_add(audit, "queues that differ only in the amount of their traffic share the figures of the busiest one");
     return audit;
 }
 
 void audit_free(struct audit *audit)
 {
-    g_ptr_array_unref(audit->trials);
+    gate_result_free(audit->gate);
+    plan_free(audit->plan);
+    plan_free(audit->unsound);
+    g_ptr_array_unref(audit->probes);
     g_ptr_array_unref(audit->setups);
+    table_free(audit->other_table);
+    imported_free(audit->other);
+    table_free(audit->table);
     g_array_unref(audit->rows);
-    g_array_unref(audit->risks);
+    g_ptr_array_unref(audit->mistakes);
     g_ptr_array_unref(audit->notes);
+    g_free(audit->barred);
+    judge_clear(&audit->judge);
     g_free(audit);
 }
 
-static const struct setup *setup_with(struct audit *audit, unsigned wanted)
+/* ---- changed scenarios ---- */
+
+struct table *audit_table_new(const struct audit *audit, const struct setup *whole)
 {
-    for (guint i = 0; i < audit->setups->len; i++)
-        if (((const struct setup *)audit->setups->pdata[i])->remedies == wanted)
-            return audit->setups->pdata[i];
-    struct setup *setup = setup_remedied(audit->setups->pdata[0], wanted);
-    g_ptr_array_add(audit->setups, setup);
-    return setup;
+    g_autofree guint64 *marks = g_new(guint64, whole->scenario->queue_count);
+    g_autoptr(GPtrArray) problems = NULL;
+    for (uint32_t queue = 0; queue < whole->scenario->queue_count; queue++)
+        marks[queue] = audit->table->kinds->of[queue];
+    struct table_wishes wishes = {marks, audit->input.imported != NULL, audit->seed, whole->label, NULL};
+    return table_new(whole->scenario, whole->tree, &wishes, &problems);
 }
 
-/* A new trial runs in the next round. */
-static const struct trial *trial_with(struct audit *audit, const struct standard_failure *failure, unsigned wanted)
+struct imported *audit_import(const struct audit *audit, const struct tree_node *definitions, const char *const *sets,
+                              const char *label, struct setup **ret_whole)
 {
-    for (guint i = 0; i < audit->trials->len; i++) {
-        const struct trial *trial = audit->trials->pdata[i];
-        if (trial->failure == failure && trial->setup->remedies == wanted)
-            return trial;
+    struct import_request request = *audit->input.files;
+    g_autoptr(GPtrArray) all = g_ptr_array_new(), problems = NULL, notes = NULL;
+    for (const char *const *set = request.sets; set != NULL && *set != NULL; set++)
+        g_ptr_array_add(all, (char *)*set);
+    for (const char *const *set = sets; *set != NULL; set++)
+        g_ptr_array_add(all, (char *)*set);
+    g_ptr_array_add(all, NULL);
+    request.sets = (const char *const *)all->pdata;
+    request.definitions = definitions;
+    struct imported *imported = import_convert(&request, &problems);
+    *ret_whole =
+        imported != NULL ? setup_new(audit->input.scenario->file, tree_copy(imported->tree), label, &notes) : NULL;
+    if (*ret_whole != NULL && (*ret_whole)->scenario->queue_count == audit->input.scenario->queue_count)
+        return imported;
+    g_clear_pointer(ret_whole, setup_free);
+    imported_free(imported);
+    return NULL;
+}
+
+/* The importer guesses the newest version that fits the files, so the one before it is the likely alternative. */
+static const struct profile *other_version(const struct profile *guessed)
+{
+    const struct profile *older = NULL, *const *profile = broker_profiles;
+    for (; *profile != guessed; profile++)
+        older = g_str_equal((*profile)->title, guessed->title) ? *profile : older;
+    if (older == NULL && profile[1] != NULL && g_str_equal(profile[1]->title, guessed->title))
+        return profile[1];
+    return older;
+}
+
+/* False: interrupted. */
+static bool other_version_run(struct audit *audit)
+{
+    const struct imported *imported = audit->input.imported;
+    const struct profile *other =
+        imported != NULL && imported->version_guessed ? other_version(audit->input.scenario->profile) : NULL;
+    if (other == NULL)
+        return true;
+    g_autofree char *set = g_strconcat("profile=", other->name, NULL), *label = g_strconcat("+", other->name, NULL);
+    struct setup *whole;
+    audit->other = audit_import(audit, NULL, (const char *const[]){set, NULL}, label, &whole);
+    audit->other_table = audit->other != NULL ? audit_table_new(audit, whole) : NULL;
+    setup_free(whole);
+    return audit->other_table == NULL || trials_run(audit->other_table->trials, audit->runner, other->name);
+}
+
+/* ---- the order of the rows ---- */
+
+struct weight {
+    double risks[HARMS], others[HARMS];
+};
+
+struct ranking {
+    const struct audit *audit;
+    struct weight *kinds; /* the worst of all failures */
+};
+
+static void weight_add(struct weight *weight, const struct audit *audit, struct audit_row row)
+{
+    for (enum harm harm = 0; harm < HARMS; harm++) {
+        double *worst = audit_finding(audit, audit->table, row, harm) == FINDING_RISK ? weight->risks : weight->others;
+        worst[harm] = fmax(worst[harm], audit_figure(audit->table, row, harm)->value);
     }
-    struct trial *trial = trial_new(failure, setup_with(audit, wanted));
-    g_ptr_array_add(audit->trials, trial);
-    return trial;
 }
 
-/* ---- the table ---- */
-
-static bool figure_is_risk(const struct audit *audit, const struct audit_figure *figure, enum harm harm)
-{
-    return figure->at_least || figure->value > (harm_is_outage(harm) ? audit->tolerated_s : 0);
-}
-
-bool audit_is_risk(const struct audit *audit, const struct trial *trial, uint32_t queue, enum harm harm)
-{
-    return figure_is_risk(audit, figure_of(trial, queue, harm), harm);
-}
-
-/* The worst figures of a queue in all failures. */
-static struct cell audit_worst(const struct audit *audit, uint32_t queue)
-{
-    struct cell worst = ((const struct trial *)audit->trials->pdata[0])->cells[queue];
-    for (guint i = 1; i < audit->failures; i++) {
-        for (enum harm harm = 0; harm < HARMS; harm++) {
-            const struct audit_figure *figure = figure_of(audit->trials->pdata[i], queue, harm);
-            bool at_least = worst.figures[harm].at_least || figure->at_least;
-            if (figure->value > worst.figures[harm].value || isnan(worst.figures[harm].value))
-                worst.figures[harm] = *figure;
-            worst.figures[harm].at_least = at_least;
-        }
-    }
-    return worst;
-}
-
-/* Risks decide first, and then the tolerated outages. */
-static int cells_compare(const struct audit *audit, const struct cell *one, const struct cell *other)
+static int weights_compare(const struct weight *one, const struct weight *other)
 {
     for (unsigned i = 0; i < 2 * HARMS; i++) {
-        const struct audit_figure *a = &one->figures[i % HARMS], *b = &other->figures[i % HARMS];
-        double x = i >= HARMS || figure_is_risk(audit, a, i) ? fmax(a->value, 0) : 0;
-        double y = i >= HARMS || figure_is_risk(audit, b, i) ? fmax(b->value, 0) : 0;
+        double x = (i < HARMS ? one->risks : one->others)[i % HARMS];
+        double y = (i < HARMS ? other->risks : other->others)[i % HARMS];
         if (x != y)
             return x > y ? -1 : 1;
     }
     return 0;
 }
 
-static gint worse_first(gconstpointer a, gconstpointer b, gpointer audit)
+static gint worse_first(gconstpointer a, gconstpointer b, gpointer context)
 {
+    const struct ranking *ranking = context;
     const struct audit_row *one = a, *other = b;
-    if (one->queue == other->queue)
-        return cells_compare(audit, &one->trial->cells[one->queue], &other->trial->cells[one->queue]);
-    const struct cell worst[] = {audit_worst(audit, one->queue), audit_worst(audit, other->queue)};
-    int order = cells_compare(audit, &worst[0], &worst[1]);
-    return order != 0 ? order : one->queue < other->queue ? -1 : 1;
+    const uint32_t *kind_of = ranking->audit->table->kinds->of;
+    if (one->queue != other->queue) {
+        int order = weights_compare(&ranking->kinds[kind_of[one->queue]], &ranking->kinds[kind_of[other->queue]]);
+        return order != 0 ? order : one->queue < other->queue ? -1 : 1;
+    }
+    struct weight weights[2] = {0};
+    weight_add(&weights[0], ranking->audit, *one);
+    weight_add(&weights[1], ranking->audit, *other);
+    return weights_compare(&weights[0], &weights[1]);
 }
 
-static void risks_list(struct audit *audit)
+static void rows_list(struct audit *audit)
 {
-    for (uint32_t queue = 0; queue < audit->scenario->queue_count; queue++)
-        for (guint i = 0; i < audit->failures; i++)
-            g_array_append_vals(audit->rows, &(struct audit_row){audit->trials->pdata[i], queue}, 1);
-    g_array_sort_with_data(audit->rows, worse_first, audit);
-    for (enum harm harm = 0; harm < HARMS; harm++) {
-        for (guint i = 0; i < audit->rows->len; i++) {
-            const struct audit_row *row = &g_array_index(audit->rows, struct audit_row, i);
-            struct audit_risk risk = {.trial = row->trial, .queue = row->queue, .harm = harm};
-            if (audit_is_risk(audit, row->trial, row->queue, harm))
-                g_array_append_val(audit->risks, risk);
+    const struct kinds *kinds = audit->table->kinds;
+    g_autofree struct weight *weights = g_new0(struct weight, kinds->count);
+    for (uint32_t kind = 0; kind < kinds->count; kind++) {
+        for (struct audit_row row = {kinds->model[kind], 0}; row.failure < audit->table->trials->len; row.failure++) {
+            g_array_append_val(audit->rows, row);
+            weight_add(&weights[kind], audit, row);
         }
     }
+    g_array_sort_with_data(audit->rows, worse_first, &(struct ranking){audit, weights});
 }
 
-/* ---- remedies ---- */
-
-static unsigned candidates_of(struct audit *audit, const struct audit_risk *risk)
-{
-    unsigned candidates = 0;
-    for (unsigned i = 0; remedies[i].name != NULL; i++)
-        if ((remedies[i].harms >> risk->harm & 1) != 0 && (remedies[i].natures & risk->trial->failure->nature) != 0)
-            candidates |= setup_changes(setup_with(audit, 1u << i), risk->queue, NULL);
-    return candidates;
-}
-
-/* The share of the harm that a trial leaves: 0 if it is no risk any more. No remedy may cause a loss. */
-static double harm_left(const struct audit *audit, const struct audit_risk *risk, const struct trial *trial)
-{
-    const struct audit_figure *after = figure_of(trial, risk->queue, risk->harm);
-    bool loses = audit_is_risk(audit, trial, risk->queue, HARM_LOST) &&
-                 !audit_is_risk(audit, risk->trial, risk->queue, HARM_LOST);
-    if (!trial->sound || after->at_least || loses)
-        return INFINITY;
-    return figure_is_risk(audit, after, risk->harm)
-               ? after->value / figure_of(risk->trial, risk->queue, risk->harm)->value
-               : 0;
-}
-
-/* False: it needs a trial that has not run yet. */
-static bool remedy_search(struct audit *audit, struct audit_risk *risk)
-{
-    unsigned candidates = candidates_of(audit, risk);
-    const struct trial *best = trial_with(audit, risk->trial->failure, candidates);
-    if (!best->finished)
-        return false;
-    double left = harm_left(audit, risk, best);
-    if (left > REDUCED_MAX)
-        return true;
-    for (unsigned rest = candidates; rest != 0; rest &= rest - 1) {
-        const struct trial *fewer = trial_with(audit, best->failure, best->setup->remedies & ~(rest & -rest));
-        if (!fewer->finished)
-            return false;
-        if (harm_left(audit, risk, fewer) <= fmin(AS_GOOD * left, REDUCED_MAX))
-            best = fewer;
-    }
-    risk->remedied = best;
-    return true;
-}
-
-static bool remedies_search(struct audit *audit)
-{
-    bool complete = true;
-    for (guint i = 0; i < audit->risks->len; i++) {
-        struct audit_risk *risk = &g_array_index(audit->risks, struct audit_risk, i);
-        risk->searched = risk->searched || remedy_search(audit, risk);
-        complete &= risk->searched;
-    }
-    return complete;
-}
+/* ---- the audit ---- */
 
 bool audit_run(struct audit *audit, struct runner *runner)
 {
+    guint cases = table_cases(audit->table);
+    bool guessed = audit->input.imported != NULL && audit->input.imported->version_guessed;
     audit->runner = runner;
-    for (const struct standard_failure *failure = standard_failures; failure->name != NULL; failure++)
-        if (standard_failure_applies(failure, audit->scenario))
-            trial_with(audit, failure, 0);
-    audit->failures = audit->trials->len;
-    if (!trials_run(audit->trials, runner, "failures"))
+    runner_expect(runner, (guessed ? 2 : 1) * cases + (audit->input.no_plan ? 0 : PROBES_USUAL + cases));
+    if (!trials_run(audit->table->trials, runner, "failures") || !other_version_run(audit))
         return false;
-    risks_list(audit);
-    for (unsigned round = 1; !audit->interrupted && !remedies_search(audit); round++) {
-        g_autofree char *title = g_strdup_printf("remedies, round %u", round);
-        audit->interrupted = !trials_run(audit->trials, runner, title);
-    }
-    if (audit->interrupted)
+    rows_list(audit);
+    if (audit->input.gate != NULL)
+        audit->gate = gate_judge(audit->input.gate, audit);
+    if (audit->input.no_plan)
+        return true;
+    audit->searched = plan_search(audit);
+    if (!audit->searched)
         g_ptr_array_insert(audit->notes, 0, g_strdup("INTERRUPTED: the search for remedies is not complete"));
     return true;
+}
+
+static void cases_add(GPtrArray *cases, const GPtrArray *trials, bool all)
+{
+    for (guint i = 0; i < trials->len; i++) {
+        const struct trial *trial = trials->pdata[i];
+        for (guint one = 0; one < trial->case_count; one++)
+            if (all || trial->cases[one].problem != NULL)
+                g_ptr_array_add(cases, &trial->cases[one]);
+    }
 }
 
 GPtrArray *audit_cases(const struct audit *audit)
 {
     GPtrArray *cases = g_ptr_array_new();
-    for (guint i = 0; i < audit->trials->len; i++) {
-        const struct trial *trial = audit->trials->pdata[i];
-        bool shown = i < audit->failures;
-        for (guint risk = 0; risk < audit->risks->len; risk++)
-            shown |= g_array_index(audit->risks, struct audit_risk, risk).remedied == trial;
-        for (guint one = 0; one < trial->case_count; one++)
-            if (shown || trial->cases[one].problem != NULL)
-                g_ptr_array_add(cases, &trial->cases[one]);
-    }
+    cases_add(cases, audit->table->trials, true);
+    if (audit->other_table != NULL)
+        cases_add(cases, audit->other_table->trials, true);
+    if (audit->plan != NULL)
+        cases_add(cases, audit->plan->table->trials, true);
+    if (audit->unsound != NULL)
+        cases_add(cases, audit->unsound->table->trials, false);
+    cases_add(cases, audit->probes, false);
     return cases;
 }
 
 int audit_status(const struct audit *audit)
 {
     g_autoptr(GPtrArray) cases = audit_cases(audit);
-    int status = EXIT_HELD;
+    int status = audit->gate != NULL ? audit->gate->status : EXIT_HELD;
     for (guint i = 0; i < cases->len; i++)
         status = exit_worst(status, ((const struct audit_case *)cases->pdata[i])->status);
     return status;

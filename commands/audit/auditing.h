@@ -3,44 +3,63 @@
 #define CRASHQ_AUDIT_AUDITING_H
 
 #include "commands/audit/audit.h"
-#include "commands/audit/trial.h"
+#include "commands/audit/findings.h"
+#include "commands/audit/table.h"
 
-struct audit_risk {
-    const struct trial *trial;
+/* A queue in a failure. */
+struct audit_row {
     uint32_t queue;
-    enum harm harm;
-    const struct trial *remedied; /* NULL: no remedy helps */
-    bool searched;
+    guint failure; /* its trial in a table */
 };
 
 struct audit {
+    struct audit_input input;
     const struct request *request;
     struct runner *runner; /* of audit_run() */
-    const struct scenario *scenario; /* of the user */
-    const struct tree_node *tree;
     guint64 seed;
-    double tolerated_s; /* a longer outage is a risk */
-    GPtrArray *setups;  /* struct setup; the first has no remedies */
-    GPtrArray *trials;  /* struct trial; the first `failures` are those of the first setup */
-    guint failures;
-    GArray *rows;     /* struct audit_row, the worst queue first, and within it the worst failure */
-    GArray *risks;    /* struct audit_risk, the worst harm first */
-    GPtrArray *notes; /* char * */
-    bool interrupted; /* in the search for remedies */
+    struct judge judge;
+    GPtrArray *mistakes; /* struct mistake */
+    remedy_set *barred;  /* by queue: remedies that the files of its broker cannot give it */
+    struct table *table;
+    GArray *rows; /* struct audit_row: the worst model first, and within it the worst failure */
+
+    struct imported *other; /* NULL, or the files read as another version, because they name none */
+    struct table *other_table;
+
+    struct plan *plan;        /* NULL: there is none */
+    struct plan *unsound;     /* NULL, or a plan that has problems */
+    GPtrArray *setups;        /* struct setup: of the probes */
+    GPtrArray *probes;        /* struct trial: single cases that the search for the plan has run */
+    bool searched;            /* the search has ended by itself */
+    struct gate_result *gate; /* NULL: there is no gate */
+    GPtrArray *notes;         /* char * */
 };
 
-struct audit_row {
-    const struct trial *trial;
-    uint32_t queue;
-};
-
-static inline const struct audit_figure *figure_of(const struct trial *trial, uint32_t queue, enum harm harm)
+static inline enum finding audit_finding(const struct audit *audit, const struct table *table, struct audit_row row,
+                                         enum harm harm)
 {
-    return &trial->cells[queue].figures[harm];
+    return finding_of(&audit->judge, table_trial(table, row.failure), table_cell(table, row.failure, row.queue),
+                      row.queue, harm);
 }
 
-bool audit_is_risk(const struct audit *audit, const struct trial *trial, uint32_t queue, enum harm harm);
-/* The cases (struct audit_case) of the table, of the chosen remedies, and with a problem. The caller frees it. */
+static inline const struct audit_figure *audit_figure(const struct table *table, struct audit_row row, enum harm harm)
+{
+    return &table_cell(table, row.failure, row.queue)->figures[harm];
+}
+
+static inline const char *audit_queue_name(const struct audit *audit, uint32_t queue)
+{
+    return audit->input.scenario->queues[queue].name;
+}
+
+/* The table of a changed scenario with the same queues, whose kinds are those of the audit or finer ones. NULL: it is
+ * no valid scenario. */
+struct table *audit_table_new(const struct audit *audit, const struct setup *whole);
+/* Imports the files of the broker again, with further arguments of --set, and with other `definitions` unless these
+ * are NULL. Sets *ret_whole to the loaded scenario. NULL: the import has a problem, or other queues. */
+struct imported *audit_import(const struct audit *audit, const struct tree_node *definitions, const char *const *sets,
+                              const char *label, struct setup **ret_whole);
+/* The cases (struct audit_case) of the tables, and all others with a problem. The caller frees it. */
 GPtrArray *audit_cases(const struct audit *audit);
 
 #endif

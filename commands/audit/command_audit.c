@@ -2,6 +2,7 @@
 #include "analysis/report/door.h"
 #include "analysis/result/door.h"
 #include "commands/audit/door.h"
+#include "commands/audit/gate.h"
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
 #include "commands/import/door.h"
@@ -10,7 +11,8 @@
 struct audit_options {
     struct request request;
     const char *config;
-    bool all;
+    bool all, no_plan;
+    struct gate_options gate;
 };
 
 static int audit_finish(struct audit *audit, struct runner *runner, const struct audit_options *options,
@@ -20,14 +22,15 @@ static int audit_finish(struct audit *audit, struct runner *runner, const struct
         cli_say(stderr, "crashq: interrupted before all failures were simulated: there is no result\n");
         return EXIT_INTERRUPTED;
     }
-    g_autofree char *json = audit_json(audit);
+    g_autofree char *json = audit_json(audit, true);
     bool written = audit_write(audit, json, directory);
     if (options->request.output.json) {
         cli_print(json);
     } else {
         bool verbose = options->request.output.verbose;
-        struct chapter *chapter = chapter_of_json(
-            json, (struct page_wishes){.all = options->all || verbose, .verbose = verbose, .directory = directory});
+        g_autofree char *of_models = options->all ? NULL : audit_json(audit, false);
+        struct page_wishes wishes = {.all = options->all || verbose, .verbose = verbose, .directory = directory};
+        struct chapter *chapter = chapter_of_json(of_models != NULL ? of_models : json, wishes);
         if (written)
             chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
         chapter_print(chapter);
@@ -37,15 +40,17 @@ static int audit_finish(struct audit *audit, struct runner *runner, const struct
     return cli_interrupted() ? EXIT_INTERRUPTED : audit_status(audit);
 }
 
-static int audit_scenario(const struct scenario *scenario, const GPtrArray *notes, const struct audit_options *options)
+static int audit_scenario(const struct scenario *scenario, struct audit_input input,
+                          const struct audit_options *options)
 {
     const struct request *request = &options->request;
     if (scenario->model != MODEL_BROKER) {
         cli_say(stderr, "crashq: %s: audit tests the queues of a broker: remove 'model'\n", scenario->file);
         return EXIT_USAGE;
     }
-    struct audit *audit =
-        audit_new(scenario, scenario->source != NULL ? scenario->source : scenario->tree, notes, request);
+    input.scenario = scenario;
+    input.tree = scenario->source != NULL ? scenario->source : scenario->tree;
+    struct audit *audit = audit_new(&input, request);
     if (audit == NULL)
         return EXIT_USAGE;
     g_autofree char *suffix = g_strdup_printf("audit-%" G_GUINT64_FORMAT, request_seed(request, scenario));
@@ -59,11 +64,11 @@ static int audit_scenario(const struct scenario *scenario, const GPtrArray *note
     return status;
 }
 
-/* `notes`: of the import, which has applied --set; NULL: the file is a scenario. */
-static int audit_text(const struct import_file *file, const GPtrArray *notes, const struct audit_options *options)
+/* `input` lacks only the scenario. An import has applied --set already. */
+static int audit_text(const struct import_file *file, struct audit_input input, const struct audit_options *options)
 {
     const struct request *request = &options->request;
-    const char *const *sets = notes == NULL ? request->input.sets : NULL;
+    const char *const *sets = input.imported == NULL ? request->input.sets : NULL;
     g_autoptr(GPtrArray) problems = NULL;
     g_autoptr(GPtrArray) all = scenario_load_all_bytes(file->name, file->bytes, file->length, sets, &problems);
     if (all == NULL) {
@@ -73,13 +78,13 @@ static int audit_text(const struct import_file *file, const GPtrArray *notes, co
     for (guint i = 0; i < all->len; i++) {
         const struct scenario *scenario = all->pdata[i];
         if (request->input.only == NULL || g_str_equal(request->input.only, i == 0 ? SCENARIO_BASE : scenario->variant))
-            return audit_scenario(scenario, notes, options);
+            return audit_scenario(scenario, input, options);
     }
     cli_say(stderr, "crashq: %s has no variant '%s'\n", file->name, request->input.only);
     return EXIT_USAGE;
 }
 
-static int audit_file(const struct audit_options *options)
+static int audit_file(const struct audit_options *options, const struct gate *gate)
 {
     const struct request *request = &options->request;
     int status = EXIT_USAGE;
@@ -87,14 +92,17 @@ static int audit_file(const struct audit_options *options)
     if (input == NULL)
         return status;
     const struct import_file *file = input->request.files;
+    struct audit_input wanted = {.gate = gate, .no_plan = options->no_plan};
     if (!import_input_is_scenario(input)) {
         struct imported *imported = imported_scenario(input, &status);
+        wanted.files = &input->request;
+        wanted.imported = imported;
         if (imported != NULL)
-            status = audit_text(&(struct import_file){file->name, imported->text, strlen(imported->text)},
-                                imported->notes, options);
+            status =
+                audit_text(&(struct import_file){file->name, imported->text, strlen(imported->text)}, wanted, options);
         imported_free(imported);
     } else if (options->config == NULL) {
-        status = audit_text(file, NULL, options);
+        status = audit_text(file, wanted, options);
     } else {
         cli_say(stderr, "crashq: --config needs the definitions of a broker, but %s is a scenario\n", file->name);
     }
@@ -107,27 +115,35 @@ static int audit_main(const void *parsed)
     const struct audit_options *options = parsed;
     const struct request *request = &options->request;
     int status = EXIT_USAGE;
+    struct gate *gate = NULL;
     if (request->input.files->len == 0)
         cli_say(stderr, "crashq: audit takes one scenario, or the files of a broker. Try: crashq audit FILE\n");
-    else if (result_directory_available(request))
-        status = audit_file(options);
+    else if (result_directory_available(request) && gate_open(&options->gate, &gate, &status))
+        status = audit_file(options, gate);
+    gate_free(gate);
     return status;
 }
 
 static const char about[] =
-    "Runs standard failures against a scenario, or against the definitions of a RabbitMQ broker: a process dies, a\n"
-    "machine dies, a pause, a partition, a rolling restart, a power loss of all nodes, a stuck consumer, and an "
-    "alarm.\n"
+    "Runs standard failures against a scenario, or against the files of a broker: a process dies, a machine dies, a\n"
+    "pause, a partition, a rolling restart, a power loss of all nodes, a stuck consumer, and an alarm.\n"
     "\n"
-    "Prints the losses, rejections, outages and duplicates of each queue, worst first. For each risk it simulates\n"
-    "other settings, and names those that help. The results have a scenario for each run. Risks do not change the\n"
-    "exit status.";
+    "Prints the mistakes in the files, and the losses, rejections, outages and duplicates of each kind of queue. It\n"
+    "ends with a plan: a few changes, simulated together, each with its price. The results have the plan in the\n"
+    "broker's own terms, and a scenario for each run. crashq never changes your broker.\n"
+    "\n"
+    "Risks change the exit status only with --fail-on or --baseline.";
 
 #define OPTIONS struct audit_options
 static const struct option_row rows[] = {
     {ARGUMENTS("FILE...", request.input.files)},
     OPTION_CONFIG(config),
     {"all", NULL, "print a row for each queue and failure, also with many queues", FLAG(all)},
+    {"no-plan", NULL, "only find the risks, which is faster", FLAG(no_plan)},
+    {"fail-on", "HARM,...", "exit with 1 after: lost, expired, rejected, outage, duplicated, stuck, mistake, or any",
+     PARSED(option_harms, unsigned, gate.harms)},
+    {"baseline", "RESULT", "fail only on risks that this earlier audit lacks; its directory or its JSON file",
+     STRING(gate.baseline)},
     OPTIONS_SEEDS(request.seeds, "run each case with N seeds, starting at --seed"),
     OPTIONS_INPUT(request.input),
     OPTION_JOBS(request.jobs),
@@ -137,7 +153,7 @@ static const struct option_row rows[] = {
 
 const struct command command_audit = {
     .name = "audit",
-    .line = "run standard failures against each queue, and name remedies",
+    .line = "run standard failures against each queue, and make a plan",
     .about = about,
     OPTION_TABLE(rows),
     .run = audit_main,

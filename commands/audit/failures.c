@@ -14,6 +14,8 @@ enum {
     PREFETCHED_MAX = 1000,
     RUN_UP_MS = 800, /* longer than the gaps of any producer, so that all begin the burst together */
     RUN_UP_GAP_MS = 20,
+    BURST_STREAMS_MAX = 20,
+    TURN_GAP_S = 20, /* of a rolling restart */
 };
 
 const struct standard_failure standard_failures[] = {
@@ -26,7 +28,7 @@ const struct standard_failure standard_failures[] = {
     {"partition", "a node is cut off from the others for 90 s", "partition", "for: 90s", REACH_SPLIT,
      NATURE_SILENCE | NATURE_SPLIT, 90, 40},
     {"rolling-restart", "each node in turn is stopped for 5 s", "rolling-restart", "restart: 5s, gap: 20s",
-     REACH_IN_TURN, NATURE_CRASH, 25, 5},
+     REACH_IN_TURN, NATURE_CRASH, 5 + TURN_GAP_S, 5},
     {"power-loss", "all machines lose power for 5 s", "power-off", "restart: 5s", REACH_CLUSTER,
      NATURE_CRASH | NATURE_SILENCE, 5, 70},
     {"stuck-consumer", "a consumer of each group hangs for 60 s, and is then restarted", "stall", "for: 61s",
@@ -39,6 +41,21 @@ bool standard_failure_applies(const struct standard_failure *failure, const stru
 {
     return failure->nature != NATURE_ALARM || scenario->profile == NULL ||
            (scenario->profile->rules & RULE_ALARMS) != 0;
+}
+
+static unsigned boot_s_of(const struct standard_failure *failure, const struct scenario *scenario)
+{
+    int64_t boot_ns = failure->nature & NATURE_CRASH ? variate_at(&scenario->boot_time, UINT64_MAX / 100 * 99) : 0;
+    return (unsigned)MIN(boot_ns / NS_PER_S, 3600);
+}
+
+/* The alarm of one node blocks the publishers of all. */
+double standard_failure_stops_s(const struct standard_failure *failure, const struct scenario *scenario)
+{
+    bool of_nodes = failure->reach != REACH_NOTHING && failure->reach != REACH_CONSUMERS;
+    if (!of_nodes || (scenario->node_count > 1 && failure->reach != REACH_CLUSTER && failure->nature != NATURE_ALARM))
+        return 0;
+    return failure->length_s - (failure->reach == REACH_IN_TURN ? TURN_GAP_S : 0) + boot_s_of(failure, scenario);
 }
 
 /* Takes ownership of `target`. */
@@ -54,8 +71,18 @@ static char *clients_text(const char *kind, const char *group, const char *membe
     return scenario_quoted(text);
 }
 
-/* The consumers stop until the drain, and a burst of 1,000 messages per second fills their prefetch and then the queue.
- * It lasts into the failure, so that messages are also on their way. Consumers that would take everything are down. */
+/* The time between two messages of a producer in the burst. With many queues, the nodes could not confirm the full rate
+ * in time, and the queues would be empty at the failure. */
+static unsigned burst_gap_ms(const struct scenario *scenario, unsigned messages)
+{
+    unsigned streams = 0;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        streams += 1 + scenario->producers[i].further_count;
+    return CLAMP(streams / BURST_STREAMS_MAX, 1, (STRIKE_MS - SETTLED_MS - RUN_UP_MS - RUN_UP_GAP_MS) / messages);
+}
+
+/* The consumers stop until the drain, and a burst fills their prefetch and then the queue. It lasts into the failure,
+ * so that messages are also on their way. Consumers that would take everything are down. */
 static void backlog_add(struct tree_node *faults, const struct scenario *scenario)
 {
     g_autofree uint32_t *prefetched = g_new0(uint32_t, scenario->queue_count);
@@ -69,12 +96,14 @@ static void backlog_add(struct tree_node *faults, const struct scenario *scenari
             prefetched[consumer->queue] = sum;
         most = MAX(most, prefetched[consumer->queue]);
     }
-    unsigned burst_ms = RUN_UP_GAP_MS + most + BACKLOG_MESSAGES;
+    unsigned pace_ms = burst_gap_ms(scenario, most + BACKLOG_MESSAGES);
+    unsigned burst_ms = RUN_UP_GAP_MS + pace_ms * (most + BACKLOG_MESSAGES);
     for (uint32_t i = 0; i < scenario->producer_count; i++) {
         const struct scenario_producer *producer = &scenario->producers[i];
         unsigned gap_ms = (unsigned)(variate_mean(&producer->interval) / NS_PER_MS);
         g_autofree char *run_up = g_strdup_printf("factor: %u, for: %ums", gap_ms / RUN_UP_GAP_MS, RUN_UP_MS);
-        g_autofree char *keys = g_strdup_printf("factor: %u, for: %ums", gap_ms / producer->count, burst_ms + 1);
+        g_autofree char *keys =
+            g_strdup_printf("factor: %u, for: %ums", MAX(gap_ms / producer->count / pace_ms, 1), burst_ms + 1);
         if (gap_ms / RUN_UP_GAP_MS > 1)
             fault_add(faults, STRIKE_MS - burst_ms - RUN_UP_MS, "overload",
                       clients_text("producer", producer->name, ""), run_up);
@@ -181,8 +210,7 @@ static void clients_place(struct tree_node *tree, const struct scenario *scenari
 void standard_failure_put(const struct standard_failure *failure, struct tree_node *tree,
                           const struct scenario *scenario, uint32_t node, bool backlog)
 {
-    int64_t boot_ns = failure->nature & NATURE_CRASH ? variate_at(&scenario->boot_time, UINT64_MAX / 100 * 99) : 0;
-    unsigned boot_s = (unsigned)MIN(boot_ns / NS_PER_S, 3600);
+    unsigned boot_s = boot_s_of(failure, scenario);
     unsigned turns = failure->reach == REACH_IN_TURN ? scenario->node_count : 1;
     struct tree_node *faults = tree_collection(TREE_LIST, (struct place){0});
     failure_add(faults, failure, scenario, node);

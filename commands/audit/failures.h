@@ -32,6 +32,8 @@ extern const struct standard_failure standard_failures[]; /* ends with a NULL na
 
 /* False: the broker of the profile has no such failure. */
 bool standard_failure_applies(const struct standard_failure *failure, const struct scenario *scenario);
+/* The time for which the failure stops every node of the scenario at once; 0: another node goes on. */
+double standard_failure_stops_s(const struct standard_failure *failure, const struct scenario *scenario);
 /* Adds the duration and the faults of one case to the tree of `scenario`. */
 void standard_failure_put(const struct standard_failure *failure, struct tree_node *tree,
                           const struct scenario *scenario, uint32_t node, bool backlog);

@@ -21,4 +21,18 @@ static inline bool harm_is_outage(enum harm harm)
     return harm == HARM_PUBLISH_OUTAGE || harm == HARM_DELIVERY_OUTAGE;
 }
 
+/* The lower, the worse. Both outages have the same rank. */
+static inline unsigned harm_rank(enum harm harm)
+{
+    return harm == HARM_DELIVERY_OUTAGE ? HARM_PUBLISH_OUTAGE : harm;
+}
+
+/* In result.json. */
+static inline const char *harm_name(enum harm harm)
+{
+    static const char *const names[HARMS] = {"lost",       "expired", "rejected", "publish_outage", "delivery_outage",
+                                             "duplicated", "stuck"};
+    return names[harm];
+}
+
 #endif

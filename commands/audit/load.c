@@ -119,8 +119,6 @@ void audit_load_put(struct tree_node *tree, const struct scenario *scenario, GPt
     struct load load = {.tree = tree, .rates = rates, .rate_max = rate_max_of(scenario)};
     for (enum change change = 0; change < CHANGES; change++)
         load.changed[change] = g_ptr_array_new_with_free_func(g_free);
-    if (tree_get(tree, "variants") != NULL || tree_get(tree, "vary") != NULL)
-        g_ptr_array_add(notes, g_strdup("'variants' and 'vary' are left out: choose with --only or --set"));
     edit_remove(tree, "description duration warm-up drain faults check variants vary expect");
     tree_put(tree, "measures", edit_value("{window: 100ms, deadline: 1s}"));
     for (uint32_t i = 0; i < scenario->producer_count; i++)

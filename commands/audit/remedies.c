@@ -3,8 +3,7 @@
 
 #include "analysis/measures/measures.h"
 #include "commands/audit/edit.h"
-#include "commands/audit/failures.h"
-#include "commands/audit/harm.h"
+#include "models/base/check.h"
 #include "models/base/units.h"
 #include "models/client/client.h"
 #include "sim/scenario/profile.h"
@@ -77,6 +76,16 @@ static bool lacks_all_confirms(const struct remedy_target *target)
     return is_passive(target) && queue_of(target)->confirm_after != CONFIRM_AFTER_ALL;
 }
 
+static bool lacks_second_copy(const struct remedy_target *target)
+{
+    return is_passive(target) && !is_rabbitmq(target) && !has_few_replicas(target) && queue_of(target)->min_in_sync < 2;
+}
+
+static bool elects_any(const struct remedy_target *target)
+{
+    return is_passive(target) && !is_rabbitmq(target) && queue_of(target)->unclean;
+}
+
 static bool lacks_catch_up(const struct remedy_target *target)
 {
     return is_passive(target) && !queue_of(target)->catch_up;
@@ -84,7 +93,9 @@ static bool lacks_catch_up(const struct remedy_target *target)
 
 static bool lacks_pause(const struct remedy_target *target)
 {
-    return is_passive(target) && target->scenario->partition_handling == PARTITION_IGNORE;
+    const struct scenario *scenario = target->scenario;
+    return (is_passive(target) || (scenario->stops_minority && scenario->node_count > 2)) &&
+           scenario->partition_handling == PARTITION_IGNORE;
 }
 
 static bool lacks_durability(const struct remedy_target *target)
@@ -202,6 +213,11 @@ static bool lacks_persistence(const struct scenario_producer *producer)
     return !producer->persistent;
 }
 
+static bool lacks_all_acks(const struct scenario_producer *producer)
+{
+    return producer->acks == ACKS_NONE || producer->acks == ACKS_LEADER;
+}
+
 static bool lacks_confirms(const struct scenario_producer *producer)
 {
     return !producer->confirms;
@@ -253,62 +269,103 @@ enum {
     OF_ALL = OF_NODES | NATURE_CONSUMER,
 };
 
+#define SILENCE_PRICE(who) "a " who " that is silent for 10 to 15 s, for example under load, loses its connections"
+#define BACKLOG_PRICE "a backlog can fill the memory or the disk, and the broker then refuses all publishers"
+
 const struct remedy remedies[] = {
-    {"quorum", "use a quorum queue", LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_quorum,
-     .sets_add = replication_sets},
-    {"followers", "keep three replicas", LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_followers,
-     .sets_add = replication_sets},
-    {"ticktime", "set net_ticktime = 10", OUTAGES, NATURE_SPLIT, "detector.timeout=2500ms",
-     .cluster_lacks = lacks_ticks},
-    {"pause-minority", "pause the minority", LOST, NATURE_SILENCE, "partition-handling=pause-minority",
-     .cluster_lacks = lacks_pause},
-    {"fsync", "fsync before each confirm", LOST, NATURE_CRASH, "fsync=each", .queue_lacks = lacks_fsync},
-    {"confirm-all", "confirm after all replicas", LOST, OF_NODES, "confirm-after=all",
-     .queue_lacks = lacks_all_confirms},
-    {"catch-up", "synchronise returning replicas", LOST | REJECTED | OUTAGES, OF_NODES, "catch-up=true",
-     .queue_lacks = lacks_catch_up},
-    {"durable", "make the queue durable", LOST, NATURE_CRASH, "durable=true", .queue_lacks = lacks_durability},
-    {"buffer", "let publishes wait for the queue", LOST | REJECTED, OF_NODES, "unavailable=buffer",
-     .queue_lacks = lacks_buffer},
-    {"deliveries", "raise the delivery limit to 20", EXPIRED, OF_ALL, "delivery-limit=20",
-     .queue_lacks = lacks_deliveries},
-    {"no-fall-back", "always wait for the followers", LOST, OF_NODES, "fall-back-after=never",
-     .queue_lacks = falls_back},
-    {"letters", "send dead letters at least once", LOST, OF_NODES, .queue_lacks = sends_letters_once,
-     .sets_add = letter_sets},
-    {"no-limit", "lift the length limit", EXPIRED | REJECTED, OF_ALL | NATURE_ALARM, .queue_lacks = has_limit,
-     .sets_add = limit_sets},
-    {"no-ttl", "lift the TTL", EXPIRED, OF_ALL | NATURE_ALARM, "ttl=never", .queue_lacks = has_ttl,
-     .producer_lacks = sets_ttl},
-    {"persistent", "publish persistent messages", LOST, NATURE_CRASH, "persistent=true",
-     .producer_lacks = lacks_persistence},
-    {"confirms", "publish with confirms", LOST, OF_NODES, "confirms=true", .producer_lacks = lacks_confirms},
-    {"attempts", "resend without a limit", REJECTED, OF_NODES, "retry.attempts=unlimited",
-     .producer_lacks = lacks_attempts},
-    {"no-deadline", "never give a message up", REJECTED, OF_NODES | NATURE_ALARM, "deadline=never",
-     .producer_lacks = lacks_patience},
-    {"timeout", "reconnect after 5 s without a confirm", OUTAGES, NATURE_SILENCE, "retry.timeout=5s",
-     .producer_lacks = lacks_timeout},
-    {"heartbeat", "set the heartbeat to 5 s", OUTAGES, NATURE_SILENCE, "client-detector.timeout=5s",
-     .cluster_lacks = lacks_heartbeats},
-    {"client-heartbeat", "set the clients' heartbeat to 5 s", OUTAGES, NATURE_SILENCE, "heartbeat-timeout=5s",
-     .client_lacks = lacks_own_heartbeats},
-    {"balancer", "connect through a load balancer", OUTAGES, OF_NODES, "connect=balancer",
-     .client_lacks = lacks_addresses},
-    {"subscribe", "subscribe again after a failure", OUTAGES, OF_ALL, "after-disconnect=abandon",
-     .consumer_lacks = lacks_return},
-    {"acks", "acknowledge after processing", LOST | STUCK, OF_ALL, "ack=manual", .consumer_lacks = lacks_acks},
-    {"consumer-timeout", "take messages back after 10 s", OUTAGES, NATURE_CONSUMER, "consumer-timeout=10s",
-     .queue_lacks = lacks_consumer_timeout},
-    {"two-consumers", "run a second consumer", OUTAGES, NATURE_CONSUMER, "count=2", .consumer_lacks = lacks_peer},
-    {"prefetch", "lower the prefetch to 1", DUPLICATED | STUCK, OF_ALL, "prefetch=1",
-     .consumer_lacks = lacks_small_prefetch},
-    {"dedupe", "let consumers skip messages that they have processed", DUPLICATED, OF_ALL, "dedupe.window=100000",
-     .consumer_lacks = lacks_dedupe},
+    {"quorum", "use a quorum queue", "each message takes disk space and network traffic on each replica",
+     LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_quorum, .sets_add = replication_sets, .slows = true},
+    {"followers", "keep three replicas", "each message takes disk space and network traffic on each replica",
+     LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_followers, .sets_add = replication_sets, .slows = true},
+    {"ticktime", "set net_ticktime = 10", SILENCE_PRICE("node") "; all nodes need the same value and a restart",
+     OUTAGES, NATURE_SILENCE, "detector.timeout=2500ms", .cluster_lacks = lacks_ticks},
+    {"pause-minority", "pause the minority", "a node that is cut off from the majority serves no client",
+     LOST | OUTAGES, NATURE_SILENCE, "partition-handling=pause-minority", .cluster_lacks = lacks_pause},
+    {"fsync", "fsync before each confirm", "the fsyncs of the disk limit the throughput", LOST, NATURE_CRASH,
+     "fsync=each", .queue_lacks = lacks_fsync, .slows = true},
+    {"confirm-all", "confirm after all replicas", "the slowest replica delays each confirm", LOST, OF_NODES,
+     "confirm-after=all", .queue_lacks = lacks_all_confirms, .slows = true},
+    {"min-in-sync", "demand two replicas in sync", "publishes fail while only one replica is in sync", LOST, OF_NODES,
+     "min-in-sync=2", .queue_lacks = lacks_second_copy},
+    {"clean", "elect only replicas that are in sync", "the queue has no leader until such a replica returns", LOST,
+     OF_NODES, "election.kind=clean", .queue_lacks = elects_any},
+    {"catch-up", "synchronise returning replicas", "a returning replica copies the whole backlog",
+     LOST | REJECTED | OUTAGES, OF_NODES, "catch-up=true", .queue_lacks = lacks_catch_up},
+    {"durable", "make the queue durable", "its messages take disk space", LOST, NATURE_CRASH, "durable=true",
+     .queue_lacks = lacks_durability, .slows = true},
+    {"buffer", "let publishes wait for the queue", "producers wait instead of getting an error", LOST | REJECTED,
+     OF_NODES, "unavailable=buffer", .queue_lacks = lacks_buffer},
+    {"deliveries", "raise the delivery limit to 20", "a message that always fails is processed more often", EXPIRED,
+     OF_ALL, "delivery-limit=20", .queue_lacks = lacks_deliveries},
+    {"no-fall-back", "always wait for the followers", "a slow follower delays each confirm", LOST, OF_NODES,
+     "fall-back-after=never", .queue_lacks = falls_back},
+    {"letters", "send dead letters at least once", "dead letters can arrive twice, and a full queue rejects publishes",
+     LOST, OF_NODES, .queue_lacks = sends_letters_once, .sets_add = letter_sets},
+    {"no-limit", "lift the length limit", BACKLOG_PRICE, EXPIRED | REJECTED, OF_ALL | NATURE_ALARM,
+     .queue_lacks = has_limit, .sets_add = limit_sets},
+    {"no-ttl", "lift the TTL", "consumers get old messages; " BACKLOG_PRICE, EXPIRED, OF_ALL | NATURE_ALARM,
+     "ttl=never", .queue_lacks = has_ttl, .producer_lacks = sets_ttl},
+    {"persistent", "publish persistent messages", "the messages take disk space", LOST, NATURE_CRASH, "persistent=true",
+     .producer_lacks = lacks_persistence, .slows = true},
+    {"acks-all", "let publishes wait for all replicas in sync", "the slowest replica delays each confirm", LOST,
+     OF_NODES, "acks=all", .producer_lacks = lacks_all_acks, .slows = true},
+    {"confirms", "publish with confirms", "producers must keep and resend unconfirmed messages, which can arrive twice",
+     LOST, OF_NODES, "confirms=true", .producer_lacks = lacks_confirms},
+    {"attempts", "resend without a limit", "producers keep their messages through an outage", REJECTED, OF_NODES,
+     "retry.attempts=unlimited", .producer_lacks = lacks_attempts},
+    {"no-deadline", "never give a message up", "producers keep their messages through an outage", REJECTED,
+     OF_NODES | NATURE_ALARM, "deadline=never", .producer_lacks = lacks_patience},
+    {"timeout", "reconnect after 5 s without a confirm", "a slow confirm causes a resend, and so a duplicate",
+     1 << HARM_PUBLISH_OUTAGE, NATURE_SILENCE, "retry.timeout=5s", .producer_lacks = lacks_timeout},
+    {"heartbeat", "set the heartbeat to 5 s", SILENCE_PRICE("client"), OUTAGES, NATURE_SILENCE,
+     "client-detector.timeout=5s", .cluster_lacks = lacks_heartbeats},
+    {"client-heartbeat", "set the clients' heartbeat to 5 s", SILENCE_PRICE("client"), OUTAGES, NATURE_SILENCE,
+     "heartbeat-timeout=5s", .client_lacks = lacks_own_heartbeats},
+    {"balancer", "connect through a load balancer", "a load balancer, which can fail too", OUTAGES, OF_NODES,
+     "connect=balancer", .client_lacks = lacks_addresses},
+    {"subscribe", "subscribe again after a failure", "consumers need code for it", 1 << HARM_DELIVERY_OUTAGE, OF_ALL,
+     "after-disconnect=abandon", .consumer_lacks = lacks_return},
+    {"acks", "acknowledge after processing", "a message can be processed twice", LOST | STUCK, OF_ALL, "ack=manual",
+     .consumer_lacks = lacks_acks},
+    {"consumer-timeout", "take messages back after 10 s", "a task that takes longer is processed again", OUTAGES,
+     NATURE_CONSUMER, "consumer-timeout=10s", .queue_lacks = lacks_consumer_timeout},
+    {"two-consumers", "run a second consumer", "messages are no longer processed in their order", OUTAGES,
+     NATURE_CONSUMER, "count=2", .consumer_lacks = lacks_peer},
+    {"prefetch", "lower the prefetch to 1", "a consumer waits a round trip for each message, so its throughput falls",
+     DUPLICATED | STUCK, OF_ALL, "prefetch=1", .consumer_lacks = lacks_small_prefetch},
+    {"dedupe", "let consumers skip messages that they have processed",
+     "each consumer must remember the identifiers of its messages, and does not know those of the others", DUPLICATED,
+     OF_ALL, "dedupe.window=100000", .consumer_lacks = lacks_dedupe},
     {.name = NULL},
 };
 
-G_STATIC_ASSERT(G_N_ELEMENTS(remedies) <= 32); /* a set of them is an unsigned */
+G_STATIC_ASSERT(G_N_ELEMENTS(remedies) <= REMEDIES_MAX);
+
+unsigned remedy_named(const char *name)
+{
+    unsigned remedy = 0;
+    for (; !g_str_equal(remedies[remedy].name, name); remedy++)
+        CHECK(remedies[remedy + 1].name != NULL);
+    return remedy;
+}
+
+remedy_set remedies_named(const char *names)
+{
+    g_auto(GStrv) each = g_strsplit(names, " ", -1);
+    remedy_set set = 0;
+    for (char **name = each; *name != NULL; name++)
+        set |= remedy_bit(remedy_named(*name));
+    return set;
+}
+
+remedy_set remedies_against(enum harm harm, const struct standard_failure *failure)
+{
+    remedy_set set = 0;
+    for (unsigned i = 0; remedies[i].name != NULL; i++)
+        if ((remedies[i].harms >> harm & 1) != 0 && (remedies[i].natures & failure->nature) != 0)
+            set |= remedy_bit(i);
+    return set;
+}
 
 static bool client_lacks(const struct remedy *remedy, const struct scenario_access *access)
 {
@@ -325,6 +382,8 @@ void remedy_sets(const struct remedy *remedy, const struct remedy_target *target
         set_add(sets, "queues", queue_of(target)->name, remedy->setting);
     if (remedy->cluster_lacks != NULL && remedy->cluster_lacks(target))
         g_ptr_array_add(sets, g_strconcat("cluster.", remedy->setting, NULL));
+    if (remedy->client_lacks == NULL && remedy->producer_lacks == NULL && remedy->consumer_lacks == NULL)
+        return;
     for (uint32_t i = 0; i < scenario->producer_count; i++) {
         const struct scenario_producer *producer = &scenario->producers[i];
         bool lacks =

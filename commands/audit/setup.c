@@ -2,39 +2,42 @@
 
 #include <string.h>
 
+#include "models/base/check.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/source.h"
 #include "sim/scenario/yaml_tree.h"
 
-struct change {
-    unsigned remedy;
-    uint32_t queue;
-    char *set;
-};
-
 static void change_clear(void *change)
 {
-    g_free(((struct change *)change)->set);
+    g_free(((struct setup_change *)change)->set);
 }
 
-struct setup *setup_new(const char *file, struct tree_node *tree, GPtrArray **ret_problems)
+struct setup *setup_new(const char *file, struct tree_node *tree, const char *label, GPtrArray **ret_problems)
 {
+    struct scenario *scenario = scenario_load_tree(file, tree, NULL, ret_problems);
+    if (scenario == NULL) {
+        tree_free(tree);
+        return NULL;
+    }
     struct setup *setup = g_new(struct setup, 1);
-    *setup = (struct setup){.tree = tree,
-                            .scenario = scenario_load_tree(file, tree, NULL, ret_problems),
-                            .changes = g_array_new(FALSE, FALSE, sizeof(struct change))};
-    g_array_set_clear_func(setup->changes, change_clear);
-    if (setup->scenario != NULL)
-        return setup;
-    setup_free(setup);
-    return NULL;
+    *setup = (struct setup){g_strdup(label), tree, scenario, g_new(GArray *, scenario->queue_count)};
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        setup->changes[queue] = g_array_new(FALSE, FALSE, sizeof(struct setup_change));
+        g_array_set_clear_func(setup->changes[queue], change_clear);
+    }
+    return setup;
 }
 
 void setup_free(struct setup *setup)
 {
+    if (setup == NULL)
+        return;
+    for (uint32_t queue = 0; queue < setup->scenario->queue_count; queue++)
+        g_array_unref(setup->changes[queue]);
+    g_free(setup->changes);
     scenario_free(setup->scenario);
     tree_free(setup->tree);
-    g_array_unref(setup->changes);
+    g_free(setup->label);
     g_free(setup);
 }
 
@@ -59,73 +62,43 @@ static bool sets_apply(struct setup *setup, const char *const *sets)
     return true;
 }
 
-static void remedy_apply(struct setup *setup, unsigned remedy)
+static void remedy_apply(struct setup *setup, unsigned remedy, const remedy_set *wanted)
 {
-    g_autoptr(GPtrArray) sets = g_ptr_array_new(); /* the changes own them */
-    guint before = setup->changes->len;
-    for (uint32_t queue = 0; queue < setup->scenario->queue_count; queue++) {
-        guint known = sets->len;
-        remedy_sets(&remedies[remedy], &(struct remedy_target){setup->scenario, setup->tree, queue}, sets);
-        for (; known < sets->len; known++)
-            g_array_append_vals(setup->changes, &(struct change){remedy, queue, sets->pdata[known]}, 1);
+    uint32_t queues = setup->scenario->queue_count;
+    g_autoptr(GPtrArray) all = g_ptr_array_new(); /* the changes own the texts */
+    g_autoptr(GHashTable) known = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autofree guint *before = g_new(guint, queues);
+    for (uint32_t queue = 0; queue < queues; queue++) {
+        g_autoptr(GPtrArray) sets = g_ptr_array_new();
+        before[queue] = setup->changes[queue]->len;
+        if (remedy_is_in(wanted[queue], remedy))
+            remedy_sets(&remedies[remedy], &(struct remedy_target){setup->scenario, setup->tree, queue}, sets);
+        for (guint i = 0; i < sets->len; i++) {
+            g_array_append_vals(setup->changes[queue], &(struct setup_change){remedy, sets->pdata[i]}, 1);
+            if (g_hash_table_add(known, sets->pdata[i]))
+                g_ptr_array_add(all, sets->pdata[i]);
+        }
     }
-    g_ptr_array_add(sets, NULL);
-    if (sets->len > 1 && !sets_apply(setup, (const char *const *)sets->pdata))
-        g_array_set_size(setup->changes, before);
+    g_ptr_array_add(all, NULL);
+    if (all->len > 1 && !sets_apply(setup, (const char *const *)all->pdata))
+        for (uint32_t queue = 0; queue < queues; queue++)
+            g_array_set_size(setup->changes[queue], before[queue]);
 }
 
-struct setup *setup_remedied(const struct setup *base, unsigned wanted)
+struct setup *setup_remedied(const struct setup *base, const remedy_set *wanted, const char *label)
 {
     g_autoptr(GPtrArray) notes = NULL;
-    struct setup *setup = setup_new(base->scenario->file, tree_copy(base->tree), &notes);
-    setup->remedies = wanted;
+    struct setup *setup = setup_new(base->scenario->file, tree_copy(base->tree), label, &notes);
+    CHECK(setup != NULL);
     for (unsigned remedy = 0; remedies[remedy].name != NULL; remedy++)
-        if ((wanted >> remedy & 1) != 0)
-            remedy_apply(setup, remedy);
+        remedy_apply(setup, remedy, wanted);
     return setup;
 }
 
-/* By queue. The caller frees it. */
-static bool *siblings_of(const struct scenario *scenario, uint32_t queue)
+remedy_set setup_remedies(const struct setup *setup, uint32_t queue)
 {
-    bool *siblings = g_new0(bool, scenario->queue_count);
-    for (uint32_t i = 0; i < scenario->producer_count; i++) {
-        const struct scenario_producer *producer = &scenario->producers[i];
-        if (!scenario_producer_enters(producer, queue))
-            continue;
-        siblings[producer->queue] = true;
-        for (uint32_t further = 0; further < producer->further_count; further++)
-            siblings[producer->further[further]] = true;
-    }
-    return siblings;
-}
-
-unsigned setup_changes(const struct setup *setup, uint32_t queue, GPtrArray *sets)
-{
-    g_autofree bool *siblings = siblings_of(setup->scenario, queue);
-    unsigned found = 0;
-    for (guint i = 0; i < setup->changes->len; i++) {
-        const struct change *change = &g_array_index(setup->changes, struct change, i);
-        if (change->queue != queue && !(siblings[change->queue] && remedies[change->remedy].queue_lacks != NULL))
-            continue;
-        found |= 1u << change->remedy;
-        if (sets != NULL && !g_ptr_array_find_with_equal_func(sets, change->set, g_str_equal, NULL))
-            g_ptr_array_add(sets, change->set);
-    }
+    remedy_set found = 0;
+    for (guint i = 0; i < setup->changes[queue]->len; i++)
+        found |= remedy_bit(g_array_index(setup->changes[queue], struct setup_change, i).remedy);
     return found;
-}
-
-char *setup_advice(const struct setup *setup, uint32_t queue)
-{
-    GString *text = g_string_new(NULL);
-    unsigned own = 0;
-    for (guint i = 0; i < setup->changes->len; i++)
-        if (g_array_index(setup->changes, struct change, i).queue == queue)
-            own |= 1u << g_array_index(setup->changes, struct change, i).remedy;
-    for (unsigned rest = setup_changes(setup, queue, NULL); rest != 0; rest &= rest - 1) {
-        int remedy = __builtin_ctz(rest);
-        g_string_append_printf(text, "%s%s%s", text->len > 0 ? ", and " : "", remedies[remedy].advice,
-                               (own >> remedy & 1) != 0 ? "" : " for the other queues of its producers");
-    }
-    return g_string_free(text, FALSE);
 }

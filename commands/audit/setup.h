@@ -1,27 +1,28 @@
-/* A scenario without faults, with a set of remedies. Each remedy changes all queues that lack it, so that one trial
- * serves them all. */
+/* A loaded scenario, and the remedies that have changed it. */
 #ifndef CRASHQ_AUDIT_SETUP_H
 #define CRASHQ_AUDIT_SETUP_H
 
 #include "commands/audit/remedies.h"
 
+struct setup_change {
+    unsigned remedy; /* its row in remedies[] */
+    char *set;       /* an argument of --set */
+};
+
 struct setup {
-    unsigned remedies; /* bits: rows of remedies[] */
+    char *label; /* in the names of its files, such as "+plan" */
     struct tree_node *tree;
     struct scenario *scenario;
-    GArray *changes; /* see setup.c */
+    GArray **changes; /* by queue: struct setup_change */
 };
 
 /* Takes ownership of `tree`. Returns NULL after a problem; *ret_problems is as for scenario_load_tree(). */
-struct setup *setup_new(const char *file, struct tree_node *tree, GPtrArray **ret_problems);
-/* Leaves out a remedy that the scenario cannot have. */
-struct setup *setup_remedied(const struct setup *base, unsigned wanted);
+struct setup *setup_new(const char *file, struct tree_node *tree, const char *label, GPtrArray **ret_problems);
+/* A copy of `base` with the remedies that are `wanted`, by queue. Leaves out a remedy that the scenario cannot have. */
+struct setup *setup_remedied(const struct setup *base, const remedy_set *wanted, const char *label);
 void setup_free(struct setup *setup);
 
-/* The remedies that changed a queue, or one that shares a producer with it: their confirms depend on each other. Adds
- * their arguments of --set, which the setup owns, unless `sets` is NULL. */
-unsigned setup_changes(const struct setup *setup, uint32_t queue, GPtrArray *sets);
-/* These remedies in words. The caller frees the text. */
-char *setup_advice(const struct setup *setup, uint32_t queue);
+/* The remedies that have changed a queue, its clients, or the cluster for it. */
+remedy_set setup_remedies(const struct setup *setup, uint32_t queue);
 
 #endif

@@ -49,6 +49,8 @@ static inline bool queue_is_unsynced(const struct scenario *scenario, uint32_t q
 
 /* cases.c */
 struct trial *trial_new(const struct standard_failure *failure, const struct setup *setup);
+/* A trial with one case: that of `like`, in another setup. `loser` is the queue whose losses it must show, if any. */
+struct trial *trial_like(const struct audit_case *like, const struct setup *setup, uint32_t loser);
 void trial_free(struct trial *trial);
 /* The scenario of a case. The caller frees it. */
 struct tree_node *audit_case_tree(const struct audit_case *one);

@@ -25,6 +25,7 @@ struct imported_queue {
     guint file;                    /* its position in the request */
     const char *name, *host;       /* in the broker; `host` is NULL in NATS and Kafka */
     const struct tree_node *entry; /* in the definitions; NULL in NATS and Kafka */
+    const char *type;              /* "classic", "quorum" or "stream"; NULL in NATS and Kafka */
     bool measured;                 /* its rate and its consumers come from a file */
 };
 

@@ -4,5 +4,6 @@
 
 #include "commands/import/imported.h"
 #include "commands/import/json_tree.h"
+#include "commands/import/rulebook.h"
 
 #endif

@@ -67,22 +67,29 @@ static const struct {
     {" selector-fields selector-field-max-bytes ", TYPE_ANY, .since = VERSION(4, 3)},
 };
 
+bool policy_key_applies(unsigned version, unsigned type, const char *key)
+{
+    g_autofree char *word = g_strconcat(" ", key, " ", NULL);
+    for (size_t row = 0; row < G_N_ELEMENTS(unsupported); row++) {
+        bool current =
+            version >= unsupported[row].since && (unsupported[row].before == 0 || version < unsupported[row].before);
+        if (current && (unsupported[row].types & type) != 0 && strstr(unsupported[row].keys, word) != NULL)
+            return false;
+    }
+    return true;
+}
+
 /* Notes the key that keeps the policy from the queue. */
 static bool policy_is_supported(struct import *import, const struct policy *policy, unsigned type, const char *queue)
 {
     for (guint i = 0; i < policy->definition->items->len; i += 2) {
         const struct tree_node *key = policy->definition->items->pdata[i];
-        g_autofree char *word = g_strconcat(" ", key->text, " ", NULL);
-        for (size_t row = 0; row < G_N_ELEMENTS(unsupported); row++) {
-            bool current = import->version >= unsupported[row].since &&
-                           (unsupported[row].before == 0 || import->version < unsupported[row].before);
-            if (!current || (unsupported[row].types & type) == 0 || strstr(unsupported[row].keys, word) == NULL)
-                continue;
-            g_autofree char *reason =
-                g_strdup_printf("RabbitMQ skips a whole policy with '%s' for this type of queue", key->text);
-            notes_add(import->notes, key->at, reason, "queue", queue, policy->name);
-            return false;
-        }
+        if (policy_key_applies(import->version, type, key->text))
+            continue;
+        g_autofree char *reason =
+            g_strdup_printf("RabbitMQ skips a whole policy with '%s' for this type of queue", key->text);
+        notes_add(import->notes, key->at, reason, "queue", queue, policy->name);
+        return false;
     }
     return true;
 }
@@ -158,8 +165,9 @@ void operator_policy_add(struct import *import, const struct tree_node *entry)
     policy_read(import, policies_of(import, entry), entry, POLICY_OF_OPERATOR);
 }
 
-const struct tree_node *policy_find(struct import *import, const struct tree_node *entry, unsigned target,
-                                    enum policy_owner owner)
+/* `skips`: as the broker does, it passes over a policy with a key that the queue does not support. */
+static struct policy *policy_best(struct import *import, const struct tree_node *entry, unsigned target,
+                                  enum policy_owner owner, bool skips)
 {
     const GArray *policies = policies_of(import, entry);
     g_autofree char *name = g_utf8_make_valid(text_of(entry, "name", ""), -1);
@@ -170,18 +178,32 @@ const struct tree_node *policy_find(struct import *import, const struct tree_nod
         if (policy->owner != owner || (policy->targets & target) == 0 || (best && policy->priority < best->priority) ||
             strncmp(name, policy->prefix, policy->prefix_length) != 0 || !g_regex_match(policy->pattern, name, 0, NULL))
             continue;
-        if (!policy_is_supported(import, policy, target, name))
+        if (skips && !policy_is_supported(import, policy, target, name))
             continue;
         tied = best != NULL && policy->priority == best->priority;
         best = tied ? best : policy;
     }
-    if (best == NULL)
-        return NULL;
     if (tied)
         notes_add(import->notes, best->entry->at, "RabbitMQ may choose another policy of the same priority",
                   target == POLICY_FOR_EXCHANGES ? "exchange" : "queue", name, best->name);
+    return best;
+}
+
+const struct tree_node *policy_find(struct import *import, const struct tree_node *entry, unsigned target,
+                                    enum policy_owner owner)
+{
+    struct policy *best = policy_best(import, entry, target, owner, true);
+    if (best == NULL)
+        return NULL;
     best->used = true;
     return best->definition;
+}
+
+const struct tree_node *policy_entry_find(struct import *import, const struct tree_node *entry, unsigned target,
+                                          bool skips)
+{
+    const struct policy *best = policy_best(import, entry, target, POLICY_OF_USER, skips);
+    return best != NULL ? best->entry : NULL;
 }
 
 const struct tree_node *policy_find_mirroring(const struct import *import, const char *host)

@@ -168,7 +168,10 @@ void import_queue(struct import *import, const struct tree_node *entry)
 {
     const char *own = text_of(entry, "name", "");
     const char *host = host_of(import, entry), *name = names_declare(import->queue_names, host, own, entry->at);
-    import_origin_put(import, name, (struct imported_queue){.name = own, .host = host, .entry = entry}, entry->at);
+    enum queue_type type = queue_type_named(type_name(import, entry));
+    struct imported_queue origin = {.name = own, .host = host, .entry = entry};
+    origin.type = type == TYPE_QUORUM ? "quorum" : type == TYPE_STREAM ? "stream" : "classic";
+    import_origin_put(import, name, origin, entry->at);
     queue_add(import, entry, name, NULL);
 }
 

@@ -6,6 +6,8 @@
 #include "sim/scenario/profile.h"
 #include "sim/scenario/value.h"
 
+#define LIMIT "policy and argument of the queue, of which the lower one wins"
+
 static const struct setting {
     const char *profiles, *path; /* patterns */
     const char *name, *place;
@@ -24,9 +26,16 @@ static const struct setting {
     {"rabbitmq-*", "queues.*.replication", "x-queue-type", "argument of the queue",
      .words = "none=classic quorum=quorum"},
     {"rabbitmq-*", "queues.*.replicas", "x-quorum-initial-group-size", .place = "argument of a quorum queue"},
-    {"rabbitmq-*", "queues.*.delivery-limit", "delivery-limit", .place = "policy of a quorum queue"},
-    {"*mq*", "queues.*.ttl", "message-ttl", "policy, milliseconds", "never=unset", .step_ns = NS_PER_MS},
-    {"*mq*", "queues.*.max-length", "max-length", "policy", .words = "unlimited=unset"},
+    {"rabbitmq-3.*", "queues.*.delivery-limit", "delivery-limit", "policy of a quorum queue",
+     .words = "unlimited=unset"},
+    {"rabbitmq-*", "queues.*.delivery-limit", "delivery-limit", "policy of a quorum queue", .words = "unlimited=-1"},
+    {"*mq*", "queues.*.ttl", "message-ttl", LIMIT ", milliseconds", "never=unset", .step_ns = NS_PER_MS},
+    {"*mq*", "queues.*.max-length", "max-length", LIMIT, .words = "unlimited=unset"},
+    {"*mq*", "queues.*.max-bytes", "max-length-bytes", LIMIT, .words = "unlimited=unset"},
+    {"*mq*", "queues.*.durable", "durable", "declaration of the queue", .words = "true=true false=false"},
+    {"*mq*", "producers.*.persistent", "delivery_mode", "the producer", .words = "false=1 true=2"},
+    {"*mq*", "consumers.*.ack", "no_ack", "basic.consume", .words = "manual=false auto=true"},
+    {"rabbitmq-3.*", "queues.*.catch-up", "ha-sync-mode", "policy", .words = "false=manual true=automatic"},
     {"*mq*", "queues.*.overflow", "overflow", "policy", .words = "drop-head=drop-head reject=reject-publish"},
     {"rabbitmq-*", "queues.*.consumer-timeout", "consumer_timeout", "rabbitmq.conf, milliseconds",
      .step_ns = NS_PER_MS},
@@ -37,6 +46,10 @@ static const struct setting {
     {"lavinmq", "cluster.client-detector.timeout", "heartbeat", "lavinmq.ini and the client, seconds", "never=0",
      .step_ns = NS_PER_S},
     {"nats-*", "queues.*.replicas", "num_replicas", .place = "the stream"},
+    {"nats-*", "queues.*.ttl", "max_age", "the stream", "never=0", .step_ns = 1},
+    {"nats-*", "queues.*.max-length", "max_msgs", "the stream", .words = "unlimited=-1"},
+    {"nats-*", "queues.*.max-bytes", "max_bytes", "the stream", .words = "unlimited=-1"},
+    {"nats-*", "queues.*.durable", "storage", "a new stream", .words = "false=memory true=file"},
     {"nats-*", "queues.*.fsync", "sync_interval", "jetstream in the server's file", .words = "each=always"},
     {"nats-*", "queues.*.delivery-limit", "max_deliver", "the consumer", "unlimited=-1", .more = 1},
     {"nats-*", "consumers.*.prefetch", "max_ack_pending", "the consumer; multiply it by the number of clients",
@@ -66,7 +79,8 @@ static char *value_translate(const struct setting *setting, const char *value)
     return decimal_text(setting->step_ns > 0 ? (uint64_t)(ns / setting->step_ns) : count + setting->more, 0);
 }
 
-char *profile_setting_text(const struct scenario *scenario, const char *path, const char *value)
+bool profile_setting_find(const struct scenario *scenario, const char *path, const char *value,
+                          struct real_setting *ret_setting)
 {
     g_autofree char *dashed = g_strdelimit(g_strdup(path), "_", '-');
     for (size_t i = 0; scenario->profile && i < G_N_ELEMENTS(settings); i++) {
@@ -74,9 +88,18 @@ char *profile_setting_text(const struct scenario *scenario, const char *path, co
         if (!g_pattern_match_simple(setting->profiles, scenario->profile->name) ||
             !g_pattern_match_simple(setting->path, dashed))
             continue;
-        g_autofree char *theirs = value_translate(setting, value);
-        return theirs ? g_strdup_printf("%s = %s (%s)", setting->name, theirs, setting->place)
-                      : g_strdup_printf("%s (%s) has no value for %s", setting->name, setting->place, value);
+        *ret_setting = (struct real_setting){setting->name, setting->place, value_translate(setting, value)};
+        return true;
     }
-    return NULL;
+    return false;
+}
+
+char *profile_setting_text(const struct scenario *scenario, const char *path, const char *value)
+{
+    struct real_setting real;
+    if (!profile_setting_find(scenario, path, value, &real))
+        return NULL;
+    g_autofree char *theirs = real.value;
+    return theirs ? g_strdup_printf("%s = %s (%s)", real.name, theirs, real.place)
+                  : g_strdup_printf("%s (%s) has no value for %s", real.name, real.place, value);
 }

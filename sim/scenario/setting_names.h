@@ -8,4 +8,12 @@
  * scenario has no profile, or its broker no such setting. The caller frees it. */
 char *profile_setting_text(const struct scenario *scenario, const char *path, const char *value);
 
+struct real_setting {
+    const char *name, *place;
+    char *value; /* NULL: the broker has no such value. The caller frees it */
+};
+/* The same in its parts. False: there is no such setting. */
+bool profile_setting_find(const struct scenario *scenario, const char *path, const char *value,
+                          struct real_setting *ret_setting);
+
 #endif

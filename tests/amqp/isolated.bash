@@ -18,10 +18,11 @@ awaits() {
   exit 1
 }
 
-# rabbitmq_start BROKER_DIR PORT [PORT_OF_FIRST_NODE]: starts a node; its process is $!
+# rabbitmq_start BROKER_DIR PORT [PORT_OF_FIRST_NODE]: starts a node with $PLUGINS; its process is $!
 rabbitmq_start() {
   local home=$work/rabbitmq-$2
   mkdir "$home"
+  echo "[${PLUGINS:-}]." >"$home/plugins"
   printf '%s\n' "listeners.tcp.1 = 127.0.0.1:$2" "cluster_formation.classic_config.nodes.1 = r${3:-$2}@localhost" >"$home/rabbitmq.conf"
   [ $# -lt 3 ] || echo "cluster_formation.classic_config.nodes.2 = r$2@localhost" >>"$home/rabbitmq.conf"
   env -i PATH="$1/bin:/usr/bin:/bin" HOME="$work" LANG=C.UTF-8 RUNNING_UNDER_SYSTEMD=true RABBITMQ_LOGS=- \

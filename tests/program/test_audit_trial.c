@@ -26,7 +26,7 @@ static double lost_in(const char *failure_name)
     struct problems problems;
     problems_init(&problems, "slow.yaml");
     struct setup *setup =
-        setup_new("slow.yaml", source_read(slow_consumer, strlen(slow_consumer), NULL, &problems), &notes);
+        setup_new("slow.yaml", source_read(slow_consumer, strlen(slow_consumer), NULL, &problems), "", &notes);
     problems_clear(&problems);
     struct trial *trial = trial_new(failure, setup);
     g_ptr_array_add(trials, trial);

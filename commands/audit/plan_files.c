@@ -1,0 +1,255 @@
+/* The files of a plan, in the terms of its broker: definitions and their diff, lines for the broker's configuration,
+ * commands, and settings of clients. */
+#include <string.h>
+
+#include "analysis/text/words.h"
+#include "commands/audit/entries.h"
+#include "commands/audit/export.h"
+#include "commands/audit/plan.h"
+#include "commands/audit/rewrite.h"
+#include "sim/scenario/text_file.h"
+
+#define DEFINITIONS "definitions.json"
+#define EARLIER "definitions.before.json"
+
+struct sheets {
+    const struct audit *audit;
+    const char *configuration; /* the name of the broker's file */
+    GString *lines, *commands, *clients;
+    GHashTable *known; /* lines of all three */
+};
+
+/* Takes ownership of `text`. An empty one gives no file. */
+static void file_add(struct plan *plan, const char *name, char *text)
+{
+    if (*text != '\0')
+        g_array_append_vals(plan->files, &(struct plan_file){g_strdup(name), text}, 1);
+    else
+        g_free(text);
+}
+
+/* Takes ownership of `line`. */
+static void line_add(struct sheets *sheets, GString *sheet, char *line)
+{
+    if (g_hash_table_add(sheets->known, line))
+        g_string_append_printf(sheet, "%s\n", line);
+}
+
+/* ---- settings ---- */
+
+static char *queue_word(const struct audit *audit, uint32_t queue)
+{
+    const char *name = audit_queue_name(audit, queue);
+    const struct imported_queue *origin =
+        audit->input.imported != NULL ? imported_queue(audit->input.imported, name) : NULL;
+    return text_shell_quoted(origin != NULL ? origin->name : name);
+}
+
+/* The options are those of natscli's stream_command.go, and of Kafka's kafka-configs.sh. */
+static void setting_write(struct sheets *sheets, const struct real_setting *real, uint32_t queue)
+{
+    g_autofree char *name = queue_word(sheets->audit, queue);
+    if (g_str_has_prefix(real->place, "rabbitmq.conf") || g_str_has_prefix(real->place, "lavinmq.ini")) {
+        sheets->configuration = *real->place == 'r' ? "rabbitmq.conf" : "lavinmq.ini";
+        line_add(sheets, sheets->lines, g_strdup_printf("%s = %s", real->name, real->value));
+    } else if (g_str_has_prefix(real->place, "jetstream")) {
+        sheets->configuration = "nats-server.conf";
+        line_add(sheets, sheets->lines, g_strdup_printf("jetstream { %s: %s }", real->name, real->value));
+    } else if (g_str_equal(real->place, "the stream")) {
+        g_autofree char *option = g_strdelimit(g_strdup(real->name), "_", '-');
+        line_add(sheets, sheets->commands,
+                 g_strdup_printf("nats stream edit %s --%s=%s", name,
+                                 g_str_equal(option, "num-replicas") ? "replicas" : option,
+                                 g_str_equal(option, "max-age") ? "-1" : real->value));
+    } else if (g_str_equal(real->name, "replication.factor")) {
+        line_add(sheets, sheets->commands,
+                 g_strdup_printf("# Give each partition of %s %s replicas with kafka-reassign-partitions.sh.", name,
+                                 real->value));
+    } else if (g_str_equal(real->place, "the topic")) {
+        line_add(sheets, sheets->commands,
+                 g_strdup_printf("kafka-configs.sh --bootstrap-server \"${BROKER:?}\" --alter --entity-type topics "
+                                 "--entity-name %s --add-config %s=%s",
+                                 name, real->name, real->value));
+    }
+}
+
+/* Whom a change concerns: "producers", "consumers", "clients", or NULL for the broker alone. */
+static const char *clients_of(const char *set, const struct real_setting *real)
+{
+    if (g_str_has_prefix(set, "producers.") || (real != NULL && g_str_has_prefix(real->place, "the producer")))
+        return "producers";
+    if (g_str_has_prefix(set, "consumers.") || (real != NULL && g_str_has_prefix(real->place, "the consumer")))
+        return "consumers";
+    return real != NULL && strstr(real->place, "the client") != NULL ? "clients" : NULL;
+}
+
+static void change_write(struct sheets *sheets, const struct plan *plan, const struct setup_change *change,
+                         uint32_t queue)
+{
+    struct real_setting real = {0};
+    bool found = plan_setting_find(plan->intended->scenario, change->set, &real);
+    g_autofree char *value = real.value;
+    const char *clients = clients_of(change->set, found ? &real : NULL);
+    if (found)
+        setting_write(sheets, &real, queue);
+    if (clients == NULL)
+        return;
+    g_autofree char *who = g_str_has_prefix(change->set, "cluster.")
+                               ? g_strdup("all clients")
+                               : g_strdup_printf("%s of %s", clients, audit_queue_name(sheets->audit, queue));
+    g_autofree char *setting = found ? g_strdup_printf(" (%s = %s)", real.name, value) : g_strdup("");
+    line_add(sheets, sheets->clients, g_strdup_printf("%s: %s%s", who, remedies[change->remedy].advice, setting));
+}
+
+static void changes_write(struct sheets *sheets, const struct plan *plan)
+{
+    for (guint i = 0; i < plan->steps->len; i++) {
+        const struct plan_step *step = &g_array_index(plan->steps, struct plan_step, i);
+        if (plan->rewrite != NULL && remedy_is_in(plan->rewrite->remedies, step->remedy))
+            continue;
+        for (guint at = 0; at < step->queues->len; at++) {
+            uint32_t queue = g_array_index(step->queues, uint32_t, at);
+            const GArray *changes = plan->intended->changes[queue];
+            for (guint one = 0; one < changes->len; one++)
+                if (g_array_index(changes, struct setup_change, one).remedy == step->remedy)
+                    change_write(sheets, plan, &g_array_index(changes, struct setup_change, one), queue);
+        }
+    }
+}
+
+/* ---- definitions ---- */
+
+static bool is_export(const struct rewrite *rewrite)
+{
+    for (uint32_t queue = 0; queue < rewrite->queue_count; queue++)
+        if (!g_str_equal(rewrite->queues[queue].origin->format->name, "definitions") &&
+            !g_str_equal(rewrite->queues[queue].origin->format->name, "lavinmq"))
+            return false;
+    return true;
+}
+
+/* The export of one virtual host does not name it. */
+static char *host_word(const struct tree_node *entry)
+{
+    const char *host = entry_text(entry, "vhost", NULL);
+    return host != NULL ? text_shell_quoted(host) : g_strdup("\"${VHOST:?}\"");
+}
+
+/* An import changes no queue that exists, and deletes no policy. */
+static void definitions_commands_write(GString *commands, const struct rewrite *rewrite, guint masked)
+{
+    if (masked > 0)
+        g_string_append(commands, "if grep -qF '" EXPORT_MASK "' " DEFINITIONS
+                                  "; then echo 'Put your secrets back into " DEFINITIONS "' >&2; exit 1; fi\n");
+    for (uint32_t queue = 0; queue < rewrite->queue_count; queue++) {
+        const struct imported_queue *origin = rewrite->queues[queue].origin;
+        if (!rewrite->queues[queue].anew)
+            continue;
+        g_autofree char *host = host_word(origin->entry), *name = text_shell_quoted(origin->name);
+        if (g_str_equal(origin->type, "quorum"))
+            g_string_append(commands,
+                            "# A quorum queue refuses --if-empty. See that it is empty, then remove the option.\n");
+        g_string_append_printf(commands, "rabbitmqctl delete_queue --vhost=%s --if-empty -- %s\n", host, name);
+    }
+    if (entry_member(entry_at(rewrite->after, "queues", 0), "vhost") != NULL)
+        g_string_append(commands, "rabbitmqctl import_definitions \"$PWD/" DEFINITIONS "\"\n");
+    else
+        g_string_append(commands, "# Import " DEFINITIONS " into its virtual host in the management UI.\n");
+    for (guint i = 0; i < rewrite->cleared->len; i++) {
+        g_autofree char *host = host_word(rewrite->cleared->pdata[i]);
+        g_autofree char *name = text_shell_quoted(entry_text(rewrite->cleared->pdata[i], "name", ""));
+        g_string_append_printf(commands, "rabbitmqctl clear_policy --vhost=%s -- %s\n", host, name);
+    }
+}
+
+/* The list of running queues adds policies that only stand for their effect. */
+static char *definitions_text(const struct tree_node *definitions, guint *ret_masked)
+{
+    struct tree_node *copy = tree_copy(definitions);
+    static const char *const sections[] = {"policies", "operator_policies", "parameters"};
+    for (size_t section = 0; section < G_N_ELEMENTS(sections); section++)
+        for (guint i = 0; entry_at(copy, sections[section], i) != NULL; i++)
+            if (entry_member(entry_at(copy, sections[section], i), "reported") != NULL)
+                g_ptr_array_remove_index(tree_get(copy, sections[section])->items, i--);
+    char *text = export_text(copy, ret_masked);
+    tree_free(copy);
+    return text;
+}
+
+static void definitions_add(struct plan *plan, struct sheets *sheets)
+{
+    g_autofree char *before = definitions_text(plan->rewrite->before, &plan->masked);
+    g_autofree char *after = definitions_text(plan->rewrite->after, &plan->masked);
+    if (g_str_equal(before, after))
+        return;
+    file_add(plan, "definitions.diff", export_diff(before, EARLIER, after, DEFINITIONS));
+    file_add(plan, DEFINITIONS, g_steal_pointer(&after));
+    file_add(plan, EARLIER, g_steal_pointer(&before));
+    if (sheets->audit->input.imported->broker == BROKER_RABBITMQ)
+        definitions_commands_write(sheets->commands, plan->rewrite, plan->masked);
+}
+
+/* For queues that no export declares: those of an operator, or of the clients. */
+static void declarations_write(struct plan *plan, struct sheets *sheets, bool exported)
+{
+    g_autoptr(GString) changes = g_string_new(NULL);
+    for (uint32_t queue = 0; queue < plan->rewrite->queue_count; queue++) {
+        const GArray *lines = plan->rewrite->queues[queue].lines;
+        const char *name = audit_queue_name(sheets->audit, queue);
+        for (guint i = 0; i < lines->len; i++) {
+            const struct rewrite_line *line = &g_array_index(lines, struct rewrite_line, i);
+            if (line->declares)
+                line_add(sheets, sheets->clients, g_strdup_printf("clients that declare %s: %s", name, line->text));
+            if (!exported)
+                g_string_append_printf(changes, "%s: %s\n", name, line->text);
+        }
+    }
+    file_add(plan, "queues.txt", g_strdup(changes->str));
+}
+
+/* A quorum queue that exists gets no replicas on new nodes by itself. */
+static void growth_write(GString *commands, const struct plan *plan, const struct audit *audit)
+{
+    for (uint32_t queue = 0; queue < plan->rewrite->queue_count; queue++) {
+        const struct rewritten_queue *rewritten = &plan->rewrite->queues[queue];
+        if (rewritten->anew || !g_str_equal(rewritten->origin->type, "quorum") ||
+            audit->input.scenario->queues[queue].replicas == plan_setup(plan)->scenario->queues[queue].replicas)
+            continue;
+        g_string_append(commands, "for node in ${NEW_NODES:?}; do rabbitmq-queues grow \"$node\" all; done\n");
+        return;
+    }
+}
+
+static char *script_text(const struct plan *plan, const struct audit *audit, const GString *commands)
+{
+    uint32_t nodes = plan_setup(plan)->scenario->node_count;
+    g_autofree char *first = nodes > audit->input.scenario->node_count
+                                 ? g_strdup_printf("# First extend the cluster to %u nodes.\n", nodes)
+                                 : g_strdup("");
+    if (commands->len == 0)
+        return g_strdup("");
+    return g_strconcat(
+        "#!/bin/bash\n# Review these commands, and run them in this directory. crashq has not run them.\n"
+        "# Stop the producers of each queue that they delete, and let its consumers empty it.\n",
+        first, "set -e\n", commands->str, NULL);
+}
+
+void plan_files_add(struct plan *plan, const struct audit *audit)
+{
+    g_autoptr(GString) lines = g_string_new(NULL), commands = g_string_new(NULL), clients = g_string_new(NULL);
+    g_autoptr(GHashTable) known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    struct sheets sheets = {audit, "", lines, commands, clients, known};
+    if (plan->rewrite != NULL) {
+        bool exported = is_export(plan->rewrite);
+        if (exported)
+            definitions_add(plan, &sheets);
+        declarations_write(plan, &sheets, exported);
+        growth_write(commands, plan, audit);
+    }
+    changes_write(&sheets, plan);
+    if (lines->len > 0 && g_str_equal(sheets.configuration, "lavinmq.ini"))
+        g_string_prepend(lines, "[amqp]\n");
+    file_add(plan, sheets.configuration, g_strdup(lines->str));
+    file_add(plan, "commands.sh", script_text(plan, audit, commands));
+    file_add(plan, "clients.txt", text_escaped(clients->str, "\n"));
+}
