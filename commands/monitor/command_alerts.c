@@ -12,6 +12,7 @@
 struct alerts_options {
     GPtrArray *files;
     gint64 every_ns;
+    const char **labels;
     bool json;
 };
 
@@ -74,22 +75,61 @@ static void json_print(const struct scraped *scraped, const GArray *alerts)
     cli_print(text->str);
 }
 
-static int alerts_print(const struct alerts_options *options)
+/* Otherwise a rule that cannot fire here would look like one that has missed the fault. */
+static void obstacles_note(const GPtrArray *rules)
 {
-    g_autoptr(GPtrArray) rules = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 1; i < options->files->len; i++)
-        g_ptr_array_add(rules, g_strdup(options->files->pdata[i]));
-    if (rules->len == 0)
-        g_ptr_array_add(rules, shipped_path("plots/monitoring/alerts.yml"));
-    if (rules->pdata[0] == NULL)
-        return EXIT_IO;
+    for (guint i = 0; i < rules->len; i++) {
+        const struct alert_rule *rule = rules->pdata[i];
+        if (rule->obstacle != NULL && !rule->records)
+            cli_say(stderr, "crashq: note: %s: do not rely on the result for %s: %s\n", rule->file, rule->name,
+                    rule->obstacle);
+    }
+}
+
+/* False: an error was printed. */
+static bool rules_are_valid(const GPtrArray *rules)
+{
+    for (guint i = 0; i < rules->len; i++) {
+        const struct alert_rule *rule = rules->pdata[i];
+        if (rule->invalid) {
+            cli_say(stderr, "crashq: %s:%u: the rule %s is unusable: %s\n", rule->file, rule->line, rule->name,
+                    rule->obstacle);
+            return false;
+        }
+    }
+    return true;
+}
+
+static int rules_apply(const struct alerts_options *options, GPtrArray *rules)
+{
     struct scraped scraped;
-    int status = scraped_begin(&scraped, options->files->pdata[0], options->every_ns, 15 * NS_PER_S);
-    g_autoptr(GArray) alerts = status == EXIT_HELD ? alerts_evaluate(&scraped.series, rules, &status) : NULL;
-    if (alerts != NULL)
-        (options->json ? json_print : table_print)(&scraped, alerts);
+    int status = scraped_begin(&scraped, options->files->pdata[0], options->every_ns, 15 * NS_PER_S, options->labels);
+    struct evaluation evaluation = {.series = &scraped.series, .rules = rules, .all = true, .finds_series = true};
+    if (status == EXIT_HELD)
+        status = alerts_evaluate(&evaluation);
+    if (status == EXIT_HELD) {
+        evaluation_mark(&evaluation, rules);
+        obstacles_note(rules);
+        (options->json ? json_print : table_print)(&scraped, evaluation.alerts);
+    }
+    evaluation_clear(&evaluation);
     scraped_end(&scraped);
     return status;
+}
+
+static int alerts_print(const struct alerts_options *options)
+{
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 1; i < options->files->len; i++)
+        g_ptr_array_add(files, g_strdup(options->files->pdata[i]));
+    if (files->len == 0)
+        g_ptr_array_add(files, shipped_path("plots/monitoring/alerts.yml"));
+    if (files->pdata[0] == NULL)
+        return EXIT_IO;
+    g_ptr_array_add(files, NULL);
+    g_autoptr(GPtrArray) rules = alert_rules_load((const char *const *)files->pdata);
+    int status = rules == NULL ? EXIT_USAGE : alerts_check(rules);
+    return status != EXIT_HELD ? status : rules_are_valid(rules) ? rules_apply(options, rules) : EXIT_USAGE;
 }
 
 static int alerts_main(const void *parsed)
@@ -105,12 +145,15 @@ static int alerts_main(const void *parsed)
 
 static const char about[] =
     "Repeats a run, lets promtool evaluate alert rules on the metrics of its nodes, and prints how long after a\n"
-    "fault each alert fires. RULES are rule files of Prometheus (default: the rules that ship with crashq).";
+    "fault each alert fires. RULES are rule files of Prometheus, or resources of the kind PrometheusRule (default: "
+    "the\n"
+    "rules that ship with crashq).";
 
 #define OPTIONS struct alerts_options
 static const struct option_row rows[] = {
     {ARGUMENTS("RESULT [RULES...]", files)},
     {"every", "TIME", "Prometheus's scrape_interval and evaluation_interval (default: 15s)", DURATION(every_ns)},
+    OPTION_LABEL(labels),
     {"json", NULL, "print the alerts as a JSON array", FLAG(json)},
 };
 

@@ -12,6 +12,7 @@ struct export_options {
     GPtrArray *files;
     const char *as, *output, *epoch;
     gint64 every_ns;
+    const char **labels;
 };
 
 /* False: an error was printed. */
@@ -59,7 +60,7 @@ static int result_export(const struct export_options *options, const char *file)
     if (!epoch_read(options->epoch, &epoch_s) || (file != NULL && !figure_directory_exists(file)))
         return EXIT_USAGE;
     struct scraped scraped;
-    int status = scraped_begin(&scraped, options->files->pdata[0], options->every_ns, NS_PER_S);
+    int status = scraped_begin(&scraped, options->files->pdata[0], options->every_ns, NS_PER_S, options->labels);
     if (status == EXIT_HELD)
         status = metrics_write(&scraped.series, file, epoch_s);
     scraped_end(&scraped);
@@ -93,6 +94,7 @@ static const struct option_row rows[] = {
     {"as", "FORMAT", "openmetrics (default)", STRING(as)},
     {"every", "TIME", "time between two samples (default: 1s, or more for a run of over an hour)", DURATION(every_ns)},
     {"epoch", "DATE", "the run begins at this time (default: 2026-01-01T00:00:00Z)", STRING(epoch)},
+    OPTION_LABEL(labels),
 };
 
 const struct command command_export = {

@@ -2,6 +2,7 @@
 #ifndef CRASHQ_MONITOR_DOOR_H
 #define CRASHQ_MONITOR_DOOR_H
 
+#include "commands/monitor/alert_rules.h"
 #include "commands/monitor/alerts.h"
 #include "commands/monitor/http_port.h"
 #include "commands/monitor/meter.h"

@@ -38,8 +38,10 @@ static void port_answer(struct evhttp_request *request, void *context)
 {
     const struct port *port = context;
     g_autoptr(GString) text = g_string_new(NULL);
+    bool detailed = g_str_has_suffix(evhttp_uri_get_path(evhttp_request_get_evhttp_uri(request)), "/detailed");
     if (evhttp_request_get_command(request) == EVHTTP_REQ_GET)
-        meter_read(port->meter, port->node, page_add, &(struct page){.text = text, .last = METRICS});
+        meter_read(port->meter, port->node, detailed ? METER_DETAILED : METER_PER_OBJECT, page_add,
+                   &(struct page){.text = text, .last = METRICS});
     evhttp_add_header(evhttp_request_get_output_headers(request), "Content-Type",
                       "text/plain; version=0.0.4; charset=utf-8");
     evhttp_add_header(evhttp_request_get_output_headers(request), "Connection", "close");
@@ -54,6 +56,7 @@ static void port_prepare(void *context, struct evhttp *http)
     evhttp_set_timeout(http, PATIENCE_S);
     evhttp_set_cb(http, "/metrics", port_answer, context);
     evhttp_set_cb(http, "/metrics/per-object", port_answer, context);
+    evhttp_set_cb(http, "/metrics/detailed", port_answer, context);
 }
 
 static enum meter_reach port_reach(void *context)

@@ -27,11 +27,12 @@ static void fault_clear(void *fault)
     g_free(((struct scraped_fault *)fault)->name);
 }
 
-static int run_scrape(struct series *series, struct simulator *sim, const struct meter *meter,
-                      const struct repro *repro)
+static int run_scrape(struct series *series, struct simulator *sim, struct meter *meter, const struct repro *repro)
 {
     enum simulator_status status = SIMULATOR_RUNNING;
-    for (int64_t time_ns = 0; status == SIMULATOR_RUNNING; time_ns = ns_later(time_ns, series->every_ns)) {
+    int64_t time_ns = 0;
+    meter_use_clock(meter, &time_ns, 0);
+    for (; status == SIMULATOR_RUNNING; time_ns = ns_later(time_ns, series->every_ns)) {
         status = simulator_run(sim, time_ns, 0);
         if ((status == SIMULATOR_RUNNING || (status == SIMULATOR_DONE && simulator_now(sim) == time_ns)) &&
             !series_scrape(series, meter)) {
@@ -81,10 +82,11 @@ static int repro_scrape(struct scraped *scraped, const struct repro *repro, int6
     return status;
 }
 
-int scraped_begin(struct scraped *scraped, const char *result, int64_t every_ns, int64_t usual_ns)
+int scraped_begin(struct scraped *scraped, const char *result, int64_t every_ns, int64_t usual_ns,
+                  const char *const *labels)
 {
     int status = EXIT_USAGE;
-    scraped->series = series_begin(every_ns);
+    scraped->series = series_begin(every_ns, labels);
     scraped->faults = g_array_new(FALSE, FALSE, sizeof(struct scraped_fault));
     g_array_set_clear_func(scraped->faults, fault_clear);
     if (every_ns % NS_PER_MS != 0) {

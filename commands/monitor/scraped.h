@@ -15,9 +15,10 @@ struct scraped {
     GArray *faults; /* struct scraped_fault, in their order */
 };
 
-/* `every_ns` is --every. If it is 0, a short run is scraped each `usual_ns`. It needs
+/* `every_ns` is --every. If it is 0, a short run is scraped each `usual_ns`. `labels` are those of --label. It needs
  * scraped_end() in any case. Unless it returns EXIT_HELD, an error was printed. */
-int scraped_begin(struct scraped *scraped, const char *result, int64_t every_ns, int64_t usual_ns);
+int scraped_begin(struct scraped *scraped, const char *result, int64_t every_ns, int64_t usual_ns,
+                  const char *const *labels);
 void scraped_end(struct scraped *scraped);
 
 #endif

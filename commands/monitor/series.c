@@ -35,14 +35,50 @@ static const double *track_at(const struct track *track, guint scrape)
     return values == NULL || isnan(values[0]) ? NULL : values;
 }
 
-struct series series_begin(int64_t every_ns)
+bool option_label(const char *name, const char *text, void *member)
 {
-    return (struct series){.every_ns = every_ns, .tracks = g_tree_new_full(track_compare, NULL, track_free, NULL)};
+    if (!g_regex_match_simple("^(?!__)[a-zA-Z_]\\w*=.", text, G_REGEX_RAW, 0)) {
+        cli_say(stderr, "crashq: --%s takes NAME=VALUE, such as job=mq, not '%s'\n", name, text);
+        return false;
+    }
+    if (g_regex_match_simple("^(instance|vhost|queue|queue_type|protocol|peer|le|dead_letter_strategy|"
+                             "rabbitmq_(node|endpoint|version))=",
+                             text, G_REGEX_RAW, 0)) {
+        cli_say(stderr, "crashq: --%s %s: the nodes set this label themselves\n", name, text);
+        return false;
+    }
+    return option_append(name, text, member);
+}
+
+/* Of labels with one name, the last one counts. */
+static bool label_is_replaced(const char *label, const char *const *later)
+{
+    for (; later != NULL && *later != NULL; later++)
+        if (strncmp(label, *later, strcspn(label, "=") + 1) == 0)
+            return true;
+    return false;
+}
+
+struct series series_begin(int64_t every_ns, const char *const *labels)
+{
+    GString *all = g_string_new(label_is_replaced("job=", labels) ? NULL : "job=\"rabbitmq\"");
+    GString *cluster = g_string_new(NULL);
+    for (; labels != NULL && *labels != NULL; labels++) {
+        g_auto(GStrv) parts = g_strsplit(*labels, "=", 2);
+        if (!label_is_replaced(*labels, labels + 1))
+            metric_put_label(g_str_equal(parts[0], "rabbitmq_cluster") ? cluster : all, parts[0], parts[1]);
+    }
+    return (struct series){.every_ns = every_ns,
+                           .tracks = g_tree_new_full(track_compare, NULL, track_free, NULL),
+                           .labels = g_string_free(all, FALSE),
+                           .cluster = g_string_free(cluster, cluster->len == 0)};
 }
 
 void series_end(struct series *series)
 {
     g_tree_unref(series->tracks);
+    g_free(series->labels);
+    g_free(series->cluster);
 }
 
 struct target {
@@ -54,7 +90,11 @@ static void target_add(void *context, enum metric metric, const char *labels, co
 {
     const struct target *target = context;
     struct series *series = target->series;
-    g_autofree char *all = g_strjoin(",", target->labels, labels[0] != '\0' ? labels : NULL, NULL);
+    GString *joined = g_string_new(labels);
+    if (metric == METRIC_IDENTITY && series->cluster != NULL)
+        g_string_replace(joined, "rabbitmq_cluster=\"crashq\"", series->cluster, 1);
+    g_string_prepend(g_string_prepend(joined, labels[0] != '\0' ? "," : ""), target->labels);
+    g_autofree char *all = g_string_free(joined, FALSE);
     struct track *track = g_tree_lookup(series->tracks, &(struct track){.metric = metric, .labels = all});
     if (track == NULL) {
         track = g_new(struct track, 1);
@@ -71,13 +111,13 @@ bool series_scrape(struct series *series, const struct meter *meter)
 {
     const struct world_shape *shape = meter_shape(meter);
     for (uint32_t node = 0; node < shape->node_count; node++) {
-        g_autoptr(GString) labels = g_string_new("job=\"rabbitmq\"");
+        g_autoptr(GString) labels = g_string_new(series->labels);
         metric_put_label(labels, "instance", shape->actors[node].name);
         struct target target = {series, labels->str};
         bool answers = meter_reach(meter, node) == METER_ANSWERS;
         target_add(&target, METRIC_UP, "", &(double){answers});
         if (answers)
-            meter_read(meter, node, target_add, &target);
+            meter_read(meter, node, METER_PER_OBJECT | METER_DETAILED, target_add, &target);
     }
     return series->width * ++series->scrapes <= SERIES_VALUES_MAX;
 }
@@ -105,25 +145,12 @@ void series_write_open_metrics(const struct series *series, FILE *to, gint64 epo
     fputs("# EOF\n", to);
 }
 
-/* Of YAML. */
-static void scalar_put(GString *text, const char *scalar)
-{
-    g_string_append_c(text, '"');
-    for (const char *at = scalar; *at != '\0'; at = g_utf8_next_char(at)) {
-        if (g_ascii_isprint(*at))
-            g_string_append_printf(text, *at == '"' || *at == '\\' ? "\\%c" : "%c", *at);
-        else
-            g_string_append_printf(text, "\\U%08X", g_utf8_get_char(at));
-    }
-    g_string_append_c(text, '"');
-}
-
 static void input_put(GString *text, const struct track *track, guint index, guint scrapes)
 {
     g_autoptr(GString) name = g_string_new(NULL);
     metric_put_series(name, track->metric, track->labels, index);
     g_string_append(text, "  - series: ");
-    scalar_put(text, name->str);
+    metric_put_scalar(text, name->str);
     g_string_append(text, "\n    values: '");
     for (guint scrape = 0; scrape < scrapes; scrape++) {
         const double *values = track_at(track, scrape);

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "commands/cli/door.h"
 #include "commands/monitor/meter.h"
 
 #define SERIES_VALUES_MAX 10000000u
@@ -13,9 +14,20 @@ struct series {
     guint scrapes;    /* the first one is at time 0 */
     guint64 width;    /* values of all tracks at one time */
     GTree *tracks;
+    char *labels;  /* of all targets */
+    char *cluster; /* the label rabbitmq_cluster, as the user names it; or NULL */
 };
 
-struct series series_begin(int64_t every_ns);
+/* The parser of --label NAME=VALUE, which can be repeated. */
+option_parser option_label;
+#define OPTION_LABEL(member)                                                                                           \
+    {                                                                                                                  \
+        "label", "NAME=VALUE", "a label that your rules select, such as job=mq or namespace=prod; can be repeated",    \
+            REPEATED(option_label, member)                                                                             \
+    }
+
+/* `labels` are those of --label, or NULL. */
+struct series series_begin(int64_t every_ns, const char *const *labels);
 void series_end(struct series *series);
 /* Scrapes all nodes once more. False: there are now more than SERIES_VALUES_MAX values. */
 bool series_scrape(struct series *series, const struct meter *meter);

@@ -464,6 +464,7 @@ int server_run(struct scenario *scenario, const struct server_options *options)
     if (options->metrics.wanted) {
         listeners.applied = meter_applied;
         listeners.applied_context = server.meter = meter_new(server.stage->shape);
+        meter_use_clock(server.meter, &server.stage->now_ns, 0);
     }
     server.stage->sim = simulator_new(server.stage->shape, &listeners);
     server.strikes = (struct strikes){

@@ -56,5 +56,7 @@ struct queue_view broker_queue_view(const struct node *node, uint16_t queue);
 /* Whether the node has refused a publish since its boot because its memory was full. Its later behaviour then differs
  * from that of a larger node. */
 bool broker_was_full(const struct node *node);
+/* The bytes of its messages. They are counted only if the node has a limit for them. */
+struct node_usage broker_usage(const struct node *node);
 
 #endif

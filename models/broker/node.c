@@ -371,6 +371,11 @@ struct queue_view broker_queue_view(const struct node *node, uint16_t queue)
     return view;
 }
 
+struct node_usage broker_usage(const struct node *node)
+{
+    return (struct node_usage){node->pool.memory_bytes, node->pool.disk_bytes};
+}
+
 bool broker_was_full(const struct node *node)
 {
     return node->full;

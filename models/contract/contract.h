@@ -209,4 +209,8 @@ struct queue_view {
     uint64_t stored, committed; /* Raft groups: the last entry that this replica can vouch for, and its commit index */
 };
 
+struct node_usage { /* as struct alarm_limits counts it */
+    uint64_t memory_bytes, disk_bytes;
+};
+
 #endif

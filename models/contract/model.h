@@ -43,6 +43,7 @@ struct model {
     const char *name; /* its word for the key `model`; NULL: "unnamed-" and the number of its row */
     const char *(*frame_name)(uint8_t kind); /* of a frame from FRAME_OWN on, for traces; NULL: "own frame" */
     void (*verify)(const struct node *node, struct node *scratch, uint64_t block_bytes); /* NULL: nothing is tested */
+    struct node_usage (*usage)(const struct node *node); /* NULL: no metrics of memory and disk */
 };
 
 /* Declares the functions that a model with this name can define. */
@@ -55,6 +56,7 @@ struct model {
     void name##_canonical(const struct node *node, const struct anchor *anchors, int count, struct node *ret_node,     \
                           uint64_t block_bytes);                                                                       \
     struct queue_view name##_queue_view(const struct node *node, uint16_t queue);                                      \
+    struct node_usage name##_usage(const struct node *node);                                                           \
     bool name##_was_full(const struct node *node);                                                                     \
     void name##_verify(const struct node *node, struct node *scratch, uint64_t block_bytes);                           \
     const char *name##_frame_name(uint8_t kind)

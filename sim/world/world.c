@@ -532,6 +532,12 @@ struct queue_view world_queue(const struct world *world, uint32_t node, uint16_t
     return world->shape->model->queue_view(actor_core(world_block(world, node)), queue);
 }
 
+struct node_usage world_usage(const struct world *world, uint32_t node)
+{
+    CHECK(node < world->shape->node_count && world_actor_up(world, node));
+    return world->shape->model->usage(actor_core(world_block(world, node)));
+}
+
 /* ---- snapshots ----
  *
  * A snapshot contains the used bytes of every part, one after the other. All other bytes of a part are zero, so

@@ -87,6 +87,10 @@ static void each_node_answers_for_itself(void **state)
     const struct scrape *scrape = ask(*state, 500, "", 60000);
     assert_non_null(scrape->samples);
     assert_string_equal(exposed_label(scrape->samples->pdata[0], "rabbitmq_node"), "rabbit@n2");
+    scrape = ask(*state, 500, "/metrics/detailed?family=queue_metrics", 60000);
+    assert_string_equal(exposed_label(scrape->samples->pdata[0], "rabbitmq_endpoint"), "detailed");
+    for (guint i = 2; i < scrape->samples->len; i++)
+        assert_true(g_str_has_prefix(((struct exposed *)scrape->samples->pdata[i])->name, "rabbitmq_detailed_"));
     assert_string_equal(ask(*state, 500, "/other", 60000)->problem, "answers with HTTP status 404");
 }
 
