@@ -231,6 +231,7 @@ static const struct {
     {IN_ELECTION, "timeout", is_passive, NULL},
     {IN_ELECTION, "pre-vote", is_passive, NULL},
     {IN_ELECTION, "votes", is_passive, NULL},
+    {IN_ELECTION, "consumers", is_passive, NULL},
     {IN_ELECTION, "kind", is_not_passive, NULL},
     {IN_PRODUCER, "messages", is_closed_loop, "<messages>"},
     {IN_PRODUCER, "messages", has_fixed_arrivals, NULL},

@@ -69,6 +69,9 @@ enum client_order {
     ORDER_RANDOM, /* any, and the others follow in a random order, too */
 };
 
+/* `value` of TIMER_SERVICE if the answer to this message would get lost. The consumer then sends none. */
+#define SERVICE_LOSES_ACK 1
+
 /* `value` of OBSERVE_LOST and OBSERVE_OPENED if only the subscription ends or begins, and the connection stays. */
 #define CLIENT_SUBSCRIPTION 1
 
@@ -137,7 +140,8 @@ struct client_config {
         int64_t pending_ns;
     };
     uint32_t jitter_ppm; /* a back-off is longer or shorter by up to this share */
-    uint32_t order;      /* enum client_order */
+    uint16_t order;      /* enum client_order */
+    uint16_t loses_acks; /* consumer: its host can give it SERVICE_LOSES_ACK */
 };
 
 #define CLIENT_ADDRESS_BITS 4u

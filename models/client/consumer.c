@@ -341,8 +341,10 @@ static void link_served(struct step *step, struct link *link)
 void consumer_served(struct step *step)
 {
     struct client *client = step->client;
+    CHECK(client->serving != 0);
+    if (client->serving != SERVING_ORPHAN && step->in->value == SERVICE_LOSES_ACK)
+        consumer_orphan_task(client, link_at(client, client->serving - 1u));
     uint8_t serving = client->serving;
-    CHECK(serving != 0);
     client->serving = 0;
     if (serving == SERVING_ORPHAN)
         orphan_served(step);

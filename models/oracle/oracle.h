@@ -153,7 +153,7 @@ enum wire_event {
     WIRE_CLOSED,   /* the node closed it */
     WIRE_BLOCKED,  /* the send window to a client is full */
     WIRE_DELIVERY, /* the node sent `message` to a client, with the delivery tag `tag` */
-    WIRE_ANSWER,   /* it received the answer of a client to the delivery `tag` */
+    WIRE_ANSWER,   /* it received the answer of a client to the delivery `tag`. position 1: earlier ones can be open */
     WIRE_COPY,     /* it received the part of a copy of `queue` that begins at place `tag` */
     WIRE_POSITION, /* it told a node that `tag` is its last operation of `queue`, named as in OBSERVE_APPENDED */
     WIRE_BACKLOG,  /* before a review: the node has work left for further steps */

@@ -105,7 +105,8 @@ static void wire_seen(const struct judgement *judgement)
     if (seen->value == WIRE_DELIVERY)
         delivery_sent(judgement);
     else if (seen->value == WIRE_ANSWER)
-        deliveries_forget(judgement->oracle, first, first | (uint32_t)seen->tag);
+        deliveries_forget(judgement->oracle, seen->position ? first | (uint32_t)seen->tag : first,
+                          first | (uint32_t)seen->tag);
     else if (seen->value == WIRE_LOST || seen->value == WIRE_CLOSED || seen->value == WIRE_CANCEL)
         deliveries_forget(judgement->oracle, first, first | UINT32_MAX);
 }

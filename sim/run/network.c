@@ -277,6 +277,14 @@ void network_send_dropped(struct simulator *sim, const struct world_effects *eff
     }
 }
 
+void network_send_unacknowledged(struct simulator *sim, uint32_t connection)
+{
+    const struct lane *to_node = lane_of(sim, connection, 1);
+    if (!to_node->retransmitting && to_node->sent_ns > lane_of(sim, connection, 0)->sent_ns &&
+        sim->now_ns - to_node->sent_ns < sim->scenario->ack_delay_ns)
+        network_send(sim, connection, 1, ACTION_DELIVER, NULL);
+}
+
 bool network_holds_up(struct simulator *sim, const struct due *due)
 {
     struct lane *lane = lane_of(sim, due->connection, due->end);

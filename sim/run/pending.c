@@ -213,6 +213,7 @@ static void pending_notice(struct simulator *sim, const struct pending *pending)
     if (sim->host_slots[peer].silent && !of_node) {
         lane_of(sim, pending->connection, 1)->forgotten = 1;
         sim->half_open = true;
+        network_send_unacknowledged(sim, pending->connection);
     }
     if (sim->host_slots[peer].silent || (sim->host_slots[peer].unnoticed && of_node))
         network_notice_at(sim, pending->connection, pending->end, sim->now_ns + network_gives_up_ns(), true);

@@ -8,6 +8,7 @@
 #include "models/base/inlining.h"
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
+#include "sim/run/consumer_election.h"
 #include "sim/run/minority.h"
 #include "sim/run/simulator_state.h"
 #include "sim/run/verify.h"
@@ -206,6 +207,8 @@ static void simulator_observe(struct simulator *sim, const struct world_effects 
         simulator_record(sim, &event);
         if (seen->kind == OBSERVE_RECOVERY_DONE)
             alarms_recovered(sim, seen->actor);
+        if (seen->kind == OBSERVE_ROLE)
+            consumer_election_begin(sim, seen);
         if (effects->verdicts[i].breached == 0)
             continue;
         event.kind = HISTORY_BREACH;

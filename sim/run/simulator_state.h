@@ -100,6 +100,8 @@ struct host_slot { /* the simulator's state of one actor */
     uint16_t unnoticed;            /* killed, and only their detectors tell the other nodes */
     uint16_t peers;                /* minority.h: bit per node that it is connected to */
     uint16_t in_minority;          /* ... it has stopped, and waits for a majority */
+    int64_t elected_ns;            /* consumer_election.h: a consumer gets no frames before this time */
+    uint32_t elected_term;         /* ... the last term of its queue */
     uint32_t disk_error;           /* 1 + the active fault that fails its disk; 0: none */
     uint32_t failed_writes;        /* ... since it began */
     event_handle timer[TIMERS_MAX];
@@ -206,6 +208,9 @@ bool network_holds_up(struct simulator *sim, const struct due *due); /* whether 
 void network_retransmit(struct simulator *sim, const struct due *due);
 /* Sends a packet for each frame that a client wrote to a forgotten connection, which the world drops. */
 void network_send_dropped(struct simulator *sim, const struct world_effects *effects);
+/* The node has lost its power. If its TCP had delayed the acknowledgement of the client's last packet, the client sends
+ * that packet again. */
+void network_send_unacknowledged(struct simulator *sim, uint32_t connection);
 void network_closed(struct simulator *sim, uint32_t connection);
 uint64_t network_frame_bytes(const struct frame *frame);
 

@@ -3,6 +3,7 @@
 #include "models/base/inlining.h"
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
+#include "sim/run/consumer_election.h"
 #include "sim/run/simulator_state.h"
 #include "sim/run/wires.h"
 
@@ -159,6 +160,10 @@ void station_serve(struct simulator *sim, const struct due *due)
     next.kind = DUE_APPLY;
     if (due_is_void(sim, due))
         return;
+    if (sim->host_slots[due->actor].elected_ns > sim->now_ns) {
+        event_queue_push(&sim->queue, sim->host_slots[due->actor].elected_ns, due);
+        return;
+    }
     if (sim->host_slots[due->actor].pauses > 0) {
         station_wait(sim, due);
         return;
@@ -203,6 +208,8 @@ void station_worked(struct simulator *sim, uint32_t actor)
 {
     struct due result = sim->host_slots[actor].work.result;
     work_end(sim, actor);
+    if (result.argument == ACTION_TIMER && consumer_election_loses_ack(sim, actor))
+        result.value = SERVICE_LOSES_ACK;
     station_apply(sim, &result);
     struct vector *waiting = &sim->host_slots[actor].waiting;
     if (waiting->count > 0 && actor_shares_thread(sim, actor) && sim->host_slots[actor].pauses == 0) {

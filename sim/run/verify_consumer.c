@@ -63,7 +63,8 @@ static void service_note(struct shadow *shadow)
         shadow->link[index].may_close = config->crashes;
     if (!shadow->consumer.follows)
         return;
-    const struct task *task = task_first(shadow);
+    struct task *task = task_first(shadow);
+    task->tag = shadow->in->value == SERVICE_LOSES_ACK ? 0 : task->tag;
     bool poison = is_poison(shadow, &task->message);
     shadow->consumer.done = task->message;
     shadow->consumer.done_tag = task->tag;

@@ -172,6 +172,9 @@ const struct key keys[] = {
     {IN_CLUSTER, "first-publish-blocks", KEY_BOOL, FIELD(scenario, first_publish_blocks), .fallback = "false",
      .line = "a node that forwards the first publish of a connection holds back the next ones until it has the answer",
      .range = "7*-|true"},
+    {IN_CLUSTER, "tcp-ack-delay", KEY_DURATION, FIELD(scenario, ack_delay_ns), .fallback = "0s", .range = "5*-|40ms",
+     .line = "a node's TCP acknowledges a packet so late, unless it answers. A client then retransmits its last one "
+             "after a power-off, and so notices the restart"},
     {IN_CLUSTER, "notice-kills", KEY_WORD, FIELD(scenario, ignores_kills), .words = "at-once|by-detector",
      .fallback = "at-once",
      .line = "when nodes react to a killed peer; by-detector: after its silence or its restart, as in Kafka",
@@ -342,6 +345,10 @@ const struct key keys[] = {
      .fallback = "without-leader", .range = "4*-|by-log",
      .line = "quorum: a follower votes only if it has no leader, or for any node whose log is complete. Then one cut "
              "link can move the leadership"},
+    {IN_ELECTION, "consumers", KEY_WORD, FIELD(scenario_queue, consumers_elect), .words = "shared|separate",
+     .fallback = "shared", .range = "9*-|separate",
+     .line = "quorum: separate: deliveries also wait for a second election. With on-timeout: redeliver, "
+             "acknowledgements are lost until its end"},
 
     {IN_EXCHANGE, "type", KEY_WORD, FIELD(scenario_exchange, type), .words = "direct|fanout|topic|headers",
      .fallback = "direct",

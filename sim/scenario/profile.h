@@ -102,6 +102,8 @@ struct profile {
     const struct profile_gap *gaps; /* ends with a NULL rule. A library can have them, too: for its consumers */
 };
 
+#define DELAYED_ACK "Linux at commit 003e07a1, include/net/tcp.h: TCP_DELACK_MIN"
+
 /* Both end with NULL. The versions of a broker ascend. */
 extern const struct profile *const broker_profiles[], *const client_profiles[];
 extern const struct profile profile_rabbitmq_3_10, profile_rabbitmq_3_13, profile_rabbitmq_4_2, profile_rabbitmq_4_3,

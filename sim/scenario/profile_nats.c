@@ -17,6 +17,7 @@ static const struct profile_row rows[] = {
     {FOR_CLUSTER, "detector.2.timeout", "2m", "const.go: DEFAULT_PING_INTERVAL", .only = V2_9},
     {FOR_CLUSTER, "client-detector.kind", "heartbeat", .source = "const.go: DEFAULT_PING_MAX_OUT"},
     {FOR_CLUSTER, "client-detector.timeout", "2m", .source = "const.go: DEFAULT_PING_INTERVAL"},
+    {FOR_CLUSTER, "tcp-ack-delay", "40ms", DELAYED_ACK, .since = 2},
     {FOR_QUEUES, "fsync", "{background: 2m}", "filestore.go: defaultSyncInterval", .only = CURRENT},
     {FOR_QUEUES, "fsync", "{background: 1m}", "filestore.go: defaultSyncInterval", .only = V2_9},
     {FOR_QUEUES, "unavailable", "reject", "client.go: status 503, no responders", .until = 1},
@@ -28,6 +29,7 @@ static const struct profile_row rows[] = {
     {FOR_QUORUM, "election.timeout", "uniform(4s..9s)", .source = ELECTION},
     {FOR_QUORUM, "election.on-disconnect", "uniform(4s..9s)", .source = ELECTION},
     {FOR_QUORUM, "election.pre-vote", "false", .source = "raft.go: switchToCandidate raises the term"},
+    {FOR_QUORUM, "election.consumers", "separate", "jetstream_cluster.go: processClusterCreateConsumer", .since = 2},
     {FOR_CONSUMERS, "prefetch", "1000", .source = "consumer.go: JsDefaultMaxAckPending"},
     {FOR_CONSUMERS, "lost-prefetch", "pending", "consumer.go: getNextMsg, errMaxAckPending", .since = 2},
     {FOR_CLIENT, "client", "nats", .source = "the client of the same project"},
@@ -36,9 +38,8 @@ static const struct profile_row rows[] = {
 
 static const struct profile_gap gaps[] = {
     {FOR_QUEUES, WHEN_CONSUMER_FAILS | WHEN_NODE_FAILS,
-     .rule = "ack_wait for single messages of a lost connection, and for lost acknowledgements",
+     .rule = "ack_wait for single messages of a lost connection, and for acknowledgements to a silent leader",
      .figure = "the outage of delivery"},
-    {FOR_QUORUM, WHEN_NODE_FAILS, .rule = "the consumer's own election", .figure = "the outage of delivery"},
     {FOR_QUORUM, WHEN_NODES_SPLIT, "a leader that rejects publishes after 10 to 20 s without a majority",
      .figure = "the numbers of rejected and of unanswered publishes"},
     {FOR_QUORUM, WHEN_NODE_SILENT,

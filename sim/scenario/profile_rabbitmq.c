@@ -29,6 +29,7 @@ static const struct profile_row rows[] = {
     {FOR_CLUSTER, "minority", "stop", "rabbit_node_monitor.erl: await_cluster_recovery", .only = V3, .since = 2},
     {FOR_CLUSTER, "first-publish-blocks", "true", "delegate.erl: delegate; rabbit_fifo_client.erl: enqueue",
      .since = 2},
+    {FOR_CLUSTER, "tcp-ack-delay", "40ms", DELAYED_ACK, .since = 2},
     {FOR_SINGLE | FOR_PASSIVE, "fsync", "each", "rabbit_queue_index.erl: sync", .only = V3},
     {FOR_SINGLE, "fsync", "never", "rabbit_classic_queue_index_v2.erl: sync only writes; terminate calls file:sync",
      .only = V4},

@@ -42,6 +42,14 @@ static int64_t pending_ns(const struct scenario *scenario, const struct scenario
     return stays ? scenario->queues[consumer->queue].rules.consumer_timeout_ns : 0;
 }
 
+/* The acknowledgement of a batch would also cover the lost ones, and a crash sends none. */
+static bool loses_acks(const struct scenario *scenario, const struct scenario_consumer *consumer)
+{
+    const struct scenario_queue *queue = &scenario->queues[consumer->queue];
+    return queue->consumers_elect && queue->rules.consumer_timeout_ns > 0 && queue->rules.timeout_redelivers &&
+           !consumer->auto_ack && consumer->ack_every <= 1 && consumer->reject_method != REJECT_BY_CRASH;
+}
+
 void client_setup(const struct scenario *scenario, uint32_t group, bool timed, struct client_config *config)
 {
     const struct scenario_access *access = group_access(scenario, config->kind, group);
@@ -56,8 +64,10 @@ void client_setup(const struct scenario *scenario, uint32_t group, bool timed, s
         producer_setup(&scenario->producers[group], timed, config);
     else
         consumer_setup(&scenario->consumers[group], timed, config);
-    if (config->kind == CLIENT_CONSUMER && timed)
-        config->pending_ns = pending_ns(scenario, &scenario->consumers[group]);
+    if (config->kind != CLIENT_CONSUMER || !timed)
+        return;
+    config->pending_ns = pending_ns(scenario, &scenario->consumers[group]);
+    config->loses_acks = loses_acks(scenario, &scenario->consumers[group]);
 }
 
 const struct scenario_access *client_access(const struct world_shape *shape, uint32_t actor)

@@ -24,7 +24,9 @@ void wire_frame(const struct world_shape *shape, uint32_t node, uint16_t slot, c
     if (!shape->oracle.audits)
         return;
     if (frame->kind == FRAME_ACK && slot_is_of_client(shape, slot)) {
-        wire_report(shape, node, slot, WIRE_ANSWER, effects)->tag = frame->tag;
+        struct observation *seen = wire_report(shape, node, slot, WIRE_ANSWER, effects);
+        seen->tag = frame->tag;
+        seen->position = shape->client[slot / 2].loses_acks;
     } else if (frame->kind == FRAME_COPY || frame->kind == FRAME_KEEP) {
         struct observation *seen = wire_report(shape, node, slot, WIRE_COPY, effects);
         seen->queue = frame->queue;

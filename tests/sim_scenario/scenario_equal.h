@@ -64,6 +64,7 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_int_equal(a->pre_vote, b->pre_vote);
     assert_int_equal(a->fall_back_ns, b->fall_back_ns);
     assert_int_equal(a->votes_by_log, b->votes_by_log);
+    assert_int_equal(a->consumers_elect, b->consumers_elect);
     assert_int_equal(a->repeats_missed, b->repeats_missed);
     assert_int_equal(a->continues, b->continues);
     assert_int_equal(a->counts_lost_nodes, b->counts_lost_nodes);
@@ -265,6 +266,7 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_int_equal(a->controllers, b->controllers);
     assert_int_equal(a->verifies, b->verifies);
     assert_int_equal(a->stops_minority, b->stops_minority);
+    assert_int_equal(a->ack_delay_ns, b->ack_delay_ns);
     assert_int_equal(a->first_publish_blocks, b->first_publish_blocks);
     assert_memory_equal(&a->detector, &b->detector, sizeof a->detector);
     assert_int_equal(a->further_detector_count, b->further_detector_count);
