@@ -22,5 +22,11 @@ unsigned broker_wanted(const struct import *import);
 void profile_choose(struct import *import);
 /* Sets `nodes` and `nodes_known`, from --set, the files and the settings. */
 void nodes_choose(struct import *import);
+/* The replicas that a stream or a topic gets. A cluster of unknown size grows to hold them. */
+uint32_t replicas_fit(struct import *import, gint64 wanted, const char *kind, const char *name);
+/* After the queues: says how the number of nodes was chosen, unless a file or --set names it. */
+void nodes_note(struct import *import);
+/* Whether a scenario has room for so many streams or topics, and the import has no problem. */
+bool queues_fit(struct import *import, guint count, const char *kinds);
 
 #endif

@@ -1,10 +1,13 @@
 /* Each binding gets a producer whose key matches it, queues that receive no message then get a producer of their own,
  * and each queue with messages gets a consumer, as long as the scenario has room for clients. To find the queues
- * of each producer, the scenario is loaded once. */
+ * of each producer, the scenario is loaded once.
+ *
+ * If a file has the rate of a queue, only its own producer feeds it, and it has the consumers of the file. */
 #include "commands/import/clients.h"
 
 #include <string.h>
 
+#include "commands/import/facts.h"
 #include "sim/scenario/load_limits.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -18,6 +21,13 @@ struct clients {
 static const char *queue_name(const struct import *import, guint queue)
 {
     return ((const struct tree_node *)import->queues->items->pdata[2 * (size_t)queue])->text;
+}
+
+/* The state of the running queue, or NULL. */
+static const struct tree_node *observed_of(const struct import *import, guint queue)
+{
+    const struct origin *origin = g_hash_table_lookup(import->origins, queue_name(import, queue));
+    return origin != NULL ? origin->observed : NULL;
 }
 
 /* Adds a group under the next free name, such as producer3. `number` is that of the previous one. */
@@ -129,6 +139,14 @@ static bool room_take(struct clients *clients, const struct scenario_producer *p
     return true;
 }
 
+static bool feeds_measured_queue(const struct import *import, const struct scenario_producer *producer)
+{
+    bool feeds = producer->queue != SCENARIO_UNROUTABLE && has_any(observed_of(import, producer->queue), "rate");
+    for (uint32_t i = 0; i < producer->further_count; i++)
+        feeds = feeds || has_any(observed_of(import, producer->further[i]), "rate");
+    return feeds;
+}
+
 static void exchange_producers_add(struct clients *clients)
 {
     struct import *import = clients->import;
@@ -136,11 +154,75 @@ static void exchange_producers_add(struct clients *clients)
     struct scenario *scenario = candidates->items->len > 0 ? routes_load(import, candidates) : NULL;
     for (uint32_t i = 0; scenario != NULL && i < scenario->producer_count; i++) {
         const struct scenario_producer *producer = &scenario->producers[i];
-        if (room_take(clients, producer))
+        if (!feeds_measured_queue(import, producer) && room_take(clients, producer))
             tree_put(import->producers, producer->name, tree_copy(tree_get(candidates, producer->name)));
     }
     scenario_free(scenario);
     tree_free(candidates);
+}
+
+static void producer_fill(struct import *import, struct tree_node *producer, guint queue)
+{
+    const struct tree_node *observed = observed_of(import, queue);
+    g_autofree char *rate = g_strconcat(text_at(observed, "rate", "10"), "/s", NULL);
+    put_text(producer, "queue", queue_name(import, queue));
+    put_text(producer, "rate", rate);
+    if (has_any(observed, "size"))
+        import_amount_put(import, producer, key_find(IN_PRODUCER, "size"),
+                          (struct amount){(guint64)import_number(import, observed, "size", 1), "queue",
+                                          queue_name(import, queue), observed->at});
+    import->has_traffic |= has_any(observed, "rate");
+}
+
+/* The file has no service times. With the usual one, the consumers of a busy queue could not keep up. */
+static void consumers_add(struct clients *clients, guint queue, guint *number)
+{
+    enum { USUAL_SERVICE_US = 500 };
+    struct import *import = clients->import;
+    const struct tree_node *observed = observed_of(import, queue);
+    const char *name = queue_name(import, queue);
+    gint64 wanted = import_number(import, observed, "consumers", 1);
+    double rate = g_ascii_strtod(text_at(observed, "rate", "0"), NULL);
+    if (observed != NULL && rate == 0)
+        notes_add(import->notes, observed->at, "the file has no rate above 0, so an example feeds it", "queue", name,
+                  NULL);
+    if (wanted == 0)
+        notes_add(import->notes, observed->at,
+                  rate > 0 ? "it has no consumer, so its messages stay" : "it has no consumer, and gets an example",
+                  "queue", name, NULL);
+    if (wanted == 0 && rate > 0)
+        return;
+    struct tree_node *group = group_add(import->consumers, "consumer", number);
+    guint room = CLIENTS_MAX - clients->count;
+    guint count = (guint)CLAMP(wanted, 1, room + 1);
+    clients->count += count - 1;
+    put_text(group, "queue", name);
+    if (count > 1)
+        put_count(group, "count", count);
+    if (count < wanted)
+        notes_add(import->notes, observed->at, "the scenario has no room for all its consumers", "queue", name, NULL);
+    if (2 * rate * USUAL_SERVICE_US > 1e6 * count) {
+        g_autofree char *service = g_strdup_printf("%uus", (guint)(1e6 * count / (2 * rate)));
+        put_text(group, "service", service);
+    }
+    gint64 prefetch = import_number(import, observed, "prefetch", -1);
+    if (has_any(observed, "ack"))
+        put_from(group, "ack", observed, "ack");
+    else if (prefetch == 0 || prefetch > G_MAXUINT16)
+        put_text(group, "prefetch", "unlimited");
+    else if (prefetch > 0)
+        put_count(group, "prefetch", (guint64)prefetch);
+}
+
+struct tree_node *example_pair_add(struct import *import, const char *queue)
+{
+    guint producers = import->producers->items->len / 2, consumers = producers;
+    struct tree_node *producer = group_add(import->producers, "producer", &producers);
+    struct tree_node *consumer = group_add(import->consumers, "consumer", &consumers);
+    put_text(producer, "queue", queue);
+    put_text(producer, "rate", "10/s");
+    put_text(consumer, "queue", queue);
+    return consumer;
 }
 
 void example_clients_add(struct import *import)
@@ -150,15 +232,12 @@ void example_clients_add(struct import *import)
     struct clients clients = {.import = import, .reached = reached};
     exchange_producers_add(&clients);
     guint producers = import->producers->items->len / 2, consumers = 0;
-    for (guint queue = 0; queue < queues; queue++) {
-        if (!reached[queue] && room_take(&clients, &(struct scenario_producer){.queue = queue})) {
-            struct tree_node *producer = group_add(import->producers, "producer", &producers);
-            put_text(producer, "queue", queue_name(import, queue));
-            put_text(producer, "rate", "10/s");
-        }
+    for (guint queue = 0; queue < queues; queue++)
+        if (!reached[queue] && room_take(&clients, &(struct scenario_producer){.queue = queue}))
+            producer_fill(import, group_add(import->producers, "producer", &producers), queue);
+    for (guint queue = 0; queue < queues; queue++)
         if (reached[queue])
-            put_text(group_add(import->consumers, "consumer", &consumers), "queue", queue_name(import, queue));
-    }
+            consumers_add(&clients, queue, &consumers);
     if (clients.full)
         problem_note(&import->problems, NOWHERE, true,
                      "a scenario can have at most %d clients: the examples use %u of the %u queues, and not every "

@@ -1,4 +1,4 @@
-/* crashq import: prints the definitions of a RabbitMQ broker as a scenario. */
+/* crashq import: prints the files of a broker as a scenario. */
 #include "commands/cli/door.h"
 #include "commands/import/imported.h"
 
@@ -28,12 +28,16 @@ static int import_main(const void *parsed)
 }
 
 static const char about[] =
-    "Reads the definitions that 'rabbitmqctl export_definitions FILE' or the management plugin exported, and prints\n"
-    "a scenario with the same queues, exchanges and bindings, and the profile of their version. Arguments, policies\n"
-    "and defaults apply as in RabbitMQ. Producers and consumers are examples. With - as FILE, it reads\n"
-    "standard input.\n"
+    "Reads the files of one broker, and prints a scenario with the same queues and nodes, and the profile of its\n"
+    "version. It recognises each file by its content:\n"
     "\n"
-    "Settings that are not simulated are listed as notes, and as comments in the scenario.";
+    "  RabbitMQ, LavinMQ  exported definitions, /api/queues, rabbitmq.conf, resources of RabbitMQ's operators\n"
+    "  NATS               streams and consumers in JSON\n"
+    "  Kafka              'kafka-topics.sh --describe', server.properties, resources of Strimzi\n"
+    "  all                Docker Compose, values of Helm\n"
+    "\n"
+    "Clients are examples, unless a file has their rates. Notes list the parts that are left out or assumed, also as\n"
+    "comments in the scenario. With - as FILE, it reads standard input.";
 
 #define OPTIONS struct import_options
 static const struct option_row rows[] = {
@@ -45,7 +49,7 @@ static const struct option_row rows[] = {
 
 const struct command command_import = {
     .name = "import",
-    .line = "print the definitions of a RabbitMQ broker as a scenario",
+    .line = "print the files of a broker as a scenario",
     .about = about,
     OPTION_TABLE(rows),
     .run = import_main,

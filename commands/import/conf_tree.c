@@ -25,7 +25,7 @@ static void line_read(struct tree_node *map, const char *line, uint32_t number, 
     if (*start == '\0' || *start == '#')
         return;
     if (g_str_equal(key, "include") && *sign != '=') {
-        problem_note(problems, at, true, "an included file is not read: join all files into one");
+        tree_put(map, "include", tree_text("", at));
     } else if (strchr("[{%", *start) != NULL) {
         problem_add(problems, at,
                     "expected 'key = value' as in rabbitmq.conf: sections, JSON and Erlang terms are not read");

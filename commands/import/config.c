@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "commands/import/conf_tree.h"
+#include "commands/import/facts.h"
 #include "models/base/limits.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
@@ -29,11 +31,15 @@ struct config_row {
     guint64 least, most; /* of a number */
 };
 
+/* A value with blanks can be several lines that were joined, with a password among them. */
 static void line_refuse(const struct line *line, const char *expected)
 {
-    g_autofree char *key = problem_shown(line->key), *shown = problem_shown(line->value->text);
-    problem_add(line->problems, line->value->at, "'%s' must be %s, not '%s'%s", key, expected, shown,
-                strstr(shown, "$(") != NULL ? ": replace the variable by its value" : "");
+    const char *text = line->value->text;
+    g_autofree char *key = problem_shown(line->key), *shown = problem_shown(text);
+    g_autofree char *found = g_strdup_printf(", not '%s'", shown);
+    problem_add(line->problems, line->value->at, "'%s' must be %s%s%s", key, expected,
+                text_matches(text, "\\A[\\w.%+-]{0,16}\\z") ? found : "",
+                strpbrk(text, "${") != NULL ? ": replace the variable by its value" : "");
 }
 
 static void line_note(const struct line *line, const char *reason)
@@ -103,7 +109,8 @@ static void partition_handling_read(const struct line *line)
         return;
     }
     if (line->import->version >= VERSION(4, 3)) {
-        line_note(line, "no effect since RabbitMQ 4.3");
+        if (line->value->at.line > 0)
+            line_note(line, "no effect since RabbitMQ 4.3");
         return;
     }
     const char *handling = g_str_has_prefix(mode, "pause") ? "pause-minority" : "ignore";
@@ -136,9 +143,15 @@ static void size_hint_read(const struct line *line)
     line->import->defaults.nodes_hinted = (uint32_t)number_of(line);
 }
 
-/* Builds an entry like those of `policies`. The key is ID.SETTING, or ID.classic_queues.SETTING. */
+/* Builds an entry like those of `policies`. The key is ID.SETTING, or ID.classic_queues.SETTING. RabbitMQ makes such a
+ * policy only when it adds a virtual host (rabbit_vhost.erl, do_add), and an export then lists it. */
 static void operator_policy_read(const struct line *line)
 {
+    line_note(line, line->import->lists_operator_policies
+                        ? "no effect on virtual hosts that exist, whose operator policies come from the other files"
+                        : "applied as if the virtual hosts had been added with this setting in force");
+    if (line->import->lists_operator_policies)
+        return;
     const char *rest = line->key + strlen(OPERATOR_POLICIES), *text = line->value->text;
     g_autofree char *id = g_strndup(rest, strcspn(rest, "."));
     g_autofree char *setting = g_strdelimit(g_strdup(strrchr(rest, '.') + 1), "_", '-');
@@ -188,6 +201,17 @@ static void relative_limit_note(const struct line *line)
     line_note(line, reason);
 }
 
+static void include_note(const struct line *line)
+{
+    import_unread(line->import, line->value->at, "an included file is not read: add it to the command");
+}
+
+static void definitions_note(const struct line *line)
+{
+    if (!line->import->has_export)
+        import_unread(line->import, line->value->at, "the broker loads definitions from a file: add it to the command");
+}
+
 static const struct config_row rows[] = {
     {"heartbeat", duration_read, "client-detector.timeout", 1000, 0, 65535},
     {"net_ticktime", duration_read, "detector.timeout", 250, 1, 86400}, /* Erlang checks four times in it */
@@ -199,6 +223,10 @@ static const struct config_row rows[] = {
     {"cluster_formation.classic_config.nodes.*", .read = node_read},
     {"cluster_formation.target_cluster_size_hint", size_hint_read, .least = 1, .most = NODES_MAX},
     {OPERATOR_POLICIES "*.*", operator_policy_read, .most = G_MAXUINT32},
+    {"include*", .read = include_note},
+    {"*load_definitions", .read = definitions_note},
+    {"definitions.*.path", .read = definitions_note},
+    {"definitions.*.url", .read = definitions_note},
     {"classic_queue.default_version", queue_default_read, "queue-version", .least = 1, .most = 2},
     {"consumer_timeout", queue_default_read, "consumer-timeout", .least = 1, .most = G_MAXINT64 / 2},
     {"consumer_disconnected_timeout", queue_default_read, "consumer-disconnected-timeout", .least = 1,
@@ -231,8 +259,23 @@ static void line_apply(struct line *line)
     if (nearest.best != NULL && strchr(nearest.best, '*') == NULL)
         problem_add(line->problems, (struct place){.line = line->value->at.line, .column = 1},
                     "unknown setting '%s', did you mean '%s'?", line->key, nearest.best);
+    else if (!text_matches(line->key, "^[a-z_]{1,40}(\\.|$)") || line->value->text[0] == '=')
+        notes_add(line->notes, line->value->at, "not simulated", "setting", "...", NULL); /* it can be a password */
     else if (!is_without_effect(line->key))
         line_note(line, "not simulated");
+}
+
+void config_text_add(struct import *import, const struct tree_node *text)
+{
+    if (text != NULL && text->kind == TREE_TEXT)
+        conf_tree_read(import->settings, text->text, (struct place){.line = text->at.line + text->block}, text->block,
+                       &import->problems);
+}
+
+void config_default_put(struct import *import, const char *key, const char *value)
+{
+    if (tree_get(import->settings, key) == NULL)
+        put_text(import->settings, key, value);
 }
 
 void config_apply(struct import *import, const struct tree_node *config, struct problems *problems)

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "commands/import/brokers.h"
+#include "commands/import/config.h"
+#include "commands/import/facts.h"
 #include "sim/scenario/source.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"
@@ -71,15 +73,34 @@ static GPtrArray *documents_recognize(struct import *import, const struct import
             part.format = &format_rabbitmq_conf;
             part.brokers = BROKER_RABBITMQ;
         }
-        if (part.format == NULL)
-            format_refuse(document, &import->problems);
-        else if (document->roots->len > 0)
+        if (part.format != NULL && document->roots->len > 0)
             document_problems_copy(document, &import->problems);
         lines += document->lines;
         g_array_append_val(parts, part);
         g_ptr_array_add(documents, document);
     }
     return documents;
+}
+
+/* A folder of manifests also has secrets, services and the like. They are left out if another file is readable. */
+static void strangers_refuse(struct import *import, const GPtrArray *documents, GArray *parts)
+{
+    bool any_readable = false;
+    for (guint i = 0; i < parts->len; i++)
+        any_readable |= g_array_index(parts, struct part, i).format != NULL;
+    for (guint i = 0; i < parts->len; i++) {
+        const struct document *document = documents->pdata[i];
+        struct part *part = &g_array_index(parts, struct part, i);
+        const struct tree_node *first = document->roots->len > 0 ? document->roots->pdata[0] : NULL;
+        if (part->format != NULL)
+            continue;
+        part->brokers = BROKERS_ALL;
+        if (any_readable && first != NULL && has_any(first, "apiVersion") && has_any(first, "kind"))
+            notes_add(import->gaps, first->at, "a manifest without queues or nodes of an operator is not read", "kind",
+                      text_at(first, "kind", "?"), NULL);
+        else
+            format_refuse(document, &import->problems);
+    }
 }
 
 /* An export fits RabbitMQ and LavinMQ, and is RabbitMQ's unless another file says otherwise. */
@@ -100,7 +121,11 @@ static void broker_choose(struct import *import, const GArray *parts)
         brokers &= broker_wanted(import);
     import->broker = broker_row_of(brokers)->broker;
     g_autofree char *names = brokers_named(brokers);
-    if (brokers != BROKERS_OF_AMQP && brokers != import->broker)
+    if (brokers == BROKERS_ALL)
+        problem_add(&import->problems, (struct place){.line = 1, .column = 1},
+                    "these values of a Helm chart name no broker: name it with --set profile=NAME, or add a file with "
+                    "its queues");
+    else if (brokers != BROKERS_OF_AMQP && brokers != import->broker)
         problem_add(&import->problems, (struct place){.line = 1, .column = 1},
                     "the file has %s: choose one with --set profile=NAME, or add a file with its queues", names);
 }
@@ -108,14 +133,17 @@ static void broker_choose(struct import *import, const GArray *parts)
 static void files_read(struct import *import, const struct import_request *request, GArray *parts)
 {
     g_autoptr(GPtrArray) documents = documents_recognize(import, request, parts);
+    strangers_refuse(import, documents, parts);
     if (!problems_any(&import->problems))
         broker_choose(import, parts);
     if (problems_any(&import->problems))
         return;
-    for (const struct import_format *const *format = import_formats; *format != NULL; format++)
+    for (size_t row = 0; import_formats[row] != NULL; row++) {
+        const struct import_format *format = import_formats[row];
         for (guint i = 0; i < parts->len; i++)
-            if (g_array_index(parts, struct part, i).format == *format)
-                (*format)->read(import, documents->pdata[i]);
+            if (g_array_index(parts, struct part, i).format == format)
+                format->read(import, documents->pdata[i]);
+    }
     if (request->definitions != NULL) {
         tree_free(import->root);
         import->root = tree_copy(request->definitions);
@@ -180,6 +208,8 @@ static void origins_complete(const struct import *import, const GArray *parts)
     for (g_hash_table_iter_init(&each, import->origins); g_hash_table_iter_next(&each, NULL, &value);) {
         struct origin *origin = value;
         origin->queue.file = part_at(parts, origin->at.line);
+        while (g_array_index(parts, struct part, origin->queue.file).format == NULL) /* a replacement has no lines */
+            origin->queue.file = (origin->queue.file + 1) % parts->len;
         origin->queue.format = g_array_index(parts, struct part, origin->queue.file).format;
     }
 }
@@ -188,7 +218,7 @@ static void scenario_make(struct import *import, struct imported *imported)
 {
     profile_choose(import);
     broker_row_of(import->broker)->convert(import);
-    notes_finish(g_steal_pointer(&import->notes), &import->problems);
+    import_notes_finish(import);
     imported->tree = problems_any(&import->problems) ? NULL : scenario_tree(import);
     if (imported->tree == NULL)
         return;
@@ -202,12 +232,22 @@ static void scenario_make(struct import *import, struct imported *imported)
 
 /* ---- the import ---- */
 
+static void nodes_find(struct import *import)
+{
+    profile_choose(import);
+    if (import->broker == BROKER_RABBITMQ)
+        config_apply(import, import->settings, &import->problems);
+    nodes_choose(import);
+}
+
 static struct imported *import_run(const struct import_request *request, bool converts, GPtrArray **ret_problems)
 {
     struct imported *imported = g_new0(struct imported, 1);
     struct import import = {.defaults = {.queue_type = "classic", .quorum_size = REPLICAS_USUAL},
                             .served_hosts = request->hosts,
+                            .request = request,
                             .notes = notes_new(),
+                            .gaps = notes_new(),
                             .root = tree_collection(TREE_MAP, NOWHERE)};
     struct tree_node **const trees[] = {&import.cluster,
                                         &import.queues,
@@ -219,7 +259,8 @@ static struct imported *import_run(const struct import_request *request, bool co
                                         &import.defaults.policies,
                                         &import.defaults.settings,
                                         &import.settings,
-                                        &import.observed};
+                                        &import.observed,
+                                        &import.deployment};
     for (size_t i = 0; i < G_N_ELEMENTS(trees); i++)
         *trees[i] = tree_collection(trees[i] == &import.bindings ? TREE_LIST : TREE_MAP, NOWHERE);
     import.unread = imported->unread = g_ptr_array_new_with_free_func(g_free);
@@ -231,11 +272,13 @@ static struct imported *import_run(const struct import_request *request, bool co
     files_read(&import, request, imported->parts);
     if (converts && !problems_any(&import.problems))
         scenario_make(&import, imported);
+    else if (!problems_any(&import.problems))
+        nodes_find(&import);
     if (import.notes != NULL)
-        notes_finish(import.notes, &import.problems);
+        import_notes_finish(&import);
     imported->broker = import.broker;
     imported->version = import.named_version;
-    imported->nodes = import.nodes_named;
+    imported->nodes = import.nodes_known ? import.nodes : 0;
     imported->description = import.root;
     imported->definitions = (import.broker & BROKERS_OF_AMQP) != 0 ? import.root : NULL;
     if (problems_any(&import.problems)) {

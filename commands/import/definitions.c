@@ -1,10 +1,13 @@
 /* Joins and checks the definitions of all files, and turns their sections into those of the scenario. */
 #include "commands/import/definitions.h"
 
+#include <string.h>
+
 #include "commands/import/brokers.h"
 #include "commands/import/clients.h"
 #include "commands/import/config.h"
 #include "commands/import/exchanges.h"
+#include "commands/import/facts.h"
 #include "commands/import/policies.h"
 #include "commands/import/queues.h"
 #include "commands/import/rules.h"
@@ -35,6 +38,27 @@ void definitions_join(struct import *import, const struct tree_node *export)
     const char *version = text_of(export, "rabbitmq_version", text_of(export, "rabbit_version", ""));
     if (import->broker == BROKER_RABBITMQ)
         import_version_put(import, version, export->at);
+    import->has_export = true;
+}
+
+static void places_set(struct tree_node *node, struct place at)
+{
+    node->at = at;
+    for (guint i = 0; node->items != NULL && i < node->items->len; i++)
+        places_set(node->items->pdata[i], at);
+}
+
+void definitions_text_join(struct import *import, const struct tree_node *text)
+{
+    struct document *document = document_new(&(struct import_file){"", text->text, strlen(text->text)}, 0);
+    if (map_at(document_root(document), "") != NULL) {
+        places_set(document->roots->pdata[0], text->at);
+        definitions_join(import, document_root(document));
+    } else {
+        import_unread(import, text->at,
+                      "the definitions in this file are no valid JSON, and are not read: export them");
+    }
+    document_free(document);
 }
 
 static void entries_visit(struct import *import, const char *key,
@@ -157,12 +181,16 @@ static void definitions_read(struct import *import)
     if (import->queues->items->len == 0 && import->served_hosts == NULL) {
         import_example_queue(import);
         import_bindings_to(import, EXAMPLE_QUEUE);
+        g_ptr_array_add(import->unread, g_strdup("the files have no queues, so the scenario has an example"));
     }
     policies_note_unused(import);
-    if (!import->nodes_known && (import->served_hosts == NULL || import->nodes > 1))
+    nodes_note(import);
+    if (import->nodes_seen > 0 && import->nodes > 1 && !import->has_spread_leaders &&
+        g_hash_table_size(import->origins) > 1)
+        put_text(import->cluster, "placement", "n1");
+    if (import->has_spread_leaders)
         problem_note(&import->problems, NOWHERE, true,
-                     "definitions name no nodes, so the scenario has %u: change it with --set cluster.nodes=N",
-                     import->nodes);
+                     "the scenario spreads the leaders of the queues evenly over the nodes");
     g_clear_pointer(&import->policies, g_hash_table_unref);
     g_clear_pointer(&import->exchange_names, names_free);
     g_clear_pointer(&import->queue_names, names_free);

@@ -4,11 +4,22 @@
 #include "commands/import/refused.h"
 #include "sim/scenario/keys.h"
 
+/* clang-format off */
 const struct import_format *const import_formats[] = {
+    &format_lavinmq,
     &format_definitions,
+    &format_operator,
+    &format_strimzi,
+    &format_api_queues,
+    &format_nats,
+    &format_kafka_describe,
+    &format_compose,
+    &format_helm,
     &format_rabbitmq_conf,
+    &format_kafka_properties,
     NULL,
 };
+/* clang-format on */
 
 static bool has_only_scenario_keys(const struct tree_node *root)
 {

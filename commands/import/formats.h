@@ -35,7 +35,8 @@ struct import_format {
 
 /* Ends with NULL. Files are read in this order, so the later formats can complete the earlier ones. */
 extern const struct import_format *const import_formats[];
-extern const struct import_format format_definitions, format_rabbitmq_conf;
+extern const struct import_format format_lavinmq, format_definitions, format_operator, format_api_queues, format_nats,
+    format_strimzi, format_kafka_describe, format_compose, format_helm, format_rabbitmq_conf, format_kafka_properties;
 
 /* The first format that recognises the document, with its brokers; or NULL. */
 const struct import_format *format_find(const struct document *document, unsigned *ret_brokers);

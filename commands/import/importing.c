@@ -20,30 +20,6 @@ const char *import_set_value(const struct import *import, const char *beginning)
     return value;
 }
 
-/* Whether 3.13.7 is a release of 3.13. */
-static bool version_is_within(const char *version, const char *series)
-{
-    return g_str_has_prefix(version, series) && !g_ascii_isdigit(version[strlen(series)]);
-}
-
-void import_version_put(struct import *import, const char *text, struct place at)
-{
-    enum { VERSION_MAX_BYTES = 20 };
-    text += strspn(text, "v ");
-    size_t length = MIN(strspn(text, G_CSET_DIGITS "."), VERSION_MAX_BYTES);
-    while (length > 0 && text[length - 1] == '.')
-        length--;
-    g_autofree char *version = g_strndup(text, length);
-    const char *known = import->named_version;
-    if (!g_ascii_isdigit(*version) || (known != NULL && version_is_within(known, version)))
-        return;
-    if (known != NULL && !version_is_within(version, known))
-        problem_note(&import->problems, at, true, "the files name the versions %s and %s: the import follows %s", known,
-                     version, version);
-    g_free(import->named_version);
-    import->named_version = g_steal_pointer(&version);
-}
-
 struct origin *import_origin_put(struct import *import, const char *name, struct imported_queue queue, struct place at)
 {
     struct origin *origin = g_new(struct origin, 1);
@@ -67,6 +43,8 @@ bool number_read(const struct tree_node *node, gint64 *ret_number)
 {
     if (node->kind != TREE_TEXT)
         return false;
+    if (g_ascii_string_to_signed(node->text, 10, G_MININT64, G_MAXINT64, ret_number, NULL))
+        return true;
     char *end;
     double number = g_ascii_strtod(node->text, &end);
     if (end == node->text || *end != '\0' || !(ABS(number) < 0x1p63) || (double)(gint64)number != number)
@@ -85,6 +63,11 @@ enum queue_type queue_type_named(const char *name)
     return 0;
 }
 
+bool can_be_secret(const char *text)
+{
+    return text_matches(text, "(?i)pass|secret|token|credential|cookie|auth|(api|access|private).?key|://|@");
+}
+
 void import_note_setting(struct import *import, const char *kind, const char *name, const char *key, const char *fact,
                          const struct tree_node *value)
 {
@@ -92,7 +75,8 @@ void import_note_setting(struct import *import, const char *kind, const char *na
         return;
     g_autofree char *shown = problem_shown(key), *reason = g_strdup_printf("'%s' %s", shown, fact);
     g_autofree char *text = value->kind == TREE_TEXT ? g_strdup(value->text) : tree_inline(value);
-    notes_add(import->notes, value->at, reason, kind, name, g_str_equal(text, "true") ? NULL : text);
+    bool hidden = g_str_equal(text, "true") || can_be_secret(key) || can_be_secret(text);
+    notes_add(import->notes, value->at, reason, kind, name, hidden ? NULL : text);
 }
 
 void import_note_others(struct import *import, const char *kind, const char *name, const struct tree_node *map,

@@ -11,6 +11,10 @@
 
 #define VERSION(major, minor) ((major)*1000u + (minor))
 
+#define WITHOUT_VOLUME                                                                                                 \
+    "the nodes have no persistent volume, so a new pod begins without messages; the scenario keeps the disks"
+#define WITHOUT_JETSTREAM "JetStream is not enabled, so the server stores no message; the scenario has JetStream"
+
 enum { REPLICAS_USUAL = 3 /* of a quorum queue */ };
 
 enum queue_type { /* bits */
@@ -37,17 +41,25 @@ struct origin {
 };
 
 struct import {
+    const struct import_request *request;
     struct problems problems;
     struct notes *notes;
-    GPtrArray *unread; /* see struct imported */
+    struct notes *gaps; /* notes that also go to `unread` */
+    GPtrArray *unread;  /* see struct imported */
     enum import_broker broker;
 
     /* The readers fill these. */
-    struct tree_node *root;     /* the description of the broker: its definitions, streams or topics */
-    struct tree_node *settings; /* key -> text, as in rabbitmq.conf or server.properties */
-    struct tree_node *observed; /* the state of running queues, by identity_new() */
+    struct tree_node *root;       /* the description of the broker: its definitions, streams or topics */
+    struct tree_node *settings;   /* key -> text, as in rabbitmq.conf or server.properties */
+    struct tree_node *observed;   /* the state of running queues, by names_identity() */
+    struct tree_node *deployment; /* facts that readers keep from one file to the next */
     char *named_version;
     uint32_t nodes_named; /* 0: no file names them */
+    uint32_t nodes_seen;  /* the nodes that hold queues; there can be more */
+    bool has_export;
+    bool lists_operator_policies; /* the files come from a running broker, and have all that it applies */
+    bool has_spread_leaders;
+    bool looks_old; /* the files have signs of RabbitMQ 3, or of Kafka before 4 */
 
     GHashTable *origins; /* name in the scenario -> struct origin */
     bool has_traffic;    /* a file has given the rate of a queue */
@@ -92,8 +104,6 @@ void put_count(struct tree_node *map, const char *key, guint64 number);
 
 /* The value of the last --set with this beginning, or NULL. */
 const char *import_set_value(const struct import *import, const char *beginning);
-/* A file names the version. A text that begins with no number does not count. */
-void import_version_put(struct import *import, const char *text, struct place at);
 /* Remembers where a queue of the scenario comes from. The texts of `queue` must be those of the description. */
 struct origin *import_origin_put(struct import *import, const char *name, struct imported_queue queue, struct place at);
 
@@ -104,7 +114,14 @@ bool is_unset(const struct tree_node *node);
 bool number_read(const struct tree_node *node, gint64 *ret_number);
 /* 0: an unknown type. */
 enum queue_type queue_type_named(const char *name);
+/* An ordinary queue of LavinMQ has the settings and the policies of both classic and quorum queues. */
+static inline enum queue_type queue_type_in(const struct import *import, enum queue_type declared)
+{
+    return import->broker == BROKER_LAVINMQ && declared != TYPE_STREAM ? TYPE_CLASSIC | TYPE_QUORUM : declared;
+}
 
+/* Whether a key or a value looks as if it held a password. */
+bool can_be_secret(const char *text);
 /* Notes a `fact` about a setting of a queue or the like (`kind`), unless the value is unset. */
 void import_note_setting(struct import *import, const char *kind, const char *name, const char *key, const char *fact,
                          const struct tree_node *value);

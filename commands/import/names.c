@@ -14,7 +14,7 @@ struct names {
     bool with_hosts;
     const char *const *served_hosts;
     struct problems *problems;
-    GHashTable *given; /* identity_new() -> name in the scenario */
+    GHashTable *given; /* names_identity() -> name in the scenario */
     GHashTable *taken; /* names in the scenario, borrowed from `given` */
     guint numbered;
 };
@@ -39,7 +39,7 @@ void names_free(struct names *names)
     g_free(names);
 }
 
-static char *identity_new(const char *host, const char *name)
+char *names_identity(const char *host, const char *name)
 {
     return g_strdup_printf("%zu %s%s", strlen(host), host, name);
 }
@@ -95,13 +95,13 @@ static char *numbered_name(const char *name, guint number)
 /* Takes ownership of `given`. */
 static void name_give(struct names *names, const char *host, const char *name, char *given)
 {
-    g_hash_table_insert(names->given, identity_new(host, name), given);
+    g_hash_table_insert(names->given, names_identity(host, name), given);
     g_hash_table_add(names->taken, given);
 }
 
 const char *names_find(const struct names *names, const char *host, const char *name)
 {
-    g_autofree char *identity = identity_new(host, name);
+    g_autofree char *identity = names_identity(host, name);
     return g_hash_table_lookup(names->given, identity);
 }
 

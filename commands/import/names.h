@@ -12,6 +12,9 @@ struct names *names_new(enum names_kind kind, bool with_hosts, const char *const
                         struct problems *problems);
 void names_free(struct names *names);
 
+/* A text that only this name in this virtual host has. The caller frees it. */
+char *names_identity(const char *host, const char *name);
+
 /* Reserves a name that needs no change, so that no changed name takes it. Call it for all names first. */
 void names_reserve(struct names *names, const char *host, const char *name);
 /* Returns the name in the scenario, which `names` owns. */

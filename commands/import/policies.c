@@ -82,7 +82,7 @@ bool policy_key_applies(unsigned version, unsigned type, const char *key)
 /* Notes the key that keeps the policy from the queue. */
 static bool policy_is_supported(struct import *import, const struct policy *policy, unsigned type, const char *queue)
 {
-    for (guint i = 0; i < policy->definition->items->len; i += 2) {
+    for (guint i = 0; import->broker != BROKER_LAVINMQ && i < policy->definition->items->len; i += 2) {
         const struct tree_node *key = policy->definition->items->pdata[i];
         if (policy_key_applies(import->version, type, key->text))
             continue;

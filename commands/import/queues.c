@@ -1,5 +1,6 @@
 #include "commands/import/queues.h"
 
+#include "commands/import/facts.h"
 #include "commands/import/policies.h"
 #include "commands/import/settings.h"
 #include "models/base/limits.h"
@@ -122,9 +123,32 @@ static void queue_mirror(const struct settings *settings)
                    "RabbitMQ can promote a mirror that is out of sync, and lose messages; this is not simulated");
 }
 
+/* Members can be added and removed after the declaration. */
+static gint64 members_of(const struct settings *settings, const char *initial, gint64 otherwise)
+{
+    const struct origin *origin = g_hash_table_lookup(settings->import->origins, settings->name);
+    return import_number(settings->import, origin != NULL ? origin->observed : NULL, "replicas",
+                         settings_number(settings, initial, otherwise));
+}
+
+/* A cluster of LavinMQ replicates all queues, as its profile says (2.9.1, queue_factory.cr and amqp/queue/queue.cr). */
+static void lavinmq_note(const struct settings *settings, const char *type)
+{
+    static const char *const ignored[] = {"ha-mode", "quorum-initial-group-size", "dead-letter-strategy"};
+    if (settings->type == TYPE_STREAM)
+        queue_note(settings, settings->entry->at,
+                   "a stream becomes a queue; offsets, retention and repeated reading are not simulated");
+    if (queue_type_named(type) == TYPE_QUORUM)
+        queue_note(settings, settings->entry->at, "LavinMQ has no quorum queues, and makes an ordinary one");
+    for (size_t i = 0; i < G_N_ELEMENTS(ignored); i++)
+        if (settings_value(settings, ignored[i]) != NULL)
+            import_note_setting(settings->import, "queue", settings->name, ignored[i], "has no effect in LavinMQ",
+                                settings_value(settings, ignored[i]));
+}
+
 static void queue_stream(const struct settings *settings, struct place at)
 {
-    if (queue_replicate(settings, settings_number(settings, "initial-cluster-size", ALL_NODES), "quorum"))
+    if (queue_replicate(settings, members_of(settings, "initial-cluster-size", ALL_NODES), "quorum"))
         put_text(settings->queue, "delivery-limit", "unlimited");
     put_text(settings->queue, "fsync", "never");
     queue_note(settings, at,
@@ -147,13 +171,16 @@ static void queue_add(struct import *import, const struct tree_node *entry, cons
         notes_add(import->notes, entry->at, "an unknown type is imported as classic", "queue", name, type);
         settings.type = TYPE_CLASSIC;
     }
+    settings.type = queue_type_in(import, settings.type);
     settings.policy = policy != NULL ? policy : policy_find(import, entry, settings.type, POLICY_OF_USER);
     settings.operator_policy = policy_find(import, entry, settings.type, POLICY_OF_OPERATOR);
     if (!flag_of(entry, "durable", true))
         put_text(settings.queue, "durable", "false");
-    if (settings.type == TYPE_QUORUM)
-        queue_replicate(
-            &settings, settings_number(&settings, "quorum-initial-group-size", import->defaults.quorum_size), "quorum");
+    if (import->broker == BROKER_LAVINMQ)
+        lavinmq_note(&settings, type);
+    else if (settings.type == TYPE_QUORUM)
+        queue_replicate(&settings, members_of(&settings, "quorum-initial-group-size", import->defaults.quorum_size),
+                        "quorum");
     else if (settings.type == TYPE_STREAM)
         queue_stream(&settings, entry->at);
     else
@@ -164,6 +191,14 @@ static void queue_add(struct import *import, const struct tree_node *entry, cons
     import_declare(import, import->queues, name, settings.queue, entry->at);
 }
 
+static void observed_find(struct import *import, const char *name)
+{
+    struct origin *origin = g_hash_table_lookup(import->origins, name);
+    g_autofree char *identity = names_identity(text_of(origin->queue.entry, "vhost", "/"), origin->queue.name);
+    origin->observed = tree_get(import->observed, identity);
+    origin->queue.measured = has_any(origin->observed, "rate");
+}
+
 void import_queue(struct import *import, const struct tree_node *entry)
 {
     const char *own = text_of(entry, "name", "");
@@ -172,6 +207,7 @@ void import_queue(struct import *import, const struct tree_node *entry)
     struct imported_queue origin = {.name = own, .host = host, .entry = entry};
     origin.type = type == TYPE_QUORUM ? "quorum" : type == TYPE_STREAM ? "stream" : "classic";
     import_origin_put(import, name, origin, entry->at);
+    observed_find(import, name);
     queue_add(import, entry, name, NULL);
 }
 

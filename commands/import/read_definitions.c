@@ -20,6 +20,7 @@ static unsigned definitions_recognize(const struct document *document)
 static void definitions_read(struct import *import, const struct document *document)
 {
     definitions_join(import, document_root(document));
+    import->lists_operator_policies |= list_at(document_root(document), "parameters") != NULL;
 }
 
 const struct import_format format_definitions = {

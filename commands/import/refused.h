@@ -8,7 +8,7 @@ struct refusal {
     const char *title;
     const char *signs;  /* a regular expression for document_matches() */
     const char *remedy; /* the way to a file that crashq reads */
-    bool is_source;     /* a tool makes a readable file from it, so it can have the signs of that format, too */
+    bool is_source;     /* a tool makes a readable file from it, so it has wrong syntax and the signs of that format */
 };
 
 /* NULL: the format is unknown. */

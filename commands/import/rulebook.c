@@ -20,6 +20,7 @@ struct rulebook *rulebook_new(const struct tree_node *definitions, const struct 
     problems_init(&import->problems, "");
     import->notes = notes_new();
     import->version = VERSION(profile->from[0], profile->from[1]);
+    import->broker = profile == &profile_lavinmq ? BROKER_LAVINMQ : BROKER_RABBITMQ;
     import->defaults.policies = tree_collection(TREE_MAP, NOWHERE);
     import->defaults.settings = tree_collection(TREE_MAP, NOWHERE);
     import->policies = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_array_unref);
@@ -48,9 +49,9 @@ void rulebook_free(struct rulebook *book)
     g_free(book);
 }
 
-static unsigned target_of(const char *type)
+static unsigned target_of(const struct rulebook *book, const char *type)
 {
-    return g_str_equal(type, "exchange") ? POLICY_FOR_EXCHANGES : queue_type_named(type);
+    return g_str_equal(type, "exchange") ? POLICY_FOR_EXCHANGES : queue_type_in(&book->import, queue_type_named(type));
 }
 
 const char *rulebook_host(const struct rulebook *book, const struct tree_node *entry)
@@ -60,31 +61,32 @@ const char *rulebook_host(const struct rulebook *book, const struct tree_node *e
 
 const struct tree_node *rulebook_policy(struct rulebook *book, const struct tree_node *entry, const char *type)
 {
-    return policy_entry_find(&book->import, entry, target_of(type), true);
+    return policy_entry_find(&book->import, entry, target_of(book, type), true);
 }
 
 const struct tree_node *rulebook_skipped(struct rulebook *book, const struct tree_node *entry, const char *type)
 {
-    const struct tree_node *first = policy_entry_find(&book->import, entry, target_of(type), false);
+    const struct tree_node *first = policy_entry_find(&book->import, entry, target_of(book, type), false);
     return first != rulebook_policy(book, entry, type) ? first : NULL;
 }
 
 const struct tree_node *rulebook_operator_policy(struct rulebook *book, const struct tree_node *entry, const char *type)
 {
-    return policy_find(&book->import, entry, target_of(type), POLICY_OF_OPERATOR);
+    return policy_find(&book->import, entry, target_of(book, type), POLICY_OF_OPERATOR);
 }
 
 const char *rulebook_value(struct rulebook *book, const struct tree_node *entry, const char *type, const char *name)
 {
     struct settings settings = {.import = &book->import,
-                                .type = queue_type_named(type),
+                                .type = target_of(book, type),
                                 .arguments = tree_get(entry, "arguments"),
-                                .policy = policy_find(&book->import, entry, target_of(type), POLICY_OF_USER),
+                                .policy = policy_find(&book->import, entry, target_of(book, type), POLICY_OF_USER),
                                 .operator_policy = rulebook_operator_policy(book, entry, type)};
     return settings_word(&settings, name, NULL);
 }
 
 bool rulebook_key_applies(const struct rulebook *book, const char *type, const char *key)
 {
-    return policy_key_applies(book->import.version, target_of(type), key);
+    return book->import.broker == BROKER_LAVINMQ ||
+           policy_key_applies(book->import.version, target_of(book, type), key);
 }

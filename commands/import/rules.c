@@ -104,6 +104,8 @@ void rule_overflow_write(const struct settings *settings, const char *name, cons
         return;
     if (!with_letters && !g_str_equal(word, "reject-publish"))
         settings_refuse(settings, name, "drop-head, reject-publish or reject-publish-dlx");
+    else if (with_letters && settings->import->broker == BROKER_LAVINMQ)
+        rule_note(settings, name, "has no effect in LavinMQ");
     else if (with_letters && settings->type == TYPE_QUORUM)
         rule_note(settings, name, "falls back to drop-head in a quorum queue");
     else if (has_limit(settings))

@@ -21,7 +21,7 @@ struct definitions *definitions_open(GPtrArray *paths, int *ret_status)
     definitions->root = definitions->gathered != NULL ? definitions->gathered->definitions : NULL;
     if (definitions->root != NULL)
         return definitions;
-    if (problems != NULL)
+    if (definitions->gathered == NULL)
         cli_problems_print(problems);
     else
         cli_say(stderr,

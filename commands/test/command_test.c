@@ -81,9 +81,9 @@ static const char about[] =
     "\n"
     "  crashq test -- python3 worker.py\n"
     "\n"
-    "Each finding has its remedy, its story, its smallest faults, and a command that repeats it. FILE is a scenario "
-    "or\n"
-    "a definitions.json of RabbitMQ. The exit status is 1 after a finding, and 3 if something stays undecided.";
+    "Each finding has its remedy, its story, its smallest faults, and a command that repeats it. The FILEs are a\n"
+    "scenario, or files of RabbitMQ as for 'crashq import', or both. The exit status is 1 after a finding, and 3 if\n"
+    "something stays undecided.";
 
 #define OPTIONS struct test_options
 static const struct option_row rows[] = {

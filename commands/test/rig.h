@@ -15,8 +15,8 @@
 struct rig {
     const struct request *request;
     char **command;
-    const char *bodies; /* NULL: there are none */
-    const char *queues; /* the type of the added queues; NULL: both */
+    const char *bodies;     /* NULL: there are none */
+    const char *queues;     /* the type of the added queues; NULL: both */
     const char *file;       /* the scenario among the files of the request, or NULL */
     GPtrArray *definitions; /* char*: the other files, as options of `serve` */
     bool guesses_profile;

@@ -102,6 +102,8 @@ static const char *trap(struct reader *reader)
     char stopped = at < reader->bytes + reader->length ? *at : '\0';
     if (g_strstr_len(reader->bytes, (gssize)reader->length, "\n```"))
         return PASTED_FENCE_PROBLEM;
+    if (stopped == '\t')
+        return "YAML does not allow tabs here: use spaces";
     if (strstr(context, "an alias"))
         return "an unquoted '*' starts an alias in YAML: write \"*\" in quotes";
     if (strstr(context, "an anchor"))
