@@ -40,7 +40,7 @@ static bool is_scenario(const struct document *document)
     if (tree_get(root, "producers") != NULL || map_at(root, "queues") != NULL)
         return true;
     return has_only_scenario_keys(root) && list_at(root, "queues") == NULL && list_at(root, "exchanges") == NULL &&
-           list_at(root, "bindings") == NULL && list_at(root, "consumers") == NULL;
+           !has_any(item_at(list_at(root, "bindings"), 0), "source") && list_at(root, "consumers") == NULL;
 }
 
 const struct import_format *format_find(const struct document *document, unsigned *ret_brokers)
