@@ -72,6 +72,9 @@ void audit_grids_add(const struct subject *subject, const struct sheet *sheet);
 void audit_tables_add(const struct subject *subject, const struct sheet *sheet);
 void audit_plan_answer_add(const struct subject *subject, const struct sheet *sheet);
 void audit_plan_add(const struct subject *subject);
+/* audit_alerts.c. Nothing without --rules. */
+void audit_alerts_answer_add(const struct subject *subject);
+void audit_alerts_add(const struct subject *subject);
 /* Each risk with its run, and for an audit without the field `planned` also the remedies. */
 void audit_risks_add(const struct subject *subject);
 

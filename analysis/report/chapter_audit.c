@@ -293,6 +293,7 @@ static void answers_add(const struct subject *subject, const struct sheet *sheet
     mistakes_answers_add(subject);
     harms_answers_add(subject, sheet);
     uncounted_answer_add(subject, sheet);
+    audit_alerts_answer_add(subject);
     audit_plan_answer_add(subject, sheet);
     if (g_str_has_prefix(note, "INTERRUPTED"))
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s.", note);
@@ -325,6 +326,7 @@ void chapter_of_audit(struct subject *subject)
     audit_grids_add(subject, &sheet);
     mistakes_add(subject);
     audit_tables_add(subject, &sheet);
+    audit_alerts_add(subject);
     notes_add(subject);
     audit_plan_add(subject);
     audit_risks_add(subject);

@@ -5,6 +5,7 @@
 
 #include "commands/audit/gate.h"
 #include "commands/audit/mistakes.h"
+#include "commands/audit/notices.h"
 #include "commands/audit/plan.h"
 #include "commands/audit/rewrite.h"
 #include "commands/audit/search.h"
@@ -46,7 +47,8 @@ static guint64 *marks_new(const struct audit *audit)
 {
     guint64 *marks = g_new(guint64, audit->input.scenario->queue_count);
     for (uint32_t queue = 0; queue < audit->input.scenario->queue_count; queue++)
-        marks[queue] = audit->barred[queue] << HARMS | audit->judge.assumed[queue];
+        marks[queue] = (audit->barred[queue] << HARMS | audit->judge.assumed[queue]) ^
+                       notices_mark(audit->input.notices, audit->input.imported, audit_queue_name(audit, queue));
     return marks;
 }
 
@@ -228,11 +230,10 @@ bool audit_run(struct audit *audit, struct runner *runner)
     rows_list(audit);
     if (audit->input.gate != NULL)
         audit->gate = gate_judge(audit->input.gate, audit);
-    if (audit->input.no_plan)
-        return true;
-    audit->searched = plan_search(audit);
-    if (!audit->searched)
+    audit->searched = !audit->input.no_plan && plan_search(audit);
+    if (!audit->input.no_plan && !audit->searched)
         g_ptr_array_insert(audit->notes, 0, g_strdup("INTERRUPTED: the search for remedies is not complete"));
+    notices_run(audit->input.notices, audit->table, audit->input.imported, audit->request);
     return true;
 }
 
@@ -264,6 +265,7 @@ int audit_status(const struct audit *audit)
 {
     g_autoptr(GPtrArray) cases = audit_cases(audit);
     int status = audit->gate != NULL ? audit->gate->status : EXIT_HELD;
+    status = exit_worst(status, notices_status(audit->input.notices));
     for (guint i = 0; i < cases->len; i++)
         status = exit_worst(status, ((const struct audit_case *)cases->pdata[i])->status);
     return status;

@@ -15,6 +15,7 @@
 #include "commands/import/door.h"
 
 struct gate;
+struct notices;
 
 /* All members must outlive the audit. */
 struct audit_input {
@@ -24,6 +25,7 @@ struct audit_input {
     const struct import_request *files;
     const struct imported *imported;
     const struct gate *gate; /* or NULL */
+    struct notices *notices; /* or NULL */
     bool no_plan;
 };
 

@@ -5,6 +5,7 @@
 #include "analysis/result/json.h"
 #include "commands/audit/gate.h"
 #include "commands/audit/mistakes.h"
+#include "commands/audit/notices.h"
 #include "commands/audit/plan.h"
 #include "commands/audit/rewrite.h"
 #include "commands/experiment/door.h"
@@ -408,6 +409,7 @@ char *audit_json(const struct audit *audit, bool twins)
     json_cells(&json, audit, twins);
     json_risks(&json, audit, twins);
     json_plan(&json, audit);
+    notices_json(&json, audit->input.notices);
     json_imported(&json, audit);
     json_problems(&json, audit);
     json_texts(&json, "notes", audit->notes);

@@ -3,6 +3,7 @@
 #include "analysis/result/door.h"
 #include "commands/audit/door.h"
 #include "commands/audit/gate.h"
+#include "commands/audit/notices.h"
 #include "commands/cli/door.h"
 #include "commands/folder/door.h"
 #include "commands/import/door.h"
@@ -13,6 +14,7 @@ struct audit_options {
     const char *config;
     bool all, no_plan;
     struct gate_options gate;
+    struct notices_options notices;
 };
 
 static int audit_finish(struct audit *audit, struct runner *runner, const struct audit_options *options,
@@ -84,7 +86,7 @@ static int audit_text(const struct import_file *file, struct audit_input input, 
     return EXIT_USAGE;
 }
 
-static int audit_file(const struct audit_options *options, const struct gate *gate)
+static int audit_file(const struct audit_options *options, const struct gate *gate, struct notices *notices)
 {
     const struct request *request = &options->request;
     int status = EXIT_USAGE;
@@ -92,7 +94,7 @@ static int audit_file(const struct audit_options *options, const struct gate *ga
     if (input == NULL)
         return status;
     const struct import_file *file = input->request.files;
-    struct audit_input wanted = {.gate = gate, .no_plan = options->no_plan};
+    struct audit_input wanted = {.gate = gate, .notices = notices, .no_plan = options->no_plan};
     if (!import_input_is_scenario(input)) {
         struct imported *imported = imported_scenario(input, &status);
         wanted.files = &input->request;
@@ -110,6 +112,16 @@ static int audit_file(const struct audit_options *options, const struct gate *ga
     return status;
 }
 
+static int audit_with_rules(const struct audit_options *options, const struct gate *gate)
+{
+    struct notices *notices;
+    int status = notices_open(&options->notices, &notices);
+    if (status == EXIT_HELD)
+        status = audit_file(options, gate, notices);
+    notices_free(notices);
+    return status;
+}
+
 static int audit_main(const void *parsed)
 {
     const struct audit_options *options = parsed;
@@ -119,7 +131,7 @@ static int audit_main(const void *parsed)
     if (request->input.files->len == 0)
         cli_say(stderr, "crashq: audit takes one scenario, or the files of a broker. Try: crashq audit FILE\n");
     else if (result_directory_available(request) && gate_open(&options->gate, &gate, &status))
-        status = audit_file(options, gate);
+        status = audit_with_rules(options, gate);
     gate_free(gate);
     return status;
 }
@@ -144,6 +156,11 @@ static const struct option_row rows[] = {
      PARSED(option_harms, unsigned, gate.harms)},
     {"baseline", "RESULT", "fail only on risks that this earlier audit lacks; its directory or its JSON file",
      STRING(gate.baseline)},
+    {"rules", "FILE", "tell which failures these alert rules of Prometheus miss; can be repeated",
+     REPEATED(option_append, notices.files)},
+    {"every", "TIME", "with --rules: Prometheus's scrape_interval and evaluation_interval (default: 15s)",
+     DURATION(notices.every_ns)},
+    OPTION_LABEL(notices.labels),
     OPTIONS_SEEDS(request.seeds, "run each case with N seeds, starting at --seed"),
     OPTIONS_INPUT(request.input),
     OPTION_JOBS(request.jobs),

@@ -74,7 +74,7 @@ static char *key_new(struct tree_node *tree, guint64 seed)
     return g_strdup_printf("%s %" G_GUINT64_FORMAT " ", digest, seed);
 }
 
-/* The journal numbers the runs of a seed. Two keys can get the same number, so each of its texts begins with the key. */
+/* The journal numbers the runs of a seed. Two keys can get one number, so each text begins with its key. */
 static guint key_part(const char *key)
 {
     g_autofree char *digits = g_strndup(key, 8);
@@ -149,20 +149,16 @@ static void task_run(void *context, guint64 task)
     tree_free(tree);
 }
 
-/* Remembered runs take no time, so only the simulated ones give the pace. A terminal shows the estimate in its bar. */
+/* Remembered runs take no time, so only the simulated ones give the pace. */
 static void progress_renew(void *context, G_GNUC_UNUSED guint64 done, G_GNUC_UNUSED gboolean interrupted)
 {
     struct runner *runner = context;
     g_mutex_lock(&runner->mutex);
     guint64 simulated = runner->simulated, finished = runner->finished, left = runner->expected - finished;
     g_mutex_unlock(&runner->mutex);
-    g_autoptr(GString) text = g_string_new(runner->batch->title);
-    g_string_append_printf(text, ": %" G_GUINT64_FORMAT " of about %" G_GUINT64_FORMAT " runs", finished,
-                           runner->expected);
-    double elapsed_s = (double)(g_get_monotonic_time() - runner->progress.began_us) / G_USEC_PER_SEC;
-    if (simulated > 0 && !runner->progress.terminal)
-        g_string_append_printf(text, ", about %.0f s left", elapsed_s * (double)left / (double)simulated);
-    progress_show(&runner->progress, simulated, simulated > 0 ? simulated + left : 0, text->str);
+    g_autofree char *text = g_strdup_printf("%s: %" G_GUINT64_FORMAT " of about %" G_GUINT64_FORMAT " runs",
+                                            runner->batch->title, finished, runner->expected);
+    progress_show(&runner->progress, simulated, simulated > 0 ? simulated + left : 0, text);
 }
 
 void runner_expect(struct runner *runner, guint cases)

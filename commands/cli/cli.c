@@ -47,15 +47,16 @@ void progress_show(struct progress *progress, guint64 done, guint64 whole, const
         return;
     progress->last_us = now_us;
     double elapsed = (double)(now_us - progress->began_us) / 1e6;
+    double left = done == 0 || whole == 0 ? 0 : elapsed * (double)(whole - done) / (double)done;
     if (!progress->terminal) {
-        fprintf(stderr, "crashq: %.0f s: %s\n", elapsed, text);
+        fprintf(stderr, left >= 1 ? "crashq: %.0f s: %s, about %.0f s left\n" : "crashq: %.0f s: %s\n", elapsed, text,
+                left);
         return;
     }
     if (whole == 0) {
         fprintf(stderr, "\r\033[K%5.1f s  %s", elapsed, text);
     } else {
         int filled = (int)(done * BAR_WIDTH / whole);
-        double left = done == 0 ? 0 : elapsed * (double)(whole - done) / (double)done;
         fprintf(stderr, "\r\033[K[%.*s%*s] %3d %%  %.0f s left  %s", filled, "########################",
                 BAR_WIDTH - filled, "", (int)(done * 100 / whole), left, text);
     }
