@@ -13,6 +13,8 @@ enum {
     RATE_SUM = 50,         /* the clients share it, so that an audit takes seconds */
     BUSY_PERCENT_MAX = 10, /* of the time of a consumer */
     NAMES_SHOWN_MAX = 5,
+    BACKLOG_S = 60,            /* for so long, the consumers of all queues hang */
+    USUAL_MESSAGE_BYTES = 256, /* of an added producer */
 };
 
 enum change { CHANGE_RATE, CHANGE_SERVICE, CHANGE_COUNT, CHANGE_ERRORS, CHANGE_ADDED, CHANGE_UNROUTED, CHANGES };
@@ -29,6 +31,7 @@ static const char *const change_notes[CHANGES] = {
 struct load {
     struct tree_node *tree;
     double *rates;               /* by queue: messages per second */
+    uint32_t *sizes;             /* by queue: the bytes of its largest messages */
     GPtrArray *changed[CHANGES]; /* names */
     guint added;
     double rate_max;
@@ -70,10 +73,11 @@ static void producer_steady(struct load *load, const struct scenario_producer *p
         g_ptr_array_add(load->changed[CHANGE_RATE], g_strdup_printf("%s (%.3g/s)", producer->name, rate));
     if (producer->queue == SCENARIO_UNROUTABLE)
         g_ptr_array_add(load->changed[CHANGE_UNROUTED], g_strdup(producer->name));
-    else
-        load->rates[producer->queue] += rate * count;
-    for (uint32_t i = 0; i < producer->further_count; i++)
-        load->rates[producer->further[i]] += rate * count;
+    for (uint32_t i = 0; producer->queue != SCENARIO_UNROUTABLE && i <= producer->further_count; i++) {
+        uint32_t queue = i == 0 ? producer->queue : producer->further[i - 1];
+        load->rates[queue] += rate * count;
+        load->sizes[queue] = MAX(load->sizes[queue], producer->size_bytes);
+    }
 }
 
 static void consumer_steady(struct load *load, const struct scenario_consumer *consumer)
@@ -112,11 +116,63 @@ static char *note_new(enum change change, const GPtrArray *names)
     return g_string_free(note, FALSE);
 }
 
-void audit_load_put(struct tree_node *tree, const struct scenario *scenario, GPtrArray *notes)
+/* ---- the queues that are left out ----
+ *
+ * Queues share the memory and the disk of their node, so many small backlogs can raise an alarm together. The
+ * simulated queues therefore get only their share of each limit. */
+
+static double backlog_bytes(const struct load *load, const struct scenario_queue *queue, uint32_t like, bool on_disk)
 {
+    const struct queue_rules *rules = &queue->rules;
+    double size_bytes = load->sizes[like] > 0 ? load->sizes[like] : USUAL_MESSAGE_BYTES;
+    double seconds = rules->has_ttl ? fmin(BACKLOG_S, (double)rules->ttl_ns / (double)NS_PER_S) : BACKLOG_S;
+    double messages = (load->rates[like] > 0 ? load->rates[like] : RATE_MIN) * seconds;
+    messages = rules->has_max_length ? fmin(messages, (double)rules->max_length) : messages;
+    messages = rules->has_max_bytes ? fmin(messages, (double)rules->max_bytes / size_bytes) : messages;
+    if (on_disk)
+        return queue->durable ? messages * (size_bytes + RECORD_MESSAGE_BYTES) : 0;
+    return messages * (rules->memory_bytes != 0 ? (double)rules->memory_bytes : size_bytes);
+}
+
+/* The backlog of the fullest node. `stand_ins` is NULL for the reduced scenario. */
+static double fullest_bytes(const struct load *load, const struct scenario *scenario, const uint32_t *stand_ins,
+                            bool on_disk)
+{
+    double fullest = 0;
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        double bytes = 0;
+        for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+            if ((scenario->queues[queue].replicas >> node & 1) != 0)
+                bytes += backlog_bytes(load, &scenario->queues[queue], stand_ins != NULL ? stand_ins[queue] : queue,
+                                       on_disk);
+        fullest = fmax(fullest, bytes);
+    }
+    return fullest;
+}
+
+static void limit_share(const struct load *load, const struct scenario *scenario, const struct load_others *others,
+                        bool on_disk, GPtrArray *notes)
+{
+    uint64_t limit_bytes = on_disk ? scenario->alarms.disk_bytes : scenario->alarms.memory_bytes;
+    double own = fullest_bytes(load, scenario, NULL, on_disk);
+    double all = fullest_bytes(load, others->whole, others->stand_ins, on_disk);
+    if (limit_bytes == 0 || own == 0 || own >= all)
+        return;
+    uint64_t share_bytes = (uint64_t)ceil((double)limit_bytes * own / all);
+    struct tree_node *cluster = edit_map(load->tree, "cluster");
+    tree_put(on_disk ? edit_map(cluster, "disk") : cluster, on_disk ? "capacity" : "memory",
+             edit_value("%" G_GUINT64_FORMAT "B", share_bytes + (on_disk ? scenario->disk_free_bytes : 0)));
+    g_ptr_array_add(notes, g_strdup_printf("the simulated queues get %.3g %% of the %s, and the equal ones the rest",
+                                           100 * own / all, on_disk ? "disk" : "memory"));
+}
+
+void audit_load_put(struct tree_node *tree, const struct scenario *scenario, const struct load_others *others,
+                    GPtrArray *notes)
+{
+    g_autofree uint32_t *sizes = g_new0(uint32_t, scenario->queue_count);
     g_autofree double *rates = g_new0(double, scenario->queue_count);
     g_autofree bool *consumed = g_new0(bool, scenario->queue_count);
-    struct load load = {.tree = tree, .rates = rates, .rate_max = rate_max_of(scenario)};
+    struct load load = {.tree = tree, .rates = rates, .sizes = sizes, .rate_max = rate_max_of(scenario)};
     for (enum change change = 0; change < CHANGES; change++)
         load.changed[change] = g_ptr_array_new_with_free_func(g_free);
     edit_remove(tree, "description duration warm-up drain faults check variants vary expect");
@@ -136,6 +192,8 @@ void audit_load_put(struct tree_node *tree, const struct scenario *scenario, GPt
         if (rates[queue] == 0 || !consumed[queue])
             g_ptr_array_add(load.changed[CHANGE_ADDED], g_strdup(name));
     }
+    for (int on_disk = 0; others != NULL && on_disk < 2; on_disk++)
+        limit_share(&load, scenario, others, on_disk, notes);
     for (enum change change = 0; change < CHANGES; change++) {
         if (load.changed[change]->len > 0)
             g_ptr_array_add(notes, note_new(change, load.changed[change]));

@@ -4,6 +4,18 @@
 #include "commands/audit/load.h"
 #include "sim/scenario/load.h"
 
+/* By queue of the whole scenario: its model in the reduced one, which has the same order. The caller frees it. */
+static uint32_t *stand_ins_new(const struct scenario *whole, const struct scenario *reduced, const struct kinds *kinds)
+{
+    uint32_t *stand_ins = g_new0(uint32_t, whole->queue_count);
+    for (uint32_t queue = 0, at = 0; queue < whole->queue_count && at < reduced->queue_count; queue++)
+        if (g_str_equal(whole->queues[queue].name, reduced->queues[at].name))
+            stand_ins[queue] = at++;
+    for (uint32_t queue = 0; queue < whole->queue_count; queue++)
+        stand_ins[queue] = stand_ins[kinds->model[kinds->of[queue]]];
+    return stand_ins;
+}
+
 static struct setup *setup_steady(const struct scenario *whole, const struct tree_node *source,
                                   const struct kinds *kinds, const struct table_wishes *wishes,
                                   GPtrArray **ret_problems)
@@ -23,7 +35,9 @@ static struct setup *setup_steady(const struct scenario *whole, const struct tre
         }
         g_clear_pointer(ret_problems, g_ptr_array_unref);
     }
-    audit_load_put(tree, reduced != NULL ? reduced : whole, notes);
+    g_autofree uint32_t *stand_ins = reduced != NULL ? stand_ins_new(whole, reduced, kinds) : NULL;
+    const struct load_others others = {whole, stand_ins};
+    audit_load_put(tree, reduced != NULL ? reduced : whole, reduced != NULL ? &others : NULL, notes);
     scenario_free(reduced);
     tree_put(tree, "seed", edit_value("%" G_GUINT64_FORMAT, wishes->seed));
     return setup_new(whole->file, tree, wishes->label, ret_problems);
