@@ -234,6 +234,9 @@ static struct arrow arrow_of(const struct world_shape *shape, const struct frame
         [FRAME_QOS] = {"prefetch", LEGEND_OTHER},
         [FRAME_CLOSE] = {"close", LEGEND_OTHER},
         [FRAME_DONE] = {"done", LEGEND_OTHER},
+        [FRAME_SESSIONS] = {"sessions", LEGEND_OTHER},
+        [FRAME_COPY_PRODUCER] = {"producer", LEGEND_OTHER},
+        [FRAME_LOOKUP] = {"leader?", LEGEND_OTHER},
     };
     if (frame->kind >= FRAME_KINDS)
         return (struct arrow){model_frame_name(shape->model, frame->kind), LEGEND_OTHER};

@@ -69,6 +69,9 @@ char *frame_text(const struct world_shape *shape, const struct frame *frame)
         [FRAME_QOS] = "sets the prefetch",
         [FRAME_CLOSE] = "closes a channel, or announces its stop",
         [FRAME_DONE] = "answers a request",
+        [FRAME_SESSIONS] = "reports which nodes it misses, and whether it has crashed",
+        [FRAME_COPY_PRODUCER] = "copies the last number of a producer",
+        [FRAME_LOOKUP] = "asks whether it leads the queue",
     };
     if (frame->kind >= FRAME_KINDS)
         return g_strdup_printf("sends %s", model_frame_name(shape->model, frame->kind));

@@ -12,6 +12,7 @@ const struct theme_range check_ranges[] = {
     {IN_SCENARIO, "producers", "1"},
     {IN_SCENARIO, "consumers", "0|2*1"},
     {IN_CLUSTER, "nodes", "2|6*3"},
+    {IN_CLUSTER, "controllers", "-"},
     {0},
 };
 
@@ -45,6 +46,29 @@ static const struct theme_range resets[] = {
     {0},
 };
 
+/* Kafka's rules. Without an fsync, the queue promises durability only if one node crashes at most. */
+static const struct theme_range fenced[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_CLUSTER, "nodes", "2"},
+    {IN_CLUSTER, "fencing", "true"},
+    {IN_CLUSTER, "controllers", "1"},
+    {IN_CLUSTER, "serial-requests", "-|true"},
+    {IN_CLUSTER, "*", "-"},
+    {IN_QUEUE, "replication", "passive"},
+    {IN_QUEUE, "min-in-sync", "-|2*2"},
+    {IN_QUEUE, "deliver-after", "-|all"},
+    {IN_QUEUE, "lag-timeout", "-|30s"},
+    {IN_QUEUE, "fsync", "-|never"},
+    {IN_QUEUE, "election", "{}"},
+    {IN_QUEUE, "*", "-"},
+    {IN_ELECTION, "eligible", "true"},
+    {IN_PRODUCER, "idempotent", "-|2*auto"},
+    {IN_RETRY, "errors", "retriable"},
+    {IN_CHECK, "kills", "-|2*0"},
+    {IN_CHECK, "power-offs", "-|2*1"},
+    {0},
+};
+
 static const struct theme_range quorum[] = {
     {IN_SCENARIO, "model", "4*-|journal"},
     {IN_CLUSTER, "nodes", "3"},
@@ -72,5 +96,6 @@ static const struct theme_range single[] = {
 
 const struct theme check_themes[] = {
     {.weight = 5, .ranges = passive}, {.weight = 2, .ranges = resets}, {.weight = 3, .ranges = quorum},
-    {.weight = 1, .ranges = active},  {.weight = 2, .ranges = single}, {0},
+    {.weight = 1, .ranges = active},  {.weight = 2, .ranges = single}, {.weight = 2, .ranges = fenced},
+    {0},
 };

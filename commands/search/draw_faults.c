@@ -277,6 +277,11 @@ static bool event_can_happen(const struct drawing *drawing, uint32_t kind)
         [EVENT_CAUGHT_UP] = "fall-back-after",
         [EVENT_ALARM] = "memory",
         [EVENT_ALARM_CLEARED] = "memory",
+        [EVENT_RETRIED] = "errors",
+        [EVENT_DEDUPLICATED] = "idempotent",
+        [EVENT_LAGGING] = "lag-timeout",
+        [EVENT_DOUBTED] = "fencing",
+        [EVENT_COMPLETE] = "fencing",
     };
     return event_rows[kind].triggers != 0 && (needed[kind] == NULL || setting_occurs(drawing->root, needed[kind]));
 }

@@ -125,6 +125,21 @@ static bool is_not_passive(const struct context *context)
     return !is_passive(context);
 }
 
+static bool has_no_fencing(const struct context *context)
+{
+    return !setting_is(setting(context->drawing->root, "cluster"), "fencing", "true") &&
+           !setting_is(context->map, "fencing", "true");
+}
+
+static bool has_no_passive_queue(const struct context *context)
+{
+    const struct tree_node *queues = setting(context->drawing->root, "queues");
+    for (guint i = 1; queues != NULL && queues->kind == TREE_MAP && i < queues->items->len; i += 2)
+        if (setting_is(queues->items->pdata[i], "replication", "passive"))
+            return false;
+    return true;
+}
+
 static bool is_closed_loop(const struct context *context)
 {
     return setting(context->map, "closed-loop") != NULL;
@@ -233,6 +248,13 @@ static const struct {
     {IN_ELECTION, "votes", is_passive, NULL},
     {IN_ELECTION, "consumers", is_passive, NULL},
     {IN_ELECTION, "kind", is_not_passive, NULL},
+    {IN_ELECTION, "eligible", is_not_passive, NULL},
+    {IN_ELECTION, "eligible", has_no_fencing, NULL},
+    {IN_CLUSTER, "fencing", is_other_model, NULL},
+    {IN_CLUSTER, "serial-requests", is_other_model, NULL},
+    {IN_CLUSTER, "stop-keeps-session", has_no_fencing, NULL},
+    {IN_CLUSTER, "controllers", has_no_fencing, NULL},
+    {IN_PRODUCER, "idempotent", has_no_passive_queue, NULL},
     {IN_PRODUCER, "messages", is_closed_loop, "<messages>"},
     {IN_PRODUCER, "messages", has_fixed_arrivals, NULL},
     {IN_RETRY, "attempts", has_timeout, "<1..3>|4*<8..16>"},

@@ -78,6 +78,40 @@ static const struct theme_range flaps[] = {
     {0},
 };
 
+/* Kafka's rules together: in-sync sets fall below their minimum, crashed replicas return, and producers repeat. */
+static const struct theme_range fences[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<4..14>s"},
+    {IN_SCENARIO, "queues", "3*1|2"},
+    {IN_SCENARIO, "exchanges", "0"},
+    {IN_CLUSTER, "nodes", "2|5*3|4"},
+    {IN_CLUSTER, "fencing", "true"},
+    {IN_CLUSTER, "controllers", "-|1|3"},
+    {IN_CLUSTER, "serial-requests", "-|true"},
+    {IN_CLUSTER, "routing", "-"},
+    {IN_CLUSTER, "partition-handling", "-"},
+    {IN_DETECTOR, "timeout", "<150..500>ms"},
+    {IN_NETWORK, "latency", "-|2*exponential(<1..10>ms)"},
+    {IN_DISK, "fsync", "-|exponential(<1..10>ms)"},
+    {IN_QUEUE, "replication", "passive"},
+    {IN_QUEUE, "confirm-after", "-"},
+    {IN_QUEUE, "min-in-sync", "-|3*2|3"},
+    {IN_QUEUE, "deliver-after", "-|3*all"},
+    {IN_QUEUE, "lag-timeout", "-|3*<800..2500>ms"},
+    {IN_QUEUE, "fsync", "-|never"},
+    {IN_ELECTION, "eligible", "-|3*true"},
+    {IN_ELECTION, "on-disconnect", "-"},
+    {IN_PRODUCER, "messages", "<50..400>"},
+    {IN_PRODUCER, "acks", "8*-|0|1"},
+    {IN_PRODUCER, "idempotent", "-|3*auto"},
+    {IN_RETRY, "errors", "-|3*retriable"},
+    {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
+    {IN_FAULT, "every", "exponential(<400..3000>ms)"},
+    {IN_FAULT, "for", "<300..4000>ms"},
+    {IN_FAULT, "restart", "exponential(<20..1500>ms)"},
+    {0},
+};
+
 /* Active replicas that answer differently, because some are full, slow or away. */
 static const struct theme_range dissent[] = {
     {IN_SCENARIO, "model", "-"},
@@ -365,6 +399,8 @@ static const struct theme themes[] = {
     {4, rivals, {{"rotation", NULL}}},
     {3, flaps, {{"flapping", NULL}, {"chase|flapping", NULL}}},
     {3, dissent, {{"rotation|kill|power-off|disconnect", "random"}, {"flapping|2*-", NULL}}},
+    {4, fences, {{"2*kill|2*power-off|stop|disconnect", "leader of <queue>|random"}, {"cut|isolate|rotation|-", NULL}}},
+    {2, fences, {{"isolate|pause|cut|flapping", NULL}}},
     {.weight = 2, .ranges = farewells},
     {.weight = 1, .ranges = fair_weather},
     {0},

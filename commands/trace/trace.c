@@ -105,6 +105,9 @@ static bool event_explains(struct selection *selection, const struct event *even
     case EVENT_CANCELLED:
     case EVENT_FALL_BACK:
     case EVENT_CAUGHT_UP:
+    case EVENT_LAGGING:
+    case EVENT_DOUBTED:
+    case EVENT_COMPLETE:
     case EVENT_LOSS_REPORTED:
     case EVENT_REPAIRED:
         return of_queue;
@@ -136,7 +139,7 @@ static bool event_disturbs(const struct event *event)
     return event->kind == EVENT_LOST || event->kind == EVENT_BROKEN || event->kind == EVENT_KILLED ||
            event->kind == EVENT_LOST_POWER || event->kind == EVENT_SUSPECTED || event->kind == EVENT_DISCONNECTED ||
            event->kind == EVENT_FAULT_BEGAN || event->kind == EVENT_ALARM || event->kind == EVENT_FALL_BACK ||
-           event->kind == EVENT_CORRUPTED;
+           event->kind == EVENT_CORRUPTED || event->kind == EVENT_LAGGING;
 }
 
 static void losses_emit(struct selection *selection)

@@ -7,7 +7,12 @@
  *
  * With `first_publish_blocks`, publishes are also parked until the first forwarded one of their connection has its
  * answer. A new channel of RabbitMQ waits for the other node there: see delegate/3 in delegate.erl, and enqueue/4 in
- * rabbit_fifo_client.erl. Real programs are exempt, because their other requests would overtake parked publishes. */
+ * rabbit_fifo_client.erl. Real programs are exempt, because their other requests would overtake parked publishes.
+ *
+ * With `serial_requests`, a publish is parked while an earlier request of its connection has no answer. Kafka reads
+ * nothing from a connection meanwhile (SocketServer.scala: processCompletedReceives, in 4.1.0), so a leader that waits
+ * for a follower has stored one batch only. Its clients collect larger batches during the wait; here all parked
+ * publishes become the next request. */
 #include "models/broker/rulebook.h"
 
 #define ALARM_BITS 2
@@ -109,6 +114,11 @@ void alarms_timer(struct step *step)
 
 /* ---- publishes ---- */
 
+static bool request_waits(const struct broker *broker, const struct connection *connection)
+{
+    return broker->serial_requests && connection->unconfirmed > 0 && !connection->reading;
+}
+
 /* A host with real sockets stops reading by itself. */
 bool alarms_hold(struct step *step, uint16_t slot, const struct frame *publish)
 {
@@ -116,8 +126,9 @@ bool alarms_hold(struct step *step, uint16_t slot, const struct frame *publish)
     struct broker *broker = broker_of(node);
     struct connection *connection = connection_at(node, slot);
     bool waits = connection->first == FIRST_WAITS;
-    bool parks = (broker->alarms != 0 || connection->parked != 0 || waits) && !(step->in->flags & INPUT_ADDRESSED) &&
-                 !channel_has_errors(node, publish->channel);
+    bool queues = request_waits(broker, connection) && (connection->parked != 0 || !(publish->flags & FRAME_BATCHED));
+    bool parks = (broker->alarms != 0 || connection->parked != 0 || waits || queues) &&
+                 !(step->in->flags & INPUT_ADDRESSED) && !channel_has_errors(node, publish->channel);
     connection_alarm(step, slot);
     if (parks && connection->parked == UINT16_MAX) {
         connection_close(step, slot);
@@ -126,7 +137,7 @@ bool alarms_hold(struct step *step, uint16_t slot, const struct frame *publish)
         item->slot = slot;
         item->frame = *publish;
         connection->parked++;
-        broker->parked_wait &= waits;
+        broker->parked_wait &= waits || queues;
         if (waits)
             flow_review(step, channel_at(node, connection->channels));
     }
@@ -153,7 +164,8 @@ void alarms_release(struct step *step)
     uint32_t before = 0, at = broker_of(node)->parked.first;
     for (const struct buffered *item; at != 0; before = at, at = item->next) {
         item = object_at(node, at);
-        if (connection_at(node, (uint16_t)item->slot)->first != FIRST_WAITS)
+        const struct connection *sender = connection_at(node, (uint16_t)item->slot);
+        if (sender->first != FIRST_WAITS && !request_waits(broker_of(node), sender))
             break;
     }
     broker_of(node)->parked_wait = at == 0;
@@ -162,6 +174,7 @@ void alarms_release(struct step *step)
     struct buffered item = parked_take(node, before);
     struct connection *connection = connection_at(node, (uint16_t)item.slot);
     connection->parked--;
+    connection->reading = broker_of(node)->serial_requests && connection->parked > 0;
     step->prepaid = true;
     recv_publish(step, (uint16_t)item.slot, &item.frame);
     if (connection->stopped && connection->first != FIRST_NONE)

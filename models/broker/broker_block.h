@@ -48,8 +48,8 @@ struct broker {
     uint8_t forced_alarms, measured_alarms; /* of this one */
     uint8_t damaged;                        /* REBUILD: it will discard its log */
     uint16_t leaving;                       /* bit per node that will stop in good order, or has done so */
-    uint8_t first_publish_blocks;
-    uint8_t parked_wait; /* all parked publishes wait for the first one of their connection */
+    uint8_t first_publish_blocks : 1, serial_requests : 1, reserved : 6;
+    uint8_t parked_wait; /* all parked publishes wait for an earlier one of their connection */
 };
 static_assert(sizeof(struct broker) == sizeof(struct node) + 128, "no padding in stored structs");
 

@@ -52,7 +52,8 @@ static bool recv_of_client(struct step *step, uint16_t slot, const struct frame 
     const struct broker *broker = broker_of(step->node);
     if (channel_has_errors(step->node, frame->channel) && channel_ignores(step->node, slot, frame))
         return true;
-    bool may_park = (broker->alarms | broker->parked.first | broker->first_publish_blocks) != 0;
+    bool may_park =
+        (broker->alarms | broker->parked.first) != 0 || broker->first_publish_blocks || broker->serial_requests;
     if (may_park && frame->kind == FRAME_PUBLISH && alarms_hold(step, slot, frame))
         return true;
     if (frame->kind == FRAME_PUBLISH && (step->in->flags & INPUT_ADDRESSED))
@@ -63,6 +64,8 @@ static bool recv_of_client(struct step *step, uint16_t slot, const struct frame 
         recv_ack(step, slot, frame);
     else if (frame->kind == FRAME_CONSUME)
         recv_consume(step, slot, frame);
+    else if (frame->kind == FRAME_LOOKUP)
+        recv_lookup(step, slot, frame);
     else
         return recv_request(step, slot, frame);
     return true;
@@ -88,7 +91,7 @@ static void recv_frame(struct step *step, uint16_t slot, const struct frame *fra
 
 static void recv_timer(struct step *step, uint16_t timer)
 {
-    CHECK(timer <= BROKER_TIMER_ALARM);
+    CHECK(timer <= BROKER_TIMER_SESSIONS);
     if (timer == BROKER_TIMER_FSYNC)
         fsync_timer(step);
     else if (timer == BROKER_TIMER_CONNECT || timer == BROKER_TIMER_ATTEMPT)

@@ -38,6 +38,8 @@ static void ticket_leave_channel(struct node *node, struct channel *channel, str
         connection->first = FIRST_ANSWERED;
         broker_of(node)->parked_wait = 0;
     }
+    if (connection->parked != 0 && connection->unconfirmed == 0 && broker_of(node)->serial_requests)
+        broker_of(node)->parked_wait = 0;
     *ticket = (struct ticket){.next = ticket->next, .tag = ticket->tag != 0, .waits = ticket->waits};
 }
 
@@ -95,7 +97,7 @@ static void confirm_send(struct step *step, struct ticket *ticket)
     struct node *node = step->node;
     struct channel *channel = channel_at(node, ticket->channel);
     struct frame frame = {.kind = FRAME_CONFIRM,
-                          .flags = ticket->rejected ? FRAME_NEGATIVE : 0,
+                          .flags = (ticket->rejected ? FRAME_NEGATIVE : 0) | (ticket->retriable ? FRAME_RETRIES : 0),
                           .tag = ticket->tag,
                           .channel = channel->number};
     bool oldest = ticket->before == 0 && !channel->lapsed && ticket_is_confirmed(ticket);

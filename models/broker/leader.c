@@ -140,7 +140,10 @@ static void publish_perform(struct step *step, uint16_t from, const struct reque
     struct queue_command command = {
         .kind = QUEUE_ENQUEUE, .node = from, .content = request->forward.content, .place = leadership->next_place};
     struct safety safety = {0};
-    bool rejects = leadership->rejects || pool_is_full(&node->pool);
+    if ((request->forward.flags & FRAME_RETRIES) && retry_answer(step, from, request))
+        return;
+    bool early = (request->forward.flags & FRAME_EARLY) != 0;
+    bool rejects = (leadership->rejects && !early) || pool_is_full(&node->pool);
     node->full |= pool_is_full(&node->pool);
     if (queue->ruled && !rejects)
         rejects = !rules_admit(step, request->queue, &command.content);
@@ -150,6 +153,8 @@ static void publish_perform(struct step *step, uint16_t from, const struct reque
         content_release(&node->pool, request->forward.content);
     else
         safety = perform(step, request->queue, &command);
+    if (early)
+        safety.index = 0;
     if (rejects && queue->lends && from != node->node) /* RESUMED could not tell of a rejection that got lost */
         connection_close(step, peer_slot(node, from));
     else if (!request->forward.no_reply)

@@ -42,8 +42,12 @@ void leaders_deliver(struct step *step);                                        
 struct safety leader_perform(struct step *step, uint16_t queue, const struct queue_command *command);
 bool leader_can_deliver(const struct node *node, uint16_t queue);
 
+/* retries.c. For a FORWARD with FRAME_RETRIES. True: it must not enter, and has its answer. */
+bool retry_answer(struct step *step, uint16_t from, const struct request *request);
+
 /* outbox.c. A reply goes to the node `to`, which is this one or a connected one. */
 void publish_answer(struct step *step, uint16_t queue, uint16_t to, bool rejected, struct safety safety);
+void publish_turn_back(struct step *step, uint16_t queue, uint16_t to); /* with a retriable error */
 /* Waits for `safety` and for all earlier replies. */
 void reply_later(struct node *node, uint16_t to, const struct reply *reply, struct safety safety);
 /* The same in a queue that lends; other queues send it at once. Either way, replies about consumers stay in order. */

@@ -294,7 +294,8 @@ void broker_init(struct node *node, const struct broker_config *config, uint64_t
     broker->routes = (uint16_t)config->routes;
     broker->keeps_clients = config->keeps_clients;
     broker->channel_errors = config->channel_errors;
-    broker->first_publish_blocks = config->first_publish_blocks;
+    broker->first_publish_blocks = config->first_publish_blocks != 0;
+    broker->serial_requests = config->serial_requests != 0;
     broker->connections = config->connections;
     broker->peer_slots = config->nodes > 1 ? config->peer_slots : config->connections;
     CHECK(broker->peer_slots == config->connections || broker->peer_slots + 2 * config->nodes <= config->connections);
@@ -303,6 +304,7 @@ void broker_init(struct node *node, const struct broker_config *config, uint64_t
         peers->self = config->node;
         peers->nodes = broker->peer_slots < config->connections ? config->nodes : 0;
         peers->first_slot = broker->peer_slots;
+        peers->controllers = config->controllers;
     }
     log_configure(&node->log, config);
     sizes_configure(broker, config, block_bytes);

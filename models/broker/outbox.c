@@ -58,13 +58,23 @@ void publish_answer(struct step *step, uint16_t queue, uint16_t to, bool rejecte
     }
     CHECK(!rejected); /* a rejection waits for nothing, so the replies in the outbox can be merged */
     account->unanswered++;
-    if (last == NULL || last->node != to || last->safety.record <= node->log.asked || safety.index != 0) {
+    if (last == NULL || last->node != to || last->safety.record <= node->log.asked || safety.index != 0 ||
+        last->safety.index != 0) {
         reply_later(node, to, &reply, safety);
         return;
     }
     CHECK(last->reply.kind == REPLY_COMMITTED);
     last->reply.committed.count++;
     last->safety = safety;
+}
+
+void publish_turn_back(struct step *step, uint16_t queue, uint16_t to)
+{
+    CHECK(to == step->node->node);
+    struct reply_committed answer = {
+        .skipped = account_at(step->node, queue, to)->unanswered, .count = 1, .rejected = true, .retriable = true};
+    reply_now(step, to, &(struct reply){.kind = REPLY_COMMITTED, .queue = queue, .committed = answer},
+              (struct safety){0});
 }
 
 static const struct buffered *outbox_due(const struct node *node, uint16_t queue)
@@ -83,7 +93,8 @@ static void release_first(struct step *step, uint16_t queue)
         const struct buffered *next;
         while ((next = outbox_due(node, queue)) && next->reply.kind == REPLY_COMMITTED && next->node == item.node) {
             item.reply.committed.count += next->reply.committed.count;
-            item.safety = buffered_pop(node, outbox).safety;
+            uint64_t index = buffered_pop(node, outbox).safety.index;
+            item.safety.index = index > item.safety.index ? index : item.safety.index;
         }
         account_at(node, queue, (uint16_t)item.node)->unanswered -= item.reply.committed.count;
         step->work += item.node == node->node; /* confirms_send() counts it */

@@ -62,7 +62,15 @@ static bool session_takes(const struct node *node, uint16_t queue)
            (!queue_at(node, queue)->lends || session->sent_count < broker_of(node)->sent_max);
 }
 
-static void parcel_send(struct step *step, uint16_t queue, uint32_t at)
+/* `publish`: the frame of the client; NULL: the node has made the message, or it had to wait for a leader. */
+static struct request_forward forward_of(struct content_ref content, const struct frame *publish)
+{
+    uint8_t flags = publish == NULL ? 0 : publish->flags & (FRAME_EARLY | FRAME_IDEMPOTENT | FRAME_RETRIES);
+    return (struct request_forward){
+        .content = content, .flags = flags, .gap = flags & FRAME_IDEMPOTENT ? publish->count : 0};
+}
+
+static void parcel_send(struct step *step, uint16_t queue, uint32_t at, const struct frame *publish)
 {
     struct node *node = step->node;
     struct session *session = session_at(node, queue);
@@ -73,7 +81,8 @@ static void parcel_send(struct step *step, uint16_t queue, uint32_t at)
     parcel->before = session->sent.last;
     list_push(&node->pool.arena, &session->sent, at);
     session->sent_count++;
-    session_request(step, &(struct request){.kind = REQUEST_FORWARD, .queue = queue, .forward = {.content = content}});
+    session_request(
+        step, &(struct request){.kind = REQUEST_FORWARD, .queue = queue, .forward = forward_of(content, publish)});
 }
 
 void parcels_send(struct step *step, uint16_t queue)
@@ -88,7 +97,7 @@ void parcels_send(struct step *step, uint16_t queue)
     }
     uint32_t sent = 0;
     for (; session->unsent.first != 0 && session_takes(node, queue); sent++)
-        parcel_send(step, queue, list_pop(&node->pool.arena, &session->unsent));
+        parcel_send(step, queue, list_pop(&node->pool.arena, &session->unsent), NULL);
     work_change(node, WORK_UNSENT, queue, session->unsent.first != 0);
     if (session->defers)
         questions_advance(step, queue, sent);
@@ -104,6 +113,8 @@ void parcels_answered(struct step *step, const struct reply *reply)
     uint32_t at = answer.skipped == 0 ? session->sent.first : session->sent.last;
     for (uint32_t older = session->sent_count - 1; answer.skipped != 0 && older > answer.skipped; older--)
         at = parcel_at(node, at)->before;
+    if (answer.retriable)
+        ticket_at(node, parcel_at(node, at)->ticket)->retriable = 1;
     for (uint32_t i = 0, next; i < answer.count; i++, at = next) {
         next = parcel_at(node, at)->next;
         parcel_end(node, sent_remove(node, session, at), answer.rejected);
@@ -201,12 +212,14 @@ static enum way way_to(const struct node *node, uint16_t queue)
 }
 
 /* `ticket` 0: nothing waits for the answer. */
-static void parcel_post(struct step *step, uint16_t queue, struct content_ref content, uint32_t ticket)
+static void parcel_post(struct step *step, uint16_t queue, struct content_ref content, uint32_t ticket,
+                        const struct frame *publish)
 {
     struct node *node = step->node;
     struct session *session = session_at(node, queue);
     if (ticket == 0) {
-        struct request_forward forward = {.content = content, .no_reply = true};
+        struct request_forward forward = forward_of(content, publish);
+        forward.no_reply = true;
         session_request(step, &(struct request){.kind = REQUEST_FORWARD, .queue = queue, .forward = forward});
         return;
     }
@@ -215,7 +228,7 @@ static void parcel_post(struct step *step, uint16_t queue, struct content_ref co
     broker_of(node)->parcels++;
     ticket_at(node, ticket)->waits++;
     if (session->unsent.first == 0 && session_takes(node, queue)) {
-        parcel_send(step, queue, at);
+        parcel_send(step, queue, at, publish);
         return;
     }
     list_push(&node->pool.arena, &session->unsent, at);
@@ -263,7 +276,7 @@ bool publish_for(struct step *step, uint32_t ticket, const struct message *messa
         else if (session->full && ticket_at(node, ticket)->source != 0)
             parcel_refuse(step, queues[i], message, ticket);
         else
-            parcel_post(step, queues[i], content_share(&node->pool, content), ticket);
+            parcel_post(step, queues[i], content_share(&node->pool, content), ticket, NULL);
     }
     content_release(&node->pool, content);
     return reaches;
@@ -321,7 +334,7 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
             admission_refuses(node, channel_at(node, channel), queues[i], frame->flags & FRAME_MORE))
             parcel_refuse(step, queues[i], &frame->message, ticket);
         else if (way <= WAY_FORWARD)
-            parcel_post(step, queues[i], content_share(&node->pool, content), ticket);
+            parcel_post(step, queues[i], content_share(&node->pool, content), ticket, frame);
     }
     content_release(&node->pool, content);
     if (ticket != 0)
@@ -345,6 +358,22 @@ uint32_t route_queues(const struct node *node, const uint16_t *route, const uint
     uint32_t first = row == 0 ? 0 : ends[row - 1];
     *ret_queues = (const uint16_t *)(ends + broker->routes) + first;
     return ends[row] - first;
+}
+
+/* A producer without confirms would lose what it sends to another node than the leader. Kafka's clients know the leader
+ * from their metadata. */
+void recv_lookup(struct step *step, uint16_t slot, const struct frame *frame)
+{
+    const uint16_t *queues;
+    uint32_t channel = channel_find(step->node, slot, frame->channel);
+    if (channel == 0 || route_queues(step->node, &frame->queue, &queues) != 1) {
+        connection_close(step, slot);
+    } else if (way_to(step->node, queues[0]) == WAY_REDIRECT) {
+        connection_refuse(step, slot, queues[0], 0);
+    } else {
+        channel_at(step->node, channel)->published = (uint16_t)(1 + queues[0]);
+        flow_send(step, slot, frame->channel);
+    }
 }
 
 void recv_publish(struct step *step, uint16_t slot, const struct frame *frame)

@@ -57,7 +57,7 @@ struct ticket {
     };
     uint64_t tag;   /* 0: no confirm is wanted */
     uint32_t waits; /* number of its parcels */
-    uint8_t rejected;
+    uint8_t rejected : 1, retriable : 1, reserved : 6;
     uint8_t forwarded; /* it counts in connection.forwarded */
     uint16_t source;   /* 1 + the queue that keeps this dead letter at place `tag`; 0: none does */
 };
@@ -167,6 +167,7 @@ void sessions_review(struct step *step); /* WORK_LEADER */
 
 /* publish.c */
 void recv_publish(struct step *step, uint16_t slot, const struct frame *frame);
+void recv_lookup(struct step *step, uint16_t slot, const struct frame *frame);
 void publish_to(struct step *step, uint16_t slot, const struct frame *frame, const uint16_t *queues, uint32_t count);
 /* The same for a ticket of the node itself. False: a queue is unavailable, or the memory is full. */
 bool publish_for(struct step *step, uint32_t ticket, const struct message *message, const uint16_t *queues,

@@ -32,7 +32,10 @@ enum request_kind {
 struct request_forward {
     struct content_ref content; /* the message. The request owns this reference */
     bool no_reply;              /* nothing waits for COMMITTED */
-    uint8_t reserved[3];
+    /* Of the client's PUBLISH, if this node is the leader. No frame has them */
+    uint8_t flags;
+    uint8_t reserved[2];
+    uint32_t gap; /* see FRAME_IDEMPOTENT */
 };
 
 struct request_resume {
@@ -99,7 +102,7 @@ struct request {
         struct request_passed passed;
     };
 };
-static_assert(sizeof(struct request_forward) == 8 && sizeof(struct request_consume) == 24 &&
+static_assert(sizeof(struct request_forward) == 12 && sizeof(struct request_consume) == 24 &&
                   sizeof(struct request_ack) == 16 && sizeof(struct request_passed) == 16 &&
                   sizeof(struct request) == 40,
               "no padding in stored structs");
@@ -137,7 +140,8 @@ enum fullness {
 struct reply_committed {
     uint32_t skipped, count;
     bool rejected;
-    uint8_t reserved[3];
+    bool retriable; /* see FRAME_RETRIES. Only to the node of the leader itself */
+    uint8_t reserved[2];
 };
 
 struct reply_resumed {

@@ -35,7 +35,8 @@ void buffers_lose(struct client *client)
     const struct link *link = link_at(client, 0);
     if (config->attempts_max == 0 || client->links > 1)
         return;
-    uint64_t room_bytes = (uint64_t)client->batch_filled + (link->blocked ? config->socket_bytes : 0);
+    bool unread = (link->blocked & (BLOCKED_BY_WINDOW | BLOCKED_BY_NODE)) != 0;
+    uint64_t room_bytes = (uint64_t)client->batch_filled + (unread ? config->socket_bytes : 0);
     uint32_t messages =
         config->confirms && config->in_flight_max != 0 ? config->in_flight_max - link->sent : UINT32_MAX;
     for (struct outgoing_ref ref = link->unsent; ref.at != 0 && messages > 0; messages--) {

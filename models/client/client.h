@@ -15,6 +15,9 @@
  * their deadline are exhausted, and new ones follow. A nack is an answer. A message that was returned as unroutable
  * counts as rejected, although its confirm is positive. Without confirms, a message is forgotten when it was sent.
  *
+ * With FRAME_RETRIES, a retriable error is no answer. The producer sends nothing more, waits for the other answers and
+ * for a back-off, and begins again with its oldest message on the same connection.
+ *
  * Consumer: it processes one message at a time in order of arrival, which takes the service time, then acks or rejects
  * it, or acks `ack_every` messages at once. When its connection is lost, it cannot acknowledge its messages any more,
  * because delivery tags are valid only on their connection. `after_disconnect` says which ones it still processes.
@@ -116,7 +119,7 @@ struct client_config {
     int64_t retry_timeout_ns;   /* producer; 0: none */
     int64_t connect_timeout_ns; /* 0: none */
     int64_t deadline_ns; /* producer: a message that would be sent, or sent again, later than this after it came due is
-                            given up (and at most twice as late: producer.c); 0 = never */
+                            given up (producer.c says how exactly); 0 = never */
     union {
         uint64_t dispatch_hint; /* consumer: `hint` of its CONSUME */
         uint64_t ttl_hint;      /* producer: `hint` of its PUBLISHes */
@@ -140,8 +143,11 @@ struct client_config {
         int64_t pending_ns;
     };
     uint32_t jitter_ppm; /* a back-off is longer or shorter by up to this share */
-    uint16_t order;      /* enum client_order */
-    uint16_t loses_acks; /* consumer: its host can give it SERVICE_LOSES_ACK */
+    uint8_t order;       /* enum client_order */
+    uint8_t loses_acks;  /* consumer: its host can give it SERVICE_LOSES_ACK */
+    /* producer with a single link: */
+    uint8_t publish_flags; /* FRAME_EARLY, FRAME_IDEMPOTENT, FRAME_RETRIES; FRAME_BATCHED: it marks its batches */
+    uint8_t looks_up;      /* it sends FRAME_LOOKUP before its first publish on a connection */
 };
 
 #define CLIENT_ADDRESS_BITS 4u

@@ -49,7 +49,7 @@ struct outgoing_copy {
     uint8_t reported;
     uint8_t returned; /* returned as unroutable since it was last sent: its confirm counts as a rejection */
     uint32_t rejected; /* bit per link whose answer was negative */
-    struct publish publish[]; /* by link */
+    struct publish publish[]; /* by link. With FRAME_RETRIES, a further one has the time at which it came due */
 };
 
 struct held {
@@ -78,6 +78,9 @@ enum link_block {
     BLOCKED_BY_NODE = 2,   /* the node asked the producer to wait (FRAME_FLOW) */
     BLOCKED_BY_CANCEL = 4, /* the node cancelled the consumer, which has not subscribed again yet */
     BLOCKED_BY_ALARM = 8,  /* the reason of BLOCKED_BY_NODE */
+    BLOCKED_BY_LOOKUP = 16,  /* the producer does not know yet whether the node leads its queue */
+    BLOCKED_BY_ERROR = 32,   /* it had a retriable error, and waits for the other answers */
+    BLOCKED_BY_BACKOFF = 64, /* ... and then for TIMER_RECONNECT */
 };
 
 struct link {
@@ -153,6 +156,11 @@ static inline struct outgoing_copy *outgoing_at(const struct client *client, str
     return arena_at(&client->arena, ref.at);
 }
 
+static inline bool client_retries(const struct client_config *config)
+{
+    return (config->publish_flags & FRAME_RETRIES) != 0;
+}
+
 static inline struct held *held_at(const struct client *client, struct held_ref ref)
 {
     return arena_at(&client->arena, ref.at);
@@ -179,6 +187,7 @@ void client_cancel(struct step *step, uint32_t timer);
 void connect_boot(struct step *step, uint32_t link);
 void connect_postponed(struct step *step); /* the task that kept the client from connecting is over */
 void connect_cancelled(struct step *step, uint32_t link);
+void connect_back_off(struct step *step, uint32_t link); /* arms TIMER_RECONNECT */
 void connect_resume(struct step *step, uint32_t link); /* the back-off is over: connects, or subscribes again */
 void connect_opened(struct step *step, uint32_t link);
 void connect_lost(struct step *step, uint32_t link);    /* the connection was lost, or the attempt failed */
@@ -210,6 +219,9 @@ bool outgoing_was_sent(const struct client *client, const struct outgoing_copy *
 bool outgoing_is_under_way(const struct client *client, const struct outgoing_copy *copy);
 void outgoing_answer(struct client *client, struct outgoing_ref ref, uint32_t link); /* records the answer of a link */
 void outgoing_rewind(struct client *client, uint32_t link); /* its connection was lost: it starts at the head again */
+
+/* Messages with a retriable error count as answered and rejected until this call, which makes them unsent. */
+void outgoing_repeat(struct client *client);
 
 /* producer.c */
 void producer_boot(struct step *step);

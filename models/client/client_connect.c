@@ -84,7 +84,7 @@ static int64_t share_of(int64_t ns, int64_t part, int64_t whole)
 }
 
 /* As in amqplib, the longest back-off includes its jitter. */
-static void backoff_arm(struct step *step, uint32_t index)
+void connect_back_off(struct step *step, uint32_t index)
 {
     const struct client *client = step->client;
     struct link *link = link_at(client, index);
@@ -128,7 +128,7 @@ static void connect_later(struct step *step, uint32_t index, bool at_once)
     else if (at_once)
         client_arm(step, TIMER_RECONNECT + index, 0, 0);
     else
-        backoff_arm(step, index);
+        connect_back_off(step, index);
 }
 
 static bool round_begins_at_once(const struct client_config *config)
@@ -260,6 +260,9 @@ void connect_resume(struct step *step, uint32_t index)
         connect_balanced(step, index);
     } else if (link->state == LINK_DOWN) {
         connect_start(step, index);
+    } else if (link->blocked & BLOCKED_BY_BACKOFF) {
+        link->blocked &= (uint8_t)~BLOCKED_BY_BACKOFF;
+        outgoing_repeat(step->client);
     } else if (link->blocked == BLOCKED_BY_CANCEL && prefetch_is_full(step, link)) {
         prefetch_await(step, index);
     } else if (link->blocked == BLOCKED_BY_CANCEL) {

@@ -15,22 +15,23 @@ static uint32_t config_links(const struct client_config *config)
     return links == 0 ? 1 : links;
 }
 
-static uint32_t outgoing_units_of(uint32_t links)
+static uint32_t outgoing_units_of(const struct client_config *config)
 {
-    return (uint32_t)((sizeof(struct outgoing_copy) + links * sizeof(struct publish) + UNIT_BYTES - 1) / UNIT_BYTES);
+    uint32_t times = config_links(config) + client_retries(config);
+    return (uint32_t)((sizeof(struct outgoing_copy) + times * sizeof(struct publish) + UNIT_BYTES - 1) / UNIT_BYTES);
 }
 
 /* Memory for one message: an outgoing copy, or one delivered message for each link. */
-static uint32_t message_units(uint32_t links)
+static uint32_t message_units(const struct client_config *config)
 {
-    uint32_t copy = outgoing_units_of(links), held = links * UNITS_OF(struct held);
+    uint32_t copy = outgoing_units_of(config), held = config_links(config) * UNITS_OF(struct held);
     return copy > held ? copy : held;
 }
 
 uint64_t client_block_bytes(const struct client_config *config, uint64_t messages_max)
 {
     uint32_t links = config_links(config);
-    uint64_t units = links * UNITS_OF(struct link) + message_units(links) * messages_max +
+    uint64_t units = links * UNITS_OF(struct link) + message_units(config) * messages_max +
                      KEY_UNITS * (uint64_t)(config->dedupe_window + 1);
     return sizeof(struct client) + UNIT_BYTES + UNIT_BYTES * units;
 }
@@ -41,7 +42,7 @@ void client_lay_out(struct client *client, const struct client_config *config, u
     client->config = *config;
     client->links = (uint8_t)config_links(config);
     CHECK(client->links <= CLIENT_LINKS_MAX);
-    client->outgoing_units = outgoing_units_of(client->links);
+    client->outgoing_units = outgoing_units_of(config);
     client->link_table = arena_reserve(&client->arena, client->links * UNITS_OF(struct link));
     CHECK(client->link_table != 0);
     if (config->dedupe_window > 0)
@@ -54,6 +55,7 @@ void client_init(struct client *client, const struct client_config *config, uint
     CHECK(!config->closed_loop || (config->confirms && config->in_flight_max > 0));
     CHECK(!config->shares_thread || config->after_disconnect != AFTER_DISCONNECT_INTERRUPT);
     CHECK(config->replicas >> config->nodes == 0);
+    CHECK(config->replicas == 0 || (config->publish_flags == 0 && !config->looks_up));
     client_lay_out(client, config, block_bytes);
     uint16_t node = config->first_node;
     for (uint32_t link = 0; link < client->links; link++, node++) {
@@ -166,6 +168,7 @@ static void step_frame(struct step *step, uint32_t index)
         connect_cancelled(step, index);
         break;
     case FRAME_FLOW:
+        step_block(step, BLOCKED_BY_LOOKUP, false);
         step_block(step, BLOCKED_BY_NODE, frame->count == 0);
         producer_alarm(step, index, frame->count == 0 && frame->hint != 0);
         break;

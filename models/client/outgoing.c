@@ -126,6 +126,18 @@ static bool outgoing_has_rejection(const struct client *client)
     return ref.at != 0;
 }
 
+void outgoing_repeat(struct client *client)
+{
+    struct link *link = link_at(client, 0);
+    CHECK(client->links == 1);
+    for (struct outgoing_ref ref = client->first; ref.at != link->unsent.at; ref = outgoing_at(client, ref)->after) {
+        struct outgoing_copy *copy = outgoing_at(client, ref);
+        if (copy->rejected != 0)
+            copy->rejected = copy->answered = 0;
+    }
+    link->waiting = link->unsent = client->first;
+}
+
 /* Messages that a multiple confirm has answered, but that were not handled yet, stay answered and are not sent
  * again. */
 void outgoing_rewind(struct client *client, uint32_t index)
@@ -138,6 +150,8 @@ void outgoing_rewind(struct client *client, uint32_t index)
         outgoing_answer(client, link->waiting, index);
         over = true;
     }
+    if (link->blocked & (BLOCKED_BY_ERROR | BLOCKED_BY_BACKOFF))
+        outgoing_repeat(client);
     link->waiting = link->unsent = client->first;
     link->sent = 0;
     link->next_tag = link->answered_tag = link->retry_tag = 0;

@@ -65,6 +65,8 @@ void producer_arrival(struct step *step)
     } else {
         outgoing_at(client, ref)->sequence = copy.sequence;
         outgoing_at(client, ref)->size_bytes = copy.size_bytes;
+        if (client_retries(&client->config))
+            outgoing_at(client, ref)->publish[1].sent_ns = step->in->now_ns;
         if (client->config.linger_ns > 0)
             batch_add(step, &copy);
     }
@@ -128,6 +130,8 @@ void producer_confirm(struct step *step, uint32_t index, const struct frame *fra
     struct observation *seen = client_observe(step, link, OBSERVE_ANSWER);
     seen->tag = frame->tag;
     seen->flags = frame->flags;
+    if (client_retries(&client->config) && !(frame->flags & FRAME_NEGATIVE))
+        link->backoff = 0;
     if ((frame->flags & FRAME_MULTIPLE) != 0) {
         CHECK((frame->flags & FRAME_NEGATIVE) == 0); /* nodes reject messages one by one */
         link->answered_tag = frame->tag > link->answered_tag ? frame->tag : link->answered_tag;
@@ -139,7 +143,11 @@ void producer_confirm(struct step *step, uint32_t index, const struct frame *fra
     outgoing_answer(client, ref, index);
     if ((frame->flags & FRAME_NEGATIVE) != 0)
         outgoing_at(client, ref)->rejected |= 1u << index;
-    producer_review(step, ref, index);
+    uint32_t most = client->config.attempts_max;
+    if ((frame->flags & FRAME_RETRIES) != 0 && (most == 0 || outgoing_at(client, ref)->attempts < most))
+        link->blocked |= BLOCKED_BY_ERROR;
+    else
+        producer_review(step, ref, index);
 }
 
 /* A mandatory message that no queue accepts is returned before its confirm. It counts as rejected when the confirm
@@ -210,7 +218,8 @@ static void producer_work_answers(struct step *step)
     while (step->work > 0 && client->review.at != 0) {
         struct outgoing_ref ref = client->review;
         client->review = outgoing_at(client, ref)->after;
-        producer_review(step, ref, 0);
+        if (client->links > 1 || outgoing_at(client, ref)->rejected == 0)
+            producer_review(step, ref, 0);
         step->work--;
     }
 }
@@ -288,13 +297,33 @@ void producer_retry(struct step *step)
  * open connection may still be answered, so they are kept.
  *
  * A client does not compare times. As with the retry timer, one timer marks the messages that are due when it is armed,
- * and they are too old when it fires. So a message is given up after one to two deadlines. */
+ * and they are too old when it fires. So a message is given up after one to two deadlines. With FRAME_RETRIES the
+ * deadline is exact, like Kafka's delivery timeout: the timer marks only the oldest message, for the rest of its
+ * time. */
+
+static void producer_deadline_arm_oldest(struct step *step)
+{
+    struct client *client = step->client;
+    struct outgoing_ref ref = client->first;
+    while (ref.at != 0 && outgoing_at(client, ref)->sequence <= client->expired)
+        ref = outgoing_at(client, ref)->after;
+    if (ref.at == 0)
+        return;
+    client->deadline_armed = 1;
+    client->deadline_mark = outgoing_at(client, ref)->sequence;
+    client_arm(step, TIMER_DEADLINE, OUTPUT_TIMEOUT,
+               outgoing_at(client, ref)->publish[1].sent_ns - step->in->now_ns + client->config.deadline_ns);
+}
 
 static void producer_deadline_arm(struct step *step)
 {
     struct client *client = step->client;
     if (client->config.deadline_ns == 0 || client->deadline_armed || client->first.at == 0)
         return;
+    if (client_retries(&client->config)) {
+        producer_deadline_arm_oldest(step);
+        return;
+    }
     client->deadline_armed = 1;
     client->deadline_mark = client->attempted;
     client_arm(step, TIMER_DEADLINE, OUTPUT_TIMEOUT, client->config.deadline_ns);
@@ -345,6 +374,10 @@ void producer_opened(struct step *step, uint32_t index)
     struct link *link = link_at(step->client, index);
     CHECK(link->sent == 0 && link->next_tag == 0);
     link->next_tag = 1;
+    if (!step->client->config.looks_up)
+        return;
+    client_send(step, link, &(struct frame){.kind = FRAME_LOOKUP, .queue = step->client->config.queue});
+    link->blocked |= BLOCKED_BY_LOOKUP;
 }
 
 void producer_lost(struct step *step, uint32_t index)
@@ -402,7 +435,16 @@ static void link_sent(struct client *client, uint32_t index, struct outgoing_ref
         outgoing_remove(client, ref);
 }
 
-static void producer_send(struct step *step, uint32_t index)
+/* See FRAME_IDEMPOTENT. */
+static uint32_t producer_gap(const struct client *client, const struct outgoing_copy *copy)
+{
+    if (!(client->config.publish_flags & FRAME_IDEMPOTENT) || copy->before.at == 0)
+        return 0;
+    return (uint32_t)(copy->sequence - outgoing_at(client, copy->before)->sequence);
+}
+
+/* `batched`: it follows another message without a pause. */
+static void producer_send(struct step *step, uint32_t index, bool batched)
 {
     struct client *client = step->client;
     struct link *link = link_at(client, index);
@@ -420,7 +462,9 @@ static void producer_send(struct step *step, uint32_t index)
         (struct publish){.tag = client->config.confirms ? link->next_tag++ : 0, .sent_ns = step->in->now_ns};
     client_send(step, link,
                 &(struct frame){.kind = FRAME_PUBLISH,
+                                .flags = (uint8_t)(client->config.publish_flags & ~(batched ? 0 : FRAME_BATCHED)),
                                 .queue = message.route,
+                                .count = producer_gap(client, copy),
                                 .tag = copy->publish[index].tag,
                                 .message = message,
                                 .hint = client->config.ttl_hint});
@@ -434,17 +478,28 @@ static void producer_send(struct step *step, uint32_t index)
 static void link_pump(struct step *step, uint32_t index)
 {
     link_skip_answered(step, index);
-    while (step->work > 0 && link_may_send(step->client, index)) {
-        producer_send(step, index);
+    for (bool batched = step->in->kind == INPUT_CONTINUE; step->work > 0 && link_may_send(step->client, index);
+         batched = true) {
+        producer_send(step, index, batched);
         step->work--;
         link_skip_answered(step, index);
     }
+}
+
+static void producer_back_off(struct step *step)
+{
+    struct link *link = link_at(step->client, 0);
+    if (!(link->blocked & BLOCKED_BY_ERROR) || link->sent > 0)
+        return;
+    link->blocked ^= BLOCKED_BY_ERROR | BLOCKED_BY_BACKOFF;
+    connect_back_off(step, 0);
 }
 
 void producer_pump(struct step *step)
 {
     producer_work_answers(step);
     producer_work_expired(step);
+    producer_back_off(step);
     for (uint32_t link = 0; link < step->client->links; link++)
         link_pump(step, link);
     producer_arm_arrival(step);

@@ -76,7 +76,7 @@ struct view {
     uint32_t version; /* of the in-sync set, from 0 */
     uint16_t primary; /* node */
     uint16_t in_sync; /* bit per node, including the primary */
-    uint64_t data_epoch;
+    uint64_t data_epoch; /* from bit 48 on: the eligible replicas */
     uint64_t data_index; /* operations count from 1, across all epochs */
 };
 static_assert(sizeof(struct view) == 32, "no padding in stored structs");
@@ -166,8 +166,12 @@ enum frame_kind {
     FRAME_QOS,
     FRAME_CLOSE, /* also node -> node, about no queue: the sender will stop in good order */
     FRAME_DONE,
+    /* node -> node, about a passive queue; models/replication/messages.c describes the members */
+    FRAME_SESSIONS,
+    FRAME_COPY_PRODUCER,
+    FRAME_LOOKUP, /* producer -> node: may it publish to the route `queue` here? The answer is FLOW or NOT_LEADER */
 };
-#define FRAME_KINDS (FRAME_DONE + 1)
+#define FRAME_KINDS (FRAME_LOOKUP + 1)
 
 enum frame_flag {
     FRAME_MULTIPLE = 1,
@@ -181,6 +185,11 @@ enum frame_flag {
     FRAME_NACK = 32,    /* ACK of a client: a basic.nack of one message */
     FRAME_MORE = 8,     /* a requeue of one message; in a session: CANCEL. It takes effect with the next one */
     FRAME_COMMAND = 16, /* RAFT_ENTRY: the entry is a published message */
+    /* PUBLISH, if the node leads its passive queue (models/broker/retries.c) */
+    FRAME_EARLY = 1,      /* its confirm waits for no follower, and it enters even with too few replicas in sync */
+    FRAME_IDEMPOTENT = 2, /* `count`: its sequence number less that of the unanswered message before it; 0: none is */
+    FRAME_RETRIES = 4,    /* its producer repeats it after an error. In a negative CONFIRM: this is such an error */
+    FRAME_BATCHED = 16,   /* it belongs to the same request as the publish before it */
 };
 
 struct frame {
@@ -247,6 +256,7 @@ enum record_kind {
     RECORD_FAILURE, /* another delivery of the message at `place` has failed. message: as it is now; 64 bytes */
     RECORD_SENDERS, /* of a quorum queue, see models/replication/quorum.h; 64 bytes */
     RECORD_CONSUMER, /* ... */
+    RECORD_PRODUCER, /* of a passive queue, see models/replication/passive_producers.c; 32 bytes */
 };
 enum record_flag {
     /* VIEW: the stored messages correspond to no position, because a copy is incomplete or some messages are not in the
@@ -254,6 +264,7 @@ enum record_flag {
     RECORD_COPYING = 1,
     RECORD_LOST = 2,      /* VIEW: written after the disk was lost: the node does not vote yet and cannot be elected */
     RECORD_OPERATION = 4, /* MESSAGE, SETTLE, FAILURE: it is operation `index` of a replicated queue */
+    RECORD_FLUSHED = 8,   /* VIEW: the log has all that the node has acknowledged, because it stops in good order */
     RECORD_UNDO = 8,      /* MESSAGE, SETTLE, FAILURE: it takes back entry `index` of a quorum queue */
     RECORD_GONE = 1,      /* MESSAGE: entry `index` of a quorum queue has removed it, and may not be committed */
     RECORD_REPEATED = 2,  /* RAFT_ENTRY: it was performed at an earlier record */
@@ -329,10 +340,11 @@ enum observation_kind {
     OBSERVE_QUEUE,         /* the length of the queue changed. value: ready, tag: unacknowledged */
     OBSERVE_ROLE,   /* replicated queues. value: the new enum broker_role; tag: epoch; position: the in-sync set (bits),
                      of a primary the committed one. Also when the in-sync set of a primary changes, and when it pauses
-                     without a majority (SEEKING) or continues (PRIMARY) */
+                     without a majority (SEEKING) or continues (PRIMARY). connection: its eligible replicas */
     OBSERVE_PLACED, /* the replica of a passive queue has exactly the messages of this position. tag: its last
                        operation, as in APPENDED; value: enum placed_by */
-    OBSERVE_PROPOSED,  /* replicated queues: a primary proposes an in-sync set. tag: epoch; position: the set */
+    OBSERVE_PROPOSED,  /* replicated queues: a primary proposes an in-sync set. tag: epoch; position: the set;
+                          connection: the eligible replicas */
     OBSERVE_DISCARDED, /* the message left this replica, because the copy of the primary does not contain it; otherwise
                           as SETTLED */
     /* by a producer; `queue` is the one that it publishes to */
@@ -423,6 +435,11 @@ enum rule_observation {
     OBSERVE_CANCELLED, /* by a consumer: the node on `connection` has cancelled it */
     /* by a node with an ack buffer: the record of an earlier SETTLED, whose position was 0, ends at `position` */
     OBSERVE_FLUSHED,
+    /* by a node, about a passive queue */
+    OBSERVE_REPEATED, /* the leader has stored this message of an idempotent producer before, and only confirms it */
+    OBSERVE_LAGGING,  /* the leader finds that the nodes `value` lag for longer than they may */
+    /* With fencing. value 1: it may have lost messages in its crash; 0: it has not, or has them again (tag 1) */
+    OBSERVE_DOUBTED,
 };
 
 /* REVIEW: circumstances that excuse a queue without progress. */

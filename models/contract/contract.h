@@ -103,7 +103,11 @@ struct queue_config {
     uint8_t spares_timeouts; /* a consumer timeout does not count towards the delivery limit */
     uint8_t counts_lost_nodes; /* ... but the loss of a consumer's node does, unless there is a disconnected timeout */
     uint8_t continues;         /* PASSIVE without a majority, and `forwards`: see models/broker/session.h */
-    uint8_t reserved[3];
+    /* PASSIVE without a majority: */
+    uint8_t elects_eligible; /* with `session_ns`: see models/replication/passive_fencing.c */
+    uint16_t remembered;     /* producers whose last message it remembers (passive_producers.c); 0: none */
+    int64_t session_ns;      /* of a node with the controllers, which fence it afterwards; 0: there is no fencing */
+    int64_t lag_ns;          /* see passive_lag.c. The same in all queues that have it; 0: followers may lag for ever */
 };
 
 /* The queues that messages of one exchange and routing key enter: queue_number[first .. first + count), ascending. */
@@ -148,6 +152,8 @@ struct broker_config {
     struct alarm_limits alarms;
     uint8_t channel_errors; /* see requests.h */
     uint8_t first_publish_blocks; /* later publishes of a connection wait for the answer to its first forwarded one */
+    uint8_t serial_requests;      /* ... and to the request before them, see models/broker/alarm.c */
+    uint8_t controllers;          /* only so many last nodes elect the leaders of passive queues; 0: all nodes do */
 };
 
 /* The timers of a node. Those marked OUTPUT_TIMEOUT are its time-outs. A model numbers its own timers from
@@ -168,6 +174,8 @@ enum optional_timer {
     BROKER_TIMER_RULES,    /* OUTPUT_TIMEOUT: a message expires, a dead letter is due again, or a node stays away */
     BROKER_TIMER_CONSUMER, /* OUTPUT_TIMEOUT: a delivery may be overdue */
     BROKER_TIMER_ALARM,    /* see alarm_limits.check_ns */
+    BROKER_TIMER_LAG,      /* OUTPUT_TIMEOUT: leaders look for followers that lag */
+    BROKER_TIMER_SESSIONS, /* OUTPUT_TIMEOUT: a controller has waited a whole session for some nodes since its boot */
 };
 
 /* The whole state of a node, which each model defines for itself. It begins with a struct arena. */

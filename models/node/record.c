@@ -29,6 +29,7 @@ static uint32_t record_length(const struct record *record)
         return (record->flags & RECORD_TERM) != 0 ? RECORD_SETTLE_BYTES : RECORD_MESSAGE_BYTES;
     case RECORD_SETTLE:
     case RECORD_RAFT_VOTE:
+    case RECORD_PRODUCER:
         return RECORD_SETTLE_BYTES;
     default:
         return 0;

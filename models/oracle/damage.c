@@ -6,7 +6,7 @@
  *   unreplicated  no node is unsound
  *   active        fewer replicas are unsound than a confirm needs. They are never repaired
  *   passive       a member of the in-sync set is sound; all members but one, if one follower confirms. And less than a
- *                 majority of all nodes is unsound, because they store the views
+ *                 majority of the controllers is unsound, because they store the views
  *   quorum        less than a majority of the replicas is unsound
  *
  * So any number of damaged disks must lose nothing if each one is repaired in time. Beyond that limit the queue is
@@ -45,7 +45,7 @@ static bool queue_is_exposed(const struct oracle *oracle, const struct queue_sta
         return state->config.replication == REPLICATION_NONE || unsound >= state->config.min_in_sync;
     if (queue_is_quorum(state))
         return 2 * unsound > bits_count(state->config.replicas);
-    return 2 * unsound > oracle->config.nodes || set_is_exposed(state, state->in_sync) ||
+    return controllers_agree(oracle, state->damage.unsound) || set_is_exposed(state, state->in_sync) ||
            set_is_exposed(state, state->proposed);
 }
 

@@ -44,7 +44,7 @@ bool live_held_by_nodes(const struct oracle *oracle, const struct live *live, ui
     uint32_t serving = UINT32_MAX;
     bool votes = false;
     if (queue < oracle->config.queues && queue_state(oracle, queue)->epoch != 0) {
-        serving = queue_state(oracle, queue)->in_sync;
+        serving = queue_state(oracle, queue)->in_sync | queue_state(oracle, queue)->eligible;
         votes = queue_state(oracle, queue)->config.confirm_after == CONFIRM_AFTER_MAJORITY;
     }
     uint32_t holders = live_holders(oracle, live) & serving;
@@ -235,7 +235,7 @@ static bool live_has_replicas(const struct oracle *oracle, const struct live *li
     const struct queue_state *state = queue_state(oracle, queue);
     uint32_t holders = 0;
     for (uint32_t node = 0; node < oracle->config.nodes; node++)
-        holders += live_held_by(live, node) || ((live->wiped & state->damage.unsound) >> node & 1) != 0;
+        holders += live_held_by(live, node) || (((live->wiped & state->damage.unsound) | state->doubted) >> node & 1);
     return !queue_confirms_everywhere(state) || holders >= state->config.min_in_sync;
 }
 
@@ -251,7 +251,8 @@ static void durability_begins(struct judgement *judgement)
     if (live == NULL)
         return;
     live->flags |= LIVE_CONFIRMED;
-    if (!live_has_replicas(oracle, live, seen->message.route))
+    if (!live_has_replicas(oracle, live, seen->message.route) &&
+        !message_producer(oracle, &seen->message)->config.early)
         live_lost(judgement, live, &seen->message);
     replicas_agree_answered(judgement, live, &seen->message);
     live_judge(judgement, live, &seen->message);

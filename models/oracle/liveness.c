@@ -14,13 +14,9 @@
 #include <string.h>
 
 #include "models/oracle/audit.h"
+#include "models/oracle/working.h"
 
 /* ---- the nodes that work ---- */
-
-static uint32_t nodes_all(const struct oracle *oracle)
-{
-    return (1u << oracle->config.nodes) - 1;
-}
 
 /* Removes the nodes that lost their whole log, and with it their votes. They take part again only when every node is
  * present. */
@@ -30,64 +26,6 @@ uint32_t nodes_with_a_log(const struct oracle *oracle, uint32_t nodes)
     for (uint32_t node = 0; node < oracle->config.nodes; node++)
         blank |= (uint32_t)node_view(oracle, node)->blank << node;
     return nodes == nodes_all(oracle) ? nodes : nodes & ~blank;
-}
-
-static uint32_t nodes_up(const struct oracle *oracle)
-{
-    uint32_t nodes = 0;
-    for (uint32_t node = 0; node < oracle->config.nodes; node++)
-        nodes |= (uint32_t)(!node_view(oracle, node)->down && !node_view(oracle, node)->refused) << node;
-    return nodes_with_a_log(oracle, nodes);
-}
-
-/* Whether these nodes can elect a primary of the queue, and decide with it: a majority of the replicas if a confirm
- * needs one, otherwise of all nodes. */
-static bool is_majority(const struct oracle *oracle, const struct queue_state *state, uint32_t nodes)
-{
-    if (state->config.confirm_after == CONFIRM_AFTER_MAJORITY)
-        return 2 * bits_count(nodes & state->config.replicas) > bits_count(state->config.replicas);
-    return 2 * bits_count(nodes) > oracle->config.nodes;
-}
-
-/* The nodes among `nodes` that serve the queue. */
-static uint32_t queue_leaders(const struct queue_state *state, uint32_t nodes)
-{
-    return nodes & (state->config.replication == REPLICATION_PASSIVE ? state->leading : state->config.replicas);
-}
-
-/* Whether enough members of an in-sync set take part. With `confirm-after: one`, a confirmed message may be on two
- * members only, so at most one may be absent. */
-static bool members_suffice(const struct queue_state *state, uint32_t members, uint32_t nodes)
-{
-    bool one = state->config.confirm_after == CONFIRM_AFTER_ONE;
-    return (members & nodes) != 0 && (!one || bits_count(members & ~nodes) <= 1);
-}
-
-static bool queue_can_elect(const struct oracle *oracle, const struct queue_state *state, uint32_t nodes)
-{
-    if (state->config.replication != REPLICATION_PASSIVE)
-        return false;
-    if (!state->config.elected)
-        return nodes == nodes_all(oracle);
-    return is_majority(oracle, state, nodes) && members_suffice(state, state->in_sync, nodes) &&
-           members_suffice(state, state->proposed, nodes);
-}
-
-/* Whether the queue has a primary that a majority of the nodes can follow. */
-static bool queue_works(const struct oracle *oracle, const struct queue_state *state, uint32_t nodes)
-{
-    bool elected = state->config.replication == REPLICATION_PASSIVE && state->config.elected;
-    return queue_leaders(state, nodes) != 0 && (!elected || is_majority(oracle, state, nodes));
-}
-
-/* Whether the primary can confirm: with `confirm-after: one` it needs a backup, and with `min-in-sync` that many
- * replicas. */
-static bool queue_confirms(const struct queue_state *state, uint32_t nodes)
-{
-    uint32_t needed = state->config.min_in_sync;
-    uint32_t least = state->config.confirm_after == CONFIRM_AFTER_ONE && !state->config.falls_back ? 2 : 1;
-    return state->config.replication != REPLICATION_PASSIVE ||
-           bits_count(state->config.replicas & nodes) >= (needed > least ? needed : least);
 }
 
 uint32_t liveness_leader(const struct oracle *oracle, uint16_t queue, uint32_t nodes)
@@ -100,6 +38,12 @@ uint32_t liveness_leader(const struct oracle *oracle, uint16_t queue, uint32_t n
 bool liveness_confirms(const struct oracle *oracle, uint16_t queue, uint32_t nodes)
 {
     return queue_confirms(queue_state(oracle, queue), nodes);
+}
+
+/* With fencing, consumers get nothing new while too few replicas are in sync. */
+bool liveness_delivers(const struct oracle *oracle, uint16_t queue, uint32_t nodes)
+{
+    return !queue_state(oracle, queue)->config.fences || liveness_confirms(oracle, queue, nodes);
 }
 
 static bool queue_lacks_replicas(const struct queue_state *state, uint32_t nodes)
@@ -262,8 +206,9 @@ void liveness_backlog(struct judgement *judgement)
 bool liveness_parked(const struct oracle *oracle, uint16_t queue, const struct link_view *link, uint32_t nodes)
 {
     const struct queue_state *state = queue_state(oracle, queue);
-    uint32_t evicting = state->config.keeps ? 0 : state->leading;
-    return state->config.forwards && link->open && ((nodes | evicting) >> link->slot / 2 & 1) == 0 &&
+    uint32_t evicting = state->config.keeps || state->config.fences ? 0 : state->leading;
+    uint32_t keeping = state->config.forwards ? UINT32_MAX : state->config.fences ? state->leading : 0;
+    return link->open && ((keeping & ~(nodes | evicting)) >> link->slot / 2 & 1) != 0 &&
            !node_view(oracle, link->slot / 2u)->down;
 }
 
@@ -459,7 +404,7 @@ static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t n
     bool led = queue_leaders(state, (flags & REVIEW_PARTIAL) ? UINT32_MAX : (uint32_t)judgement->seen->position) != 0;
     uint32_t excused = state->progress | ((flags & REVIEW_BUSY) != 0 ? UINT32_MAX : 0);
     excused |= (flags & REVIEW_PRODUCERS) != 0 || group_catches_up(oracle, queue) ? PROGRESS_ANSWERS : 0;
-    excused |= (flags & REVIEW_CONSUMERS) != 0 ? PROGRESS_DELIVERIES : 0;
+    excused |= (flags & REVIEW_CONSUMERS) != 0 || !liveness_delivers(oracle, queue, nodes) ? PROGRESS_DELIVERIES : 0;
     if (queue_can_elect(oracle, state, nodes))
         obligation_review(judgement, queue, OVERDUE_LEADER, PROPERTY_LEADER_RETURNS, each_review, !led);
     if (!queue_works(oracle, state, nodes))

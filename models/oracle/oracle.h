@@ -77,7 +77,8 @@ struct oracle_config {
     uint8_t ledgers;   /* 1: ... in a run, where the judge follows each decision about a rule */
     uint8_t guests;    /* 1: one client is an ORACLE_GUEST */
     uint8_t damages;   /* 1: logs can be damaged */
-    uint8_t reserved[4];
+    uint8_t controllers; /* see struct broker_config */
+    uint8_t reserved[3];
     uint32_t spare; /* pairs of a queue and a producer whose dead letters enter it, or of a queue and the guest */
     uint64_t followed_sequence;
 };
@@ -103,7 +104,10 @@ struct oracle_queue {
     uint8_t min_in_sync;    /* no publish is confirmed with fewer replicas in sync; ACTIVE: with fewer answers */
     uint8_t drops : 1;      /* messages are confirmed and discarded while no node serves the queue */
     uint8_t counts_lost_nodes : 1; /* the deliveries of a node that the leader loses count as failed */
-    uint8_t reserved : 6;
+    uint8_t fences : 1;  /* PASSIVE: see models/replication/passive_fencing.c */
+    uint8_t unclean : 1; /* ... and any replica is elected if all members are gone */
+    uint8_t hides : 1;   /* PASSIVE: each later leader has every message that was delivered */
+    uint8_t reserved : 3;
     uint8_t delivery_limit; /* a message is removed when its delivery fails more often; 0: never */
     /* for the audit */
     uint8_t dispatch : 3; /* enum dispatch_policy */
@@ -143,7 +147,8 @@ struct oracle_client {
         uint32_t further;  /* producer: its first further entry; in this entry and the next ones: the producer */
     };
     uint16_t weight; /* consumer, with DISPATCH_WEIGHTED: from 1 */
-    uint16_t reserved;
+    uint8_t early;      /* producer: its confirms wait for no follower */
+    uint8_t idempotent; /* producer */
 };
 
 /* The `value` of OBSERVE_WIRE: what the host saw at the slot `connection` of a node. */
@@ -261,6 +266,9 @@ struct promise_question {
     uint8_t falls_back;   /* see struct oracle_queue */
     uint8_t times_out;    /* the consumer timeout can end before the run does */
     uint8_t retakes;      /* ... and only returns the message */
+    uint8_t early;              /* at least one producer's confirms wait for no follower */
+    uint8_t idempotent;         /* at least one producer is */
+    uint8_t outvotes;           /* eligible replicas are elected, and fewer than `min_in_sync` nodes can ever crash */
     /* faults */
     uint8_t power_loss; /* of a node's machine */
     uint8_t crash;      /* of a node's process */

@@ -114,6 +114,10 @@ struct queue_state {
     uint8_t reserved2;
     uint16_t idle; /* only during a review: bit per node at which a consumer has room */
     struct damage_view damage;
+    /* with config.fences, bit per node */
+    uint16_t eligible, proposed_eligible; /* beside `in_sync` and `proposed` */
+    uint16_t doubted;                     /* it has crashed, and not reported since that it is complete */
+    uint16_t reserved3[5];
 };
 
 /* An entry in the logs of a Raft group. Several entries with the same index are ordered by term and digest. */
@@ -216,7 +220,7 @@ struct oracle {
 
 static_assert(sizeof(struct live) == 8 && sizeof(struct live_copies) == 6, "no padding in stored structs");
 static_assert(sizeof(struct log_event) == 32 && sizeof(struct unacked_delivery) == 16, "no padding in stored structs");
-static_assert(sizeof(struct queue_state) == 64 && sizeof(struct link_view) == 48, "no padding in stored structs");
+static_assert(sizeof(struct queue_state) == 80 && sizeof(struct link_view) == 48, "no padding in stored structs");
 static_assert(sizeof(struct node_view) == 32, "no padding in stored structs");
 static_assert(sizeof(struct log_entry) == 32 && sizeof(struct log_view) == 32, "no padding in stored structs");
 static_assert(sizeof(struct oracle_client) == 16 && sizeof(struct client_view) == 96, "no padding in stored structs");
@@ -282,6 +286,13 @@ static inline bool queue_is_quorum(const struct queue_state *state)
 static inline uint32_t queue_servers(const struct queue_state *state)
 {
     return state->config.replication == REPLICATION_PASSIVE ? state->leading : state->config.replicas;
+}
+
+/* Whether these nodes are a majority of those that store the views of passive queues. */
+static inline bool controllers_agree(const struct oracle *oracle, uint32_t nodes)
+{
+    uint32_t controllers = oracle->config.controllers != 0 ? oracle->config.controllers : oracle->config.nodes;
+    return 2 * bits_count(nodes >> (oracle->config.nodes - controllers)) > controllers;
 }
 
 /* Whether each member of the in-sync set must have each confirmed message. */
@@ -499,6 +510,8 @@ void no_duplicate_forget(struct judgement *judgement);
 void single_leader_role(struct judgement *judgement);
 void single_leader_proposed(struct judgement *judgement);
 void single_leader_crashed(struct judgement *judgement);
+void single_leader_doubted(struct judgement *judgement);
+void idempotence_entered(struct judgement *judgement); /* after durability_appended() */
 void consensus_logged(struct judgement *judgement);
 void consensus_applied(struct judgement *judgement);
 void consensus_led(struct judgement *judgement); /* the queue has a new leader */
@@ -536,7 +549,8 @@ void liveness_led(struct judgement *judgement);    /* the leader or in-sync set 
 /* The only one of these nodes that serves the queue, if they suffice to follow it; otherwise NODES_MAX. */
 uint32_t liveness_leader(const struct oracle *oracle, uint16_t queue, uint32_t nodes);
 bool liveness_confirms(const struct oracle *oracle, uint16_t queue, uint32_t nodes); /* they suffice for a confirm */
-/* Whether a client is connected to a follower that is cut off from these nodes and keeps it waiting. */
+bool liveness_delivers(const struct oracle *oracle, uint16_t queue, uint32_t nodes); /* ... for a delivery */
+/* Whether a client is connected to a node that is cut off from these nodes and keeps it waiting. */
 bool liveness_parked(const struct oracle *oracle, uint16_t queue, const struct link_view *link, uint32_t nodes);
 void liveness_backlog(struct judgement *judgement); /* WIRE_BACKLOG */
 void liveness_review(struct judgement *judgement);

@@ -446,6 +446,8 @@ static void seen_at_any(struct judgement *judgement)
             damage_observed(judgement);
         else if (judgement->seen->kind == OBSERVE_FLUSHED)
             durability_removed(judgement);
+        else if (judgement->seen->kind == OBSERVE_DOUBTED)
+            single_leader_doubted(judgement);
         break;
     }
 }
@@ -466,6 +468,7 @@ static void seen_at_node(struct judgement *judgement)
         histories_performed(judgement);
         routing_appended(judgement);
         durability_appended(judgement);
+        idempotence_entered(judgement);
         liveness_copied(judgement);
         break;
     case OBSERVE_DISPATCHED:

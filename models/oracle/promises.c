@@ -42,7 +42,8 @@ static const struct {
     [PROPERTY_REDELIVERY_CAUSE] = {"redelivery-cause",
                                    "a message is delivered again only for a permitted cause, such as a requeue"},
     [PROPERTY_ENQUEUED_ONCE] = {"enqueued-once",
-                                "a publish enters a queue at most once, and in the order of its connection"},
+                                "a publish enters a queue at most once, and in the order of its connection; so does "
+                                "a message of an idempotent producer"},
     [PROPERTY_TTL] = {"ttl", "the next message of a queue expires when it is as old as its TTL, and not before"},
     [PROPERTY_MAX_LENGTH] = {"max-length", "a queue drops or refuses a message exactly when it is full"},
     [PROPERTY_DEAD_LETTER] = {"dead-letter",
@@ -86,16 +87,17 @@ static bool loses_disks(const struct promise_question *question)
 }
 
 /* Whether confirmed messages survive. Any crash loses messages that are only in memory. A power loss also loses
- * messages without an fsync. A broken connection loses deliveries that need no acknowledgement. A wiped disk loses all
- * its messages, and a failover those that the new primary does not have. */
+ * messages without an fsync, unless a replica that has not crashed is elected. A broken connection loses deliveries
+ * that need no acknowledgement. A wiped disk loses all its messages, and a failover those that the new primary does not
+ * have. */
 static bool keeps_messages(const struct promise_question *question)
 {
     bool crashes = question->crash || question->power_loss;
     if ((crashes && (!question->durable || !question->persistent)) ||
-        (question->power_loss && !fsync_before_confirm(question->fsync)) ||
+        (question->power_loss && !fsync_before_confirm(question->fsync) && !question->outvotes) ||
         (question->auto_ack && breaks_connections(question)) || loses_disks(question) || drops_messages(question))
         return false;
-    bool shipped = question->confirm_after != CONFIRM_AFTER_PRIMARY && !question->falls_back;
+    bool shipped = question->confirm_after != CONFIRM_AFTER_PRIMARY && !question->falls_back && !question->early;
     bool elected = question->partition_handling == PARTITION_PAUSE_MINORITY;
     return question->replication != REPLICATION_PASSIVE || !(crashes || question->suspicion) ||
            (shipped && elected && !question->unclean);
@@ -173,6 +175,8 @@ static uint32_t promises_of_replicas(const struct promise_question *question)
         promised |= 1u << PROPERTY_SINGLE_LEADER | 1u << PROPERTY_LEADER_RETURNS | 1u << PROPERTY_LOG_MATCHING;
     if (elected && remembers && !question->unclean && !drops_messages(question))
         promised |= 1u << PROPERTY_REPLICAS_AGREE;
+    if (question->idempotent && (promised >> PROPERTY_REPLICAS_AGREE & 1) != 0)
+        promised |= 1u << PROPERTY_ENQUEUED_ONCE;
     if (question->logs)
         promised |= 1u << PROPERTY_LOG_MATCHING | 1u << PROPERTY_LEADER_COMPLETENESS | 1u << PROPERTY_STATE_MACHINE;
     if (question->catch_up && question->confirm_after != CONFIRM_AFTER_MAJORITY)

@@ -2,7 +2,10 @@
  * message of the same connection. So a node that forwards publishes must find out which ones the next leader has.
  *
  * A message may enter at a second leader if the first one took it along. Then the second one has no copy of it, and
- * no consumer has received it. */
+ * no consumer has received it.
+ *
+ * The message of an idempotent producer enters once however often it is sent. This needs no audit, so a check judges it
+ * too. */
 #include "models/oracle/audit.h"
 
 bool publishes_repeated(const struct oracle *oracle, const struct message *message)
@@ -79,4 +82,21 @@ void publishes_entered(struct judgement *judgement)
         entry_judge(judgement, view, producer);
     producer->entered = sequence;
     producer->term = seen->tag >> 32;
+}
+
+void idempotence_entered(struct judgement *judgement)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct observation *seen = judgement->seen;
+    const struct client_view *view = message_producer(oracle, &seen->message);
+    if (view == NULL || !view->config.idempotent || seen->message.sequence >= ONE_DEATH)
+        return;
+    const struct queue_state *state = queue_state(oracle, seen->queue);
+    const struct live *live = producer_live(oracle, view, seen->message.sequence);
+    if (live == NULL || (state->leading >> seen->actor & 1) == 0 || seen->tag >> 32 < state->epoch)
+        return;
+    judge_exercise(judgement, PROPERTY_ENQUEUED_ONCE);
+    if (live->at[seen->actor].written + live->at[seen->actor].memory > 1 ||
+        (state->config.hides && seqset_has(&oracle->arena, &view->delivered, seen->message.sequence)))
+        judge_breach(judgement, PROPERTY_ENQUEUED_ONCE, &seen->message, MISMATCH(ENTERS_TWICE, seen->tag));
 }

@@ -24,12 +24,13 @@ static uint16_t observer_bit(const struct judgement *judgement)
 
 /* A majority may have recorded the last proposal of the newest epoch. An older primary can still make proposals, but no
  * majority records them any more. */
-static void set_is_proposed(struct queue_state *state, uint64_t epoch, uint64_t in_sync)
+static void set_is_proposed(struct queue_state *state, const struct observation *seen)
 {
-    if (epoch < state->proposed_epoch)
+    if (seen->tag < state->proposed_epoch)
         return;
-    state->proposed_epoch = epoch;
-    state->proposed = (uint16_t)in_sync;
+    state->proposed_epoch = seen->tag;
+    state->proposed = (uint16_t)seen->position;
+    state->proposed_eligible = state->config.fences ? seen->connection : 0;
 }
 
 void single_leader_proposed(struct judgement *judgement)
@@ -40,7 +41,7 @@ void single_leader_proposed(struct judgement *judgement)
     if (judgement->seen->tag < state->epoch)
         return;
     state->timely |= observer_bit(judgement);
-    set_is_proposed(state, judgement->seen->tag, judgement->seen->position);
+    set_is_proposed(state, judgement->seen);
 }
 
 static void judge_primary(struct judgement *judgement, struct queue_state *state)
@@ -58,11 +59,12 @@ static void judge_primary(struct judgement *judgement, struct queue_state *state
     if (second || seen->tag < state->epoch)
         return;
     if (seen->tag > state->epoch || seen->position != state->in_sync) /* a pause does not withdraw a proposal */
-        set_is_proposed(state, seen->tag, seen->position);
+        set_is_proposed(state, seen);
     bool inherits = seen->actor != state->primary || (seen->tag != state->epoch && queue_is_quorum(state));
     state->epoch = seen->tag;
     state->primary = seen->actor;
     state->in_sync = (uint16_t)seen->position;
+    state->eligible = state->config.fences ? seen->connection : 0;
     durability_view(judgement, inherits);
     if (group)
         consensus_led(judgement);
@@ -88,15 +90,26 @@ void single_leader_role(struct judgement *judgement)
 void single_leader_crashed(struct judgement *judgement)
 {
     liveness_led(judgement);
-    for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++)
-        queue_state(judgement->oracle, queue)->leading &= (uint16_t)~observer_bit(judgement);
+    for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++) {
+        struct queue_state *state = queue_state(judgement->oracle, queue);
+        state->leading &= (uint16_t)~observer_bit(judgement);
+        state->doubted |= state->config.fences ? observer_bit(judgement) & state->config.replicas : 0;
+    }
+}
+
+/* A replica that stays doubted breaks `redundancy-returns`, and one that ends its doubt too soon `durability`. */
+void single_leader_doubted(struct judgement *judgement)
+{
+    liveness_led(judgement);
+    if (judgement->seen->value == 0)
+        queue_state(judgement->oracle, judgement->seen->queue)->doubted &= (uint16_t)~observer_bit(judgement);
 }
 
 /* ---- replicas-agree ----
  *
  * Replicas normally lag behind their primary. But with `confirm-after: all`, every member of the in-sync set holds
  * every confirmed message from the confirm until a consumer settles it. And when nothing is on its way any more, all
- * members hold exactly the same messages. */
+ * members hold exactly the same messages. An eligible replica holds every confirmed message, too. */
 
 void replicas_agree_answered(struct judgement *judgement, struct live *live, const struct message *message)
 {
@@ -104,12 +117,16 @@ void replicas_agree_answered(struct judgement *judgement, struct live *live, con
     if (!queue_confirms_everywhere(state) || (live->flags & (LIVE_DONE | LIVE_UNEVEN)) != 0 ||
         !live_held_by_nodes(judgement->oracle, live, message->route)) /* lost: a breach of `durability` */
         return;
+    if (message_producer(judgement->oracle, message)->config.early)
+        return;
+    uint32_t members = (state->in_sync | state->eligible) & ~(uint32_t)state->damage.unsound;
     judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);
     for (uint32_t node = 0; node < judgement->oracle->config.nodes; node++) {
-        if (((state->in_sync & ~state->damage.unsound) >> node & 1) == 0 || live_held_by(live, node))
+        if ((members >> node & 1) == 0 || live_held_by(live, node))
             continue;
         live->flags |= LIVE_UNEVEN;
-        judge_breach(judgement, PROPERTY_REPLICAS_AGREE, message, MISMATCH(CONFIRMED_EARLY, state->in_sync, node));
+        judge_breach(judgement, PROPERTY_REPLICAS_AGREE, message,
+                     MISMATCH(CONFIRMED_EARLY, state->in_sync | state->eligible, node));
         return;
     }
 }

@@ -129,7 +129,8 @@ static bool consumer_is_idle(const struct review *review, uint32_t view)
         config->auto_ack || config->prefetch == 0 || client_link(oracle, view)->unacked.count < config->prefetch;
     return room && !audit_client(oracle, view)->served && !(review->flags & REVIEW_CONSUMERS) &&
            (audit_queue(oracle, config->queue)->found & FOUND_SERVED) &&
-           audit_judges(oracle, config->queue, PROPERTY_DELIVERED);
+           audit_judges(oracle, config->queue, PROPERTY_DELIVERED) &&
+           liveness_delivers(oracle, config->queue, review->nodes);
 }
 
 static void consumer_survey(const struct review *review, uint32_t view)

@@ -16,6 +16,8 @@
  *   COPY_KEEP     KEEP                                                         last_place   first_place
  *   COPY_MESSAGE  COPY                                                                      place        message
  *   COPY_END      COPY           LAST                                          index
+ *   COPY_PRODUCER COPY_PRODUCER                            sequence            producer     first
+ *   SESSIONS      SESSIONS       NEGATIVE: doubted                             missed       unmet
  *
  *   quorum (models/node/raft_io.h describes the frames of Raft; BEGIN and KEEP are as above)
  *   COPY_OFFER    COPY_OFFERED                                                 start.index  start.term
@@ -33,6 +35,7 @@
 #include "models/base/check.h"
 
 #define JOIN_PLACE_SHIFT 16
+#define ELIGIBLE_SHIFT 48 /* in view.data_epoch */
 
 static const uint8_t operation_flags[] = {
     [OPERATION_BEGIN] = FRAME_FIRST,
@@ -71,15 +74,19 @@ struct view replica_report_encode(const struct replica_report *report)
                          .version = report->view.version,
                          .primary = report->view.leader,
                          .in_sync = report->view.in_sync,
-                         .data_epoch = report->last.term,
+                         .data_epoch = (uint64_t)report->view.eligible << ELIGIBLE_SHIFT | report->last.term,
                          .data_index = report->last.index};
 }
 
 struct replica_report replica_report_decode(const struct view *view)
 {
     return (struct replica_report){
-        .view = {.term = view->epoch, .version = view->version, .leader = view->primary, .in_sync = view->in_sync},
-        .last = {.term = view->data_epoch, .index = view->data_index}};
+        .view = {.term = view->epoch,
+                 .version = view->version,
+                 .leader = view->primary,
+                 .in_sync = view->in_sync,
+                 .eligible = (uint16_t)(view->data_epoch >> ELIGIBLE_SHIFT)},
+        .last = {.term = view->data_epoch & ((UINT64_C(1) << ELIGIBLE_SHIFT) - 1), .index = view->data_index}};
 }
 
 static void report_encode(enum frame_kind kind, const struct replica_report *report, struct frame *frame)
@@ -185,6 +192,18 @@ void passive_encode(const struct passive_message *message, uint16_t queue, struc
         ret_frame->flags = FRAME_LAST;
         ret_frame->tag = message->copy_end.index;
         break;
+    case PASSIVE_COPY_PRODUCER:
+        ret_frame->kind = FRAME_COPY_PRODUCER;
+        ret_frame->count = message->copy_producer.sequence;
+        ret_frame->tag = message->copy_producer.producer;
+        ret_frame->hint = message->copy_producer.first;
+        break;
+    case PASSIVE_SESSIONS:
+        ret_frame->kind = FRAME_SESSIONS;
+        ret_frame->flags = message->sessions.doubted ? FRAME_NEGATIVE : 0;
+        ret_frame->tag = message->sessions.missed;
+        ret_frame->hint = message->sessions.unmet;
+        break;
     }
 }
 
@@ -245,6 +264,16 @@ bool passive_decode(const struct frame *frame, struct passive_message *ret_messa
     case FRAME_KEEP:
         ret_message->kind = PASSIVE_COPY_KEEP;
         ret_message->copy_keep = keep_decode(frame);
+        break;
+    case FRAME_COPY_PRODUCER:
+        ret_message->kind = PASSIVE_COPY_PRODUCER;
+        ret_message->copy_producer = (struct passive_producer){
+            .first = (uint16_t)frame->hint, .producer = (uint16_t)frame->tag, .sequence = frame->count};
+        break;
+    case FRAME_SESSIONS:
+        ret_message->kind = PASSIVE_SESSIONS;
+        ret_message->sessions = (struct passive_sessions){
+            .missed = (uint16_t)frame->tag, .unmet = (uint16_t)frame->hint, .doubted = has_flag(frame, FRAME_NEGATIVE)};
         break;
     case FRAME_COPY:
         passive_copy_decode(frame, ret_message);

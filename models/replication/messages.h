@@ -26,6 +26,8 @@ struct passive_view {
     uint32_t version; /* from 0; the leader raises it with each new in-sync set */
     uint16_t leader;  /* node */
     uint16_t in_sync; /* bit per node, including the leader */
+    uint16_t eligible; /* ... that has left the set, and still has all confirmed messages (passive_fencing.c) */
+    uint16_t reserved[3];
 };
 
 /* The state of a node at the time when it sends a message. */
@@ -105,6 +107,19 @@ struct passive_copy_end {
     uint64_t index; /* the copy corresponds to this operation of the sender's term */
 };
 
+/* In a copy, and in the log: the last message of `producer`. Producers from `first` up to that one have none. */
+struct passive_producer {
+    uint16_t first, producer;
+    uint32_t sequence; /* 0: it has none either */
+};
+
+/* With fencing, a node sends this before all other messages of a connection, and after each change. */
+struct passive_sessions {
+    uint16_t missed; /* of a controller, bit per node: its session is over */
+    uint16_t unmet;  /* ... it has not connected since the controller's boot, and still has time */
+    bool doubted;    /* the sender may have lost messages in a crash */
+};
+
 enum passive_message_kind {
     PASSIVE_JOIN,
     PASSIVE_VOTE_REQUEST,
@@ -119,6 +134,8 @@ enum passive_message_kind {
     PASSIVE_COPY_KEEP,
     PASSIVE_COPY_MESSAGE,
     PASSIVE_COPY_END,
+    PASSIVE_COPY_PRODUCER,
+    PASSIVE_SESSIONS,
 };
 
 struct passive_message {
@@ -137,6 +154,8 @@ struct passive_message {
         struct copy_keep copy_keep;
         struct passive_copy_message copy_message;
         struct passive_copy_end copy_end;
+        struct passive_producer copy_producer;
+        struct passive_sessions sessions;
     };
 };
 

@@ -73,6 +73,7 @@ struct mode {
 };
 
 extern const struct mode single_mode, passive_mode, quorum_mode;
+uint64_t passive_extension_units(const struct queue_config *settings); /* beside those of its mode */
 
 /* The only function that changes these members. A queue whose node stops leading loses its consumers. */
 void leadership_set(struct node *node, uint16_t queue, enum lead_stage stage, uint16_t leader, uint64_t term);

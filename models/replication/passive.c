@@ -54,7 +54,7 @@ static uint64_t replica_bytes(const struct broker_config *config)
 }
 
 /* The size of a node's block decides when it trims its log, so another number would change fingerprints. */
-#define SPARE_UNITS 2
+#define SPARE_UNITS 1
 
 /* Each operation can keep a content, for which a canonical form borrows one more unit. */
 static uint64_t passive_units(const struct broker_config *config)
@@ -63,12 +63,24 @@ static uint64_t passive_units(const struct broker_config *config)
            (uint64_t)operations_max(config) * (UNITS_OF(struct operation) + UNITS_OF(struct message) + 1);
 }
 
+static bool is_extended(const struct queue_config *settings)
+{
+    return settings->session_ns != 0 || settings->lag_ns != 0 || settings->remembered != 0;
+}
+
+/* A key of a map takes two units, and a canonical form borrows one more. */
+uint64_t passive_extension_units(const struct queue_config *settings)
+{
+    return is_extended(settings) ? UNITS_OF(struct extension) + 3 * (uint64_t)settings->remembered : 0;
+}
+
 static void passive_init(struct node *node, uint16_t queue, const struct broker_config *config,
                          const struct queue_config *settings)
 {
     CHECK((settings->replicas >> settings->first & 1) != 0 && settings->replicas >> node->nodes == 0);
     CHECK(settings->min_in_sync <= node->nodes);
-    leadership_at(node, queue)->state = node_reserve(node, replica_bytes(config));
+    bool extended = is_extended(settings);
+    leadership_at(node, queue)->state = node_reserve(node, replica_bytes(config) + extended * sizeof(struct extension));
     struct replica *replica = replica_at(node, queue);
     CHECK(ring_init(&node->pool.arena, &replica->history.ring, UNITS_OF(struct operation), operations_max(config)));
     bool falls_back = settings->fall_back_ns > 0 && settings->confirm_after != CONFIRM_AFTER_PRIMARY;
@@ -85,8 +97,17 @@ static void passive_init(struct node *node, uint16_t queue, const struct broker_
         .catch_up = settings->catch_up,
         .delivers_committed = settings->delivers_committed,
         .unclean = settings->unclean,
+        .extended = extended,
+        .fences = settings->session_ns != 0,
+        .lags = settings->lag_ns != 0,
+        .remembers = settings->remembered != 0,
+        .elects_eligible = settings->elects_eligible,
     };
-    log_pin_size(node, queue, 1);
+    CHECK(!replica->settings.fences || (!node->ignores && settings->confirm_after != CONFIRM_AFTER_ONE));
+    if (extended)
+        *extension_at(node, queue) = (struct extension){
+            .session_ns = settings->session_ns, .lag_ns = settings->lag_ns, .remembered = settings->remembered};
+    log_pin_size(node, queue, 1U + settings->remembered);
 }
 
 /* The newest VIEW contains the term, the vote, the view and the position of this node at that time. The numbered
@@ -94,6 +115,10 @@ static void passive_init(struct node *node, uint16_t queue, const struct broker_
 static enum refuse_reason passive_recover(struct node *node, const struct record *record)
 {
     struct replica *replica = replica_at(node, record->queue);
+    if (replica->settings.remembers)
+        producers_recover(node, record);
+    if (record->kind == RECORD_PRODUCER)
+        return replica->settings.remembers ? REFUSE_NOTHING : REFUSE_CORRUPT;
     if (record->kind != RECORD_VIEW) {
         if (record->flags & RECORD_OPERATION)
             replica->history.last.index += (uint32_t)(record->index - replica->history.last.index);
@@ -108,7 +133,10 @@ static enum refuse_reason passive_recover(struct node *node, const struct record
     replica->voted = (uint16_t)record->index;
     replica->unplaced = (record->flags & RECORD_COPYING) != 0;
     replica->disk_lost = (record->flags & RECORD_LOST) != 0;
-    log_pin(node, record->queue, node->log.end - record->length);
+    if (replica->settings.fences)
+        extension_at(node, record->queue)->flushed = (record->flags & RECORD_FLUSHED) != 0;
+    if (!replica->settings.remembers)
+        log_pin(node, record->queue, node->log.end - record->length);
     return REFUSE_NOTHING;
 }
 
@@ -157,6 +185,8 @@ void replica_boot(struct step *step, uint16_t queue)
         fsync_hurry(step);
     }
     replica->term_seen = replica->term;
+    if (replica->settings.fences)
+        fencing_boot(step, queue);
     replica->is_new = 0;
     if (node->nodes == 1)
         replica->election.candidacy = CANDIDACY_NOW;
@@ -171,6 +201,8 @@ static bool replica_seeks(const struct node *node, uint16_t queue)
     const struct replica *replica = replica_at(node, queue);
     if (replica->role == ROLE_LEADER)
         return (replica->view.in_sync & ~as_leader(replica)->absent & ~nodes_present(node)) != 0;
+    if (replica->settings.fences && replica->role != ROLE_CANDIDATE && !elect_is_wanted(node, queue))
+        return false; /* so the preferred replica is ahead of the others */
     return replica->role == ROLE_CANDIDATE || elect_is_possible(node, queue);
 }
 
@@ -200,6 +232,10 @@ static void replica_review(struct step *step, uint16_t queue)
         hand_over_review(step, queue);
     if (replica->election.candidacy != CANDIDACY_NONE)
         elect_start(step, queue);
+    if (replica->settings.fences)
+        fencing_review(step, queue);
+    if (replica->role == ROLE_LEADER && replica->settings.lags)
+        lag_review(step, queue, false);
     if (replica->damage.stage != DAMAGE_NONE)
         damage_review(step, queue);
     bool seeks = replica_seeks(node, queue);
@@ -268,12 +304,15 @@ static void passive_describe(const struct node *node, uint16_t queue, struct que
     view->role = replica->role;
     view->paused = role_leads(replica) && as_leader(replica)->paused;
     view->leaves = role_leads(replica) && as_leader(replica)->hands_over;
+    view->pending = replica->settings.remembers ? extension_at(node, queue)->remembered : 0;
 }
 
 static void passive_end(struct node *node, uint16_t queue)
 {
     struct replica *replica = replica_at(node, queue);
     history_reset(node, queue, (struct position){0});
+    if (replica->settings.remembers)
+        producers_clear(node, queue);
     if (role_follows(replica))
         seqset_clear(&node->pool.arena, &as_follower(replica)->repair.kept);
 }
@@ -288,6 +327,19 @@ static void passive_move(struct mover *mover, struct node *node, uint16_t queue,
         content_move(mover, &((struct operation *)ring_item(mover->to, &replica->history.ring, i))->content);
     replica->view_unsafe = position_lowered(replica->view_unsafe, by);
     replica->data_unsafe = position_lowered(replica->data_unsafe, by);
+    if (!replica->settings.remembers)
+        return;
+    struct extension *extension = extension_at(node, queue);
+    mover_map(mover, &extension->sequences, 0, 0, NULL, NULL);
+    extension->written_from = position_lowered(extension->written_from, by);
+}
+
+static void passive_checkpoint(struct step *step, uint16_t queue)
+{
+    if (replica_at(step->node, queue)->settings.remembers)
+        producers_checkpoint(step, queue);
+    else
+        view_append(step, queue);
 }
 
 const struct mode passive_mode = {
@@ -311,5 +363,5 @@ const struct mode passive_mode = {
     .move = passive_move,
     .verify = passive_verify,
     .review = replica_review,
-    .checkpoint = view_append,
+    .checkpoint = passive_checkpoint,
 };

@@ -35,6 +35,9 @@
  *   passive_follow.c     a follower performs and undoes them
  *   passive_copy.c       a follower that has missed too many gets a copy of the queue
  *   passive_damage.c     a node whose log was damaged reports its repair, or the loss of the queue
+ *   passive_fencing.c    Kafka's controllers decide which nodes are gone, and which replicas can be elected
+ *   passive_lag.c        a follower that lags for too long leaves the in-sync set
+ *   passive_producers.c  the last message of each producer, by which a leader recognises a repeated one
  *   passive_peers.c      connections, and the messages that wait for them; passive_receive.c takes incoming ones */
 #ifndef CRASHQ_REPLICATION_PASSIVE_H
 #define CRASHQ_REPLICATION_PASSIVE_H
@@ -109,7 +112,8 @@ struct remote {
     uint8_t notices; /* bits of enum notice */
     uint8_t state;   /* enum remote_state */
     uint8_t flags;   /* bits of enum remote_flag */
-    uint8_t reserved[5];
+    uint8_t reserved[3];
+    uint16_t producer; /* REMOTE_COPIES: the producers before this one were sent */
 };
 
 /* ---- the state of each role (passive_role.c) ---- */
@@ -169,10 +173,18 @@ struct fall_back {
     uint8_t reserved[5];
 };
 
+/* The last operation of the leader at the last three checks of passive_lag.c. All zero while no follower is behind. */
+struct lag {
+    uint64_t newest, older;
+    uint64_t overdue; /* a follower must have this one by now */
+};
+
 struct leader_state {
     uint64_t released; /* the operations up to this one may be sent */
     int64_t due_ns;    /* when the first delayed operation may be sent; 0: none is delayed */
     struct fall_back fall_back;
+    struct lag lag;
+    uint64_t shown;          /* with an extension: consumers may have got the operations up to this one */
     uint16_t committed;      /* bit per node: the in-sync set that a majority has recorded */
     uint16_t recorded;       /* ... that has recorded replica.view */
     uint16_t absent;         /* ... whose connection was lost */
@@ -180,7 +192,8 @@ struct leader_state {
     uint8_t lost_connection; /* since it last reached a majority */
     uint8_t paused;          /* it reaches no majority */
     uint8_t hands_over;
-    uint8_t reserved[6];
+    uint16_t lagging; /* bit per node that lacks lag.overdue */
+    uint8_t reserved[4];
 };
 
 /* ---- a replica ---- */
@@ -192,7 +205,10 @@ struct passive_settings {
     struct wait election, suspicion;
     uint16_t replicas, first;
     uint8_t confirm_after, min_in_sync, catch_up, delivers_committed, unclean;
-    uint8_t reserved[7];
+    uint8_t extended;                /* it has a struct extension, because one of the next three is set */
+    uint8_t fences, lags, remembers; /* passive_fencing.c, passive_lag.c, passive_producers.c */
+    uint8_t elects_eligible;
+    uint8_t reserved[2];
 };
 
 enum candidacy {
@@ -226,7 +242,8 @@ struct replica {
     uint8_t unlogged;  /* some messages are not in the log, so a restart will lose them */
     uint8_t disk_lost; /* the node can neither vote nor be elected yet */
     uint8_t role;      /* enum broker_role. It selects the member of `as`, and only role_change() sets it */
-    uint8_t reserved[4];
+    uint16_t fenced;   /* bit per node that a majority of the controllers misses */
+    uint16_t doubted;  /* ... that may have lost messages in a crash: this one, and connected ones */
     struct damage damage;
     union role_state {                    /* the bytes outside the selected member are 0 */
         struct follower_state follower;   /* ROLE_NONE, ROLE_SEEKING, ROLE_FOLLOWER */
@@ -237,8 +254,27 @@ struct replica {
 };
 
 static_assert(sizeof(struct operation) == 32 && sizeof(struct remote) == 48, "no padding in stored structs");
-static_assert(sizeof(struct follower_state) == 112 && sizeof(struct leader_state) == 72, "no padding");
-static_assert(sizeof(struct replica) == 376, "no padding in stored structs");
+static_assert(sizeof(struct follower_state) == 120 && sizeof(struct leader_state) == 104, "no padding");
+static_assert(sizeof(struct replica) == 392, "no padding in stored structs");
+
+/* State that few queues need. It follows replica.remote. */
+struct extension {
+    int64_t session_ns, lag_ns; /* see struct queue_config */
+    /* passive_fencing.c */
+    uint64_t complete_at; /* 1 + the operation of its leader with which a doubted follower is complete; 0: unknown */
+    struct {
+        uint16_t missed, unmet; /* see struct passive_sessions */
+    } said[NODES_MAX];          /* by controller, including this node */
+    uint16_t untold;            /* bit per node that must get SESSIONS */
+    uint8_t stops;              /* the node will stop, and has an fsync before each acknowledgement */
+    uint8_t flushed;            /* the last VIEW record has RECORD_FLUSHED */
+    /* passive_producers.c */
+    uint16_t remembered;   /* the most producers */
+    uint16_t next_written; /* a checkpoint has written the producers before this one */
+    uint64_t written_from; /* 1 + the position at which it began; 0: none is in progress */
+    struct omap sequences; /* producer -> its last message */
+};
+static_assert(sizeof(struct extension) == 112, "no padding in stored structs");
 
 static inline struct replica *replica_at(const struct node *node, uint32_t queue)
 {
@@ -248,6 +284,12 @@ static inline struct replica *replica_at(const struct node *node, uint32_t queue
 static inline struct remote *remote_at(const struct node *node, uint32_t queue, uint16_t peer)
 {
     return &replica_at(node, queue)->remote[peer];
+}
+
+static inline struct extension *extension_at(const struct node *node, uint32_t queue)
+{
+    CHECK(replica_at(node, queue)->settings.extended);
+    return (struct extension *)&replica_at(node, queue)->remote[node->nodes];
 }
 
 static inline bool role_follows(const struct replica *replica)
@@ -291,10 +333,10 @@ static inline bool replica_follows(const struct replica *replica, uint16_t peer)
     return replica_has_leader(replica) && replica->view.leader == peer;
 }
 
-/* A node that suspects its leader still follows it, until it starts an election or votes. */
+/* A node still follows a leader that it suspects or that is fenced, until it starts an election or votes. */
 static inline bool replica_trusts_leader(const struct node *node, const struct replica *replica)
 {
-    return replica_has_leader(replica) && !(node->suspected >> replica->view.leader & 1);
+    return replica_has_leader(replica) && !((node->suspected | replica->fenced) >> replica->view.leader & 1);
 }
 
 static inline enum repair_phase replica_repair_phase(const struct replica *replica)
@@ -320,6 +362,13 @@ static inline uint16_t nodes_present(const struct node *node)
     return (uint16_t)((node->open & ~(uint32_t)node->suspected) | 1U << node->node);
 }
 
+/* The nodes whose votes and records count. */
+static inline uint32_t nodes_controlling(const struct node *node)
+{
+    uint32_t all = (1U << node->nodes) - 1, controllers = peers_at(node)->controllers;
+    return controllers == 0 ? all : all & ~(all >> controllers);
+}
+
 /* passive.c */
 void replica_boot(struct step *step, uint16_t queue);                 /* has no effect after the first call */
 uint64_t replica_last_place(const struct node *node, uint16_t queue); /* of its messages */
@@ -329,6 +378,7 @@ void remotes_notify(struct node *node, uint16_t queue, enum notice notice);
 
 /* passive_peers.c, passive_receive.c: see struct mode */
 void passive_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_event event);
+void replica_suspected(struct node *node, uint16_t queue, uint16_t peer, bool suspected); /* or fenced */
 bool passive_send(struct step *step, uint16_t queue, uint16_t peer);
 bool passive_receive(struct step *step, uint16_t queue, uint16_t peer, const struct frame *frame);
 
@@ -342,7 +392,7 @@ void role_update_leadership(struct node *node, uint16_t queue);
 /* passive_view.c */
 bool view_older(const struct passive_view *a, const struct passive_view *b);
 bool position_behind(const struct position *a, const struct position *b);
-bool is_majority(const struct node *node, uint32_t nodes); /* of all nodes */
+bool is_majority(const struct node *node, uint32_t nodes); /* of the controllers */
 void view_initial(struct node *node, uint16_t queue);      /* sets term 1 with the configured leader */
 void view_append(struct step *step, uint16_t queue);       /* writes term, vote, view and position to the log */
 void view_store(struct step *step, uint16_t queue);        /* ... and starts an fsync */
@@ -367,6 +417,42 @@ void elect_replied(struct step *step, uint16_t queue, uint16_t peer, uint64_t te
                    const struct passive_vote_reply *reply);
 void elect_count(struct step *step, uint16_t queue);  /* a candidate asks for votes, or wins */
 void elect_finish(struct step *step, uint16_t queue); /* ROLE_ELECT becomes ROLE_LEADER when its view is recorded */
+bool elect_is_wanted(const struct node *node, uint16_t queue); /* a majority has no leader */
+
+/* passive_fencing.c. All need settings.fences. */
+void fencing_boot(struct step *step, uint16_t queue);
+void fencing_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_event event);
+void fencing_heard(struct node *node, uint16_t queue, uint16_t peer, const struct passive_sessions *sessions);
+/* False: the node needs no SESSIONS. */
+bool fencing_tell(struct node *node, uint16_t queue, uint16_t peer, struct passive_sessions *ret_sessions);
+void fencing_timer(struct node *node, uint16_t queue);                      /* BROKER_TIMER_SESSIONS */
+void fencing_follow(struct node *node, uint16_t queue, uint64_t complete); /* with the leader's last operation */
+void fencing_stop(struct node *node, uint16_t queue);                       /* the node will stop */
+void fencing_review(struct step *step, uint16_t queue);
+uint32_t fencing_awaiting(const struct node *node, uint16_t queue); /* controllers that wait for the last leader */
+uint32_t fencing_electable(const struct node *node, const struct replica *replica);
+uint16_t fencing_preferred(const struct replica *replica, uint32_t nodes); /* NODES_MAX: `nodes` is empty */
+uint16_t fencing_next_leader(const struct node *node, const struct replica *replica);
+/* The eligible replicas of the view that follows the present one with this in-sync set. */
+uint16_t fencing_eligible(const struct replica *replica, uint32_t in_sync);
+
+/* passive_lag.c. All need a leader with settings.lags. */
+void lag_review(struct step *step, uint16_t queue, bool in_step); /* `in_step`: the timer has just fired */
+void lag_check(struct step *step, uint16_t queue);                /* BROKER_TIMER_LAG */
+void lag_acknowledged(struct node *node, uint16_t queue, uint16_t peer);
+void lag_removed(struct step *step, uint16_t queue); /* a new in-sync set is proposed */
+
+/* passive_producers.c. All need settings.remembers. */
+void producers_entered(struct node *node, uint16_t queue, const struct message *message);
+void producers_undo(struct step *step, uint16_t queue, const struct message *message); /* one output */
+void producers_left(struct node *node, uint16_t queue, uint64_t place, const struct message *message); /* a leader */
+/* The next part of a copy. False: it has all producers. */
+bool producers_copy(const struct node *node, uint16_t queue, struct remote *remote, struct passive_producer *ret_part);
+void producers_copied(struct step *step, uint16_t queue, const struct passive_producer *part); /* one output */
+void producers_recover(struct node *node, const struct record *record);                        /* of any kind */
+void producers_pin(struct node *node, uint16_t queue); /* instead of the pin of a VIEW record */
+void producers_checkpoint(struct step *step, uint16_t queue);
+void producers_clear(struct node *node, uint16_t queue);
 
 /* passive_damage.c */
 void passive_damaged(struct step *step, uint16_t queue);

@@ -7,6 +7,7 @@
  *                  leader's, so it has the same messages there, and perhaps some that have left since
  *   COPY_MESSAGE   any other message
  *   OPERATION      a message that was copied has left meanwhile, or its delivery has failed
+ *   COPY_PRODUCER  the last message of a producer (passive_producers.c)
  *   COPY_END       the copy is complete and corresponds to this operation
  *
  * The follower may be a member of the in-sync set, and the last one that is left. So it forgets nothing before the copy
@@ -97,6 +98,7 @@ bool copy_next(const struct node *node, uint16_t queue, struct remote *remote, s
     if (!(remote->flags & REMOTE_COPY_BEGUN)) {
         remote->flags |= REMOTE_COPY_BEGUN;
         remote->copied = 0;
+        remote->producer = 0;
         ret_message->kind = PASSIVE_COPY_BEGIN;
         return true;
     }
@@ -104,6 +106,10 @@ bool copy_next(const struct node *node, uint16_t queue, struct remote *remote, s
         return copy_change(node, queue, remote, ret_message);
     if (copy_message(node, queue, remote, ret_message))
         return true;
+    ret_message->kind = PASSIVE_COPY_PRODUCER;
+    if (replica->settings.remembers && producers_copy(node, queue, remote, &ret_message->copy_producer))
+        return true;
+    remote->producer = 0;
     ret_message->kind = PASSIVE_COPY_END;
     ret_message->copy_end.index = remote->target = replica->history.last.index;
     remote->state = REMOTE_FOLLOWS;
@@ -156,6 +162,8 @@ static bool copy_enter(struct step *step, uint16_t queue, const struct passive_c
         return true;
     }
     mark_if(&node->marks, MARK_COPY_REPLACES, ref.at != 0);
+    if (ref.at != 0 && replica_at(node, queue)->settings.remembers)
+        producers_undo(step, queue, content_at(&node->pool, entry_at(&node->pool, ref)->content));
     if (ref.at != 0)
         follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
     return follow_restore(step, queue, content_new(&node->pool, &copied->message), copied->place,
@@ -175,6 +183,11 @@ bool copy_received(struct step *step, uint16_t queue, const struct passive_messa
         return copy_keep(node, queue, message->copy_keep.first_place, message->copy_keep.last_place);
     if (message->kind == PASSIVE_COPY_MESSAGE)
         return copy_enter(step, queue, &message->copy_message);
+    if (message->kind == PASSIVE_COPY_PRODUCER) {
+        if (replica_at(node, queue)->settings.remembers)
+            producers_copied(step, queue, &message->copy_producer);
+        return replica_at(node, queue)->settings.remembers;
+    }
     CHECK(message->kind == PASSIVE_COPY_END);
     repair->phase = REPAIR_REMOVES;
     repair->cursor = 0;

@@ -20,6 +20,10 @@ void passive_damaged(struct step *step, uint16_t queue)
     replica->history.last = (struct position){0};
     replica->term = replica->voted = replica->unplaced = replica->disk_lost = 0;
     log_unpin(step->node, queue);
+    if (replica->settings.fences)
+        extension_at(step->node, queue)->flushed = 0;
+    if (replica->settings.remembers)
+        producers_clear(step->node, queue);
 }
 
 void passive_repair(struct node *node, uint16_t queue)

@@ -22,6 +22,8 @@
  *
  * An unclean election, if the queue permits it, chooses any replica when no member of the in-sync set is present.
  *
+ * passive_fencing.c has the rules that differ with fencing.
+ *
  * With PARTITION_IGNORE, none of this applies: the member whose turn it is takes over with a term of its own (one
  * modulo the number of nodes), so that positions stay unique. After a boot it first waits for all other members. It
  * also waits while a connected node follows a leader. Otherwise two nodes that reach a third, but not each other,
@@ -30,6 +32,8 @@
 
 static uint32_t nodes_eligible(const struct node *node, const struct replica *replica)
 {
+    if (replica->settings.fences)
+        return fencing_electable(node, replica);
     bool unclean = replica->settings.unclean && (replica->view.in_sync & nodes_present(node)) == 0;
     return unclean ? replica->settings.replicas : replica->settings.replicas & replica->view.in_sync;
 }
@@ -48,6 +52,8 @@ bool elect_is_possible(const struct node *node, uint16_t queue)
 static uint16_t elect_next_in_turn(const struct node *node, uint16_t queue)
 {
     const struct replica *replica = replica_at(node, queue);
+    if (replica->settings.fences)
+        return fencing_next_leader(node, replica);
     uint32_t present = (node->ignores ? nodes_eligible(node, replica) : replica->view.in_sync) & nodes_present(node);
     uint32_t others = present & ~(1u << replica->view.leader);
     if (present == 0)
@@ -63,7 +69,14 @@ static uint32_t nodes_without_leader(const struct node *node, uint16_t queue)
         uint8_t flags = remote_at(node, queue, peer)->flags & (REMOTE_HEARD | REMOTE_HAS_LEADER);
         mask |= (uint32_t)(flags == REMOTE_HEARD) << peer;
     }
+    if (replica_at(node, queue)->settings.fences)
+        mask &= ~fencing_awaiting(node, queue);
     return mask & nodes_present(node);
+}
+
+bool elect_is_wanted(const struct node *node, uint16_t queue)
+{
+    return is_majority(node, nodes_without_leader(node, queue));
 }
 
 /* Whether a connected node has reported that it follows a leader. */
@@ -85,7 +98,7 @@ static bool elect_may_start(const struct node *node, uint16_t queue)
         return (in_turn || (next && waited)) && !others_have_leader(node, queue) &&
                (replica->election.had_leader || (replica->view.in_sync & ~open) == 0 ||
                 (replica->settings.unclean && waited));
-    return (in_turn || waited) && is_majority(node, nodes_without_leader(node, queue));
+    return (in_turn || waited) && elect_is_wanted(node, queue);
 }
 
 static uint64_t elect_term(const struct node *node, uint16_t queue)
@@ -111,6 +124,8 @@ static void history_restart(struct node *node, uint16_t queue)
 static uint32_t voters_in_sync(const struct replica *replica)
 {
     const struct candidate_state *votes = as_candidate(replica);
+    if (replica->settings.fences)
+        return votes->with_data & ~(uint32_t)(replica->fenced | replica->doubted);
     return replica->settings.confirm_after == CONFIRM_AFTER_ONE ? votes->as_complete : votes->with_data;
 }
 
@@ -125,7 +140,10 @@ static void elected(struct step *step, uint16_t queue, uint32_t with)
     if (others == 0 && (replica->unplaced || blank))
         history_restart(node, queue);
     uint16_t in_sync = (uint16_t)((blank ? others : replica->view.in_sync & with) | 1u << node->node);
+    bool clean = ((replica->view.in_sync | replica->view.eligible) & ~replica->doubted) >> node->node & 1;
+    uint16_t eligible = replica->settings.fences && clean ? fencing_eligible(replica, in_sync) : 0;
     replica->view = (struct passive_view){.term = replica->term, .leader = node->node, .in_sync = in_sync};
+    replica->view.eligible = eligible;
     replica->election.candidacy = CANDIDACY_NONE;
     replica->election.had_leader = 1;
     for (uint16_t peer = 0; peer < node->nodes; peer++) {
@@ -170,6 +188,8 @@ static bool candidate_is_eligible(const struct node *node, uint16_t queue, uint1
                                   const struct passive_view *view)
 {
     const struct replica *replica = replica_at(node, queue);
+    if (replica->settings.fences && (replica->settings.unclean || (view->eligible >> peer & 1) != 0))
+        return !view_older(view, &replica->view);
     bool unclean = replica->settings.unclean && (view->in_sync & nodes_present(node)) == 0;
     return !view_older(view, &replica->view) && (unclean || (view->in_sync >> peer & 1) != 0);
 }
@@ -178,6 +198,8 @@ static bool candidate_is_eligible(const struct node *node, uint16_t queue, uint1
 static bool candidate_is_behind(const struct node *node, uint16_t queue, const struct replica_report *candidate)
 {
     const struct replica *replica = replica_at(node, queue);
+    if (replica->settings.fences && candidate->last.term != 0)
+        return false;
     return (candidate->view.in_sync >> node->node & 1) != 0 &&
            position_behind(&candidate->last, &replica->history.last);
 }
@@ -276,6 +298,10 @@ static bool elect_wins(const struct node *node, uint16_t queue)
         return false;
     if (replica->history.last.term == 0) /* a member that has received a history meanwhile refuses */
         return (members & ~(uint32_t)votes->granted) == 0;
+    if (replica->settings.fences) /* until its timer fires, it waits for the members that can stay */
+        return (members & fencing_electable(node, replica) & nodes_present(node) &
+                ~(uint32_t)(votes->granted | replica->fenced | replica->doubted)) == 0 ||
+               replica->election.candidacy == CANDIDACY_NOW;
     if (replica->settings.unclean)
         return true;
     return replica->settings.confirm_after != CONFIRM_AFTER_ONE || (members & ~(uint32_t)votes->granted) == 0 ||

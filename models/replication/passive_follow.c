@@ -32,6 +32,8 @@ void follow_end(struct node *node, uint16_t queue)
         return;
     struct follower_state *follower = as_follower(replica);
     follower->has_leader = follower->joined = 0;
+    if (replica->settings.fences)
+        extension_at(node, queue)->complete_at = 0;
     role_update_leadership(node, queue);
     follow_withdraw(node, queue);
     if (replica->election.candidacy == CANDIDACY_NONE)
@@ -81,6 +83,8 @@ static void acknowledge(struct node *node, uint16_t queue, uint64_t index)
     struct replica *replica = replica_at(node, queue);
     CHECK(as_follower(replica)->has_leader);
     as_follower(replica)->acked = index;
+    if (replica->doubted >> node->node & 1)
+        replica_changed(node, queue);
     remote_notify(node, queue, replica->view.leader, NOTICE_ACK);
 }
 
@@ -145,6 +149,8 @@ static bool follow_enter(struct step *step, uint16_t queue, struct content_ref c
         return false;
     }
     struct entry_ref ref = queue_insert(&node->pool, queue_at(node, queue), content, place, 0);
+    if (replica_at(node, queue)->settings.remembers)
+        producers_entered(node, queue, content_at(&node->pool, content));
     follow_log(step, queue, ref, CHANGE_ENTERED, index);
     if (entry_at(&node->pool, ref)->record == 0)
         view_omit_message(step, queue);
@@ -317,6 +323,8 @@ static bool operation_undo(struct step *step, uint16_t queue, const struct opera
                               operation->failures);
     if (operation->kind == OPERATION_FAIL)
         follow_failures(step, queue, operation->place, operation->failures - 1, 0);
+    if (operation->kind == OPERATION_ENTER && replica_at(node, queue)->settings.remembers)
+        producers_undo(step, queue, content_at(&node->pool, operation->content));
     if (operation->kind == OPERATION_ENTER)
         follow_leave(step, queue, follow_find(node, queue, operation->place), 0, OBSERVE_DISCARDED);
     return true;
@@ -335,7 +343,7 @@ static bool rewind_continue(struct step *step, uint16_t queue)
             return true;
         }
         const struct operation *next = operation_at(node, queue, replica->history.last.index);
-        if (!step_afford(step, next->failures > 0 ? 4 : 2))
+        if (!step_afford(step, next->failures > 0 ? 4 : 2U + replica->settings.remembers))
             return false;
         struct operation last = history_remove_last(node, queue);
         mark_if(&node->marks, MARK_PUBLISH_UNDONE, last.kind == OPERATION_ENTER);

@@ -5,7 +5,11 @@
  * 3.10). The other nodes learn at the same time that they have no leader, so they can vote. This is an ordinary
  * election: if the follower fails, another one starts an election when its wait is over.
  *
- * Without a connected follower that could take over, the node stays the leader. */
+ * Without a connected follower that could take over, the node stays the leader.
+ *
+ * With fencing, the successor need not have all operations, and the controllers must be there. Kafka's controller moves
+ * the leadership as soon as a broker asks to stop (ReplicationControlManager.java:
+ * handleBrokerInControlledShutdown). */
 #include "models/replication/passive.h"
 
 void passive_hand_over(struct node *node, uint16_t queue)
@@ -23,6 +27,11 @@ static uint16_t successor_find(const struct node *node, uint16_t queue, bool *re
     uint32_t members =
         as_leader(replica)->committed & replica->view.in_sync & nodes_present(node) & ~(1u << node->node);
     *ret_possible = members != 0;
+    if (replica->settings.fences) {
+        uint16_t peer = fencing_preferred(replica, members & ~(uint32_t)(replica->fenced | replica->doubted));
+        *ret_possible = peer != NODES_MAX && is_majority(node, nodes_present(node));
+        return *ret_possible && (as_leader(replica)->recorded >> peer & 1) != 0 ? peer : NODES_MAX;
+    }
     for (; members != 0; members &= members - 1) {
         uint16_t peer = (uint16_t)__builtin_ctz(members);
         const struct remote *remote = remote_at(node, queue, peer);

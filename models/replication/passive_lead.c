@@ -47,6 +47,8 @@ static void lead_add(struct step *step, uint16_t queue, struct operation operati
     if (replica->history.ring.count == replica->history.ring.capacity)
         copies_pass(node, queue, history_first(node, queue));
     history_append(node, queue, &operation);
+    if (replica->settings.lags && !peers_at(node)->lag_armed)
+        replica_changed(node, queue);
     peers_send(node, queue);
 }
 
@@ -73,6 +75,10 @@ struct safety passive_record(struct step *step, uint16_t queue, const struct que
                                                  : OPERATION_FAIL,
                                 .content = content_share(&node->pool, entry->content),
                                 .failures = entry->failures});
+    if (replica->settings.remembers && enters)
+        producers_entered(node, queue, content_at(&node->pool, entry->content));
+    else if (replica->settings.remembers && leaves)
+        producers_left(node, queue, entry->place, content_at(&node->pool, entry->content));
     leadership_at(node, queue)->next_place += enters || replica->settings.delivers_committed;
     if (leaves)
         log_forget(node, effect->entry);
@@ -126,7 +132,10 @@ void lead_joined(struct node *node, uint16_t queue, uint16_t peer, const struct 
 void lead_note_caught_up(struct node *node, uint16_t queue, uint16_t peer)
 {
     struct remote *remote = remote_at(node, queue, peer);
-    bool outside = !((replica_at(node, queue)->view.in_sync | node->suspected) >> peer & 1);
+    const struct replica *replica = replica_at(node, queue);
+    bool outside = !((replica->view.in_sync | node->suspected | replica->fenced | replica->doubted) >> peer & 1);
+    if (replica->settings.lags && lead_has_data(node, queue, peer)) /* confirms would wait for the rest */
+        return;
     if (outside && remote->state == REMOTE_FOLLOWS && (remote->flags & REMOTE_ACKED) && remote->acked >= remote->target)
         remote->flags |= REMOTE_CAUGHT_UP;
 }
@@ -144,6 +153,8 @@ void lead_acknowledged(struct node *node, uint16_t queue, uint16_t peer, uint64_
     if (remote->acked < ack->safe.index)
         remote->acked = ack->safe.index;
     bool member = (replica->view.in_sync >> peer & 1) != 0;
+    if (as_leader(replica)->lagging != 0)
+        lag_acknowledged(node, queue, peer);
     lead_note_caught_up(node, queue, peer);
     commit_update(node, queue);
     if (!member || replica->settings.confirm_after == CONFIRM_AFTER_ONE || as_leader(replica)->hands_over)

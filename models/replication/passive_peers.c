@@ -44,7 +44,7 @@ static bool suspicion_matters(const struct replica *replica)
 }
 
 /* The other nodes learn whether this one suspects its leader. A suspected follower leaves the in-sync set. */
-static void replica_suspected(struct node *node, uint16_t queue, uint16_t peer, bool suspected)
+void replica_suspected(struct node *node, uint16_t queue, uint16_t peer, bool suspected)
 {
     struct replica *replica = replica_at(node, queue);
     if (replica_follows(replica, peer)) {
@@ -76,7 +76,9 @@ void passive_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_ev
     else if (event == PEER_CLOSED || event == PEER_GIVEN_UP)
         replica_disconnected(node, queue, peer);
     else
-        replica_suspected(node, queue, peer, event == PEER_SUSPECTED);
+        replica_suspected(node, queue, peer, event == PEER_SUSPECTED || (replica->fenced >> peer & 1) != 0);
+    if (replica->settings.fences)
+        fencing_peer(node, queue, peer, event);
 }
 
 /* ---- notices ---- */
@@ -179,9 +181,20 @@ static void data_send(struct step *step, uint16_t queue, uint16_t peer)
         passive_encode(&message, queue, frame_for_peer(step, peer));
 }
 
+static bool sessions_send(struct step *step, uint16_t queue, uint16_t peer)
+{
+    struct passive_message message = {.kind = PASSIVE_SESSIONS, .term = replica_at(step->node, queue)->term};
+    if (!fencing_tell(step->node, queue, peer, &message.sessions))
+        return false;
+    passive_encode(&message, queue, frame_for_peer(step, peer));
+    return true;
+}
+
 bool passive_send(struct step *step, uint16_t queue, uint16_t peer)
 {
     struct node *node = step->node;
+    if (replica_at(node, queue)->settings.fences && sessions_send(step, queue, peer))
+        return true;
     uint8_t notices = remote_at(node, queue, peer)->notices == 0 ? 0 : notices_due(node, queue, peer);
     if (notices != 0)
         notice_send(step, queue, peer, (enum notice)(notices & -notices));

@@ -69,6 +69,8 @@ static bool receive_view(struct step *step, uint16_t queue, uint16_t peer, uint6
     damage_hear(replica, peer, false, &request->leader.last);
     view_reported(step, queue, peer, &request->leader.last);
     view_requested(step, queue, peer, &request->leader.view);
+    if (replica->settings.fences && replica_follows(replica, peer) && term == replica->term)
+        fencing_follow(step->node, queue, request->leader.last.index);
     return true;
 }
 
@@ -115,6 +117,12 @@ static bool receive_message(struct step *step, uint16_t queue, uint16_t peer, co
     case PASSIVE_ACK:
         lead_acknowledged(step->node, queue, peer, message->term, &message->ack);
         break;
+    case PASSIVE_SESSIONS:
+        if (!replica_at(step->node, queue)->settings.fences)
+            return false;
+        fencing_heard(step->node, queue, peer, &message->sessions);
+        break;
+    case PASSIVE_COPY_PRODUCER:
     case PASSIVE_OPERATION:
     case PASSIVE_REWIND:
     case PASSIVE_COPY_BEGIN:
@@ -131,10 +139,12 @@ bool passive_receive(struct step *step, uint16_t queue, uint16_t peer, const str
     CHECK(peer < step->node->nodes && peer != step->node->node);
     replica_boot(step, queue);
     struct remote *remote = remote_at(step->node, queue, peer);
-    if (!(remote->flags & REMOTE_HEARD)) {
+    struct passive_message message;
+    if (!passive_decode(frame, &message))
+        return false;
+    if (!(remote->flags & REMOTE_HEARD) && message.kind != PASSIVE_SESSIONS) {
         remote->flags |= REMOTE_HEARD;
         replica_changed(step->node, queue);
     }
-    struct passive_message message;
-    return passive_decode(frame, &message) && receive_message(step, queue, peer, &message);
+    return receive_message(step, queue, peer, &message);
 }

@@ -31,7 +31,7 @@ bool position_behind(const struct position *a, const struct position *b)
 
 bool is_majority(const struct node *node, uint32_t nodes)
 {
-    return 2 * bits_count(nodes) > node->nodes;
+    return 2 * bits_count(nodes & nodes_controlling(node)) > bits_count(nodes_controlling(node));
 }
 
 void view_append(struct step *step, uint16_t queue)
@@ -47,8 +47,13 @@ void view_append(struct step *step, uint16_t queue)
         .place = replica->term,
         .view = replica_report_encode(&report),
     };
+    if (replica->settings.fences && extension_at(step->node, queue)->flushed)
+        record.flags |= RECORD_FLUSHED;
     log_append(step, &record);
-    log_pin(step->node, queue, step->node->log.end - record.length);
+    if (replica->settings.remembers)
+        producers_pin(step->node, queue);
+    else
+        log_pin(step->node, queue, step->node->log.end - record.length);
 }
 
 /* A message enters a replica, and its log does not hold it. */
@@ -234,6 +239,20 @@ static bool enough_in_sync(const struct node *node, uint16_t queue)
     return (committed < proposed ? committed : proposed) >= replica->settings.min_in_sync;
 }
 
+/* The high watermark of Kafka. With fencing it stands still while too few replicas are in sync, so that an eligible
+ * replica has all that a consumer got (Partition.scala: maybeIncrementLeaderHW). */
+static void visible_advance(struct node *node, uint16_t queue, uint64_t replicated)
+{
+    const struct replica *replica = replica_at(node, queue);
+    struct leadership *leadership = leadership_at(node, queue);
+    uint64_t *shown = &as_leader(replica)->shown;
+    uint64_t visible = leadership->hidden == 0 ? replica->history.last.index : leadership->hidden - 1;
+    if (replica->settings.extended && *shown < visible)
+        *shown = visible;
+    bool stands = replica->settings.fences && !enough_in_sync(node, queue);
+    leadership->hidden = (stands ? *shown : replicated) + 1; /* 0 without a follower */
+}
+
 /* With CONFIRM_AFTER_ONE, the follower must be in both sets. Otherwise the next election could succeed without it. */
 static void commit_advance(struct node *node, uint16_t queue)
 {
@@ -243,7 +262,7 @@ static void commit_advance(struct node *node, uint16_t queue)
     struct leadership *leadership = leadership_at(node, queue);
     work_add(node, WORK_RELEASE, queue);
     if (replica->settings.delivers_committed) {
-        leadership->hidden = acked_by_all(node, queue, (set | joining) & ~self) + 1; /* 0 without a follower */
+        visible_advance(node, queue, acked_by_all(node, queue, (set | joining) & ~self));
         work_add(node, WORK_DELIVER, queue);
     }
     leadership->rejects = !enough_in_sync(node, queue);
@@ -284,9 +303,13 @@ static bool belongs_in_sync(const struct node *node, uint16_t queue, uint16_t pe
     const struct remote *remote = remote_at(node, queue, peer);
     if (peer == node->node)
         return true;
+    if ((replica->fenced | replica->doubted | as_leader(replica)->lagging) >> peer & 1)
+        return false;
+    if ((replica->view.in_sync >> peer & 1) && replica->settings.fences && replica->settings.lags)
+        return true;
     if (replica->view.in_sync >> peer & 1)
         return (nodes_present(node) >> peer & 1) || !(as_leader(replica)->absent >> peer & 1);
-    if (!(remote->flags & REMOTE_CAUGHT_UP))
+    if (!(remote->flags & REMOTE_CAUGHT_UP) || remote->acked < as_leader(replica)->shown)
         return false;
     return replica->settings.confirm_after == CONFIRM_AFTER_PRIMARY || remote->acked >= view_relied(node, queue);
 }
@@ -299,19 +322,24 @@ static void view_propose(struct step *step, uint16_t queue)
     uint32_t set = 0;
     for (uint16_t peer = 0; peer < node->nodes; peer++)
         set |= (uint32_t)((replica->settings.replicas >> peer & 1) != 0 && belongs_in_sync(node, queue, peer)) << peer;
-    if (set == replica->view.in_sync)
+    uint16_t eligible = replica->settings.fences ? fencing_eligible(replica, set) : 0;
+    if (set == replica->view.in_sync && eligible == replica->view.eligible)
         return;
     uint32_t followers = set & ~(1u << node->node);
     if (replica->settings.confirm_after == CONFIRM_AFTER_ONE && followers != 0 &&
         acked_by_one(node, queue, followers) < view_relied(node, queue))
         return; /* one of the remaining members must have all confirmed messages; its acknowledgement will come */
     replica->view.in_sync = (uint16_t)set;
+    replica->view.eligible = eligible;
     replica->view.version++;
     as_leader(replica)->recorded = 0;
     as_leader(replica)->proposes = 1;
     struct observation *seen = step_report(step, OBSERVE_PROPOSED, queue);
     seen->tag = replica->term;
     seen->position = set;
+    seen->connection = eligible;
+    if (replica->settings.lags)
+        lag_removed(step, queue);
     view_store(step, queue);
     remotes_notify(node, queue, NOTICE_VIEW_REQUEST);
     replica_changed(node, queue);
@@ -325,14 +353,14 @@ static uint32_t nodes_heard(const struct node *node, uint16_t queue)
     return mask;
 }
 
-/* A leader pauses when it has lost connections and reaches no majority any more. */
+/* A leader pauses when it has lost connections and reaches no majority any more. With fencing it goes on. */
 static void view_pause(struct step *step, uint16_t queue, bool minority)
 {
     struct node *node = step->node;
     struct leader_state *leader = as_leader(replica_at(node, queue));
     if (!minority)
         leader->lost_connection = 0;
-    bool pauses = minority && (leader->lost_connection || leader->paused);
+    bool pauses = minority && (leader->lost_connection || leader->paused) && !replica_at(node, queue)->settings.fences;
     if (pauses == leader->paused)
         return;
     mark_if(&node->marks, MARK_LEADER_PAUSES, pauses);

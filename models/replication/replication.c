@@ -57,7 +57,7 @@ bool replication_needs_peers(const struct queue_config *queue)
 uint64_t replication_units(const struct broker_config *config, const struct queue_config *queue)
 {
     if (!queue->undeclared)
-        return modes[mode_number(queue)]->units(config);
+        return modes[mode_number(queue)]->units(config) + passive_extension_units(queue);
     uint64_t passive = passive_mode.units(config), quorum = quorum_mode.units(config);
     return passive > quorum ? passive : quorum;
 }
@@ -154,6 +154,22 @@ bool replication_receive(struct step *step, uint16_t peer, const struct frame *f
     return mode->receive != NULL && mode->receive(step, queue, peer, frame);
 }
 
+/* BROKER_TIMER_LAG and BROKER_TIMER_SESSIONS fire seldom, so their queues need no set of work. */
+static void extensions_timer(struct step *step, uint16_t timer)
+{
+    struct node *node = step->node;
+    *(timer == BROKER_TIMER_LAG ? &peers_at(node)->lag_armed : &peers_at(node)->sessions_armed) = 0;
+    for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++) {
+        if (leadership_at(node, queue)->mode != MODE_PASSIVE)
+            continue;
+        const struct replica *replica = replica_at(node, queue);
+        if (timer == BROKER_TIMER_SESSIONS && replica->settings.fences)
+            fencing_timer(node, queue);
+        if (timer == BROKER_TIMER_LAG && replica->settings.lags && replica->role == ROLE_LEADER)
+            lag_check(step, queue);
+    }
+}
+
 void replication_timer(struct step *step, uint16_t timer)
 {
     struct node *node = step->node;
@@ -163,6 +179,10 @@ void replication_timer(struct step *step, uint16_t timer)
     }
     if (timer == BROKER_TIMER_FALL_BACK) {
         fall_back_timer(node);
+        return;
+    }
+    if (timer == BROKER_TIMER_LAG || timer == BROKER_TIMER_SESSIONS) {
+        extensions_timer(step, timer);
         return;
     }
     uint8_t *armed = timer == BROKER_TIMER_SUSPICION ? &node->suspicion : &node->election;
@@ -181,9 +201,12 @@ void replication_synced(struct node *node)
 
 void replication_hand_over(struct node *node)
 {
-    for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++)
+    for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++) {
+        if (leadership_at(node, queue)->mode == MODE_PASSIVE && replica_at(node, queue)->settings.fences)
+            fencing_stop(node, queue);
         if (leadership_at(node, queue)->stage != LEAD_NONE && mode_of(node, queue)->hand_over != NULL)
             mode_of(node, queue)->hand_over(node, queue);
+    }
 }
 
 /* ---- work ---- */

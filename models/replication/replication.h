@@ -70,6 +70,13 @@ struct safety replication_record(struct step *step, uint16_t queue, const struct
  * once the result is safe. `proves`: ... and no later leader was elected before this call. Needs leadership.accepts. */
 struct safety replication_count(struct step *step, uint16_t queue, uint16_t sender, bool proves, uint16_t *ret_count);
 
+/* The message of an idempotent producer, compared with those that have entered. Only for queue_config.remembered. */
+enum sequence_order { SEQUENCE_NEXT, SEQUENCE_REPEATED, SEQUENCE_EARLY };
+/* `gap`: see FRAME_IDEMPOTENT. */
+enum sequence_order replication_sequence(const struct node *node, uint16_t queue, const struct message *message,
+                                         uint32_t gap);
+struct safety replication_repeat(struct node *node, uint16_t queue); /* when all messages that have entered are safe */
+
 /* Consumers. These four have an effect only if the queue replicates them.
  *
  * Before QUEUE_SUBSCRIBE, which takes `ret_since`. Needs `accepts` and two outputs. If the result has an index,

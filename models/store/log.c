@@ -163,6 +163,11 @@ void log_pin(struct node *node, uint16_t queue, uint64_t position)
     *(pin->newer != 0 ? &pin_at(node, pin->newer - 1u)->older : &log->last_pin) = (uint16_t)(1 + queue);
 }
 
+bool log_has_pin(const struct node *node, uint16_t queue)
+{
+    return pin_at(node, queue)->at != 0;
+}
+
 void log_pin_size(struct node *node, uint16_t queue, uint32_t records)
 {
     struct pin *pin = pin_at(node, queue);

@@ -63,6 +63,7 @@ enum refuse_reason log_replay(struct node *node, const struct record *record);
 void log_pin(struct node *node, uint16_t queue, uint64_t position);
 void log_pin_size(struct node *node, uint16_t queue, uint32_t records);
 void log_unpin(struct node *node, uint16_t queue);
+bool log_has_pin(const struct node *node, uint16_t queue);
 
 /* Compaction, in this order. log_stale_pin() names a queue that should move its pin to the end, or QUEUE_NONE. */
 static inline bool log_may_shrink(const struct log *log)

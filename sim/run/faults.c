@@ -14,6 +14,7 @@
 #include "sim/run/clocks.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/faults.h"
+#include "sim/run/fencing.h"
 #include "sim/run/minority.h"
 #include "sim/run/wires.h"
 #include "sim/world/guest.h"
@@ -497,6 +498,6 @@ void fault_restart(struct simulator *sim, uint32_t fault, uint32_t actor)
         if (lane_of(sim, connection, 1)->forgotten)
             continue;
         unsigned peer = 1u - shape_end_of(sim->shape, connection, actor);
-        network_notice_at(sim, connection, peer, sim->now_ns + 200 * NS_PER_MS, false);
+        network_notice_at(sim, connection, peer, fencing_notice_ns(sim, actor, connection), false);
     }
 }

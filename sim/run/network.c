@@ -20,6 +20,7 @@
 #include "models/base/inlining.h"
 #include "models/base/units.h"
 #include "sim/run/clocks.h"
+#include "sim/run/fencing.h"
 #include "sim/world/client_setup.h"
 
 #define PPM 1000000u
@@ -310,6 +311,8 @@ void network_arrive(struct simulator *sim, const struct due *due)
     struct lane *lane = lane_of(sim, due->connection, due->end);
     bool provokes_reset = lane->forgotten && due->generation == sim->generations[due->connection];
     if ((!provokes_reset && due_is_void(sim, due)) || network_holds_up(sim, due))
+        return;
+    if (due->argument == ACTION_ACCEPT && sim->scenario->controllers != 0 && fencing_delays(sim, due))
         return;
     lane_heard(sim, lane, due->actor);
     lane->ended |= due->argument == ACTION_NOTICE && notice_is_real(sim, due);

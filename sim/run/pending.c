@@ -3,6 +3,7 @@
 #include "models/base/inlining.h"
 #include "models/base/intmath.h"
 #include "models/base/units.h"
+#include "sim/run/fencing.h"
 #include "sim/run/clocks.h"
 
 /* ---- arrivals of messages, and service times of consumers ---- */
@@ -227,6 +228,8 @@ static void pending_down(struct simulator *sim, const struct pending *pending)
     struct host_slot *host = &sim->host_slots[pending->actor];
     host->generation++;
     station_crashed(sim, pending->actor);
+    if (scenario_fences(sim->scenario) && shape_is_node(sim->shape, pending->actor))
+        fencing_crashed(sim, pending->actor);
     host->disk_until_ns = sim->now_ns;
     event_queue_cancel(&sim->queue, host->fsync);
     event_queue_cancel(&sim->queue, host->stop);
@@ -246,8 +249,10 @@ static void pending_serve(struct simulator *sim, const struct pending *pending)
     int64_t takes_ns = variate_at(&sim->scenario->boot_time, host_slot_draw(sim, pending->actor, DRAW_BOOT));
     host->boot = event_queue_push(
         &sim->queue, ns_later(sim->now_ns, takes_ns),
-        &(struct due){
-            .kind = DUE_APPLY, .argument = ACTION_SERVE, .actor = pending->actor, .generation = host->generation});
+        &(struct due){.kind = scenario_fences(sim->scenario) ? DUE_REGISTER : DUE_APPLY,
+                      .argument = ACTION_SERVE,
+                      .actor = pending->actor,
+                      .generation = host->generation});
 }
 
 static void pending_writable(struct simulator *sim, const struct pending *pending)

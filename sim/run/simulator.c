@@ -9,6 +9,7 @@
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
 #include "sim/run/consumer_election.h"
+#include "sim/run/fencing.h"
 #include "sim/run/minority.h"
 #include "sim/run/simulator_state.h"
 #include "sim/run/verify.h"
@@ -371,6 +372,9 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
         break;
     case DUE_MINORITY:
         minority_due(sim, due);
+        break;
+    case DUE_REGISTER:
+        fencing_register(sim, due);
         break;
     case DUE_REVIEW:
         reviews_due(sim);

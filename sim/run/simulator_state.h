@@ -40,6 +40,7 @@ enum due_kind {
     DUE_FAULT_OVER, /* argument: the fault; actor: its target; connection: the far end of a link, or the target again */
     DUE_HEALTH_CHECK, /* actor: the node that the load balancer checks */
     DUE_MINORITY,     /* actor: the node counts the others; value: bit per node that it has just lost */
+    DUE_REGISTER,     /* actor: the node has booted, and asks the controllers to admit it (fencing.h) */
     DUE_REVIEW,
     DUE_LOAD_ENDS,
     DUE_END,
@@ -102,6 +103,8 @@ struct host_slot { /* the simulator's state of one actor */
     uint16_t in_minority;          /* ... it has stopped, and waits for a majority */
     int64_t elected_ns;            /* consumer_election.h: a consumer gets no frames before this time */
     uint32_t elected_term;         /* ... the last term of its queue */
+    int64_t session_ns;            /* fencing.h: 1 + the time of the crash that left its session open; 0: none did */
+    bool absent;                   /* ... its process is down, or has not booted yet */
     uint32_t disk_error;           /* 1 + the active fault that fails its disk; 0: none */
     uint32_t failed_writes;        /* ... since it began */
     event_handle timer[TIMERS_MAX];
@@ -158,6 +161,7 @@ struct simulator {
     char failure[WORLD_BOUND_TEXT];
     struct host_failure check; /* BROKEN */
     bool load_over;
+    int64_t controlled_ns; /* fencing.h: since when a majority of the controllers runs; NS_NEVER: it does not */
     bool half_open; /* a lane was `forgotten` */
     bool drifted;   /* the monotonic clock of some node may differ from the true time */
     bool disturbed;        /* a fault began or ended since the last review */

@@ -76,6 +76,7 @@ static void link_end(struct shadow *shadow, struct shadow_link *link, bool redir
         role_of(shadow)->lost(shadow, link, broke);
     link->state = SHADOW_DOWN;
     link->window_full = link->stopped = link->alarmed = link->cancelled = link->hurries = false;
+    link->looks_up = link->errored = false;
     link->gave_up = broke && shadow->config->after_disconnect == AFTER_DISCONNECT_GIVE_UP;
     if (shadow->config->replicas == 0)
         next_attempt_plan(shadow->config, link, broke);
@@ -139,8 +140,10 @@ static void frame_note(struct shadow *shadow, struct shadow_link *link, const st
     }
     link->redirects = 0;
     link->tried = 0;
-    if (frame->kind == FRAME_DELIVER)
+    bool retries = (shadow->config->publish_flags & FRAME_RETRIES) != 0;
+    if (frame->kind == FRAME_DELIVER || (frame->kind == FRAME_CONFIRM && retries && !(frame->flags & FRAME_NEGATIVE)))
         link->doublings = 0;
+    link->looks_up &= frame->kind != FRAME_FLOW;
     if (frame->kind == FRAME_FLOW)
         link->stopped = frame->count == 0;
     if (frame->kind != FRAME_CANCEL || link->cancelled)
@@ -223,7 +226,8 @@ static void arm_verify(struct shadow *shadow, const struct broker_output *arm)
     } else if (arm->timer >= TIMER_RECONNECT && arm->timer < TIMER_CONNECT) {
         struct shadow_link *link = &shadow->link[arm->timer - TIMER_RECONNECT];
         bool late = shadow->config->shares_thread && shadow_timer_fires(shadow, TIMER_SERVICE) && !link->closed;
-        if (link->state != SHADOW_OPEN || link->cancelled) /* otherwise a consumer waits for its lost prefetch */
+        /* otherwise a consumer waits for its lost prefetch */
+        if (link->state != SHADOW_OPEN || link->cancelled || link->errored)
             wait_verify(shadow, link, arm, late);
     }
 }
@@ -253,8 +257,10 @@ static struct shadow_link *output_verify(struct shadow *shadow, const struct bro
 static void link_verify(struct shadow *shadow, uint32_t index)
 {
     struct shadow_link *link = &shadow->link[index];
-    bool waits = (link->state == SHADOW_DOWN || link->cancelled) && !link->gave_up;
-    bool busy = shadow->config->shares_thread && shadow_is_armed(shadow, TIMER_SERVICE);
+    bool backs_off = link->errored && shadow->producer.flying == 0;
+    bool waits = (link->state == SHADOW_DOWN || link->cancelled || backs_off) && !link->gave_up;
+    bool busy = (shadow->config->shares_thread && shadow_is_armed(shadow, TIMER_SERVICE)) ||
+                (backs_off && shadow->continues);
     DEMAND(!link->must_close, "a client closes a connection that it cannot use");
     DEMAND(shadow_is_armed(shadow, TIMER_RECONNECT + index) ? waits : !waits || busy,
            "a client waits for its next attempt exactly while it lacks a connection or a subscription");

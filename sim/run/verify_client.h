@@ -26,6 +26,7 @@ struct shadow_link {
     bool gave_up;                       /* it never connects again */
     bool may_close, must_close, closed; /* in this step */
     bool window_full, stopped, alarmed, cancelled;
+    bool looks_up, errored; /* producer: it waits for the answer to its LOOKUP; after a retriable error */
     uint16_t slot;
     uint16_t tried;     /* bit per node, in this round */
     uint16_t permitted; /* bit per node, for the next attempt */
@@ -79,7 +80,8 @@ static inline bool shadow_timer_fires(const struct shadow *shadow, uint32_t time
 
 static inline bool shadow_can_send(const struct shadow_link *link)
 {
-    return link->state == SHADOW_OPEN && !link->window_full && !link->stopped && !link->cancelled;
+    return link->state == SHADOW_OPEN && !link->window_full && !link->stopped && !link->cancelled && !link->looks_up &&
+           !link->errored;
 }
 
 static inline uint32_t shadow_units(const struct shadow *shadow)

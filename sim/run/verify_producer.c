@@ -7,7 +7,7 @@ enum item_answer { NO_ANSWER, ACCEPTED, REJECTED };
 
 struct item {
     uint64_t tag; /* on the current connection; 0: it is not on its way */
-    int64_t sent_ns;
+    int64_t due_ns, sent_ns;
     uint32_t size_bytes, attempts;
     uint8_t answer; /* enum item_answer */
     bool returned, finished;
@@ -86,13 +86,37 @@ static bool is_hopeless(const struct shadow *shadow, const struct item *item)
     return sequence_of(shadow, item) <= shadow->producer.expired || (most != 0 && item->attempts >= most);
 }
 
+static bool retries(const struct shadow *shadow)
+{
+    return (shadow->config->publish_flags & FRAME_RETRIES) != 0;
+}
+
+/* The oldest message that is neither finished nor too old; NULL: there is none. */
+static const struct item *item_in_time(const struct shadow *shadow)
+{
+    const struct item *item;
+    for (uint64_t i = shadow->first; (item = item_at(shadow, i)) != NULL; i++)
+        if (!item->finished && sequence_of(shadow, item) > shadow->producer.expired)
+            break;
+    return item;
+}
+
+/* The distance to the unfinished message before this one; 0: there is none. */
+static uint64_t item_gap(const struct shadow *shadow, const struct item *item)
+{
+    for (const struct item *before = item; before != item_at(shadow, shadow->first);)
+        if (!(--before)->finished)
+            return (uint64_t)(item - before);
+    return 0;
+}
+
 /* ---- inputs ---- */
 
 static void arrival_note(struct shadow *shadow)
 {
     const struct client_config *config = shadow->config;
     uint32_t size_bytes = shadow->in->value != 0 ? (uint32_t)shadow->in->value : config->size_bytes;
-    *(struct item *)vector_push(&shadow->items) = (struct item){.size_bytes = size_bytes};
+    *(struct item *)vector_push(&shadow->items) = (struct item){.due_ns = shadow->in->now_ns, .size_bytes = size_bytes};
     shadow->producer.attempted++;
     shadow->producer.unfinished++;
     if (config->linger_ns == 0)
@@ -118,7 +142,14 @@ static void retry_note(struct shadow *shadow)
 static void flying_note(struct shadow *shadow, struct item *item, const struct frame *frame)
 {
     bool covers = item->tag == frame->tag || (item->tag < frame->tag && (frame->flags & FRAME_MULTIPLE) != 0);
-    if (frame->kind == FRAME_CONFIRM && covers) {
+    uint32_t most = shadow->config->attempts_max;
+    if (frame->kind == FRAME_CONFIRM && covers && (frame->flags & FRAME_RETRIES) &&
+        (most == 0 || item->attempts < most)) {
+        item->tag = 0;
+        shadow->link->errored = true;
+        shadow->producer.flying--;
+        shadow->producer.timed = shadow->producer.timed == sequence_of(shadow, item) ? 0 : shadow->producer.timed;
+    } else if (frame->kind == FRAME_CONFIRM && covers) {
         item->answer = item->returned || (frame->flags & FRAME_NEGATIVE) != 0 ? REJECTED : ACCEPTED;
         shadow->producer.flying--;
         shadow->producer.unreported++;
@@ -150,6 +181,12 @@ static void frame_note(struct shadow *shadow, struct shadow_link *link, const st
     }
 }
 
+static void back_off_end(struct shadow *shadow)
+{
+    shadow->link->errored = false;
+    shadow->producer.unsent = shadow->first;
+}
+
 static void producer_input(struct shadow *shadow, struct shadow_link *link)
 {
     if (shadow->in->kind == INPUT_FRAME)
@@ -158,6 +195,8 @@ static void producer_input(struct shadow *shadow, struct shadow_link *link)
         arrival_note(shadow);
     else if (shadow_timer_fires(shadow, TIMER_RETRY))
         retry_note(shadow);
+    else if (shadow_timer_fires(shadow, TIMER_RECONNECT) && shadow->link->errored)
+        back_off_end(shadow);
     else if (shadow_timer_fires(shadow, TIMER_DEADLINE))
         shadow->producer.expired = shadow->producer.marked;
     else if (shadow_timer_fires(shadow, TIMER_BATCH))
@@ -168,7 +207,8 @@ static void producer_input(struct shadow *shadow, struct shadow_link *link)
 static void buffers_note(struct shadow *shadow, const struct shadow_link *link)
 {
     const struct client_config *config = shadow->config;
-    uint64_t room_bytes = shadow->producer.batch_bytes + (shadow_can_send(link) ? 0 : config->socket_bytes);
+    uint64_t room_bytes =
+        shadow->producer.batch_bytes + (link->window_full || link->stopped ? config->socket_bytes : 0);
     uint64_t flying = shadow->producer.flying, most = config->confirms ? config->in_flight_max : 0;
     for (uint64_t i = shadow->producer.unsent; i < shadow->items.count && (most == 0 || flying < most); i++) {
         struct item *item = item_at(shadow, i);
@@ -199,7 +239,8 @@ static void publish_verify(struct shadow *shadow, struct shadow_link *link, cons
     const struct client_config *config = shadow->config;
     const struct message *message = &frame->message;
     DEMAND(frame->kind == FRAME_PUBLISH && frame->queue == config->queue && frame->hint == config->ttl_hint &&
-               message->flags == config->message_flags && message->priority == config->priority,
+               message->flags == config->message_flags && message->priority == config->priority &&
+               (frame->flags | (config->publish_flags & FRAME_BATCHED)) == config->publish_flags,
            "a publish has the settings of its producer");
     DEMAND(frame->tag == (config->confirms ? ++link->tags : 0), "publishes with confirms are numbered from 1");
     DEMAND(shadow_can_send(link), "a producer sends nothing while it is blocked");
@@ -210,7 +251,10 @@ static void publish_verify(struct shadow *shadow, struct shadow_link *link, cons
            "a producer sends its oldest message that is neither answered nor on its way");
     DEMAND(may_send(shadow, item), "a producer respects max-in-flight and its batch");
     DEMAND(!is_hopeless(shadow, item), "a producer sends nothing beyond its deadline or its attempts");
+    DEMAND(frame->count == (config->publish_flags & FRAME_IDEMPOTENT ? item_gap(shadow, item) : 0),
+           "an idempotent producer names the unfinished message before each one");
     *item = (struct item){.tag = frame->tag,
+                          .due_ns = item->due_ns,
                           .sent_ns = shadow->in->now_ns,
                           .size_bytes = item->size_bytes,
                           .attempts = item->attempts + 1};
@@ -250,6 +294,11 @@ static void timer_verify(struct shadow *shadow, const struct broker_output *arm)
         DEMAND(oldest != NULL && shadow->due_ns[TIMER_RETRY] == oldest->sent_ns + config->retry_timeout_ns,
                "the retry timeout counts from the oldest unanswered publish");
         shadow->producer.timed = sequence_of(shadow, oldest);
+    } else if (arm->timer == TIMER_DEADLINE && retries(shadow)) {
+        const struct item *next = item_in_time(shadow);
+        DEMAND(next != NULL && shadow->due_ns[TIMER_DEADLINE] == next->due_ns + config->deadline_ns,
+               "an exact deadline counts from the arrival of the oldest message");
+        shadow->producer.marked = sequence_of(shadow, next);
     } else if (arm->timer == TIMER_DEADLINE) {
         DEMAND(arm->u.arm.min_ns == config->deadline_ns && config->deadline_ns > 0, "a deadline has its length");
         shadow->producer.marked = shadow->producer.attempted;
@@ -261,7 +310,9 @@ static void timer_verify(struct shadow *shadow, const struct broker_output *arm)
 
 static void producer_output(struct shadow *shadow, struct shadow_link *link, const struct broker_output *output)
 {
-    if (output->kind == OUTPUT_SEND)
+    if (output->kind == OUTPUT_SEND && output->u.frame.kind == FRAME_LOOKUP)
+        link->looks_up = true;
+    else if (output->kind == OUTPUT_SEND)
         publish_verify(shadow, link, &output->u.frame);
     else if (output->kind == OUTPUT_OBSERVE)
         observation_verify(shadow, &output->u.observation);
@@ -301,8 +352,10 @@ static void producer_end(struct shadow *shadow)
            "messages arrive up to their number, and in a closed loop when others are finished");
     DEMAND(shadow_is_armed(shadow, TIMER_BATCH) == (shadow->producer.batch_first != 0), "an open batch has a timer");
     DEMAND(!counts || shadow->producer.unfinished == 0 || config->deadline_ns == 0 ||
-               shadow_is_armed(shadow, TIMER_DEADLINE),
+               shadow_is_armed(shadow, TIMER_DEADLINE) || (retries(shadow) && item_in_time(shadow) == NULL),
            "the deadline runs while a message is not finished");
+    DEMAND(shadow->in->kind != INPUT_OPENED || shadow->link->looks_up == config->looks_up,
+           "a producer asks for the leader first, if it is set to");
     if (shadow->links == 1 && !shadow->continues)
         rest_verify(shadow);
     bool finished = counts && shadow->producer.unfinished == 0;

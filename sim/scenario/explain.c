@@ -64,7 +64,7 @@ static char *default_text(const struct scenario *scenario, const struct key *key
     if (key->place == IN_ELECTION && !scenario->queues[index].quorum) {
         if (g_strv_contains((const char *[]){"pre-vote", "votes", "consumers", "timeout", NULL}, key->name))
             return NULL;
-        if (g_str_equal(key->name, "kind"))
+        if (g_str_equal(key->name, "kind") || g_str_equal(key->name, "eligible"))
             return g_strdup(key->fallback);
         const struct tree_node *disconnect = map ? tree_get(map, "on-disconnect") : NULL;
         return g_strdup(disconnect ? disconnect->text : "0s");

@@ -349,7 +349,7 @@ void facts_init(struct facts *facts, const struct scenario *scenario, const stru
                             .list = g_array_new(FALSE, FALSE, sizeof(struct fact))};
     struct gathering gathering = {.scenario = scenario, .queue = queue, .facts = facts, .seen = seen};
     faults_gather(&gathering, tree_get(tree, "faults"));
-    number_add(&gathering, "cluster.nodes", scenario->node_count, FACT_EQUAL);
+    number_add(&gathering, "cluster.nodes", scenario_brokers(scenario), FACT_EQUAL);
     number_add(&gathering, "queues", scenario->queue_count, FACT_AT_MOST);
     map_gather(&gathering, tree, IN_SCENARIO, "", false);
     map_gather(&gathering, of_queue, IN_QUEUE, "queues.*.", false);

@@ -4,17 +4,26 @@
 
 /* clang-format off */
 #define CONTROLLER_KEYS                                                                                                \
+    {IN_CLUSTER, "fencing", KEY_BOOL, FIELD(scenario, fencing), .fallback = "false", .range = "4*-|true",              \
+     .line = "passive queues follow Kafka's controllers: these decide who is gone, a leader never pauses, and a "      \
+             "crashed node waits for the end of its session"},                                                         \
     {IN_CLUSTER, "controllers", KEY_COUNT, FIELD(scenario, controllers), .min = 1, .max = NODES_MAX - 1,               \
-     .zero = "brokers", .fallback = "brokers", .range = "12*-|1|3",                                                    \
-     .line = "further nodes c1, c2, ... that elect the leaders of passive queues; brokers: all nodes do"}
+     .zero = "brokers", .fallback = "brokers", .range = "3*-|1|3",                                                     \
+     .line = "fencing: so many further nodes c1, c2, ... are the controllers; brokers: all nodes are"},                \
+    {IN_CLUSTER, "stop-keeps-session", KEY_BOOL, FIELD(scenario, stop_keeps_session), .fallback = "false",             \
+     .range = "-|true",                                                                                                \
+     .line = "fencing: a node waits for the end of its session also after a graceful stop, as in Kafka 4"},            \
+    {IN_CLUSTER, "serial-requests", KEY_BOOL, FIELD(scenario, serial_requests), .fallback = "false",                   \
+     .range = "7*-|true",                                                                                              \
+     .line = "a node reads the next publishes of a connection only when it has answered the last ones, as in Kafka"}
 
 #define IN_SYNC_KEYS                                                                                                   \
     {IN_QUEUE, "lag-timeout", KEY_DURATION, FIELD(scenario_queue, lag_timeout_ns), .min = MS, .max = INTERVAL_MAX,     \
      .zero = "never", .fallback = "never", .with = "passive", .range = "5*-|<100..3000>ms",                            \
      .line = "passive: a follower that has not caught up for so long leaves the in-sync set"},                         \
     {IN_ELECTION, "eligible", KEY_BOOL, FIELD(scenario_queue, elects_eligible), .fallback = "false",                   \
-     .range = "5*-|true",                                                                                              \
-     .line = "passive: replicas that leave an in-sync set of fewer than min-in-sync can still be elected"}
+     .range = "-|true",                                                                                                \
+     .line = "fencing: replicas that leave an in-sync set of fewer than min-in-sync can still be elected"}
 
 #define ACKS_KEYS                                                                                                      \
     {IN_PRODUCER, "acks", KEY_WORD, FIELD(scenario_producer, acks), .words = "auto|0|1|all", .fallback = "auto",       \
@@ -22,7 +31,7 @@
      .line = "no confirm (0), or one after the leader (1) or all replicas in sync; auto: as confirm-after says"},      \
     {IN_PRODUCER, "idempotent", KEY_WORD, FIELD(scenario_producer, idempotence), .words = "false|true|auto",           \
      .fallback = "false", .range = "4*-|true|auto",                                                                    \
-     .line = "the queue stores a repeated publish only once; auto: if it waits for all replicas and is repeated"},     \
+     .line = "the queue stores a repeated publish only once; auto: with acks all, where the queue can do it"},         \
     {IN_RETRY, "errors", KEY_WORD, FIELD(scenario_producer, retries_errors), .words = "none|retriable",                \
      .fallback = "none", .range = "3*-|retriable",                                                                     \
      .line = "retriable: a publish that found too few replicas in sync is sent again, until the deadline"}

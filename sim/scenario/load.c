@@ -9,6 +9,7 @@
 #include "models/base/units.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/formats.h"
+#include "sim/scenario/load_in_sync.h"
 #include "sim/scenario/load_profile.h"
 #include "sim/scenario/load_rules.h"
 #include "sim/scenario/loading.h"
@@ -113,6 +114,7 @@ static void sections_read(struct loading *loading, const struct tree_node *root)
     load_exchanges(loading, root);
     load_clients(loading, root);
     load_model(loading, root);
+    load_in_sync(loading, root);
     load_faults(loading, root);
     load_rules(loading, root);
     load_expect(loading, root);

@@ -147,6 +147,20 @@ static void placement_read(struct loading *loading, const struct tree_node *node
                     loading->scenario->nodes[0].name);
 }
 
+static void controllers_add(struct loading *loading, const struct tree_node *node)
+{
+    struct scenario *scenario = loading->scenario;
+    if (scenario->node_count + scenario->controllers > NODES_MAX) {
+        problem_add(&loading->problems, node->at, "a cluster can have at most %d nodes, including its controllers",
+                    NODES_MAX);
+        scenario->controllers = 0;
+    }
+    for (uint32_t i = 1; i <= scenario->controllers; i++) {
+        g_autofree char *name = g_strdup_printf("c%u", i);
+        node_add(loading, name, node->at);
+    }
+}
+
 void load_cluster(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *cluster = tree_get(root, "cluster");
@@ -160,6 +174,7 @@ void load_cluster(struct loading *loading, const struct tree_node *root)
     if (!cluster || cluster->kind != TREE_MAP)
         return;
     placement_read(loading, tree_get(cluster, "placement"));
+    controllers_add(loading, tree_get(cluster, "controllers"));
     const struct tree_node *detector = tree_get(cluster, "detector");
     if (detector && detector->kind == TREE_LIST)
         detector_list_read(loading, detector);

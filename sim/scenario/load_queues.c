@@ -140,7 +140,7 @@ static uint8_t word_read(struct loading *loading, const struct tree_node *node, 
 static uint32_t replicas_read(struct loading *loading, const struct tree_node *node,
                               const struct tree_node *replication)
 {
-    uint32_t nodes = loading->scenario->node_count;
+    uint32_t nodes = scenario_brokers(loading->scenario);
     uint64_t count = nodes;
     const char *text = node ? bind_text(loading, node, "replicas") : NULL;
     char *problem = text ? value_count(text, &count) : NULL;
@@ -194,7 +194,7 @@ static void replication_read(struct loading *loading, const struct tree_node *ma
     bool active = queue->replication == REPLICATION_ACTIVE, passive = queue->replication == REPLICATION_PASSIVE;
     bool quorum = queue->replication == REPLICATION_QUORUM, replicated = active || passive || quorum;
     uint32_t turn = scenario->placement ? scenario->placement : scenario->queue_count;
-    queue->first = (uint16_t)((turn - 1) % scenario->node_count);
+    queue->first = (uint16_t)((turn - 1) % scenario_brokers(scenario));
     queue->replicas = (uint16_t)(1u << queue->first);
     const struct tree_node *replication = tree_get(map, "replication");
     if (!replicated && replication && (replication->kind != TREE_TEXT || !g_str_equal(replication->text, "none")))
@@ -204,7 +204,7 @@ static void replication_read(struct loading *loading, const struct tree_node *ma
         return;
     uint32_t count = replicas_read(loading, tree_get(map, "replicas"), replication);
     for (uint32_t i = 0; i < count; i++)
-        queue->replicas = (uint16_t)(queue->replicas | 1u << (queue->first + i) % scenario->node_count);
+        queue->replicas = (uint16_t)(queue->replicas | 1u << (queue->first + i) % scenario_brokers(scenario));
     if (!active)
         election_read(loading, map, queue);
     if (quorum) {

@@ -116,7 +116,9 @@ static const struct profile_row kafka[] = {
     {FOR_PRODUCERS, "deadline", "2m", .source = "ProducerConfig.java: delivery.timeout.ms"},
     {FOR_PRODUCERS, "retry.timeout", "30s", .source = "ProducerConfig.java: request.timeout.ms"},
     {FOR_PRODUCERS, "socket-buffer", "128KiB", .source = "ProducerConfig.java: send.buffer.bytes"},
-    {FOR_PRODUCERS, "batch.linger", "0s", .source = "ProducerConfig.java: linger.ms"},
+    {FOR_PRODUCERS, "batch.linger", "0s", "ProducerConfig.java: linger.ms", .until = 1}, /* now in profile_kafka.c */
+    {FOR_PRODUCERS, "retry.errors", "retriable", "Sender.java: canRetry", .since = 2},
+    {FOR_PRODUCERS, "idempotent", "auto", "ProducerConfig.java: postProcessAndValidateIdempotenceConfigs", .since = 2},
     {FOR_PRODUCERS, "batch.size", "16KiB", .source = "ProducerConfig.java: batch.size"},
     {FOR_CONSUMERS, "prefetch", "500", .source = "ConsumerConfig.java: DEFAULT_MAX_POLL_RECORDS"},
     {0},
@@ -124,7 +126,9 @@ static const struct profile_row kafka[] = {
 
 static const struct profile_row librdkafka[] = {
     {FOR_BOTH, "connect-timeout", "30s", .source = "rdkafka_conf.c: socket.connection.setup.timeout.ms"},
-    {FOR_BOTH, "retry.backoff", "100ms..10s", .source = "rdkafka_conf.c: reconnect.backoff.ms"},
+    {FOR_BOTH, "retry.backoff", "100ms..1s",
+     .source = "rdkafka_conf.c: retry.backoff.ms; rdkafka_topic.c: rd_kafka_topic_scan_all runs each second"},
+    {FOR_PRODUCERS, "heartbeat-timeout", "never", .source = "rdkafka_conf.c: socket.keepalive.enable"},
     {FOR_PRODUCERS, "deadline", "5m", .source = "rdkafka_conf.c: message.timeout.ms"},
     {FOR_PRODUCERS, "retry.timeout", "60s", .source = "rdkafka_conf.c: socket.timeout.ms"},
     {FOR_PRODUCERS, "retry.errors", "retriable", .source = "rdkafka_request.c: rd_kafka_handle_Produce_error"},

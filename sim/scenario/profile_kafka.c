@@ -1,10 +1,12 @@
-/* Kafka with KRaft. A queue is a topic with one partition.
+/* Kafka with KRaft.
  *
  * The controller ignores closed connections. It fences a broker 9 s after its last heartbeat, and only then replaces
- * it as a leader and removes it from the in-sync sets. Here the nodes do this for each other. */
+ * it as a leader and removes it from the in-sync sets. Here a majority of the controllers does this. */
 #include "sim/scenario/profile.h"
 
 #define FENCING "ReplicationControlManager.java: handleBrokerFenced"
+
+enum { KAFKA_3 = 1, KAFKA_4 = 2 };
 
 static const struct profile_row rows[] = {
     {FOR_CLUSTER, "routing", "redirect", .source = "Partition.scala: NotLeaderOrFollowerException"},
@@ -25,22 +27,27 @@ static const struct profile_row rows[] = {
     {FOR_PASSIVE, "catch-up", "true", .source = "Partition.scala: maybeExpandIsr"},
     {FOR_PASSIVE, "election.on-disconnect", "0s", .source = FENCING},
     {FOR_PASSIVE, "election.on-suspect", "0s", .source = FENCING},
+    {FOR_CLUSTER, "fencing", "true", FENCING, .since = 2},
+    {FOR_CLUSTER, "serial-requests", "true", "SocketServer.scala: processCompletedReceives mutes the connection",
+     .since = 2},
+    {FOR_CLUSTER, "stop-keeps-session", "true", "BrokerHeartbeatTracker.java: hasValidSession", KAFKA_4, .since = 2},
+    {FOR_PASSIVE, "lag-timeout", "30s", "ReplicationConfigs.java: REPLICA_LAG_TIME_MAX_MS_DEFAULT", .since = 2},
+    {FOR_PASSIVE, "election.eligible", "true", "EligibleLeaderReplicasVersion.java: ELRV_1", KAFKA_4, .since = 2},
+    {FOR_PRODUCERS, "batch.linger", "5ms", "ProducerConfig.java: linger.ms", KAFKA_4, .since = 2},
     {FOR_CLIENT, "client", "kafka", .source = "the client of the same project"},
     {0},
 };
 
 static const struct profile_gap gaps[] = {
-    {FOR_QUEUES, WHEN_NODE_FAILS | WHEN_PRODUCER_FAILS, .rule = "idempotent producers", .figure = "duplicates"},
+    {FOR_SINGLE, WHEN_NODE_FAILS | WHEN_PRODUCER_FAILS, .rule = "idempotent producers without replication",
+     .figure = "duplicates"},
     {FOR_QUEUES,
      WHEN_NODE_FAILS | WHEN_CONSUMER_FAILS | WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_REJECTS | WHEN_CONSUMERS_SHARE,
      .rule = "consumer groups and offsets", .figure = "duplicates and the outage of delivery"},
-    {FOR_PASSIVE, WHEN_NODE_FAILS, .rule = "separate controllers", .figure = "outages"},
-    {FOR_PASSIVE, WHEN_NODES_SPLIT | WHEN_NODE_SILENT, .rule = "replica.lag.time.max.ms", .figure = "outages"},
     {0},
 };
 
-const struct profile profile_kafka = {"kafka",           "Kafka",     "3.8.0", rows, .queues = FOR_SINGLE | FOR_PASSIVE,
-                                      .patience_s = 300, .gaps = gaps};
-const struct profile profile_kafka_4 = {
-    "kafka-4",         "Kafka",     "4.4.0", rows, .from = {4, 0}, .queues = FOR_SINGLE | FOR_PASSIVE,
-    .patience_s = 300, .gaps = gaps};
+#define KAFKA .rows = rows, .queues = FOR_SINGLE | FOR_PASSIVE, .patience_s = 300, .gaps = gaps
+
+const struct profile profile_kafka = {"kafka", "Kafka", "3.8.0", KAFKA, .member = KAFKA_3};
+const struct profile profile_kafka_4 = {"kafka-4", "Kafka", "4.1.0", KAFKA, .member = KAFKA_4, .from = {4, 0}};

@@ -51,6 +51,8 @@ struct scenario_queue {
     uint8_t delivers_committed; /* PASSIVE: `deliver-after: all` */
     uint8_t unclean;            /* PASSIVE: `election.kind: unclean` */
     uint8_t elects_eligible;    /* PASSIVE: `election.eligible` */
+    bool confirms_early;        /* PASSIVE: at least one of its producers does, see scenario_confirms_early() */
+    uint32_t remembered;        /* PASSIVE: more than its producers if it deduplicates for one of them, or 0 */
     int64_t lag_timeout_ns;     /* PASSIVE: a follower that lags for so long leaves the in-sync set; 0: never */
     int64_t fall_back_ns;       /* PASSIVE: a confirm waits at most so long for followers; 0: no limit */
     uint8_t votes_by_log, repeats_missed, counts_lost_nodes, spares_timeouts; /* see struct queue_config */
@@ -158,7 +160,7 @@ struct scenario_producer {
     uint8_t arrivals; /* enum scenario_arrivals */
     bool confirms, mandatory, persistent;
     uint8_t acks;           /* enum scenario_acks, as written; scenario_acks() has its effect */
-    uint8_t idempotence;    /* enum scenario_idempotence, as written; scenario_is_idempotent() has its effect */
+    uint8_t idempotence;    /* enum scenario_idempotence, as written; scenario_deduplicates() has its effect */
     uint8_t retries_errors; /* `retry.errors: retriable` */
     struct variate interval; /* POISSON: exponential; PERIODIC: any distribution */
     int64_t *trace_ns;       /* TRACE: times since the load phase began */
@@ -498,7 +500,10 @@ struct scenario {
 
     struct scenario_node *nodes;
     uint32_t node_count;
-    uint32_t controllers; /* separate nodes that elect the leaders; 0: the brokers do */
+    uint32_t controllers; /* so many last nodes only elect the leaders; 0: all nodes are brokers and controllers */
+    bool fencing;         /* as written; scenario_fences() has its effect */
+    bool serial_requests; /* see struct broker_config */
+    bool stop_keeps_session;
     uint32_t placement; /* 1 + the first node of all queues; 0: they are balanced */
     struct variate boot_time;     /* from the restart of a node's process until the node serves */
     struct variate cpu;           /* per message at a node */
@@ -572,25 +577,10 @@ static inline bool scenario_forwards(const struct scenario *scenario, uint32_t q
            (scenario->queues[queue].quorum || scenario->queues[queue].forwards);
 }
 
-/* What a confirm to this producer waits for. Never ACKS_AUTO. */
-static inline enum scenario_acks scenario_acks(const struct scenario *scenario,
-                                               const struct scenario_producer *producer)
+/* The nodes that hold queues and serve clients. They come before the controllers. */
+static inline uint32_t scenario_brokers(const struct scenario *scenario)
 {
-    if (!producer->confirms)
-        return ACKS_NONE;
-    if (producer->acks != ACKS_AUTO)
-        return producer->acks;
-    bool early = producer->queue < scenario->queue_count &&
-                 scenario->queues[producer->queue].replication == REPLICATION_PASSIVE &&
-                 scenario->queues[producer->queue].confirm_after == CONFIRM_AFTER_PRIMARY;
-    return early ? ACKS_LEADER : ACKS_ALL;
-}
-
-static inline bool scenario_is_idempotent(const struct scenario *scenario, const struct scenario_producer *producer)
-{
-    if (producer->idempotence != IDEMPOTENCE_AUTO)
-        return producer->idempotence == IDEMPOTENCE_ON;
-    return scenario_acks(scenario, producer) == ACKS_ALL && producer->attempts_max != 1;
+    return scenario->node_count - scenario->controllers;
 }
 
 /* Whether a node loses its log when it goes down. The loader permits no durable queue beside such a queue. */

@@ -21,6 +21,24 @@ static void producer_setup(const struct scenario_producer *producer, bool timed,
         config->attempts_max = 1;
 }
 
+/* Kafka's clients wait for an answer at most until the deadline: librdkafka shortens the request, and the Java client
+ * refuses other settings. */
+static void retries_setup(const struct scenario *scenario, const struct scenario_producer *producer,
+                          struct client_config *config)
+{
+    if (config->replicas != 0 || scenario->model != MODEL_BROKER)
+        return;
+    bool idempotent = scenario_deduplicates(scenario, producer), retries = idempotent || producer->retries_errors;
+    config->publish_flags =
+        (uint8_t)((scenario_confirms_early(scenario, producer) ? FRAME_EARLY : 0) |
+                  (idempotent ? FRAME_IDEMPOTENT : 0) | (retries ? FRAME_RETRIES : 0) |
+                  (scenario->serial_requests ? FRAME_BATCHED : 0));
+    config->looks_up = !producer->confirms && scenario->fencing && scenario_meets_leader(scenario, producer) &&
+                       scenario->guest == NULL;
+    if (retries && config->deadline_ns != 0 && config->retry_timeout_ns > config->deadline_ns)
+        config->retry_timeout_ns = config->deadline_ns;
+}
+
 /* A check needs no states for a task that runs on: it has the schedule in which the task ends just before the client
  * notices the loss. */
 static void consumer_setup(const struct scenario_consumer *consumer, bool timed, struct client_config *config)
@@ -56,6 +74,8 @@ void client_setup(const struct scenario *scenario, uint32_t group, bool timed, s
     for (uint32_t i = 0; i < access->address_count; i++)
         config->addresses |= (uint64_t)access->addresses[i] << CLIENT_ADDRESS_BITS * i;
     config->address_count = access->address_count;
+    for (uint32_t i = 0; access->address_count == 0 && scenario->controllers > 0 && i < scenario_brokers(scenario); i++)
+        config->addresses |= (uint64_t)i << CLIENT_ADDRESS_BITS * config->address_count++;
     config->balanced = timed && access->balanced;
     config->wait = timed ? access->wait : WAIT_BEFORE_ATTEMPT;
     config->order = timed ? access->order : ORDER_NEXT;
@@ -64,6 +84,8 @@ void client_setup(const struct scenario *scenario, uint32_t group, bool timed, s
         producer_setup(&scenario->producers[group], timed, config);
     else
         consumer_setup(&scenario->consumers[group], timed, config);
+    if (config->kind == CLIENT_PRODUCER)
+        retries_setup(scenario, &scenario->producers[group], config);
     if (config->kind != CLIENT_CONSUMER || !timed)
         return;
     config->pending_ns = pending_ns(scenario, &scenario->consumers[group]);

@@ -102,6 +102,17 @@ const struct event_row event_rows[EVENT_KINDS] = {
     [EVENT_ALARM_CLEARED] = {"alarm-cleared", ABOUT_ACTOR, FAULT_NODES, "clears its %z alarm",
                              "a node has enough memory or disk space again"},
 
+    [EVENT_RETRIED] = {"retriable-error", ABOUT_MESSAGE, FAULT_NODES, "answered %m with a retriable error",
+                       "too few replicas were in sync, or an earlier message of an idempotent producer was missing"},
+    [EVENT_DEDUPLICATED] = {"deduplicated", ABOUT_MESSAGE, FAULT_NODES, "has %m already, and does not append it again",
+                            "the leader recognised a repeated message of an idempotent producer"},
+    [EVENT_LAGGING] = {"lagging", ABOUT_QUEUE, FAULT_NODES, "gives up waiting for %n in %q, after its lag-timeout",
+                       "a leader removes followers from the in-sync set, because they lag"},
+    [EVENT_DOUBTED] = {"doubted", ABOUT_QUEUE, FAULT_NODES, "may have lost messages of %q in its crash",
+                       "fencing: a replica cannot be elected while one that has not crashed may return"},
+    [EVENT_COMPLETE] = {"complete", ABOUT_QUEUE, FAULT_NODES, "counts as complete in %q again",
+                        "fencing: a doubted replica has caught up, or was elected"},
+
     [EVENT_CORRUPTED] = {"corrupted", ABOUT_ACTOR, FAULT_NODES, "has %g in its log", "the log of a node was damaged"},
     [EVENT_DAMAGE_FOUND] = {"damage-found", ABOUT_ACTOR, FAULT_NODES, "finds its log damaged, and discards it",
                             "a restarted node cannot read a record that had its fsync"},
@@ -195,7 +206,9 @@ bool event_of_pending(const struct world *world, const struct pending *pending, 
     ret->queue = frame->queue;
     if (frame->kind == FRAME_JOIN)
         return is_catch_up(world, frame, ret->actor, ret->peer);
-    ret->kind = (frame->flags & FRAME_NEGATIVE) != 0 ? EVENT_REJECTED : EVENT_CONFIRMED;
+    ret->kind = (frame->flags & FRAME_RETRIES) != 0    ? EVENT_RETRIED
+                : (frame->flags & FRAME_NEGATIVE) != 0 ? EVENT_REJECTED
+                                                       : EVENT_CONFIRMED;
     ret->queue = producer_queue(shape, ret->peer);
     ret->peer = UINT32_MAX;
     return true;
@@ -245,6 +258,12 @@ enum event_kind event_kind_of_observation(const struct observation *seen)
         return EVENT_CANCELLED;
     case OBSERVE_AT_RISK:
         return seen->value == 1 ? EVENT_FALL_BACK : seen->value == 0 ? EVENT_CAUGHT_UP : EVENT_KINDS;
+    case OBSERVE_REPEATED:
+        return EVENT_DEDUPLICATED;
+    case OBSERVE_LAGGING:
+        return EVENT_LAGGING;
+    case OBSERVE_DOUBTED:
+        return seen->value != 0 ? EVENT_DOUBTED : seen->tag != 0 ? EVENT_COMPLETE : EVENT_KINDS;
     case OBSERVE_REQUEUED:
         return EVENT_REQUEUED;
     case OBSERVE_RECOVERED:
@@ -342,6 +361,8 @@ static void rule_describe(const struct world_shape *shape, const struct observat
         event->value = (1u + seen->reason) | (seen->kind == OBSERVE_DIED ? REMOVED_STAYS : 0);
     else if (seen->kind == OBSERVE_DEAD_END)
         event->value = seen->tag;
+    else if (seen->kind == OBSERVE_LAGGING)
+        event->value = seen->value;
     else if (seen->kind == OBSERVE_TIMED_OUT || seen->kind == OBSERVE_CANCELLED)
         event->peer = slot_peer(shape, seen->actor, seen->connection);
     else if (seen->kind == OBSERVE_ACTIVATED)

@@ -64,6 +64,12 @@ enum event_kind {
     EVENT_CAUGHT_UP,
     EVENT_ALARM,
     EVENT_ALARM_CLEARED,
+    /* Kafka's producers and in-sync sets */
+    EVENT_RETRIED,
+    EVENT_DEDUPLICATED,
+    EVENT_LAGGING,
+    EVENT_DOUBTED,
+    EVENT_COMPLETE,
     /* damaged logs */
     EVENT_CORRUPTED,
     EVENT_DAMAGE_FOUND,

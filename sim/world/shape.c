@@ -9,7 +9,9 @@
 #include "sim/world/client_setup.h"
 #include "sim/world/guest.h"
 #include "sim/world/part.h"
+#include "sim/world/shape_copies.h"
 #include "sim/world/shape_rules.h"
+#include "sim/world/suspicion.h"
 #include "sim/world/text.h"
 
 /* Limits of a run. They are far larger than a scenario needs, which costs nothing, because memory is committed when it
@@ -128,53 +130,10 @@ static uint64_t check_copies(const struct scenario *scenario)
     return (producers * check_messages_each(scenario) + 1) * (2 + again);
 }
 
-#define RUN_COPIES 16 /* of each message in a queue of a node: after a time-out, a producer sends it again */
-
-#define STORM_FAULTS 64     /* from this number on, a message can be sent again more often than RUN_COPIES */
-#define STORM_COPIES 16384u /* the least room in such a run */
-
-static bool has_storm(const struct scenario *scenario)
-{
-    int64_t faults = 0;
-    for (uint32_t i = 0; i < scenario->fault_count && faults < STORM_FAULTS; i++)
-        if (scenario->faults[i].recurring)
-            faults += scenario->duration_ns / ns_later(variate_mean(&scenario->faults[i].at), 1);
-    return faults >= STORM_FAULTS;
-}
-
-/* Then a slow consumer can get the same messages again and again, beyond its prefetch. */
-static bool has_timeouts(const struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
-        int64_t timeout_ns = scenario->queues[scenario->consumers[i].queue].rules.consumer_timeout_ns;
-        if (timeout_ns != 0 && timeout_ns < ns_later(scenario->duration_ns, scenario->drain_ns))
-            return true;
-    }
-    return false;
-}
-
-/* The most copies of messages in a run whose producers have a limit; UINT64_MAX: one of them has none. A restart clears
- * the memory of its node, so a small world makes runs with many crashes faster. */
-static uint64_t run_copies(const struct scenario *scenario)
-{
-    uint64_t copies = RUN_COPIES;
-    for (uint32_t i = 0; i < scenario->producer_count; i++) {
-        const struct scenario_producer *producer = &scenario->producers[i];
-        if (producer->messages == 0 || producer->messages > UINT32_MAX)
-            return UINT64_MAX;
-        copies += RUN_COPIES * producer->messages * producer->count * (1 + producer->further_count);
-    }
-    if (copies < STORM_COPIES && has_storm(scenario))
-        copies = STORM_COPIES;
-    if (dead_letters_multiply(scenario) || has_timeouts(scenario))
-        return UINT64_MAX;
-    return scenario->turn_count > 0 ? 4 * copies : copies;
-}
-
 /* The most messages that a part may hold: in a run at most `run`, in a check as many as its faults can cause. */
 static uint64_t messages_room(const struct world_shape *shape, uint64_t run)
 {
-    uint64_t copies = run_copies(shape->scenario);
+    uint64_t copies = shape_run_copies(shape->scenario);
     if (shape->purpose == SHAPE_RUN)
         return copies < run ? copies : run;
     return is_run(shape->scenario, shape->purpose) ? START_MESSAGES : check_copies(shape->scenario);
@@ -238,6 +197,10 @@ struct queue_config shape_queue_config(const struct world_shape *shape, const st
         .continues = scenario->continues && shape->scenario->guest == NULL,
         .spares_timeouts = scenario->spares_timeouts,
         .counts_lost_nodes = scenario->counts_lost_nodes,
+        .elects_eligible = scenario->elects_eligible && scenario->fall_back_ns == 0,
+        .remembered = shape->scenario->guest == NULL ? (uint16_t)scenario->remembered : 0,
+        .session_ns = scenario_fences_queue(shape->scenario, scenario) ? suspicion_session_ns(shape->scenario) : 0,
+        .lag_ns = queue_has_in_sync_set(scenario) ? scenario->lag_timeout_ns : 0,
         .delivery_limit =
             runs || scenario->delivery_limit <= CHECK_DELIVERY_LIMIT_MAX ? (uint16_t)scenario->delivery_limit : 0,
     };
@@ -264,6 +227,8 @@ static void shape_configure_node(struct world_shape *shape, uint32_t node)
         .alarms = shape_alarm_limits(scenario, is_run(scenario, shape->purpose)),
         .keeps_clients = scenario->keeps_clients,
         .first_publish_blocks = scenario->first_publish_blocks,
+        .serial_requests = scenario->serial_requests,
+        .controllers = (uint8_t)scenario->controllers,
         .sizes = scenario->sizes,
         .operations_max = shape->pair_count == 0 && scenario->guest == NULL ? 0 : operations,
         .unconfirmed_max = (uint32_t)messages_room(shape, RUN_UNCONFIRMED_MAX),
@@ -419,6 +384,8 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
         .once = config.kind == CLIENT_CONSUMER && config.reject_ppm == 0 && config.dedupe_window > 0,
         .prefetch = config.prefetch,
         .weight = (uint16_t)config.dispatch_hint,
+        .early = (config.publish_flags & FRAME_EARLY) != 0,
+        .idempotent = (config.publish_flags & FRAME_IDEMPOTENT) != 0,
     };
     bool rerouted = guest_route(scenario, &(struct message){.producer = *actor}) != NULL;
     if (config.kind == CLIENT_PRODUCER && (scenario->producers[group].exchange != SCENARIO_NO_EXCHANGE || rerouted))
@@ -464,6 +431,7 @@ static void shape_configure_oracle(struct world_shape *shape)
         .queues = (uint16_t)scenario->queue_count,
         .actors = (uint16_t)shape->actor_count,
         .reviews = shape->purpose == SHAPE_RUN,
+        .controllers = (uint8_t)scenario->controllers,
         .log_slack_bytes = UINT32_MAX,
     };
     if (shape->model->log_slack_bytes != NULL)

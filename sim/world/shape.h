@@ -22,6 +22,7 @@
 #include "models/client/client.h"
 #include "models/contract/contract.h"
 #include "models/oracle/oracle.h"
+#include "sim/scenario/in_sync.h"
 #include "sim/scenario/scenario.h"
 #include "sim/world/models.h"
 
@@ -108,7 +109,8 @@ static inline bool shape_is_node(const struct world_shape *s, uint32_t actor) { 
 /* Whether a restarted process serves only after a boot. */
 static inline bool shape_boots(const struct world_shape *s, uint32_t actor)
 {
-    return shape_is_node(s, actor) && (s->scenario->boot_time.kind != VARIATE_CONSTANT || s->scenario->boot_time.a > 0);
+    return shape_is_node(s, actor) && (s->scenario->boot_time.kind != VARIATE_CONSTANT ||
+                                       s->scenario->boot_time.a > 0 || scenario_fences(s->scenario));
 }
 static inline bool shape_joins_nodes(const struct world_shape *s, uint32_t connection)
 {

@@ -67,8 +67,13 @@ static bool is_hasty(const struct world_shape *shape, const struct scenario_prod
     int64_t wait_ns = ns_later(queue->ship_delay_ns, queue->ship_every_ns);
     wait_ns = ns_later(wait_ns, fsync_before_confirm(queue->fsync) ? queue->fsync_interval_ns : 0);
     wait_ns = ns_later(wait_ns, ns_later(variate_mean(&scenario->disk_fsync), variate_mean(&scenario->disk_fsync)));
-    return shape->purpose == SHAPE_RUN && producer->retry_timeout_ns > 0 &&
-           (producer->retry_timeout_ns - wait_ns) / ways < way_ns;
+    int64_t timeout_ns = producer->retry_timeout_ns;
+    if ((producer->retries_errors || scenario_deduplicates(scenario, producer)) && producer->deadline_ns != 0 &&
+        producer->deadline_ns < timeout_ns)
+        timeout_ns = producer->deadline_ns;
+    if (scenario->serial_requests) /* it also waits for the request before */
+        timeout_ns /= 2;
+    return shape->purpose == SHAPE_RUN && timeout_ns > 0 && (timeout_ns - wait_ns) / ways < way_ns;
 }
 
 static void asked_add_producer(struct asked *asked, const struct scenario_producer *producer)
@@ -153,6 +158,32 @@ static void timeouts_ask(const struct world_shape *shape, const struct queue_rul
     question->retakes = question->times_out && rules->timeout_redelivers;
 }
 
+/* A leader with fencing hands over at once, so its stop is a failover like any other. */
+static void in_sync_ask(const struct world_shape *shape, uint32_t number, struct promise_question *question)
+{
+    const struct scenario_queue *queue = &shape->scenario->queues[number];
+    const struct queue_config *config = &shape->queue[number];
+    bool stops = config->session_ns != 0 && shape_checks(shape) && shape->scenario->check.stops > 0;
+    question->early = queue->confirms_early;
+    question->idempotent = config->remembered != 0;
+    question->suspicion |= stops || shape_may_lag(shape, queue);
+    question->outvotes = config->session_ns != 0 && config->elects_eligible &&
+                         shape_crashes(shape) < queue->min_in_sync && !shape_disks_may(shape, FAULT_DAMAGES_DISK);
+}
+
+/* A new leader below `min-in-sync` delivers all that it has, so an eligible replica can lack a delivered message. */
+static void in_sync_promise(struct world_shape *shape, uint32_t number)
+{
+    const struct queue_config *config = &shape->queue[number];
+    struct oracle_queue *queue = &shape->oracle_queue[number];
+    queue->fences = config->session_ns != 0;
+    queue->unclean = queue->fences && config->unclean;
+    queue->hides = config->delivers_committed && config->confirm_after == CONFIRM_AFTER_ALL &&
+                   (!queue->fences || config->min_in_sync <= 1);
+    if (shape_may_lag(shape, &shape->scenario->queues[number]))
+        queue->promised &= ~PROPERTIES_OF_LIVENESS;
+}
+
 static bool may_report_logs(const struct model *model)
 {
     return model->facts.raft_logs || !model->facts.histories;
@@ -181,6 +212,7 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
         ret_asked[queue].question.few_wipes =
             2 * shape_disks_lost(shape) < bits_count(scenario->queues[queue].replicas);
         timeouts_ask(shape, &shape->queue[queue].rules, &ret_asked[queue].question);
+        in_sync_ask(shape, queue, &ret_asked[queue].question);
         if (shape->oracle.guests)
             asked_add_guest(&ret_asked[queue], shape->oracle_queue[queue].promised);
     }
@@ -382,6 +414,7 @@ void shape_promise(struct world_shape *shape)
         if (asked[queue].hasty)
             shape->oracle_queue[queue].promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
         queue_promise_rules(shape, queue, &asked[queue]);
+        in_sync_promise(shape, queue);
         bool passive = scenario->queues[queue].replication == REPLICATION_PASSIVE;
         shape->oracle.histories |= passive && models[scenario->model].facts.histories;
     }

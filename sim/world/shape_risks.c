@@ -57,6 +57,37 @@ bool shape_disks_may(const struct world_shape *shape, enum fault_disk what)
            (what == FAULT_DAMAGES_DISK ? scenario->check.corruptions : scenario->check.disk_errors) > 0;
 }
 
+/* The most nodes that a fault hits in a run. */
+static uint32_t fault_strikes(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    bool one = !fault->recurring && (fault->target.kind == SELECT_PRIMARY ||
+                                     (fault->target.kind == SELECT_NODES && bits_count(fault->target.nodes) == 1) ||
+                                     (fault->target.kind == SELECT_RANDOM_NODES && fault->target.count == 1));
+    return one && fault->when.times <= 1 ? 1 : scenario->node_count;
+}
+
+uint32_t shape_crashes(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    const struct scenario_check *check = &scenario->check;
+    uint64_t crashes = shape_checks(shape) ? (uint64_t)check->kills + check->power_offs + check->disk_errors : 0;
+    crashes = crashes < check->faults ? crashes : check->faults;
+    for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++)
+        crashes += fault_crashes(&scenario->faults[i], false) ? fault_strikes(scenario, &scenario->faults[i]) : 0;
+    return crashes < NODES_MAX && !stops_minority(shape) ? (uint32_t)crashes : NODES_MAX;
+}
+
+/* The way of an operation to a follower and back has two frames, two steps and up to two fsyncs. */
+bool shape_may_lag(const struct world_shape *shape, const struct scenario_queue *queue)
+{
+    const struct scenario *scenario = shape->scenario;
+    int64_t ns = ns_later(shape_slowest_ns(shape), variate_at(&scenario->disk_fsync, ONE_IN_2_40));
+    ns = ns_later(ns, variate_at(&scenario->cpu, ONE_IN_2_40));
+    ns = ns_later(ns_later(ns, ns), ns_later(queue->ship_delay_ns, queue->ship_every_ns));
+    ns = ns_later(ns, fsync_before_confirm(queue->fsync) ? queue->fsync_interval_ns : 0);
+    return shape_runs(shape) && queue->lag_timeout_ns != 0 && queue->lag_timeout_ns <= ns;
+}
+
 uint32_t shape_disks_lost(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
@@ -65,10 +96,7 @@ uint32_t shape_disks_lost(const struct world_shape *shape)
         const struct scenario_fault *fault = &scenario->faults[i];
         if (!fault_crashes(fault, false) || !(fault->wipe || scenario_is_in_memory(scenario)))
             continue;
-        bool one = !fault->recurring && (fault->target.kind == SELECT_PRIMARY ||
-                                         (fault->target.kind == SELECT_NODES && bits_count(fault->target.nodes) == 1) ||
-                                         (fault->target.kind == SELECT_RANDOM_NODES && fault->target.count == 1));
-        disks += one && fault->when.times <= 1 ? 1 : scenario->node_count;
+        disks += fault_strikes(scenario, fault);
     }
     return disks;
 }
@@ -186,6 +214,19 @@ static int64_t slowest_queue_ns(const struct scenario *scenario)
     return slowest_ns;
 }
 
+/* With fencing, a leader waits for a follower that only it has lost until that one lags. A controller that has booted
+ * waits a session for the others, and a restarted broker for the end of its last one. */
+static int64_t fencing_ns(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    int64_t lag_ns = 0;
+    if (!scenario_fences(scenario))
+        return 0;
+    for (uint32_t queue = 0; queue < scenario->queue_count && lag_ns == 0 && shape_may_suspect(shape); queue++)
+        lag_ns = scenario->queues[queue].lag_timeout_ns;
+    return ns_later(lag_ns + lag_ns / 2 + scenario->detector.interval_ns, suspicion_session_ns(scenario));
+}
+
 int64_t shape_recovery_ns(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
@@ -200,6 +241,7 @@ int64_t shape_recovery_ns(const struct world_shape *shape)
     step_ns = ns_later(step_ns, retransmissions_ns(scenario->loss_ppm));
     int64_t ns = ns_later(RECOVERY_LEAST_NS, !silent ? 0 : nodes_ns > clients_ns ? nodes_ns : clients_ns);
     ns = ns_later(ns, ns_later(slowest_queue_ns(scenario), clients_pending_ns(shape)));
+    ns = ns_later(ns, fencing_ns(shape));
     /* The frames of an election wait until all clients have connected again. */
     int64_t openings = RECOVERY_ELECTIONS * (int64_t)shape->client_count;
     ns = scenario->connect_ns > NS_NEVER / (openings + 1) ? NS_NEVER : ns_later(ns, openings * scenario->connect_ns);

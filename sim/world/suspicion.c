@@ -51,6 +51,15 @@ int64_t suspicion_settled_ns(const struct scenario *scenario)
     return ns_later(closed_ns, trusted_ns);
 }
 
+#define SESSION_OTHERWISE_NS (2 * NS_PER_S)
+
+int64_t suspicion_session_ns(const struct scenario *scenario)
+{
+    const struct detector_config *config = &scenario->detector;
+    return detector_watches(config) ? ns_later(detector_tolerance_ns(config), detector_silence_ns(config))
+                                    : SESSION_OTHERWISE_NS;
+}
+
 void suspicion_step(const struct part_context *context, struct connection *connection, const struct part_input *in,
                     struct part_effects *effects)
 {

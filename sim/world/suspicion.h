@@ -24,5 +24,7 @@ int64_t suspicion_tolerance_ns(const struct scenario *scenario);
 /* The longest time until the connection to a silent node is closed, or it is heard and trusted again. NS_NEVER: no
  * detector closes connections. */
 int64_t suspicion_settled_ns(const struct scenario *scenario);
+/* With fencing: from the last heartbeat of a node to the end of its session. Above 0. */
+int64_t suspicion_session_ns(const struct scenario *scenario);
 
 #endif

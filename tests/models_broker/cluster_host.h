@@ -222,7 +222,7 @@ static inline void cluster_perform(struct cluster *cluster, uint16_t self, const
     case OUTPUT_ARM:
         assert_true(output->u.arm.max_ns >= output->u.arm.min_ns);
         assert_true(output->u.arm.min_ns >= 0 || output->timer == BROKER_TIMER_SHIP); /* it may be in the past */
-        assert_true(output->timer <= BROKER_TIMER_ALARM);
+        assert_true(output->timer <= BROKER_TIMER_SESSIONS);
         assert_int_equal(output->flags, timer_is_timeout(output->timer) ? OUTPUT_TIMEOUT : 0);
         node->armed |= 1u << output->timer;
         node->armed_ns[output->timer] = output->u.arm.min_ns;

@@ -44,7 +44,8 @@ static void report_members(struct members *list, const struct replica_report *re
     MEMBER(list, report->view.version, ANY);
     MEMBER(list, report->view.leader, ANY);
     MEMBER(list, report->view.in_sync, ANY);
-    position_members(list, &report->last, ANY);
+    MEMBER(list, report->view.eligible, ANY);
+    position_members(list, &report->last, UINT32_MAX);
 }
 
 static struct members passive_members(const struct passive_message *message)
@@ -99,6 +100,14 @@ static struct members passive_members(const struct passive_message *message)
         break;
     case PASSIVE_COPY_END:
         MEMBER(&list, message->copy_end, ANY);
+        break;
+    case PASSIVE_COPY_PRODUCER:
+        MEMBER(&list, message->copy_producer, ANY);
+        break;
+    case PASSIVE_SESSIONS:
+        MEMBER(&list, message->sessions.missed, ANY);
+        MEMBER(&list, message->sessions.unmet, ANY);
+        MEMBER(&list, message->sessions.doubted, 1);
         break;
     }
     return list;
@@ -195,7 +204,7 @@ static void quorum_draw(enum quorum_message_kind kind, struct quorum_message *re
 static void each_passive_message_survives_as_a_frame(void **state)
 {
     (void)state;
-    for (unsigned round = 0; round < ROUNDS * (PASSIVE_COPY_END + 1); round++) {
+    for (unsigned round = 0; round < ROUNDS * (PASSIVE_SESSIONS + 1); round++) {
         struct passive_message sent, received;
         struct frame frame, again;
         passive_draw((enum passive_message_kind)(round / ROUNDS), &sent);
@@ -260,7 +269,7 @@ static void only_frames_with_a_published_message_claim_to_have_one(void **state)
     struct frame frame;
     for (unsigned round = 0; round < ROUNDS; round++) {
         struct passive_message passive;
-        passive_draw((enum passive_message_kind)(round % (PASSIVE_COPY_END + 1)), &passive);
+        passive_draw((enum passive_message_kind)(round % (PASSIVE_SESSIONS + 1)), &passive);
         passive_encode(&passive, 0, &frame);
         bool enters = passive.kind == PASSIVE_OPERATION && passive.operation.kind == OPERATION_ENTER;
         assert_int_equal(frame_has_message(&frame), enters || passive.kind == PASSIVE_COPY_MESSAGE);
@@ -280,7 +289,8 @@ static void frames_of_other_protocols_are_refused(void **state)
         struct quorum_message quorum;
         bool shared = kind == FRAME_SHIP || kind == FRAME_COPY || kind == FRAME_KEEP;
         bool of_copy = kind >= FRAME_COPY_OFFERED && kind <= FRAME_COPY_CONSUMER;
-        assert_int_equal(passive_decode(&frame, &passive), kind >= FRAME_JOIN && kind <= FRAME_FENCED);
+        bool of_kafka = kind == FRAME_SESSIONS || kind == FRAME_COPY_PRODUCER;
+        assert_int_equal(passive_decode(&frame, &passive), (kind >= FRAME_JOIN && kind <= FRAME_FENCED) || of_kafka);
         assert_int_equal(quorum_decode(&frame, &quorum), shared || of_copy || raft_frame_is(&frame));
     }
 }

@@ -130,7 +130,8 @@ static void draw_fields(GRand *rand, GString *out, enum key_place place, unsigne
                             g_str_equal(key->name, "min-in-sync") || g_str_equal(key->name, "deliver-after") ||
                             g_str_equal(key->name, "fall-back-after") || g_str_equal(key->name, "dead-letter") ||
                             g_strcmp0(key->with, "quorum") == 0 || g_str_equal(key->name, "overflow") ||
-                            g_str_equal(key->name, "failover") ||
+                            g_str_equal(key->name, "failover") || g_str_equal(key->name, "controllers") ||
+                            g_str_equal(key->name, "acks") || g_str_equal(key->name, "idempotent") ||
                             g_str_equal(key->name, "model"); /* a journal has no consumers */
         if (key->place != place || !bound || later_word || decided_here ||
             (key->kinds != 0 && (key->kinds >> kind & 1) == 0) || g_rand_boolean(rand))

@@ -1,0 +1,267 @@
+/* Fencing: the rules of Kafka's controller (KRaft) for leaders and in-sync sets. The names in brackets are those of
+ * Kafka 4.1.0.
+ *
+ * A session is the connection of a node to a controller, which its failure detector ends. Each controller tells all
+ * nodes whom it misses (SESSIONS). A node that a majority of them misses is fenced: it leaves the in-sync sets, and
+ * loses its leaderships, even if other replicas still reach it (handleBrokerFenced). Kafka has one active controller,
+ * which a majority elects; here the majority decides directly. After its boot, a controller gives each node a whole
+ * session to connect (ClusterControlManager.java: activate).
+ *
+ * A leader does not know that it is fenced, so it serves until it hears of a newer term. An election compares no
+ * histories: the first replica in the order of preference wins (PartitionChangeBuilder.java: electAnyLeader).
+ *
+ * That is safe only if each candidate has all that it has acknowledged. Without an fsync before the acknowledgement, a
+ * crash can break this. So a replica is doubted after each boot, unless it has stopped in good order, until it has
+ * caught up with a leader (handleBrokerShutdown). A doubted replica leaves the in-sync set, and is elected only if all
+ * other members are back and doubted, too (canElectLastKnownLeader).
+ *
+ * Nothing is confirmed while fewer than `min_in_sync` replicas are in sync. So the replicas that leave such a set still
+ * have all confirmed messages, and stay eligible (KIP-966). With min_in_sync 2:
+ *
+ *                                                   in sync   eligible   n1 has   n2 has
+ *   n1 confirms a                                   n1 n2                a        a
+ *   n2 is cut off, and fenced                       n1        n2         a        a
+ *   n1 loses power and a, and returns doubted       n1        n2                  a
+ *   n2 returns, and is elected                      n2                            a
+ *   n1 catches up                                   n1 n2                a        a
+ *
+ * Without eligible replicas, n1 would be elected, and n2 would discard a. */
+#include "models/replication/passive.h"
+
+static uint16_t node_bit(uint32_t node)
+{
+    return (uint16_t)(1U << node);
+}
+
+static bool is_controller(const struct node *node, uint16_t which)
+{
+    return (nodes_controlling(node) >> which & 1) != 0;
+}
+
+static void sessions_tell(struct node *node, uint16_t queue)
+{
+    extension_at(node, queue)->untold = node->open;
+    peers_send(node, queue);
+}
+
+/* ---- sessions ---- */
+
+static uint16_t nodes_fenced(const struct node *node, const struct extension *extension)
+{
+    uint32_t missed = 0, fenced = 0;
+    for (uint16_t controller = 0; controller < node->nodes; controller++)
+        missed |= extension->said[controller].missed;
+    for (; missed != 0; missed &= missed - 1) {
+        uint32_t which = (uint32_t)__builtin_ctz(missed), missing = 0;
+        for (uint16_t controller = 0; controller < node->nodes; controller++)
+            missing |= (extension->said[controller].missed >> which & 1U) << controller;
+        fenced |= (uint32_t)is_majority(node, missing) << which;
+    }
+    return (uint16_t)fenced;
+}
+
+static void sessions_count(struct node *node, uint16_t queue)
+{
+    struct replica *replica = replica_at(node, queue);
+    struct extension *extension = extension_at(node, queue);
+    uint16_t unmet = extension->said[node->node].unmet & (uint16_t)~node->open;
+    uint16_t missed = (uint16_t)(((1U << node->nodes) - 1) & ~(uint32_t)(nodes_present(node) | unmet));
+    if (is_controller(node, node->node) && replica->booted &&
+        (missed != extension->said[node->node].missed || unmet != extension->said[node->node].unmet)) {
+        extension->said[node->node].missed = missed;
+        extension->said[node->node].unmet = unmet;
+        sessions_tell(node, queue);
+    }
+    uint32_t before = replica->fenced;
+    replica->fenced = nodes_fenced(node, extension);
+    for (uint32_t left = (before ^ replica->fenced) & node->open & ~(uint32_t)node->suspected; left != 0;
+         left &= left - 1) {
+        uint16_t peer = (uint16_t)__builtin_ctz(left);
+        replica_suspected(node, queue, peer, (replica->fenced >> peer & 1) != 0);
+    }
+    replica_changed(node, queue);
+}
+
+void fencing_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_event event)
+{
+    struct extension *extension = extension_at(node, queue);
+    if (event == PEER_CONNECTED)
+        extension->untold |= node_bit(peer);
+    if (event == PEER_CLOSED || event == PEER_GIVEN_UP) {
+        extension->said[peer].missed = extension->said[peer].unmet = 0;
+        extension->untold &= (uint16_t)~node_bit(peer);
+        replica_at(node, queue)->doubted &= (uint16_t)~node_bit(peer);
+    }
+    sessions_count(node, queue);
+}
+
+void fencing_heard(struct node *node, uint16_t queue, uint16_t peer, const struct passive_sessions *sessions)
+{
+    struct replica *replica = replica_at(node, queue);
+    struct extension *extension = extension_at(node, queue);
+    extension->said[peer].missed = sessions->missed;
+    extension->said[peer].unmet = sessions->unmet;
+    replica->doubted = (uint16_t)((replica->doubted & ~node_bit(peer)) | sessions->doubted << peer);
+    sessions_count(node, queue);
+    lead_note_caught_up(node, queue, peer);
+}
+
+bool fencing_tell(struct node *node, uint16_t queue, uint16_t peer, struct passive_sessions *ret_sessions)
+{
+    struct extension *extension = extension_at(node, queue);
+    if (!(extension->untold & node_bit(peer)))
+        return false;
+    extension->untold &= (uint16_t)~node_bit(peer);
+    *ret_sessions = (struct passive_sessions){.missed = extension->said[node->node].missed,
+                                              .unmet = extension->said[node->node].unmet,
+                                              .doubted = (replica_at(node, queue)->doubted >> node->node & 1) != 0};
+    return true;
+}
+
+void fencing_timer(struct node *node, uint16_t queue)
+{
+    extension_at(node, queue)->said[node->node].unmet = 0;
+    sessions_count(node, queue);
+}
+
+/* All queues of a node meet the same nodes, so they share the timer. */
+static void sessions_arm(struct step *step, const struct extension *extension)
+{
+    uint8_t *armed = &peers_at(step->node)->sessions_armed;
+    bool wanted = extension->said[step->node->node].unmet != 0;
+    if (wanted == *armed)
+        return;
+    struct broker_output *output = step_output(step, wanted ? OUTPUT_ARM : OUTPUT_CANCEL);
+    output->timer = BROKER_TIMER_SESSIONS;
+    output->flags = wanted ? OUTPUT_TIMEOUT : 0;
+    output->u.arm.min_ns = output->u.arm.max_ns = wanted ? extension->session_ns : 0;
+    *armed = wanted;
+}
+
+/* ---- doubts ---- */
+
+static void doubt_report(struct step *step, uint16_t queue, bool ends)
+{
+    struct observation *seen = step_report(step, (enum observation_kind)OBSERVE_DOUBTED, queue);
+    seen->value = replica_at(step->node, queue)->doubted >> step->node->node & 1;
+    seen->tag = ends;
+}
+
+/* The mark of an orderly stop must be gone from the disk before the node acknowledges anything again. */
+void fencing_boot(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct replica *replica = replica_at(node, queue);
+    struct extension *extension = extension_at(node, queue);
+    if (is_controller(node, node->node))
+        extension->said[node->node].unmet = (uint16_t)(((1U << node->nodes) - 1) & ~(uint32_t)nodes_present(node));
+    if (replica->is_new || !(replica->settings.replicas >> node->node & 1))
+        return;
+    if (extension->flushed) {
+        extension->flushed = 0;
+        view_store(step, queue);
+        replica->data_unsafe = node->log.end;
+    } else {
+        replica->doubted |= node_bit(node->node);
+    }
+    replica->election.candidacy = CANDIDACY_IN_TURN;
+    doubt_report(step, queue, false);
+}
+
+/* A follower that forgot its term in a crash could catch up with a deposed leader. So it acknowledges nothing before
+ * the term is on its disk. */
+void fencing_follow(struct node *node, uint16_t queue, uint64_t complete)
+{
+    struct replica *replica = replica_at(node, queue);
+    if (!as_follower(replica)->joined && replica->data_unsafe < replica->view_unsafe)
+        replica->data_unsafe = replica->view_unsafe;
+    if ((replica->doubted >> node->node & 1) && extension_at(node, queue)->complete_at == 0)
+        extension_at(node, queue)->complete_at = 1 + complete;
+    replica_changed(node, queue);
+}
+
+/* The leader had all confirmed messages when this node was up again. */
+static bool doubt_is_over(const struct replica *replica, const struct extension *extension)
+{
+    if (replica->role == ROLE_LEADER)
+        return true;
+    return extension->complete_at != 0 && replica_repair_phase(replica) == REPAIR_NONE && !replica->unplaced &&
+           !replica->disk_lost && replica->history.last.term == replica->term &&
+           replica->history.last.index + 1 >= extension->complete_at;
+}
+
+/* Kafka flushes its logs at the end of a shutdown. The end of a step can be the end of the process here, so the node
+ * flushes from now on. */
+void fencing_stop(struct node *node, uint16_t queue)
+{
+    if (!(replica_at(node, queue)->settings.replicas >> node->node & 1))
+        return;
+    extension_at(node, queue)->stops = 1;
+    node->log.policy = FSYNC_EACH;
+    node->log.interval_ns = 0;
+    replica_changed(node, queue);
+}
+
+void fencing_review(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct replica *replica = replica_at(node, queue);
+    struct extension *extension = extension_at(node, queue);
+    sessions_arm(step, extension);
+    if ((replica->doubted >> node->node & 1) && doubt_is_over(replica, extension)) {
+        replica->doubted &= (uint16_t)~node_bit(node->node);
+        extension->complete_at = 0;
+        doubt_report(step, queue, true);
+        sessions_tell(node, queue);
+    }
+    if (extension->stops && !extension->flushed && !(replica->doubted >> node->node & 1)) {
+        extension->flushed = 1;
+        view_store(step, queue);
+    }
+}
+
+/* ---- elections ---- */
+
+uint32_t fencing_awaiting(const struct node *node, uint16_t queue)
+{
+    uint32_t awaiting = 0, leader = replica_at(node, queue)->view.leader;
+    for (uint16_t controller = 0; controller < node->nodes; controller++)
+        awaiting |= (extension_at(node, queue)->said[controller].unmet >> leader & 1U) << controller;
+    return awaiting;
+}
+
+uint32_t fencing_electable(const struct node *node, const struct replica *replica)
+{
+    uint32_t members = replica->view.in_sync | replica->view.eligible;
+    uint32_t complete = members & ~(uint32_t)replica->doubted;
+    if (replica->settings.unclean && (complete & ~(uint32_t)replica->fenced) == 0)
+        return replica->settings.replicas;
+    return complete != 0 || (members & ~(uint32_t)nodes_present(node)) != 0 ? complete : members;
+}
+
+uint16_t fencing_preferred(const struct replica *replica, uint32_t nodes)
+{
+    uint32_t behind_first = nodes >> replica->settings.first << replica->settings.first;
+    return nodes == 0 ? NODES_MAX : (uint16_t)__builtin_ctz(behind_first != 0 ? behind_first : nodes);
+}
+
+/* A leader that has stepped down comes last. If all candidates are doubted, the last leader comes first. */
+uint16_t fencing_next_leader(const struct node *node, const struct replica *replica)
+{
+    uint32_t present = fencing_electable(node, replica) & nodes_present(node) & ~(uint32_t)replica->fenced;
+    uint32_t complete = present & ~(uint32_t)replica->doubted, last = node_bit(replica->view.leader);
+    const uint32_t ranks[] = {complete & replica->view.in_sync & ~last, complete & replica->view.in_sync,
+                              complete & replica->view.eligible, present & last};
+    for (uint32_t i = 0; i < sizeof ranks / sizeof *ranks; i++)
+        if (ranks[i] != 0)
+            return fencing_preferred(replica, ranks[i]);
+    return fencing_preferred(replica, present);
+}
+
+/* PartitionChangeBuilder.java: maybePopulateTargetElr */
+uint16_t fencing_eligible(const struct replica *replica, uint32_t in_sync)
+{
+    if (!replica->settings.elects_eligible || bits_count(in_sync) >= replica->settings.min_in_sync)
+        return 0;
+    return (uint16_t)((replica->view.in_sync | replica->view.eligible) & ~(in_sync | replica->doubted));
+}

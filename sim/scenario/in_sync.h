@@ -1,0 +1,69 @@
+/* The effects of the keys in keys_in_sync.h, which depend on each other and on the queue. */
+#ifndef CRASHQ_SCENARIO_IN_SYNC_H
+#define CRASHQ_SCENARIO_IN_SYNC_H
+
+#include "sim/scenario/scenario.h"
+
+/* Whether the controllers fence nodes. Without a majority there are none. */
+static inline bool scenario_fences(const struct scenario *scenario)
+{
+    return scenario->fencing && scenario->partition_handling == PARTITION_PAUSE_MINORITY &&
+           scenario->model == MODEL_BROKER;
+}
+
+static inline bool queue_has_in_sync_set(const struct scenario_queue *queue)
+{
+    return queue->replication == REPLICATION_PASSIVE && queue->confirm_after != CONFIRM_AFTER_MAJORITY;
+}
+
+/* With `confirm-after: one`, a member can lack confirmed messages, so an election must compare the replicas. */
+static inline bool scenario_fences_queue(const struct scenario *scenario, const struct scenario_queue *queue)
+{
+    return scenario_fences(scenario) && queue_has_in_sync_set(queue) && queue->confirm_after != CONFIRM_AFTER_ONE;
+}
+
+/* Whether the producer has one passive queue, and connects to its leader. */
+static inline bool scenario_meets_leader(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    return producer->queue < scenario->queue_count && producer->further_count == 0 &&
+           queue_has_in_sync_set(&scenario->queues[producer->queue]) && !scenario_forwards(scenario, producer->queue) &&
+           scenario->model == MODEL_BROKER;
+}
+
+/* What a confirm to this producer waits for. Never ACKS_AUTO. */
+static inline enum scenario_acks scenario_acks(const struct scenario *scenario,
+                                               const struct scenario_producer *producer)
+{
+    if (!producer->confirms)
+        return ACKS_NONE;
+    if (producer->acks != ACKS_AUTO)
+        return producer->acks;
+    bool early = producer->queue < scenario->queue_count &&
+                 scenario->queues[producer->queue].replication == REPLICATION_PASSIVE &&
+                 scenario->queues[producer->queue].confirm_after == CONFIRM_AFTER_PRIMARY;
+    return early ? ACKS_LEADER : ACKS_ALL;
+}
+
+/* The setting of the client. */
+static inline bool scenario_is_idempotent(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    if (producer->idempotence != IDEMPOTENCE_AUTO)
+        return producer->idempotence == IDEMPOTENCE_ON;
+    return scenario_acks(scenario, producer) == ACKS_ALL && producer->attempts_max != 1;
+}
+
+/* Whether the simulated queue recognises the repeated messages of this producer. */
+static inline bool scenario_deduplicates(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    return scenario_is_idempotent(scenario, producer) && scenario_meets_leader(scenario, producer) &&
+           producer->persistent && scenario->queues[producer->queue].durable && scenario->guest == NULL;
+}
+
+/* Whether its messages enter and are confirmed whatever the followers do. */
+static inline bool scenario_confirms_early(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    return scenario_meets_leader(scenario, producer) &&
+           (producer->acks == ACKS_LEADER || (scenario->fencing && scenario_acks(scenario, producer) != ACKS_ALL));
+}
+
+#endif
