@@ -4,6 +4,7 @@
 
 #include "models/base/units.h"
 #include "sim/scenario/profile.h"
+#include "sim/scenario/setting_names_kafka.h"
 #include "sim/scenario/value.h"
 
 #define LIMIT "policy and argument of the queue, of which the lower one wins"
@@ -11,9 +12,10 @@
 static const struct setting {
     const char *profiles, *path; /* patterns */
     const char *name, *place;
-    const char *words; /* "ours=theirs ours=theirs" */
-    int64_t step_ns;   /* durations: the value of ours for which theirs is 1 */
-    unsigned more;     /* counts: theirs is higher by this */
+    const char *words;    /* "ours=theirs ours=theirs" */
+    int64_t step_ns;      /* durations: the value of ours for which theirs is 1 */
+    int more;             /* counts: theirs is higher by this */
+    uint64_t least, most; /* of their number; 0: no limit */
 } settings[] = {
     {"rabbitmq-*", "cluster.client-detector.timeout", "heartbeat", "rabbitmq.conf and the client, seconds", "never=0",
      .step_ns = NS_PER_S},
@@ -54,14 +56,20 @@ static const struct setting {
     {"nats-*", "queues.*.delivery-limit", "max_deliver", "the consumer", "unlimited=-1", .more = 1},
     {"nats-*", "consumers.*.prefetch", "max_ack_pending", "the consumer; multiply it by the number of clients",
      .words = "unlimited=-1"},
-    {"kafka", "queues.*.replicas", "replication.factor", .place = "the topic"},
-    {"kafka", "queues.*.min-in-sync", "min.insync.replicas", .place = "the topic"},
-    {"kafka", "queues.*.fsync", "flush.messages", "the topic", .words = "each=1"},
-    {"kafka", "queues.*.election.kind", "unclean.leader.election.enable", "the topic",
+    {"kafka*", "queues.*.replicas", "replication.factor", .place = "the topic"},
+    {"kafka*", "queues.*.min-in-sync", "min.insync.replicas", .place = "the topic"},
+    {"kafka*", "queues.*.fsync", "flush.messages", "the topic", .words = "each=1"},
+    {"kafka*", "queues.*.election.kind", "unclean.leader.election.enable", "the topic",
      .words = "clean=false unclean=true"},
-    {"kafka", "queues.*.confirm-after", "acks", "the producer", .words = "primary=1 all=all"},
-    {"kafka", "producers.*.retry.timeout", "request.timeout.ms", "the producer", .step_ns = NS_PER_MS},
-    {"kafka", "producers.*.deadline", "delivery.timeout.ms", "the producer", .step_ns = NS_PER_MS},
+    {"kafka-4", "queues.*.election.eligible", "eligible.leader.replicas.version", "kafka-features.sh",
+     .words = "false=0 true=1"},
+    {"kafka*", "queues.*.lag-timeout", "replica.lag.time.max.ms", "the brokers", .step_ns = NS_PER_MS, .least = 500,
+     /* KafkaConfig.scala: replica.fetch.wait.max.ms */ .most = INT32_MAX},
+    {"kafka*", "queues.*.confirm-after", "acks", "the producer", .words = "primary=1 all=all"},
+    {"kafka*", "producers.*.acks", "acks", "the producer", .words = "0=0 1=1 all=all"},
+    {"kafka*", "producers.*.idempotent", "enable.idempotence", "the producer", .words = "false=false true=true"},
+    {"kafka*", "producers.*.retry.attempts", "retries", "the producer", "unlimited=2147483647", .more = -1,
+     .most = INT32_MAX},
 };
 
 /* NULL: the setting has no such value. */
@@ -76,13 +84,17 @@ static char *value_translate(const struct setting *setting, const char *value)
     g_autofree char *problem = setting->step_ns > 0 ? value_duration(value, &ns) : value_count(value, &count);
     if (problem || (setting->step_ns > 0 && ns % setting->step_ns != 0))
         return NULL;
-    return decimal_text(setting->step_ns > 0 ? (uint64_t)(ns / setting->step_ns) : count + setting->more, 0);
+    uint64_t theirs = setting->step_ns > 0 ? (uint64_t)(ns / setting->step_ns) : count + (uint64_t)setting->more;
+    return theirs < setting->least || (setting->most != 0 && theirs > setting->most) ? NULL : decimal_text(theirs, 0);
 }
 
 bool profile_setting_find(const struct scenario *scenario, const char *path, const char *value,
                           struct real_setting *ret_setting)
 {
     g_autofree char *dashed = g_strdelimit(g_strdup(path), "_", '-');
+    char *dependent = kafka_timeout_text(scenario, dashed, value);
+    if (dependent != NULL)
+        return dependent;
     for (size_t i = 0; scenario->profile && i < G_N_ELEMENTS(settings); i++) {
         const struct setting *setting = &settings[i];
         if (!g_pattern_match_simple(setting->profiles, scenario->profile->name) ||

@@ -5,7 +5,9 @@
 #include "sim/scenario/scenario.h"
 
 /* For "cluster.client-detector.timeout" and "10s": "heartbeat = 10 (rabbitmq.conf and the client, seconds)". NULL: the
- * scenario has no profile, or its broker no such setting. The caller frees it. */
+ * scenario has no profile, or its broker no such setting. The caller frees it.
+ *
+ * Some settings limit each other, so the scenario must already have all values that change with this one. */
 char *profile_setting_text(const struct scenario *scenario, const char *path, const char *value);
 
 struct real_setting {
