@@ -146,8 +146,10 @@ struct sheet_tally sheet_tally(const struct sheet *sheet, enum sheet_side side, 
             struct sheet_figure figure = row->figures[side][failure][harm - sheet_harms];
             if (figure.finding != SHEET_RISK)
                 continue;
-            if (tally.row == NULL || figure.value > tally.worst.value)
-                tally.row = row;
+            if (tally.queue == NULL || figure.value > tally.worst.value) {
+                tally.queue = row->queues->pdata[0];
+                tally.failure = sheet->failures->pdata[failure];
+            }
             tally.worst = figure_worst(tally.worst, figure);
             risks++;
         }
@@ -155,13 +157,4 @@ struct sheet_tally sheet_tally(const struct sheet *sheet, enum sheet_side side, 
         tally.queues += risks > 0 ? row->queues->len : 0;
     }
     return tally;
-}
-
-char *sheet_failures_words(const struct sheet *sheet, const struct sheet_row *row, const struct sheet_harm *harm)
-{
-    g_autoptr(GPtrArray) names = g_ptr_array_new();
-    for (guint failure = 0; failure < sheet->failures->len; failure++)
-        if (row->figures[SIDE_NOW][failure][harm - sheet_harms].finding == SHEET_RISK)
-            g_ptr_array_add(names, sheet->failures->pdata[failure]);
-    return names_words(names, 4);
 }

@@ -61,11 +61,9 @@ static inline const struct sheet_row *sheet_row(const struct sheet *sheet, guint
 struct sheet_tally {
     guint queues, risks;
     struct sheet_figure worst;
-    const struct sheet_row *row; /* of the worst one */
+    const char *queue, *failure; /* of the worst one; NULL: there is none */
 };
 struct sheet_tally sheet_tally(const struct sheet *sheet, enum sheet_side side, const struct sheet_harm *harm);
-/* The failures in which a row has a risk of this harm now, as a list. The caller frees it. */
-char *sheet_failures_words(const struct sheet *sheet, const struct sheet_row *row, const struct sheet_harm *harm);
 
 /* The parts of the chapter: audit_tables.c, audit_plan.c and audit_risks.c. */
 void audit_grids_add(const struct subject *subject, const struct sheet *sheet);

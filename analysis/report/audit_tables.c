@@ -84,16 +84,26 @@ static void grid_cell_add(struct page_table *table, const struct sheet_figure *f
 
 static char *grid_caption(const struct subject *subject, const struct sheet *sheet, enum sheet_side side)
 {
-    guint losing = sheet_tally(sheet, side, &sheet_harms[0]).queues;
-    bool guessed = side == SIDE_NOW && field_is(subject->result, "imported.version_guessed", "true");
-    g_autofree char *when = guessed ? g_strdup_printf("Now, if it is %s", field_text(subject->result, "profile"))
-                                    : g_strdup(side == SIDE_NOW ? "Now" : "With the plan");
-    if (field_count(subject->result, "problems") > 0 && losing == 0)
-        return g_strdup_printf("%s: not all runs were complete", when);
-    if (losing == 0)
-        return g_strdup_printf("%s: no queue lost messages", when);
-    return g_strdup_printf("%s: %u of %u queue%s lost messages", when, losing, sheet->queues,
-                           plural_ending(sheet->queues));
+    struct json_object *result = subject->result;
+    guint losing = sheet_tally(sheet, side, &sheet_harms[0]).queues, mistakes = field_count(result, "mistakes");
+    guint steps = field_count(result, "plan.steps");
+    double nodes = field_number(result, "plan.nodes") - field_number(result, "nodes");
+    GString *text = g_string_new(side == SIDE_NOW ? "Now" : NULL);
+    if (side == SIDE_NOW && field_is(result, "imported.version_guessed", "true"))
+        g_string_append_printf(text, ", if it is %s", field_text(result, "profile"));
+    if (side == SIDE_PLAN)
+        g_string_printf(text, "With %u change%s", steps, plural_ending(steps));
+    if (side == SIDE_PLAN && nodes > 0)
+        g_string_append_printf(text, " and %.0f more node%s", nodes, plural_ending(nodes));
+    if (losing > 0)
+        g_string_append_printf(text, ": %u of %u queue%s lost messages", losing, sheet->queues,
+                               plural_ending(sheet->queues));
+    else
+        g_string_append(text, field_count(result, "problems") > 0 ? ": some runs have a problem"
+                                                                  : ": no queue lost messages");
+    if (side == SIDE_NOW && mistakes > 0)
+        g_string_append_printf(text, ", and the files have %u mistake%s", mistakes, plural_ending(mistakes));
+    return g_string_free(text, FALSE);
 }
 
 static void grid_add(const struct subject *subject, const struct sheet *sheet, enum sheet_side side)

@@ -168,19 +168,18 @@ static void harms_answers_add(const struct subject *subject, const struct sheet 
 {
     for (const struct sheet_harm *harm = sheet_harms; harm < sheet_harms + SHEET_HARMS; harm++) {
         struct sheet_tally tally = sheet_tally(sheet, SIDE_NOW, harm);
-        if (tally.row == NULL && harm == sheet_harms)
+        if (tally.queue == NULL && harm == sheet_harms)
             chapter_add(subject->chapter, BLOCK_ANSWER, "No queue lost a message in these runs.");
-        if (tally.row == NULL)
+        if (tally.queue == NULL)
             continue;
         g_autofree char *some =
             g_strdup_printf("%u of %u queue%s", tally.queues, sheet->queues, plural_ending(sheet->queues));
-        g_autofree char *worst = figure_words(tally.worst, harm),
-                        *failures = sheet_failures_words(sheet, tally.row, harm);
+        g_autofree char *worst = figure_words(tally.worst, harm);
         g_autofree char *harmed = harm == sheet_harms
                                       ? g_strconcat(some, " lost messages", NULL)
                                       : g_strconcat(harm_kind_named(harm->key)->sentence, " in ", some, NULL);
-        chapter_harm(subject->chapter, sheet_severity(harm), "%s, at worst %s in %s (%s).", harmed, worst,
-                     (const char *)tally.row->queues->pdata[0], failures);
+        chapter_harm(subject->chapter, sheet_severity(harm), "%s, at worst %s in %s (%s).", harmed, worst, tally.queue,
+                     tally.failure);
     }
 }
 
@@ -302,15 +301,34 @@ static void answers_add(const struct subject *subject, const struct sheet *sheet
     evidence_add(subject, sheet);
 }
 
-static GString *command_of(const struct subject *subject)
+static GString *options_append(const struct subject *subject, GString *line)
 {
-    GString *line = command_begin(subject, "audit", subject_variant(subject));
     g_autofree char *harms = texts_words(field(subject->result, "gate.fail_on"), "", G_MAXUINT);
     g_autoptr(GString) list = g_string_new(harms);
     g_string_replace(list, "; ", ",", 0);
     if (list->len > 0 && !field_is(subject->result, "gate.baseline", "true"))
         command_add(line, "--fail-on", list->str);
     return g_string_append(line, field_is(subject->result, "planned", "false") ? " --no-plan" : "");
+}
+
+/* The stored scenario does not repeat the audit of imported files: it has no policies, and its clients look real. */
+static void repetition_add(const struct subject *subject)
+{
+    struct json_object *words = field(subject->result, "imported.arguments");
+    if (words == NULL) {
+        repeat_add(subject, options_append(subject, command_begin(subject, "audit", subject_variant(subject))));
+        return;
+    }
+    g_autoptr(GString) line = g_string_new("crashq audit");
+    for (guint i = 0; i < field_count(words, ""); i++)
+        command_add(line, "", field_text(field_item(words, "", i), ""));
+    command_add(line, "--seed", field_text(subject->result, "seed"));
+    command_add(line, "--runs", field_text(subject->result, "runs"));
+    chapter_add(subject->chapter, BLOCK_SECTION, "Repeat it")->page_only = true;
+    chapter_add(subject->chapter, BLOCK_TEXT,
+                "With the same files, and crashq %s:", field_text(subject->result, "crashq"));
+    if (subject->directory != NULL)
+        chapter_labelled(subject->chapter, BLOCK_CODE, "repeat", "%s", options_append(subject, line)->str);
 }
 
 void chapter_of_audit(struct subject *subject)
@@ -331,6 +349,6 @@ void chapter_of_audit(struct subject *subject)
     audit_plan_add(subject);
     audit_risks_add(subject);
     failures_add(subject);
-    repeat_add(subject, command_of(subject));
+    repetition_add(subject);
     sheet_clear(&sheet);
 }

@@ -39,7 +39,7 @@ bool audit_run(struct audit *audit, struct runner *runner);
 int audit_status(const struct audit *audit);
 
 /* The text of result.json, which the caller frees. Without `twins`, it lacks the cells and risks of the queues that
- * another one stands for, which a short chapter does not read. */
+ * another one stands for, which a chapter does not read. */
 char *audit_json(const struct audit *audit, bool twins);
 /* False: an error was printed. */
 bool audit_write(const struct audit *audit, const char *json, const char *directory);

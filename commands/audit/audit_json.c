@@ -328,12 +328,31 @@ static void json_mistakes(struct json *json, const struct audit *audit)
     json_close(json, ']');
 }
 
+/* Without directories, so that equal files give equal results anywhere. */
+static void json_arguments(struct json *json, const struct import_request *request)
+{
+    json_open(json, "arguments", '[');
+    for (guint i = 0; i < request->file_count + (request->config.bytes != NULL); i++) {
+        g_autofree char *name =
+            g_path_get_basename(i < request->file_count ? request->files[i].name : request->config.name);
+        if (i == request->file_count)
+            json_string(json, NULL, "--config");
+        json_string(json, NULL, name);
+    }
+    for (const char *const *set = request->sets; set != NULL && *set != NULL; set++) {
+        json_string(json, NULL, "--set");
+        json_string(json, NULL, *set);
+    }
+    json_close(json, ']');
+}
+
 static void json_imported(struct json *json, const struct audit *audit)
 {
     const struct imported *imported = audit->input.imported;
     if (imported == NULL)
         return;
     json_open(json, "imported", '{');
+    json_arguments(json, audit->input.files);
     json_texts(json, "unread", imported->unread);
     json_bool(json, "version_guessed", imported->version_guessed);
     json_bool(json, "nodes_guessed", imported->nodes_guessed);

@@ -30,9 +30,9 @@ static int audit_finish(struct audit *audit, struct runner *runner, const struct
         cli_print(json);
     } else {
         bool verbose = options->request.output.verbose;
-        g_autofree char *of_models = options->all ? NULL : audit_json(audit, false);
+        g_autofree char *of_models = audit_json(audit, false);
         struct page_wishes wishes = {.all = options->all || verbose, .verbose = verbose, .directory = directory};
-        struct chapter *chapter = chapter_of_json(of_models != NULL ? of_models : json, wishes);
+        struct chapter *chapter = chapter_of_json(of_models, wishes);
         if (written)
             chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
         chapter_print(chapter);

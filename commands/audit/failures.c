@@ -14,8 +14,8 @@ enum {
     PREFETCHED_MAX = 1000,
     RUN_UP_MS = 800, /* longer than the gaps of any producer, so that all begin the burst together */
     RUN_UP_GAP_MS = 20,
-    BURST_STREAMS_MAX = 20,
-    TURN_GAP_S = 20, /* of a rolling restart */
+    BURST_BUSY_PERCENT = 20, /* of the processor of a node, for the publishes alone */
+    TURN_GAP_S = 20,         /* of a rolling restart */
 };
 
 const struct standard_failure standard_failures[] = {
@@ -71,14 +71,16 @@ static char *clients_text(const char *kind, const char *group, const char *membe
     return scenario_quoted(text);
 }
 
-/* The time between two messages of a producer in the burst. With many queues, the nodes could not confirm the full rate
+/* The time between two messages of a producer in the burst. With many queues, a node could not confirm the full rate
  * in time, and the queues would be empty at the failure. */
 static unsigned burst_gap_ms(const struct scenario *scenario, unsigned messages)
 {
     unsigned streams = 0;
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         streams += 1 + scenario->producers[i].further_count;
-    return CLAMP(streams / BURST_STREAMS_MAX, 1, (STRIKE_MS - SETTLED_MS - RUN_UP_MS - RUN_UP_GAP_MS) / messages);
+    double work_ms = streams * (double)variate_mean(&scenario->cpu) / NS_PER_MS;
+    unsigned longest_ms = (STRIKE_MS - SETTLED_MS - RUN_UP_MS - RUN_UP_GAP_MS) / messages;
+    return (unsigned)CLAMP(100 * work_ms / BURST_BUSY_PERCENT, 1, longest_ms);
 }
 
 /* The consumers stop until the drain, and a burst fills their prefetch and then the queue. It lasts into the failure,

@@ -15,8 +15,8 @@
 struct sheets {
     const struct audit *audit;
     const char *configuration; /* the name of the broker's file */
-    GString *lines, *commands, *clients;
-    GHashTable *known; /* lines of all three */
+    GString *lines, *commands, *clients, *queues;
+    GHashTable *known; /* the lines of all four */
 };
 
 /* Takes ownership of `text`. An empty one gives no file. */
@@ -37,19 +37,28 @@ static void line_add(struct sheets *sheets, GString *sheet, char *line)
 
 /* ---- settings ---- */
 
-static char *queue_word(const struct audit *audit, uint32_t queue)
+static const struct imported_queue *origin_of(const struct audit *audit, uint32_t queue)
 {
-    const char *name = audit_queue_name(audit, queue);
-    const struct imported_queue *origin =
-        audit->input.imported != NULL ? imported_queue(audit->input.imported, name) : NULL;
-    return text_shell_quoted(origin != NULL ? origin->name : name);
+    return audit->input.imported != NULL ? imported_queue(audit->input.imported, audit_queue_name(audit, queue)) : NULL;
+}
+
+static bool comes_from(const struct imported_queue *origin, const char *format)
+{
+    return origin != NULL && g_str_equal(origin->format->name, format);
 }
 
 /* The options are those of natscli's stream_command.go, and of Kafka's kafka-configs.sh. */
 static void setting_write(struct sheets *sheets, const struct real_setting *real, uint32_t queue)
 {
-    g_autofree char *name = queue_word(sheets->audit, queue);
-    if (g_str_has_prefix(real->place, "rabbitmq.conf") || g_str_has_prefix(real->place, "lavinmq.ini")) {
+    const struct imported_queue *origin = origin_of(sheets->audit, queue);
+    g_autofree char *name = text_shell_quoted(origin != NULL ? origin->name : audit_queue_name(sheets->audit, queue));
+    if (comes_from(origin, "strimzi") &&
+        g_str_equal(real->place, "the topic")) { /* the operator would undo a command */
+        bool replicas = g_str_equal(real->name, "replication.factor");
+        line_add(sheets, sheets->queues,
+                 g_strdup_printf("KafkaTopic %s: spec.%s%s = %s", origin->name, replicas ? "replicas" : "config.",
+                                 replicas ? "" : real->name, real->value));
+    } else if (g_str_has_prefix(real->place, "rabbitmq.conf") || g_str_has_prefix(real->place, "lavinmq.ini")) {
         sheets->configuration = *real->place == 'r' ? "rabbitmq.conf" : "lavinmq.ini";
         line_add(sheets, sheets->lines, g_strdup_printf("%s = %s", real->name, real->value));
     } else if (g_str_has_prefix(real->place, "jetstream")) {
@@ -122,8 +131,8 @@ static void changes_write(struct sheets *sheets, const struct plan *plan)
 static bool is_export(const struct rewrite *rewrite)
 {
     for (uint32_t queue = 0; queue < rewrite->queue_count; queue++)
-        if (!g_str_equal(rewrite->queues[queue].origin->format->name, "definitions") &&
-            !g_str_equal(rewrite->queues[queue].origin->format->name, "lavinmq"))
+        if (!comes_from(rewrite->queues[queue].origin, "definitions") &&
+            !comes_from(rewrite->queues[queue].origin, "lavinmq"))
             return false;
     return true;
 }
@@ -189,22 +198,44 @@ static void definitions_add(struct plan *plan, struct sheets *sheets)
         definitions_commands_write(sheets->commands, plan->rewrite, plan->masked);
 }
 
-/* For queues that no export declares: those of an operator, or of the clients. */
-static void declarations_write(struct plan *plan, struct sheets *sheets, bool exported)
+/* A change in the fields of the resource Queue of RabbitMQ's topology operator. */
+static char *resource_line(const struct imported_queue *origin, const struct rewrite_line *line)
 {
-    g_autoptr(GString) changes = g_string_new(NULL);
+    if (!line->declares)
+        return g_strdup_printf("Policy of %s: %s", origin->name, line->text);
+    g_autoptr(GString) text = g_string_new_len(line->text, (gssize)strcspn(line->text, "("));
+    if (g_string_replace(text, "x-queue-type", "spec.type", 1) == 0 &&
+        g_string_replace(text, "x-", "spec.arguments.x-", 1) == 0)
+        g_string_prepend(text, "spec.");
+    return g_strdup_printf("Queue %s: %s", origin->name, g_strchomp(text->str));
+}
+
+/* Without an export, an operator or the clients declare the queues. */
+static void declarations_write(const struct plan *plan, struct sheets *sheets, bool exported)
+{
     for (uint32_t queue = 0; queue < plan->rewrite->queue_count; queue++) {
-        const GArray *lines = plan->rewrite->queues[queue].lines;
+        const struct rewritten_queue *rewritten = &plan->rewrite->queues[queue];
         const char *name = audit_queue_name(sheets->audit, queue);
-        for (guint i = 0; i < lines->len; i++) {
-            const struct rewrite_line *line = &g_array_index(lines, struct rewrite_line, i);
+        for (guint i = 0; i < rewritten->lines->len; i++) {
+            const struct rewrite_line *line = &g_array_index(rewritten->lines, struct rewrite_line, i);
             if (line->declares)
                 line_add(sheets, sheets->clients, g_strdup_printf("clients that declare %s: %s", name, line->text));
             if (!exported)
-                g_string_append_printf(changes, "%s: %s\n", name, line->text);
+                line_add(sheets, sheets->queues,
+                         comes_from(rewritten->origin, "operator") ? resource_line(rewritten->origin, line)
+                                                                   : g_strdup_printf("%s: %s", name, line->text));
         }
     }
-    file_add(plan, "queues.txt", g_strdup(changes->str));
+}
+
+/* The cluster operator writes rabbitmq.conf itself. */
+static void cluster_resource_write(const struct plan *plan, struct sheets *sheets)
+{
+    uint32_t nodes = plan_setup(plan)->scenario->node_count;
+    if (nodes > sheets->audit->input.scenario->node_count)
+        line_add(sheets, sheets->queues, g_strdup_printf("RabbitmqCluster: spec.replicas = %u", nodes));
+    if (sheets->lines->len > 0)
+        g_string_prepend(sheets->lines, "# For spec.rabbitmq.additionalConfig of the RabbitmqCluster\n");
 }
 
 /* A quorum queue that exists gets no replicas on new nodes by itself. */
@@ -238,7 +269,8 @@ void plan_files_add(struct plan *plan, const struct audit *audit)
 {
     g_autoptr(GString) lines = g_string_new(NULL), commands = g_string_new(NULL), clients = g_string_new(NULL);
     g_autoptr(GHashTable) known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    struct sheets sheets = {audit, "", lines, commands, clients, known};
+    g_autoptr(GString) queues = g_string_new(NULL);
+    struct sheets sheets = {audit, "", lines, commands, clients, queues, known};
     if (plan->rewrite != NULL) {
         bool exported = is_export(plan->rewrite);
         if (exported)
@@ -247,6 +279,9 @@ void plan_files_add(struct plan *plan, const struct audit *audit)
         growth_write(commands, plan, audit);
     }
     changes_write(&sheets, plan);
+    if (comes_from(origin_of(audit, 0), "operator"))
+        cluster_resource_write(plan, &sheets);
+    file_add(plan, "queues.txt", text_escaped(queues->str, "\n"));
     if (lines->len > 0 && g_str_equal(sheets.configuration, "lavinmq.ini"))
         g_string_prepend(lines, "[amqp]\n");
     file_add(plan, sheets.configuration, g_strdup(lines->str));

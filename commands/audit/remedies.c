@@ -184,8 +184,9 @@ static bool lacks_consumer_timeout(const struct remedy_target *target)
 static bool lacks_heartbeats(const struct remedy_target *target)
 {
     const struct detector_config *detector = &target->scenario->client_detector;
-    bool amqp = target->scenario->profile == NULL || target->scenario->profile->exchanges;
-    return amqp && detector->kind == DETECTOR_HEARTBEAT && is_long(detector->timeout_ns);
+    const struct profile *profile = target->scenario->profile;
+    bool settable = profile == NULL || profile->exchanges || g_str_equal(profile->title, "NATS");
+    return settable && detector->kind == DETECTOR_HEARTBEAT && is_long(detector->timeout_ns);
 }
 
 static bool lacks_ticks(const struct remedy_target *target)
@@ -281,7 +282,7 @@ const struct remedy remedies[] = {
      OUTAGES, NATURE_SILENCE, "detector.timeout=2500ms", .cluster_lacks = lacks_ticks},
     {"pause-minority", "pause the minority", "a node that is cut off from the majority serves no client",
      LOST | OUTAGES, NATURE_SILENCE, "partition-handling=pause-minority", .cluster_lacks = lacks_pause},
-    {"fsync", "fsync before each confirm", "the fsyncs of the disk limit the throughput", LOST, NATURE_CRASH,
+    {"fsync", "sync the disk before each confirm", "the fsyncs of the disk limit the throughput", LOST, NATURE_CRASH,
      "fsync=each", .queue_lacks = lacks_fsync, .slows = true},
     {"confirm-all", "confirm after all replicas", "the slowest replica delays each confirm", LOST, OF_NODES,
      "confirm-after=all", .queue_lacks = lacks_all_confirms, .slows = true},

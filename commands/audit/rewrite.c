@@ -42,6 +42,10 @@ bool rewrite_is_possible(const struct scenario *scenario, const struct imported 
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
         if (imported_queue(imported, scenario->queues[queue].name) == NULL)
             return false;
+    const struct tree_node *policy;
+    for (guint i = 0; (policy = entry_at(imported->definitions, "policies", i)) != NULL; i++)
+        if (tree_get(policy, "value") != NULL) /* the form of a parameter, which no broker accepts there */
+            return false;
     return true;
 }
 

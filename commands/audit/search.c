@@ -10,6 +10,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "analysis/text/words.h"
 #include "commands/audit/plan.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -354,6 +355,29 @@ static void rounds_run(struct search *search)
     plan_free(losing);
 }
 
+/* Names the queues whose remaining risks have a remedy that they must not get. */
+static void bars_note(struct search *search)
+{
+    struct audit *audit = search->audit;
+    const struct table *table = audit->plan != NULL ? audit->plan->table : audit->table;
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    for (uint32_t queue = 0; queue < audit->input.scenario->queue_count; queue++) {
+        remedy_set fitting = 0;
+        for (guint i = 0; audit->barred[queue] != 0 && i < table->trials->len * HARMS; i++)
+            if (audit_finding(audit, table, (struct audit_row){queue, i / HARMS}, i % HARMS) == FINDING_RISK)
+                fitting |= remedies_against(i % HARMS, table_trial(table, i / HARMS)->failure);
+        if ((fitting & audit->barred[queue]) != 0)
+            g_ptr_array_add(names, (char *)audit_queue_name(audit, queue));
+    }
+    g_autofree char *list = names_words(names, 4);
+    if (names->len > 0)
+        g_ptr_array_insert(
+            audit->notes, 0,
+            g_strdup_printf("a plan keeps temporary queues, streams, the limits of operators, and limits "
+                            "before a dead end, so risks remain in %s",
+                            list));
+}
+
 bool plan_search(struct audit *audit)
 {
     const struct kinds *kinds = audit->table->kinds;
@@ -375,6 +399,7 @@ bool plan_search(struct audit *audit)
                             .setups = setups,
                             .probes = probes};
     rounds_run(&search);
+    bars_note(&search);
     if (audit->plan != NULL)
         plan_describe(audit->plan, audit);
     return !search.interrupted;

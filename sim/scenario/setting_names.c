@@ -48,6 +48,7 @@ static const struct setting {
     {"lavinmq", "cluster.client-detector.timeout", "heartbeat", "lavinmq.ini and the client, seconds", "never=0",
      .step_ns = NS_PER_S},
     {"nats-*", "queues.*.replicas", "num_replicas", .place = "the stream"},
+    {"nats-*", "cluster.client-detector.timeout", "ping interval", "the client, seconds", .step_ns = NS_PER_S},
     {"nats-*", "queues.*.ttl", "max_age", "the stream", "never=0", .step_ns = 1},
     {"nats-*", "queues.*.max-length", "max_msgs", "the stream", .words = "unlimited=-1"},
     {"nats-*", "queues.*.max-bytes", "max_bytes", "the stream", .words = "unlimited=-1"},

@@ -1,5 +1,5 @@
 /* Which queues are equal, and which ones a reduced scenario keeps. */
-#include "commands/audit/kinds.h"
+#include "commands/audit/table.h"
 #include "tests/audit/audited.h"
 
 /* `expected` has a letter for each queue: its kind, in upper case if the reduced scenario keeps it. */
@@ -87,6 +87,33 @@ static void a_queue_that_gets_all_messages_does_not_keep_all_queues(G_GNUC_UNUSE
     assert_null(tree_get(tree_get(audited.imported->tree, "queues"), "b"));
 }
 
+/* These nodes are as busy with 10 queues as usual ones with 250. */
+static void each_kind_has_its_backlog_at_the_failure_on_a_busy_node(G_GNUC_UNUSED void **state)
+{
+    static const struct standard_failure brief = {"brief",         "a kill",     "kill", "restart: 1s",
+                                                  REACH_LAST_NODE, NATURE_CRASH, 1,      0};
+    g_autoptr(GString) text = g_string_new("profile: rabbitmq-4.2\ncluster: {nodes: 3, cpu: 250us}\n"
+                                           "producers: {p: {queue: q0, rate: 2/s}}\nqueues:\n");
+    for (int i = 0; i < 10; i++)
+        g_string_append_printf(text, "  q%d: {replication: %s, max-length: %d}\n", i, i % 2 ? "quorum" : "none",
+                               900 + i);
+    g_autoptr(GPtrArray) problems = NULL, notes = NULL, trials = g_ptr_array_new();
+    struct scenario *scenario = scenario_load_bytes("s.yaml", text->str, text->len, NULL, &problems);
+    struct table *table = table_new(scenario, scenario->source, &(struct table_wishes){.label = ""}, &notes);
+    struct request request = {.seeds.runs = 1, .jobs = 1, .output.quiet = true};
+    struct runner *runner = runner_new(&request);
+    struct trial *trial = trial_new(&brief, table->setup);
+    g_ptr_array_add(trials, trial);
+    assert_true(trials_run(trials, runner, ""));
+    assert_int_equal(table->kinds->count, 10);
+    assert_true(trial->cases[1].backlog);
+    assert_string_equal(trial->sound ? "" : trial->cases[1].problem, "");
+    trial_free(trial);
+    runner_free(runner, EXIT_HELD);
+    table_free(table);
+    scenario_free(scenario);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -97,6 +124,7 @@ int main(void)
         cmocka_unit_test(a_client_with_its_own_node_keeps_all_queues_apart),
         cmocka_unit_test(among_many_rates_the_busiest_queue_is_the_model),
         cmocka_unit_test(a_queue_that_gets_all_messages_does_not_keep_all_queues),
+        cmocka_unit_test(each_kind_has_its_backlog_at_the_failure_on_a_busy_node),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

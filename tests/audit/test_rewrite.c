@@ -136,6 +136,18 @@ static void the_text_has_no_secret(G_GNUC_UNUSED void **state)
     assert_int_equal(changed.masked, 3);
 }
 
+static void odd_entries_stay_as_they_are(G_GNUC_UNUSED void **state)
+{
+    g_auto(changed_t) changed = changed_new(
+        V4 "'vhosts': [5], 'parameters': 'none', 'policies': [{'name': 'a', 'definition': 5}, {'pattern': '('}],"
+           "'queues': [{'name': '1', 'arguments': []}, {'name': 'true'}, {'name': '1', 'durable': false, 'arguments': "
+           "null}]",
+        "quorum", 2);
+    assert_true(AFTER(0).quorum && AFTER(0).durable && AFTER(1).quorum);
+    assert_null(strstr(strstr(changed.text, "\"1\"") + 1, "\"1\""));
+    assert_non_null(strstr(changed.text, "\"definition\": 5"));
+}
+
 static char *random_lines(GRand *dice)
 {
     GString *text = g_string_new(NULL);
@@ -193,6 +205,7 @@ int main(void)
         cmocka_unit_test(keys_that_the_version_refuses_go_and_change_no_other_queue),
         cmocka_unit_test(temporary_queues_and_the_limits_of_an_operator_stay),
         cmocka_unit_test(the_text_has_no_secret),
+        cmocka_unit_test(odd_entries_stay_as_they_are),
         cmocka_unit_test(the_diff_turns_any_text_into_any_other),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
