@@ -61,6 +61,8 @@ void plan_describe(struct plan *plan, const struct audit *audit);
 void plan_settings_add(const struct plan *plan, unsigned remedy, uint32_t queue, GPtrArray *texts);
 /* The broker's own setting for an argument of --set of a remedy. False: it has none. */
 bool plan_setting_find(const struct scenario *scenario, const char *set, struct real_setting *ret_setting);
+/* The same as a line, which the caller frees; or NULL. */
+char *plan_setting_text(const struct scenario *scenario, const char *set);
 
 /* plan_files.c */
 void plan_files_add(struct plan *plan, const struct audit *audit);

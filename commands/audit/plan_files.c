@@ -97,17 +97,18 @@ static void change_write(struct sheets *sheets, const struct plan *plan, const s
 {
     struct real_setting real = {0};
     bool found = plan_setting_find(plan->intended->scenario, change->set, &real);
-    g_autofree char *value = real.value;
     const char *clients = clients_of(change->set, found ? &real : NULL);
     if (found)
         setting_write(sheets, &real, queue);
+    g_free(real.value);
     if (clients == NULL)
         return;
     g_autofree char *who = g_str_has_prefix(change->set, "cluster.")
                                ? g_strdup("all clients")
                                : g_strdup_printf("%s of %s", clients, audit_queue_name(sheets->audit, queue));
-    g_autofree char *setting = found ? g_strdup_printf(" (%s = %s)", real.name, value) : g_strdup("");
-    line_add(sheets, sheets->clients, g_strdup_printf("%s: %s%s", who, remedies[change->remedy].advice, setting));
+    g_autofree char *setting = plan_setting_text(plan->intended->scenario, change->set);
+    line_add(sheets, sheets->clients,
+             g_strconcat(who, ": ", remedies[change->remedy].advice, setting != NULL ? ": " : NULL, setting, NULL));
 }
 
 static void changes_write(struct sheets *sheets, const struct plan *plan)

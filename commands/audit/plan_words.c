@@ -70,6 +70,18 @@ bool plan_setting_find(const struct scenario *scenario, const char *set, struct 
     return profile_setting_find(scenario, path, value, ret_setting) && ret_setting->value != NULL;
 }
 
+char *plan_setting_text(const struct scenario *scenario, const char *set)
+{
+    struct real_setting real = {0};
+    bool found = plan_setting_find(scenario, set, &real);
+    g_autofree char *theirs = real.value;
+    if (real.name != NULL || g_str_has_suffix(set, "}"))
+        return found ? g_strdup_printf("%s = %s (%s)", real.name, theirs, real.place) : NULL;
+    const char *value = strrchr(set, '=') + 1;
+    g_autofree char *path = g_strndup(set, (gsize)(value - set - 1));
+    return profile_setting_text(scenario, path, value);
+}
+
 void plan_settings_add(const struct plan *plan, unsigned remedy, uint32_t queue, GPtrArray *texts)
 {
     if (plan->rewrite != NULL && remedy_is_in(plan->rewrite->remedies, remedy)) {
@@ -82,13 +94,10 @@ void plan_settings_add(const struct plan *plan, unsigned remedy, uint32_t queue,
     const GArray *changes = plan->intended->changes[queue];
     for (guint i = 0; i < changes->len; i++) {
         const struct setup_change *change = &g_array_index(changes, struct setup_change, i);
-        struct real_setting real;
-        if (change->remedy != remedy || !plan_setting_find(plan->intended->scenario, change->set, &real))
-            continue;
-        g_autofree char *text = g_strdup_printf("%s = %s (%s)", real.name, real.value, real.place);
-        if (!g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL))
+        g_autofree char *text =
+            change->remedy == remedy ? plan_setting_text(plan->intended->scenario, change->set) : NULL;
+        if (text != NULL && !g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL))
             g_ptr_array_add(texts, g_steal_pointer(&text));
-        g_free(real.value);
     }
 }
 

@@ -93,9 +93,6 @@ bool profile_setting_find(const struct scenario *scenario, const char *path, con
                           struct real_setting *ret_setting)
 {
     g_autofree char *dashed = g_strdelimit(g_strdup(path), "_", '-');
-    char *dependent = kafka_timeout_text(scenario, dashed, value);
-    if (dependent != NULL)
-        return dependent;
     for (size_t i = 0; scenario->profile && i < G_N_ELEMENTS(settings); i++) {
         const struct setting *setting = &settings[i];
         if (!g_pattern_match_simple(setting->profiles, scenario->profile->name) ||
@@ -109,6 +106,10 @@ bool profile_setting_find(const struct scenario *scenario, const char *path, con
 
 char *profile_setting_text(const struct scenario *scenario, const char *path, const char *value)
 {
+    g_autofree char *dashed = g_strdelimit(g_strdup(path), "_", '-');
+    char *dependent = kafka_timeout_text(scenario, dashed, value);
+    if (dependent != NULL)
+        return dependent;
     struct real_setting real;
     if (!profile_setting_find(scenario, path, value, &real))
         return NULL;

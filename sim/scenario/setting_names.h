@@ -14,7 +14,7 @@ struct real_setting {
     const char *name, *place;
     char *value; /* NULL: the broker has no such value. The caller frees it */
 };
-/* The same in its parts. False: there is no such setting. */
+/* The same in its parts. False: there is no such setting, or it depends on others, as the timeouts of Kafka do. */
 bool profile_setting_find(const struct scenario *scenario, const char *path, const char *value,
                           struct real_setting *ret_setting);
 
