@@ -21,9 +21,11 @@ CALM_S = 4  # after the last fault
 class Broker:
     installation: str  # for tests/brokers
     profile: str
-    weight: int
+    weight: int  # 0: it is drawn only if it is named
     boot_s: tuple[int, int]  # expected, from a restart until the node serves
     replications: tuple[str, ...]
+    warm_up_s: int = 1
+    duration_max_s: int = DURATION_MAX_S
 
     @property
     def name(self) -> str:
@@ -34,6 +36,7 @@ BROKERS = (
     Broker("rabbitmq-4.2", "rabbitmq-4.2", 5, (5, 8), ("quorum", "quorum", "none")),
     Broker("rabbitmq-3.10", "rabbitmq-3.10", 3, (5, 8), ("quorum", "none", "passive", "passive", "active")),
     Broker("nats", "nats-2.9", 2, (0, 0), ("quorum", "quorum", "none")),
+    Broker("kafka", "kafka-4", 0, (3, 6), ("passive",) * 5 + ("none",), warm_up_s=3, duration_max_s=36),  # a session ends after 9 s
 )
 
 
@@ -98,28 +101,32 @@ def node_names(count: int) -> list[str]:
 def fault_draw(dice: Dice, case: Case, at_s: int) -> Fault:
     rest = node_names(case.cluster["nodes"])
     action = dice.pick([action for action in ACTIONS if action != "alarm" or case.broker.name == "rabbitmq"])
+    controllers = [f"c{number + 1}" for number in range(case.cluster.get("controllers", 0))]
     first = dice.pick(rest + ["n1"])  # n1 leads the queue at first
     rest.remove(first)
     second = dice.pick(rest)
     hit = sorted([first, second]) if len(rest) > 1 and dice.one_in(4) else [first]
     fault = Fault(action, hit if len(hit) > 1 else first, at_s, dice.pick((1, 2, 3, 5) if action in RESTARTING else (2, 3, 5, 8, 12)))
     if action == "partition":
-        fault.target = [hit, [node for node in rest if node not in hit]]
+        fault.target = [hit, [node for node in rest if node not in hit] + controllers]
     elif action == "cut":
         fault.target = f"{first} <-> {second}"
     elif action == "rolling-restart":
-        fault.target, fault.keys = "all", {"how": dice.pick(("stop", "kill")), "gap": "1s"}
+        fault.target = node_names(case.cluster["nodes"]) if controllers else "all"
+        fault.keys = {"how": dice.pick(("stop", "kill")), "gap": "1s"}
     elif action == "disconnect":
         fault.target, fault.length_s = dice.pick(("consumer c", "producer p")), 0
     elif action in ("stall", "kill consumer"):
-        fault.action, fault.target = action.split()[0], "consumer c"
+        fault.action, fault.target = action.split()[0], "consumer c 1" if case.broker.name == "kafka" else "consumer c"
+    if case.broker.name == "kafka" and action in RESTARTING and dice.one_in(3):
+        fault.length_s += 10  # longer than its session
     return fault
 
 
 def faults_draw(dice: Dice, case: Case) -> None:
     count = dice.pick((1, 1, 2, 2, 3))
-    while not case.faults or duration_s(case) > DURATION_MAX_S:
-        case.faults = [fault_draw(dice, case, dice.pick((2, 3, 4)))]
+    while not case.faults or duration_s(case) > case.broker.duration_max_s:
+        case.faults = [fault_draw(dice, case, case.broker.warm_up_s + dice.pick((1, 2, 3)))]
         while len(case.faults) < count:
             last = case.faults[-1]
             overlaps = last.length_s > 1 and dice.one_in(2)
@@ -147,6 +154,22 @@ def clients_draw(dice: Dice, case: Case) -> None:
         case.cluster["client-detector"] = {"timeout": dice.pick(("3s", "5s"))}
 
 
+def kafka_draw(dice: Dice, case: Case) -> None:
+    case.cluster = {"nodes": dice.pick((3, 3, 3, 4))} | ({} if dice.one_in(3) else {"controllers": 1})
+    case.queue["partitions"] = dice.pick((1, 1, 2, 3))
+    if case.queue["replication"] == "passive":
+        case.queue |= {"replicas": dice.pick((2, 3, 3)), "min-in-sync": dice.pick((1, 2, 2)), "lag-timeout": dice.pick(("6s", "30s"))}
+        if dice.one_in(5):
+            case.queue["election"] = {"kind": "unclean"}
+    acks = dice.pick((0, 1, 1, "all", "all", "all"))
+    case.producer |= {"every": f"{dice.pick((20, 50))}ms", "keys": case.queue["partitions"], "acks": acks,
+                      "idempotent": acks == "all" and dice.one_in(2), "retry": {"timeout": dice.pick(("12s", "60s", "60s"))}}
+    if dice.one_in(5):
+        case.producer["deadline"] = "5s"
+    case.consumer |= {"count": dice.pick((1, 1, 2)), "service": f"{dice.pick((1, 3))}ms", "commit": dice.pick(("auto", "auto", "manual")),
+                      "session-timeout": dice.pick(("8s", "12s", "45s"))}
+
+
 RULES = ({"ttl": "2s"}, {"ttl": "2s", "dead-letter": {"queue": "parked"}}, {"max-length": 20}, {"max-length": 20, "overflow": "reject"},
          {"single-active-consumer": True}, {"delivery-limit": 2})
 RULE_KEYS = {key for rule in RULES for key in rule}
@@ -159,11 +182,12 @@ def without(tree: Tree, *keys: str) -> Tree:
 def draw(seed: int, number: int, installation: Optional[str] = None) -> Case:
     """The same arguments give the same case. `crashq live` may refuse it, and its faults may have no effect."""
     dice = Dice(seed << 32 | number)
-    broker = dice.pick([broker for broker in BROKERS for _ in range(broker.weight) if installation in (None, broker.installation)])
-    library = {"queue": "q", "client": "librabbitmq" if broker.name == "rabbitmq" else "none"}
+    named = [broker for broker in BROKERS if broker.installation == installation]
+    broker = dice.pick(named or [broker for broker in BROKERS for _ in range(broker.weight)])
+    library = {"queue": "q", "client": {"rabbitmq": "librabbitmq", "kafka": "librdkafka"}.get(broker.name, "none")}
     case = Case(f"drawn-{seed}-{number}", broker, {"nodes": dice.pick((2, 3, 3, 3, 3, 4, 5, 5))},
                 {"replication": dice.pick(broker.replications)}, dict(library), dict(library), [])
-    clients_draw(dice, case)
+    (kafka_draw if broker.name == "kafka" else clients_draw)(dice, case)
     if broker.name == "rabbitmq" and dice.one_in(4):
         case.queue |= dice.pick(RULES if case.queue["replication"] == "quorum" else RULES[:-1])
     faults_draw(dice, case)
@@ -173,8 +197,8 @@ def draw(seed: int, number: int, installation: Optional[str] = None) -> Case:
 def plain(case: Case) -> Case:
     """Without all that few recordings have, so that its evidence can be 'measured'. It is invalid if it names a fourth node."""
     producer = without(case.producer, "rate") | {"every": case.producer.get("every", "100ms")}
-    return Case(f"{case.name}-plain", case.broker, {"nodes": 3}, without(case.queue, *RULE_KEYS), producer,
-                without(case.consumer, "count", "service"), case.faults[:1])
+    return Case(f"{case.name}-plain", case.broker, without(case.cluster, "client-detector") | {"nodes": 3}, without(case.queue, *RULE_KEYS),
+                producer, without(case.consumer, "count", "service"), case.faults[:1])
 
 
 # ---- simpler cases ----
@@ -215,8 +239,10 @@ def fault_tree(fault: Fault) -> Tree:
 def scenario_of(case: Case) -> str:
     parked = {"parked": {"replication": case.queue["replication"]}} if "dead-letter" in case.queue else {}
     tree = {"name": case.name, "description": "A drawn case for the comparison with a real broker.", "profile": case.broker.profile,
-            "warm-up": "1s", "duration": f"{duration_s(case)}s", "drain": {"for": f"{DRAIN_S}s"}, "cluster": case.cluster,
-            "queues": {"q": case.queue} | parked, "producers": {"p": case.producer}, "consumers": {"c": case.consumer}}
+            "warm-up": f"{case.broker.warm_up_s}s", "duration": f"{duration_s(case)}s", "drain": {"for": f"{DRAIN_S}s"},
+            "cluster": case.cluster, "queues": {"q": case.queue} | parked, "producers": {"p": case.producer}, "consumers": {"c": case.consumer}}
+    if case.broker.name == "kafka":
+        tree["measures"] = {"min-outage": "500ms"}  # a starting broker takes the processors from the others
     lines = [f"{key}: {json.dumps(value)}" for key, value in tree.items()]
     lines += ["faults:"] + [f"  - {json.dumps(fault_tree(fault))}" for fault in case.faults]
     return "\n".join(lines).replace('"', "") + "\n"  # no value needs quotes
