@@ -302,7 +302,7 @@ static bool failed_rules_drop(struct evaluation *evaluation, bool *chosen, const
 int alerts_evaluate(struct evaluation *evaluation)
 {
     const GPtrArray *rules = evaluation->rules;
-    g_autofree bool *chosen = g_new(bool, rules->len);
+    g_autofree bool *chosen = g_new0(bool, rules->len);
     for (guint i = 0; i < rules->len; i++)
         chosen[i] = evaluation->all || ((const struct alert_rule *)rules->pdata[i])->obstacle == NULL;
     evaluation->alerts = g_array_new(FALSE, FALSE, sizeof(struct alert));
