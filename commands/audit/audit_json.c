@@ -202,7 +202,7 @@ static void json_remedy(struct json *json, const struct audit *audit, struct aud
     if (removes ||
         (after != NULL && !after->at_least && 2 * after->value <= audit_figure(audit->table, row, harm)->value))
         advice_find(&(struct advice){text, sets, settings}, audit, row, harm);
-    if (text->len == 0) {
+    if (table == NULL || text->len == 0) {
         json_string(json, "remedy", NULL);
         return;
     }

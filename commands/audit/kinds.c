@@ -381,8 +381,8 @@ bool kinds_reduce(struct tree_node *tree, const struct scenario *scenario, const
         return false;
     g_autofree bool *queues = g_new0(bool, scenario->queue_count);
     g_autofree bool *producers = g_new0(bool, scenario->producer_count);
-    g_autofree bool *consumers = g_new(bool, scenario->consumer_count);
-    g_autofree bool *bindings = g_new(bool, scenario->binding_count);
+    g_autofree bool *consumers = g_new0(bool, scenario->consumer_count);
+    g_autofree bool *bindings = g_new0(bool, scenario->binding_count);
     g_autoptr(GArray) order = g_array_new(FALSE, FALSE, sizeof(uint32_t));
     struct sample sample = {kinds, graph_new(scenario), queues, producers, order};
     sample_choose(&sample);

@@ -76,7 +76,7 @@ static bool definitions_change(struct plan *plan, const struct audit *audit, con
 static bool plan_apply(struct plan *plan, const struct audit *audit, const struct gain *gains)
 {
     uint32_t queues = audit->input.scenario->queue_count;
-    g_autofree remedy_set *applied = g_new(remedy_set, queues);
+    g_autofree remedy_set *applied = g_new0(remedy_set, queues);
     for (uint32_t queue = 0; queue < queues; queue++)
         applied[queue] = setup_remedies(plan->intended, queue);
     steps_list(plan, applied, gains);

@@ -383,7 +383,7 @@ bool plan_search(struct audit *audit)
     const struct kinds *kinds = audit->table->kinds;
     size_t figures = (size_t)kinds->count * audit->table->trials->len * HARMS;
     g_autofree remedy_set *wanted = g_new0(remedy_set, kinds->count);
-    g_autofree double *reached = g_new(double, figures);
+    g_autofree double *reached = g_new0(double, figures);
     g_autoptr(GPtrArray) goals = g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref);
     g_autoptr(GHashTable) setups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_autoptr(GHashTable) probes = g_hash_table_new(g_str_hash, g_str_equal);

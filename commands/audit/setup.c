@@ -20,8 +20,9 @@ struct setup *setup_new(const char *file, struct tree_node *tree, const char *la
         return NULL;
     }
     struct setup *setup = g_new(struct setup, 1);
-    *setup = (struct setup){g_strdup(label), tree, scenario, g_new(GArray *, scenario->queue_count)};
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+    *setup =
+        (struct setup){g_strdup(label), tree, scenario, scenario->queue_count, g_new(GArray *, scenario->queue_count)};
+    for (uint32_t queue = 0; queue < setup->queue_count; queue++) {
         setup->changes[queue] = g_array_new(FALSE, FALSE, sizeof(struct setup_change));
         g_array_set_clear_func(setup->changes[queue], change_clear);
     }
@@ -32,7 +33,7 @@ void setup_free(struct setup *setup)
 {
     if (setup == NULL)
         return;
-    for (uint32_t queue = 0; queue < setup->scenario->queue_count; queue++)
+    for (uint32_t queue = 0; queue < setup->queue_count; queue++)
         g_array_unref(setup->changes[queue]);
     g_free(setup->changes);
     scenario_free(setup->scenario);
@@ -64,7 +65,7 @@ static bool sets_apply(struct setup *setup, const char *const *sets)
 
 static void remedy_apply(struct setup *setup, unsigned remedy, const remedy_set *wanted)
 {
-    uint32_t queues = setup->scenario->queue_count;
+    uint32_t queues = setup->queue_count;
     g_autoptr(GPtrArray) all = g_ptr_array_new(); /* the changes own the texts */
     g_autoptr(GHashTable) known = g_hash_table_new(g_str_hash, g_str_equal);
     g_autofree guint *before = g_new(guint, queues);

@@ -13,7 +13,8 @@ struct setup {
     char *label; /* in the names of its files, such as "+plan" */
     struct tree_node *tree;
     struct scenario *scenario;
-    GArray **changes; /* by queue: struct setup_change */
+    uint32_t queue_count; /* no remedy changes it */
+    GArray **changes;     /* by queue: struct setup_change */
 };
 
 /* Takes ownership of `tree`. Returns NULL after a problem; *ret_problems is as for scenario_load_tree(). */

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "commands/import/door.h"
+#include "models/base/check.h"
 #include "sim/scenario/load.h"
 
 #define V3 "'rabbit_version': '3.13.7', "
@@ -39,7 +40,7 @@ static inline audited_t audited_text(const char *json)
         fail_msg("%s", ((const struct scenario_problem *)problems->pdata[0])->message);
     else
         audited.scenario = scenario_load_tree("d.json", audited.imported->tree, NULL, &notes);
-    assert_non_null(audited.scenario);
+    CHECK(audited.scenario != NULL);
     return audited;
 }
 
