@@ -28,7 +28,8 @@ static void watch_set_role(struct recorder *recorder, struct queue_watch *watch,
 static void watch_two_primaries(struct recorder *recorder, int64_t now_ns)
 {
     bool two = false;
-    for (uint32_t queue = 0; recorder->contested > 0 && !two && queue < recorder->scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; recorder->contested > 0 && !two && queue < scenario_queue_total(recorder->scenario);
+         queue++) {
         uint32_t primaries = 0;
         for (uint32_t node = 0; node < recorder->nodes; node++)
             primaries +=
@@ -190,7 +191,7 @@ static void watch_role(struct recorder *recorder, int64_t now_ns, struct queue_w
 
 void cluster_role(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
-    if (seen->queue >= recorder->scenario->queue_count || seen->actor >= recorder->nodes)
+    if (seen->queue >= scenario_queue_total(recorder->scenario) || seen->actor >= recorder->nodes)
         return;
     struct queue_watch *watch = &recorder->watches[seen->queue];
     enum broker_role role = (enum broker_role)seen->value;
@@ -216,7 +217,7 @@ void cluster_crashed(struct recorder *recorder, int64_t now_ns, const struct obs
         return;
     cluster_watched(recorder, now_ns);
     recorder->mistaken[seen->actor] = recorder->orphaned[seen->actor] = 0;
-    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; queue < scenario_queue_total(recorder->scenario); queue++) {
         struct queue_watch *watch = &recorder->watches[queue];
         uint16_t node = (uint16_t)(1u << seen->actor);
         recorder->elections_split += (watch->candidates & node) != 0;
@@ -230,7 +231,7 @@ void cluster_crashed(struct recorder *recorder, int64_t now_ns, const struct obs
  * send confirms. */
 void cluster_confirmed(struct recorder *recorder, int64_t now_ns, uint32_t queue, uint32_t node)
 {
-    if (queue >= recorder->scenario->queue_count)
+    if (queue >= scenario_queue_total(recorder->scenario))
         return;
     const struct queue_watch *watch = &recorder->watches[queue];
     bool forwards = scenario_forwards(recorder->scenario, queue) &&
@@ -259,7 +260,7 @@ void cluster_fault(struct recorder *recorder, const struct history_event *event)
     /* After a crash, the node reports its new role. After other faults, it may have kept the old one. */
     if (event->kind == HISTORY_FAULT_ENDS && !(effects & FAULT_CRASHES) &&
         MAX(event->actor, event->value) < recorder->nodes)
-        for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++)
+        for (uint32_t queue = 0; queue < scenario_queue_total(recorder->scenario); queue++)
             watch_recovery(recorder, event->time_ns, queue);
     if (event->actor >= recorder->nodes || event->actor != event->value)
         return;
@@ -268,7 +269,7 @@ void cluster_fault(struct recorder *recorder, const struct history_event *event)
         orphans_add(recorder, event->actor);
     if (event->kind == HISTORY_FAULT_ENDS || !(effects & (FAULT_CRASHES | FAULT_DISCONNECTS)))
         return;
-    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++)
+    for (uint32_t queue = 0; queue < scenario_queue_total(recorder->scenario); queue++)
         watch_cut_off(recorder, &recorder->watches[queue], event->actor);
 }
 
@@ -307,7 +308,7 @@ void cluster_gave_up(struct recorder *recorder, int64_t now_ns, const struct his
     if (cause == NULL && (recorder->orphaned[watcher] >> suspect & 1) != 0)
         cause = &recorder->crashes[suspect];
     recorder->orphaned[watcher] &= (uint16_t) ~(1u << suspect);
-    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; queue < scenario_queue_total(recorder->scenario); queue++) {
         struct queue_watch *watch = &recorder->watches[queue];
         if (watch->primary == watcher || watch->primary == suspect)
             watch_primary_lost(recorder, watch, watch->primary == watcher ? suspect : watcher);
@@ -327,7 +328,7 @@ void cluster_gave_up(struct recorder *recorder, int64_t now_ns, const struct his
 void cluster_suspected(struct recorder *recorder, const struct history_event *event)
 {
     cluster_gave_up(recorder, event->time_ns, event);
-    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; queue < scenario_queue_total(recorder->scenario); queue++) {
         struct queue_watch *watch = &recorder->watches[queue];
         if (watch->primary == event->value && watch->role[event->actor] == ROLE_BACKUP)
             watch_loss_noticed(recorder, event->time_ns, watch, event->actor);
@@ -338,7 +339,7 @@ void cluster_suspected(struct recorder *recorder, const struct history_event *ev
 void cluster_trusted(struct recorder *recorder, const struct history_event *event)
 {
     cluster_connected(recorder, event);
-    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; queue < scenario_queue_total(recorder->scenario); queue++) {
         struct queue_watch *watch = &recorder->watches[queue];
         bool by_leader = watch->primary == event->actor;
         uint32_t follower = by_leader ? event->value : event->actor;

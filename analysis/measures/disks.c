@@ -14,9 +14,9 @@ static bool node_has_part(const struct scenario_queue *queue, uint32_t node)
 
 void disks_damaged(struct recorder *recorder, uint32_t node)
 {
-    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; queue < scenario_queue_total(recorder->scenario); queue++) {
         const struct scenario_queue *scenario = &recorder->scenario->queues[queue];
-        struct queue_traffic *traffic = &recorder->traffic[queue];
+        struct queue_traffic *traffic = &recorder->traffic[scenario_topic(recorder->scenario, queue)];
         if (node_has_part(scenario, node))
             traffic->unsound |= (uint16_t)(1U << node);
         traffic->outnumbered |= 2 * bits_count(traffic->unsound) > bits_count(scenario->replicas);

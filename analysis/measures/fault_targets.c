@@ -1,6 +1,7 @@
 /* The nodes and clients that a fault hit, as text. */
 #include "analysis/measures/timeline.h"
 #include "models/base/limits.h"
+#include "sim/scenario/logs.h"
 
 static void put_member(GString *text, const char *group, uint32_t member)
 {
@@ -15,9 +16,11 @@ static void put_actor(GString *text, const struct scenario *scenario, uint32_t a
         return;
     }
     uint32_t client = actor - scenario->node_count;
-    for (uint32_t i = 0; i < scenario->producer_count; client -= scenario->producers[i++].count)
-        if (client < scenario->producers[i].count) {
-            put_member(text, scenario->producers[i].name, client);
+    for (uint32_t i = 0; i < scenario->producer_count; client -= producer_clients(&scenario->producers[i++]))
+        if (client < producer_clients(&scenario->producers[i])) {
+            put_member(text, scenario->producers[i].name, client / producer_lanes(&scenario->producers[i]));
+            if (scenario->producers[i].lanes > 0)
+                g_string_append_printf(text, "p%u", client % scenario->producers[i].lanes);
             return;
         }
     for (uint32_t i = 0; i < scenario->consumer_count; client -= scenario->consumers[i++].count)

@@ -8,8 +8,8 @@
 /* A follower that is down still has the messages that its leader has removed since. */
 bool holdings_keep(const struct recorder *recorder, uint32_t queue, const struct ledger_entry *entry)
 {
-    bool passive =
-        queue < recorder->scenario->queue_count && recorder->scenario->queues[queue].replication == REPLICATION_PASSIVE;
+    bool passive = queue < scenario_queue_total(recorder->scenario) &&
+                   recorder->scenario->queues[queue].replication == REPLICATION_PASSIVE;
     if (!passive || recorder->watches[queue].epoch == 0)
         return entry->held_by != 0;
     const struct queue_watch *watch = &recorder->watches[queue];
@@ -110,9 +110,8 @@ void holdings_recovered(struct recorder *recorder, const struct observation *see
  * hold nearly the same messages, so the longest replica counts. After a restart, a replica also holds messages that
  * other replicas delivered in the meantime. They count as waiting until they are acknowledged there. */
 
-/* `held` is the sum of ready and unacknowledged messages of one node. */
-static void queue_length_set(struct recorder *recorder, struct queue_length *queue, int64_t now_ns, uint64_t ready,
-                             uint64_t unacked, uint64_t held)
+void queue_length_set(struct recorder *recorder, struct queue_length *queue, int64_t now_ns, uint64_t ready,
+                      uint64_t unacked, uint64_t held)
 {
     queue->ready_integral += (int128)queue->ready * (now_ns - queue->since_ns);
     queue->held_integral += (int128)queue->held * (now_ns - queue->since_ns);
@@ -128,6 +127,7 @@ static void queue_length_set(struct recorder *recorder, struct queue_length *que
     }
     queue->ready = ready;
     queue->held = held;
+    queue->held_max = MAX(queue->held_max, held);
     queue->ready_max = MAX(queue->ready_max, ready);
     queue->unacked_max = MAX(queue->unacked_max, unacked);
     timeline_waiting(recorder->timeline, now_ns, recorder->waiting);

@@ -239,6 +239,13 @@ static double queue_in_system(const struct measured_run *run)
     return queue_mean(run, queue->held_integral, queue->held);
 }
 
+static double queue_lag(const struct measured_run *run)
+{
+    if (!run->recorder->scenario->queues[run->subject].is_log)
+        return NAN;
+    return run->name == 0 ? queue_in_system(run) : (double)run->recorder->queues[run->subject].held_max;
+}
+
 static double queue_unacked(const struct measured_run *run)
 {
     return (double)run->recorder->queues[run->subject].unacked_max;
@@ -278,13 +285,22 @@ static bool queue_has(const struct measured_run *run, int replication)
 
 static double leader_changes(const struct measured_run *run)
 {
-    return queue_has(run, REPLICATION_PASSIVE) ? (double)run->recorder->watches[run->subject].leader_changes : NAN;
+    const struct scenario *scenario = run->recorder->scenario;
+    uint64_t changes = 0;
+    for (uint32_t i = 0; i < queue_partitions(&scenario->queues[run->subject]); i++)
+        changes += run->recorder->watches[scenario_partition(scenario, run->subject, i)].leader_changes;
+    return queue_has(run, REPLICATION_PASSIVE) ? (double)changes : NAN;
 }
 
 static double in_sync_min(const struct measured_run *run)
 {
-    const struct queue_watch *watch = &run->recorder->watches[run->subject];
-    return queue_has(run, REPLICATION_PASSIVE) && watch->epoch != 0 ? (double)watch->in_sync_min : NAN;
+    const struct scenario *scenario = run->recorder->scenario;
+    double fewest = NAN;
+    for (uint32_t i = 0; i < queue_partitions(&scenario->queues[run->subject]); i++) {
+        const struct queue_watch *watch = &run->recorder->watches[scenario_partition(scenario, run->subject, i)];
+        fewest = watch->epoch != 0 && !(fewest < watch->in_sync_min) ? watch->in_sync_min : fewest;
+    }
+    return queue_has(run, REPLICATION_PASSIVE) ? fewest : NAN;
 }
 
 static double divergent_messages(const struct measured_run *run)
@@ -313,7 +329,7 @@ static const uint64_t *group_completed(const struct measured_run *run, uint32_t 
     const struct scenario *scenario = run->recorder->scenario;
     uint32_t client = 0;
     for (uint32_t group = 0; group < scenario->producer_count; group++)
-        client += scenario->producers[group].count;
+        client += producer_clients(&scenario->producers[group]);
     for (uint32_t group = 0; group < run->subject; group++)
         client += scenario->consumers[group].count;
     *ret_members = scenario->consumers[run->subject].count;
@@ -389,6 +405,8 @@ const struct measure_row measure_rows[] = {
     {"messages.delivered|consumed", MEASURE_COUNT, BARE_EXACTLY, "delivered at least once; processed completely",
      messages_delivered},
     {"messages.lost", MEASURE_COUNT, BARE_EXACTLY, "acknowledged, but not delivered, kept or expired", messages_lost},
+    {"messages.skipped", MEASURE_COUNT, BARE_EXACTLY, "lost, because a group has passed them in their log",
+     measured_skipped},
     {"messages.kept", MEASURE_COUNT, BARE_EXACTLY, "acknowledged, not delivered, and still in a queue at the end",
      messages_kept},
     {"messages.missing", MEASURE_COUNT, BARE_EXACTLY, "attempted and not delivered, whatever the answer",
@@ -487,6 +505,10 @@ const struct measure_row measure_rows[] = {
      leader_changes},
     {"queues.*.in_sync_min", MEASURE_COUNT, BARE_EXACTLY, "fewest nodes in sync, with the primary (passive)",
      in_sync_min},
+    {"queues.*.lag_mean|lag_max", MEASURE_NUMBER, BARE_AT_MOST,
+     "messages behind the committed offsets of the slowest group (log)", queue_lag},
+    {"queues.*.rebalances|offset_resets", MEASURE_COUNT, BARE_EXACTLY,
+     "rebalances after the first; times that a member missed its offset (log)", measured_group_changes},
     {"queues.*.divergent_messages", MEASURE_COUNT, BARE_EXACTLY, "messages that only some replicas appended (active)",
      divergent_messages},
     {"queues.*.active_changes", MEASURE_COUNT, BARE_EXACTLY,

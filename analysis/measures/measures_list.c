@@ -331,6 +331,7 @@ static void witnesses_add(struct measures *measures, const char *beginning, cons
         [WITNESS_EXPIRED] = "expired",
         [WITNESS_DISCARDED] = "discarded",
         [WITNESS_UNROUTABLE] = "unroutable",
+        [WITNESS_SKIPPED] = "skipped",
         [WITNESS_STUCK] = "stuck",
         [WITNESS_UNANSWERED] = "unanswered",
         [WITNESS_LOST] = "lost",

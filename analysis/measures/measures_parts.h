@@ -35,6 +35,10 @@ double measured_outage_time(const struct measured_run *run);
 double measured_limit_block(const struct measured_run *run);
 double measured_outage_min_length(const struct measured_run *run);
 
+/* topics.c */
+double measured_skipped(const struct measured_run *run);
+double measured_group_changes(const struct measured_run *run);
+
 /* measures_rules.c */
 double measured_expired(const struct measured_run *run);
 double measured_discarded(const struct measured_run *run);

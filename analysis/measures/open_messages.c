@@ -2,6 +2,7 @@
 #include "analysis/measures/letters.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/rules.h"
+#include "analysis/measures/topics.h"
 #include "models/base/after_disconnect.h"
 
 struct open_messages {
@@ -27,11 +28,18 @@ static void open_request(const struct open_messages *open, const struct ledger_e
         availability_failure(open->traffic->delivery, entry->intended_ns);
 }
 
+/* Whether a log may still have the message, but a group will not read it any more. */
+static bool open_is_passed(const struct open_messages *open, const struct ledger_entry *entry)
+{
+    return record_has_topic(open->recorder, open->record) && (entry->flags & LEDGER_REMOVED) == 0 &&
+           topics_passed(open->recorder, open->record, entry);
+}
+
 static enum letter_fate open_end(const struct open_messages *open, uint64_t sequence, const struct ledger_entry *entry)
 {
     if (ledger_travels(entry))
         return letter_end(open->recorder, open->record, sequence);
-    if (holdings_keep(open->recorder, open->queue, entry))
+    if (holdings_keep(open->recorder, open->record->partition, entry) && !open_is_passed(open, entry))
         return LETTER_KEPT;
     return (entry->flags & LEDGER_REMOVED) != 0 ? LETTER_REMOVED : LETTER_LOST;
 }
@@ -74,10 +82,12 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool unprocessed = delivered && (entry->flags & LEDGER_COMPLETED) == 0 && !held &&
                        (removed || !letter_stood_in(open->recorder, open->record, sequence));
     bool in_progress = unprocessed && !removed && open_at_consumer(open->recorder, entry);
+    bool skipped = lost && open_is_passed(open, entry);
     bool routed = open->queue < open->recorder->scenario->queue_count;
     outages_message_open(open->recorder, open->traffic, sequence, entry, held, &open->series);
     counts->kept += kept;
     counts->lost += lost;
+    counts->skipped += skipped;
     if (lost)
         g_array_append_vals(open->recorder->lost, &(struct lost_message){entry->intended_ns, open->queue}, 1);
     counts->expired += expired;
@@ -87,13 +97,14 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     counts->unroutable += !routed;
     if (lost || unprocessed)
         timeline_mark(open->recorder->timeline, entry->intended_ns, lost ? MARK_LOST : MARK_UNPROCESSED);
-    if (routed && open->blames && !ledger_travels(entry))
+    if (routed && open->blames && !ledger_travels(entry) && !open_is_passed(open, entry))
         open->lost_from[open->queue] += lost || (acknowledged && unprocessed && !removed && !open->auto_ack);
     const struct {
         enum witness_kind kind;
         bool shown;
     } rows[] = {{WITNESS_UNANSWERED, (entry->flags & (LEDGER_ACKNOWLEDGED | LEDGER_REJECTED)) == 0},
                 {WITNESS_LOST, lost},
+                {WITNESS_SKIPPED, skipped},
                 {WITNESS_KEPT, kept},
                 {WITNESS_MISSING, !delivered},
                 {WITNESS_RECOVERED, delivered && !acknowledged},

@@ -6,6 +6,7 @@
 #include "analysis/measures/letters.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/rules.h"
+#include "analysis/measures/topics.h"
 #include "sim/world/models.h"
 
 /* `position`: of the queue among those that the messages of the producer enter. */
@@ -17,6 +18,7 @@ static void producer_begin(const struct recorder *recorder, uint32_t record, uin
     producer->client = client;
     producer->without_confirms = !scenario->confirms;
     producer->queue = position == 0 ? scenario->queue : scenario->further[position - 1];
+    producer->partition = producer->queue;
     if (producer->queue >= recorder->scenario->queue_count)
         return;
     producer->traffic = &recorder->traffic[producer->queue];
@@ -42,8 +44,10 @@ static void clients_begin(struct recorder *recorder)
     for (uint32_t i = 0; i <= recorder->records; i++)
         recorder->producers[i].traffic = &recorder->traffic[scenario->queue_count];
     for (uint32_t group = 0; group < scenario->producer_count; group++)
-        for (uint32_t member = 0; member < scenario->producers[group].count; member++, client++) {
+        for (uint32_t member = 0; member < producer_clients(&scenario->producers[group]); member++, client++) {
             producer_begin(recorder, client, client, &scenario->producers[group], 0);
+            recorder->producers[client].partition = scenario_partition(
+                scenario, scenario->producers[group].queue, member % producer_lanes(&scenario->producers[group]));
             recorder->producers[client].further = scenario->producers[group].further_count > 0 ? further : 0;
             for (uint32_t i = 0; i < scenario->producers[group].further_count; i++)
                 producer_begin(recorder, further++, client, &scenario->producers[group], 1 + i);
@@ -81,7 +85,8 @@ struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, u
         recorder->traffic[queue].ranked = rules->max_priority > 0 || rules->fair_priorities;
         recorder->traffic[queue].counts.can_fall_back = scenario->queues[queue].fall_back_ns > 0;
     }
-    recorder->watches = g_new0(struct queue_watch, scenario->queue_count + 1);
+    recorder->watches = g_new0(struct queue_watch, scenario_queue_total(scenario) + 1);
+    topics_begin(recorder);
     clients_begin(recorder);
     recorder->active_faults = g_array_new(FALSE, FALSE, sizeof(struct active_fault));
     recorder->fault_targets = g_new0(uint32_t, scenario->fault_count + 1);
@@ -96,6 +101,8 @@ struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, u
 void recorder_restrict(struct recorder *recorder, enum recorder_view view)
 {
     recorder->view = view;
+    if (view != VIEW_ALL)
+        topics_end(recorder);
 }
 
 void recorder_hide_connections(struct recorder *recorder)
@@ -120,6 +127,7 @@ void recorder_free(struct recorder *recorder)
     g_free(recorder->fault_targets);
     g_free(recorder->down);
     g_free(recorder->watches);
+    topics_end(recorder);
     g_free(recorder->silences);
     g_array_unref(recorder->lost);
     g_array_unref(recorder->failovers);
@@ -151,7 +159,7 @@ static struct producer_record *record_open(const struct recorder *recorder, stru
         return producer;
     struct message any = {.producer = recorder->nodes + producer->client};
     bool gaps = producer->client == recorder->guest || guest_route(recorder->scenario, &any) != NULL;
-    producer->ledger = (gaps ? ledger_new_sparse : ledger_new)(recorder->nodes);
+    producer->ledger = (gaps ? ledger_new_sparse : ledger_new)(recorder->nodes + record_has_topic(recorder, producer));
     return producer;
 }
 
@@ -235,7 +243,7 @@ static void recorder_answered(struct recorder *recorder, struct producer_record 
     continuity_answer(&traffic->continuity[0], now_ns);
     traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_DELIVERED) != 0;
     timeline_confirmed(recorder->timeline, now_ns, now_ns - entry->intended_ns);
-    cluster_confirmed(recorder, now_ns, producer->queue, seen->connection / 2u); /* two slots for each node */
+    cluster_confirmed(recorder, now_ns, producer->partition, seen->connection / 2u); /* two slots for each node */
     if (!recorder_counts(recorder, entry->intended_ns))
         return;
     int64_t latency_ns = now_ns - entry->intended_ns;
@@ -341,13 +349,6 @@ static void recorder_completed(struct recorder *recorder, int64_t now_ns, const 
     ledger_sweep(producer->ledger);
 }
 
-void recorder_duplicate(struct recorder *recorder, int64_t now_ns, const struct message *message)
-{
-    struct queue_traffic *traffic = recorder_record(recorder, message)->traffic;
-    traffic->counts.duplicated++;
-    traffic_witness(traffic, WITNESS_DUPLICATED, now_ns, message);
-}
-
 static void recorder_taken_back(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
     const struct producer_record *producer = recorder_producer(recorder, &seen->message);
@@ -415,7 +416,7 @@ static void recorder_published(struct recorder *recorder, const struct history_e
 }
 
 /* A connection counts as lost only if it has served its client. Otherwise each redirect and each vain attempt would. */
-static void recorder_connection(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+void recorder_connection(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
     uint32_t index = seen->actor - recorder->nodes;
     if (index >= recorder->clients)
@@ -465,6 +466,9 @@ static void recorder_observed(struct recorder *recorder, const struct history_ev
 {
     const struct observation *seen = event->observation;
     int64_t now_ns = event->time_ns;
+    struct observation changed;
+    if (recorder->topics != NULL && (seen = topics_observed(recorder, now_ns, seen, &changed)) == NULL)
+        return;
     if (recorder->may_undo && (seen->kind == OBSERVE_DELIVERED || seen->kind == OBSERVE_SETTLED))
         rules_served(recorder, now_ns, seen);
     switch (seen->kind) {

@@ -11,6 +11,7 @@
 #include "analysis/measures/spell.h"
 #include "analysis/measures/timeline.h"
 #include "models/base/units.h"
+#include "sim/scenario/logs.h"
 
 __extension__ typedef __int128 int128;
 
@@ -53,6 +54,7 @@ enum witness_kind {
     WITNESS_LETTER_KEPT,
     WITNESS_LETTER_LOST,
     WITNESS_UNROUTABLE,
+    WITNESS_SKIPPED,
     WITNESS_SLOWEST, /* one for each latency_kind */
     WITNESSES = WITNESS_SLOWEST + LATENCY_KINDS
 };
@@ -68,6 +70,7 @@ struct message_counts { /* only members of type uint64_t: see traffic_merge() */
     uint64_t in_progress;                                                          /* of the unprocessed ones */
     uint64_t withdrawn; /* removed for good before a delivery, so that they no longer wait */
     uint64_t active_changes, consumers_cancelled, fall_backs, can_fall_back;
+    uint64_t logs, rebalances, offset_resets, skipped; /* see topics.h */
 };
 
 struct priority_wait { /* until the first deliveries of one priority */
@@ -137,7 +140,7 @@ struct queue_traffic {
 
 struct queue_length { /* of the serving node; for an active queue, of the longest replica */
     uint64_t ready_at[NODES_MAX], unacked_at[NODES_MAX];
-    uint64_t ready, held, ready_max, unacked_max;
+    uint64_t ready, held, ready_max, unacked_max, held_max;
     int64_t since_ns;
     int64_t filled_ns;                         /* since then, messages have been ready without a break */
     int64_t backlog_since_ns, backlog_gone_ns; /* the last such period that reached ready_max; NS_NEVER: not gone */
@@ -190,7 +193,7 @@ struct producer_record {
     uint32_t further; /* the record of its second queue, followed by those of the other queues; 0: it has one queue */
     struct ledger *ledger;
     GHashTable *journeys; /* letters.c; NULL: none */
-    uint32_t queue;
+    uint32_t queue, partition;             /* the second one as a queue of sim/scenario/logs.h */
     struct queue_traffic *traffic;         /* of its queue; consumers have it, too */
     struct intervals *appended;            /* for an active queue: one set for each node; otherwise NULL */
     uint64_t delivered_max, completed_max; /* highest sequence numbers so far */
@@ -233,7 +236,8 @@ struct recorder {
     GArray *active_faults;    /* struct active_fault, in the order in which they began */
     uint32_t *fault_targets;  /* by fault: its number of active targets */
     bool *down;               /* by actor */
-    struct queue_watch *watches;
+    struct queue_watch *watches;  /* also of further partitions */
+    struct topics_record *topics; /* topics.c; NULL: there is no log, or its nodes are real */
     uint32_t contested;       /* number of queues that several nodes serve as primary */
     uint16_t serving;         /* bit per node that has recovered since its last start */
     struct silence *silences; /* faults.c */
@@ -281,6 +285,8 @@ bool recorder_counts(const struct recorder *recorder, int64_t intended_ns);
 /* The record of a message in the queue that its route names, or of a dead letter in its first queue; NULL: no client
  * published it. */
 struct producer_record *recorder_record(const struct recorder *recorder, const struct message *message);
+
+void recorder_connection(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
 
 /* traffic.c */
 void traffic_init(struct queue_traffic *traffic, const struct scenario *scenario);
@@ -341,6 +347,8 @@ void service_role(struct recorder *recorder, int64_t now_ns, uint32_t queue); /*
 GArray *service_downtimes(struct recorder *recorder);
 
 /* holdings.c */
+void queue_length_set(struct recorder *recorder, struct queue_length *queue, int64_t now_ns, uint64_t ready,
+                      uint64_t unacked, uint64_t held); /* `held`: the ready and unacknowledged messages of one node */
 void queue_length_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
 void queue_length_crashed(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
 

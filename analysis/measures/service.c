@@ -183,7 +183,7 @@ static void service_count(struct recorder *recorder, int64_t now_ns, uint32_t qu
     int64_t from_ns = MAX(watch->service_since_ns, recorder->scenario->warm_up_ns);
     int64_t to_ns = MIN(now_ns, recorder->scenario->duration_ns);
     if (recorder->scenario->queues[queue].replication != REPLICATION_ACTIVE && to_ns > from_ns)
-        recorder->traffic[queue].service_ns[watch->service] += to_ns - from_ns;
+        recorder->traffic[scenario_topic(recorder->scenario, queue)].service_ns[watch->service] += to_ns - from_ns;
     watch->service_since_ns = now_ns;
 }
 
@@ -193,14 +193,16 @@ void service_role(struct recorder *recorder, int64_t now_ns, uint32_t queue)
     bool over = now_ns >= recorder->scenario->duration_ns || (recorder->end_ns > 0 && now_ns >= recorder->end_ns);
     service_count(recorder, now_ns, queue);
     watch->service = service_state_of(recorder, queue, recorder->scenario->queues[queue].replicas, false);
-    if (recorder->view == VIEW_ALL && (watch->has_producers || recorder->traffic[queue].consumed))
+    if (recorder->view == VIEW_ALL && queue < recorder->scenario->queue_count &&
+        (watch->has_producers || recorder->traffic[queue].consumed))
         down_set(recorder, now_ns, queue, !over && queue_is_down(recorder, queue));
 }
 
 void service_changed(struct recorder *recorder, int64_t now_ns)
 {
-    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++)
-        service_role(recorder, now_ns, queue);
+    for (uint32_t queue = 0; queue < scenario_queue_total(recorder->scenario); queue++)
+        if (scenario_role(recorder->scenario, queue) != TOPIC_GROUP)
+            service_role(recorder, now_ns, queue);
 }
 
 /* A fault of a client changes the service of no queue. After the load, any fault ends the open downtimes. */

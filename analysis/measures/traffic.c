@@ -86,3 +86,10 @@ void traffic_latency(struct queue_traffic *traffic, enum latency_kind kind, int6
         traffic->witness[WITNESS_SLOWEST + kind] = (struct witness){.time_ns = intended_ns, .message = *message};
     }
 }
+
+void recorder_duplicate(struct recorder *recorder, int64_t now_ns, const struct message *message)
+{
+    struct queue_traffic *traffic = recorder_record(recorder, message)->traffic;
+    traffic->counts.duplicated++;
+    traffic_witness(traffic, WITNESS_DUPLICATED, now_ns, message);
+}

@@ -72,7 +72,7 @@ static gint harm_compare(gconstpointer a, gconstpointer b)
 
 static void queues_choose(struct film *film, struct json_object *queues)
 {
-    for (uint32_t queue = 0; queue < film->shape->scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; queue < scenario_queue_total(film->shape->scenario); queue++) {
         struct json_object *stored = field(queues, film->shape->scenario->queues[queue].name);
         struct shown_queue shown = {.queue = queue,
                                     .lost = fmax(0, field_number(stored, "messages.lost")),
@@ -443,10 +443,10 @@ void film_add(const struct film *film, const struct subject *subject, const char
         chapter_add(subject->chapter, BLOCK_NOTE,
                     "The player ends at %.3f s, because the run has too many events. 'crashq trace' lists all.",
                     film->full_at);
-    if (film->queues->len > 0 && film->queues->len < film->shape->scenario->queue_count)
+    if (film->queues->len > 0 && film->queues->len < scenario_queue_total(film->shape->scenario))
         chapter_add(subject->chapter, BLOCK_NOTE,
                     "Leaders and lengths are those of %u of the %u queues, with the most losses and longest outages.",
-                    film->queues->len, film->shape->scenario->queue_count);
+                    film->queues->len, scenario_queue_total(film->shape->scenario));
 }
 
 /* ---- from stored files ---- */

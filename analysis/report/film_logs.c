@@ -81,7 +81,7 @@ struct film_logs *film_logs_new(const struct world_shape *shape, uint32_t queue,
                                .full_ns = NS_NEVER,
                                .column_of = g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, column_free),
                                .columns_max = MIN(COLUMNS_MAX, STEPS_MAX / (4 * shape->node_count + 4)),
-                               .newest = g_malloc0_n(shape->scenario->queue_count, sizeof *logs->newest),
+                               .newest = g_malloc0_n(scenario_queue_total(shape->scenario), sizeof *logs->newest),
                                .dropped = g_new0(uint64_t, shape->actor_count),
                                .gone = g_ptr_array_new_with_free_func(g_free),
                                .gone_of = g_hash_table_new(g_int64_hash, g_int64_equal),
@@ -106,7 +106,7 @@ void film_logs_free(struct film_logs *logs)
 void film_logs_gone(void *logs, const struct message *message)
 {
     struct film_logs *own = logs;
-    uint32_t queue = message->route < own->shape->scenario->queue_count ? message->route : own->queue;
+    uint32_t queue = message->route < scenario_queue_total(own->shape->scenario) ? message->route : own->queue;
     struct gone *gone = g_new(struct gone, 1);
     *gone = (struct gone){.key = film_key(message), .queue = queue, .turn.kind = EVENT_KINDS};
     gone->next = g_hash_table_lookup(own->gone_of, &gone->key);
@@ -193,7 +193,7 @@ static void cluster_note(struct film_logs *logs, const struct event *event)
         if (event_crashes(event) || gone->queue == event->queue)
             gone_note(logs, gone, event);
     }
-    for (uint32_t queue = 0; queue < logs->shape->scenario->queue_count && event_crashes(event); queue++)
+    for (uint32_t queue = 0; queue < scenario_queue_total(logs->shape->scenario) && event_crashes(event); queue++)
         logs->newest[queue][1] &= ~(1U << event->actor);
 }
 

@@ -237,6 +237,19 @@ static struct arrow arrow_of(const struct world_shape *shape, const struct frame
         [FRAME_SESSIONS] = {"sessions", LEGEND_OTHER},
         [FRAME_COPY_PRODUCER] = {"producer", LEGEND_OTHER},
         [FRAME_LOOKUP] = {"leader?", LEGEND_OTHER},
+        [FRAME_FETCH] = {"fetch", LEGEND_OTHER},
+        [FRAME_HEARTBEAT] = {"heartbeat", LEGEND_OTHER},
+        [FRAME_OWNED] = {"owned", LEGEND_OTHER},
+        [FRAME_JOIN_GROUP] = {"join", LEGEND_OTHER},
+        [FRAME_COMMIT] = {"commit", LEGEND_OTHER},
+        [FRAME_LEAVE_GROUP] = {"leave", LEGEND_OTHER},
+        [FRAME_FETCHING] = {"offset", LEGEND_OTHER},
+        [FRAME_FETCHED] = {"record", LEGEND_OTHER},
+        [FRAME_MOVED] = {"moved", LEGEND_OTHER},
+        [FRAME_GROUP_STATE] = {"group", LEGEND_OTHER},
+        [FRAME_ASSIGNED] = {"assign", LEGEND_OTHER},
+        [FRAME_STORED] = {"stored", LEGEND_OTHER},
+        [FRAME_FILL] = {"copy", LEGEND_OTHER},
     };
     if (frame->kind >= FRAME_KINDS)
         return (struct arrow){model_frame_name(shape->model, frame->kind), LEGEND_OTHER};

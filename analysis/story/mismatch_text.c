@@ -135,6 +135,20 @@ static const struct {
     ROW(ALARM_IGNORED, "an alarm blocks the publishes of %C", "%A appended %M"),
     ROW(ALARMS, "%a0 has %z1", "it has %z2"),
     ROW(ALARMS_UNKNOWN, "%a0 knows that the cluster has %z1", "it knows of %z2"),
+    ROW(RETAINED_BRIEFLY, "%Q keeps a message for %d0", "%A removed offset %n2 after %d1"),
+    ROW(RETAINED_LONG, "%Q removes a segment that is older than %d0", "it still has offset %n2 after %d1"),
+    ROW(RETAINS_LITTLE, "%Q keeps %n0 bytes", "%A removed offset %n2, although it had only %n1 from there on"),
+    ROW(RETAINS_MUCH, "%Q removes the segments beyond %n0 bytes", "it still has %n1 from offset %n2 on"),
+    ROW(NOT_OWNER, "only the member that has %Q reads it", "%a0 polled %M without having it"),
+    ROW(SECOND_OWNER, "%a0 gives %Q up before another member takes it", "%a1 took it, too"),
+    ROW(OFFSET, "%a0 reads %Q on from offset %n1", "it went on from offset %n2"),
+    ROW(BEGINS_BEYOND, "%a0 takes %Q over at offset %n1 or before", "it skipped to offset %n2"),
+    ROW(BEGINS_BEFORE, "%a0 takes %Q over at the committed offset %n1", "it went back to offset %n2"),
+    ROW(COMMITS_EARLY, "%a0 commits no more of %Q than is processed, up to offset %n1", "it committed offset %n2"),
+    ROW(UNREAD, "%q0 reads %Q up to offset %n2", "it stays at offset %n1"),
+    ROW(EXPELLED_EARLY, "%Q keeps a silent member for %d0", "%A removed %a2 after %d1"),
+    ROW(LEAVES_EARLY, "a member has %d0 for the messages of a poll", "%a2 left %Q after %d1"),
+    ROW(STAYS_MEMBER, "a member leaves %Q if a poll takes longer than %d0", "%a2 is still in it after %d1"),
 #undef ROW
 };
 
@@ -166,7 +180,7 @@ static char *item_text(const struct world_shape *shape, const struct mismatch *m
     case 'a':
         return g_strdup(value < shape->actor_count ? shape->actors[value].name : "a client");
     case 'q':
-        return g_strdup(value < scenario->queue_count ? scenario->queues[value].name : "no queue");
+        return g_strdup(value < scenario_queue_total(scenario) ? scenario->queues[value].name : "no queue");
     case 's':
         return value != 0 ? nodes_text(shape, value) : g_strdup("none");
     case 'p':

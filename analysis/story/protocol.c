@@ -16,7 +16,7 @@ struct protocol {
 
 struct protocol *protocol_new(const struct world_shape *shape)
 {
-    gsize replicas = (gsize)shape->node_count * shape->scenario->queue_count;
+    gsize replicas = (gsize)shape->node_count * scenario_queue_total(shape->scenario);
     struct protocol *protocol = g_malloc0(sizeof *protocol + replicas * sizeof(struct replica));
     protocol->shape = shape;
     return protocol;
@@ -31,7 +31,7 @@ void protocol_free(struct protocol *protocol)
 static struct replica *replica_of(struct protocol *protocol, uint32_t node, uint32_t queue)
 {
     const struct world_shape *shape = protocol->shape;
-    bool exists = shape_is_node(shape, node) && queue < shape->scenario->queue_count;
+    bool exists = shape_is_node(shape, node) && queue < scenario_queue_total(shape->scenario);
     return exists ? &protocol->replicas[role_index(shape->scenario, node, queue)] : NULL;
 }
 

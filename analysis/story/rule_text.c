@@ -21,7 +21,14 @@ static const struct reason *reason_of(const struct event *event, char item)
         [DEAD_END_UNAVAILABLE] = {"unavailable", "its next queue is unavailable"},
     };
     static const struct reason alarms[] = {{"memory", "memory"}, {"disk", "disk"}};
+    static const struct reason expulsions[] = {
+        [EXPELLED_LEFT] = {"left", ": it has left"},
+        [EXPELLED_SILENT] = {"silent", ": its session-timeout is over"},
+        [EXPELLED_OVERDUE] = {"overdue", ": it has not joined the rebalance within the poll-timeout"},
+    };
     uint64_t value = event->value & ~REMOVED_STAYS;
+    if (item == 'h')
+        return &expulsions[value];
     if (item == 'x')
         return value - 1 < G_N_ELEMENTS(removals) ? &removals[value - 1] : NULL;
     if (item == 'y')

@@ -6,7 +6,7 @@
 #include "analysis/result/json.h"
 #include "sim/world/event.h"
 
-#define RULE_ITEMS "jxyz"
+#define RULE_ITEMS "hjxyz"
 
 void rule_put_item(GString *text, const struct event *event, char item);
 void rule_json_item(struct json *json, const struct event *event, char item);

@@ -38,7 +38,7 @@ static void waiting_free(gpointer array)
 /* The world reports fsyncs only if a node can lose power. */
 static bool shape_reports_fsyncs(const struct world_shape *shape)
 {
-    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
+    for (uint32_t queue = 0; queue < scenario_queue_total(shape->scenario); queue++)
         if (shape->oracle.tracks_log && shape->scenario->queues[queue].fsync != FSYNC_NEVER)
             return true;
     return false;
@@ -66,7 +66,7 @@ struct story *story_new(const struct world_shape *shape, story_listener listener
     story->hears_fsyncs = shape_reports_fsyncs(shape);
     story->tells_fsyncs = shape->purpose == SHAPE_RUN && fault_waits_for_fsync(shape->scenario);
     story->held = g_array_new(FALSE, FALSE, sizeof(struct event));
-    story->roles = g_new0(struct role_seen, shape->node_count * shape->scenario->queue_count);
+    story->roles = g_new0(struct role_seen, shape->node_count * scenario_queue_total(shape->scenario));
     story->stops = g_new0(uint32_t, shape->actor_count);
     story->places = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
     return story;
@@ -145,7 +145,7 @@ static void hold_crash(struct story *story, struct event event)
 static void place_note(struct story *story, const struct observation *seen, struct event *event)
 {
     const struct scenario *scenario = story->shape->scenario;
-    if (event->queue >= scenario->queue_count || scenario->queues[event->queue].rules.consumer_timeout_ns == 0)
+    if (event->queue >= scenario_queue_total(scenario) || scenario->queues[event->queue].rules.consumer_timeout_ns == 0)
         return;
     bool active = scenario->queues[event->queue].replication == REPLICATION_ACTIVE;
     uint64_t key = (seen->value * NODES_MAX + (active ? seen->actor : 0)) * UINT16_MAX + event->queue;

@@ -17,65 +17,81 @@ const struct message *frame_message(const struct frame *frame)
     return frame_has_message(frame) && frame->message.sequence > 0 ? &frame->message : NULL;
 }
 
+static const char *const frame_texts[FRAME_KINDS] = {
+    [FRAME_PUBLISH] = "publishes",
+    [FRAME_CONFIRM] = "confirms",
+    [FRAME_RETURN] = "returns",
+    [FRAME_CONSUME] = "subscribes",
+    [FRAME_DELIVER] = "delivers",
+    [FRAME_ACK] = "acknowledges",
+    [FRAME_NOT_LEADER] = "is not the leader",
+    [FRAME_JOIN] = "reports which messages it has",
+    [FRAME_ASK_VOTE] = "asks for a vote",
+    [FRAME_VOTE] = "votes for it",
+    [FRAME_RECORD] = "sends the new set of replicas",
+    [FRAME_RECORDED] = "has stored the set of replicas",
+    [FRAME_SHIP] = "replicates",
+    [FRAME_SHIPPED] = "has all copies so far",
+    [FRAME_COPY] = "copies",
+    [FRAME_KEEP] = "lists messages that still exist",
+    [FRAME_REWIND] = "asks to undo the last changes",
+    [FRAME_FENCED] = "knows a newer term",
+    [FRAME_RAFT_TERM] = "does not lead",
+    [FRAME_RAFT_PRE_VOTE] = "asks whether it would get a vote",
+    [FRAME_RAFT_PRE_VOTED] = "would vote for it",
+    [FRAME_RAFT_VOTE] = "asks for a vote",
+    [FRAME_RAFT_VOTED] = "votes for it",
+    [FRAME_RAFT_APPEND] = "tells how far the log is committed",
+    [FRAME_RAFT_ENTRY] = "replicates",
+    [FRAME_RAFT_APPENDED] = "has all entries so far",
+    [FRAME_RAFT_MISMATCH] = "has another log",
+    [FRAME_RAFT_TAKE_OVER] = "hands over the leadership",
+    [FRAME_FORWARD] = "forwards",
+    [FRAME_COMMITTED] = "confirms all messages so far",
+    [FRAME_CANCEL] = "ends a subscription",
+    [FRAME_FLOW] = "stops or continues the messages",
+    [FRAME_HELD] = "reports a message that a consumer has",
+    [FRAME_REPORTED] = "has reported the messages of all consumers",
+    [FRAME_CANCELLED] = "has ended the subscription",
+    [FRAME_RESUME] = "asks which of its publishes have arrived",
+    [FRAME_RESUMED] = "tells which publishes have arrived",
+    [FRAME_COPY_OFFERED] = "offers a copy",
+    [FRAME_COPY_WANTED] = "asks for the copy",
+    [FRAME_COPY_CONSUMER] = "copies a consumer",
+    [FRAME_SUBSCRIBED] = "has committed the subscription",
+    [FRAME_FULL] = "tells whether the queue is full",
+    [FRAME_ALARM] = "reports its alarms",
+    [FRAME_GET] = "asks for one message",
+    [FRAME_COUNT] = "asks for the length of the queue",
+    [FRAME_PURGE] = "purges the queue",
+    [FRAME_QOS] = "sets the prefetch",
+    [FRAME_CLOSE] = "closes a channel, or announces its stop",
+    [FRAME_DONE] = "answers a request",
+    [FRAME_SESSIONS] = "reports which nodes it misses, and whether it has crashed",
+    [FRAME_COPY_PRODUCER] = "copies the last number of a producer",
+    [FRAME_LOOKUP] = "asks whether it leads the queue",
+    [FRAME_FETCH] = "asks for the messages of a partition",
+    [FRAME_HEARTBEAT] = "sends a heartbeat to its group",
+    [FRAME_OWNED] = "names a partition that it keeps reading",
+    [FRAME_JOIN_GROUP] = "joins its group",
+    [FRAME_COMMIT] = "commits an offset",
+    [FRAME_LEAVE_GROUP] = "leaves its group",
+    [FRAME_FETCHING] = "names the offset that it sends from",
+    [FRAME_FETCHED] = "sends the record",
+    [FRAME_MOVED] = "is not the leader",
+    [FRAME_GROUP_STATE] = "tells the state of the group",
+    [FRAME_ASSIGNED] = "assigns partitions",
+    [FRAME_STORED] = "answers a commit",
+    [FRAME_FILL] = "copies messages that all groups have read",
+};
+
 char *frame_text(const struct world_shape *shape, const struct frame *frame)
 {
-    static const char *const texts[FRAME_KINDS] = {
-        [FRAME_PUBLISH] = "publishes",
-        [FRAME_CONFIRM] = "confirms",
-        [FRAME_RETURN] = "returns",
-        [FRAME_CONSUME] = "subscribes",
-        [FRAME_DELIVER] = "delivers",
-        [FRAME_ACK] = "acknowledges",
-        [FRAME_NOT_LEADER] = "is not the leader",
-        [FRAME_JOIN] = "reports which messages it has",
-        [FRAME_ASK_VOTE] = "asks for a vote",
-        [FRAME_VOTE] = "votes for it",
-        [FRAME_RECORD] = "sends the new set of replicas",
-        [FRAME_RECORDED] = "has stored the set of replicas",
-        [FRAME_SHIP] = "replicates",
-        [FRAME_SHIPPED] = "has all copies so far",
-        [FRAME_COPY] = "copies",
-        [FRAME_KEEP] = "lists messages that still exist",
-        [FRAME_REWIND] = "asks to undo the last changes",
-        [FRAME_FENCED] = "knows a newer term",
-        [FRAME_RAFT_TERM] = "does not lead",
-        [FRAME_RAFT_PRE_VOTE] = "asks whether it would get a vote",
-        [FRAME_RAFT_PRE_VOTED] = "would vote for it",
-        [FRAME_RAFT_VOTE] = "asks for a vote",
-        [FRAME_RAFT_VOTED] = "votes for it",
-        [FRAME_RAFT_APPEND] = "tells how far the log is committed",
-        [FRAME_RAFT_ENTRY] = "replicates",
-        [FRAME_RAFT_APPENDED] = "has all entries so far",
-        [FRAME_RAFT_MISMATCH] = "has another log",
-        [FRAME_RAFT_TAKE_OVER] = "hands over the leadership",
-        [FRAME_FORWARD] = "forwards",
-        [FRAME_COMMITTED] = "confirms all messages so far",
-        [FRAME_CANCEL] = "ends a subscription",
-        [FRAME_FLOW] = "stops or continues the messages",
-        [FRAME_HELD] = "reports a message that a consumer has",
-        [FRAME_REPORTED] = "has reported the messages of all consumers",
-        [FRAME_CANCELLED] = "has ended the subscription",
-        [FRAME_RESUME] = "asks which of its publishes have arrived",
-        [FRAME_RESUMED] = "tells which publishes have arrived",
-        [FRAME_COPY_OFFERED] = "offers a copy",
-        [FRAME_COPY_WANTED] = "asks for the copy",
-        [FRAME_COPY_CONSUMER] = "copies a consumer",
-        [FRAME_SUBSCRIBED] = "has committed the subscription",
-        [FRAME_FULL] = "tells whether the queue is full",
-        [FRAME_ALARM] = "reports its alarms",
-        [FRAME_GET] = "asks for one message",
-        [FRAME_COUNT] = "asks for the length of the queue",
-        [FRAME_PURGE] = "purges the queue",
-        [FRAME_QOS] = "sets the prefetch",
-        [FRAME_CLOSE] = "closes a channel, or announces its stop",
-        [FRAME_DONE] = "answers a request",
-        [FRAME_SESSIONS] = "reports which nodes it misses, and whether it has crashed",
-        [FRAME_COPY_PRODUCER] = "copies the last number of a producer",
-        [FRAME_LOOKUP] = "asks whether it leads the queue",
-    };
     if (frame->kind >= FRAME_KINDS)
         return g_strdup_printf("sends %s", model_frame_name(shape->model, frame->kind));
     bool refuses = frame->kind == FRAME_VOTE && (frame->flags & FRAME_NEGATIVE) != 0;
+    if ((frame->kind == FRAME_SHIP || frame->kind == FRAME_COPY) && message_is_note(&frame->message))
+        return g_strdup("replicates a note about offsets or members");
     if (frame_quorum_entry(frame) == QUORUM_STATUS)
         return g_strdup("replicates who holds a message");
     if (frame_quorum_entry(frame) == QUORUM_NOTHING)
@@ -96,7 +112,7 @@ char *frame_text(const struct world_shape *shape, const struct frame *frame)
                            : copies  ? (frame->flags & FRAME_FIRST ? "begins a copy" : "has completed the copy")
                            : settles ? "replicates the removal of"
                            : fails   ? "replicates the failed delivery of"
-                                     : texts[frame->kind],
+                                     : frame_texts[frame->kind],
                            message != NULL    ? " "
                            : settles || fails ? " a message"
                                               : "",
@@ -218,7 +234,7 @@ static void put_subject(GString *text, const struct world_shape *shape, const st
 {
     uint32_t client = event->message.producer;
     g_autofree char *name = message_name(shape, &event->message);
-    if (shape->scenario->queue_count > 1 && event->queue < shape->scenario->queue_count)
+    if (scenario_queue_total(shape->scenario) > 1 && event->queue < scenario_queue_total(shape->scenario))
         g_string_append_printf(text, " in %s", shape->scenario->queues[event->queue].name);
     if (event->message.sequence > 0)
         g_string_append_printf(text, " (%s)", name);
@@ -245,14 +261,14 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
         g_autofree char *name = message_name(shape, &event->message);
         g_string_append(text, name);
     } else if (item == 'q') {
-        bool exists = event->queue < shape->scenario->queue_count;
+        bool exists = event->queue < scenario_queue_total(shape->scenario);
         g_string_append(text, exists ? shape->scenario->queues[event->queue].name : "no queue");
     } else if (item == 'e') {
         put_exchange(text, shape, event);
     } else if (item == 'i') {
-        bool several = event->kind == EVENT_LOST ? shape->scenario->queue_count > 1
+        bool several = event->kind == EVENT_LOST ? scenario_queue_total(shape->scenario) > 1
                                                  : event_producer(shape, event)->further_count > 0;
-        if ((several || message_deaths(&event->message) > 0) && event->queue < shape->scenario->queue_count)
+        if ((several || message_deaths(&event->message) > 0) && event->queue < scenario_queue_total(shape->scenario))
             g_string_append_printf(text, " in %s", shape->scenario->queues[event->queue].name);
     } else if (item == 'p') {
         g_string_append(text, event->peer < shape->actor_count ? shape->actors[event->peer].name : "?");
@@ -277,7 +293,7 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
                           shape->scenario->exchanges[producer->exchange].type == EXCHANGE_HEADERS;
         const struct reroute *route = guest_route(shape->scenario, &event->message);
         if (route != NULL ? route->count == 0
-                          : producer->queue >= shape->scenario->queue_count && producer->further_count == 0)
+                          : producer->queue >= scenario_queue_total(shape->scenario) && producer->further_count == 0)
             g_string_append_printf(text, " and dropped it, because %s",
                                    by_headers ? "no binding matches its headers" : "no queue has its routing key");
     } else if (item == 'a') {

@@ -167,7 +167,7 @@ static void json_event(struct trace_output *output, const struct event *event)
         json_string(&json, "message", name);
     }
     bool of_queue = event->message.sequence > 0 || event_rows[event->kind].about == ABOUT_QUEUE;
-    if (of_queue && event->queue < shape->scenario->queue_count)
+    if (of_queue && event->queue < scenario_queue_total(shape->scenario))
         json_string(&json, "queue", shape->scenario->queues[event->queue].name);
     if (event->fault != UINT32_MAX)
         json_string(&json, "fault", shape->scenario->faults[event->fault].name);

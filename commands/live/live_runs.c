@@ -19,9 +19,25 @@ static void result_free(void *result)
     run_result_free(result);
 }
 
+/* A real producer chooses the partitions itself, so its shape needs a copy of the scenario without lanes. */
+static struct world_shape *real_shape_new(const struct scenario *scenario)
+{
+    struct scenario *real = g_memdup2(scenario, sizeof *scenario);
+    real->producers = g_memdup2(scenario->producers, scenario->producer_count * sizeof *scenario->producers);
+    for (uint32_t i = 0; i < real->producer_count; i++)
+        real->producers[i].lanes = 0;
+    return shape_new(real, SHAPE_RUN);
+}
+
+static void real_scenario_free(const struct scenario *real)
+{
+    g_free(real->producers);
+    g_free((void *)real);
+}
+
 void live_runs_init(struct live_runs *runs, const struct scenario *scenario)
 {
-    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    struct world_shape *shape = real_shape_new(scenario);
     *runs = (struct live_runs){.plan.shape = shape,
                                .experiment = g_new(struct experiment, 1),
                                .machines = g_array_new(FALSE, FALSE, sizeof(struct live_machine)),
@@ -34,15 +50,19 @@ void live_runs_init(struct live_runs *runs, const struct scenario *scenario)
 
 void live_runs_use(struct live_runs *runs, struct scenario *scenario)
 {
+    const struct scenario *real = runs->plan.shape->scenario;
     shape_free(runs->experiment->shape);
+    real_scenario_free(real);
     runs->experiment->scenario = runs->replaced = scenario;
-    runs->plan.shape = runs->experiment->shape = shape_new(scenario, SHAPE_RUN);
+    runs->plan.shape = runs->experiment->shape = real_shape_new(scenario);
 }
 
 void live_runs_clear(struct live_runs *runs)
 {
+    const struct scenario *real = runs->plan.shape->scenario;
     installation_clear(&runs->plan.installation);
     experiment_free(runs->experiment);
+    real_scenario_free(real);
     g_clear_pointer(&runs->notes, g_ptr_array_unref);
     g_array_unref(runs->machines);
     g_array_unref(runs->files);

@@ -219,7 +219,7 @@ static void choice_mark(struct choice *choice, const struct scenario_selector *s
         bool of_group = selector->kind == (it->kind == CLIENT_PRODUCER ? SELECT_PRODUCER : SELECT_CONSUMER) &&
                         selector->client == it->group;
         bool selected = it->is_node ? (nodes >> actor & 1) != 0
-                                    : of_group && (selector->member == 0 || selector->member == it->member + 1);
+                                    : of_group && (selector->member == 0 || selector->member == it->member + 1U);
         if (selected && marks[actor] == 0)
             marks[actor] = mark;
     }

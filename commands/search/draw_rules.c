@@ -1,5 +1,7 @@
 /* Ranges that depend on other settings. A rule is needed only where the loader's refusals are not enough: it keeps a
  * run short, makes a useful combination common, or saves the time of frequent refusals. */
+#include <string.h>
+
 #include "commands/search/drawing.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/tables.h"
@@ -272,6 +274,54 @@ static const struct {
     {IN_REJECT, "poison-every", has_no_delivery_limit, "100*-|<20..200>"},
 };
 
+static bool is_of_log(const struct context *context, enum key_place place)
+{
+    const struct tree_node *root = context->drawing->root;
+    if (place == IN_CLUSTER || place == IN_DISK) {
+        g_autofree char *kinds = theme_range(context->drawing, key_find(IN_QUEUE, "kind"));
+        return kinds != NULL && strstr(kinds, "log") != NULL;
+    }
+    const struct tree_node *name = setting(context->map, "queue");
+    if (place != IN_QUEUE && (name == NULL || name->kind != TREE_TEXT))
+        return false;
+    return setting_is(place == IN_QUEUE ? context->map : setting(setting(root, "queues"), name->text), "kind", "log");
+}
+
+/* Only a theme draws logs. They have keys of their own, and refuse many others. */
+static bool kind_lacks(const struct context *context, const struct key *key)
+{
+    static const char *const refused[] = {"durable",
+                                          "ttl",
+                                          "max-length",
+                                          "max-bytes",
+                                          "dead-letter",
+                                          "priorities",
+                                          "single-active-consumer",
+                                          "dispatch",
+                                          "ack-buffer",
+                                          "persistent",
+                                          "reject",
+                                          "double-ack",
+                                          "ack-every",
+                                          "consumer-timeout",
+                                          "priority",
+                                          "heartbeats",
+                                          "connect",
+                                          "memory",
+                                          "unavailable",
+                                          "deliver-after",
+                                          "delivery-limit",
+                                          "routing",
+                                          "capacity",
+                                          "after-disconnect",
+                                          NULL};
+    bool placed = key->place == IN_QUEUE || key->place == IN_PRODUCER || key->place == IN_CONSUMER ||
+                  key->place == IN_CLUSTER || key->place == IN_DISK;
+    if (key->line != NULL && g_str_has_prefix(key->line, LOG_LINE))
+        return !is_of_log(context, key->place);
+    return placed && g_strv_contains(refused, key->name) && is_of_log(context, key->place);
+}
+
 static bool detector_lacks(const struct key *key, const struct tree_node *map)
 {
     const struct tree_node *word = setting(map, "kind");
@@ -285,7 +335,7 @@ char *rules_range(const struct drawing *drawing, const struct key *key, const st
 {
     const struct context context = {.drawing = drawing, .map = map};
     if ((key->with != NULL && !key_belongs(key, map)) || (key->kinds != 0 && detector_lacks(key, map)) ||
-        key_loses(drawing, key, map, path))
+        key_loses(drawing, key, map, path) || kind_lacks(&context, key))
         return NULL;
     g_autofree char *themed = theme_range(drawing, key);
     for (size_t i = 0; i < G_N_ELEMENTS(rules); i++)

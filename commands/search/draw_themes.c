@@ -371,6 +371,31 @@ static const struct theme_range fair_weather[] = {
     {0},
 };
 
+/* Logs whose members come and go, while leaders and coordinators move and retention overtakes slow groups. */
+static const struct theme_range logs[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<5..14>s"},
+    {IN_SCENARIO, "queues", "4*1|2"},
+    {IN_SCENARIO, "exchanges", "0"},
+    {IN_SCENARIO, "consumers", "2*1|2|3"},
+    {IN_CLUSTER, "nodes", "2*1|2|5*3|4"},
+    {IN_CLUSTER, "fencing", "-|true"},
+    {IN_CLUSTER, "partition-handling", "-"},
+    {IN_DETECTOR, "timeout", "<150..500>ms"},
+    {IN_NETWORK, "latency", "-|2*exponential(<1..5>ms)"},
+    {IN_QUEUE, "kind", "9*log|-"},
+    {IN_QUEUE, "replication", "-|5*passive"},
+    {IN_QUEUE, "confirm-after", "6*-|primary"},
+    {IN_PRODUCER, "messages", "<100..600>"},
+    {IN_PRODUCER, "idempotent", "-|2*auto"},
+    {IN_CONSUMER, "count", "1|2*2|3"},
+    {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
+    {IN_FAULT, "every", "exponential(<600..4000>ms)"},
+    {IN_FAULT, "for", "<300..4000>ms"},
+    {IN_FAULT, "restart", "exponential(<20..1500>ms)"},
+    {0},
+};
+
 static const struct theme themes[] = {
     {.weight = 14},
     {6, elections, {{"3*power-off|kill", "2*leader of <queue>|random"}, {"3*disconnect|power-off", "random"}}},
@@ -401,6 +426,8 @@ static const struct theme themes[] = {
     {3, dissent, {{"rotation|kill|power-off|disconnect", "random"}, {"flapping|2*-", NULL}}},
     {4, fences, {{"2*kill|2*power-off|stop|disconnect", "leader of <queue>|random"}, {"cut|isolate|rotation|-", NULL}}},
     {2, fences, {{"isolate|pause|cut|flapping", NULL}}},
+    {4, logs, {{"2*kill|stop|pause|stall|disconnect|isolate", "consumer <consumer> 1"}, {"kill|stop|cut|2*-", NULL}}},
+    {3, logs, {{"2*kill|power-off|stop|isolate", "leader of <queue>|random"}, {"kill|rotation|partition|2*-", NULL}}},
     {.weight = 2, .ranges = farewells},
     {.weight = 1, .ranges = fair_weather},
     {0},

@@ -63,7 +63,7 @@ static bool actor_is_named(const struct world_shape *shape, uint32_t actor, char
 /* Its dead letters can enter further queues. */
 static bool message_enters(const struct selection *selection, uint32_t queue)
 {
-    return queue < selection->shape->scenario->queue_count && selection->copies[queue].entered;
+    return queue < scenario_queue_total(selection->shape->scenario) && selection->copies[queue].entered;
 }
 
 /* Nodes, the producer of the message, and the consumers of its queues. */
@@ -208,9 +208,9 @@ static struct copies *copies_new(const struct world_shape *shape, const struct m
 {
     const struct scenario *scenario = shape->scenario;
     const struct scenario_producer *producer = &scenario->producers[shape->actors[message->producer].group];
-    struct copies *copies = g_new0(struct copies, scenario->queue_count + 1);
+    struct copies *copies = g_new0(struct copies, scenario_queue_total(scenario) + 1);
     const struct reroute *route = guest_route(scenario, message);
-    for (uint32_t queue = 0; route == NULL && queue < scenario->queue_count; queue++)
+    for (uint32_t queue = 0; route == NULL && queue < scenario_queue_total(scenario); queue++)
         copies[queue].entered = scenario_producer_enters(producer, queue);
     for (uint32_t i = 0; route != NULL && i < route->count; i++)
         copies[route->queues[i]].entered = true;
@@ -220,14 +220,14 @@ static struct copies *copies_new(const struct world_shape *shape, const struct m
 /* The copy that the event is about. */
 static struct copies *copies_of(const struct selection *selection, const struct event *event)
 {
-    return &selection->copies[MIN(event->queue, selection->shape->scenario->queue_count)];
+    return &selection->copies[MIN(event->queue, scenario_queue_total(selection->shape->scenario))];
 }
 
 static void all_copies_note(struct selection *selection, const struct event *event)
 {
     if (message_same(&event->message, &selection->filter->message))
         copies_note(copies_of(selection, event), event, true);
-    for (uint32_t i = 0; event->kind == EVENT_LOST_POWER && i < selection->shape->scenario->queue_count; i++)
+    for (uint32_t i = 0; event->kind == EVENT_LOST_POWER && i < scenario_queue_total(selection->shape->scenario); i++)
         copies_note(&selection->copies[i], event, false);
 }
 
@@ -285,7 +285,7 @@ static bool event_is_of_other_queue(const struct selection *selection, const str
     uint32_t only = selection->filter->queue;
     bool by_producer = event->actor == event->message.producer && event->message.sequence > 0 &&
                        event->kind != EVENT_LOST && event->kind != EVENT_BROKEN;
-    return only != 0 && event->queue < selection->shape->scenario->queue_count && event->queue != only - 1 &&
+    return only != 0 && event->queue < scenario_queue_total(selection->shape->scenario) && event->queue != only - 1 &&
            !by_producer && message_deaths(&event->message) == 0;
 }
 
@@ -387,7 +387,7 @@ static void letters_tell(struct player *player, int64_t end_ns)
 static char *play_run(struct player *player, const struct trace_source *source)
 {
     const struct scenario *scenario = source->shape->scenario;
-    for (uint32_t queue = 0; queue < scenario->queue_count && player->recorder == NULL; queue++)
+    for (uint32_t queue = 0; queue < scenario_queue_total(scenario) && player->recorder == NULL; queue++)
         if (scenario->queues[queue].rules.dead_letters != DEAD_LETTERS_NONE)
             player->recorder = recorder_new(scenario, source->shape->node_count, source->shape->client_count);
     struct simulator *sim = simulator_new(source->shape, &(struct simulator_options){

@@ -1,6 +1,7 @@
 /* One step: the input, then the work that is due, then the reports and requests at the end. */
 #include "models/broker/rulebook.h"
 #include "models/broker/declare.h"
+#include "models/broker/topics.h"
 
 /* The most outputs at the end of a step, besides one for each touched queue: trim, fsync, its timer twice, continue. In
  * a cluster also the timers of elections, shipping and connecting. */
@@ -66,6 +67,8 @@ static bool recv_of_client(struct step *step, uint16_t slot, const struct frame 
         recv_consume(step, slot, frame);
     else if (frame->kind == FRAME_LOOKUP)
         recv_lookup(step, slot, frame);
+    else if (frame->kind >= FRAME_FETCH)
+        return topics_receive(step, slot, frame);
     else
         return recv_request(step, slot, frame);
     return true;
@@ -91,7 +94,7 @@ static void recv_frame(struct step *step, uint16_t slot, const struct frame *fra
 
 static void recv_timer(struct step *step, uint16_t timer)
 {
-    CHECK(timer <= BROKER_TIMER_SESSIONS);
+    CHECK(timer <= BROKER_TIMER_TOPICS);
     if (timer == BROKER_TIMER_FSYNC)
         fsync_timer(step);
     else if (timer == BROKER_TIMER_CONNECT || timer == BROKER_TIMER_ATTEMPT)
@@ -102,6 +105,8 @@ static void recv_timer(struct step *step, uint16_t timer)
         timeouts_timer(step);
     else if (timer == BROKER_TIMER_ALARM)
         alarms_timer(step);
+    else if (timer == BROKER_TIMER_TOPICS)
+        topics_timer(step);
     else
         replication_timer(step, timer);
 }
@@ -249,6 +254,7 @@ int broker_step(struct node *node, const struct broker_input *in, struct broker_
     };
     bool ruled = node->pool.ruling_table != 0;
     step.room -= ruled ? TAIL_RULE_OUTPUTS : 0;
+    step.room -= node_has_topics(node); /* for their timer */
     recv_input(&step, in);
     if (broker_of(node)->phase == PHASE_SERVING) {
         while (work_next_kind(&step) || (ruled && alarms_measure(&step)))
@@ -258,6 +264,8 @@ int broker_step(struct node *node, const struct broker_input *in, struct broker_
             peers_arm(peers_at(node), &step.out);
         if (ruled)
             rules_finish(&step);
+        if (node_has_topics(node))
+            topics_finish(&step);
     }
     step_end(&step);
     if (in->tape != NULL)

@@ -4,6 +4,7 @@
  * Terms, indexes and places that other nodes know stay as they are. */
 #include "models/broker/rulebook.h"
 #include "models/broker/declare.h"
+#include "models/broker/topics.h"
 
 /* ---- anchors: the lowest live value of each counter ---- */
 
@@ -247,6 +248,8 @@ void broker_canonical(const struct node *node, const struct anchor *anchors, int
     }
     for (uint16_t queue = 0; queue < node->queues; queue++)
         queue_copy(&canonical, queue);
+    if (node_has_topics(node))
+        topics_move(mover, ret_node);
     mover_list(mover, &broker_of(ret_node)->answered, UNITS_OF(struct ticket), NULL, NULL);
     mover_list(mover, &broker_of(ret_node)->deferred, UNITS_OF(struct buffered), NULL, NULL);
     mover_list(mover, &broker_of(ret_node)->parked, UNITS_OF(struct buffered), parked_moved, &canonical);

@@ -3,6 +3,7 @@
  * While the window of a connection is full, its frames wait in their order, and the consumers behind it take no
  * messages. */
 #include "models/broker/rulebook.h"
+#include "models/broker/topics.h"
 
 static void connection_flushes(struct node *node, uint16_t slot, bool flushes)
 {
@@ -81,6 +82,8 @@ static void connection_forget(struct step *step, uint16_t slot, enum peer_event 
     struct connection *connection = connection_at(node, slot);
     bool open = connection->state == CONNECTION_OPEN;
     channels_close(step, slot);
+    if (node_has_topics(node))
+        topics_disconnect(step, slot);
     mark_if(&node->marks, MARK_WAITING_FRAMES_LOST, connection->unsent.first != 0);
     while (connection->unsent.first != 0)
         buffered_pop(node, &connection->unsent);

@@ -6,6 +6,7 @@
  * (406 PRECONDITION_FAILED, 1.8.3.13). As in RabbitMQ, the tag of a multiple acknowledgement must be outstanding; 0
  * covers all. models/contract/requests.h describes the channels whose errors leave their connection open. */
 #include "models/broker/rulebook.h"
+#include "models/broker/topics.h"
 
 static struct delivery *delivery_at(const struct node *node, uint32_t at)
 {
@@ -247,6 +248,8 @@ void subscriptions_pause(struct step *step, uint16_t slot, bool paused)
     if (connection->paused == paused)
         return;
     connection->paused = paused;
+    if (!paused && node_has_topics(node))
+        topics_resume(node, slot);
     for (uint32_t at = connection->channels; at != 0; at = channel_at(node, at)->next)
         subscriptions_flow(step, channel_at(node, at));
 }

@@ -5,6 +5,7 @@
 #include "models/broker/leader.h"
 
 #include "models/broker/rulebook.h"
+#include "models/broker/topics.h"
 
 static uint8_t node_pauses(const struct node *node, uint16_t of)
 {
@@ -60,6 +61,8 @@ static struct safety perform(struct step *step, uint16_t queue, const struct que
     struct safety safety = {0};
     if (queue_at(node, queue)->ruled) {
         safety = rules_record(step, queue, command, &effect);
+    } else if (queue_at(node, queue)->keeps) {
+        safety = topic_record(step, queue, &effect);
     } else if (effect.change != CHANGE_NONE) {
         step_touch(step, queue);
         safety = replication_record(step, queue, &effect, command->node);
@@ -115,6 +118,13 @@ void leaders_deliver(struct step *step)
         if (has_task(step, queue, NULL)) {
             work_add(node, WORK_SERVE, queue);
             return;
+        }
+        if (queue_at(node, queue)->keeps) {
+            broker->turn = queue + 1U < node->queues ? (uint16_t)(queue + 1) : 0;
+            topic_work(step, queue);
+            if (step->exhausted)
+                return;
+            continue;
         }
         if (can_deliver(node, queue)) {
             deliver(step, queue);
@@ -330,6 +340,11 @@ static bool lacks_pick(const struct step *step, uint16_t queue)
     return step->picks == 0 && queue_at(step->node, queue)->ruled && queue_picks(queue_at(step->node, queue));
 }
 
+static bool lacks_note(const struct step *step, uint16_t queue, const struct request *request)
+{
+    return queue_at(step->node, queue)->keeps && topic_precedes(step, queue, request);
+}
+
 static bool request_afford(struct step *step)
 {
     bool prepaid = step->prepaid && step_has_room(step, COMMAND_OUTPUTS);
@@ -349,7 +364,8 @@ void leader_receive(struct step *step, uint16_t from, const struct request *requ
             content_release(&node->pool, request->forward.content);
     } else if (leader->inbox.first == 0 && !queue_must_return(queue_at(node, request->queue)) &&
                request_is_possible(leadership, request) && !request_is_question(request) &&
-               !has_task(step, request->queue, request) && !lacks_pick(step, request->queue) && request_afford(step)) {
+               !lacks_note(step, request->queue, request) && !has_task(step, request->queue, request) &&
+               !lacks_pick(step, request->queue) && request_afford(step)) {
         request_perform(step, from, request);
     } else {
         CHECK(from == node->node || peer_is_open(node, from));
@@ -392,6 +408,8 @@ static bool serve_next(struct step *step, uint16_t queue)
     } else if (first->request.kind == REQUEST_FORWARD && queue_at(node, queue)->lends &&
                leadership_at(node, queue)->next_place % 2 == 0 && can_deliver(node, queue)) {
         deliver(step, queue);
+    } else if (lacks_note(step, queue, &first->request)) {
+        topic_prepare(step, queue, &first->request);
     } else if (lacks_pick(step, queue)) {
         step->exhausted = true;
     } else if (request_is_question(&first->request)) {
@@ -419,7 +437,7 @@ void leaders_serve(struct step *step)
     }
 }
 
-/* ---- for rule_tasks.c ---- */
+/* ---- for rule_tasks.c and topics.c ---- */
 
 struct safety leader_perform(struct step *step, uint16_t queue, const struct queue_command *command)
 {

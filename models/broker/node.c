@@ -3,6 +3,7 @@
 
 #include "models/broker/declare.h"
 #include "models/broker/rulebook.h"
+#include "models/broker/topics.h"
 
 #define MAP_UNITS 2 /* for each key */
 /* A channel with a consumer at both ends of a session, and four buffered frames: two that the node permits before it
@@ -83,6 +84,14 @@ static bool has_rules(const struct broker_config *config)
     return any;
 }
 
+static bool has_topics(const struct broker_config *config)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < config->queues; i++)
+        any |= config->queue[i].topic.role != TOPIC_NONE;
+    return any;
+}
+
 /* The memory for the replication of the queues that are declared with one number, one after the other. */
 struct plot {
     uint32_t at;   /* 0: it has none yet */
@@ -116,6 +125,10 @@ static uint32_t tables_lay_out(struct broker *broker, const struct broker_config
     uint32_t units = UNITS_OF(struct broker);
     for (uint32_t i = 0; i < config->routes; i++)
         routes += sizeof(uint32_t) + config->route[i].count * sizeof(uint16_t);
+    if (has_topics(config)) {
+        table_add(&units, sizeof(struct topics));
+        node->pool.topic_table = (uint16_t)table_add(&units, queues * sizeof(struct topic));
+    }
     node->clustered = is_clustered(config);
     node->work_words = (uint16_t)bitset_words(config->queues);
     node->queue_table = table_add(&units, queues * sizeof(struct queue));
@@ -156,7 +169,7 @@ static uint64_t fixed_units(const struct broker_config *config)
         units += replication_units(config, &config->queue[i]);
     if (config->exchange_bytes > 0 && counted.node.clustered)
         units += config->queues * plot_units(config);
-    return units;
+    return units + with_scratch(topics_units(config));
 }
 
 uint64_t broker_block_bytes(const struct broker_config *config, uint64_t messages_max)
@@ -255,7 +268,9 @@ static void queue_init(struct node *node, uint16_t queue, const struct broker_co
     CHECK(settings->ack_buffer.size == 0 || settings->replication == REPLICATION_NONE);
     CHECK(config->exchange_bytes == 0 || (settings->ack_buffer.size == 0 && !settings->repeats_missed));
     replication_init(node, queue, config, settings);
-    if (node->pool.ruling_table != 0)
+    if (settings->topic.role != TOPIC_NONE)
+        topic_init(node, queue, &settings->topic);
+    else if (node->pool.ruling_table != 0)
         queue_rule(&node->pool, queue_at(node, queue), settings, rules_all(config));
     *session_at(node, queue) = (struct session){
         .redirects = !settings->forwards, .unavailable = settings->unavailable & 3u, .count = COUNT_KNOWN};
@@ -369,6 +384,8 @@ struct queue_view broker_queue_view(const struct node *node, uint16_t queue)
     CHECK(queue < node->queues);
     const struct queue *messages = queue_at(node, queue);
     struct queue_view view = replication_view(node, queue);
+    if (messages->keeps) /* a follower does not tell notes from records */
+        view.pending = messages->ready;
     view.consumers = messages->ruled ? queue_consumers(&node->pool, messages) : messages->consumers.count;
     return view;
 }

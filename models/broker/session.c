@@ -5,6 +5,7 @@
 #include "models/broker/session.h"
 
 #include "models/broker/rulebook.h"
+#include "models/broker/topics.h"
 
 void session_request(struct step *step, struct request *request)
 {
@@ -50,6 +51,10 @@ void session_receive(struct step *step, uint16_t leader, const struct reply *rep
         return;
     case REPLY_DEAD_LETTER:
         dead_letter_defer(node, reply);
+        return;
+    case REPLY_STORED:
+    case REPLY_ASSIGNED:
+        coordinator_replied(step, reply);
         return;
     case REPLY_NONE:
         break;
@@ -120,6 +125,8 @@ void sessions_review(struct step *step)
     bool evicts = false;
     for (uint16_t queue = 0; (queue = work_next(node, WORK_LEADER, queue)) != QUEUE_NONE; queue++) {
         leader_review(node, queue);
+        if (queue_at(node, queue)->keeps)
+            topic_review(step, queue);
         evicts |= queue_evicts(node, queue);
     }
     for (uint16_t slot = 0; evicts && slot < broker_of(node)->peer_slots; slot++)

@@ -232,6 +232,8 @@ struct frame reply_encode(const struct reply *reply)
         frame.tag = reply->done.consumers;
         break;
     case REPLY_DEAD_LETTER:
+    case REPLY_STORED:
+    case REPLY_ASSIGNED:
     case REPLY_NONE:
         break;
     }
@@ -288,6 +290,7 @@ void reply_store(struct reply *ret_stored, const struct reply *reply)
         [REPLY_COMMITTED] = sizeof reply->committed, [REPLY_RESUMED] = sizeof reply->resumed,
         [REPLY_FULL] = sizeof reply->full,           [REPLY_DELIVER] = sizeof reply->deliver,
         [REPLY_DONE] = sizeof reply->done,           [REPLY_DEAD_LETTER] = sizeof reply->dead,
+        [REPLY_STORED] = sizeof reply->stored,       [REPLY_ASSIGNED] = sizeof reply->stored,
     };
     CHECK(reply->kind != REPLY_NONE && reply->kind < sizeof member_bytes);
     memcpy(ret_stored, reply, offsetof(struct reply, committed) + member_bytes[reply->kind]);

@@ -127,6 +127,8 @@ enum reply_kind {
     REPLY_DONE,       /* the answer to its question or its RETIRE */
     /* only to the node of the leader itself, so it has no frame */
     REPLY_DEAD_LETTER, /* the node must publish a dead letter */
+    REPLY_STORED,      /* the commit of the member with the id `consumer` is safe */
+    REPLY_ASSIGNED,    /* ... the generation of a group */
 };
 
 /* Of a quorum queue that rejects publishes. */
@@ -173,6 +175,11 @@ struct reply_dead_letter {
     uint8_t reserved[3];
 };
 
+struct reply_stored {
+    uint64_t offset, partition;
+    uint32_t generation, serial;
+};
+
 struct reply {
     uint16_t kind; /* enum reply_kind. It selects the member of the union; some kinds have none */
     uint16_t queue;
@@ -185,6 +192,7 @@ struct reply {
         struct reply_deliver deliver;
         struct reply_done done;
         struct reply_dead_letter dead;
+        struct reply_stored stored;
     };
 };
 static_assert(sizeof(struct reply_committed) == 12 && sizeof(struct reply_deliver) == 48 &&

@@ -54,6 +54,10 @@ enum client_timer {
     TIMER_CONNECT = TIMER_RECONNECT + CLIENT_LINKS_MAX,
     TIMER_BATCH = TIMER_CONNECT + CLIENT_LINKS_MAX, /* producer: the open batch has lingered long enough */
     CLIENT_TIMERS,
+    /* A member of a group has one TIMER_RECONNECT and one TIMER_CONNECT, and uses further numbers in its own way: */
+    TIMER_POLL = TIMER_RETRY, /* OUTPUT_TIMEOUT: the records of a poll may take too long */
+    TIMER_HEARTBEAT = TIMER_RECONNECT + 1,
+    TIMER_COMMIT,
 };
 
 #define CLIENT_NO_NODE (NODES_MAX + 1)
@@ -148,7 +152,17 @@ struct client_config {
     /* producer with a single link: */
     uint8_t publish_flags; /* FRAME_EARLY, FRAME_IDEMPOTENT, FRAME_RETRIES; FRAME_BATCHED: it marks its batches */
     uint8_t looks_up;      /* it sends FRAME_LOOKUP before its first publish on a connection */
+    struct member_config member; /* consumer of a topic (member.h) */
 };
+
+static inline bool client_is_member(const struct client_config *config)
+{
+    return config->member.partitions != 0;
+}
+
+struct client;
+/* After INPUT_HAND_OVER, a member stays until it has committed and left its group. */
+bool member_stays(const struct client *client);
 
 #define CLIENT_ADDRESS_BITS 4u
 static_assert(NODES_MAX <= 16, "all addresses fit into 64 bits");

@@ -139,8 +139,8 @@ struct client {
 static_assert(sizeof(struct outgoing_copy) == 32, "no padding in stored structs");
 static_assert(sizeof(struct held) == 48, "no padding in stored structs");
 static_assert(sizeof(struct link) == 64, "no padding in stored structs");
-static_assert(sizeof(struct client_config) == 144, "no padding in stored structs");
-static_assert(sizeof(struct client) == 48 + 144 + 16 + 24 + 28 + 12 + 40, "no padding in stored structs");
+static_assert(sizeof(struct client_config) == 192, "no padding in stored structs");
+static_assert(sizeof(struct client) == 48 + 192 + 16 + 24 + 28 + 12 + 40, "no padding in stored structs");
 static_assert(CLIENT_TIMERS <= TIMERS_MAX, "a timer of each kind per link");
 
 #define UNITS_OF(type) ((uint32_t)(sizeof(type) / UNIT_BYTES))
@@ -246,8 +246,18 @@ void consumer_pump(struct step *step); /* starts the next message, sends acks an
 bool consumer_has_backlog(const struct client *client);
 /* Adds a message at the end; .at = 0: no memory. */
 struct held_ref held_append(struct client *client, struct held_list *list);
+void held_put(struct client *client, struct held_list *list, struct held_ref ref);
+struct held_ref held_take(struct client *client, struct held_list *list); /* the first one */
+void held_give(struct client *client, struct held_ref ref);
 
+uint64_t dedupe_key(const struct message *message);
+bool dedupe_knows(const struct client *client, const struct message *message);
 void dedupe_remember(struct client *client, uint64_t key);
+
+/* member.c */
+uint64_t member_bytes(const struct member_config *config); /* of its tables */
+void member_step(struct step *step);
+void member_canonical(const struct client *client, struct client *ret_client);
 
 /* Initialises a client in zeroed memory, without its state. */
 void client_lay_out(struct client *client, const struct client_config *config, uint64_t block_bytes);

@@ -197,6 +197,8 @@ void client_canonical(const struct client *client, const struct anchor *anchors,
     for (struct held_ref ref = client->orphans.first; ref.at != 0; ref = held_at(client, ref)->after)
         held_copy(ret_client, &ret_client->orphans, 0)->message = held_at(client, ref)->message;
     canonical_discard(client, ret_client);
+    if (client_is_member(&client->config))
+        member_canonical(client, ret_client);
     for (uint32_t i = 0; i < client->window.count; i++)
         dedupe_remember(ret_client, *(const uint64_t *)ring_item(&client->arena, &client->window, i));
 }

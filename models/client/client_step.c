@@ -33,7 +33,7 @@ uint64_t client_block_bytes(const struct client_config *config, uint64_t message
     uint32_t links = config_links(config);
     uint64_t units = links * UNITS_OF(struct link) + message_units(config) * messages_max +
                      KEY_UNITS * (uint64_t)(config->dedupe_window + 1);
-    return sizeof(struct client) + UNIT_BYTES + UNIT_BYTES * units;
+    return sizeof(struct client) + UNIT_BYTES + UNIT_BYTES * units + member_bytes(&config->member);
 }
 
 void client_lay_out(struct client *client, const struct client_config *config, uint64_t block_bytes)
@@ -45,6 +45,8 @@ void client_lay_out(struct client *client, const struct client_config *config, u
     client->outgoing_units = outgoing_units_of(config);
     client->link_table = arena_reserve(&client->arena, client->links * UNITS_OF(struct link));
     CHECK(client->link_table != 0);
+    if (client_is_member(config))
+        CHECK(arena_reserve(&client->arena, (uint32_t)(member_bytes(&config->member) / UNIT_BYTES)) != 0);
     if (config->dedupe_window > 0)
         CHECK(ring_init(&client->arena, &client->window, 1, config->dedupe_window));
 }
@@ -204,6 +206,10 @@ static void step_finish(struct step *step)
 int client_step(struct client *client, const struct broker_input *in, struct broker_output *ret_outputs)
 {
     struct step step = {.client = client, .in = in, .outputs = ret_outputs, .work = STEP_WORK_MAX};
+    if (client_is_member(&client->config)) {
+        member_step(&step);
+        return (int)step.count;
+    }
     switch ((enum input_kind)in->kind) {
     case INPUT_BOOT:
         step_boot(&step);

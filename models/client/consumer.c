@@ -9,7 +9,7 @@
 #include "models/base/units.h"
 #include "models/client/client_block.h"
 
-static void held_put(struct client *client, struct held_list *list, struct held_ref ref)
+void held_put(struct client *client, struct held_list *list, struct held_ref ref)
 {
     held_at(client, ref)->after.at = 0;
     if (list->first.at == 0)
@@ -27,7 +27,7 @@ struct held_ref held_append(struct client *client, struct held_list *list)
     return ref;
 }
 
-static struct held_ref held_take(struct client *client, struct held_list *list)
+struct held_ref held_take(struct client *client, struct held_list *list)
 {
     struct held_ref ref = list->first;
     list->first = held_at(client, ref)->after;
@@ -36,7 +36,7 @@ static struct held_ref held_take(struct client *client, struct held_list *list)
     return ref;
 }
 
-static void held_give(struct client *client, struct held_ref ref)
+void held_give(struct client *client, struct held_ref ref)
 {
     arena_give(&client->arena, ref.at, UNITS_OF(struct held));
 }
@@ -55,12 +55,12 @@ static void held_discard(struct client *client, struct held_list *list)
  * The consumer remembers the last messages that it has processed completely. A message that was delivered but not
  * processed is not remembered, because it must be processed when it comes again. */
 
-static uint64_t dedupe_key(const struct message *message)
+uint64_t dedupe_key(const struct message *message)
 {
     return digest_u64((uint64_t)message->producer << 32 | message_epoch(message), message->sequence);
 }
 
-static bool dedupe_knows(const struct client *client, const struct message *message)
+bool dedupe_knows(const struct client *client, const struct message *message)
 {
     return client->config.dedupe_window > 0 && omap_get(&client->arena, &client->known, dedupe_key(message)) != 0;
 }

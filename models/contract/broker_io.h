@@ -22,6 +22,7 @@ enum message_flag {
     MESSAGE_DEAD_LETTER = 4, /* `deaths` and `trail` take the place of `epoch`, which was 0 */
     /* Only inside and between nodes: a time takes the place of `body` and the higher flags (models/queue/stamp.h) */
     MESSAGE_STAMPED = 8,
+    MESSAGE_NOTE = 16, /* ... it is no message, but an entry of a topic about itself (models/topic/topic.h) */
 };
 
 /* A message in frames, records and observations. (producer, epoch, sequence) identifies it; a message that its producer
@@ -53,6 +54,11 @@ static_assert(sizeof(struct message) == 32, "no padding in stored structs");
 
 /* The digest of the payload of an intact message. */
 uint32_t message_body(uint32_t producer, uint32_t epoch, uint64_t sequence, uint32_t size_bytes);
+
+static inline bool message_is_note(const struct message *message)
+{
+    return (message->flags & (MESSAGE_NOTE | MESSAGE_STAMPED)) == MESSAGE_NOTE;
+}
 
 static inline uint16_t message_deaths(const struct message *message)
 {
@@ -170,8 +176,12 @@ enum frame_kind {
     FRAME_SESSIONS,
     FRAME_COPY_PRODUCER,
     FRAME_LOOKUP, /* producer -> node: may it publish to the route `queue` here? The answer is FLOW or NOT_LEADER */
+    /* Between a member of a consumer group and a node: see topics.h */
+    FRAME_FETCH, FRAME_HEARTBEAT, FRAME_OWNED, FRAME_JOIN_GROUP, FRAME_COMMIT, FRAME_LEAVE_GROUP,
+    FRAME_FETCHING, FRAME_FETCHED, FRAME_MOVED, FRAME_GROUP_STATE, FRAME_ASSIGNED, FRAME_STORED,
+    FRAME_FILL, /* primary -> replica, in a copy: `count` bytes of folded records */
 };
-#define FRAME_KINDS (FRAME_LOOKUP + 1)
+#define FRAME_KINDS (FRAME_FILL + 1)
 
 enum frame_flag {
     FRAME_MULTIPLE = 1,
@@ -207,7 +217,7 @@ struct frame {
         struct {       /* between a client and a node */
             uint16_t channel;
             uint16_t consumer; /* CONSUME, DELIVER: a number that the client chooses, unique on its connection */
-            uint32_t epoch;    /* 0 */
+            uint32_t epoch;    /* 0, except for members (topics.h) */
         };
     };
     uint64_t hint;
@@ -222,11 +232,12 @@ static inline bool frame_has_message(const struct frame *frame)
     case FRAME_DELIVER:
     case FRAME_RETURN:
     case FRAME_FORWARD:
+    case FRAME_FETCHED:
         return true;
     case FRAME_SHIP:
-        return (frame->flags & (FRAME_SETTLE | FRAME_REQUEUE | FRAME_FIRST)) == 0;
+        return (frame->flags & (FRAME_SETTLE | FRAME_REQUEUE | FRAME_FIRST)) == 0 && !message_is_note(&frame->message);
     case FRAME_COPY:
-        return (frame->flags & (FRAME_FIRST | FRAME_LAST)) == 0;
+        return (frame->flags & (FRAME_FIRST | FRAME_LAST)) == 0 && !message_is_note(&frame->message);
     case FRAME_RAFT_ENTRY:
         return (frame->flags & FRAME_COMMAND) != 0 && frame->message.sequence != 0;
     default:
@@ -293,7 +304,7 @@ static_assert(sizeof(struct record) == 64, "no padding in stored structs");
 
 static inline bool record_has_message(const struct record *record)
 {
-    return record->kind == RECORD_MESSAGE ||
+    return (record->kind == RECORD_MESSAGE && !message_is_note(&record->message)) ||
            (record->kind == RECORD_RAFT_ENTRY && (record->flags & RECORD_COMMAND) != 0);
 }
 

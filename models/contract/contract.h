@@ -7,6 +7,7 @@
 #include "models/contract/broker_io.h"
 #include "models/contract/requests.h"
 #include "models/contract/rules.h"
+#include "models/contract/topics.h"
 
 enum exchange_type { EXCHANGE_DIRECT, EXCHANGE_FANOUT, EXCHANGE_TOPIC, EXCHANGE_HEADERS }; /* see exchange.h */
 
@@ -108,6 +109,7 @@ struct queue_config {
     uint16_t remembered;     /* producers whose last message it remembers (passive_producers.c); 0: none */
     int64_t session_ns;      /* of a node with the controllers, which fence it afterwards; 0: there is no fencing */
     int64_t lag_ns;          /* see passive_lag.c. The same in all queues that have it; 0: followers may lag for ever */
+    struct topic_config topic; /* not in a node that gets declarations */
 };
 
 /* The queues that messages of one exchange and routing key enter: queue_number[first .. first + count), ascending. */
@@ -176,6 +178,7 @@ enum optional_timer {
     BROKER_TIMER_ALARM,    /* see alarm_limits.check_ns */
     BROKER_TIMER_LAG,      /* OUTPUT_TIMEOUT: leaders look for followers that lag */
     BROKER_TIMER_SESSIONS, /* OUTPUT_TIMEOUT: a controller has waited a whole session for some nodes since its boot */
+    BROKER_TIMER_TOPICS,   /* OUTPUT_TIMEOUT: a check of retention, the end of a session or of a rebalance */
 };
 
 /* The whole state of a node, which each model defines for itself. It begins with a struct arena. */

@@ -175,6 +175,14 @@ static void replica_performed(struct judgement *judgement)
         replica->term = (uint32_t)(seen->tag >> 32);
 }
 
+static void replica_advances(struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    audit_replica(judgement->oracle, seen->queue, seen->actor)->moved = 1;
+    audit_queue(judgement->oracle, seen->queue)->active = 1;
+    liveness_progress(judgement, seen->queue, PROGRESS_REPLICAS);
+}
+
 /* A copy that begins again and again is no progress. */
 static void replica_copies(struct judgement *judgement)
 {
@@ -183,9 +191,7 @@ static void replica_copies(struct judgement *judgement)
     if (seen->tag <= replica->copied)
         return;
     replica->copied = seen->tag;
-    replica->moved = 1;
-    audit_queue(judgement->oracle, seen->queue)->active = 1;
-    liveness_progress(judgement, seen->queue, PROGRESS_REPLICAS);
+    replica_advances(judgement);
 }
 
 /* ---- the observations ---- */
@@ -227,6 +233,9 @@ static void wire_seen(struct judgement *judgement)
         break;
     case WIRE_COPY:
         replica_copies(judgement);
+        break;
+    case WIRE_FILL:
+        replica_advances(judgement);
         break;
     case WIRE_POSITION:
         contents_compare(judgement);

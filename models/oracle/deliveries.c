@@ -19,7 +19,8 @@ void no_phantom_delivered(struct judgement *judgement)
         message_body(message->producer, message_epoch(message), message->sequence % ONE_DEATH, message->size_bytes);
     bool same = message->body == body;
     struct message received = *message; /* the promise of the consumer's queue counts */
-    received.route = observer_view(judgement)->config.queue;
+    const struct oracle_client *consumer = &observer_view(judgement)->config;
+    received.route = consumer->kind == ORACLE_MEMBER ? judgement->seen->queue : consumer->queue;
     if (!attempted || !same || message->route != producer->config.queue || message->route != received.route)
         judge_breach(judgement, PROPERTY_NO_PHANTOM, &received,
                      !attempted ? MISMATCH(NOT_PUBLISHED, 0)

@@ -115,6 +115,21 @@ enum mismatch_kind {
     MISMATCH_ALARM_IGNORED,
     MISMATCH_ALARMS,         /* node, due alarms, its alarms */
     MISMATCH_ALARMS_UNKNOWN, /* node, alarms of the cluster, those that it knows */
+    /* topics */
+    MISMATCH_RETAINED_BRIEFLY, /* retention time, age, offset */
+    MISMATCH_RETAINED_LONG,    /* the same */
+    MISMATCH_RETAINS_LITTLE,   /* retention size, bytes from the offset on, offset */
+    MISMATCH_RETAINS_MUCH,     /* the same */
+    MISMATCH_NOT_OWNER,        /* member */
+    MISMATCH_SECOND_OWNER,     /* owner, member */
+    MISMATCH_OFFSET,           /* member, expected offset, offset */
+    MISMATCH_BEGINS_BEYOND,    /* the same */
+    MISMATCH_BEGINS_BEFORE,    /* the same */
+    MISMATCH_COMMITS_EARLY,    /* the same */
+    MISMATCH_UNREAD,           /* group, its offset, end of the partition */
+    MISMATCH_EXPELLED_EARLY,   /* timeout, time, member */
+    MISMATCH_LEAVES_EARLY,     /* the same */
+    MISMATCH_STAYS_MEMBER,     /* the same */
     MISMATCH_KINDS,
 };
 

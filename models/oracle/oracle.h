@@ -78,7 +78,8 @@ struct oracle_config {
     uint8_t guests;    /* 1: one client is an ORACLE_GUEST */
     uint8_t damages;   /* 1: logs can be damaged */
     uint8_t controllers; /* see struct broker_config */
-    uint8_t reserved[3];
+    uint8_t topics;      /* 1 + the most groups of a topic: the host calls oracle_step_topics(); 0: there is no topic */
+    uint8_t reserved[2];
     uint32_t spare; /* pairs of a queue and a producer whose dead letters enter it, or of a queue and the guest */
     uint64_t followed_sequence;
 };
@@ -119,8 +120,8 @@ struct oracle_queue {
 
 /* The kind of a client. A guest stands for all real programs, which publish to any queue and consume from any. Its host
  * reports only ATTEMPTED and ANSWERED for each queue of a message, DELIVERED and ACKED for each message, and DELETED.
- * Its slots at the nodes follow those of the clients. */
-enum { ORACLE_PRODUCER, ORACLE_CONSUMER, ORACLE_GUEST };
+ * Its slots at the nodes follow those of the clients. A member is a consumer of a topic. */
+enum { ORACLE_PRODUCER, ORACLE_CONSUMER, ORACLE_GUEST, ORACLE_MEMBER };
 
 /* The actions of a guest on a queue. */
 enum guest_use { GUEST_PUBLISHES = 1, GUEST_TRANSIENT = 2, GUEST_CONSUMES = 4, GUEST_AUTO_ACK = 8 };
@@ -144,9 +145,13 @@ struct oracle_client {
     uint16_t further_count : 14; /* producer */
     union {
         uint32_t prefetch; /* consumer */
+        uint32_t poll_ms;  /* member */
         uint32_t further;  /* producer: its first further entry; in this entry and the next ones: the producer */
     };
-    uint16_t weight; /* consumer, with DISPATCH_WEIGHTED: from 1 */
+    union {
+        uint16_t weight; /* consumer, with DISPATCH_WEIGHTED: from 1 */
+        uint16_t group;  /* member */
+    };
     uint8_t early;      /* producer: its confirms wait for no follower */
     uint8_t idempotent; /* producer */
 };
@@ -165,6 +170,7 @@ enum wire_event {
     WIRE_VOTE,     /* it sent its vote for node `position` in term `tag` of `queue`; a candidate votes for itself */
     WIRE_CANCEL,   /* it told a consumer of `queue` that it is cancelled */
     WIRE_ALARM,    /* faults force the alarms `tag` on it */
+    WIRE_FILL,     /* it received folded records in a copy of `queue` */
 };
 
 /* The `flags` of OBSERVE_CHECK. Except for the first, the host of a run compares a time of the detector (`value`) with
@@ -229,9 +235,14 @@ struct circumstances {
     bool rerouted;                      /* the queues of its producer change, and it has the following ones */
     uint32_t queue_count;
     const uint16_t *queues;
+    const struct member_config *member; /* that has observed it, or of which a coordinator reports; NULL: none */
 };
 bool oracle_step_ruled(struct oracle *oracle, const struct circumstances *circumstances, const struct observation *seen,
                        struct verdict *ret_verdict);
+
+/* The same in a world with topics, with or without rules. */
+bool oracle_step_topics(struct oracle *oracle, const struct circumstances *circumstances,
+                        const struct observation *seen, struct verdict *ret_verdict);
 
 /* The marks that the judge has seen, as in mark_set.of_rules. */
 uint64_t oracle_marks(const struct oracle *oracle);
@@ -268,6 +279,7 @@ struct promise_question {
     uint8_t retakes;      /* ... and only returns the message */
     uint8_t early;              /* at least one producer's confirms wait for no follower */
     uint8_t idempotent;         /* at least one producer is */
+    uint8_t reorders;           /* in a log: at least one is not */
     uint8_t outvotes;           /* eligible replicas are elected, and fewer than `min_in_sync` nodes can ever crash */
     /* faults */
     uint8_t power_loss; /* of a node's machine */

@@ -214,7 +214,8 @@ struct oracle {
     uint16_t excuses;       /* enum review_flag: for the next review */
     uint32_t rules_table;   /* 0: there are neither rules nor a guest (rules.h) */
     uint16_t damaged;       /* bit per node that has not found the damage of its log yet */
-    uint16_t reserved[5];
+    uint16_t reserved[3];
+    uint32_t topics_table; /* 0: there is no topic (topics.h) */
     uint32_t free_lives; /* the first freed struct live, if that is too large for the free lists of the arena */
 };
 

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "models/oracle/ledger.h"
+#include "models/oracle/topics.h"
 
 /* Each round of a retry cycle leaves gaps in the sequence numbers, however few the messages are. */
 #define CIRCLING_MESSAGES (UINT64_C(1) << 20)
@@ -35,7 +36,7 @@ uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t message
     uint64_t pairs = clients * clients * 3 * UNIT_BYTES; /* pairs of a deduplicating consumer and a producer */
     uint64_t audit = config->audits == 0 ? 0 : audit_bytes(config) + UNIT_BYTES;
     uint64_t bytes = sizeof(struct oracle) + UNIT_BYTES + audit + rules + config->nodes * sizeof(struct node_view) +
-           config->queues * sizeof(struct queue_state) + logs + histories + links + pairs +
+           config->queues * sizeof(struct queue_state) + logs + histories + links + pairs + topics_bytes(config) +
            views * (sizeof(struct client_view) + 4 * UNIT_BYTES) + messages_max * message;
     return bytes < BLOCK_BYTES_MAX ? bytes : BLOCK_BYTES_MAX;
 }
@@ -91,9 +92,9 @@ void oracle_lay_out(struct oracle *oracle, const struct oracle_config *config, u
         oracle->audit_table = arena_reserve(&oracle->arena, units_of(audit_bytes(config)));
     if (config->rules != 0)
         oracle->rules_table = arena_reserve(&oracle->arena, units_of(rules_bytes(config)));
-    CHECK(config->audits == 0 || oracle->audit_table != 0);
+    oracle->topics_table = config->topics == 0 ? 0 : arena_reserve(&oracle->arena, units_of(topics_bytes(config)));
     CHECK(oracle->node_table != 0 && (config->queues == 0 || oracle->queue_table != 0));
-    CHECK(config->groups == 0 || oracle->log_table != 0);
+    CHECK((config->groups == 0 || oracle->log_table != 0) && (config->audits == 0 || oracle->audit_table != 0));
     CHECK(clients == 0 || oracle->client_table != 0);
 }
 
@@ -402,9 +403,8 @@ static void step_acked(struct judgement *judgement)
     struct judgement each = {.oracle = judgement->oracle, .seen = &one, .verdict = judgement->verdict};
     if ((judgement->seen->flags & FRAME_MULTIPLE) == 0)
         step_acked_one(judgement);
-    else
-        while (prefetch_held(judgement, &one.tag, &one.message))
-            step_acked_one(&each);
+    while ((judgement->seen->flags & FRAME_MULTIPLE) != 0 && prefetch_held(judgement, &one.tag, &one.message))
+        step_acked_one(&each);
 }
 
 /* Observations of nodes and clients alike, and of their host. */

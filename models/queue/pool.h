@@ -15,7 +15,8 @@ struct pool {
     uint32_t messages; /* entries */
     uint32_t messages_max;
     uint32_t ruling_table;             /* ruling.h; 0: no queue has rules */
-    uint32_t generations;              /* the number of a queue was used before */
+    uint16_t generations;              /* the number of a queue was used before */
+    uint16_t topic_table;              /* models/topic/topic.h; 0: no queue `keeps` */
     uint64_t memory_bytes, disk_bytes; /* of the queues that are `ruled`, see struct alarm_limits */
 };
 

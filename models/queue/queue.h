@@ -41,7 +41,7 @@ struct queue {
     uint8_t gathers : 1;    /* no setting: the last command had `more` */
     uint8_t buffers_acks : 1, repeats_missed : 1, spares_timeouts : 1; /* for the caller; see struct queue_config */
     uint8_t counts_lost_nodes : 1, continues : 1;
-    uint8_t reserved : 1;
+    uint8_t keeps : 1; /* it only stores the entries of a topic (models/topic/topic.h), and has no consumers */
 };
 static_assert(sizeof(struct queue) == 96, "no padding in stored structs");
 

@@ -1,7 +1,7 @@
 /* The messages of replication as frames. Every frame has the queue in `queue` and the sender's term in `term`.
  *
  *   passive       frame          flags                     count               tag          hint         view, message
- *   JOIN          JOIN           FIRST: unplaced                                            last_place,  report
+ *   JOIN          JOIN           FIRST: unplaced                               bytes        last_place,  report
  *                                NEGATIVE: disk_lost                                        follows
  *                                LAST: hands_over
  *   VOTE_REQUEST  ASK_VOTE                                                                               report
@@ -15,6 +15,7 @@
  *   COPY_BEGIN    COPY           FIRST
  *   COPY_KEEP     KEEP                                                         last_place   first_place
  *   COPY_MESSAGE  COPY                                                                      place        message
+ *   COPY_FILL     FILL                                     bytes
  *   COPY_END      COPY           LAST                                          index
  *   COPY_PRODUCER COPY_PRODUCER                            sequence            producer     first
  *   SESSIONS      SESSIONS       NEGATIVE: doubted                             missed       unmet
@@ -101,6 +102,7 @@ static void join_encode(const struct passive_join *join, struct frame *frame)
     report_encode(FRAME_JOIN, &join->sender, frame);
     frame->flags = (uint8_t)((join->unplaced ? FRAME_FIRST : 0) | (join->disk_lost ? FRAME_NEGATIVE : 0) |
                              (join->hands_over ? FRAME_LAST : 0));
+    frame->tag = join->bytes;
     frame->hint = join->last_place << JOIN_PLACE_SHIFT | join->follows;
 }
 
@@ -108,6 +110,7 @@ static struct passive_join join_decode(const struct frame *frame)
 {
     return (struct passive_join){.sender = replica_report_decode(&frame->view),
                                  .last_place = frame->hint >> JOIN_PLACE_SHIFT,
+                                 .bytes = frame->tag,
                                  .follows = join_primary(frame),
                                  .unplaced = has_flag(frame, FRAME_FIRST),
                                  .disk_lost = has_flag(frame, FRAME_NEGATIVE),
@@ -186,6 +189,10 @@ void passive_encode(const struct passive_message *message, uint16_t queue, struc
         ret_frame->kind = FRAME_COPY;
         ret_frame->hint = message->copy_message.place;
         ret_frame->message = message->copy_message.message;
+        break;
+    case PASSIVE_COPY_FILL:
+        ret_frame->kind = FRAME_FILL;
+        ret_frame->count = message->copy_fill_bytes;
         break;
     case PASSIVE_COPY_END:
         ret_frame->kind = FRAME_COPY;
@@ -274,6 +281,10 @@ bool passive_decode(const struct frame *frame, struct passive_message *ret_messa
         ret_message->kind = PASSIVE_SESSIONS;
         ret_message->sessions = (struct passive_sessions){
             .missed = (uint16_t)frame->tag, .unmet = (uint16_t)frame->hint, .doubted = has_flag(frame, FRAME_NEGATIVE)};
+        break;
+    case FRAME_FILL:
+        ret_message->kind = PASSIVE_COPY_FILL;
+        ret_message->copy_fill_bytes = frame->count;
         break;
     case FRAME_COPY:
         passive_copy_decode(frame, ret_message);

@@ -48,6 +48,7 @@ enum operation_kind {
 struct passive_join {
     struct replica_report sender;
     uint64_t last_place; /* of the sender's messages; below 2^48 */
+    uint64_t bytes;      /* of a partition, to its leader: see partition_bytes() */
     uint16_t follows;    /* 1 + the leader that the sender follows; 0: none */
     bool unplaced;       /* the sender's messages do not correspond to sender.last, so it needs a copy */
     bool disk_lost;      /* the sender has forgotten its terms, so its view does not count */
@@ -133,6 +134,7 @@ enum passive_message_kind {
     PASSIVE_COPY_BEGIN, /* has no members */
     PASSIVE_COPY_KEEP,
     PASSIVE_COPY_MESSAGE,
+    PASSIVE_COPY_FILL,
     PASSIVE_COPY_END,
     PASSIVE_COPY_PRODUCER,
     PASSIVE_SESSIONS,
@@ -153,6 +155,7 @@ struct passive_message {
         struct passive_rewind rewind;
         struct copy_keep copy_keep;
         struct passive_copy_message copy_message;
+        uint32_t copy_fill_bytes; /* of folded records */
         struct passive_copy_end copy_end;
         struct passive_producer copy_producer;
         struct passive_sessions sessions;

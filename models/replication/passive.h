@@ -100,7 +100,10 @@ enum notice {
 /* Another node, as one queue of this node sees it. Only a leader uses the numbers and `state`. */
 struct remote {
     uint64_t acked;  /* the operations up to this one are safe there */
-    uint64_t target; /* it has caught up when it acknowledges this operation */
+    union {
+        uint64_t target; /* it has caught up when it acknowledges this operation */
+        uint64_t filled; /* REMOTE_COPIES of a partition: it has the records up to so many bytes */
+    };
     uint64_t next;   /* the next operation to send */
     union {
         struct {             /* REMOTE_COPIES */

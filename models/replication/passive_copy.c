@@ -6,6 +6,7 @@
  *                  leader sends this only for places that the follower knows: the follower's history is a part of the
  *                  leader's, so it has the same messages there, and perhaps some that have left since
  *   COPY_MESSAGE   any other message
+ *   COPY_FILL      only the bytes of folded records that the follower lacks (models/topic/topic.h)
  *   OPERATION      a message that was copied has left meanwhile, or its delivery has failed
  *   COPY_PRODUCER  the last message of a producer (passive_producers.c)
  *   COPY_END       the copy is complete and corresponds to this operation
@@ -86,6 +87,32 @@ static bool copy_message(const struct node *node, uint16_t queue, struct remote 
     return true;
 }
 
+/* A window of these frames has the 10 MiB of Kafka's replica.fetch.response.max.bytes. */
+static bool copy_fill(const struct node *node, uint16_t queue, struct remote *remote,
+                      struct passive_message *ret_message)
+{
+    const struct topic *topic = topic_at(&node->pool, queue);
+    if (topic->config.role != TOPIC_PARTITION)
+        return false;
+    if (remote->filled < topic->partition.start.bytes)
+        remote->filled = topic->partition.start.bytes;
+    if (remote->filled >= topic->partition.folded.bytes)
+        return false;
+    uint64_t bytes = topic->partition.folded.bytes - remote->filled;
+    ret_message->kind = PASSIVE_COPY_FILL;
+    ret_message->copy_fill_bytes = bytes < FILL_BYTES_MAX ? (uint32_t)bytes : FILL_BYTES_MAX;
+    remote->filled += ret_message->copy_fill_bytes;
+    return true;
+}
+
+/* Folded records that have not left yet were part of the fills. */
+static void copy_count(const struct node *node, uint16_t queue, struct remote *remote, const struct message *copied)
+{
+    const struct topic *topic = topic_at(&node->pool, queue);
+    if (!message_is_note(copied) && remote->copied > topic->partition.folded.place)
+        remote->filled += copied->size_bytes;
+}
+
 bool copy_next(const struct node *node, uint16_t queue, struct remote *remote, struct passive_message *ret_message)
 {
     const struct replica *replica = replica_at(node, queue);
@@ -104,8 +131,14 @@ bool copy_next(const struct node *node, uint16_t queue, struct remote *remote, s
     }
     if (remote->next <= replica->history.last.index)
         return copy_change(node, queue, remote, ret_message);
-    if (copy_message(node, queue, remote, ret_message))
+    bool keeps = queue_at(node, queue)->keeps;
+    if (keeps && copy_fill(node, queue, remote, ret_message))
         return true;
+    if (copy_message(node, queue, remote, ret_message)) {
+        if (keeps && ret_message->kind == PASSIVE_COPY_MESSAGE)
+            copy_count(node, queue, remote, &ret_message->copy_message.message);
+        return true;
+    }
     ret_message->kind = PASSIVE_COPY_PRODUCER;
     if (replica->settings.remembers && producers_copy(node, queue, remote, &ret_message->copy_producer))
         return true;
@@ -188,6 +221,8 @@ bool copy_received(struct step *step, uint16_t queue, const struct passive_messa
             producers_copied(step, queue, &message->copy_producer);
         return replica_at(node, queue)->settings.remembers;
     }
+    if (message->kind == PASSIVE_COPY_FILL)
+        return true;
     CHECK(message->kind == PASSIVE_COPY_END);
     repair->phase = REPAIR_REMOVES;
     repair->cursor = 0;

@@ -126,6 +126,8 @@ void lead_joined(struct node *node, uint16_t queue, uint16_t peer, const struct 
         remote->state = REMOTE_COPIES;
         remote->next = replica->history.last.index + 1;
         remote->known = common.term != 0 ? join->last_place : 0;
+        if (queue_at(node, queue)->keeps)
+            remote->filled = join->bytes;
     }
 }
 

@@ -105,8 +105,10 @@ static struct passive_join join_compose(const struct node *node, uint16_t queue,
     const struct replica *replica = replica_at(node, queue);
     /* Only the leader itself does not learn that it is suspected. */
     bool follows = replica_follows(replica, peer) || replica_trusts_leader(node, replica);
+    bool has_bytes = queue_at(node, queue)->keeps && replica_follows(replica, peer);
     return (struct passive_join){.sender = replica_report(replica),
                                  .last_place = replica_last_place(node, queue),
+                                 .bytes = has_bytes ? partition_bytes(&node->pool, queue_at(node, queue)) : 0,
                                  .follows = follows ? (uint16_t)(1 + replica->view.leader) : 0,
                                  .unplaced = replica->unplaced || replica->history.last.term == 0,
                                  .disk_lost = replica->disk_lost,

@@ -128,6 +128,7 @@ static bool receive_message(struct step *step, uint16_t queue, uint16_t peer, co
     case PASSIVE_COPY_BEGIN:
     case PASSIVE_COPY_KEEP:
     case PASSIVE_COPY_MESSAGE:
+    case PASSIVE_COPY_FILL:
     case PASSIVE_COPY_END:
         return receive_data(step, queue, peer, message);
     }

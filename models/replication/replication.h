@@ -14,6 +14,7 @@
 #define CRASHQ_REPLICATION_H
 
 #include "models/store/node.h"
+#include "models/topic/topic.h"
 
 /* How far this node is the leader of a queue. Each stage includes the earlier ones. */
 enum lead_stage {

@@ -36,7 +36,8 @@ static void single_recovered(struct node *node, uint16_t queue, bool first)
 {
     (void)first;
     struct leadership *leadership = leadership_at(node, queue);
-    queue_drop_index(&node->pool, queue_at(node, queue));
+    if (!queue_at(node, queue)->keeps)
+        queue_drop_index(&node->pool, queue_at(node, queue));
     if (leadership->state != node->node)
         return;
     queue_at(node, queue)->doubted = leadership->next_place;

@@ -230,6 +230,8 @@ static inline struct observation *step_observe(struct step *step, enum observati
     seen->position = entry->state == ENTRY_GONE && entry->record != 0 ? step->node->log.end : entry->record;
     seen->value = entry->place;
     seen->message = entry_copy(&step->node->pool, entry);
+    if (message_is_note(&seen->message))
+        seen->message = (struct message){.route = seen->queue, .flags = MESSAGE_NOTE};
     message_unstamp(&seen->message);
     return seen;
 }

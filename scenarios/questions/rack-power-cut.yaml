@@ -1,7 +1,7 @@
 name: My broker confirms before fsync. What does a power cut of the whole rack cost?
 description: >
   Confirmed messages that wait in the queue and are on no disk yet. Here 600 messages wait for a restart of the worker, and
-  260 of them are lost on average. If only one machine loses power, the other replicas still have them, and nothing is lost.
+  440 of them are lost on average. If only one machine loses power, the other replicas still have them, and nothing is lost.
   With an fsync before the confirm, nothing is lost in either case, and a confirm takes 1.4 ms instead of 0.2 ms.
 profile: kafka
 duration: 40s

@@ -58,7 +58,7 @@ static bool selector_has(const struct simulator *sim, const struct scenario_sele
     case SELECT_CONSUMER: {
         enum client_kind kind = selector->kind == SELECT_PRODUCER ? CLIENT_PRODUCER : CLIENT_CONSUMER;
         return !candidate->is_node && candidate->kind == kind && candidate->group == selector->client &&
-               (selector->member == 0 || selector->member == candidate->member + 1);
+               (selector->member == 0 || selector->member == candidate->member + 1U);
     }
     }
     check_failed(__FILE__, __LINE__, "a selector");

@@ -29,6 +29,8 @@
  * bytes and properties) and its body. */
 uint64_t network_frame_bytes(const struct frame *frame)
 {
+    if (frame->kind == FRAME_FILL)
+        return 21 + (uint64_t)frame->count;
     return 21 + (frame_has_message(frame) ? 44 + (uint64_t)frame->message.size_bytes : 0);
 }
 
@@ -48,7 +50,7 @@ static bool frame_names_message(const struct frame *frame)
 {
     return (frame->kind < FRAME_JOIN || frame->kind == FRAME_SHIP ||
             frame_has_message(frame)) &&
-           frame->message.sequence != 0;
+           frame->message.sequence != 0 && !message_is_note(&frame->message);
 }
 
 /* Selects the key for the latency and losses of a frame. Frames with a message use the message and the number of

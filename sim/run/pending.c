@@ -16,12 +16,24 @@ void processes_init(struct simulator *sim)
 }
 
 /* The next arrival of a recorded trace. */
-static int64_t trace_due(const struct scenario_producer *producer, struct process *process, uint64_t *ret_value)
+static int64_t trace_due(const struct scenario_producer *producer, uint32_t lane, struct process *process,
+                         uint64_t *ret_value)
 {
-    if (process->index >= producer->trace_count)
+    uint64_t index = process->index++ * producer_lanes(producer) + lane;
+    if (index >= producer->trace_count)
         return NS_NEVER;
-    *ret_value = producer->trace_size != NULL ? producer->trace_size[process->index] : 0;
-    return producer->trace_ns[process->index++];
+    *ret_value = producer->trace_size != NULL ? producer->trace_size[index] : 0;
+    return producer->trace_ns[index];
+}
+
+/* The lanes of a periodic producer take turns. */
+static int64_t arrival_gap_ns(const struct scenario_producer *producer, uint32_t lane, struct process *process)
+{
+    int64_t gap_ns = variate_at(&producer->interval, stream_next(&process->stream));
+    if (producer->lanes == 0)
+        return gap_ns;
+    int64_t gaps = producer->arrivals == ARRIVALS_PERIODIC && process->index++ == 0 ? lane + 1 : producer->lanes;
+    return gap_ns > NS_NEVER / gaps ? NS_NEVER : gap_ns * gaps;
 }
 
 static int64_t arrival_due(struct simulator *sim, uint32_t client, uint64_t *ret_value)
@@ -35,11 +47,11 @@ static int64_t arrival_due(struct simulator *sim, uint32_t client, uint64_t *ret
     case ARRIVALS_PERIODIC:
         process->next_ns =
             ns_later(process->next_ns, faults_slow(sim, sim->shape->node_count + client, FAULT_SPEEDS_ARRIVALS,
-                                                   variate_at(&producer->interval, stream_next(&process->stream))));
+                                                   arrival_gap_ns(producer, actor->lane, process)));
         due_ns = process->next_ns;
         break;
     case ARRIVALS_TRACE:
-        due_ns = trace_due(producer, process, ret_value);
+        due_ns = trace_due(producer, actor->lane, process, ret_value);
         break;
     case ARRIVALS_CLOSED_LOOP:
         break;

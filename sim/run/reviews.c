@@ -183,7 +183,7 @@ static void review_logs(struct simulator *sim, uint32_t flags, uint32_t nodes)
 static bool node_is_crowded(const struct simulator *sim, uint16_t node)
 {
     const struct scenario *scenario = sim->shape->scenario;
-    for (uint16_t queue = 0; queue < scenario->queue_count && scenario->sizes.operations != 0; queue++)
+    for (uint16_t queue = 0; queue < scenario_queue_total(scenario) && scenario->sizes.operations != 0; queue++)
         if (world_queue(sim->world, node, queue).crowded)
             return true;
     return false;

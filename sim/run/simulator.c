@@ -42,7 +42,7 @@ static uint64_t roles_count(const struct scenario *scenario)
 {
     for (uint32_t fault = 0; fault < scenario->fault_count; fault++)
         if (scenario->faults[fault].when.given)
-            return (uint64_t)scenario->node_count * scenario->queue_count;
+            return (uint64_t)scenario->node_count * scenario_queue_total(scenario);
     return 0;
 }
 

@@ -3,7 +3,11 @@
  * `after: 0s` it strikes before an effect that takes no time. */
 #include "sim/run/faults.h"
 
-_Static_assert(EVENT_KINDS <= 64, "a bit for each kind of event");
+/* Its bit in sim->awaited. Two kinds can share one, which only costs a comparison. */
+static uint64_t event_bit(uint32_t kind)
+{
+    return UINT64_C(1) << kind % 64;
+}
 
 static bool fault_waits(const struct simulator *sim, uint32_t fault)
 {
@@ -16,7 +20,7 @@ void triggers_update(struct simulator *sim)
     sim->awaited = 0;
     for (uint32_t fault = 0; fault < sim->armed; fault++)
         if (fault_waits(sim, fault))
-            sim->awaited |= UINT64_C(1) << sim->scenario->faults[fault].when.event;
+            sim->awaited |= event_bit(sim->scenario->faults[fault].when.event);
 }
 
 /* Whether a node that has just crashed led this queue. The world does not know it any more. */
@@ -48,7 +52,7 @@ static bool event_is_awaited(const struct simulator *sim, uint32_t fault, const 
 /* At time 0, the cluster starts: no leader is elected, although each queue gets one. */
 void triggers_happened(struct simulator *sim, const struct event *event)
 {
-    if (sim->now_ns == 0 || (sim->awaited >> event->kind & 1) == 0)
+    if (sim->now_ns == 0 || (sim->awaited & event_bit(event->kind)) == 0)
         return;
     for (uint32_t fault = 0; fault < sim->armed; fault++) {
         if (!fault_waits(sim, fault) || !event_is_awaited(sim, fault, event))

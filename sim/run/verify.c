@@ -57,7 +57,7 @@ static void verifier_stepped(struct step_watcher *watcher, uint32_t actor, const
     progress_verify(watched, core, in, outputs, count);
     if (shape_is_node(shape, actor))
         node_verify(verifier, watched, core);
-    else
+    else if (!client_is_member(&shape->client[actor - shape->node_count])) /* the oracle follows its offsets */
         shadow_step(&watched->shadow, &shape->client[actor - shape->node_count], core, in, outputs, count);
 }
 

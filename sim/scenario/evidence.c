@@ -92,10 +92,14 @@ static GArray *gaps_met(const struct scenario *scenario, const struct evidence *
     const struct profile_gap *const tables[] = {of_all_brokers, scenario->profile->gaps};
     GArray *gaps = g_array_new(FALSE, FALSE, sizeof(struct profile_gap));
     unsigned situations = situations_of(scenario, struck) & ~unmet;
+    bool only_logs = scenario->has_logs;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        only_logs &= scenario->queues[scenario->consumers[i].queue].is_log;
     for (size_t i = 0; i < G_N_ELEMENTS(tables); i++)
         for (const struct profile_gap *gap = tables[i]; gap->rule; gap++)
             if ((gap->scope & evidence->queues) != 0 && (gap->when & situations) != 0 &&
-                (gap->only == 0 || (gap->only & scenario->profile->member) != 0))
+                (gap->only == 0 || (gap->only & scenario->profile->member) != 0) &&
+                !((gap->when & UNLESS_ONLY_LOGS) && only_logs))
                 g_array_append_val(gaps, *gap);
     for (guint i = 0; i < evidence->client_gaps->len; i++)
         if ((((const struct profile_gap *)evidence->client_gaps->pdata[i])->when & situations) != 0)

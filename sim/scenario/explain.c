@@ -6,7 +6,7 @@
 #include "models/contract/contract.h"
 #include "sim/scenario/detector_list.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/loading.h"
+#include "sim/scenario/load_logs.h"
 #include "sim/scenario/tables.h"
 
 static const struct place nowhere;
@@ -57,6 +57,8 @@ static char *default_text(const struct scenario *scenario, const struct key *key
         return g_strdup_printf("%d", __builtin_popcount(queue->replicas));
     if (queue && g_str_equal(key->name, "recovery"))
         return g_strdup(passive ? "passive" : "active");
+    if (queue && queue->is_log && g_str_equal(key->name, "deliver-after"))
+        return g_strdup("all");
     if (queue && g_str_equal(key->name, "catch-up"))
         return g_strdup(passive ? "true" : "false");
     if (queue && queue->quorum && g_str_equal(key->name, "delivery-limit"))
@@ -69,6 +71,8 @@ static char *default_text(const struct scenario *scenario, const struct key *key
         const struct tree_node *disconnect = map ? tree_get(map, "on-disconnect") : NULL;
         return g_strdup(disconnect ? disconnect->text : "0s");
     }
+    if (key->place == IN_CONSUMER && g_str_equal(key->name, "poll-records"))
+        return g_strdup_printf("%u", scenario->consumers[index].member.poll_records);
     if (key->place == IN_SCENARIO && g_str_equal(key->name, "name"))
         return g_strdup(scenario->name);
     if (key->place != IN_CLUSTER && g_str_equal(key->name, "connect"))
@@ -130,7 +134,7 @@ static struct tree_node *value_filled(const struct scenario *scenario, const str
                                       const struct tree_node *map, guint index)
 {
     const struct tree_node *given = map ? tree_get(map, key->name) : NULL;
-    if (!given && !default_applies(scenario, key, map))
+    if (!given && (!default_applies(scenario, key, map) || !log_key_applies(scenario, key, index)))
         return NULL;
     if (given && given->kind == TREE_LIST && key->inner == IN_DETECTOR)
         return entries_filled(scenario, key, given);

@@ -71,6 +71,8 @@ enum key_shape {
     KEY_LIST,         /* a list of mappings of place `inner` */
 };
 
+#define LOG_LINE "log: " /* the line of each key that only logs and their clients use begins like this */
+
 struct key {
     uint8_t place; /* enum key_place */
     const char *name;

@@ -10,6 +10,7 @@
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/formats.h"
 #include "sim/scenario/load_in_sync.h"
+#include "sim/scenario/load_logs.h"
 #include "sim/scenario/load_profile.h"
 #include "sim/scenario/load_rules.h"
 #include "sim/scenario/loading.h"
@@ -114,9 +115,12 @@ static void sections_read(struct loading *loading, const struct tree_node *root)
     load_exchanges(loading, root);
     load_clients(loading, root);
     load_model(loading, root);
+    load_log_conflicts(loading, root);
     load_in_sync(loading, root);
+    load_logs(loading, root);
     load_faults(loading, root);
     load_rules(loading, root);
+    load_log_rules(loading->scenario);
     load_expect(loading, root);
     load_program(loading, root);
     load_check(loading, root);

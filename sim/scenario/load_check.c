@@ -69,7 +69,7 @@ static void from_read(struct loading *loading, const struct tree_node *node, str
 
 bool scenario_nodes_talk(const struct scenario *scenario)
 {
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+    for (uint32_t queue = 0; queue < scenario_queue_total(scenario); queue++)
         if (scenario_relays(scenario) || scenario->queues[queue].replication == REPLICATION_PASSIVE ||
             (scenario->queues[queue].unavailable != UNAVAILABLE_BUFFER &&
              scenario->queues[queue].replication != REPLICATION_ACTIVE))

@@ -7,7 +7,7 @@
 #include "sim/scenario/column.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load_limits.h"
-#include "sim/scenario/scenario.h"
+#include "sim/scenario/logs.h"
 #include "sim/scenario/problem.h"
 #include "sim/scenario/yaml_tree.h"
 

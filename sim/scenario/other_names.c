@@ -6,6 +6,8 @@
     "write 'replication: quorum' for a quorum queue, 'none' for a classic queue, or 'passive' for a mirrored queue "   \
     "or a Kafka partition"
 
+#define NO_TRANSACTIONS "transactions are not simulated; 'idempotent: true' and 'dedupe' are"
+
 static const struct {
     enum key_place place;
     const char *names, *advice;
@@ -27,9 +29,13 @@ static const struct {
      "write 'replicas', with 'replication: quorum' or 'replication: passive'"},
     {IN_QUEUE, "min-insync-replicas|min-isr", "write 'min-in-sync'"},
     {IN_QUEUE, "ha-mode|mirrored", "write 'replication: passive' and 'confirm-after: all'"},
-    {IN_QUEUE, "partitions", "a queue is one partition, so write one queue for each"},
+    {IN_QUEUE, "num-partitions", "write 'partitions', with 'kind: log'"},
+    {IN_QUEUE, "cleanup-policy|compact|compaction|min-compaction-lag-ms|delete-retention-ms",
+     "compaction is not simulated; a log removes old segments by 'retention'"},
     {IN_QUEUE, "arguments", "write each argument as a key of the queue, such as 'replication: quorum' or 'ttl: 60s'"},
-    {IN_QUEUE, "retention|retention-ms|max-age", "write 'ttl', such as 'ttl: 60s'"},
+    {IN_QUEUE, "retention-ms|retention-bytes|segment-ms|segment-bytes",
+     "write 'retention', such as 'retention: {time: 1h, size: 1GiB}', with 'kind: log'"},
+    {IN_QUEUE, "max-age", "write 'ttl', such as 'ttl: 60s'"},
     {IN_QUEUE, "unclean-leader-election-enable", "write 'election: {kind: unclean}'"},
     {IN_QUEUE, "dlq|dlx", "write 'dead-letter: {queue: NAME}' or 'dead-letter: {exchange: NAME}'"},
     {IN_QUEUE, "flush-messages|flush-ms|sync-interval", "write 'fsync'"},
@@ -44,9 +50,19 @@ static const struct {
     {IN_PRODUCER, "topic|subject", "write 'queue'"},
     {IN_PRODUCER, "message-size|payload", "write 'size', such as 'size: 1KiB'"},
     {IN_PRODUCER, "enable-idempotence|idempotence", "write 'idempotent: true'"},
-    {IN_CONSUMER, "prefetch-count|qos|max-poll-records|max-ack-pending", "write 'prefetch'"},
-    {IN_CONSUMER, "auto-ack|no-ack|enable-auto-commit", "write 'ack: auto' or 'ack: manual'"},
-    {IN_CONSUMER, "group|group-id", "the consumers of a queue are one group; another group needs its own queue"},
+    {IN_PRODUCER, "transactional-id|transactional|transactions|transaction-timeout-ms", NO_TRANSACTIONS},
+    {IN_PRODUCER, "key|partition|partitioner", "write 'keys', the number of different keys"},
+    {IN_CONSUMER, "prefetch-count|qos|max-ack-pending", "write 'prefetch'"},
+    {IN_CONSUMER, "auto-ack|no-ack", "write 'ack: auto' or 'ack: manual'"},
+    {IN_CONSUMER, "group-id", "write 'group'"},
+    {IN_CONSUMER, "max-poll-records", "write 'poll-records'"},
+    {IN_CONSUMER, "max-poll-interval-ms", "write 'poll-timeout', such as 'poll-timeout: 5m'"},
+    {IN_CONSUMER, "enable-auto-commit", "write 'commit: auto' or 'commit: manual'"},
+    {IN_CONSUMER, "auto-commit-interval-ms", "write 'commit-interval', such as 'commit-interval: 5s'"},
+    {IN_CONSUMER, "auto-offset-reset", "write 'offset-reset'"},
+    {IN_CONSUMER, "partition-assignment-strategy", "write 'assignment'"},
+    {IN_CONSUMER, "isolation-level", NO_TRANSACTIONS},
+    {IN_CONSUMER, "group-protocol|group-instance-id", "only the classic protocol with dynamic members is simulated"},
     {IN_CONSUMER, "processing-time|processing|work", "write 'service', such as 'service: 5ms'"},
     {IN_CONSUMER, "concurrency|instances|threads|workers", "write 'count'"},
     {IN_CONSUMER, "topic|subject", "write 'queue'"},
@@ -77,7 +93,8 @@ static const struct {
      "name the latency and its percentile, such as 'confirm.p99' (until the confirm), 'delivery.p99' (until a "
      "consumer has the message) or 'completion.p99' (until it is processed)"},
     {"throughput", "write 'throughput.confirmed' or 'throughput.consumed'"},
-    {"lag|consumer-lag|backlog|depth|queue-length", "write 'queues.NAME.length_max'"},
+    {"lag|consumer-lag", "write 'queues.NAME.lag_max' for a log, or 'queues.NAME.length_max'"},
+    {"backlog|depth|queue-length", "write 'queues.NAME.length_max'"},
     {"data-loss|message-loss|lost-messages", "write 'lost'"},
     {"uptime", "write 'availability'"},
 };

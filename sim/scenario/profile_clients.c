@@ -121,6 +121,7 @@ static const struct profile_row kafka[] = {
     {FOR_PRODUCERS, "idempotent", "auto", "ProducerConfig.java: postProcessAndValidateIdempotenceConfigs", .since = 2},
     {FOR_PRODUCERS, "batch.size", "16KiB", .source = "ProducerConfig.java: batch.size"},
     {FOR_CONSUMERS, "prefetch", "500", .source = "ConsumerConfig.java: DEFAULT_MAX_POLL_RECORDS"},
+    {FOR_CONSUMERS, "offset-reset", "latest", "ConsumerConfig.java: auto.offset.reset", .since = 2},
     {0},
 };
 
@@ -134,6 +135,9 @@ static const struct profile_row librdkafka[] = {
     {FOR_PRODUCERS, "retry.errors", "retriable", .source = "rdkafka_request.c: rd_kafka_handle_Produce_error"},
     {FOR_PRODUCERS, "batch.linger", "5ms", .source = "rdkafka_conf.c: queue.buffering.max.ms"},
     {FOR_PRODUCERS, "batch.size", "1MB", .source = "rdkafka_conf.c: batch.size"},
+    {FOR_CONSUMERS, "offset-reset", "latest", .source = "rdkafka_conf.c: auto.offset.reset"},
+    {FOR_CONSUMERS, "commit-by", "timer", .source = "rdkafka_cgrp.c: rd_kafka_cgrp_offset_commit_tmr_cb"},
+    {FOR_CONSUMERS, "truncation", "ignore", .source = "CHANGELOG.md: leader epochs (KIP-320) came with 2.1.0"},
     {0},
 };
 

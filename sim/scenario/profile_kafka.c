@@ -34,6 +34,11 @@ static const struct profile_row rows[] = {
     {FOR_PASSIVE, "lag-timeout", "30s", "ReplicationConfigs.java: REPLICA_LAG_TIME_MAX_MS_DEFAULT", .since = 2},
     {FOR_PASSIVE, "election.eligible", "true", "EligibleLeaderReplicasVersion.java: ELRV_1", KAFKA_4, .since = 2},
     {FOR_PRODUCERS, "batch.linger", "5ms", "ProducerConfig.java: linger.ms", KAFKA_4, .since = 2},
+    {FOR_QUEUES, "kind", "log", "UnifiedLog.java", .since = 2},
+    {FOR_QUEUES, "retention.time", "168h", "LogConfig.java: DEFAULT_RETENTION_MS", .since = 2},
+    {FOR_QUEUES, "retention.segment-time", "168h", "LogConfig.java: DEFAULT_SEGMENT_MS", .since = 2},
+    {FOR_QUEUES, "retention.segment-size", "1GiB", "LogConfig.java: DEFAULT_SEGMENT_BYTES", .since = 2},
+    {FOR_QUEUES, "retention.check", "5m", "ServerLogConfigs.java: LOG_CLEANUP_INTERVAL_MS_DEFAULT", .since = 2},
     {FOR_CLIENT, "client", "kafka", .source = "the client of the same project"},
     {0},
 };
@@ -42,7 +47,8 @@ static const struct profile_gap gaps[] = {
     {FOR_SINGLE, WHEN_NODE_FAILS | WHEN_PRODUCER_FAILS, .rule = "idempotent producers without replication",
      .figure = "duplicates"},
     {FOR_QUEUES,
-     WHEN_NODE_FAILS | WHEN_CONSUMER_FAILS | WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_REJECTS | WHEN_CONSUMERS_SHARE,
+     WHEN_NODE_FAILS | WHEN_CONSUMER_FAILS | WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_REJECTS | WHEN_CONSUMERS_SHARE |
+         UNLESS_ONLY_LOGS,
      .rule = "consumer groups and offsets", .figure = "duplicates and the outage of delivery"},
     {0},
 };

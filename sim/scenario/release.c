@@ -78,6 +78,8 @@ void scenario_free(struct scenario *scenario)
         g_free(scenario->queues[i].name);
         g_free(scenario->queues[i].dead_letter_key);
     }
+    for (uint32_t i = 0; i < scenario->further_queue_count; i++)
+        g_free(scenario->queues[scenario->queue_count + i].name);
     for (uint32_t i = 0; i < scenario->consumer_count; i++) {
         g_free(scenario->consumers[i].name);
         g_free(scenario->consumers[i].member.group);

@@ -70,6 +70,9 @@ struct scenario_queue {
     uint32_t partitions;
     int64_t retention_ns;     /* 0: unlimited */
     uint64_t retention_bytes; /* of each partition; 0: unlimited */
+    int64_t segment_ns, retention_check_ns;
+    uint64_t segment_bytes;    /* this and `segment_ns` as written; `topic` has their effect */
+    struct topic_config topic; /* all 0 unless it is a log; see logs.h */
 };
 
 /* Whether a TTL or a length limit can remove or refuse messages. */
@@ -182,6 +185,7 @@ struct scenario_producer {
     char *bodies, *body, *content_type; /* for real consumers: a file, its only line, and a property; or NULL */
     uint16_t trail; /* of its messages before their first death; 0: none */
     uint32_t keys;  /* of a log; 0: its messages have none */
+    uint32_t lanes; /* see producer_lanes() */
 };
 
 /* The position of a queue among those that the messages of a producer enter; UINT32_MAX: they do not enter it. */
@@ -207,11 +211,10 @@ static inline bool scenario_producer_enters(const struct scenario_producer *prod
 
 enum reject_method { REJECT_BY_REJECT, REJECT_BY_NACK, REJECT_BY_CRASH };
 
-enum assignment { ASSIGNMENT_RANGE, ASSIGNMENT_ROUND_ROBIN, ASSIGNMENT_COOPERATIVE };
-
 struct scenario_member { /* a consumer of a log */
     char *group;         /* NULL: the group of all consumers that name none */
-    bool commits_manually, resets_to_latest;
+    bool commits_manually, commits_by_timer, resets_to_latest, ignores_truncation;
+    uint8_t number;     /* of its group in the log */
     uint8_t assignment; /* enum assignment */
     uint32_t poll_records;
     int64_t commit_ns, session_ns, heartbeat_ns, poll_ns;
@@ -538,6 +541,8 @@ struct scenario {
 
     struct scenario_queue *queues;
     uint32_t queue_count;
+    uint32_t further_queue_count; /* partitions and groups behind the named queues; see logs.h */
+    bool has_logs;
     struct scenario_exchange *exchanges;
     uint32_t exchange_count;
     struct scenario_binding *bindings;
@@ -566,7 +571,7 @@ struct scenario {
 /* The queues that a node has room for. Routes are numbered behind them. */
 static inline uint32_t scenario_queue_room(const struct scenario *scenario)
 {
-    return scenario->guest ? QUEUES_MAX : scenario->queue_count;
+    return scenario->guest ? QUEUES_MAX : scenario->queue_count + scenario->further_queue_count;
 }
 
 /* Whether clients of the queue can use any node, because it forwards their messages to the leader. The queue of a

@@ -423,14 +423,14 @@ static void group_read(struct loading *loading, const struct tree_node *node, st
     fault->groups[fault->group_count++] = group;
 }
 
-enum { GROUPS_MAX = 16 };
+enum { SIDES_MAX = 16 };
 
 static void groups_read(struct loading *loading, const struct tree_node *node, struct scenario_fault *fault)
 {
     bool list = node->kind == TREE_LIST && node->items->len >= 2;
-    if (!list || node->items->len > GROUPS_MAX) {
+    if (!list || node->items->len > SIDES_MAX) {
         problem_add(&loading->problems, node->at, "a partition has 2 to %d groups, such as [[n1], [n2, n3]]",
-                    GROUPS_MAX);
+                    SIDES_MAX);
         return;
     }
     for (guint i = 0; i < node->items->len && !problems_full(&loading->problems); i++)

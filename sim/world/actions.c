@@ -186,6 +186,9 @@ bool part_offers_action(const struct world_shape *shape, const void *block, cons
         return shape_is_node(shape, action->actor) ? disk_offers_image(shape, action, disk_unsynced_records(disk))
                                                    : client_offers_crash(shape, actor, action);
     case ACTION_HAND_OVER:
+        if (!shape_is_node(shape, action->actor))
+            return actor->up && shape->purpose != SHAPE_CHECK &&
+                   client_is_member(&shape->client[action->actor - shape->node_count]);
         return shape_is_node(shape, action->actor) && (shape->pair_count > 0 || shape->scenario->buffers_acks) &&
                actor->up && !actor->recovering;
     case ACTION_ALARM:

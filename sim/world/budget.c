@@ -9,7 +9,7 @@ static uint32_t producer_count(const struct world_shape *shape)
 {
     uint32_t producers = 0;
     for (uint32_t i = 0; i < shape->scenario->producer_count; i++)
-        producers += shape->scenario->producers[i].count;
+        producers += producer_clients(&shape->scenario->producers[i]);
     return producers;
 }
 
@@ -56,6 +56,9 @@ static uint32_t budget_bit(const struct world_shape *shape, enum budget_item ite
 
 static enum budget_item timer_item(const struct world_shape *shape, const struct action *action)
 {
+    if (!shape_is_node(shape, action->actor) && action->argument == TIMER_POLL &&
+        client_is_member(&shape->client[action->actor - shape->node_count]))
+        return BUDGET_TIMEOUTS; /* it always races with the end of the work */
     if (shape_timer_is_timeout(shape, action->actor, action->argument))
         return action->early ? BUDGET_TIMEOUTS : BUDGET_NOTHING;
     if (shape_is_node(shape, action->actor))

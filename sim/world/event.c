@@ -113,6 +113,22 @@ const struct event_row event_rows[EVENT_KINDS] = {
     [EVENT_COMPLETE] = {"complete", ABOUT_QUEUE, FAULT_NODES, "counts as complete in %q again",
                         "fencing: a doubted replica has caught up, or was elected"},
 
+    [EVENT_TRIMMED] = {"trimmed", ABOUT_QUEUE, FAULT_NODES, "removes the messages of %q before offset %v",
+                       "retention removed the oldest segment of a partition"},
+    [EVENT_EXPELLED] = {"expelled", ABOUT_QUEUE, FAULT_NODES, "removes %p from %q%h",
+                        "a coordinator removed a member from its group"},
+    [EVENT_REBALANCED] = {"rebalanced", ABOUT_QUEUE, FAULT_NODES, "completes a rebalance of %q (generation %v)",
+                          "a coordinator divided the partitions among the members of its group"},
+    [EVENT_ASSIGNED] = {"assigned", ABOUT_QUEUE, FAULT_CONSUMERS, "takes %q over at offset %v",
+                        "a member begins to read a partition, at the offset that its group has committed"},
+    [EVENT_OFFSET_RESET] = {"offset-reset", ABOUT_QUEUE, FAULT_CONSUMERS, "misses its offset in %q, and goes to %v",
+                            "retention or a truncation has removed the position of a member"},
+    [EVENT_REVOKED] = {"revoked", ABOUT_QUEUE, FAULT_CONSUMERS, "gives %q up", "a member stops reading a partition"},
+    [EVENT_COMMITTED] = {"committed", ABOUT_QUEUE, FAULT_CONSUMERS, "has committed offset %v of %q",
+                         "a member learned that its offset is stored"},
+    [EVENT_POLL_TIMEOUT] = {"poll-timeout", ABOUT_QUEUE, FAULT_CONSUMERS, "leaves %q, because its poll takes too long",
+                            "a member did not process the messages of a poll within poll-timeout"},
+
     [EVENT_CORRUPTED] = {"corrupted", ABOUT_ACTOR, FAULT_NODES, "has %g in its log", "the log of a node was damaged"},
     [EVENT_DAMAGE_FOUND] = {"damage-found", ABOUT_ACTOR, FAULT_NODES, "finds its log damaged, and discards it",
                             "a restarted node cannot read a record that had its fsync"},
@@ -174,7 +190,8 @@ bool event_of_action(const struct world_shape *shape, const struct action *actio
 static uint16_t producer_queue(const struct world_shape *shape, uint32_t producer)
 {
     uint32_t queue = producer_filed_queue(shape->scenario, shape->actors[producer].group);
-    return queue < shape->scenario->queue_count ? (uint16_t)queue : EVENT_NO_QUEUE;
+    queue = scenario_partition(shape->scenario, queue, shape->actors[producer].lane);
+    return queue < scenario_queue_total(shape->scenario) ? (uint16_t)queue : EVENT_NO_QUEUE;
 }
 
 /* All nodes send this frame to a new leader, but only replicas that are not in sync miss something. */
@@ -216,9 +233,36 @@ bool event_of_pending(const struct world *world, const struct pending *pending, 
 
 /* ---- observations ---- */
 
+static enum event_kind event_kind_of_topic(const struct observation *seen)
+{
+    switch (seen->kind) {
+    case OBSERVE_TRIMMED:
+        return EVENT_TRIMMED;
+    case OBSERVE_EXPELLED:
+        return EVENT_EXPELLED;
+    case OBSERVE_REBALANCED:
+        return EVENT_REBALANCED;
+    case OBSERVE_SOUGHT:
+        return seen->flags == SEEK_AS_ASKED ? EVENT_ASSIGNED : EVENT_OFFSET_RESET;
+    case OBSERVE_RELEASED:
+        return EVENT_REVOKED;
+    case OBSERVE_COMMITTED:
+        return EVENT_COMMITTED;
+    case OBSERVE_OVERDUE:
+        return EVENT_POLL_TIMEOUT;
+    default:
+        return EVENT_KINDS;
+    }
+}
+
 /* The events that an observation always is. */
 enum event_kind event_kind_of_observation(const struct observation *seen)
 {
+    bool of_record = seen->kind == OBSERVE_DELIVERED || seen->kind == OBSERVE_COMPLETED;
+    if (seen->kind >= OBSERVE_NUMBERED)
+        return event_kind_of_topic(seen);
+    if (message_is_note(&seen->message) || (of_record && seen->message.sequence == 0))
+        return EVENT_KINDS;
     switch (seen->kind) {
     case OBSERVE_SENT:
         return EVENT_PUBLISHED;
@@ -291,7 +335,8 @@ static uint32_t slot_peer(const struct world_shape *shape, uint32_t actor, uint3
 /* The first attempts of a message in an actively replicated queue go to different nodes. */
 static bool is_sent_to_all(const struct scenario *scenario, const struct observation *seen)
 {
-    return seen->queue < scenario->queue_count && scenario->queues[seen->queue].replication == REPLICATION_ACTIVE;
+    return seen->queue < scenario_queue_total(scenario) &&
+           scenario->queues[seen->queue].replication == REPLICATION_ACTIVE;
 }
 
 static uint32_t events_of_role(const struct scenario *scenario, struct role_seen *roles, const struct observation *seen,
@@ -338,7 +383,7 @@ static uint32_t events_of_damage(const struct scenario *scenario, struct role_se
                                  const struct observation *seen, struct event *ret)
 {
     if (seen->kind == OBSERVE_DAMAGE_FOUND) {
-        for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        for (uint32_t queue = 0; queue < scenario_queue_total(scenario); queue++)
             roles[role_index(scenario, seen->actor, queue)].damaged = true;
         *ret = event_new(EVENT_DAMAGE_FOUND, seen->actor);
         return 1;
@@ -361,8 +406,8 @@ static void rule_describe(const struct world_shape *shape, const struct observat
         event->value = (1u + seen->reason) | (seen->kind == OBSERVE_DIED ? REMOVED_STAYS : 0);
     else if (seen->kind == OBSERVE_DEAD_END)
         event->value = seen->tag;
-    else if (seen->kind == OBSERVE_LAGGING)
-        event->value = seen->value;
+    else if (seen->kind == OBSERVE_LAGGING || seen->kind >= OBSERVE_NUMBERED)
+        event->value = seen->kind == OBSERVE_REBALANCED ? seen->tag : seen->value;
     else if (seen->kind == OBSERVE_TIMED_OUT || seen->kind == OBSERVE_CANCELLED)
         event->peer = slot_peer(shape, seen->actor, seen->connection);
     else if (seen->kind == OBSERVE_ACTIVATED)
@@ -393,13 +438,14 @@ uint32_t events_of_observation(const struct world *world, struct role_seen *role
         return events_of_damage(shape->scenario, roles, seen, ret);
     if (shape->guest != 0 && seen->actor == shape->guest && event_of_guest(seen, ret))
         return 1;
-    if (seen->kind == OBSERVE_ALARM && shape->scenario->queue_count > 0)
+    if (seen->kind == OBSERVE_ALARM && scenario_queue_total(shape->scenario) > 0)
         return events_of_alarm(&roles[role_index(shape->scenario, seen->actor, 0)], seen, ret);
-    if (seen->kind == OBSERVE_CRASHED && shape_is_node(shape, seen->actor) && shape->scenario->queue_count > 0)
+    if (seen->kind == OBSERVE_CRASHED && shape_is_node(shape, seen->actor) && scenario_queue_total(shape->scenario) > 0)
         roles[role_index(shape->scenario, seen->actor, 0)].alarms = 0;
     struct event event = event_new(event_kind_of_observation(seen), seen->actor);
-    if (event.kind == EVENT_KINDS)
-        return 0;
+    if (event.kind == EVENT_KINDS ||
+        (seen->kind == OBSERVE_SETTLED && scenario_role(shape->scenario, seen->queue) != TOPIC_NONE))
+        return 0; /* a folded record is still in its partition */
     if (event.kind == EVENT_CAUGHT_UP && world_queue(world, seen->actor, seen->queue).role != ROLE_PRIMARY)
         return 0; /* it has only stepped down */
     if (event_rows[event.kind].about == ABOUT_MESSAGE)
@@ -407,6 +453,8 @@ uint32_t events_of_observation(const struct world *world, struct role_seen *role
     if (event_rows[event.kind].about != ABOUT_ACTOR)
         event.queue = seen->queue;
     rule_describe(shape, seen, &event);
+    if (event.kind == EVENT_EXPELLED)
+        event.peer = seen->connection;
     if (event.kind == EVENT_PUBLISHED || event.kind == EVENT_DELIVERED || event.kind == EVENT_ACKNOWLEDGED)
         event.peer = slot_peer(shape, seen->actor, seen->connection);
     if (event.kind == EVENT_PUBLISHED)
@@ -417,7 +465,7 @@ uint32_t events_of_observation(const struct world *world, struct role_seen *role
         event.value = (seen->flags & FRAME_NEGATIVE) != 0;
     else if (event.kind == EVENT_APPENDED)
         event.value = seen->position == 0;
-    if (event.kind == EVENT_APPENDED && seen->queue < shape->scenario->queue_count &&
+    if (event.kind == EVENT_APPENDED && seen->queue < scenario_queue_total(shape->scenario) &&
         world_queue(world, seen->actor, seen->queue).role == ROLE_BACKUP)
         event.kind = EVENT_REPLICATED;
     if (event.kind == EVENT_KILLED && shape_is_node(shape, seen->actor))

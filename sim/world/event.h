@@ -10,7 +10,7 @@
 
 #include "models/contract/contract.h"
 #include "sim/scenario/event_row.h"
-#include "sim/scenario/scenario.h"
+#include "sim/scenario/logs.h"
 
 enum event_kind {
     /* messages */
@@ -70,6 +70,15 @@ enum event_kind {
     EVENT_LAGGING,
     EVENT_DOUBTED,
     EVENT_COMPLETE,
+    /* partitions and consumer groups */
+    EVENT_TRIMMED,
+    EVENT_EXPELLED,
+    EVENT_REBALANCED,
+    EVENT_ASSIGNED,
+    EVENT_OFFSET_RESET,
+    EVENT_REVOKED,
+    EVENT_COMMITTED,
+    EVENT_POLL_TIMEOUT,
     /* damaged logs */
     EVENT_CORRUPTED,
     EVENT_DAMAGE_FOUND,

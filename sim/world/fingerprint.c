@@ -144,7 +144,7 @@ static struct digest monitor_digest(const struct world_shape *shape, const struc
 static bool frame_space(const struct world_shape *shape, const struct frame *frame, uint32_t connection,
                         uint32_t *ret_space)
 {
-    if (frame->tag == 0 || shape_joins_nodes(shape, connection))
+    if (frame->tag == 0 || frame->kind >= FRAME_FETCH || shape_joins_nodes(shape, connection))
         return false;
     bool of_delivery = frame->kind == FRAME_DELIVER || frame->kind == FRAME_ACK;
     *ret_space = space_number(shape, of_delivery ? ANCHOR_DELIVERY_TAG : ANCHOR_PUBLISH_TAG, connection, 0);
@@ -195,7 +195,8 @@ static bool record_has_own_place(const struct world_shape *shape, uint32_t node,
     const struct broker_config *config = &shape->broker[node];
     return record->place != 0 && record->kind != RECORD_VIEW &&
            (record->queue >= config->queues || (config->queue[record->queue].replication != REPLICATION_PASSIVE &&
-                                                !config->queue[record->queue].forwards));
+                                                !config->queue[record->queue].forwards &&
+                                                config->queue[record->queue].topic.role == TOPIC_NONE));
 }
 
 /* A torn record is read as far as its bytes go; the rest counts as 0. Records that a node wrote behind a torn one are

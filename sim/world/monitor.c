@@ -14,19 +14,29 @@ static int64_t message_ttl_ns(const struct world_shape *shape, const struct mess
     return producer->has_ttl ? producer->ttl_ns : NS_NEVER;
 }
 
+/* The member that has observed something, or of which a coordinator reports; NULL: none. */
+static const struct member_config *member_concerned(const struct world_shape *shape, const struct observation *seen)
+{
+    uint32_t actor = seen->kind == OBSERVE_HEARD || seen->kind == OBSERVE_EXPELLED ? seen->connection : seen->actor;
+    const struct client_config *config = shape_is_node(shape, actor) ? NULL : &shape->client[actor - shape->node_count];
+    return config != NULL && client_is_member(config) ? &config->member : NULL;
+}
+
 bool monitor_judge_ruled(const struct part_context *context, struct oracle *oracle, const struct observation *seen,
                          struct verdict *ret_verdict)
 {
     const struct world_shape *shape = context->shape;
-    const struct reroute *route = guest_route(shape->scenario, &seen->message);
+    const struct reroute *route = shape->oracle.rules ? guest_route(shape->scenario, &seen->message) : NULL;
     const struct circumstances circumstances = {
         .broker = &shape->broker[0],
         .now_ns = seen->kind == OBSERVE_REVIEW ? (int64_t)seen->value : context->now_ns,
         .clocks = context->clocks,
-        .ttl_ns = message_ttl_ns(shape, &seen->message),
+        .ttl_ns = shape->oracle.rules ? message_ttl_ns(shape, &seen->message) : NS_NEVER,
+        .member = member_concerned(shape, seen),
         .rerouted = route != NULL,
         .queue_count = route != NULL ? route->count : 0,
         .queues = route != NULL ? route->queues : NULL,
     };
-    return oracle_step_ruled(oracle, &circumstances, seen, ret_verdict);
+    return (shape->oracle.topics != 0 ? oracle_step_topics : oracle_step_ruled)(oracle, &circumstances, seen,
+                                                                                ret_verdict);
 }

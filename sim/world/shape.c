@@ -11,6 +11,7 @@
 #include "sim/world/part.h"
 #include "sim/world/shape_copies.h"
 #include "sim/world/shape_rules.h"
+#include "sim/world/shape_topics.h"
 #include "sim/world/suspicion.h"
 #include "sim/world/text.h"
 
@@ -62,13 +63,19 @@ static uint32_t group_members(const struct scenario *scenario, enum shape_purpos
     return !is_run(scenario, purpose) && scenario->check.clients < count ? scenario->check.clients : count;
 }
 
+static uint32_t producer_members(const struct scenario *scenario, enum shape_purpose purpose, uint32_t group)
+{
+    const struct scenario_producer *producer = &scenario->producers[group];
+    return group_members(scenario, purpose, producer->count) * producer_lanes(producer);
+}
+
 static uint64_t shape_member_count(const struct scenario *scenario, enum shape_purpose purpose)
 {
     uint64_t count = 0;
     if (!scenario_has_clients(scenario, purpose))
         return 0;
     for (uint32_t i = 0; i < scenario->producer_count; i++)
-        count += group_members(scenario, purpose, scenario->producers[i].count);
+        count += producer_members(scenario, purpose, i);
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
         count += group_members(scenario, purpose, scenario->consumers[i].count);
     return count;
@@ -79,8 +86,7 @@ static uint64_t shape_further_count(const struct scenario *scenario, enum shape_
 {
     uint64_t count = 0;
     for (uint32_t i = 0; i < scenario->producer_count; i++)
-        count += (uint64_t)group_members(scenario, purpose, scenario->producers[i].count) *
-                 scenario->producers[i].further_count;
+        count += (uint64_t)producer_members(scenario, purpose, i) * scenario->producers[i].further_count;
     return count;
 }
 
@@ -98,7 +104,7 @@ static uint8_t queue_unavailable(const struct scenario_queue *queue)
 /* Whether the nodes connect to each other. */
 static bool scenario_replicates(const struct scenario *scenario)
 {
-    for (uint32_t i = 0; i < scenario->queue_count && scenario->node_count > 1; i++)
+    for (uint32_t i = 0; i < scenario_queue_total(scenario) && scenario->node_count > 1; i++)
         if (scenario->queues[i].replication == REPLICATION_PASSIVE || queue_unavailable(&scenario->queues[i]))
             return true;
     return scenario_relays(scenario);
@@ -117,8 +123,7 @@ static uint64_t check_copies(const struct scenario *scenario)
 {
     uint64_t producers = 0; /* one for each queue that its messages enter */
     for (uint32_t i = 0; i < scenario->producer_count; i++)
-        producers += (uint64_t)group_members(scenario, SHAPE_CHECK, scenario->producers[i].count) *
-                     (1 + scenario->producers[i].further_count);
+        producers += (uint64_t)producer_members(scenario, SHAPE_CHECK, i) * (1 + scenario->producers[i].further_count);
     for (uint32_t i = 0; i < scenario->turn_count; i++)
         producers += scenario->turns[i].target_count;
     const struct scenario_check *check = &scenario->check;
@@ -127,7 +132,8 @@ static uint64_t check_copies(const struct scenario *scenario)
                      faults_expected(check->restarts) + faults_expected(check->disconnects) +
                      faults_expected(check->timeouts) + faults_expected(check->suspicions) +
                      check->ticks / 3; /* a failure detector gives up at its third check */
-    return (producers * check_messages_each(scenario) + 1) * (2 + again);
+    uint64_t copies = (producers * check_messages_each(scenario) + 1) * (2 + again);
+    return copies + shape_notes_max(scenario, copies);
 }
 
 /* The most messages that a part may hold: in a run at most `run`, in a check as many as its faults can cause. */
@@ -147,7 +153,7 @@ static uint64_t block_bytes(uint64_t core_bytes)
 
 /* ---- names ---- */
 
-static char *name_put(char **names, const char *name, uint32_t number)
+static char *name_put(char **names, const char *name, uint32_t number, uint32_t lanes, uint32_t lane)
 {
     struct text_writer writer = {.at = *names, .end = *names + SHAPE_NAME_MAX + 1};
     char *start = *names;
@@ -155,6 +161,10 @@ static char *name_put(char **names, const char *name, uint32_t number)
     if (number != 0) {
         text_put(&writer, ".");
         text_put_number(&writer, number);
+    }
+    if (lanes > 1) {
+        text_put(&writer, "p");
+        text_put_number(&writer, lane);
     }
     *names += SHAPE_NAME_MAX + 1;
     return start;
@@ -192,6 +202,7 @@ struct queue_config shape_queue_config(const struct world_shape *shape, const st
         .fall_back_ns = scenario->fall_back_ns,
         .rules = shape_queue_rules(shape->scenario, scenario, runs),
         .ack_buffer = shape_ack_buffer(shape->scenario, scenario, runs),
+        .topic = shape_topic_config(shape, scenario, runs),
         .votes_by_log = scenario->votes_by_log,
         .repeats_missed = scenario->repeats_missed && shape->scenario->guest == NULL,
         .continues = scenario->continues && shape->scenario->guest == NULL,
@@ -260,20 +271,23 @@ static int64_t backoff_max(const struct world_shape *shape, int64_t min_ns, int6
     return is_run(shape->scenario, shape->purpose) ? max_ns : min_ns;
 }
 
-static struct client_config producer_config(const struct world_shape *shape, const struct scenario_producer *scenario)
+static struct client_config producer_config(const struct world_shape *shape, const struct scenario_producer *scenario,
+                                            uint32_t lane)
 {
+    uint16_t route = route_of(shape, (uint32_t)(scenario - shape->scenario->producers));
+    uint64_t messages = lane_share(scenario, lane, scenario->messages);
     return (struct client_config){
         .kind = CLIENT_PRODUCER,
         .confirms = scenario->confirms,
-        .queue = route_of(shape, (uint32_t)(scenario - shape->scenario->producers)),
+        .queue = (uint16_t)scenario_partition(shape->scenario, route, lane),
         .message_flags =
             (uint8_t)((scenario->persistent ? MESSAGE_PERSISTENT : 0) | (scenario->mandatory ? MESSAGE_MANDATORY : 0)),
         .closed_loop = scenario->arrivals == ARRIVALS_CLOSED_LOOP,
         .size_bytes = scenario->size_bytes,
-        .in_flight_max = scenario->in_flight_max,
+        .in_flight_max = (uint32_t)lane_share(scenario, lane, scenario->in_flight_max),
         .messages_max = is_run(shape->scenario, shape->purpose)
-                            ? scenario->messages
-                            : least_given(scenario->messages, check_messages_each(shape->scenario)),
+                            ? messages
+                            : least_given(messages, check_messages_each(shape->scenario)),
         .attempts_max = scenario->attempts_max,
         .backoff_min_ns = scenario->backoff_min_ns,
         .backoff_max_ns = backoff_max(shape, scenario->backoff_min_ns, scenario->backoff_max_ns),
@@ -288,6 +302,7 @@ static struct client_config consumer_config(const struct world_shape *shape, con
     return (struct client_config){
         .kind = CLIENT_CONSUMER,
         .auto_ack = scenario->auto_ack,
+        .member = shape_member_config(shape, scenario, is_run(shape->scenario, shape->purpose)),
         .requeue = scenario->requeue,
         .queue = (uint16_t)scenario->queue,
         .prefetch = scenario->prefetch,
@@ -340,7 +355,7 @@ static void client_replicate(const struct scenario *scenario, struct client_conf
 /* The queues that the messages of a producer should enter, as the scenario says and not as the broker computes. */
 static void shape_expect_queues(struct world_shape *shape, uint32_t client, const struct scenario_producer *producer)
 {
-    uint32_t queues = shape->scenario->queue_count;
+    uint32_t queues = scenario_queue_total(shape->scenario);
     struct oracle_client *first = &shape->oracle_client[client];
     first->bound = 1;
     first->queue = (uint16_t)(producer->queue < queues ? producer->queue : queues);
@@ -361,13 +376,14 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
     const struct scenario *scenario = shape->scenario;
     struct shape_actor *self = &shape->actors[*actor];
     uint32_t client = *actor - shape->node_count;
+    uint32_t lanes = config.kind == CLIENT_PRODUCER ? producer_lanes(&scenario->producers[group]) : 1;
     config.actor = (uint16_t)*actor;
     config.nodes = (uint16_t)shape->node_count;
     config.first_node =
         config.kind == CLIENT_CONSUMER
             ? first_node(scenario, scenario->consumers[group].first_node, scenario->consumers[group].queue, client)
-            : first_node(scenario, scenario->producers[group].first_node, producer_filed_queue(scenario, group),
-                         client);
+            : first_node(scenario, scenario->producers[group].first_node,
+                         lanes > 1 ? config.queue : producer_filed_queue(scenario, group), client);
     if (config.kind == CLIENT_CONSUMER)
         config.dispatch_hint = dispatch_hint(scenario, &scenario->consumers[group], *actor);
     client_replicate(scenario, &config);
@@ -387,15 +403,18 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
         .early = (config.publish_flags & FRAME_EARLY) != 0,
         .idempotent = (config.publish_flags & FRAME_IDEMPOTENT) != 0,
     };
+    if (client_is_member(&config))
+        shape->oracle_client[client] = shape_member_expected(&config);
     bool rerouted = guest_route(scenario, &(struct message){.producer = *actor}) != NULL;
     if (config.kind == CLIENT_PRODUCER && (scenario->producers[group].exchange != SCENARIO_NO_EXCHANGE || rerouted))
         shape_expect_queues(shape, client, &scenario->producers[group]);
     uint64_t messages = messages_room(shape, RUN_CLIENT_MESSAGES);
     *self = (struct shape_actor){
-        .name = name_put(names, name, member + 1),
+        .name = name_put(names, name, member / lanes + 1, lanes, member % lanes),
         .kind = config.kind,
         .group = (uint16_t)group,
-        .member = member,
+        .member = (uint16_t)(member / lanes),
+        .lane = (uint16_t)(member % lanes),
         .block_bytes = block_bytes(client_block_bytes(&config, messages)),
         .messages_max = messages,
     };
@@ -407,10 +426,11 @@ static void shape_add_clients(struct world_shape *shape, char *names)
     const struct scenario *scenario = shape->scenario;
     uint32_t actor = shape->node_count;
     for (uint32_t i = 0; i < scenario->producer_count; i++)
-        for (uint32_t member = 0; member < group_members(scenario, shape->purpose, scenario->producers[i].count);
-             member++)
-            shape_add_client(shape, &actor, producer_config(shape, &scenario->producers[i]),
-                             scenario->producers[i].name, i, member, &names);
+        for (uint32_t member = 0; member < producer_members(scenario, shape->purpose, i); member++)
+            shape_add_client(
+                shape, &actor,
+                producer_config(shape, &scenario->producers[i], member % producer_lanes(&scenario->producers[i])),
+                scenario->producers[i].name, i, member, &names);
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
         for (uint32_t member = 0; member < group_members(scenario, shape->purpose, scenario->consumers[i].count);
              member++)
@@ -428,7 +448,7 @@ static void shape_configure_oracle(struct world_shape *shape)
     shape->oracle = (struct oracle_config){
         .further = further,
         .nodes = (uint16_t)shape->node_count,
-        .queues = (uint16_t)scenario->queue_count,
+        .queues = (uint16_t)scenario_queue_total(scenario),
         .actors = (uint16_t)shape->actor_count,
         .reviews = shape->purpose == SHAPE_RUN,
         .controllers = (uint8_t)scenario->controllers,
@@ -436,7 +456,7 @@ static void shape_configure_oracle(struct world_shape *shape)
     };
     if (shape->model->log_slack_bytes != NULL)
         shape->oracle.log_slack_bytes =
-            shape->model->log_slack_bytes(shape->actors[0].block_bytes, scenario->queue_count);
+            shape->model->log_slack_bytes(shape->actors[0].block_bytes, scenario_queue_total(scenario));
     if (scenario->sizes.log_slack_bytes > shape->oracle.log_slack_bytes)
         shape->oracle.log_slack_bytes = scenario->sizes.log_slack_bytes;
     if (scenario->guest != NULL)
@@ -541,14 +561,15 @@ struct world_shape *shape_new(const struct scenario *scenario, enum shape_purpos
     char *names = (char *)(shape->oracle_queue + scenario_queue_room(scenario));
 
     routes_make(shape);
-    for (uint32_t i = 0; i < scenario->queue_count; i++)
+    for (uint32_t i = 0; i < scenario_queue_total(scenario); i++)
         shape->queue[i] = shape_queue_config(shape, &scenario->queues[i]);
-    for (uint32_t i = 0; i < scenario->node_count; i++) {
-        shape_configure_node(shape, i);
-        shape->actors[i].name = name_put(&names, scenario->nodes[i].name, 0);
-    }
+    for (uint32_t i = 0; i < scenario->node_count; i++)
+        shape->actors[i].name = name_put(&names, scenario->nodes[i].name, 0, 1, 0);
     if (scenario_has_clients(scenario, purpose))
         shape_add_clients(shape, names);
+    topics_count_members(shape);
+    for (uint32_t i = 0; i < scenario->node_count; i++)
+        shape_configure_node(shape, i);
     shape_configure_oracle(shape);
     return shape;
 }

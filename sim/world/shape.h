@@ -23,7 +23,7 @@
 #include "models/contract/contract.h"
 #include "models/oracle/oracle.h"
 #include "sim/scenario/in_sync.h"
-#include "sim/scenario/scenario.h"
+#include "sim/scenario/logs.h"
 #include "sim/world/models.h"
 
 enum shape_purpose {
@@ -40,7 +40,8 @@ struct shape_actor {
     uint8_t is_node;
     uint8_t kind;        /* enum client_kind */
     uint16_t group;      /* index into scenario->producers or scenario->consumers */
-    uint32_t member;     /* number in its group, from 0 */
+    uint16_t member;     /* number in its group, from 0 */
+    uint16_t lane;       /* of a producer: see producer_lanes() */
     uint64_t block_bytes;
     uint64_t messages_max; /* messages that its block has room for */
 };

@@ -3,6 +3,7 @@
 
 #include "models/base/units.h"
 #include "sim/world/shape_rules.h"
+#include "sim/world/shape_topics.h"
 
 #define RUN_COPIES 16 /* of each message in a queue of a node: after a time-out, a producer sends it again */
 
@@ -42,5 +43,5 @@ uint64_t shape_run_copies(const struct scenario *scenario)
         copies = STORM_COPIES;
     if (dead_letters_multiply(scenario) || has_timeouts(scenario))
         return UINT64_MAX;
-    return scenario->turn_count > 0 ? 4 * copies : copies;
+    return (scenario->turn_count > 0 ? 4 * copies : copies) + shape_notes_max(scenario, copies);
 }

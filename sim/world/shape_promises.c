@@ -10,6 +10,7 @@
 #include "sim/world/models.h"
 #include "sim/world/shape_clocks.h"
 #include "sim/world/shape_risks.h"
+#include "sim/world/shape_topics.h"
 #include "sim/world/suspicion.h"
 
 #define ONE_IN_1000 (UINT64_MAX / 1000 * 999)
@@ -189,6 +190,26 @@ static bool may_report_logs(const struct model *model)
     return model->facts.raft_logs || !model->facts.histories;
 }
 
+/* A partition has the clients of its topic. A group is asked as if its commits were messages. */
+static void topics_ask(const struct scenario *scenario, struct asked *asked)
+{
+    for (uint32_t queue = 0; queue < scenario_queue_total(scenario); queue++) {
+        if (scenario_role(scenario, queue) == TOPIC_GROUP)
+            asked[queue].question.producers = 1;
+        else if (queue >= scenario->queue_count)
+            asked[queue] = asked[scenario_topic(scenario, queue)];
+        if (scenario_role(scenario, queue) == TOPIC_PARTITION)
+            asked[queue].question.auto_ack = 0; /* a record stays after its poll */
+    }
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        for (uint32_t lane = 0;
+             scenario_role(scenario, producer->queue) != TOPIC_NONE && lane < producer_lanes(producer); lane++)
+            asked[scenario_partition(scenario, producer->queue, lane)].question.reorders |=
+                !scenario_deduplicates(scenario, producer);
+    }
+}
+
 /* Fills in the question of each queue. The guest is the last group of producers, and its host has put its use of each
  * queue in the place of the promises. */
 static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
@@ -205,7 +226,7 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
         .wipe = shape_disks_lost(shape) > 0,
         .consumer_crash = shape_may_crash_clients(shape),
     };
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; queue < scenario_queue_total(scenario); queue++) {
         ret_asked[queue].question = queue_question(&scenario->queues[queue], &faults);
         if (scenario->queues[queue].replication != REPLICATION_ACTIVE)
             ret_asked[queue].question.delivery_limit = (uint8_t)shape->queue[queue].delivery_limit;
@@ -236,6 +257,7 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
         letters_ask(scenario, ret_asked);
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
         asked_add_consumer(&ret_asked[scenario->consumers[i].queue], &scenario->consumers[i]);
+    topics_ask(scenario, ret_asked);
 }
 
 /* Followers that all wait for the same time can split the votes for ever. */
@@ -255,7 +277,7 @@ static bool elections_are_too_slow(const struct world_shape *shape)
     for (int64_t nodes = scenario->node_count, once_ns = way_ns; scenario->node_count > USUAL_NODES_MAX && nodes > 3;
          nodes -= 3)
         way_ns = ns_later(way_ns, once_ns);
-    for (uint32_t i = 0; i < scenario->queue_count && shape->purpose == SHAPE_RUN; i++) {
+    for (uint32_t i = 0; i < scenario_queue_total(scenario) && shape->purpose == SHAPE_RUN; i++) {
         const struct scenario_queue *queue = &scenario->queues[i];
         int64_t least_ns = variate_at(&queue->on_disconnect, 0);
         int64_t most_ns = variate_at(&queue->on_disconnect, UINT64_MAX);
@@ -388,7 +410,7 @@ static uint32_t promises_to_test(const struct world_shape *shape)
     const uint32_t of_logs =
         1u << PROPERTY_LOG_MATCHING | 1u << PROPERTY_LEADER_COMPLETENESS | 1u << PROPERTY_STATE_MACHINE;
     uint32_t promised = shape->oracle.promised;
-    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
+    for (uint32_t queue = 0; queue < scenario_queue_total(shape->scenario); queue++)
         promised |= shape->oracle_queue[queue].promised;
     return shape->model->facts.raft_logs || shape->model->facts.histories ? promised : promised & ~of_logs;
 }
@@ -398,14 +420,14 @@ void shape_promise(struct world_shape *shape)
     const struct scenario *scenario = shape->scenario;
     bool stored = false, confirms = false, restarts = shape_may_restart(shape);
     bool slow_elections = elections_are_too_slow(shape);
-    uint64_t bytes = (scenario->queue_count + 1) * sizeof(struct asked);
+    uint64_t bytes = (scenario_queue_total(scenario) + 1) * sizeof(struct asked);
     struct asked *asked = host_reserve(bytes);
     bool simulated = shape->purpose == SHAPE_RUN && !shape->oracle.guests;
     shape->oracle.audits = simulated && models[scenario->model].facts.audited;
     shape->oracle.groups = scenario->queue_count > 0 && may_report_logs(shape->model);
     shape->drift_tolerance_ppm = shape_drift_tolerance_ppm(shape, shape_slowest_ns(shape));
     queues_ask(shape, asked);
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; queue < scenario_queue_total(scenario); queue++) {
         const struct promise_question *question = &asked[queue].question;
         stored |= question->durable && question->producers && question->persistent;
         shape->oracle_queue[queue] = queue_promise(&scenario->queues[queue], question, restarts, slow_elections);
@@ -415,6 +437,8 @@ void shape_promise(struct world_shape *shape)
             shape->oracle_queue[queue].promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
         queue_promise_rules(shape, queue, &asked[queue]);
         in_sync_promise(shape, queue);
+        if (scenario_role(scenario, queue) != TOPIC_NONE)
+            topic_promise(shape, queue, question);
         bool passive = scenario->queues[queue].replication == REPLICATION_PASSIVE;
         shape->oracle.histories |= passive && models[scenario->model].facts.histories;
     }
@@ -438,5 +462,6 @@ void shape_promise(struct world_shape *shape)
         if (client_lingers(shape, &shape->client[client]))
             shape->oracle_client[client].lingers = 1;
     clients_limit_promises(shape);
+    topics_finish_promises(shape);
     shape->promised = promises_to_test(shape);
 }

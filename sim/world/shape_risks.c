@@ -126,6 +126,8 @@ int64_t shape_slowest_ns(const struct world_shape *shape)
     const struct scenario *scenario = shape->scenario;
     int64_t latency_ns = variate_at(&scenario->latency, ONE_IN_2_40);
     int64_t frame_bytes = FRAME_BYTES_ABOUT + (int64_t)clients_max_size(scenario);
+    if (scenario->has_logs && frame_bytes < FILL_BYTES_MAX)
+        frame_bytes = FILL_BYTES_MAX;
     int64_t window_bytes = (int64_t)shape->connection_frames * frame_bytes;
     if (scenario->bandwidth == 0 || scenario->bandwidth > INT64_MAX)
         return latency_ns;
@@ -195,7 +197,7 @@ static int64_t retransmissions_ns(uint32_t loss_ppm)
 static int64_t slowest_queue_ns(const struct scenario *scenario)
 {
     int64_t slowest_ns = 0;
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; queue < scenario_queue_total(scenario); queue++) {
         const struct scenario_queue *it = &scenario->queues[queue];
         int64_t fsync_ns = fsync_before_confirm(it->fsync) ? it->fsync_interval_ns : 0;
         int64_t ns = ns_later(ns_later(fsync_ns, it->ship_delay_ns), 2 * it->ship_every_ns);

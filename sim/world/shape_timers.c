@@ -16,6 +16,7 @@ static const char *const node_timers[] = {
     [BROKER_TIMER_SHIP] = "ship",           [BROKER_TIMER_ATTEMPT] = "attempt", [BROKER_TIMER_SUSPICION] = "suspicion",
     [BROKER_TIMER_FALL_BACK] = "fall-back", [BROKER_TIMER_RULES] = "rules",     [BROKER_TIMER_CONSUMER] = "consumer",
     [BROKER_TIMER_ALARM] = "alarm",         [BROKER_TIMER_LAG] = "lag",         [BROKER_TIMER_SESSIONS] = "sessions",
+    [BROKER_TIMER_TOPICS] = "topics",
 };
 
 /* Another model uses the numbers of the optional timers in its own way. */
@@ -30,6 +31,9 @@ const char *shape_timer_name(const struct world_shape *shape, uint32_t actor, ui
     uint32_t named = is_node ? sizeof node_timers / sizeof *node_timers : sizeof client_timers / sizeof *client_timers;
     if (timer >= named || is_foreign(shape, actor, timer))
         return NULL;
+    if (!is_node && client_is_member(&shape->client[actor - shape->node_count]) &&
+        (timer == TIMER_POLL || timer == TIMER_HEARTBEAT || timer == TIMER_COMMIT))
+        return timer == TIMER_POLL ? "poll" : timer == TIMER_HEARTBEAT ? "heartbeat" : "commit";
     return is_node ? node_timers[timer] : client_timers[timer];
 }
 
@@ -40,6 +44,6 @@ bool shape_timer_is_timeout(const struct world_shape *shape, uint32_t actor, uin
     if (shape_is_node(shape, actor))
         return timer == BROKER_TIMER_ELECTION || timer == BROKER_TIMER_ATTEMPT || timer == BROKER_TIMER_SUSPICION ||
                timer == BROKER_TIMER_FALL_BACK || timer == BROKER_TIMER_RULES || timer == BROKER_TIMER_CONSUMER ||
-               timer == BROKER_TIMER_LAG || timer == BROKER_TIMER_SESSIONS;
+               timer == BROKER_TIMER_LAG || timer == BROKER_TIMER_SESSIONS || timer == BROKER_TIMER_TOPICS;
     return timer == TIMER_RETRY || timer == TIMER_DEADLINE || (timer >= TIMER_CONNECT && timer < TIMER_BATCH);
 }

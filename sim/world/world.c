@@ -524,6 +524,11 @@ uint32_t world_primary(const struct world *world, uint16_t queue)
     return primary;
 }
 
+bool world_member_stays(const struct world *world, uint32_t actor)
+{
+    return world_actor_up(world, actor) && member_stays(actor_core(world_block(world, actor)));
+}
+
 struct queue_view world_queue(const struct world *world, uint32_t node, uint16_t queue)
 {
     CHECK(node < world->shape->node_count);

@@ -135,6 +135,7 @@ uint32_t world_unsynced_records(const struct world *world, uint32_t node);
 uint32_t world_sound_records(const struct world *world, uint32_t node); /* synced ones that can be damaged */
 struct queue_view world_queue(const struct world *world, uint32_t node, uint16_t queue); /* all 0: the node is down */
 struct node_usage world_usage(const struct world *world, uint32_t node); /* it is up, and its model has `usage` */
+bool world_member_stays(const struct world *world, uint32_t actor); /* see member_stays() */
 /* The node that serves a queue: up, with role PRIMARY or ALONE, in the highest epoch; among several the one with the
  * lowest number. UINT32_MAX: none. */
 uint32_t world_primary(const struct world *world, uint16_t queue);

@@ -66,7 +66,7 @@ struct contents {
     uint8_t copies[CLUSTER_SEQUENCES];
 };
 
-static inline void note_message(void *context, const struct record *record)
+static inline void message_noted(void *context, const struct record *record)
 {
     struct contents *contents = context;
     union quorum_entry entry = {.message = record->message};
@@ -88,7 +88,7 @@ static inline void note_message(void *context, const struct record *record)
 static inline void disk_contents(const struct cluster_node *node, uint64_t end, struct contents *ret_contents)
 {
     memset(ret_contents, 0, sizeof *ret_contents);
-    disk_walk(node, end, note_message, ret_contents);
+    disk_walk(node, end, message_noted, ret_contents);
 }
 
 /* ---- frames that a node sends ---- */

@@ -59,7 +59,7 @@ static inline struct client_config traffic_config(uint64_t seed)
         config.shares_thread = config.after_disconnect != AFTER_DISCONNECT_INTERRUPT && kind % 5 < 2;
     }
     config.wait = (uint8_t)(kind / 3 % 3);
-    config.order = (uint32_t)(kind / 5 % 3);
+    config.order = (uint8_t)(kind / 5 % 3);
     return config;
 }
 

@@ -56,6 +56,7 @@ static struct members passive_members(const struct passive_message *message)
     case PASSIVE_JOIN:
         report_members(&list, &message->join.sender);
         MEMBER(&list, message->join.last_place, (UINT64_C(1) << 48) - 1);
+        MEMBER(&list, message->join.bytes, UINT64_MAX);
         MEMBER(&list, message->join.follows, ANY);
         MEMBER(&list, message->join.unplaced, 1);
         MEMBER(&list, message->join.disk_lost, 1);
@@ -97,6 +98,9 @@ static struct members passive_members(const struct passive_message *message)
         break;
     case PASSIVE_COPY_MESSAGE:
         MEMBER(&list, message->copy_message, ANY);
+        break;
+    case PASSIVE_COPY_FILL:
+        MEMBER(&list, message->copy_fill_bytes, UINT32_MAX);
         break;
     case PASSIVE_COPY_END:
         MEMBER(&list, message->copy_end, ANY);
@@ -272,11 +276,12 @@ static void only_frames_with_a_published_message_claim_to_have_one(void **state)
         passive_draw((enum passive_message_kind)(round % (PASSIVE_SESSIONS + 1)), &passive);
         passive_encode(&passive, 0, &frame);
         bool enters = passive.kind == PASSIVE_OPERATION && passive.operation.kind == OPERATION_ENTER;
-        assert_int_equal(frame_has_message(&frame), enters || passive.kind == PASSIVE_COPY_MESSAGE);
+        assert_int_equal(frame_has_message(&frame),
+                         (enters || passive.kind == PASSIVE_COPY_MESSAGE) && !message_is_note(&frame.message));
         struct quorum_message quorum;
         quorum_draw((enum quorum_message_kind)(QUORUM_COPY_OFFER + round % QUORUM_COPY_END), &quorum);
         quorum_encode(&quorum, 0, &frame);
-        assert_int_equal(frame_has_message(&frame), quorum.kind == QUORUM_COPY_MESSAGE);
+        assert_int_equal(frame_has_message(&frame), quorum.kind == QUORUM_COPY_MESSAGE && !message_is_note(&frame.message));
     }
 }
 
@@ -289,7 +294,7 @@ static void frames_of_other_protocols_are_refused(void **state)
         struct quorum_message quorum;
         bool shared = kind == FRAME_SHIP || kind == FRAME_COPY || kind == FRAME_KEEP;
         bool of_copy = kind >= FRAME_COPY_OFFERED && kind <= FRAME_COPY_CONSUMER;
-        bool of_kafka = kind == FRAME_SESSIONS || kind == FRAME_COPY_PRODUCER;
+        bool of_kafka = kind == FRAME_SESSIONS || kind == FRAME_COPY_PRODUCER || kind == FRAME_FILL;
         assert_int_equal(passive_decode(&frame, &passive), (kind >= FRAME_JOIN && kind <= FRAME_FENCED) || of_kafka);
         assert_int_equal(quorum_decode(&frame, &quorum), shared || of_copy || raft_frame_is(&frame));
     }

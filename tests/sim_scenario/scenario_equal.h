@@ -51,6 +51,8 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_int_equal(a->unclean, b->unclean);
     assert_int_equal(a->elects_eligible, b->elects_eligible);
     assert_int_equal(a->lag_timeout_ns, b->lag_timeout_ns);
+    assert_int_equal(a->is_log, b->is_log);
+    assert_memory_equal(&a->topic, &b->topic, sizeof a->topic);
     assert_int_equal(a->unavailable, b->unavailable);
     assert_int_equal(a->replicas, b->replicas);
     assert_int_equal(a->first, b->first);
@@ -113,6 +115,7 @@ static inline void assert_producers_equal(const struct scenario_producer *a, con
     assert_int_equal(a->in_flight_max, b->in_flight_max);
     assert_int_equal(a->acks, b->acks);
     assert_int_equal(a->idempotence, b->idempotence);
+    assert_int_equal(a->lanes, b->lanes);
     assert_int_equal(a->retries_errors, b->retries_errors);
     assert_int_equal(a->attempts_max, b->attempts_max);
     assert_int_equal(a->deadline_ns, b->deadline_ns);
@@ -145,6 +148,14 @@ static inline void assert_consumers_equal(const struct scenario_consumer *a, con
     assert_int_equal(a->connect_timeout_ns, b->connect_timeout_ns);
     assert_int_equal(a->first_node, b->first_node);
     assert_int_equal(a->after_cancel, b->after_cancel);
+    assert_int_equal(a->member.number, b->member.number);
+    assert_int_equal(a->member.commits_manually, b->member.commits_manually);
+    assert_int_equal(a->member.assignment, b->member.assignment);
+    assert_int_equal(a->member.poll_records, b->member.poll_records);
+    assert_int_equal(a->member.commit_ns, b->member.commit_ns);
+    assert_int_equal(a->member.session_ns, b->member.session_ns);
+    assert_int_equal(a->member.heartbeat_ns, b->member.heartbeat_ns);
+    assert_int_equal(a->member.poll_ns, b->member.poll_ns);
     assert_int_equal(a->stays_pending, b->stays_pending);
     assert_accesses_equal(&a->access, &b->access);
 }

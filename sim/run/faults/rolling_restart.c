@@ -60,7 +60,7 @@ static bool all_are_present(const struct simulator *sim)
     for (uint16_t node = 0; node < (uint16_t)sim->shape->node_count; node++)
         if (world_is_enabled(sim->world, &(struct action){.kind = ACTION_SERVE, .actor = node}))
             return false; /* it still boots */
-    for (uint16_t queue = 0; queue < (uint16_t)sim->scenario->queue_count; queue++)
+    for (uint16_t queue = 0; queue < (uint16_t)scenario_queue_total(sim->scenario); queue++)
         if (queue_catches_up(sim, queue) && !replicas_are_present(sim, queue))
             return false;
     return true;
@@ -70,7 +70,8 @@ static bool all_are_present(const struct simulator *sim)
  * that were committed when the wait for its group began. */
 static bool groups_have_caught_up(const struct simulator *sim, struct fault_state *state)
 {
-    for (; state->awaited_queue < sim->scenario->queue_count; state->awaited_queue++, state->awaited_entry = 0) {
+    for (; state->awaited_queue < scenario_queue_total(sim->scenario);
+         state->awaited_queue++, state->awaited_entry = 0) {
         uint16_t queue = (uint16_t)state->awaited_queue;
         if (!queue_catches_up(sim, queue) || sim->scenario->queues[queue].confirm_after != CONFIRM_AFTER_MAJORITY)
             continue;

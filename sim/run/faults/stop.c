@@ -1,6 +1,7 @@
 /* stop: a graceful shutdown. A node first hands over its leadership, so that another one serves its queues within
  * milliseconds. Then it completes its fsyncs, so that it still confirms what it has written, and closes its
- * connections; frames that it has sent arrive. After 10 s it stops in any case. */
+ * connections; frames that it has sent arrive. A consumer of a log finishes its message, commits, and leaves its
+ * group. After 10 s they stop in any case. */
 #include "models/base/units.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
@@ -29,7 +30,9 @@ bool stop_apply(struct simulator *sim, uint32_t node, enum action_kind kind)
 /* Whether the node is still needed: it hands over a queue, or has a vote about the next leader. */
 static bool stop_must_wait(const struct simulator *sim, uint32_t node)
 {
-    for (uint32_t queue = 0; queue < sim->scenario->queue_count; queue++) {
+    if (!shape_is_node(sim->shape, node))
+        return world_member_stays(sim->world, node);
+    for (uint32_t queue = 0; queue < scenario_queue_total(sim->scenario); queue++) {
         const struct scenario_queue *scenario = &sim->scenario->queues[queue];
         if (scenario->replication != REPLICATION_PASSIVE || (scenario->replicas >> node & 1) == 0 ||
             sim->shape->queue[queue].undeclared)
@@ -63,8 +66,7 @@ static bool stop_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
     struct host_slot *host = &sim->host_slots[actor];
     if (host->stop != 0)
         return false;
-    if (host->stops_by_ns == 0 && shape_is_node(sim->shape, actor) && host->pauses == 0 &&
-        stop_apply(sim, actor, ACTION_HAND_OVER))
+    if (host->stops_by_ns == 0 && host->pauses == 0 && stop_apply(sim, actor, ACTION_HAND_OVER))
         host->stops_by_ns = ns_later(sim->now_ns, STOP_PATIENCE_NS);
     if (sim->now_ns < host->stops_by_ns && stop_must_wait(sim, actor)) {
         struct due again = {.kind = DUE_FAULT_AGAIN, .argument = fault, .actor = (uint16_t)actor};

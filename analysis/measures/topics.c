@@ -1,0 +1,260 @@
+#include "analysis/measures/topics.h"
+
+#include "analysis/measures/measures_parts.h"
+#include "analysis/measures/outages.h"
+
+struct offsets { /* of a partition */
+    uint64_t term, start, end;
+    uint64_t position[GROUPS_MAX], committed[GROUPS_MAX]; /* by group */
+};
+
+/* Sums over the partitions of a topic, by group. */
+struct topic_sums {
+    uint64_t unread[GROUPS_MAX], lag[GROUPS_MAX];
+};
+
+struct topics_record {
+    struct offsets *offsets; /* by queue */
+    struct topic_sums *sums; /* by named queue */
+};
+
+/* A record of a log has one more hold than there are nodes. Its `position` is 1 + the offset, and `copies` has these
+ * bits. */
+#define POLLED_BY(group) (1U << (group))
+#define PROCESSED_BY(group) (1U << (GROUPS_MAX + (group)))
+#define FOLDED (1U << 2 * GROUPS_MAX)
+
+void topics_begin(struct recorder *recorder)
+{
+    if (!recorder->scenario->has_logs)
+        return;
+    recorder->topics = g_new0(struct topics_record, 1);
+    recorder->topics->offsets = g_new0(struct offsets, scenario_queue_total(recorder->scenario));
+    recorder->topics->sums = g_new0(struct topic_sums, recorder->scenario->queue_count);
+    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++)
+        recorder->traffic[queue].counts.logs = recorder->scenario->queues[queue].is_log;
+}
+
+void topics_end(struct recorder *recorder)
+{
+    if (recorder->topics == NULL)
+        return;
+    g_free(recorder->topics->offsets);
+    g_free(recorder->topics->sums);
+    g_clear_pointer(&recorder->topics, g_free);
+}
+
+/* ---- lengths and lag ---- */
+
+static uint64_t records_from(const struct offsets *offsets, uint64_t offset)
+{
+    return offsets->end - MIN(offsets->end, MAX(offset, offsets->start));
+}
+
+/* Takes a partition out of the sums of its topic with `sign` -1, and adds it with 1. A log without groups has all its
+ * records unread. */
+static void sums_change(struct recorder *recorder, int64_t now_ns, uint32_t queue, int sign)
+{
+    const struct topic_config *topic = &recorder->scenario->queues[queue].topic;
+    const struct offsets *offsets = &recorder->topics->offsets[queue];
+    struct topic_sums *sums = &recorder->topics->sums[topic->first];
+    uint64_t unread = 0, lag = 0, open = 0;
+    for (uint32_t group = 0; group == 0 || group < topic->groups; group++) {
+        sums->unread[group] += (uint64_t)sign * records_from(offsets, offsets->position[group]);
+        sums->lag[group] += (uint64_t)sign * records_from(offsets, offsets->committed[group]);
+        unread = MAX(unread, sums->unread[group]);
+        lag = MAX(lag, sums->lag[group]);
+        open = MAX(open, sums->lag[group] - MIN(sums->lag[group], sums->unread[group]));
+    }
+    if (sign > 0)
+        queue_length_set(recorder, &recorder->queues[topic->first], now_ns, unread, open, lag);
+}
+
+static void offset_set(struct recorder *recorder, int64_t now_ns, uint32_t queue, uint64_t *offset, uint64_t value)
+{
+    sums_change(recorder, now_ns, queue, -1);
+    *offset = value;
+    sums_change(recorder, now_ns, queue, 1);
+}
+
+/* ---- observations ---- */
+
+/* NULL: the record is not open, or has no name. */
+static struct ledger_hold *record_hold(struct recorder *recorder, const struct observation *seen)
+{
+    struct ledger_entry *entry = holdings_entry(recorder, &seen->message);
+    return entry != NULL ? &entry->hold[recorder->nodes] : NULL;
+}
+
+/* After a truncation, a group has not passed the new records until it polls a later one. */
+static void offsets_begin(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    struct offsets *offsets = &recorder->topics->offsets[seen->queue];
+    sums_change(recorder, now_ns, seen->queue, -1);
+    offsets->start = seen->position;
+    for (uint32_t group = 0; group < GROUPS_MAX; group++) {
+        offsets->position[group] = MIN(offsets->position[group], seen->value);
+        offsets->committed[group] = MIN(offsets->committed[group], seen->value);
+    }
+    sums_change(recorder, now_ns, seen->queue, 1);
+}
+
+static void leader_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
+{
+    struct offsets *offsets = &recorder->topics->offsets[seen->queue];
+    struct ledger_hold *hold = seen->kind == OBSERVE_NUMBERED ? record_hold(recorder, seen) : NULL;
+    if (seen->tag < offsets->term)
+        return;
+    offsets->term = seen->tag;
+    if (seen->kind == OBSERVE_SPANS)
+        offsets_begin(recorder, now_ns, seen);
+    offset_set(recorder, now_ns, seen->queue, seen->kind == OBSERVE_TRIMMED ? &offsets->start : &offsets->end,
+               seen->value + (seen->kind == OBSERVE_NUMBERED));
+    if (hold != NULL)
+        hold->position = 1 + seen->value;
+}
+
+/* Only the last group passes a record on to the other measures. They also count the repetitions after that. */
+static const struct observation *record_observed(struct recorder *recorder, int64_t now_ns,
+                                                 const struct observation *seen, uint32_t group)
+{
+    const struct topic_config *topic = &recorder->scenario->queues[seen->queue].topic;
+    struct ledger_hold *hold = record_hold(recorder, seen);
+    bool polled = seen->kind == OBSERVE_DELIVERED, named = seen->message.sequence != 0;
+    uint32_t own = polled ? POLLED_BY(group) : PROCESSED_BY(group);
+    uint32_t all = (polled ? POLLED_BY(0) : PROCESSED_BY(0)) * ((1U << topic->groups) - 1);
+    bool again = hold == NULL || (hold->copies & own) != 0;
+    if (hold != NULL)
+        hold->copies |= own;
+    if (named && (hold == NULL || (hold->copies & all) == all))
+        return seen;
+    struct observation work = *seen;
+    work.message.sequence = named ? seen->message.sequence : 1 + seen->tag;
+    outages_consumer(recorder, now_ns, &work);
+    if (polled)
+        return NULL;
+    recorder->completed_by[seen->actor - recorder->nodes]++;
+    if (again && named)
+        recorder_duplicate(recorder, now_ns, &seen->message);
+    else if (again)
+        recorder->traffic[topic->first].counts.duplicated++;
+    return NULL;
+}
+
+static const struct observation *member_observed(struct recorder *recorder, int64_t now_ns,
+                                                 const struct observation *seen, struct observation *ret_changed)
+{
+    const struct producer_record *member = &recorder->producers[seen->actor - recorder->nodes];
+    struct offsets *offsets = &recorder->topics->offsets[seen->queue];
+    uint32_t group = member->consumes->member.number;
+    switch (seen->kind) {
+    case OBSERVE_DELIVERED:
+        offset_set(recorder, now_ns, seen->queue, &offsets->position[group], seen->tag + 1);
+        return record_observed(recorder, now_ns, seen, group);
+    case OBSERVE_COMPLETED:
+        return record_observed(recorder, now_ns, seen, group);
+    case OBSERVE_IGNORED:
+        *ret_changed = *seen;
+        ret_changed->kind = OBSERVE_ACKED;
+        return ret_changed;
+    case OBSERVE_SOUGHT:
+        member->traffic->counts.offset_resets += seen->flags != SEEK_AS_ASKED;
+        offset_set(recorder, now_ns, seen->queue, &offsets->position[group], seen->value);
+        if (seen->flags != SEEK_AS_ASKED && seen->value > offsets->committed[group])
+            return NULL;
+        /* fall through */
+    case OBSERVE_COMMITTED:
+        offset_set(recorder, now_ns, seen->queue, &offsets->committed[group], seen->value);
+        return NULL;
+    case OBSERVE_LOST: /* it keeps its records */
+        recorder_connection(recorder, now_ns, seen);
+        return NULL;
+    default:
+        return seen->kind >= OBSERVE_NUMBERED ? NULL : seen;
+    }
+}
+
+/* Retention counts as a removal only for a record that some group has not polled. */
+static const struct observation *entry_left(struct recorder *recorder, const struct observation *seen,
+                                            struct observation *ret_changed)
+{
+    struct ledger_entry *entry = holdings_entry(recorder, &seen->message);
+    if (entry == NULL)
+        return NULL;
+    *ret_changed = *seen;
+    ret_changed->message.route = (uint16_t)scenario_topic(recorder->scenario, seen->queue);
+    if (seen->kind == OBSERVE_SETTLED)
+        entry->hold[recorder->nodes].copies |= FOLDED;
+    else if ((entry->flags & LEDGER_COMPLETED) != 0 || entry->consumer != 0)
+        ret_changed->kind = OBSERVE_SETTLED;
+    return ret_changed;
+}
+
+const struct observation *topics_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen,
+                                          struct observation *ret_changed)
+{
+    const struct scenario *scenario = recorder->scenario;
+    if (seen->actor >= recorder->nodes) {
+        const struct scenario_consumer *consumer = recorder->producers[seen->actor - recorder->nodes].consumes;
+        bool is_member = consumer != NULL && scenario->queues[consumer->queue].is_log;
+        return is_member ? member_observed(recorder, now_ns, seen, ret_changed) : seen;
+    }
+    enum topic_role role = scenario_role(scenario, seen->queue);
+    if (role == TOPIC_NONE)
+        return seen;
+    switch (seen->kind) {
+    case OBSERVE_NUMBERED:
+    case OBSERVE_SPANS:
+    case OBSERVE_TRIMMED:
+        leader_observed(recorder, now_ns, seen);
+        return NULL;
+    case OBSERVE_REBALANCED:
+        recorder->traffic[scenario_topic(scenario, seen->queue)].counts.rebalances += seen->tag > 1;
+        return NULL;
+    case OBSERVE_SETTLED:
+    case OBSERVE_DROPPED:
+        return entry_left(recorder, seen, ret_changed);
+    case OBSERVE_ROLE:
+        return role == TOPIC_PARTITION ? seen : NULL;
+    case OBSERVE_QUEUE:
+    case OBSERVE_HEARD:
+    case OBSERVE_EXPELLED:
+        return NULL;
+    default:
+        if (seen->queue < scenario->queue_count || seen->kind < OBSERVE_ACTIVATED)
+            return seen;
+        *ret_changed = *seen;
+        ret_changed->queue = (uint16_t)scenario_topic(scenario, seen->queue);
+        return ret_changed;
+    }
+}
+
+/* A member that has polled a record can still die, and then its successor reads on from the commit. */
+bool topics_passed(const struct recorder *recorder, const struct producer_record *producer,
+                   const struct ledger_entry *entry)
+{
+    const struct ledger_hold *hold = &entry->hold[recorder->nodes];
+    const struct offsets *offsets = &recorder->topics->offsets[producer->partition];
+    if ((hold->copies & FOLDED) != 0 || !holdings_keep(recorder, producer->partition, entry))
+        return (hold->copies & FOLDED) != 0;
+    bool passed = false;
+    for (uint32_t group = 0; group < recorder->scenario->queues[producer->queue].topic.groups; group++) {
+        uint64_t next = (hold->copies & POLLED_BY(group)) != 0 ? offsets->committed[group] : offsets->position[group];
+        passed |= (hold->copies & PROCESSED_BY(group)) == 0 && hold->position != 0 && hold->position <= next;
+    }
+    return passed;
+}
+
+/* ---- the measures ---- */
+
+double measured_skipped(const struct measured_run *run)
+{
+    const struct message_counts *counts = &run->traffic->counts;
+    return run->recorder->topics != NULL && counts->logs > 0 ? (double)counts->skipped : NAN;
+}
+
+double measured_group_changes(const struct measured_run *run)
+{
+    const struct message_counts *counts = &run->recorder->traffic[run->subject].counts;
+    return counts->logs > 0 ? (double)(run->name == 0 ? counts->rebalances : counts->offset_resets) : NAN;
+}

@@ -1,0 +1,272 @@
+/* The leader of a group answers its members. A commit and a generation wait in the outbox until their notes are safe.
+ *
+ * In a run, a member learns of a rebalance from the answer to its next heartbeat. A check has no heartbeats, so there
+ * the coordinator tells it at once. */
+#include "models/broker/topics.h"
+
+static struct topic *group_at(const struct step *step, uint16_t queue)
+{
+    return topic_at(&step->node->pool, queue);
+}
+
+static void member_send(struct step *step, uint16_t queue, const struct group_member *member, struct frame frame)
+{
+    frame.queue = queue;
+    frame.epoch = member->serial;
+    if (member->slot != 0)
+        connection_send(step, (uint16_t)(member->slot - 1), &frame);
+}
+
+static void member_tell(struct step *step, uint16_t queue, const struct group_member *member, enum group_answer answer)
+{
+    uint32_t generation = group_at(step, queue)->group.generation;
+    member_send(step, queue, member,
+                (struct frame){.kind = FRAME_GROUP_STATE, .count = generation, .consumer = (uint16_t)answer});
+}
+
+static void group_observe(struct step *step, uint16_t queue, enum topic_observation kind, uint64_t id, uint64_t value)
+{
+    observe_or_defer(step, &(struct observation){.kind = (uint8_t)kind,
+                                                 .connection = member_actor(id),
+                                                 .queue = queue,
+                                                 .tag = group_at(step, queue)->group.generation,
+                                                 .position = id,
+                                                 .value = value});
+}
+
+/* ---- rebalances ---- */
+
+static void rebalance_announce(struct step *step, uint16_t queue)
+{
+    const struct pool *pool = &step->node->pool;
+    const struct topic *topic = group_at(step, queue);
+    const struct group_member *member = topic->config.timed ? NULL : group_next(pool, topic, 0);
+    for (; member != NULL; member = group_next(pool, topic, member->id + 1))
+        if (!member->joined && !member->owed)
+            member_tell(step, queue, member, GROUP_REBALANCES);
+}
+
+static void rebalance_review(struct step *step, uint16_t queue, int64_t at_ms)
+{
+    struct topic *topic = group_at(step, queue);
+    if (group_settle(&step->node->pool, topic, step_ms(step), at_ms))
+        work_add(step->node, WORK_DELIVER, queue);
+    bell_want(&topics_of(step->node)->bell, topic->group.due_ms);
+}
+
+static void member_expel(struct step *step, uint16_t queue, struct group_member *member, enum expulsion why)
+{
+    struct topic *topic = group_at(step, queue);
+    group_observe(step, queue, OBSERVE_EXPELLED, member->id, why);
+    if (why != EXPELLED_LEFT && (member->owed || !topic->config.timed))
+        member_tell(step, queue, member, member->owed ? GROUP_REFUSES : GROUP_FENCES);
+    if (group_remove(&step->node->pool, topic, member, step_ms(step)))
+        rebalance_announce(step, queue);
+}
+
+void coordinator_timer(struct step *step, uint16_t queue, int64_t at_ms)
+{
+    struct topic *topic = group_at(step, queue);
+    enum expulsion why = EXPELLED_SILENT;
+    for (struct group_member *member; (member = group_expired(&step->node->pool, topic, at_ms, &why)) != NULL;)
+        member_expel(step, queue, member, why);
+    rebalance_review(step, queue, at_ms);
+}
+
+/* The last note of a generation makes all of them safe. */
+void coordinator_work(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct topic *topic = group_at(step, queue);
+    while (leadership_at(node, queue)->accepts && step_afford(step, COMMAND_OUTPUTS)) {
+        bool saves = topic->group.saving != 0;
+        struct chore chore = group_chore(&node->pool, topic);
+        struct safety safety = {0};
+        if (saves && chore.kind == CHORE_NONE)
+            chore = (struct chore){.kind = CHORE_NOTE,
+                                   .note = {.kind = NOTE_GENERATION, .generation = topic->group.generation}};
+        if (chore.kind == CHORE_NONE || !topic_perform(step, queue, &chore, &safety)) {
+            step->work++;
+            return;
+        }
+        if (saves && topic->group.saving == 0)
+            reply_later(node, node->node,
+                        &(struct reply){
+                            .kind = REPLY_ASSIGNED, .queue = queue, .stored = {.generation = topic->group.generation}},
+                        safety);
+    }
+}
+
+static void assignment_send(struct step *step, uint16_t queue, struct group_member *member)
+{
+    const struct pool *pool = &step->node->pool;
+    const struct topic *topic = group_at(step, queue);
+    struct frame frame = {.kind = FRAME_ASSIGNED, .count = topic->group.generation};
+    uint32_t owned;
+    for (uint64_t partition = 0; omap_ceiling(&pool->arena, &member->owns, partition, &partition, &owned);
+         partition++) {
+        struct note commit = group_commit(pool, topic, (uint32_t)partition);
+        frame.consumer = (uint16_t)partition;
+        frame.tag = commit.offset;
+        frame.message.epoch = (uint32_t)commit.commit_term;
+        member_send(step, queue, member, frame);
+    }
+    member_send(step, queue, member, (struct frame){.kind = FRAME_ASSIGNED, .flags = FRAME_LAST, .count = frame.count});
+    group_served(topic, member, step_ms(step));
+    bell_want(&topics_of(step->node)->bell, member->expires_ms);
+    if (!topic->config.timed && topic->group.due_ms != 0)
+        member_tell(step, queue, member, GROUP_REBALANCES);
+}
+
+void coordinator_replied(struct step *step, const struct reply *reply)
+{
+    const struct pool *pool = &step->node->pool;
+    const struct topic *topic = group_at(step, reply->queue);
+    const struct reply_stored *stored = &reply->stored;
+    if (!topic_is_served(step->node, reply->queue))
+        return;
+    if (reply->kind == REPLY_STORED) {
+        const struct group_member *member = group_find(pool, topic, reply->consumer);
+        if (member != NULL && member->serial == stored->serial)
+            member_send(step, reply->queue, member,
+                        (struct frame){.kind = FRAME_STORED,
+                                       .count = stored->generation,
+                                       .tag = stored->offset,
+                                       .consumer = (uint16_t)stored->partition});
+        return;
+    }
+    if (stored->generation != topic->group.generation)
+        return;
+    group_observe(step, reply->queue, OBSERVE_REBALANCED, 0, topic->group.members.count);
+    struct group_member *member = group_next(pool, topic, 0);
+    for (; member != NULL; member = group_next(pool, topic, member->id + 1))
+        if (member->owed)
+            assignment_send(step, reply->queue, member);
+}
+
+/* ---- requests ---- */
+
+static void request_answer(struct step *step, uint16_t slot, const struct frame *request, enum group_answer answer)
+{
+    connection_send(step, slot,
+                    &(struct frame){.kind = FRAME_GROUP_STATE,
+                                    .queue = request->queue,
+                                    .count = request->count,
+                                    .consumer = (uint16_t)answer,
+                                    .epoch = request->epoch});
+}
+
+/* A member that was removed must give up its partitions before it joins again. False: the memory is full. */
+static bool recv_join(struct step *step, uint16_t slot, const struct frame *frame, struct group_member *member)
+{
+    struct node *node = step->node;
+    struct topic *topic = group_at(step, frame->queue);
+    if (member == NULL && frame->count != 0) {
+        request_answer(step, slot, frame, GROUP_REFUSES);
+        return true;
+    }
+    if (member == NULL &&
+        (topic->group.members.count >= node->pool.messages_max || topic->group.joined == UINT16_MAX)) {
+        node->full = 1;
+        return false;
+    }
+    if (member == NULL) {
+        member = group_add(&node->pool, topic, frame->hint, frame->tag);
+        group_hear(&node->pool, topic, member, slot, frame->epoch, step_ms(step));
+        topic_use(node, slot, frame->queue, true);
+    }
+    if (group_join(&node->pool, topic, member, step_ms(step)))
+        rebalance_announce(step, frame->queue);
+    rebalance_review(step, frame->queue, step_ms(step));
+    return true;
+}
+
+/* False: the memory is full. */
+static bool recv_commit(struct step *step, uint16_t slot, const struct frame *frame, bool current)
+{
+    struct chore chore = {.kind = CHORE_NOTE,
+                          .note = {.kind = NOTE_COMMIT,
+                                   .offset = frame->tag & PLACE_MASK,
+                                   .commit_term = frame->message.epoch,
+                                   .partition = frame->consumer}};
+    struct reply reply = {
+        .kind = REPLY_STORED,
+        .queue = frame->queue,
+        .consumer = frame->hint,
+        .stored = {
+            .offset = frame->tag, .generation = frame->count, .serial = frame->epoch, .partition = frame->consumer}};
+    struct safety safety = {0};
+    if (!current) {
+        connection_send(step, slot,
+                        &(struct frame){.kind = FRAME_STORED,
+                                        .flags = FRAME_NEGATIVE,
+                                        .queue = frame->queue,
+                                        .count = frame->count,
+                                        .tag = frame->tag,
+                                        .consumer = frame->consumer,
+                                        .epoch = frame->epoch});
+        return true;
+    }
+    if (!topic_perform(step, frame->queue, &chore, &safety))
+        return false;
+    reply_later(step->node, step->node->node, &reply, safety);
+    return true;
+}
+
+bool recv_of_member(struct step *step, uint16_t slot, const struct frame *frame)
+{
+    struct node *node = step->node;
+    struct topic *topic = group_at(step, frame->queue);
+    if (frame->consumer >= topic->config.partitions || frame->hint >> MEMBER_ID_SHIFT > UINT16_MAX)
+        return false;
+    if (!topic_is_served(node, frame->queue) || !leadership_at(node, frame->queue)->accepts) {
+        topic_refer(step, slot, frame->queue, frame->epoch);
+        return true;
+    }
+    struct group_member *member = group_find(&node->pool, topic, frame->hint);
+    if (member != NULL && !group_hear(&node->pool, topic, member, slot, frame->epoch, step_ms(step)))
+        return true;
+    if (member != NULL) {
+        topic_use(node, slot, frame->queue, true);
+        bell_want(&topics_of(node)->bell, member->expires_ms);
+    }
+    bool current = member != NULL && frame->count == topic->group.generation;
+    if (frame->kind == FRAME_JOIN_GROUP)
+        return recv_join(step, slot, frame, member);
+    if (frame->kind == FRAME_COMMIT)
+        return recv_commit(step, slot, frame, current);
+    if (frame->kind == FRAME_HEARTBEAT) {
+        if (member != NULL && topic->config.timed)
+            group_observe(step, frame->queue, OBSERVE_HEARD, frame->hint, 0);
+        request_answer(step, slot, frame,
+                       !current                   ? GROUP_FENCES
+                       : topic->group.due_ms != 0 ? GROUP_REBALANCES
+                                                  : GROUP_STABLE);
+    } else if (frame->kind == FRAME_OWNED && member != NULL) {
+        group_claim(&node->pool, member, frame->consumer);
+    } else if (frame->kind == FRAME_LEAVE_GROUP && member != NULL) {
+        member_expel(step, frame->queue, member, EXPELLED_LEFT);
+        rebalance_review(step, frame->queue, step_ms(step));
+    }
+    return frame->kind == FRAME_HEARTBEAT || frame->kind == FRAME_OWNED || frame->kind == FRAME_LEAVE_GROUP;
+}
+
+/* ---- connections ---- */
+
+void coordinator_dismiss(struct step *step, uint16_t queue)
+{
+    const struct topic *topic = group_at(step, queue);
+    const struct group_member *member = group_next(&step->node->pool, topic, 0);
+    for (; member != NULL; member = group_next(&step->node->pool, topic, member->id + 1))
+        if (member->slot != 0)
+            topic_refer(step, (uint16_t)(member->slot - 1), queue, member->serial);
+}
+
+void coordinator_disconnect(struct step *step, uint16_t queue, uint16_t slot)
+{
+    const struct topic *topic = group_at(step, queue);
+    struct group_member *member = group_next(&step->node->pool, topic, 0);
+    for (; member != NULL; member = group_next(&step->node->pool, topic, member->id + 1))
+        if (member->slot == 1 + slot)
+            group_disconnect(topic, member, step_ms(step));
+}

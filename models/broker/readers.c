@@ -1,0 +1,120 @@
+/* The leader of a partition sends its records to the members that fetch them.
+ *
+ * Kafka holds a fetch until it has data, and the member asks again at once. Here a member grants credit, and the leader
+ * sends each record as soon as all replicas in sync have it. FRAME_MORE joins the records of one response. */
+#include "models/broker/topics.h"
+
+static struct reader *reader_find(const struct node *node, uint16_t queue, uint16_t slot)
+{
+    uint32_t at = omap_get(&node->pool.arena, &topic_at(&node->pool, queue)->readers, slot);
+    return at == 0 ? NULL : object_at(node, at);
+}
+
+void reader_forget(struct node *node, uint16_t queue, uint16_t slot)
+{
+    uint32_t at = omap_remove(&node->pool.arena, &topic_at(&node->pool, queue)->readers, slot);
+    if (at != 0)
+        arena_give(&node->pool.arena, at, UNITS_OF(struct reader));
+    topic_use(node, slot, queue, false);
+}
+
+void readers_dismiss(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    uint64_t slot;
+    for (uint32_t at; omap_ceiling(&node->pool.arena, &topic_at(&node->pool, queue)->readers, 0, &slot, &at);) {
+        topic_refer(step, (uint16_t)slot, queue, ((const struct reader *)object_at(node, at))->round);
+        reader_forget(node, queue, (uint16_t)slot);
+    }
+}
+
+static void reader_seek(struct step *step, uint16_t queue, uint16_t slot, uint64_t offset, uint64_t term)
+{
+    const struct node *node = step->node;
+    struct reader *reader = reader_find(node, queue, slot);
+    struct seek seek = partition_seek(&node->pool, queue_at(node, queue), offset, term, (uint8_t)reader->flags,
+                                      leadership_at(node, queue)->hidden);
+    uint64_t before = partition_term_before(&node->pool, topic_at(&node->pool, queue), seek.cursor.offset);
+    reader->cursor = seek.cursor;
+    connection_send(step, slot,
+                    &(struct frame){.kind = FRAME_FETCHING,
+                                    .queue = queue,
+                                    .count = seek.cause,
+                                    .tag = seek.cursor.offset,
+                                    .message.epoch = (uint32_t)before,
+                                    .epoch = reader->round});
+}
+
+/* A member that has read from a later leader shows that this one is deposed, and may lack records. */
+static bool fetch_begin(struct step *step, uint16_t slot, const struct frame *frame)
+{
+    struct node *node = step->node;
+    struct topic *topic = topic_at(&node->pool, frame->queue);
+    reader_forget(node, frame->queue, slot);
+    if (!topic_is_served(node, frame->queue) ||
+        (frame->message.epoch > topic->partition.term && replication_view(node, frame->queue).role != ROLE_ALONE)) {
+        topic_refer(step, slot, frame->queue, frame->epoch);
+        return false;
+    }
+    uint32_t at = pool_take(&node->pool, UNITS_OF(struct reader));
+    *(struct reader *)object_at(node, at) = (struct reader){.round = frame->epoch, .flags = frame->flags};
+    pool_put(&node->pool, &topic->readers, slot, at);
+    topic_use(node, slot, frame->queue, true);
+    reader_seek(step, frame->queue, slot, frame->tag, frame->message.epoch);
+    return true;
+}
+
+/* After a truncation, the commit of a group can lie beyond records that it will still read. */
+void recv_fetch(struct step *step, uint16_t slot, const struct frame *frame)
+{
+    struct node *node = step->node;
+    if (frame->flags & FETCH_ENDS)
+        reader_forget(node, frame->queue, slot);
+    if ((frame->flags & FETCH_BEGINS) && !fetch_begin(step, slot, frame))
+        return;
+    struct reader *reader = reader_find(node, frame->queue, slot);
+    if (reader == NULL || reader->round != frame->epoch)
+        return;
+    reader->credit += frame->count;
+    topic_at(&node->pool, frame->queue)->partition.read[frame->consumer] =
+        frame->hint < reader->cursor.offset ? frame->hint : reader->cursor.offset;
+    work_add(node, WORK_DELIVER, frame->queue);
+}
+
+static void reader_send(struct step *step, uint16_t queue, uint16_t slot, struct reader *reader)
+{
+    const struct node *node = step->node;
+    const struct topic *topic = topic_at(&node->pool, queue);
+    uint64_t hidden = leadership_at(node, queue)->hidden;
+    if (reader->cursor.offset < topic->partition.start.offset)
+        reader_seek(step, queue, slot, reader->cursor.offset, 0);
+    struct cursor ahead = reader->cursor;
+    struct message next;
+    bool more = partition_read(&node->pool, queue_at(node, queue), &ahead, hidden, &next);
+    while (more && step_afford(step, 1)) {
+        struct frame frame = {.kind = FRAME_FETCHED,
+                              .queue = queue,
+                              .count = (uint32_t)partition_term_before(&node->pool, topic, ahead.offset),
+                              .tag = reader->cursor.offset,
+                              .message = next,
+                              .epoch = reader->round};
+        reader->cursor = ahead;
+        more = --reader->credit > 0 && partition_read(&node->pool, queue_at(node, queue), &ahead, hidden, &next);
+        frame.flags = more ? FRAME_MORE : 0;
+        connection_send(step, slot, &frame);
+    }
+}
+
+void readers_send(struct step *step, uint16_t queue)
+{
+    const struct node *node = step->node;
+    const struct omap *readers = &topic_at(&node->pool, queue)->readers;
+    uint64_t slot = 0;
+    uint32_t at;
+    for (uint32_t left = readers->count; left > 0 && omap_ceiling(&node->pool.arena, readers, slot, &slot, &at);
+         left--, slot++) {
+        struct reader *reader = object_at(node, at);
+        if (reader->credit > 0 && !connection_at(node, (uint16_t)slot)->paused)
+            reader_send(step, queue, (uint16_t)slot, reader);
+    }
+}

@@ -1,0 +1,230 @@
+/* A member talks to its coordinator: it joins, sends heartbeats and commits (AbstractCoordinator.java).
+ *
+ * A heartbeat also asks a node whether it is the coordinator. Until one has answered, the member sends nothing else.
+ * A commit that the coordinator has not answered goes to the next one. */
+#include "models/base/units.h"
+#include "models/client/member.h"
+
+/* ---- commits ---- */
+
+static void commit_set(struct client *client, uint32_t partition, enum commit_state state)
+{
+    struct share *share = share_at(client, partition);
+    member_of(client)->commits += (uint32_t)(state != COMMIT_NONE) - (share->commit != COMMIT_NONE);
+    share->commit = (uint8_t)state;
+    if (state == COMMIT_NONE)
+        share->committing = (struct bookmark){0};
+    share_mark(client, SET_COMMIT, partition, state == COMMIT_DUE);
+}
+
+void commit_forget(struct client *client, uint32_t partition)
+{
+    commit_set(client, partition, COMMIT_NONE);
+    share_mark(client, SET_POLLED, partition, false);
+}
+
+void commits_begin(struct client *client)
+{
+    for (uint32_t partition; (partition = share_first(client, SET_POLLED)) != BITSET_NONE;) {
+        share_mark(client, SET_POLLED, partition, false);
+        if (member_of(client)->generation == 0)
+            continue;
+        share_at(client, partition)->committing = share_at(client, partition)->polled;
+        commit_set(client, partition, COMMIT_DUE);
+    }
+    struct held_ref ref = client->config.auto_ack ? (struct held_ref){0} : member_of(client)->batch.first;
+    for (; ref.at != 0; ref = held_at(client, ref)->after) {
+        const struct held *record = held_at(client, ref);
+        struct share *share = share_at(client, record_partition(client, record));
+        share_mark(client, SET_POLLED, record_partition(client, record), true);
+        if (share->commit == COMMIT_DUE && record->tag < share->committing.offset)
+            share->committing = (struct bookmark){record->tag, record->delivered_ms};
+    }
+}
+
+/* ---- the member's place in its group ---- */
+
+static void membership_lose(struct client *client)
+{
+    struct member *member = member_of(client);
+    for (uint32_t partition = 0; partition < member_config(client)->partitions; partition++) {
+        commit_forget(client, partition);
+        share_mark(client, SET_CHANGES, partition, false);
+    }
+    member->generation = 0;
+    member->phase = MEMBER_MUST_JOIN;
+    member->lost = 1;
+    member->assigned = member->flushed = member->heartbeat_due = 0;
+}
+
+void group_moved(struct client *client)
+{
+    struct member *member = member_of(client);
+    coordinator_of(client)->round++;
+    for (uint32_t partition = 0; member->commits > 0 && partition < member_config(client)->partitions; partition++)
+        if (share_at(client, partition)->commit == COMMIT_SENT)
+            commit_set(client, partition, COMMIT_DUE);
+    if (member->phase == MEMBER_JOINS)
+        member->phase = MEMBER_CLAIMS;
+    member->claimed = 0;
+}
+
+void group_leave(struct client *client)
+{
+    membership_lose(client);
+    member_of(client)->leave_due = 1;
+    if (coordinator_of(client)->state == SHARE_SERVED)
+        group_moved(client);
+}
+
+/* A coordinator that has not answered for a whole session is given up. */
+void group_heartbeat(struct step *step)
+{
+    struct client *client = step->client;
+    struct member *member = member_of(client);
+    if (member->generation == 0)
+        return;
+    client_arm(step, TIMER_HEARTBEAT, 0, member_config(client)->heartbeat_ns);
+    if (member->phase > MEMBER_MUST_JOIN || coordinator_of(client)->state != SHARE_SERVED)
+        return;
+    if (step->in->now_ns - member->answered_ns > member_config(client)->session_ns)
+        member_disconnect(step, coordinator_of(client)->node);
+    else
+        member->heartbeat_due = 1;
+}
+
+/* ---- answers ---- */
+
+static void state_receive(struct client *client, const struct frame *frame)
+{
+    struct member *member = member_of(client);
+    bool current = member->phase <= MEMBER_MUST_JOIN && member->generation != 0 && frame->count == member->generation;
+    if (frame->consumer == GROUP_REFUSES || (current && frame->consumer == GROUP_FENCES))
+        membership_lose(client);
+    else if (current && frame->consumer == GROUP_REBALANCES)
+        member->phase = MEMBER_MUST_JOIN;
+}
+
+static void assignment_receive(struct step *step, const struct frame *frame)
+{
+    struct client *client = step->client;
+    struct member *member = member_of(client);
+    struct share *share = share_at(client, frame->consumer);
+    if (member->phase != MEMBER_JOINS)
+        return;
+    if (!(frame->flags & FRAME_LAST)) {
+        share->granted = 1;
+        if (!share->owned)
+            share->polled = (struct bookmark){frame->tag, frame->message.epoch};
+        return;
+    }
+    member->generation = frame->count;
+    member->phase = MEMBER_STABLE;
+    member->assigned = 1;
+    if (member_config(client)->timed)
+        member_arm(step, TIMER_HEARTBEAT, member_config(client)->heartbeat_ns, frame->count == 1);
+}
+
+/* A commit that is refused while the member joins may succeed in the next generation. */
+static void stored_receive(struct step *step, const struct frame *frame)
+{
+    struct client *client = step->client;
+    struct share *share = share_at(client, frame->consumer);
+    bool open = share->commit == COMMIT_SENT && share->committing.offset == frame->tag;
+    if (open)
+        commit_set(client, frame->consumer, COMMIT_NONE);
+    if (frame->flags & FRAME_NEGATIVE) {
+        if (open)
+            share_mark(client, SET_POLLED, frame->consumer, true);
+        state_receive(client, &(struct frame){.consumer = GROUP_FENCES, .count = frame->count});
+        return;
+    }
+    member_observe(step, (enum observation_kind)OBSERVE_COMMITTED, frame->consumer)->value = frame->tag;
+    if (!share->owned)
+        return;
+    share->committed = frame->tag;
+    if (member_config(client)->timed && !member_config(client)->commits_manually)
+        share_mark(client, SET_FETCH, frame->consumer, true);
+}
+
+void group_receive(struct step *step, const struct frame *frame)
+{
+    struct client *client = step->client;
+    member_of(client)->answered_ns = step->in->now_ns;
+    if (frame->kind == FRAME_GROUP_STATE)
+        state_receive(client, frame);
+    else if (frame->kind == FRAME_ASSIGNED)
+        assignment_receive(step, frame);
+    else
+        stored_receive(step, frame);
+}
+
+/* ---- requests ---- */
+
+static void request_send(struct step *step, struct frame frame)
+{
+    const struct member *member = member_of(step->client);
+    frame.count = member->generation;
+    frame.hint = member->id;
+    member_send(step, member_config(step->client)->partitions, &frame);
+}
+
+static void commit_send(struct step *step, uint32_t partition)
+{
+    const struct share *share = share_at(step->client, partition);
+    commit_set(step->client, partition, COMMIT_SENT);
+    request_send(step, (struct frame){.kind = FRAME_COMMIT,
+                                      .tag = share->committing.offset,
+                                      .message.epoch = (uint32_t)share->committing.term,
+                                      .consumer = (uint16_t)partition});
+}
+
+static uint32_t whole_ms(int64_t ns)
+{
+    return (uint32_t)((ns + NS_PER_MS - 1) / NS_PER_MS);
+}
+
+static void claim_send(struct step *step)
+{
+    struct client *client = step->client;
+    struct member *member = member_of(client);
+    const struct member_config *config = member_config(client);
+    while (member->claimed < config->partitions) {
+        struct share *share = share_at(client, member->claimed++);
+        share->granted = 0;
+        if (!share->owned)
+            continue;
+        request_send(step, (struct frame){.kind = FRAME_OWNED, .consumer = (uint16_t)(member->claimed - 1)});
+        return;
+    }
+    member->phase = MEMBER_JOINS;
+    member->claimed = 0;
+    request_send(step, (struct frame){.kind = FRAME_JOIN_GROUP,
+                                      .tag = join_times(whole_ms(config->session_ns), whole_ms(config->poll_ns))});
+}
+
+void group_send(struct step *step)
+{
+    struct client *client = step->client;
+    struct member *member = member_of(client);
+    struct share *coordinator = coordinator_of(client);
+    if (coordinator->state == SHARE_DUE && member_can_send(member, coordinator->node) && member_afford(step)) {
+        coordinator->state = SHARE_ASKED;
+        request_send(step, (struct frame){.kind = FRAME_HEARTBEAT});
+    }
+    while (coordinator->state == SHARE_SERVED) {
+        uint32_t committing = member->commits > 0 ? share_first(client, SET_COMMIT) : BITSET_NONE;
+        bool claims = member->phase == MEMBER_CLAIMS && share_first(client, SET_CHANGES) == BITSET_NONE;
+        if ((!member->leave_due && !member->heartbeat_due && committing == BITSET_NONE && !claims) ||
+            !member_can_send(member, coordinator->node) || !member_afford(step))
+            return;
+        if (member->leave_due || member->heartbeat_due) {
+            request_send(step, (struct frame){.kind = member->leave_due ? FRAME_LEAVE_GROUP : FRAME_HEARTBEAT});
+            member->leave_due = member->heartbeat_due = 0;
+        } else if (committing != BITSET_NONE) {
+            commit_send(step, committing);
+        } else {
+            claim_send(step);
+        }
+    }
+}

@@ -1,0 +1,295 @@
+/* The properties of consumer groups:
+ *
+ *   single-active-consumer  a partition has one reader in each group. A member that was removed may not know it yet
+ *   redelivery-cause        a member reads on from its position, and a new one from the commit of its group
+ *   delivered               no member skips a record or commits an unprocessed one, and no partition stays unread
+ *   prefetch                a poll returns at most poll-records
+ *   consumer-timeout        a member is removed after its session or poll timeout, and not before */
+#include "models/oracle/topics.h"
+
+/* A member and the partition that it reports about. */
+struct reading {
+    struct judgement *judgement;
+    const struct member_config *config;
+    struct member_view *member;
+    struct share_view *share;
+    uint32_t actor, queue;
+};
+
+static bool is_expelled(const struct member_view *member)
+{
+    return member->generation < member->expelled;
+}
+
+static void expel(struct member_view *member, uint64_t generation)
+{
+    if (generation + 1 > member->expelled)
+        member->expelled = (uint32_t)generation + 1;
+}
+
+static void reach(struct share_view *share, uint64_t offset)
+{
+    share->reached = offset > share->reached ? offset : share->reached;
+}
+
+static void reading_judge(const struct reading *reading, enum property property, bool holds,
+                          const struct mismatch *mismatch)
+{
+    bool stable = topic_promises(reading->judgement, reading->queue, PROPERTY_REDELIVERY_CAUSE);
+    if (stable || property == PROPERTY_PREFETCH)
+        topic_judge(reading->judgement, reading->queue, reading->actor, property, holds, mismatch);
+}
+
+static void group_works(const struct reading *reading)
+{
+    const struct judgement *judgement = reading->judgement;
+    uint16_t group = topic_group_queue(judged_topic(judgement, reading->queue), reading->config->group);
+    topic_view(judgement->oracle, group)->works = judgement->oracle->config.reviews;
+}
+
+/* ---- records ---- */
+
+/* `live->held` has a bit for each group that has processed the record. */
+static void record_settled(const struct reading *reading)
+{
+    struct judgement *judgement = reading->judgement;
+    uint32_t all = (1U << judged_topic(judgement, reading->queue)->groups) - 1, done = 1U << reading->config->group;
+    struct live *live = done != all ? message_live(judgement->oracle, &judgement->seen->message) : NULL;
+    reach(reading->share, judgement->seen->tag + 1);
+    if (live != NULL && (live->flags & LIVE_DONE) == 0) {
+        done |= live->held;
+        live->held = done & 0xffU;
+    }
+    if (done == all)
+        durability_acked(judgement);
+}
+
+static void record_polled(const struct reading *reading)
+{
+    struct judgement *judgement = reading->judgement;
+    const struct observation *seen = judgement->seen;
+    struct share_view *share = reading->share;
+    bool owns = share->owner == reading->actor;
+    if (seen->position == 1)
+        reading->member->polled_ns = judgement->circumstances->now_ns;
+    reading->member->batch++;
+    if (seen->message.sequence != 0) {
+        no_phantom_delivered(judgement);
+        fifo_delivered(judgement);
+    }
+    reading_judge(reading, PROPERTY_PREFETCH, reading->member->batch <= reading->config->poll_records,
+                  MISMATCH(PREFETCH, reading->config->poll_records, reading->member->batch));
+    reading_judge(reading, PROPERTY_SINGLE_ACTIVE_CONSUMER, owns || is_expelled(reading->member),
+                  MISMATCH(NOT_OWNER, reading->actor));
+    if (owns) {
+        reading_judge(reading, seen->tag > share->position ? PROPERTY_DELIVERED : PROPERTY_REDELIVERY_CAUSE,
+                      seen->tag == share->position, MISMATCH(OFFSET, reading->actor, share->position, seen->tag));
+        share->position = seen->tag + 1;
+    }
+    if (observer_view(judgement)->config.auto_ack)
+        record_settled(reading);
+}
+
+static void record_processed(const struct reading *reading)
+{
+    struct judgement *judgement = reading->judgement;
+    reading->member->batch--;
+    if (judgement->seen->kind == OBSERVE_COMPLETED)
+        no_duplicate_completed(judgement);
+    else
+        no_duplicate_acked(judgement);
+    if (!observer_view(judgement)->config.auto_ack)
+        record_settled(reading);
+}
+
+/* ---- partitions and offsets ---- */
+
+static void partition_taken(const struct reading *reading)
+{
+    const struct observation *seen = reading->judgement->seen;
+    struct share_view *share = reading->share;
+    reading->member->generation = (uint32_t)seen->tag;
+    bool vacant = share->owner == 0 || is_expelled(member_view(reading->judgement->oracle, share->owner));
+    reading_judge(reading, PROPERTY_SINGLE_ACTIVE_CONSUMER, vacant || is_expelled(reading->member),
+                  MISMATCH(SECOND_OWNER, share->owner, reading->actor));
+    reading_judge(reading, PROPERTY_DELIVERED, seen->value <= share->reached,
+                  MISMATCH(BEGINS_BEYOND, reading->actor, share->reached, seen->value));
+    reach(share, seen->value);
+    if (seen->tag < share->generation)
+        return;
+    reading_judge(reading, PROPERTY_REDELIVERY_CAUSE, seen->value >= share->committed,
+                  MISMATCH(BEGINS_BEFORE, reading->actor, share->committed, seen->value));
+    share->owner = reading->actor;
+    share->generation = (uint32_t)seen->tag;
+    share->position = seen->value;
+}
+
+/* With a stable history, only retention moves a member. */
+static void offset_reset(const struct reading *reading)
+{
+    const struct observation *seen = reading->judgement->seen;
+    const struct topic_view *view = topic_view(reading->judgement->oracle, reading->queue);
+    bool forwards = seen->value > seen->position;
+    bool excused = seen->flags == SEEK_REMOVED && seen->position < view->start && forwards &&
+                   (seen->value <= view->start || reading->config->resets_to_latest);
+    reading_judge(
+        reading, forwards ? PROPERTY_DELIVERED : PROPERTY_REDELIVERY_CAUSE, excused,
+        MISMATCH(OFFSET, reading->actor, seen->position > view->start ? seen->position : view->start, seen->value));
+    reach(reading->share, seen->value);
+    if (reading->share->owner == reading->actor)
+        reading->share->position = seen->value;
+}
+
+static void offset_committed(const struct reading *reading)
+{
+    const struct observation *seen = reading->judgement->seen;
+    reading_judge(reading, PROPERTY_DELIVERED, seen->value <= reading->share->reached,
+                  MISMATCH(COMMITS_EARLY, reading->actor, reading->share->reached, seen->value));
+    if (reading->share->owner == reading->actor)
+        reading->share->committed = seen->value;
+}
+
+/* ---- members come and go ---- */
+
+static void member_crashed(const struct reading *reading)
+{
+    const struct oracle *oracle = reading->judgement->oracle;
+    uint16_t first = observer_view(reading->judgement)->config.queue;
+    for (uint32_t partition = 0; partition < reading->config->partitions; partition++) {
+        uint16_t queue = topic_partition_queue(first, reading->config->further, partition);
+        struct share_view *share = share_view(oracle, queue, reading->config->group);
+        share->owner = share->owner == reading->actor ? 0 : share->owner;
+    }
+    reading->member->batch = 0;
+}
+
+static void member_expelled(const struct reading *reading)
+{
+    const struct observation *seen = reading->judgement->seen;
+    const struct member_view *member = reading->member;
+    int64_t silent_ns = reading->judgement->circumstances->now_ns - member->heard_ns;
+    if (seen->value == EXPELLED_SILENT && member->id == seen->position && member->heard_by == seen->actor)
+        topic_judge(
+            reading->judgement, reading->queue, reading->actor, PROPERTY_CONSUMER_TIMEOUT,
+            silent_ns + ROUNDING_NS >= reading->config->session_ns,
+            MISMATCH(EXPELLED_EARLY, (uint64_t)reading->config->session_ns, (uint64_t)silent_ns, reading->actor));
+    expel(reading->member, seen->tag);
+}
+
+static void member_overdue(const struct reading *reading)
+{
+    int64_t held_ns = reading->judgement->circumstances->now_ns - reading->member->polled_ns;
+    topic_judge(reading->judgement, reading->queue, reading->actor, PROPERTY_CONSUMER_TIMEOUT,
+                reading->member->batch > 0 && held_ns >= reading->config->poll_ns,
+                MISMATCH(LEAVES_EARLY, (uint64_t)reading->config->poll_ns, (uint64_t)held_ns, reading->actor));
+    expel(reading->member, reading->judgement->seen->tag);
+}
+
+void members_observed(struct judgement *judgement)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct observation *seen = judgement->seen;
+    if (seen->kind == OBSERVE_REBALANCED)
+        return;
+    struct reading reading = {.judgement = judgement, .config = judgement->circumstances->member, .queue = seen->queue};
+    reading.actor = seen->actor < oracle->config.nodes ? seen->connection : seen->actor;
+    reading.member = member_view(oracle, reading.actor);
+    reading.share = share_view(oracle, seen->queue, reading.config->group);
+    switch (seen->kind) {
+    case OBSERVE_DELIVERED:
+        record_polled(&reading);
+        group_works(&reading);
+        break;
+    case OBSERVE_COMPLETED:
+    case OBSERVE_IGNORED:
+        record_processed(&reading);
+        group_works(&reading);
+        break;
+    case OBSERVE_SOUGHT:
+        (seen->flags == SEEK_AS_ASKED ? partition_taken : offset_reset)(&reading);
+        break;
+    case OBSERVE_RELEASED:
+        reading.share->owner = reading.share->owner == reading.actor ? 0 : reading.share->owner;
+        break;
+    case OBSERVE_COMMITTED:
+        offset_committed(&reading);
+        break;
+    case OBSERVE_HEARD:
+        reading.member->id = seen->position;
+        reading.member->heard_by = seen->actor;
+        reading.member->heard_ns = judgement->circumstances->now_ns;
+        break;
+    case OBSERVE_EXPELLED:
+        member_expelled(&reading);
+        break;
+    case OBSERVE_OVERDUE:
+        member_overdue(&reading);
+        break;
+    default:
+        member_crashed(&reading);
+        break;
+    }
+}
+
+/* ---- reviews ---- */
+
+/* The first partition that has records for the group; UINT32_MAX: none. */
+static uint32_t partition_unread(const struct judgement *judgement, const struct topic_config *group)
+{
+    for (uint32_t partition = 0; partition < group->partitions; partition++) {
+        uint16_t queue = topic_partition_queue(group->first, group->further, partition);
+        if (share_view(judgement->oracle, queue, group->number)->reached < topic_view(judgement->oracle, queue)->end &&
+            topic_promises(judgement, queue, PROPERTY_DELIVERED) && topic_is_led(judgement, queue))
+            return queue;
+    }
+    return UINT32_MAX;
+}
+
+/* For the first half of its patience, a group may only be waiting for the end of a session. */
+static void group_review(struct judgement *judgement, uint16_t number)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct topic_config *group = judged_topic(judgement, number);
+    struct topic_view *view = topic_view(oracle, number);
+    bool excused = view->works || (judgement->seen->flags & REVIEW_CONSUMERS) != 0 || !topic_is_led(judgement, number);
+    uint32_t queue = excused || group->members == 0 ? UINT32_MAX : partition_unread(judgement, group);
+    int64_t now_ns = judgement->circumstances->now_ns;
+    view->works = 0;
+    view->idle_ns = queue == UINT32_MAX ? 0 : view->idle_ns != 0 ? view->idle_ns : now_ns;
+    if (queue == UINT32_MAX)
+        return;
+    if (judgement->seen->kind == OBSERVE_REVIEW && now_ns - view->idle_ns <= group->patience_ns)
+        judgement->verdict->pending |= (uint32_t)(now_ns - view->idle_ns > group->patience_ns / 2)
+                                       << PROPERTY_DELIVERED;
+    else
+        topic_judge(judgement, queue, 0, PROPERTY_DELIVERED, false,
+                    MISMATCH(UNREAD, number, share_view(oracle, queue, group->number)->reached,
+                             topic_view(oracle, queue)->end));
+}
+
+/* A member that has polled records keeps its group at work, until its poll timeout. */
+static void member_review(struct judgement *judgement, uint32_t client)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct oracle_client *config = &client_view(oracle, client)->config;
+    const struct member_view *member = member_view(oracle, oracle->config.nodes + client);
+    if (config->kind != ORACLE_MEMBER || member->batch == 0)
+        return;
+    uint16_t group = topic_group_queue(judged_topic(judgement, config->queue), config->group);
+    int64_t held_ns = judgement->circumstances->now_ns - member->polled_ns, poll_ns = config->poll_ms * NS_PER_MS;
+    topic_view(oracle, group)->works = 1;
+    if (!is_expelled(member) && (judgement->seen->flags & (REVIEW_CONSUMERS | REVIEW_DISTURBED)) == 0 &&
+        topic_promises(judgement, config->queue, PROPERTY_REDELIVERY_CAUSE))
+        topic_judge(judgement, group, oracle->config.nodes + client, PROPERTY_CONSUMER_TIMEOUT,
+                    held_ns <= poll_ns + ROUNDING_NS,
+                    MISMATCH(STAYS_MEMBER, (uint64_t)poll_ns, (uint64_t)held_ns, oracle->config.nodes + client));
+}
+
+void members_review(struct judgement *judgement)
+{
+    for (uint32_t client = 0; client < judgement->oracle->clients; client++)
+        member_review(judgement, client);
+    for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++)
+        if (judged_topic(judgement, queue)->role == TOPIC_GROUP)
+            group_review(judgement, queue);
+}

@@ -1,0 +1,169 @@
+/* The step of a judge whose world has topics, and the properties of retention:
+ *
+ *   ttl         no record leaves before its retention time, and none stays much longer than its segment requires
+ *   max-length  the same for the retention size */
+#include "models/oracle/topics.h"
+
+void topic_judge(struct judgement *judgement, uint32_t queue, uint32_t actor, enum property property, bool holds,
+                 const struct mismatch *mismatch)
+{
+    if (!topic_promises(judgement, queue, property))
+        return;
+    judge_exercise(judgement, property);
+    if (holds)
+        return;
+    struct message subject = judgement->seen->message;
+    subject.producer = subject.sequence != 0 ? subject.producer : actor;
+    subject.route = (uint16_t)queue;
+    judge_breach(judgement, property, &subject, mismatch);
+}
+
+/* A node that runs apart from the others may keep members, so all other nodes must be down. */
+bool topic_is_led(const struct judgement *judgement, uint32_t queue)
+{
+    const struct oracle *oracle = judgement->oracle;
+    bool quiet = judgement->seen->kind == OBSERVE_QUIET;
+    uint32_t up = 0;
+    for (uint32_t node = 0; node < oracle->config.nodes; node++)
+        up |= (uint32_t)(!node_view(oracle, node)->down) << node;
+    if (quiet ? judgement->seen->value != 0 : !review_is_calm(judgement) || judgement->seen->position != up)
+        return false;
+    up = nodes_with_a_log(oracle, up);
+    return liveness_leader(oracle, (uint16_t)queue, up) != NODES_MAX && liveness_confirms(oracle, (uint16_t)queue, up);
+}
+
+/* ---- partitions ---- */
+
+static void record_numbered(const struct judgement *judgement, struct topic_view *view)
+{
+    const struct observation *seen = judgement->seen;
+    view->end = seen->value + 1;
+    if (!judgement->oracle->config.reviews || judged_topic(judgement, seen->queue)->retention.check_ns == 0)
+        return;
+    if (view->probe.offset == 0)
+        view->probe = (struct probe){.offset = 1 + seen->value, .entered_ns = judgement->circumstances->now_ns};
+    view->probe.bytes += seen->message.size_bytes;
+    if (seen->message.size_bytes > view->largest_bytes)
+        view->largest_bytes = seen->message.size_bytes;
+}
+
+static void partition_was_trimmed(struct judgement *judgement, struct topic_view *view)
+{
+    const struct observation *seen = judgement->seen;
+    const struct retention *retention = &judged_topic(judgement, seen->queue)->retention;
+    int64_t age_ns = judgement->circumstances->now_ns - view->probe.entered_ns;
+    if (view->probe.offset == 0 || seen->value < view->probe.offset)
+        return;
+    if (seen->reason == REMOVAL_EXPIRED)
+        topic_judge(judgement, seen->queue, 0, PROPERTY_TTL, age_ns + ROUNDING_NS >= retention->time_ns,
+                    MISMATCH(RETAINED_BRIEFLY, (uint64_t)retention->time_ns, (uint64_t)age_ns, view->probe.offset - 1));
+    else
+        topic_judge(judgement, seen->queue, 0, PROPERTY_MAX_LENGTH, view->probe.bytes > retention->bytes,
+                    MISMATCH(RETAINS_LITTLE, retention->bytes, view->probe.bytes, view->probe.offset - 1));
+    view->probe = (struct probe){0};
+}
+
+static void partition_observed(struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    struct topic_view *view = topic_view(judgement->oracle, seen->queue);
+    uint64_t start = seen->kind == OBSERVE_SPANS ? seen->position : seen->kind == OBSERVE_TRIMMED ? seen->value : 0;
+    view->start = start > view->start ? start : view->start;
+    if (seen->tag < view->term)
+        return;
+    view->term = seen->tag;
+    if (seen->kind == OBSERVE_NUMBERED) {
+        record_numbered(judgement, view);
+    } else if (seen->kind == OBSERVE_TRIMMED) {
+        partition_was_trimmed(judgement, view);
+    } else {
+        view->end = seen->value;
+        view->probe = (struct probe){0};
+    }
+}
+
+/* A record waits for the newest one of its segment, and for the next check. */
+static void retention_review(struct judgement *judgement, uint16_t queue)
+{
+    const struct topic_config *config = judged_topic(judgement, queue);
+    const struct retention *retention = &config->retention;
+    struct topic_view *view = topic_view(judgement->oracle, queue);
+    struct probe *probe = &view->probe;
+    int64_t now_ns = judgement->circumstances->now_ns, age_ns = now_ns - probe->entered_ns;
+    bool old = retention->time_ns != 0 && age_ns - retention->segment_ns > retention->time_ns;
+    bool full =
+        retention->bytes != 0 && probe->bytes > retention->bytes + retention->segment_bytes + view->largest_bytes;
+    if (probe->offset == 0 || (!old && !full) || !topic_is_led(judgement, queue)) {
+        probe->due_ns = 0;
+        return;
+    }
+    probe->due_ns = probe->due_ns != 0 ? probe->due_ns : now_ns;
+    topic_judge(judgement, queue, 0, old ? PROPERTY_TTL : PROPERTY_MAX_LENGTH,
+                now_ns - probe->due_ns - retention->check_ns <= config->patience_ns,
+                old ? MISMATCH(RETAINED_LONG, (uint64_t)retention->time_ns, (uint64_t)age_ns, probe->offset - 1)
+                    : MISMATCH(RETAINS_MUCH, retention->bytes, probe->bytes, probe->offset - 1));
+}
+
+/* ---- the step ---- */
+
+/* A rule that never had to act has held, too. */
+static void topics_review(struct judgement *judgement)
+{
+    uint32_t promised = 0;
+    for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++) {
+        if (judged_topic(judgement, queue)->role == TOPIC_NONE)
+            continue;
+        promised |= queue_state(judgement->oracle, queue)->config.promised;
+        if (judged_topic(judgement, queue)->retention.check_ns != 0 && judgement->seen->kind == OBSERVE_REVIEW)
+            retention_review(judgement, queue);
+    }
+    for (promised &= PROPERTIES_OF_RULES; promised != 0; promised &= promised - 1)
+        judge_exercise(judgement, (enum property)__builtin_ctz(promised));
+    members_review(judgement);
+}
+
+/* Whether it is about an entry of a topic. The rules of queues do not apply to those. */
+static bool is_about_entry(const struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    bool of_entry = seen->kind == OBSERVE_APPENDED || seen->kind == OBSERVE_SETTLED || seen->kind == OBSERVE_DROPPED ||
+                    seen->kind == OBSERVE_DISCARDED || seen->kind == OBSERVE_RECOVERED || seen->kind == OBSERVE_MOVED;
+    return of_entry && judged_topic(judgement, seen->queue)->role != TOPIC_NONE;
+}
+
+/* Where a group may skip records, the leader also folds some that it has not processed. They are still in the log. */
+static bool record_is_released(const struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    return seen->kind == OBSERVE_DROPPED ||
+           (seen->kind == OBSERVE_SETTLED && !topic_promises(judgement, seen->queue, PROPERTY_DURABILITY));
+}
+
+bool oracle_step_topics(struct oracle *oracle, const struct circumstances *circumstances,
+                        const struct observation *seen, struct verdict *ret_verdict)
+{
+    struct judgement judgement = {
+        .oracle = oracle, .seen = seen, .verdict = ret_verdict, .circumstances = circumstances};
+    bool by_member = seen->actor >= oracle->config.nodes && circumstances->member != NULL;
+    verdict_clear(ret_verdict);
+    if (seen->kind >= OBSERVE_NUMBERED && seen->kind <= OBSERVE_TRIMMED) {
+        partition_observed(&judgement);
+        return !oracle->full;
+    }
+    if (seen->kind > OBSERVE_TRIMMED ||
+        (by_member && (seen->kind == OBSERVE_DELIVERED || seen->kind == OBSERVE_COMPLETED))) {
+        members_observed(&judgement);
+        return !oracle->full;
+    }
+    if (is_about_entry(&judgement) && record_is_released(&judgement))
+        durability_exhausted(&judgement);
+    if (oracle->config.rules && !is_about_entry(&judgement))
+        oracle_step_ruled(oracle, circumstances, seen, ret_verdict);
+    else
+        judge_observation(&judgement);
+    if (by_member && seen->kind == OBSERVE_CRASHED)
+        members_observed(&judgement);
+    else if (seen->kind == OBSERVE_REVIEW || seen->kind == OBSERVE_QUIET)
+        topics_review(&judgement);
+    return !oracle->full;
+}

@@ -1,0 +1,97 @@
+/* The judgements of partitions and groups (models/contract/topics.h). They surround the ordinary step, so other worlds
+ * do not pay for them. Private to this folder.
+ *
+ *   topics.c     the step, the offsets of partitions, and retention: ttl and max-length
+ *   members.c    single-active-consumer, redelivery-cause, delivered, prefetch and consumer-timeout
+ *
+ * To the other properties, a record is a message that is settled when all groups have processed it. */
+#ifndef CRASHQ_ORACLE_TOPICS_H
+#define CRASHQ_ORACLE_TOPICS_H
+
+#include "models/oracle/rules.h"
+
+/* The judge follows one record of a partition at a time through retention, so its memory does not grow. */
+struct probe {
+    uint64_t offset; /* 1 + that of the record; 0: there is none */
+    uint64_t bytes;  /* of this record and all later ones */
+    int64_t entered_ns;
+    int64_t due_ns; /* a review has found since then that retention must remove it; 0: none has */
+};
+
+struct topic_view {
+    uint64_t term;       /* of the newest leader */
+    uint64_t start, end; /* the highest first offset so far; the next one of that leader */
+    struct probe probe;
+    int64_t idle_ns; /* group: reviews have found since then that it leaves records unread; 0: none has */
+    uint32_t works;  /* group, only in runs: a member has polled or processed a record since the last review */
+    uint32_t largest_bytes;
+    uint64_t reserved;
+};
+
+/* A partition as one group reads it. */
+struct share_view {
+    uint64_t position;   /* the next record of its owner */
+    uint64_t reached;    /* no later record was processed, or passed for a reason */
+    uint64_t committed;  /* as its owners have heard */
+    uint32_t generation; /* in which `owner` took it */
+    uint32_t owner;      /* an actor; 0: none */
+};
+
+struct member_view {
+    uint64_t id;                 /* of which `heard_by` has heard at `heard_ns` */
+    int64_t heard_ns, polled_ns; /* only in runs */
+    uint32_t generation;         /* in which it last took or gave up a partition */
+    uint32_t expelled;           /* 1 + the newest generation from which it was removed */
+    uint32_t heard_by;
+    uint32_t batch; /* records that it has polled and not processed */
+    uint64_t reserved;
+};
+static_assert(sizeof(struct topic_view) == 80 && sizeof(struct share_view) == 32 && sizeof(struct member_view) == 48,
+              "no padding in stored structs");
+
+static inline uint64_t topics_bytes(const struct oracle_config *config)
+{
+    uint64_t queue = sizeof(struct topic_view) + (config->topics - UINT64_C(1)) * sizeof(struct share_view);
+    uint64_t clients = (uint64_t)config->actors - config->nodes;
+    return config->topics == 0 ? 0 : config->queues * queue + clients * sizeof(struct member_view);
+}
+
+static inline struct topic_view *topic_view(const struct oracle *oracle, uint32_t queue)
+{
+    return (struct topic_view *)arena_at(&oracle->arena, oracle->topics_table) + queue;
+}
+
+static inline struct member_view *member_view(const struct oracle *oracle, uint32_t actor)
+{
+    CHECK(actor >= oracle->config.nodes && actor <= oracle->config.actors);
+    return (struct member_view *)topic_view(oracle, oracle->config.queues) + (actor - oracle->config.nodes);
+}
+
+static inline struct share_view *share_view(const struct oracle *oracle, uint32_t queue, uint32_t group)
+{
+    CHECK(queue < oracle->config.queues && group + 1 < oracle->config.topics);
+    return (struct share_view *)member_view(oracle, oracle->config.actors) +
+           (size_t)queue * (oracle->config.topics - 1U) + group;
+}
+
+static inline const struct topic_config *judged_topic(const struct judgement *judgement, uint32_t queue)
+{
+    CHECK(queue < judgement->oracle->config.queues);
+    return &judgement->circumstances->broker->queue[queue].topic;
+}
+
+static inline bool topic_promises(const struct judgement *judgement, uint32_t queue, enum property property)
+{
+    return (queue_state(judgement->oracle, (uint16_t)queue)->config.promised >> property & 1) != 0;
+}
+
+/* Tests a property where the queue promises it. The subject is the observed record, or else the client `actor`. */
+void topic_judge(struct judgement *judgement, uint32_t queue, uint32_t actor, enum property property, bool holds,
+                 const struct mismatch *mismatch);
+/* Whether a review or a quiet state finds a leader of the queue that can pass records on. */
+bool topic_is_led(const struct judgement *judgement, uint32_t queue);
+
+void members_observed(struct judgement *judgement); /* by a member, or by a coordinator about one */
+void members_review(struct judgement *judgement);   /* REVIEW and QUIET */
+
+#endif
