@@ -1,5 +1,6 @@
 /* The tables of an audit: the coloured grids of a page, the worst figures of each kind, and each failure. */
 #include <math.h>
+#include <string.h>
 
 #include "analysis/report/audit_sheet.h"
 
@@ -106,6 +107,18 @@ static char *grid_caption(const struct subject *subject, const struct sheet *she
     return g_string_free(text, FALSE);
 }
 
+/* Long names would push the grid below the first screen. The tables have them in full. */
+static char *grid_label(const struct sheet_row *row, guint kinds)
+{
+    enum { END_LETTERS = 9 };
+    g_autofree char *whole = row_label(row, kinds, "\n"), *label = g_utf8_make_valid(whole, -1);
+    const char *end = label + strcspn(label, "\n");
+    if (g_utf8_pointer_to_offset(label, end) <= 2 * END_LETTERS + 1)
+        return g_steal_pointer(&label);
+    return g_strdup_printf("%.*s…%s", (int)(g_utf8_offset_to_pointer(label, END_LETTERS) - label), label,
+                           g_utf8_offset_to_pointer(end, -END_LETTERS));
+}
+
 static void grid_add(const struct subject *subject, const struct sheet *sheet, enum sheet_side side)
 {
     g_autofree char *caption = grid_caption(subject, sheet, side);
@@ -121,7 +134,7 @@ static void grid_add(const struct subject *subject, const struct sheet *sheet, e
     for (guint first = 0, end; first < sheet->rows->len; first = end) {
         end = row_end(sheet, first, SHEET_ROWS_SHOWN);
         struct sheet_row row = rows_join(sheet, first, end);
-        cell_take(table, row_label(&row, end - first, "\n"));
+        cell_take(table, grid_label(&row, end - first));
         for (guint failure = 0; failure < sheet->failures->len; failure++)
             if (shown[failure])
                 grid_cell_add(table, row.figures[side][failure]);

@@ -84,15 +84,18 @@ static unsigned burst_gap_ms(const struct scenario *scenario, unsigned messages)
 }
 
 /* The consumers stop until the drain, and a burst fills their prefetch and then the queue. It lasts into the failure,
- * so that messages are also on their way. Consumers that would take everything are down. */
-static void backlog_add(struct tree_node *faults, const struct scenario *scenario)
+ * so that messages are also on their way. Consumers that would take everything are down. In a rolling
+ * restart, these include the consumers of a limited queue, which reconnect with an empty prefetch. */
+static void backlog_add(struct tree_node *faults, const struct scenario *scenario, bool in_turn)
 {
     g_autofree uint32_t *prefetched = g_new0(uint32_t, scenario->queue_count);
     uint32_t most = 0;
     for (uint32_t i = 0; i < scenario->consumer_count; i++) {
         const struct scenario_consumer *consumer = &scenario->consumers[i];
         uint32_t sum = prefetched[consumer->queue] + consumer->count * consumer->prefetch;
-        bool bounded = !consumer->auto_ack && consumer->prefetch > 0 && sum <= PREFETCHED_MAX;
+        const struct queue_rules *rules = &scenario->queues[consumer->queue].rules;
+        bool bounded = !consumer->auto_ack && consumer->prefetch > 0 && sum <= PREFETCHED_MAX &&
+                       !(in_turn && (rules->has_max_length || rules->has_max_bytes));
         fault_add(faults, SETTLED_MS, bounded ? "stall" : "kill", clients_text("consumer", consumer->name, ""), "");
         if (bounded)
             prefetched[consumer->queue] = sum;
@@ -219,7 +222,7 @@ void standard_failure_put(const struct standard_failure *failure, struct tree_no
     if (nodes_are_connected(scenario))
         clients_place(tree, scenario, node, backlog);
     if (backlog) {
-        backlog_add(faults, scenario);
+        backlog_add(faults, scenario, failure->reach == REACH_IN_TURN && scenario->node_count > 1);
         rules_suspend(tree, scenario);
     }
     unsigned duration_s = STRIKE_MS / 1000 + turns * (failure->length_s + boot_s) + failure->recovery_s;
