@@ -84,15 +84,33 @@ void partition_trimmed(struct pool *pool, struct topic *topic)
         notes_outdate(pool, topic, term.ref);
 }
 
+/* A replica that crashed during a copy can lack records between its notes, and lead if all better ones are lost. Its
+ * records close up, so the notes behind a gap are wrong. */
+static void misplaced_notes_outdate(struct pool *pool, const struct queue *queue, struct topic *topic)
+{
+    struct extent extent = topic->partition.folded;
+    struct entry_ref ref;
+    while (omap_ceiling(&pool->arena, &queue->index, extent.place + 1, &extent.place, &ref.at)) {
+        const struct message *message = content_at(pool, entry_at(pool, ref)->content);
+        struct note note = note_read(message);
+        if (!message_is_note(message))
+            extent.offset++;
+        else if (note.kind != NOTE_FOLDED && note.offset != extent.offset &&
+                 notes_from(pool, topic, note.kind, note.offset).ref.at == ref.at)
+            notes_outdate(pool, topic, ref);
+    }
+}
+
 void partition_begin(struct pool *pool, const struct queue *queue, uint64_t term, int64_t wall_ms)
 {
     struct topic *topic = topic_at(pool, queue->number);
     struct partition *partition = &topic->partition;
     struct filed folded = notes_from(pool, topic, NOTE_FOLDED, 0);
-    struct filed newest = notes_up_to(pool, topic, NOTE_SEGMENT, NOTE_KEY_MAX);
     uint64_t last_term = notes_up_to(pool, topic, NOTE_TERM, NOTE_KEY_MAX).note.term;
     partition->folded = extent_of(&folded.note, 0);
     partition_trimmed(pool, topic);
+    misplaced_notes_outdate(pool, queue, topic);
+    struct filed newest = notes_up_to(pool, topic, NOTE_SEGMENT, NOTE_KEY_MAX);
     partition->end = extent_advance(pool, queue, partition->folded, UINT64_MAX, 0);
     partition->term = term > last_term ? term : last_term + 1;
     partition->segment_bytes = newest.ref.at != 0 ? 1 + newest.note.bytes : 0;
