@@ -174,7 +174,7 @@ static const struct observation *member_observed(struct recorder *recorder, int6
     }
 }
 
-/* Retention counts as a removal only for a record that some group has not polled. */
+/* Retention counts as a removal only for a record that some group has not processed. */
 static const struct observation *entry_left(struct recorder *recorder, const struct observation *seen,
                                             struct observation *ret_changed)
 {
@@ -185,7 +185,7 @@ static const struct observation *entry_left(struct recorder *recorder, const str
     ret_changed->message.route = (uint16_t)scenario_topic(recorder->scenario, seen->queue);
     if (seen->kind == OBSERVE_SETTLED)
         entry->hold[recorder->nodes].copies |= FOLDED;
-    else if ((entry->flags & LEDGER_COMPLETED) != 0 || entry->consumer != 0)
+    else if ((entry->flags & LEDGER_COMPLETED) != 0)
         ret_changed->kind = OBSERVE_SETTLED;
     return ret_changed;
 }
