@@ -84,8 +84,8 @@ static unsigned burst_gap_ms(const struct scenario *scenario, unsigned messages)
 }
 
 /* The consumers stop until the drain, and a burst fills their prefetch and then the queue. It lasts into the failure,
- * so that messages are also on their way. Consumers that would take everything are down. In a rolling
- * restart, these include the consumers of a limited queue, which reconnect with an empty prefetch. */
+ * so that messages are also on their way. Consumers that would take everything are down: those without a prefetch,
+ * those of a log, which fetch ahead, and in a rolling restart those of a limited queue, which reconnect empty. */
 static void backlog_add(struct tree_node *faults, const struct scenario *scenario, bool in_turn)
 {
     g_autofree uint32_t *prefetched = g_new0(uint32_t, scenario->queue_count);
@@ -95,6 +95,7 @@ static void backlog_add(struct tree_node *faults, const struct scenario *scenari
         uint32_t sum = prefetched[consumer->queue] + consumer->count * consumer->prefetch;
         const struct queue_rules *rules = &scenario->queues[consumer->queue].rules;
         bool bounded = !consumer->auto_ack && consumer->prefetch > 0 && sum <= PREFETCHED_MAX &&
+                       !scenario->queues[consumer->queue].is_log &&
                        !(in_turn && (rules->has_max_length || rules->has_max_bytes));
         fault_add(faults, SETTLED_MS, bounded ? "stall" : "kill", clients_text("consumer", consumer->name, ""), "");
         if (bounded)
