@@ -179,7 +179,7 @@ static bool row_is_visible(const struct measure_row *row, enum recorder_view vie
                                              "outage.", NULL};
     static const char *const of_rest[] = {"messages.lost", "messages.kept", "messages.unprocessed",
                                           "messages.exhausted", "messages.expired", "messages.discarded",
-                                          "messages.dead_", "messages.removed", NULL};
+                                          "messages.dead_", "messages.removed", "messages.skipped", NULL};
     return view == VIEW_ALL || (row_is_among(row, of_clients) && (view != VIEW_CLIENTS || !row_is_among(row, of_rest)));
 }
 

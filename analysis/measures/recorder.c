@@ -101,8 +101,6 @@ struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, u
 void recorder_restrict(struct recorder *recorder, enum recorder_view view)
 {
     recorder->view = view;
-    if (view != VIEW_ALL)
-        topics_end(recorder);
 }
 
 void recorder_hide_connections(struct recorder *recorder)

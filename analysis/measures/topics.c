@@ -194,6 +194,8 @@ const struct observation *topics_observed(struct recorder *recorder, int64_t now
                                           struct observation *ret_changed)
 {
     const struct scenario *scenario = recorder->scenario;
+    if (recorder->view != VIEW_ALL && seen->kind != OBSERVE_SETTLED) /* a real run has one group, and no offsets */
+        return seen;
     if (seen->actor >= recorder->nodes) {
         const struct scenario_consumer *consumer = recorder->producers[seen->actor - recorder->nodes].consumes;
         bool is_member = consumer != NULL && scenario->queues[consumer->queue].is_log;

@@ -38,7 +38,7 @@ void cluster_kept(const struct cluster *cluster, const struct message *message)
 void cluster_passed(const struct cluster *cluster, const struct message *message)
 {
     live_log_observe(cluster->log,
-                     &(struct observation){.kind = OBSERVE_DISCARDED, .queue = message->route, .message = *message});
+                     &(struct observation){.kind = OBSERVE_SETTLED, .queue = message->route, .message = *message});
 }
 
 /* Logs the message as it was before this death. */
@@ -68,9 +68,11 @@ static bool client_start(struct cluster *cluster, uint32_t actor)
 static void member_start(struct cluster *cluster, uint32_t actor)
 {
     struct member *member = &cluster->members[actor];
-    if (member->started_ns != 0)
+    if (member->started_ns != 0 && cluster->plan->shape->actors[actor].lane == 0)
         live_log_observe(cluster->log, &(struct observation){.kind = OBSERVE_STARTED, .actor = (uint16_t)actor});
     *member = (struct member){.started_ns = live_clock_ns()};
+    if (cluster->plan->shape->actors[actor].lane > 0)
+        return; /* the process of the first lane has all partitions */
     if (actor >= cluster->scenario->node_count) {
         member->wanted = client_start(cluster, actor);
         return;

@@ -34,7 +34,6 @@ struct judge {
     uint64_t answers;
     int64_t now_ns;
     bool ended, by_library;
-    GHashTable *newest; /* by_library: as in a view, by consumer, producer and partition */
     struct live_judgement result;
 };
 
@@ -118,19 +117,21 @@ static void observation_tell(struct judge *judge, const struct observation *seen
     }
 }
 
-/* The library hides its publishes, and a log has no flag for a repeated record. Only a partition has an order. */
+static void order_test(struct judge *judge, struct link_view *view, const struct observation *seen)
+{
+    const struct message *message = &seen->message;
+    judge_test(judge, PROPERTY_FIFO, message->sequence > view->newest[message->producer], seen->actor, message);
+    view->newest[message->producer] = MAX(view->newest[message->producer], message->sequence);
+}
+
+/* The library hides its publishes, and a log has no flag for a repeated record. */
 static void record_test(struct judge *judge, const struct observation *seen)
 {
     const struct message *message = &seen->message;
     const struct tally_copy *copy = tally_find(judge->tally, message);
     judge_test(judge, PROPERTY_NO_PHANTOM, copy != NULL, seen->actor, message);
-    if (copy == NULL || copy->delivered > 1)
-        return;
-    void *key =
-        GSIZE_TO_POINTER((seen->position * LIVE_ACTORS_MAX + seen->actor) * LIVE_ACTORS_MAX + message->producer);
-    uint64_t newest = GPOINTER_TO_SIZE(g_hash_table_lookup(judge->newest, key));
-    judge_test(judge, PROPERTY_FIFO, message->sequence > newest, seen->actor, message);
-    g_hash_table_insert(judge->newest, key, GSIZE_TO_POINTER(MAX(newest, message->sequence)));
+    if (copy != NULL && copy->delivered == 1)
+        order_test(judge, view_of(judge, seen), seen);
 }
 
 /* Each publish can put a copy into the queue, whose first delivery has no flag. */
@@ -148,10 +149,8 @@ static void delivery_test(struct judge *judge, const struct observation *seen)
     judge_test(judge, PROPERTY_REDELIVERED, !fresh || copy->fresh <= copy->sent, seen->actor, message);
     if (config->prefetch > 0 && !config->auto_ack)
         judge_test(judge, PROPERTY_PREFETCH, seen->tag - view->acked <= config->prefetch, seen->actor, message);
-    if (!fresh || copy->delivered > 1)
-        return;
-    judge_test(judge, PROPERTY_FIFO, message->sequence > view->newest[message->producer], seen->actor, message);
-    view->newest[message->producer] = MAX(view->newest[message->producer], message->sequence);
+    if (fresh && copy->delivered <= 1)
+        order_test(judge, view, seen);
 }
 
 static void observation_test(struct judge *judge, const struct observation *seen, const struct message *message)
@@ -237,6 +236,8 @@ static void judge_observed(struct judge *judge, struct history_event event)
     if (seen.kind == OBSERVE_RECOVERED && copy_is_given_up(judge, &message))
         return;
     tally_add(judge->tally, &seen);
+    if (seen.kind == OBSERVE_SETTLED) /* the log may have another copy */
+        return;
     if (seen.kind == OBSERVE_DIED) {
         death_record(judge, seen);
         return;
@@ -341,7 +342,10 @@ static void copy_close(struct judge *judge, const struct message *message, const
     if (gone && copy->deaths == 0 && (exhausted || copy->refused))
         judge_record(
             judge, (struct observation){.kind = exhausted ? OBSERVE_EXHAUSTED : OBSERVE_DROPPED, .message = *message});
-    bool settled = copy->deaths > 0 || exhausted || copy->refused ||
+    if (gone && copy->passed)
+        judge_record(judge,
+                     (struct observation){.kind = OBSERVE_SETTLED, .queue = message->route, .message = *message});
+    bool settled = copy->passed || copy->deaths > 0 || exhausted || copy->refused ||
                    (copy->delivered > 0 && judge->shape->oracle_queue[message->route].auto_ack);
     if (copy->turn != NULL &&
         judge->shape->scenario->queues[copy->turn->queue].rules.dead_letters == DEAD_LETTERS_AT_LEAST_ONCE)
@@ -423,7 +427,6 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
     struct judge judge = {.shape = shape,
                           .unpromised = unpromised,
                           .by_library = log->by_library,
-                          .newest = g_hash_table_new(NULL, NULL),
                           .tally = tally_new(shape),
                           .recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
                           .views = g_new0(struct link_view, views),
@@ -452,7 +455,6 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
         g_byte_array_unref(judge.views[i].answered);
     g_free(judge.views);
     g_free(judge.unseen);
-    g_hash_table_unref(judge.newest);
     tally_free(judge.tally);
     recorder_free(judge.recorder);
     return judge.result;

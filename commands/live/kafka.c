@@ -4,6 +4,7 @@
 #include <signal.h>
 
 #include "commands/live/support.h"
+#include "sim/scenario/profile.h"
 
 #define OF_LIBRARY "librdkafka keeps its own behaviour"
 
@@ -69,7 +70,11 @@ static void queue_check(const struct scenario *scenario, const struct scenario_q
                       topic_lacks(queue));
     if (rules_are_observed(&queue->rules) || queue->rules.consumer_timeout_ns > 0 || queue->delivery_limit > 0)
         live_line_add(lines, "queue '%s': a topic of Kafka has no rules of queues. Remove them", queue->name);
-    if (queue->retention_ns > 0 || queue->retention_bytes > 0)
+    if (!queue->is_log && scenario->profile != NULL && g_strcmp0(scenario->profile->title, live_kafka.title) == 0)
+        live_line_add(lines, "queue '%s': a topic of Kafka is a log. Write 'kind: log'", queue->name);
+    bool expires =
+        queue->retention_ns > 0 && queue->retention_ns <= ns_later(scenario->duration_ns, scenario->drain_ns);
+    if (expires || queue->retention_bytes > 0)
         live_line_add(lines, "queue '%s': a live run cannot tell a removed record from a lost one. Remove 'retention'",
                       queue->name);
     for (const struct scenario_queue *other = scenario->queues; passive && other < queue; other++)
@@ -140,6 +145,10 @@ const struct live_broker live_kafka = {
                                      "consumers.*.retry",
                                      OF_LIBRARY,
                                      "consumers.*.after-disconnect",
+                                     OF_LIBRARY,
+                                     "consumers.*.commit-by",
+                                     OF_LIBRARY,
+                                     "consumers.*.truncation",
                                      OF_LIBRARY,
                                      "consumers.*.heartbeats",
                                      OF_LIBRARY,

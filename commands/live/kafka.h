@@ -9,6 +9,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include "commands/live/cluster.h"
+#include "sim/scenario/logs.h"
 
 #define KAFKA_PORT 9092 /* also of a node that is only a controller */
 #define KAFKA_ALL_BROKERS UINT32_MAX
@@ -25,12 +26,6 @@ static inline struct kafka_name kafka_name_of(uint32_t queue)
     struct kafka_name name;
     g_snprintf(name.text, sizeof name.text, "q%u", queue + 1);
     return name;
-}
-
-/* The separate controllers follow the brokers. */
-static inline uint32_t kafka_broker_count(const struct scenario *scenario)
-{
-    return scenario->node_count - scenario->controllers;
 }
 
 /* ---- kafka_server.c and kafka_admin.c: see struct live_broker ---- */

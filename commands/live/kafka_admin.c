@@ -98,7 +98,7 @@ static rd_kafka_NewTopic_t *topic_of_queue(const struct scenario *scenario, uint
     const struct scenario_queue *queue = &scenario->queues[index];
     g_autofree char *min_in_sync = g_strdup_printf("%u", MAX(queue->min_in_sync, 1));
     rd_kafka_NewTopic_t *topic = topic_new(kafka_name_of(index).text, queue->partitions, queue->replicas, queue->first,
-                                           kafka_broker_count(scenario));
+                                           scenario_brokers(scenario));
     rd_kafka_NewTopic_set_config(topic, "min.insync.replicas", min_in_sync);
     rd_kafka_NewTopic_set_config(topic, "unclean.leader.election.enable", queue->unclean ? "true" : "false");
     return topic;
@@ -121,7 +121,7 @@ static char *topics_create(const struct cluster *cluster)
     g_autofree rd_kafka_NewTopic_t **topics = g_new(rd_kafka_NewTopic_t *, count);
     for (uint32_t i = 0; i + 1 < count; i++)
         topics[i] = topic_of_queue(cluster->scenario, i);
-    topics[count - 1] = topic_of_offsets(kafka_broker_count(cluster->scenario));
+    topics[count - 1] = topic_of_offsets(scenario_brokers(cluster->scenario));
     rd_kafka_CreateTopics(admin, topics, count, NULL, answers);
     rd_kafka_NewTopic_destroy_array(topics, count);
     g_autoptr(rd_kafka_event_t) answer = rd_kafka_queue_poll(answers, -1); /* the request has a timeout */
@@ -140,7 +140,7 @@ static char *topics_create(const struct cluster *cluster)
 char *kafka_declare(const struct cluster *cluster)
 {
     char *problem = topics_create(cluster);
-    for (uint32_t node = 0; problem == NULL && node < kafka_broker_count(cluster->scenario); node++) {
+    for (uint32_t node = 0; problem == NULL && node < scenario_brokers(cluster->scenario); node++) {
         g_autoptr(rd_kafka_t) admin = NULL;
         g_autoptr(metadata_t) metadata = metadata_ask(cluster, node, &admin);
         bool placed = topic_is_in_sync(topic_find(metadata, OFFSETS_TOPIC), true);

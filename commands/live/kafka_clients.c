@@ -29,7 +29,7 @@ static void client_observe(const struct kafka_client *client, enum observation_k
                            int64_t late_ns)
 {
     seen.kind = (uint8_t)kind;
-    seen.actor = client->actor;
+    seen.actor = client->producer != NULL ? (uint16_t)seen.message.producer : client->actor;
     seen.queue = client->queue;
     live_log_add(client->log, &(struct history_event){
                                   .time_ns = live_now_ns(client->log), .late_ns = late_ns, .observation = &seen});
@@ -39,8 +39,7 @@ static struct observation record_observed(const struct kafka_client *client, con
 {
     int32_t id = rd_kafka_message_broker_id(record);
     return (struct observation){.message = live_body_read(record->payload, record->len, client->queue),
-                                .connection = (uint16_t)(2 * (MAX(id, 1) - 1)),
-                                .position = (uint64_t)MAX(record->partition, 0)};
+                                .connection = (uint16_t)(2 * (MAX(id, 1) - 1))};
 }
 
 /* The lines have the clock of the nodes' lines, and the time of the run. */
@@ -75,16 +74,15 @@ static void on_report(G_GNUC_UNUSED rd_kafka_t *handle, const rd_kafka_message_t
     client_observe(client, silence ? OBSERVE_ABANDONED : OBSERVE_ANSWERED, seen, 0);
 }
 
-/* The producer uses its keys in turn. Without keys, the library chooses the partition. */
+/* The producer uses its partitions in turn. Each is a lane with an actor and numbers of its own, as in the simulator. */
 static void producer_publish(struct kafka_client *client, int64_t due_ns)
 {
     const struct scenario_producer *producer = client->producer;
     uint32_t size_bytes = producer->trace_size != NULL ? producer->trace_size[client->count] : 0;
-    uint32_t partitions = client->cluster->scenario->queues[client->queue].partitions;
-    int32_t partition =
-        producer->keys > 0 ? (int32_t)(client->count % producer->keys % partitions) : RD_KAFKA_PARTITION_UA;
-    struct message message = {.producer = client->actor,
-                              .sequence = ++client->count,
+    uint32_t lanes = producer_lanes(producer);
+    int32_t partition = (int32_t)(client->count % lanes);
+    struct message message = {.producer = client->actor + (uint32_t)partition,
+                              .sequence = client->count++ / lanes + 1,
                               .size_bytes = size_bytes != 0 ? size_bytes : producer->size_bytes,
                               .route = client->queue};
     message.body = message_body(message.producer, 0, message.sequence, message.size_bytes);

@@ -61,7 +61,7 @@ static const struct scenario_queue *first_replicated(const struct scenario *scen
 
 static bool node_is_controller(const struct scenario *scenario, uint32_t node)
 {
-    return scenario->controllers == 0 || node >= kafka_broker_count(scenario);
+    return scenario->controllers == 0 || node >= scenario_brokers(scenario);
 }
 
 static bool properties_write(const struct cluster *cluster, uint32_t node, const char *data, const char *path)
@@ -70,7 +70,7 @@ static bool properties_write(const struct cluster *cluster, uint32_t node, const
     const struct scenario_queue *replicated = first_replicated(scenario);
     const char *address = cluster->lan.address[node];
     int port = scenario->controllers == 0 ? CONTROLLER_PORT : KAFKA_PORT;
-    bool broker = node < kafka_broker_count(scenario), controller = node_is_controller(scenario, node);
+    bool broker = node < scenario_brokers(scenario), controller = node_is_controller(scenario, node);
     g_autoptr(GString) text = g_string_new("controller.quorum.voters=");
     for (uint32_t peer = 0; peer < scenario->node_count; peer++)
         if (node_is_controller(scenario, peer))

@@ -86,7 +86,7 @@ rd_kafka_t *kafka_handle_new(const struct cluster *cluster, rd_kafka_type_t type
 {
     char problem[PROBLEM_BYTES];
     g_autoptr(GString) servers = g_string_new(NULL);
-    for (uint32_t i = 0; i < kafka_broker_count(cluster->scenario); i++)
+    for (uint32_t i = 0; i < scenario_brokers(cluster->scenario); i++)
         if (node == KAFKA_ALL_BROKERS || node == i)
             g_string_append_printf(servers, "%s:%d,", cluster->lan.address[i], KAFKA_PORT);
     rd_kafka_conf_set(conf, "bootstrap.servers", servers->str, NULL, 0);

@@ -49,7 +49,7 @@ static bool clients_await(struct run *run)
     for (uint32_t actor = cluster->scenario->node_count; actor < cluster->plan->shape->actor_count; actor++)
         cluster->members[actor].wanted = true;
     for (uint32_t actor = cluster->scenario->node_count; actor < cluster->plan->shape->actor_count; actor++)
-        while (!cluster->log->ready[actor])
+        while (!cluster->log->ready[actor] && cluster->plan->shape->actors[actor].lane == 0)
             if (!run_has_patience(run, since_ns))
                 return live_fail(cluster->log, "%s was not ready within %d s", cluster->plan->shape->actors[actor].name,
                                  PATIENCE_S);

@@ -19,25 +19,9 @@ static void result_free(void *result)
     run_result_free(result);
 }
 
-/* A real producer chooses the partitions itself, so its shape needs a copy of the scenario without lanes. */
-static struct world_shape *real_shape_new(const struct scenario *scenario)
-{
-    struct scenario *real = g_memdup2(scenario, sizeof *scenario);
-    real->producers = g_memdup2(scenario->producers, scenario->producer_count * sizeof *scenario->producers);
-    for (uint32_t i = 0; i < real->producer_count; i++)
-        real->producers[i].lanes = 0;
-    return shape_new(real, SHAPE_RUN);
-}
-
-static void real_scenario_free(const struct scenario *real)
-{
-    g_free(real->producers);
-    g_free((void *)real);
-}
-
 void live_runs_init(struct live_runs *runs, const struct scenario *scenario)
 {
-    struct world_shape *shape = real_shape_new(scenario);
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
     *runs = (struct live_runs){.plan.shape = shape,
                                .experiment = g_new(struct experiment, 1),
                                .machines = g_array_new(FALSE, FALSE, sizeof(struct live_machine)),
@@ -50,19 +34,15 @@ void live_runs_init(struct live_runs *runs, const struct scenario *scenario)
 
 void live_runs_use(struct live_runs *runs, struct scenario *scenario)
 {
-    const struct scenario *real = runs->plan.shape->scenario;
     shape_free(runs->experiment->shape);
-    real_scenario_free(real);
     runs->experiment->scenario = runs->replaced = scenario;
-    runs->plan.shape = runs->experiment->shape = real_shape_new(scenario);
+    runs->plan.shape = runs->experiment->shape = shape_new(scenario, SHAPE_RUN);
 }
 
 void live_runs_clear(struct live_runs *runs)
 {
-    const struct scenario *real = runs->plan.shape->scenario;
     installation_clear(&runs->plan.installation);
     experiment_free(runs->experiment);
-    real_scenario_free(real);
     g_clear_pointer(&runs->notes, g_ptr_array_unref);
     g_array_unref(runs->machines);
     g_array_unref(runs->files);
@@ -158,6 +138,8 @@ static bool run_perform(struct live_runs *runs, struct progress *progress)
         while (!sandbox_wait(&sandbox, PROGRESS_EVERY_MS) && !cli_interrupted())
             progress_tell(progress, runs->experiment, log);
         for (uint32_t node = 0; node < (log->by_library ? plan.shape->actor_count : plan.shape->node_count); node++) {
+            if (plan.shape->actors[node].lane > 0)
+                continue;
             g_autofree char *name = g_uri_escape_string(plan.shape->actors[node].name, NULL, TRUE);
             live_runs_add_file(runs, g_strdup_printf(LIVE_RUN_DIRECTORY "/%s.log", plan.seed, name),
                                live_node_output(&sandbox, node));

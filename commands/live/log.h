@@ -46,7 +46,7 @@ struct live_log {
     char doubt[600];     /* why the result is incomplete */
     bool uncounted;      /* the messages that the queues have kept are unknown */
     bool delays, resets; /* the kernel can delay packets; it can reset connections */
-    bool by_library;     /* the clients report no connections and no single publishes; `position` is a partition */
+    bool by_library;     /* the clients report no connections and no single publishes */
     struct live_machine machine;
     struct live_order orders[LIVE_ACTORS_MAX];
     _Atomic bool attempts[LIVE_ACTORS_MAX]; /* it will still publish, process or subscribe */

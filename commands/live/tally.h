@@ -12,6 +12,7 @@ struct tally_copy {
     uint32_t delivered, processed, requeued;
     bool answered; /* or given up, or sent without confirms */
     bool confirmed, kept;
+    bool passed;                      /* a log has it before the position of its group */
     bool refused;                     /* by a consumer, without requeue */
     uint16_t deaths;                  /* that the witness has seen */
     uint16_t letter_delivered;        /* the deaths of the last delivery */

@@ -337,14 +337,18 @@ static void a_prediction_agrees_within_its_range_or_near_the_measurement(G_GNUC_
 
 /* ---- a queue that does not return ---- */
 
-static void outage_is_limited(void)
+static void scenario_is(const char *text)
 {
     shape_free(shape);
     scenario_free(scenario);
-    scenario = loaded_with("queues: {q: {}}\nproducers: {p: {queue: q, rate: 1/s}}\nconsumers: {c: {queue: q}}\n"
-                           "faults: [{at: 0s, kill: n1}]\nexpect: {max-outage: 1m}\n",
-                           NULL);
+    scenario = loaded_with(text, NULL);
     shape = shape_new(scenario, SHAPE_RUN);
+}
+
+static void outage_is_limited(void)
+{
+    scenario_is("queues: {q: {}}\nproducers: {p: {queue: q, rate: 1/s}}\nconsumers: {c: {queue: q}}\n"
+                "faults: [{at: 0s, kill: n1}]\nexpect: {max-outage: 1m}\n");
 }
 
 static void fault(enum history_kind kind)
@@ -389,30 +393,38 @@ static void a_confirm_during_a_lasting_fault_shows_the_return(G_GNUC_UNUSED void
 
 /* ---- clients of a library ---- */
 
-static void record_arrives(uint64_t sequence, uint64_t partition)
+static void records_confirmed(uint64_t count)
 {
-    sees(CONSUMER, OBSERVE_DELIVERED, sequence, sequence, 0);
-    history->records[history->count - 1].seen.position = partition;
-}
-
-static void only_a_partition_has_an_order_and_the_library_hides_the_rest(G_GNUC_UNUSED void **state)
-{
+    scenario_is("queues: {q: {kind: log}}\nproducers: {p: {queue: q, rate: 1/s}}\nconsumers: {c: {queue: q}}\n");
     history->by_library = true;
-    for (uint64_t sequence = 1; sequence <= 4; sequence++) {
+    for (uint64_t sequence = 1; sequence <= count; sequence++) {
         sees(PRODUCER, OBSERVE_ATTEMPTED, sequence, 0, 0);
         sees(PRODUCER, OBSERVE_ANSWERED, sequence, 1, 0);
     }
-    record_arrives(2, 1);
-    record_arrives(1, 0);
-    record_arrives(4, 0);
-    record_arrives(3, 0);
-    record_arrives(1, 0);
-    violated(4);
+}
+
+static void a_library_shows_the_order_and_hides_the_rest(G_GNUC_UNUSED void **state)
+{
+    static const uint64_t order[] = {1, 3, 2, 1};
+    records_confirmed(3);
+    for (size_t i = 0; i < G_N_ELEMENTS(order); i++)
+        sees(CONSUMER, OBSERVE_DELIVERED, order[i], i + 1, 0);
+    violated(3);
     assert_int_equal(judged.totals.breaches[PROPERTY_FIFO], 1);
     assert_int_equal(judged.totals.breaches[PROPERTY_NO_PHANTOM], 0);
     assert_int_equal(judged.totals.exercised[PROPERTY_ANSWERED], 1);
     assert_int_equal(judged.totals.exercised[PROPERTY_PREFETCH] + judged.totals.exercised[PROPERTY_REDELIVERED], 0);
     assert_true(isnan(measure("availability.publish.connections_lost")));
+}
+
+static void a_record_is_skipped_if_its_group_has_passed_all_its_copies(G_GNUC_UNUSED void **state)
+{
+    records_confirmed(3);
+    sees(NODE, OBSERVE_SETTLED, 1, 0, 0);
+    sees(NODE, OBSERVE_SETTLED, 2, 0, 0);
+    violated(1);
+    assert_true(measure("messages.kept") == 1 && measure("messages.skipped") == 1 && measure("messages.lost") == 2);
+    assert_int_equal(judged.totals.breaches[PROPERTY_DURABILITY], 1);
 }
 
 #define JUDGED(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -443,7 +455,8 @@ int main(void)
         JUDGED(an_outage_without_an_end_tests_no_limit),
         JUDGED(a_confirm_before_a_lasting_fault_tests_no_limit),
         JUDGED(a_confirm_during_a_lasting_fault_shows_the_return),
-        JUDGED(only_a_partition_has_an_order_and_the_library_hides_the_rest),
+        JUDGED(a_library_shows_the_order_and_hides_the_rest),
+        JUDGED(a_record_is_skipped_if_its_group_has_passed_all_its_copies),
         cmocka_unit_test(a_changed_payload_names_no_message),
         cmocka_unit_test(a_prediction_agrees_within_its_range_or_near_the_measurement),
     };

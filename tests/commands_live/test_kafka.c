@@ -23,7 +23,7 @@ static void library_has(char *settings, const char *const *wanted)
 static void the_library_gets_the_keys_of_a_producer(G_GNUC_UNUSED void **state)
 {
     struct scenario *scenario = loaded_with(
-        "profile: kafka-4\nqueues: {q: {}}\nproducers:\n"
+        "profile: kafka-4\ncluster: {nodes: 3}\nqueues: {q: {replication: passive}}\nproducers:\n"
         "  safe: {queue: q, rate: 1/s, client: librdkafka, idempotent: true}\n"
         "  fast: {queue: q, rate: 1/s, acks: 1, deadline: 7s, max-in-flight: 9, retry: {timeout: 2s, attempts: 1}}\n",
         NULL);

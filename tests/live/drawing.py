@@ -163,7 +163,9 @@ def kafka_draw(dice: Dice, case: Case) -> None:
             case.queue["election"] = {"kind": "unclean"}
     acks = dice.pick((0, 1, 1, "all", "all", "all"))
     case.producer |= {"every": f"{dice.pick((20, 50))}ms", "keys": case.queue["partitions"], "acks": acks,
-                      "idempotent": acks == "all" and dice.one_in(2), "retry": {"timeout": dice.pick(("12s", "60s", "60s"))}}
+                      "idempotent": acks == "all" and case.queue["replication"] == "passive" and dice.one_in(2)}
+    if acks != 0:
+        case.producer["retry"] = {"timeout": dice.pick(("12s", "60s", "60s"))}
     if dice.one_in(5):
         case.producer["deadline"] = "5s"
     case.consumer |= {"count": dice.pick((1, 1, 2)), "service": f"{dice.pick((1, 3))}ms", "commit": dice.pick(("auto", "auto", "manual")),
