@@ -117,10 +117,12 @@ static void json_winner(struct json *json, const struct tune *tune)
     json_unsigned(json, "expectations", point->expectation_count);
     json_rivals(json, tune);
     harm_json(json, tune->confirmed);
+    struct scenario named = *point; /* only the first scenario has the tree, which names the clients */
+    named.tree = tune->scenario->tree;
     json_open(json, "changes", '[');
     for (const struct scenario_varied *varied = point->varied; varied < point->varied + point->varied_count; varied++) {
         g_autofree char *present = present_value(tune->scenario, varied->path);
-        g_autofree char *real = profile_setting_text(point, varied->path, varied->value);
+        g_autofree char *real = profile_setting_text(&named, varied->path, varied->value);
         json_open(json, NULL, '{');
         json_string(json, "path", varied->path);
         json_string(json, "from", present);

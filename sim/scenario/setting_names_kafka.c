@@ -31,7 +31,8 @@ static bool is_within(const struct limit *limit, int64_t ns)
 static char *producer_text(const struct scenario *scenario, uint32_t index, unsigned which, const char *value)
 {
     const struct scenario_producer *producer = &scenario->producers[index];
-    const struct tree_node *client = tree_get(tree_entry(scenario->tree, "producers", index), "client");
+    const struct tree_node *map = scenario->tree != NULL ? tree_entry(scenario->tree, "producers", index) : NULL;
+    const struct tree_node *client = map != NULL ? tree_get(map, "client") : NULL;
     bool is_java = client == NULL || g_strcmp0(client->text, "librdkafka") != 0;
     const struct limit *limits = is_java ? java : librdkafka;
     int64_t ns[TIMEOUTS] = {producer->deadline_ns, producer->retry_timeout_ns, producer->linger_ns};

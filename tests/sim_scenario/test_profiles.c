@@ -143,9 +143,35 @@ static void a_setting_has_the_name_and_unit_of_its_broker(G_GNUC_UNUSED void **s
     assert_null(profile_setting_text(scenario, "queues.orders.min-in-sync", "2"));
 }
 
+static void assert_setting(const char *client, const char *path, const char *value, const char *expected)
+{
+    g_autofree char *chosen = g_strconcat("producers.web.client=", client, NULL);
+    g_autofree char *set = g_strconcat(path, "=", value, NULL);
+    g_autoptr(scenario_t) scenario = WITH("profile=kafka-4", "queues.orders.replication=passive", chosen, set);
+    g_autofree char *text = profile_setting_text(scenario, path, value);
+    text[MIN(strlen(text), strlen(expected))] = '\0';
+    assert_string_equal(text, expected);
+}
+
+static void kafka_accepts_each_printed_setting(G_GNUC_UNUSED void **state)
+{
+    const char *deadline = "producers.web.deadline", *timeout = "producers.web.retry.timeout";
+    assert_setting("kafka", deadline, "5s", "delivery.timeout.ms = 5000 and request.timeout.ms = 4995 (");
+    assert_setting("kafka", deadline, "1m", "delivery.timeout.ms = 60000 (");
+    assert_setting("kafka", deadline, "never", "delivery.timeout.ms (the producer) has no value");
+    assert_setting("kafka", timeout, "3m", "request.timeout.ms = 119995 (");
+    assert_setting("librdkafka", deadline, "5s", "message.timeout.ms = 5000 (");
+    assert_setting("librdkafka", timeout, "6m", "socket.timeout.ms (the producer) has no value");
+    assert_setting("kafka", "producers.web.retry.attempts", "3", "retries = 2 (");
+    assert_setting("kafka", "queues.orders.lag-timeout", "100ms", "replica.lag.time.max.ms (the brokers) has no value");
+    assert_setting("kafka", "cluster.detector.alpha", "4s",
+                   "broker.heartbeat.interval.ms = 2000 and broker.session.timeout.ms = 6000 (");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(kafka_accepts_each_printed_setting),
         cmocka_unit_test(a_scenario_without_a_profile_keeps_its_defaults),
         cmocka_unit_test(own_keys_win_over_a_client_and_a_client_over_a_profile),
         cmocka_unit_test(the_values_of_a_queue_follow_its_replication),
