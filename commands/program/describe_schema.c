@@ -21,6 +21,22 @@ static void words_write(struct json *json, const char *keyword, const char *word
     json_close(json, ']');
 }
 
+/* YAML reads some words as booleans or numbers. */
+static void choices_write(struct json *json, const char *words)
+{
+    g_auto(GStrv) each = g_strsplit(words, "|", -1);
+    json_open(json, "enum", '[');
+    for (guint i = 0; each[i] != NULL; i++) {
+        guint64 number;
+        json_string(json, NULL, each[i]);
+        if (g_str_equal(each[i], "true") || g_str_equal(each[i], "false"))
+            json_bool(json, NULL, each[i][0] == 't');
+        else if (g_ascii_string_to_unsigned(each[i], 10, 0, G_MAXUINT64, &number, NULL))
+            json_unsigned(json, NULL, number);
+    }
+    json_close(json, ']');
+}
+
 /* Draft 7 ignores the neighbours of a $ref, so it stands alone in an allOf. */
 static void mapping_write(struct json *json, enum key_place place, const char *types)
 {
@@ -97,7 +113,7 @@ static void value_write(struct json *json, const struct key *key)
             words_write(json, "examples", key->words);
         break;
     case KEY_WORD:
-        words_write(json, "enum", key->words);
+        choices_write(json, key->words);
         break;
     case KEY_BOOL:
         words_write(json, "type", "boolean|string");
