@@ -1,7 +1,7 @@
 name: One follower hangs. Why does my whole queue stand still?
 description: >
   The leader confirms a message when all in-sync followers have it. So it waits for the silent follower until its session of 9
-  s has ended: on average 8 s. With a session of 2 s, this takes 1.8 s. In a quorum queue of RabbitMQ, or with crashq's
+  s has ended: on average 8 s. With a session of 2 s, this takes 1.9 s. In a quorum queue of RabbitMQ, or with crashq's
   `confirm-after: one`, the other follower is enough, and confirms continue. But a client that is connected to the silent node
   waits until the node is back, or for its own timeout.
 profile: kafka
