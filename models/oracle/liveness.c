@@ -59,7 +59,8 @@ static bool queue_is_whole(const struct oracle *oracle, uint16_t queue, uint32_t
     if (queue >= oracle->config.queues)
         return nodes == nodes_all(oracle);
     const struct queue_state *state = queue_state(oracle, queue);
-    return queue_leaders(state, nodes) != 0 && (state->config.replicas & ~nodes) == 0;
+    return queue_leaders(state, nodes) != 0 && (state->config.replicas & ~nodes) == 0 &&
+           (!state->config.fences || controllers_agree(oracle, nodes));
 }
 
 /* Also a producer that a node has told to wait needs an answer in the end. */
@@ -160,7 +161,8 @@ static void queue_at_rest(struct judgement *judgement, uint16_t queue)
         judge_exercise(judgement, PROPERTY_REPLICAS_AGREE); /* judged in live_at_rest() */
     if (led && (state->config.replicas & ~nodes) == 0 && !time_outs)
         judge_exercise(judgement, PROPERTY_REDUNDANCY_RETURNS);
-    if (queue_lacks_replicas(state, nodes) && !time_outs)
+    if (queue_lacks_replicas(state, nodes) && !time_outs &&
+        (!state->config.fences || controllers_agree(judgement->oracle, nodes)))
         judge_breach(judgement, PROPERTY_REDUNDANCY_RETURNS, &message, MISMATCH(NOT_IN_SYNC, nodes, state->in_sync));
 }
 

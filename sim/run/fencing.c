@@ -76,7 +76,7 @@ bool fencing_delays(struct simulator *sim, const struct due *due)
     for (unsigned end = 0; end < 2; end++) {
         uint32_t node = shape_actor_at(sim->shape, due->connection, end);
         int64_t end_ns = session_end_ns(sim, node);
-        if (end_ns > sim->now_ns && !sim->host_slots[node].absent && is_session(sim, node, due->connection)) {
+        if (end_ns > sim->now_ns && is_session(sim, node, due->connection)) {
             event_queue_push(&sim->queue, end_ns == NS_NEVER ? sim->now_ns + ASK_AGAIN_NS : end_ns, due);
             return true;
         }

@@ -10,6 +10,9 @@
     {IN_CLUSTER, "controllers", KEY_COUNT, FIELD(scenario, controllers), .min = 1, .max = NODES_MAX - 1,               \
      .zero = "brokers", .fallback = "brokers", .range = "3*-|1|3",                                                     \
      .line = "fencing: so many further nodes c1, c2, ... are the controllers; brokers: all nodes are"},                \
+    {IN_CLUSTER, "replica-timeout", KEY_DURATION, FIELD(scenario, replica_timeout_ns), .min = MS,                      \
+     .max = INTERVAL_MAX, .zero = "auto", .fallback = "auto", .range = "-|<500..3000>ms",                              \
+     .line = "separate controllers: a longer alpha of the freshness detector between two brokers; auto: the same"},    \
     {IN_CLUSTER, "stop-keeps-session", KEY_BOOL, FIELD(scenario, stop_keeps_session), .fallback = "false",             \
      .range = "-|true",                                                                                                \
      .line = "fencing: a node waits for the end of its session also after a graceful stop, as in Kafka 4"},            \

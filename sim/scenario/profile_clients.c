@@ -126,9 +126,11 @@ static const struct profile_row kafka[] = {
 };
 
 static const struct profile_row librdkafka[] = {
-    {FOR_BOTH, "connect-timeout", "30s", .source = "rdkafka_conf.c: socket.connection.setup.timeout.ms"},
-    {FOR_BOTH, "retry.backoff", "100ms..1s",
-     .source = "rdkafka_conf.c: retry.backoff.ms; rdkafka_topic.c: rd_kafka_topic_scan_all runs each second"},
+    {FOR_CONSUMERS, "connect-timeout", "30s", .source = "rdkafka_conf.c: socket.connection.setup.timeout.ms"},
+    {FOR_PRODUCERS, "connect-timeout", "1s", /* it waits 30 s for one broker, but tries others meanwhile */
+     .source = "rdkafka_topic.c: rd_kafka_topic_scan_all; rdkafka_broker.c: rd_kafka_connect_any"},
+    {FOR_BOTH, "retry.backoff", "250ms..1s",
+     .source = "rdkafka_conf.c: topic.metadata.refresh.fast.interval.ms; rd_kafka_topic_scan_all runs each second"},
     {FOR_PRODUCERS, "heartbeat-timeout", "never", .source = "rdkafka_conf.c: socket.keepalive.enable"},
     {FOR_PRODUCERS, "deadline", "5m", .source = "rdkafka_conf.c: message.timeout.ms"},
     {FOR_PRODUCERS, "retry.timeout", "60s", .source = "rdkafka_conf.c: socket.timeout.ms"},

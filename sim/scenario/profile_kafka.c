@@ -32,6 +32,7 @@ static const struct profile_row rows[] = {
      .since = 2},
     {FOR_CLUSTER, "stop-keeps-session", "true", "BrokerHeartbeatTracker.java: hasValidSession", KAFKA_4, .since = 2},
     {FOR_PASSIVE, "lag-timeout", "30s", "ReplicationConfigs.java: REPLICA_LAG_TIME_MAX_MS_DEFAULT", .since = 2},
+    {FOR_CLUSTER, "replica-timeout", "30s", "ReplicationConfigs.java: REPLICA_SOCKET_TIMEOUT_MS_DEFAULT", .since = 2},
     {FOR_PASSIVE, "election.eligible", "true", "EligibleLeaderReplicasVersion.java: ELRV_1", KAFKA_4, .since = 2},
     {FOR_PRODUCERS, "batch.linger", "5ms", "ProducerConfig.java: linger.ms", KAFKA_4, .since = 2},
     {FOR_QUEUES, "kind", "log", "UnifiedLog.java", .since = 2},

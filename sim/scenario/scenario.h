@@ -507,6 +507,8 @@ struct scenario {
     bool fencing;         /* as written; scenario_fences() has its effect */
     bool serial_requests; /* see struct broker_config */
     bool stop_keeps_session;
+    int64_t replica_timeout_ns;              /* as written */
+    struct detector_config replica_detector; /* between two brokers, if its alpha is not 0 */
     uint32_t placement; /* 1 + the first node of all queues; 0: they are balanced */
     struct variate boot_time;     /* from the restart of a node's process until the node serves */
     struct variate cpu;           /* per message at a node */

@@ -117,9 +117,10 @@ static inline bool shape_joins_nodes(const struct world_shape *s, uint32_t conne
 {
     return connection >= s->client_connections;
 }
+const struct detector_config *shape_node_detector(const struct world_shape *shape, uint32_t connection);
 static inline const struct detector_config *shape_detector(const struct world_shape *s, uint32_t connection)
 {
-    return shape_joins_nodes(s, connection) ? &s->scenario->detector : &s->scenario->client_detector;
+    return shape_joins_nodes(s, connection) ? shape_node_detector(s, connection) : &s->scenario->client_detector;
 }
 /* Whether the ends of a connection carry failure detectors that tick: in a check that has a budget for it. */
 static inline bool shape_watches(const struct world_shape *s, uint32_t connection)

@@ -226,7 +226,8 @@ static int64_t fencing_ns(const struct world_shape *shape)
         return 0;
     for (uint32_t queue = 0; queue < scenario->queue_count && lag_ns == 0 && shape_may_suspect(shape); queue++)
         lag_ns = scenario->queues[queue].lag_timeout_ns;
-    return ns_later(lag_ns + lag_ns / 2 + scenario->detector.interval_ns, suspicion_session_ns(scenario));
+    return ns_later(lag_ns + lag_ns / 2 + scenario->detector.interval_ns + scenario->replica_detector.alpha_ns,
+                    suspicion_session_ns(scenario));
 }
 
 int64_t shape_recovery_ns(const struct world_shape *shape)

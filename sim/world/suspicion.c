@@ -51,11 +51,22 @@ int64_t suspicion_settled_ns(const struct scenario *scenario)
     return ns_later(closed_ns, trusted_ns);
 }
 
+const struct detector_config *shape_node_detector(const struct world_shape *shape, uint32_t connection)
+{
+    const struct scenario *scenario = shape->scenario;
+    bool of_replicas = scenario->replica_detector.alpha_ns != 0 &&
+                       shape_actor_at(shape, connection, 0) < scenario_brokers(scenario) &&
+                       shape_actor_at(shape, connection, 1) < scenario_brokers(scenario);
+    return of_replicas ? &scenario->replica_detector : &scenario->detector;
+}
+
 #define SESSION_OTHERWISE_NS (2 * NS_PER_S)
 
 int64_t suspicion_session_ns(const struct scenario *scenario)
 {
     const struct detector_config *config = &scenario->detector;
+    if (config->kind == DETECTOR_FRESHNESS)
+        return ns_later(config->interval_ns, config->alpha_ns);
     return detector_watches(config) ? ns_later(detector_tolerance_ns(config), detector_silence_ns(config))
                                     : SESSION_OTHERWISE_NS;
 }

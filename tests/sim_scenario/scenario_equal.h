@@ -276,6 +276,7 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_int_equal(a->keeps_clients, b->keeps_clients);
     assert_int_equal(a->controllers, b->controllers);
     assert_int_equal(a->fencing, b->fencing);
+    assert_int_equal(a->replica_timeout_ns, b->replica_timeout_ns);
     assert_int_equal(a->stop_keeps_session, b->stop_keeps_session);
     assert_int_equal(a->serial_requests, b->serial_requests);
     assert_int_equal(a->verifies, b->verifies);
