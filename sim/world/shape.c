@@ -382,8 +382,10 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
     config.first_node =
         config.kind == CLIENT_CONSUMER
             ? first_node(scenario, scenario->consumers[group].first_node, scenario->consumers[group].queue, client)
-            : first_node(scenario, scenario->producers[group].first_node,
-                         lanes > 1 ? config.queue : producer_filed_queue(scenario, group), client);
+            : first_node(scenario, scenario->producers[group].first_node, producer_filed_queue(scenario, group),
+                         client);
+    if (lanes > 1) /* it has the metadata of the partitions */
+        config.first_node = scenario->queues[config.queue].first;
     if (config.kind == CLIENT_CONSUMER)
         config.dispatch_hint = dispatch_hint(scenario, &scenario->consumers[group], *actor);
     client_replicate(scenario, &config);
