@@ -281,7 +281,8 @@ static void only_frames_with_a_published_message_claim_to_have_one(void **state)
         struct quorum_message quorum;
         quorum_draw((enum quorum_message_kind)(QUORUM_COPY_OFFER + round % QUORUM_COPY_END), &quorum);
         quorum_encode(&quorum, 0, &frame);
-        assert_int_equal(frame_has_message(&frame), quorum.kind == QUORUM_COPY_MESSAGE && !message_is_note(&frame.message));
+        assert_int_equal(frame_has_message(&frame),
+                         quorum.kind == QUORUM_COPY_MESSAGE && !message_is_note(&frame.message));
     }
 }
 
