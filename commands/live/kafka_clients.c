@@ -74,7 +74,7 @@ static void on_report(G_GNUC_UNUSED rd_kafka_t *handle, const rd_kafka_message_t
     client_observe(client, silence ? OBSERVE_ABANDONED : OBSERVE_ANSWERED, seen, 0);
 }
 
-/* The producer uses its partitions in turn. Each is a lane with an actor and numbers of its own, as in the simulator. */
+/* The producer uses its partitions in turn. Each is a lane with its own actor and numbers, as in the simulator. */
 static void producer_publish(struct kafka_client *client, int64_t due_ns)
 {
     const struct scenario_producer *producer = client->producer;
