@@ -1,5 +1,5 @@
 /* A topic becomes a log. A setting of a topic wins over that of the brokers, and that one over the default of the
- * profile. Names and units are those of TopicConfig.java and ServerTopicConfigSynonyms.java in Kafka 4. */
+ * profile. Names and units are those of TopicConfig.java and ServerTopicConfigSynonyms.java in Kafka 4.1.0. */
 #include "commands/import/kafka.h"
 
 #include <string.h>

@@ -1,8 +1,9 @@
 /* The step of a member, and its application: it polls, processes and commits (ClassicKafkaConsumer.java: poll;
- * ConsumerCoordinator.java: poll, onJoinPrepare, onJoinComplete).
+ * ConsumerCoordinator.java: poll, onJoinPrepare, onJoinComplete). The names in brackets are those of Kafka 4.1.0.
  *
  * An automatic commit happens at a poll, or with `commits_by_timer` at any time, as in librdkafka. It covers only
- * processed records. With `auto_ack`, a record counts as processed when it is polled. */
+ * processed records. With `auto_ack`, a record counts as processed when it is polled, as with enable.auto.offset.store
+ * of librdkafka 2.0.2. */
 #include "models/client/member.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
-/* A member talks to its coordinator: it joins, sends heartbeats and commits (AbstractCoordinator.java).
+/* A member talks to its coordinator: it joins, sends heartbeats and commits (AbstractCoordinator.java and
+ * ConsumerCoordinator.java, in Kafka 4.1.0).
  *
  * A heartbeat also asks a node whether it is the coordinator. Until one has answered, the member sends nothing else.
  * A commit that the coordinator has not answered goes to the next one. */

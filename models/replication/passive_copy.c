@@ -87,7 +87,7 @@ static bool copy_message(const struct node *node, uint16_t queue, struct remote 
     return true;
 }
 
-/* A window of these frames has the 10 MiB of Kafka's replica.fetch.response.max.bytes. */
+/* A window of these frames has the 10 MiB of Kafka's replica.fetch.response.max.bytes (the default of 4.4.0). */
 static bool copy_fill(const struct node *node, uint16_t queue, struct remote *remote,
                       struct passive_message *ret_message)
 {

@@ -9,7 +9,7 @@
  *
  * With fencing, the successor need not have all operations, and the controllers must be there. Kafka's controller moves
  * the leadership as soon as a broker asks to stop (ReplicationControlManager.java:
- * handleBrokerInControlledShutdown). */
+ * handleBrokerInControlledShutdown, in 4.1.0). */
 #include "models/replication/passive.h"
 
 void passive_hand_over(struct node *node, uint16_t queue)

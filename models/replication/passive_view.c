@@ -240,7 +240,7 @@ static bool enough_in_sync(const struct node *node, uint16_t queue)
 }
 
 /* The high watermark of Kafka. With fencing it stands still while too few replicas are in sync, so that an eligible
- * replica has all that a consumer got (Partition.scala: maybeIncrementLeaderHW). */
+ * replica has all that a consumer got (Partition.scala: maybeIncrementLeaderHW, in 3.8.0 and 4.1.0). */
 static void visible_advance(struct node *node, uint16_t queue, uint64_t replicated)
 {
     const struct replica *replica = replica_at(node, queue);

@@ -2,7 +2,7 @@
  * their ids. Each one gets the same number of partitions, and some get one more.
  *
  * With `cooperative-sticky`, a member keeps the partitions that it reads, up to its share. The others stay without an
- * owner for one generation: their member gives them up and joins again (CooperativeStickyAssignor.java). */
+ * owner for one generation: their member gives them up and joins again (CooperativeStickyAssignor.java, in 4.1.0). */
 #include "models/topic/inside.h"
 
 struct division {

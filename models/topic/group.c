@@ -1,4 +1,4 @@
-/* A consumer group with the classic protocol of Kafka 4 (GroupMetadataManager.java, ClassicGroup.java).
+/* A consumer group with the classic protocol of Kafka 4.1.0 (GroupMetadataManager.java, ClassicGroup.java).
  *
  * A member that joins, leaves or falls silent begins a rebalance. The rebalance ends when all members have joined, and
  * removes those that have not joined within the longest poll timeout. A session does not depend on a connection, so a

@@ -3,9 +3,9 @@
  * An entry has no room for an offset. The records count on from the last boundary that a note describes: the end of the
  * folded ones, or the beginning of the oldest segment.
  *
- * Retention follows Kafka 4 (UnifiedLog.java: deleteOldSegments; LogSegment.java: shouldRoll). It removes only whole
- * segments, and only at a check. A segment is due when its newest record is older than the retention time, or when the
- * partition keeps its retention size without it. Without retention, a partition needs no segments. */
+ * Retention follows Kafka 4.1.0 (UnifiedLog.java: deleteOldSegments; LogSegment.java: shouldRoll). It removes only
+ * whole segments, and only at a check. A segment is due when its newest record is older than the retention time, or
+ * when the partition keeps its retention size without it. Without retention, a partition needs no segments. */
 #include "models/base/units.h"
 #include "models/topic/inside.h"
 
@@ -281,7 +281,7 @@ uint64_t partition_term_before(const struct pool *pool, const struct topic *topi
     return offset == 0 ? 0 : notes_up_to(pool, topic, NOTE_TERM, offset - 1).note.term;
 }
 
-/* The offset behind the records of this term and of earlier ones (LeaderEpochFileCache.java: endOffsetFor). */
+/* The offset behind the records of this term and of earlier ones (LeaderEpochFileCache.java: endOffsetFor, 4.1.0). */
 static uint64_t term_end(const struct pool *pool, const struct topic *topic, uint64_t term)
 {
     uint64_t end = topic->partition.end.offset;

@@ -128,9 +128,9 @@ static const struct profile_row kafka[] = {
 static const struct profile_row librdkafka[] = {
     {FOR_CONSUMERS, "connect-timeout", "30s", .source = "rdkafka_conf.c: socket.connection.setup.timeout.ms"},
     {FOR_PRODUCERS, "connect-timeout", "1s", /* it waits 30 s for one broker, but tries others meanwhile */
-     .source = "rdkafka_topic.c: rd_kafka_topic_scan_all; rdkafka_broker.c: rd_kafka_connect_any"},
+     .source = "rdkafka.c: rd_kafka_1s_tmr_cb; rdkafka_broker.c: rd_kafka_connect_any"},
     {FOR_BOTH, "retry.backoff", "250ms..1s",
-     .source = "rdkafka_conf.c: topic.metadata.refresh.fast.interval.ms; rd_kafka_topic_scan_all runs each second"},
+     .source = "rdkafka_conf.c: topic.metadata.refresh.fast.interval.ms; rdkafka.c: rd_kafka_1s_tmr_cb"},
     {FOR_PRODUCERS, "heartbeat-timeout", "never", .source = "rdkafka_conf.c: socket.keepalive.enable"},
     {FOR_PRODUCERS, "deadline", "5m", .source = "rdkafka_conf.c: message.timeout.ms"},
     {FOR_PRODUCERS, "retry.timeout", "60s", .source = "rdkafka_conf.c: socket.timeout.ms"},
@@ -139,7 +139,7 @@ static const struct profile_row librdkafka[] = {
     {FOR_PRODUCERS, "batch.size", "1MB", .source = "rdkafka_conf.c: batch.size"},
     {FOR_CONSUMERS, "offset-reset", "latest", .source = "rdkafka_conf.c: auto.offset.reset"},
     {FOR_CONSUMERS, "commit-by", "timer", .source = "rdkafka_cgrp.c: rd_kafka_cgrp_offset_commit_tmr_cb"},
-    {FOR_CONSUMERS, "truncation", "ignore", .source = "CHANGELOG.md: leader epochs (KIP-320) came with 2.1.0"},
+    {FOR_CONSUMERS, "truncation", "ignore", .source = "INTRODUCTION.md: KIP-320 is not supported"},
     {0},
 };
 

@@ -1,4 +1,4 @@
-/* Kafka with KRaft.
+/* Kafka with KRaft. The sources are those of 3.8.0 and 4.1.0; a row of KAFKA_4 cites 4.1.0 only.
  *
  * The controller ignores closed connections. It fences a broker 9 s after its last heartbeat, and only then replaces
  * it as a leader and removes it from the in-sync sets. Here a majority of the controllers does this. */
@@ -35,7 +35,7 @@ static const struct profile_row rows[] = {
     {FOR_CLUSTER, "replica-timeout", "30s", "ReplicationConfigs.java: REPLICA_SOCKET_TIMEOUT_MS_DEFAULT", .since = 2},
     {FOR_PASSIVE, "election.eligible", "true", "EligibleLeaderReplicasVersion.java: ELRV_1", KAFKA_4, .since = 2},
     {FOR_PRODUCERS, "batch.linger", "5ms", "ProducerConfig.java: linger.ms", KAFKA_4, .since = 2},
-    {FOR_QUEUES, "kind", "log", "UnifiedLog.java", .since = 2},
+    {FOR_QUEUES, "kind", "log", "LogSegment.java: read removes nothing", .since = 2},
     {FOR_QUEUES, "retention.time", "168h", "LogConfig.java: DEFAULT_RETENTION_MS", .since = 2},
     {FOR_QUEUES, "retention.segment-time", "168h", "LogConfig.java: DEFAULT_SEGMENT_MS", .since = 2},
     {FOR_QUEUES, "retention.segment-size", "1GiB", "LogConfig.java: DEFAULT_SEGMENT_BYTES", .since = 2},

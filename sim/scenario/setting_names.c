@@ -65,7 +65,7 @@ static const struct setting {
     {"kafka-4", "queues.*.election.eligible", "eligible.leader.replicas.version", "kafka-features.sh",
      .words = "false=0 true=1"},
     {"kafka*", "queues.*.lag-timeout", "replica.lag.time.max.ms", "the brokers", .step_ns = NS_PER_MS, .least = 500,
-     /* KafkaConfig.scala: replica.fetch.wait.max.ms */ .most = INT32_MAX},
+     /* KafkaConfig.scala in 4.1.0: replica.fetch.wait.max.ms */ .most = INT32_MAX},
     {"kafka*", "queues.*.confirm-after", "acks", "the producer", .words = "primary=1 all=all"},
     {"kafka*", "producers.*.acks", "acks", "the producer", .words = "0=0 1=1 all=all"},
     {"kafka*", "producers.*.idempotent", "enable.idempotence", "the producer", .words = "false=false true=true"},

@@ -1,6 +1,6 @@
 /* The Java producer refuses to start unless delivery.timeout.ms >= linger.ms + request.timeout.ms (KafkaProducer.java:
- * configureDeliveryTimeout). The simulated producer, too, ends a request at the deadline. librdkafka needs only
- * message.timeout.ms > linger.ms, and has a range for each setting (rdkafka_conf.c). */
+ * configureDeliveryTimeout, in 4.1.0). The simulated producer, too, ends a request at the deadline. librdkafka needs
+ * only message.timeout.ms > linger.ms, and has a range for each setting (rdkafka_conf.c, in 2.0.2). */
 #include "sim/scenario/setting_names_kafka.h"
 
 #include <inttypes.h>

@@ -21,18 +21,17 @@ static void producer_setup(const struct scenario_producer *producer, bool timed,
         config->attempts_max = 1;
 }
 
-/* Kafka's clients wait for an answer at most until the deadline: librdkafka shortens the request, and the Java client
- * refuses other settings. */
+/* Kafka's clients wait for an answer at most until the deadline: librdkafka 2.0.2 shortens the request
+ * (rd_kafka_buf_calc_timeout), and the Java client 4.1.0 refuses other settings (configureDeliveryTimeout). */
 static void retries_setup(const struct scenario *scenario, const struct scenario_producer *producer,
                           struct client_config *config)
 {
     if (config->replicas != 0 || scenario->model != MODEL_BROKER)
         return;
     bool idempotent = scenario_deduplicates(scenario, producer), retries = idempotent || producer->retries_errors;
-    config->publish_flags =
-        (uint8_t)((scenario_confirms_early(scenario, producer) ? FRAME_EARLY : 0) |
-                  (idempotent ? FRAME_IDEMPOTENT : 0) | (retries ? FRAME_RETRIES : 0) |
-                  (scenario->serial_requests ? FRAME_BATCHED : 0));
+    config->publish_flags = (uint8_t)((scenario_confirms_early(scenario, producer) ? FRAME_EARLY : 0) |
+                                      (idempotent ? FRAME_IDEMPOTENT : 0) | (retries ? FRAME_RETRIES : 0) |
+                                      (scenario->serial_requests ? FRAME_BATCHED : 0));
     config->looks_up = !producer->confirms && scenario->fencing && scenario_meets_leader(scenario, producer) &&
                        scenario->guest == NULL;
     if (retries && config->deadline_ns != 0 && config->retry_timeout_ns > config->deadline_ns)
