@@ -93,7 +93,8 @@ static char *gate_failure_words(struct json_object *failure)
         return g_strdup(field_text(failure, "mistake"));
     g_autofree char *words =
         harm_words((struct sheet_figure){.value = field_number(failure, "value")}, harm, harm->words);
-    return g_strdup_printf("%s in %s (%s)", words, field_text(failure, "queue"), field_text(failure, "failure"));
+    return g_strdup_printf("%s in %s (%s%s)", words, field_text(failure, "queue"), field_text(failure, "failure"),
+                           field_is(failure, "grown", "true") ? ", more than twice the baseline" : "");
 }
 
 static void gate_answer_add(const struct subject *subject)

@@ -388,6 +388,7 @@ static void json_gate(struct json *json, const struct gate_result *gate)
             json_string(json, "failure", failure->failure);
             json_string(json, "harm", failure->harm);
             json_number(json, "value", failure->value);
+            json_bool(json, "grown", failure->grown);
         }
         json_row_close(json);
     }

@@ -9,9 +9,11 @@
 /* Further bits beside those of enum harm. A harm that only `any` names counts only where it is a risk. */
 enum { GATE_MISTAKES = 1 << HARMS, GATE_ANY = GATE_MISTAKES << 1 };
 
+#define CHANCE_S 20.0
+
 struct gate {
     unsigned harms;
-    GHashTable *known; /* identities of the baseline's risks and mistakes; NULL: there is none */
+    GHashTable *known; /* identities of the baseline's risks and mistakes -> double: their size; NULL: there is none */
 };
 
 static unsigned harms_named(const char *word)
@@ -49,20 +51,35 @@ static char *risk_identity(const char *queue, const char *failure, const char *h
     return g_strjoin("\n", harm, g_str_equal(harm, "duplicated") ? "" : failure, queue, NULL);
 }
 
+/* Takes ownership of `identity`. */
+static void known_add(GHashTable *known, char *identity, double value)
+{
+    g_hash_table_insert(known, identity, g_memdup2(&value, sizeof value));
+}
+
+/* Chance moves a count by about its root, and an outage by an election and a reconnect. */
+bool gate_risk_has_grown(enum harm harm, double before, double now)
+{
+    if (harm == HARM_DUPLICATED || harm == HARM_STUCK)
+        return false;
+    return now > 2 * before && now - before > (harm_is_outage(harm) ? CHANCE_S : 3 * sqrt(now + before));
+}
+
 static GHashTable *known_read(struct json_object *result)
 {
-    GHashTable *known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    GHashTable *known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     struct json_object *item;
     for (guint i = 0; (item = field_item(result, "risks", i)) != NULL; i++)
-        g_hash_table_add(
-            known, risk_identity(field_text(item, "queue"), field_text(item, "failure"), field_text(item, "harm")));
+        known_add(known,
+                  risk_identity(field_text(item, "queue"), field_text(item, "failure"), field_text(item, "harm")),
+                  field_number(item, "value"));
     for (guint i = 0; (item = field_item(result, "cells", i)) != NULL; i++)
         for (enum harm harm = 0; harm < HARMS; harm++)
             if (field_is(field(item, harm_name(harm)), "finding", finding_name(FINDING_ONLY_NODE)))
-                g_hash_table_add(
-                    known, risk_identity(field_text(item, "queue"), field_text(item, "failure"), harm_name(harm)));
+                known_add(known, risk_identity(field_text(item, "queue"), field_text(item, "failure"), harm_name(harm)),
+                          field_number(field(item, harm_name(harm)), "value"));
     for (guint i = 0; (item = field_item(result, "mistakes", i)) != NULL; i++)
-        g_hash_table_add(known, g_strdup(field_text(item, "identity")));
+        known_add(known, g_strdup(field_text(item, "identity")), 0);
     return known;
 }
 
@@ -108,7 +125,7 @@ void gate_free(struct gate *gate)
 static void failure_offer(struct gate_result *result, const struct gate *gate, const char *identity,
                           struct gate_failure failure)
 {
-    if (gate->known != NULL && g_hash_table_contains(gate->known, identity))
+    if (gate->known != NULL && g_hash_table_contains(gate->known, identity) && !failure.grown)
         result->known++;
     else
         g_array_append_val(result->failed, failure);
@@ -135,6 +152,8 @@ static void figure_judge(struct gate_result *result, const struct gate *gate, co
     for (guint i = 0; finding_is_avoidable(finding) && i < members->len; i++) {
         failure.queue = audit_queue_name(audit, g_array_index(members, uint32_t, i));
         g_autofree char *identity = risk_identity(failure.queue, failure.failure, failure.harm);
+        const double *before = gate->known != NULL ? g_hash_table_lookup(gate->known, identity) : NULL;
+        failure.grown = before != NULL && gate_risk_has_grown(harm, *before, failure.value);
         failure_offer(result, gate, identity, failure);
     }
     if (isnan(failure.value))
@@ -166,7 +185,7 @@ static void input_judge(struct gate_result *result, const struct audit *audit)
     if (imported->version_guessed)
         undecided_add(result, g_strdup("the version is a guess: name it with --set profile=NAME"));
     if (imported->unread->len > 0)
-        undecided_add(result, g_strdup("parts of the files were not read"));
+        undecided_add(result, g_strdup("parts of the files were not read, or are not simulated"));
     if (imported_queue(imported, audit_queue_name(audit, 0)) == NULL)
         undecided_add(result, g_strdup("the files have no queue, so only an example was tested"));
 }

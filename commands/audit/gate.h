@@ -3,6 +3,7 @@
 #define CRASHQ_AUDIT_GATE_H
 
 #include "commands/audit/audit.h"
+#include "commands/audit/harm.h"
 
 struct gate_options {
     unsigned harms;       /* of --fail-on; see option_harms() */
@@ -21,6 +22,7 @@ struct gate_result {
 struct gate_failure {
     const char *queue, *failure, *harm; /* NULL for a mistake */
     double value;
+    bool grown;          /* the baseline has it, but clearly smaller */
     const char *mistake; /* its text */
 };
 
@@ -29,6 +31,9 @@ option_parser option_harms;
 /* *ret_gate is NULL without an option. False: a problem was printed, and *ret_status is the exit status. */
 bool gate_open(const struct gate_options *options, struct gate **ret_gate, int *ret_status);
 void gate_free(struct gate *gate);
+
+/* Whether a risk of the baseline counts as new. */
+bool gate_risk_has_grown(enum harm harm, double before, double now);
 
 /* The audit has its table, and must outlive the result. */
 struct gate_result *gate_judge(const struct gate *gate, const struct audit *audit);

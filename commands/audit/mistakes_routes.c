@@ -25,6 +25,7 @@ struct routes {
     struct inspection *inspection;
     GHashTable *exchanges;   /* by host and name */
     GHashTable *queues;      /* by host and name: the entries of its bindings */
+    GHashTable *durable;     /* the hosts and names of such queues */
     GHashTable *letter_keys; /* that queues give to their dead letters */
     guint visit;
 };
@@ -115,6 +116,11 @@ static bool ends_in_queue(const struct tree_node *binding)
     return g_str_equal(entry_text(binding, "destination_type", "queue"), "queue");
 }
 
+static bool is_durable(const struct tree_node *entry)
+{
+    return g_ascii_strcasecmp(entry_text(entry, "durable", ""), "false") != 0;
+}
+
 static void routes_read(struct routes *routes)
 {
     const struct tree_node *definitions = routes->inspection->imported->definitions, *entry;
@@ -127,9 +133,12 @@ static void routes_read(struct routes *routes)
         exchange_put(routes, rulebook_host(book, entry), entry_text(entry, "name", ""), type)->alternate =
             entry_text(arguments, "alternate-exchange", entry_text(policy, "alternate-exchange", NULL));
     }
-    for (guint i = 0; (entry = entry_at(definitions, "queues", i)) != NULL; i++)
-        g_hash_table_insert(routes->queues, identity_of(rulebook_host(book, entry), entry_text(entry, "name", "")),
-                            g_ptr_array_new());
+    for (guint i = 0; (entry = entry_at(definitions, "queues", i)) != NULL; i++) {
+        char *identity = identity_of(rulebook_host(book, entry), entry_text(entry, "name", ""));
+        if (is_durable(entry))
+            g_hash_table_add(routes->durable, g_strdup(identity));
+        g_hash_table_insert(routes->queues, identity, g_ptr_array_new());
+    }
     for (guint i = 0; (entry = entry_at(definitions, "bindings", i)) != NULL; i++) {
         const char *host = rulebook_host(book, entry), *source = entry_text(entry, "source", "");
         struct exchange *exchange = *source != '\0' ? exchange_find(routes, host, source) : NULL;
@@ -299,13 +308,38 @@ static void binding_inspect(struct routes *routes, const struct tree_node *bindi
                     g_strdup(remedy));
 }
 
+/* A temporary queue is bound anew by its client. */
+static bool feeds_durable(const struct routes *routes, const char *host, const struct exchange *exchange)
+{
+    for (guint i = 0; i < exchange->bindings->len; i++) {
+        const struct tree_node *binding = exchange->bindings->pdata[i];
+        g_autofree char *identity = identity_of(host, entry_text(binding, "destination", ""));
+        if (!ends_in_queue(binding) || g_hash_table_contains(routes->durable, identity))
+            return true;
+    }
+    return false;
+}
+
+static void exchange_inspect(struct routes *routes, const struct tree_node *entry)
+{
+    const char *host = rulebook_host(routes->inspection->book, entry), *name = entry_text(entry, "name", "");
+    if (is_durable(entry) || !feeds_durable(routes, host, exchange_find(routes, host, name)))
+        return;
+    mistake_add(routes->inspection, MISTAKE_BINDING, entry, name, "durable",
+                g_strdup_printf("The exchange '%s' is not durable: it and its bindings can vanish when all nodes "
+                                "restart, and its queues then get no message",
+                                name),
+                g_strdup("declare it anew as durable"));
+}
+
 void routes_inspect(struct inspection *inspection)
 {
     g_autoptr(GHashTable) exchanges = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, exchange_free);
     g_autoptr(GHashTable) queues =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_ptr_array_unref);
     g_autoptr(GHashTable) letter_keys = g_hash_table_new(g_str_hash, g_str_equal);
-    struct routes routes = {inspection, exchanges, queues, letter_keys, 0};
+    g_autoptr(GHashTable) durable = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    struct routes routes = {inspection, exchanges, queues, durable, letter_keys, 0};
     routes_read(&routes);
     for (uint32_t i = 0; i < inspection->scenario->queue_count; i++) {
         const struct imported_queue *queue = imported_queue(inspection->imported, inspection->scenario->queues[i].name);
@@ -313,7 +347,9 @@ void routes_inspect(struct inspection *inspection)
         if (queue != NULL && (!queue->measured || entry_at(inspection->imported->definitions, "exchanges", 0) != NULL))
             letters_inspect(&routes, i, queue);
     }
-    const struct tree_node *binding;
+    const struct tree_node *binding, *exchange;
+    for (guint i = 0; (exchange = entry_at(inspection->imported->definitions, "exchanges", i)) != NULL; i++)
+        exchange_inspect(&routes, exchange);
     for (guint i = 0; (binding = entry_at(inspection->imported->definitions, "bindings", i)) != NULL; i++)
         binding_inspect(&routes, binding);
 }

@@ -6,7 +6,6 @@
 #define CRASHQ_AUDIT_PLAN_H
 
 #include "commands/audit/auditing.h"
-#include "sim/scenario/setting_names.h"
 
 /* The figure that suffers most if the plan lacks one remedy. */
 struct gain {
@@ -59,10 +58,6 @@ void plan_free(struct plan *plan);
 void plan_describe(struct plan *plan, const struct audit *audit);
 /* Adds the changes of one remedy for one queue in the words of its broker, as new texts. */
 void plan_settings_add(const struct plan *plan, unsigned remedy, uint32_t queue, GPtrArray *texts);
-/* The broker's own setting for an argument of --set of a remedy. False: it has none. */
-bool plan_setting_find(const struct scenario *scenario, const char *set, struct real_setting *ret_setting);
-/* The same as a line, which the caller frees; or NULL. */
-char *plan_setting_text(const struct scenario *scenario, const char *set);
 
 /* plan_files.c */
 void plan_files_add(struct plan *plan, const struct audit *audit);

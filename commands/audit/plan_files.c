@@ -47,8 +47,27 @@ static bool comes_from(const struct imported_queue *origin, const char *format)
     return origin != NULL && g_str_equal(origin->format->name, format);
 }
 
-/* The options are those of natscli's stream_command.go, and of Kafka's kafka-configs.sh. */
-static void setting_write(struct sheets *sheets, const struct real_setting *real, uint32_t queue)
+/* NATS cannot change the storage of a stream (stream.go, configUpdateCheck), and deletes its consumers with it. */
+static const char stream_renewal[] =
+    "# Deletes an empty stream, and creates it and its consumers anew. Their old settings stay in a folder.\n"
+    "renew_with_storage() {\n"
+    "  saved=$(mktemp -d -p .)\n"
+    "  nats stream info \"$1\" --json >\"$saved/info\"\n"
+    "  jq -e '.state.messages == 0' \"$saved/info\" >/dev/null || { echo \"$1 is not empty\" >&2; exit 1; }\n"
+    "  jq --arg storage \"$2\" '.config | .storage = $storage' \"$saved/info\" >\"$saved/stream.json\"\n"
+    "  consumers=$(nats consumer ls \"$1\" --names)\n"
+    "  for name in $consumers; do\n"
+    "    nats consumer info \"$1\" \"$name\" --json >\"$saved/$name.info\"\n"
+    "    jq .config \"$saved/$name.info\" >\"$saved/$name.consumer.json\"\n"
+    "  done\n"
+    "  nats stream rm \"$1\" --force\n"
+    "  nats stream add \"$1\" --config \"$saved/stream.json\"\n"
+    "  for name in $consumers; do nats consumer add \"$1\" \"$name\" --config \"$saved/$name.consumer.json\"; done\n"
+    "}";
+
+/* The options are those of natscli's stream_command.go, and of Kafka's kafka-configs.sh. False: the setting belongs to
+ * no file and no command of the broker. */
+static bool setting_write(struct sheets *sheets, const struct real_setting *real, uint32_t queue)
 {
     const struct imported_queue *origin = origin_of(sheets->audit, queue);
     g_autofree char *name = text_shell_quoted(origin != NULL ? origin->name : audit_queue_name(sheets->audit, queue));
@@ -58,9 +77,16 @@ static void setting_write(struct sheets *sheets, const struct real_setting *real
         line_add(sheets, sheets->queues,
                  g_strdup_printf("KafkaTopic %s: spec.%s%s = %s", origin->name, replicas ? "replicas" : "config.",
                                  replicas ? "" : real->name, real->value));
-    } else if (g_str_has_prefix(real->place, "rabbitmq.conf") || g_str_has_prefix(real->place, "lavinmq.ini")) {
-        sheets->configuration = *real->place == 'r' ? "rabbitmq.conf" : "lavinmq.ini";
+    } else if (g_str_has_prefix(real->place, "rabbitmq.conf")) {
+        sheets->configuration = "rabbitmq.conf";
         line_add(sheets, sheets->lines, g_strdup_printf("%s = %s", real->name, real->value));
+    } else if (g_str_has_prefix(real->place, "lavinmq.ini")) {
+        const char *section = strstr(real->place, "clustering") != NULL ? "clustering" : "amqp";
+        sheets->configuration = "lavinmq.ini";
+        line_add(sheets, sheets->lines, g_strdup_printf("[%s]\n%s = %s", section, real->name, real->value));
+    } else if (g_str_equal(real->place, "a new stream")) {
+        line_add(sheets, sheets->commands, g_strdup(stream_renewal));
+        line_add(sheets, sheets->commands, g_strdup_printf("renew_with_storage %s %s", name, real->value));
     } else if (g_str_has_prefix(real->place, "jetstream")) {
         sheets->configuration = "nats-server.conf";
         line_add(sheets, sheets->lines, g_strdup_printf("jetstream { %s: %s }", real->name, real->value));
@@ -79,7 +105,10 @@ static void setting_write(struct sheets *sheets, const struct real_setting *real
                  g_strdup_printf("kafka-configs.sh --bootstrap-server \"${BROKER:?}\" --alter --entity-type topics "
                                  "--entity-name %s --add-config %s=%s",
                                  name, real->name, real->value));
+    } else {
+        return false;
     }
+    return true;
 }
 
 /* Whom a change concerns: "producers", "consumers", "clients", or NULL for the broker alone. */
@@ -96,17 +125,18 @@ static void change_write(struct sheets *sheets, const struct plan *plan, const s
                          uint32_t queue)
 {
     struct real_setting real = {0};
-    bool found = plan_setting_find(plan->intended->scenario, change->set, &real);
+    bool found = remedy_setting_find(plan->intended->scenario, change->set, &real);
     const char *clients = clients_of(change->set, found ? &real : NULL);
-    if (found)
-        setting_write(sheets, &real, queue);
+    bool written = found && setting_write(sheets, &real, queue);
     g_free(real.value);
+    g_autofree char *setting = remedy_setting_text(plan->intended->scenario, change->set);
+    if (clients == NULL && !written && setting != NULL)
+        line_add(sheets, sheets->queues, g_strdup_printf("%s: %s", audit_queue_name(sheets->audit, queue), setting));
     if (clients == NULL)
         return;
     g_autofree char *who = g_str_has_prefix(change->set, "cluster.")
                                ? g_strdup("all clients")
                                : g_strdup_printf("%s of %s", clients, audit_queue_name(sheets->audit, queue));
-    g_autofree char *setting = plan_setting_text(plan->intended->scenario, change->set);
     line_add(sheets, sheets->clients,
              g_strconcat(who, ": ", remedies[change->remedy].advice, setting != NULL ? ": " : NULL, setting, NULL));
 }
@@ -283,8 +313,6 @@ void plan_files_add(struct plan *plan, const struct audit *audit)
     if (comes_from(origin_of(audit, 0), "operator"))
         cluster_resource_write(plan, &sheets);
     file_add(plan, "queues.txt", text_escaped(queues->str, "\n"));
-    if (lines->len > 0 && g_str_equal(sheets.configuration, "lavinmq.ini"))
-        g_string_prepend(lines, "[amqp]\n");
     file_add(plan, sheets.configuration, g_strdup(lines->str));
     file_add(plan, "commands.sh", script_text(plan, audit, commands));
     file_add(plan, "clients.txt", text_escaped(clients->str, "\n"));

@@ -1,12 +1,10 @@
 /* The prices of the steps of a plan, and their settings in the words of the broker. A price that depends on the input
  * comes from a comparison of the scenarios before and after the plan, so it also names side effects. */
 #include <math.h>
-#include <string.h>
 
 #include "analysis/text/words.h"
 #include "commands/audit/plan.h"
 #include "commands/audit/rewrite.h"
-#include "sim/scenario/setting_names.h"
 
 #define SLOWER_MIN 1.1
 
@@ -59,29 +57,6 @@ static bool is_of_broker(const struct scenario *scenario, const char *title)
     return scenario->profile != NULL && g_str_equal(scenario->profile->title, title);
 }
 
-bool plan_setting_find(const struct scenario *scenario, const char *set, struct real_setting *ret_setting)
-{
-    if (g_str_has_suffix(set, "}") && is_of_broker(scenario, "RabbitMQ"))
-        return profile_setting_find(scenario, "queues.any.replication", "quorum", ret_setting);
-    if (g_str_has_suffix(set, "}")) /* a whole queue, with its new replicas */
-        return profile_setting_find(scenario, "queues.any.replicas", "3", ret_setting);
-    const char *value = strrchr(set, '=') + 1;
-    g_autofree char *path = g_strndup(set, (gsize)(value - set - 1));
-    return profile_setting_find(scenario, path, value, ret_setting) && ret_setting->value != NULL;
-}
-
-char *plan_setting_text(const struct scenario *scenario, const char *set)
-{
-    struct real_setting real = {0};
-    bool found = plan_setting_find(scenario, set, &real);
-    g_autofree char *theirs = real.value;
-    if (real.name != NULL || g_str_has_suffix(set, "}"))
-        return found ? g_strdup_printf("%s = %s (%s)", real.name, theirs, real.place) : NULL;
-    const char *value = strrchr(set, '=') + 1;
-    g_autofree char *path = g_strndup(set, (gsize)(value - set - 1));
-    return profile_setting_text(scenario, path, value);
-}
-
 void plan_settings_add(const struct plan *plan, unsigned remedy, uint32_t queue, GPtrArray *texts)
 {
     if (plan->rewrite != NULL && remedy_is_in(plan->rewrite->remedies, remedy)) {
@@ -95,7 +70,7 @@ void plan_settings_add(const struct plan *plan, unsigned remedy, uint32_t queue,
     for (guint i = 0; i < changes->len; i++) {
         const struct setup_change *change = &g_array_index(changes, struct setup_change, i);
         g_autofree char *text =
-            change->remedy == remedy ? plan_setting_text(plan->intended->scenario, change->set) : NULL;
+            change->remedy == remedy ? remedy_setting_text(plan->intended->scenario, change->set) : NULL;
         if (text != NULL && !g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL))
             g_ptr_array_add(texts, g_steal_pointer(&text));
     }
@@ -127,7 +102,8 @@ static void side_effects_add(GPtrArray *texts, const struct scenario_queue *befo
                         g_strdup_printf("a message is %s after %u failed deliveries",
                                         after->rules.dead_letters != DEAD_LETTERS_NONE ? "dead-lettered" : "dropped",
                                         after->delivery_limit));
-    text_add(texts, !before->durable && after->durable, "it becomes durable, and stays after a restart");
+    text_add(texts, !before->durable && after->durable && !after->in_memory && (own & remedies_named("durable")) == 0,
+             "it becomes durable, and stays after a restart");
     text_add(texts,
              before->rules.overflow == OVERFLOW_REJECT_DEAD_LETTER && after->rules.overflow != before->rules.overflow,
              "a full queue rejects a publish without a dead letter");
@@ -152,7 +128,8 @@ static bool needs_declaration(const struct plan *plan, const struct audit *audit
     }
     if (plan->rewrite != NULL || scenario->profile == NULL || !remedy_is_in(remedies_named("quorum durable"), remedy))
         return false;
-    return before->durable != after->durable || (is_of_broker(scenario, "RabbitMQ") && before->quorum != after->quorum);
+    return before->durable != after->durable || before->in_memory != after->in_memory ||
+           (is_of_broker(scenario, "RabbitMQ") && before->quorum != after->quorum);
 }
 
 /* The first trial of a table is that without a failure. */

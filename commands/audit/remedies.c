@@ -1,6 +1,8 @@
 /* One row for each remedy. With a profile, a row applies only if the real broker has such a setting. */
 #include "commands/audit/remedies.h"
 
+#include <string.h>
+
 #include "analysis/measures/measures.h"
 #include "commands/audit/edit.h"
 #include "models/base/check.h"
@@ -10,6 +12,7 @@
 #include "sim/scenario/yaml_tree.h"
 
 #define SHORT_TIMEOUT_NS (5 * NS_PER_S)
+#define LONG_DEADLINE_NS (86400 * NS_PER_S) /* Kafka's Java producer has no value for never */
 
 static const struct scenario_queue *queue_of(const struct remedy_target *target)
 {
@@ -41,33 +44,62 @@ static bool broker_has_quorum(const struct remedy_target *target)
     return target->scenario->profile == NULL || (target->scenario->profile->queues & FOR_QUORUM) != 0;
 }
 
+/* In RabbitMQ, replicas come with another type of queue. The other brokers only count them. */
+static bool changes_type(const struct remedy_target *target)
+{
+    return target->scenario->profile == NULL || is_rabbitmq(target);
+}
+
 static bool lacks_quorum(const struct remedy_target *target)
 {
     bool stream = is_rabbitmq(target) && confirms_before_fsync(target);
-    return broker_has_quorum(target) && (!queue_of(target)->quorum || has_few_replicas(target) || stream);
+    return changes_type(target) && (!queue_of(target)->quorum || has_few_replicas(target) || stream);
 }
 
 static bool lacks_followers(const struct remedy_target *target)
 {
-    return !broker_has_quorum(target) && has_few_replicas(target);
+    return !changes_type(target) && has_few_replicas(target);
+}
+
+static void set_add(GPtrArray *sets, const char *section, const char *name, const char *setting)
+{
+    g_autofree char *path = measures_subject(section, name);
+    g_ptr_array_add(sets, g_strconcat(path, ".", setting, NULL));
+}
+
+/* What the new replicas need besides, in settings of their own, so that the plan names it. */
+static void implied_sets(const struct remedy_target *target, GPtrArray *sets)
+{
+    const struct scenario_queue *queue = queue_of(target);
+    if (is_rabbitmq(target) && !queue->durable)
+        set_add(sets, "queues", queue->name, "durable=true");
+    if (is_rabbitmq(target) && queue->quorum && has_few_replicas(target))
+        set_add(sets, "queues", queue->name, "replicas=3");
+    /* A topic with one replica can have an unclean election, which its scenario does not show. */
+    if (target->scenario->profile != NULL && g_str_equal(target->scenario->profile->title, "Kafka") &&
+        queue->replication != REPLICATION_PASSIVE)
+        set_add(sets, "queues", queue->name, "election.kind=clean");
 }
 
 static void replication_sets(const struct remedy_target *target, GPtrArray *sets)
 {
     const struct tree_node *own = tree_get(tree_get(target->tree, "queues"), queue_of(target)->name);
     struct tree_node *queue = own->kind == TREE_MAP ? tree_copy(own) : edit_value("{}");
-    edit_remove(queue, "replicas confirm-after ship election recovery catch-up min-in-sync unavailable durable fsync");
-    edit_remove(queue, "fsync-for fsync-below ack-buffer");
-    edit_remove(queue, "fall-back-after deliver-after failover");
+    edit_remove(queue, "replicas");
+    if (changes_type(target)) {
+        edit_remove(queue, "confirm-after ship election recovery catch-up min-in-sync unavailable durable fsync");
+        edit_remove(queue, "fsync-for fsync-below ack-buffer fall-back-after deliver-after failover");
+    }
     if (is_rabbitmq(target)) /* its quorum queues have their own */
         edit_remove(queue, "priorities");
-    if (queue_of(target)->rules.overflow == OVERFLOW_REJECT_DEAD_LETTER)
+    if (changes_type(target) && queue_of(target)->rules.overflow == OVERFLOW_REJECT_DEAD_LETTER)
         tree_put(queue, "overflow", edit_value("reject"));
     tree_put(queue, "replication", edit_value("%s", broker_has_quorum(target) ? "quorum" : "passive"));
     g_autofree char *path = measures_subject("queues", queue_of(target)->name), *value = tree_inline(queue);
     if (target->scenario->node_count < 3)
         g_ptr_array_add(sets, g_strdup("cluster.nodes=3"));
     g_ptr_array_add(sets, g_strconcat(path, "=", value, NULL));
+    implied_sets(target, sets);
     tree_free(queue);
 }
 
@@ -79,6 +111,18 @@ static bool lacks_all_confirms(const struct remedy_target *target)
 static bool lacks_second_copy(const struct remedy_target *target)
 {
     return is_passive(target) && !is_rabbitmq(target) && !has_few_replicas(target) && queue_of(target)->min_in_sync < 2;
+}
+
+static bool needs_all_replicas(const struct remedy_target *target)
+{
+    return is_passive(target) && !has_few_replicas(target) &&
+           queue_of(target)->min_in_sync >= (unsigned)__builtin_popcount(queue_of(target)->replicas);
+}
+
+static void spare_sets(const struct remedy_target *target, GPtrArray *sets)
+{
+    g_autofree char *setting = g_strdup_printf("min-in-sync=%d", __builtin_popcount(queue_of(target)->replicas) - 1);
+    set_add(sets, "queues", queue_of(target)->name, setting);
 }
 
 static bool elects_any(const struct remedy_target *target)
@@ -100,7 +144,7 @@ static bool lacks_pause(const struct remedy_target *target)
 
 static bool lacks_durability(const struct remedy_target *target)
 {
-    return !queue_of(target)->durable;
+    return !queue_of(target)->durable || queue_of(target)->in_memory;
 }
 
 static bool lacks_fsync(const struct remedy_target *target)
@@ -138,12 +182,6 @@ static bool sends_letters_once(const struct remedy_target *target)
 {
     return queue_of(target)->rules.dead_letters == DEAD_LETTERS_AT_MOST_ONCE &&
            (target->scenario->profile == NULL || queue_of(target)->quorum);
-}
-
-static void set_add(GPtrArray *sets, const char *section, const char *name, const char *setting)
-{
-    g_autofree char *path = measures_subject(section, name);
-    g_ptr_array_add(sets, g_strconcat(path, ".", setting, NULL));
 }
 
 static void limit_sets(const struct remedy_target *target, GPtrArray *sets)
@@ -231,7 +269,7 @@ static bool lacks_attempts(const struct scenario_producer *producer)
 
 static bool lacks_patience(const struct scenario_producer *producer)
 {
-    return producer->deadline_ns > 0 && producer->deadline_ns != NS_NEVER;
+    return producer->deadline_ns > 0 && producer->deadline_ns < LONG_DEADLINE_NS;
 }
 
 static bool lacks_timeout(const struct scenario_producer *producer)
@@ -276,6 +314,9 @@ enum {
 const struct remedy remedies[] = {
     {"quorum", "use a quorum queue", "each message takes disk space and network traffic on each replica",
      LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_quorum, .sets_add = replication_sets, .slows = true},
+    /* Before the replicas: a scenario cannot have a replicated queue in memory beside a durable one. */
+    {"durable", "make the queue durable", "its messages take disk space", LOST, NATURE_CRASH, "durable=true",
+     .queue_lacks = lacks_durability, .slows = true},
     {"followers", "keep three replicas", "each message takes disk space and network traffic on each replica",
      LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_followers, .sets_add = replication_sets, .slows = true},
     {"ticktime", "set net_ticktime = 10", SILENCE_PRICE("node") "; all nodes need the same value and a restart",
@@ -288,12 +329,12 @@ const struct remedy remedies[] = {
      "confirm-after=all", .queue_lacks = lacks_all_confirms, .slows = true},
     {"min-in-sync", "demand two replicas in sync", "publishes fail while only one replica is in sync", LOST, OF_NODES,
      "min-in-sync=2", .queue_lacks = lacks_second_copy},
+    {"spare", "accept publishes while one replica is away", "a confirmed message can have one copy less",
+     REJECTED | OUTAGES, OF_NODES, .queue_lacks = needs_all_replicas, .sets_add = spare_sets},
     {"clean", "elect only replicas that are in sync", "the queue has no leader until such a replica returns", LOST,
      OF_NODES, "election.kind=clean", .queue_lacks = elects_any},
     {"catch-up", "synchronise returning replicas", "a returning replica copies the whole backlog",
      LOST | REJECTED | OUTAGES, OF_NODES, "catch-up=true", .queue_lacks = lacks_catch_up},
-    {"durable", "make the queue durable", "its messages take disk space", LOST, NATURE_CRASH, "durable=true",
-     .queue_lacks = lacks_durability, .slows = true},
     {"buffer", "let publishes wait for the queue", "producers wait instead of getting an error", LOST | REJECTED,
      OF_NODES, "unavailable=buffer", .queue_lacks = lacks_buffer},
     {"deliveries", "raise the delivery limit to 20", "a message that always fails is processed more often", EXPIRED,
@@ -311,32 +352,32 @@ const struct remedy remedies[] = {
     {"acks-all", "let publishes wait for all replicas in sync", "the slowest replica delays each confirm", LOST,
      OF_NODES, "acks=all", .producer_lacks = lacks_all_acks, .slows = true},
     {"confirms", "publish with confirms", "producers must keep and resend unconfirmed messages, which can arrive twice",
-     LOST, OF_NODES, "confirms=true", .producer_lacks = lacks_confirms},
+     LOST, OF_NODES, "confirms=true", .producer_lacks = lacks_confirms, .in_code = true},
     {"attempts", "resend without a limit", "producers keep their messages through an outage", REJECTED, OF_NODES,
-     "retry.attempts=unlimited", .producer_lacks = lacks_attempts},
-    {"no-deadline", "never give a message up", "producers keep their messages through an outage", REJECTED,
-     OF_NODES | NATURE_ALARM, "deadline=never", .producer_lacks = lacks_patience},
+     "retry.attempts=unlimited", .producer_lacks = lacks_attempts, .in_code = true},
+    {"deadline", "give a message up only after a day", "producers keep their messages through an outage", REJECTED,
+     OF_NODES | NATURE_ALARM, "deadline=24h", .producer_lacks = lacks_patience, .in_code = true},
     {"timeout", "reconnect after 5 s without a confirm", "a slow confirm causes a resend, and so a duplicate",
-     1 << HARM_PUBLISH_OUTAGE, NATURE_SILENCE, "retry.timeout=5s", .producer_lacks = lacks_timeout},
+     1 << HARM_PUBLISH_OUTAGE, NATURE_SILENCE, "retry.timeout=5s", .producer_lacks = lacks_timeout, .in_code = true},
     {"heartbeat", "set the heartbeat to 5 s", SILENCE_PRICE("client"), OUTAGES, NATURE_SILENCE,
      "client-detector.timeout=5s", .cluster_lacks = lacks_heartbeats},
     {"client-heartbeat", "set the clients' heartbeat to 5 s", SILENCE_PRICE("client"), OUTAGES, NATURE_SILENCE,
      "heartbeat-timeout=5s", .client_lacks = lacks_own_heartbeats},
     {"balancer", "connect through a load balancer", "a load balancer, which can fail too", OUTAGES, OF_NODES,
-     "connect=balancer", .client_lacks = lacks_addresses},
+     "connect=balancer", .client_lacks = lacks_addresses, .in_code = true},
     {"subscribe", "subscribe again after a failure", "consumers need code for it", 1 << HARM_DELIVERY_OUTAGE, OF_ALL,
-     "after-disconnect=abandon", .consumer_lacks = lacks_return},
+     "after-disconnect=abandon", .consumer_lacks = lacks_return, .in_code = true},
     {"acks", "acknowledge after processing", "a message can be processed twice", LOST | STUCK, OF_ALL, "ack=manual",
-     .consumer_lacks = lacks_acks},
+     .consumer_lacks = lacks_acks, .in_code = true},
     {"consumer-timeout", "take messages back after 10 s", "a task that takes longer is processed again", OUTAGES,
      NATURE_CONSUMER, "consumer-timeout=10s", .queue_lacks = lacks_consumer_timeout},
     {"two-consumers", "run a second consumer", "messages are no longer processed in their order", OUTAGES,
-     NATURE_CONSUMER, "count=2", .consumer_lacks = lacks_peer},
+     NATURE_CONSUMER, "count=2", .consumer_lacks = lacks_peer, .in_code = true},
     {"prefetch", "lower the prefetch to 1", "a consumer waits a round trip for each message, so its throughput falls",
      DUPLICATED | STUCK, OF_ALL, "prefetch=1", .consumer_lacks = lacks_small_prefetch},
     {"dedupe", "let consumers skip messages that they have processed",
      "each consumer must remember the identifiers of its messages, and does not know those of the others", DUPLICATED,
-     OF_ALL, "dedupe.window=100000", .consumer_lacks = lacks_dedupe},
+     OF_ALL, "dedupe.window=100000", .consumer_lacks = lacks_dedupe, .in_code = true},
     {.name = NULL},
 };
 
@@ -373,7 +414,7 @@ static bool client_lacks(const struct remedy *remedy, const struct scenario_acce
     return remedy->client_lacks != NULL && remedy->client_lacks(access);
 }
 
-void remedy_sets(const struct remedy *remedy, const struct remedy_target *target, GPtrArray *sets)
+static void sets_find(const struct remedy *remedy, const struct remedy_target *target, GPtrArray *sets)
 {
     const struct scenario *scenario = target->scenario;
     bool queue_lacks = remedy->queue_lacks != NULL && remedy->queue_lacks(target);
@@ -399,4 +440,50 @@ void remedy_sets(const struct remedy *remedy, const struct remedy_target *target
         if (lacks && consumer->queue == target->queue)
             set_add(sets, "consumers", consumer->name, remedy->setting);
     }
+}
+
+/* ---- the terms of the broker ---- */
+
+bool remedy_setting_find(const struct scenario *scenario, const char *set, struct real_setting *ret_setting)
+{
+    if (g_str_has_suffix(set, "}")) /* a whole queue, with its new type or its new replicas */
+        return is_rabbitmq(&(struct remedy_target){.scenario = scenario})
+                   ? profile_setting_find(scenario, "queues.any.replication", "quorum", ret_setting)
+                   : profile_setting_find(scenario, "queues.any.replicas", "3", ret_setting);
+    const char *value = strrchr(set, '=') + 1;
+    g_autofree char *path = g_strndup(set, (gsize)(value - set - 1));
+    return profile_setting_find(scenario, path, value, ret_setting) && ret_setting->value != NULL;
+}
+
+char *remedy_setting_text(const struct scenario *scenario, const char *set)
+{
+    if (g_str_has_suffix(set, "}")) {
+        struct real_setting real = {0};
+        bool found = remedy_setting_find(scenario, set, &real);
+        g_autofree char *theirs = real.value;
+        return found ? g_strdup_printf("%s = %s (%s)", real.name, theirs, real.place) : NULL;
+    }
+    const char *value = strrchr(set, '=') + 1;
+    g_autofree char *path = g_strndup(set, (gsize)(value - set - 1));
+    return profile_setting_text(scenario, path, value);
+}
+
+/* A text without an assignment says that the real setting has no such value. */
+static bool set_is_real(const struct remedy *remedy, const struct scenario *scenario, const char *set)
+{
+    if (scenario->profile == NULL || g_str_has_prefix(set, "cluster.nodes="))
+        return true;
+    g_autofree char *text = remedy_setting_text(scenario, set);
+    return text != NULL ? strstr(text, " = ") != NULL : remedy->in_code;
+}
+
+void remedy_sets(const struct remedy *remedy, const struct remedy_target *target, GPtrArray *sets)
+{
+    g_autoptr(GPtrArray) found = g_ptr_array_new_with_free_func(g_free);
+    sets_find(remedy, target, found);
+    for (guint i = 0; i < found->len; i++)
+        if (!set_is_real(remedy, target->scenario, found->pdata[i]))
+            return;
+    for (guint i = 0; i < found->len; i++)
+        g_ptr_array_add(sets, g_strdup(found->pdata[i]));
 }

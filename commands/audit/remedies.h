@@ -4,6 +4,7 @@
 
 #include "commands/audit/failures.h"
 #include "commands/audit/harm.h"
+#include "sim/scenario/setting_names.h"
 
 enum { REMEDIES_MAX = 48 };
 typedef guint64 remedy_set; /* bits: rows of remedies[] */
@@ -27,6 +28,7 @@ struct remedy {
     bool (*consumer_lacks)(const struct scenario_consumer *consumer);
     void (*sets_add)(const struct remedy_target *target, GPtrArray *sets); /* instead of `setting`, for a queue */
     bool slows;                                                            /* it makes confirms slower */
+    bool in_code; /* the code of a client can do it, if the client has no such setting */
 };
 
 /* The largest change comes first. Ends with a NULL name. */
@@ -49,7 +51,12 @@ remedy_set remedies_named(const char *names);
 /* Those that could reduce this harm in this failure. */
 remedy_set remedies_against(enum harm harm, const struct standard_failure *failure);
 
-/* Adds the arguments of --set that give a queue this remedy, unless it has it or cannot have it. */
+/* Adds the arguments of --set that give a queue this remedy, unless it has it or cannot have it. With a profile, it
+ * cannot have a remedy with a change that the real broker or client lacks. So no plan simulates such a change. */
 void remedy_sets(const struct remedy *remedy, const struct remedy_target *target, GPtrArray *sets);
+/* The broker's own setting for one of these arguments. False: it has none. */
+bool remedy_setting_find(const struct scenario *scenario, const char *set, struct real_setting *ret_setting);
+/* The same as a line, which the caller frees; or NULL. */
+char *remedy_setting_text(const struct scenario *scenario, const char *set);
 
 #endif

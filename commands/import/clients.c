@@ -174,10 +174,54 @@ static void producer_fill(struct import *import, struct tree_node *producer, gui
     import->has_traffic |= has_any(observed, "rate");
 }
 
-/* The file has no service times. With the usual one, the consumers of a busy queue could not keep up. */
-static void consumers_add(struct clients *clients, guint queue, guint *number)
+static void group_fill(struct import *import, struct tree_node *group, const struct tree_node *seen)
+{
+    gint64 prefetch = import_number(import, seen, "prefetch", -1);
+    if (has_any(seen, "ack"))
+        put_from(group, "ack", seen, "ack");
+    else if (prefetch == 0 || prefetch > G_MAXUINT16)
+        put_text(group, "prefetch", "unlimited");
+    else if (prefetch > 0)
+        put_count(group, "prefetch", (guint64)prefetch);
+}
+
+/* Adds a group for each kind of consumer. Those that the file counts but does not list join the first one.
+ *
+ * The file has no service times. With the usual one, the consumers of a busy queue could not keep up. */
+static void groups_add(struct clients *clients, guint queue, gint64 wanted, double rate, guint *number)
 {
     enum { USUAL_SERVICE_US = 500 };
+    struct import *import = clients->import;
+    const struct tree_node *observed = observed_of(import, queue), *groups = map_at(observed, "groups");
+    gint64 unlisted = wanted;
+    for (guint i = 1; item_at(groups, i) != NULL; i += 2)
+        unlisted -= import_number(import, item_at(groups, i), "count", 0);
+    double all = (double)CLAMP(wanted, 1, CLIENTS_MAX - clients->count + 1);
+    clients->count--; /* room_take() has counted one */
+    for (guint i = 1; i == 1 || item_at(groups, i) != NULL; i += 2) {
+        const struct tree_node *seen = item_at(groups, i);
+        gint64 own = MAX(import_number(import, seen, "count", 0) + (i == 1 ? MAX(unlisted, 0) : 0), 1);
+        guint count = (guint)MIN(own, CLIENTS_MAX - clients->count);
+        if (observed != NULL && count < own)
+            notes_add(count == 0 ? import->gaps : import->notes, observed->at,
+                      "the scenario has no room for all its consumers", "queue", queue_name(import, queue), NULL);
+        if (count == 0)
+            return;
+        clients->count += count;
+        struct tree_node *group = group_add(import->consumers, "consumer", number);
+        put_text(group, "queue", queue_name(import, queue));
+        if (count > 1)
+            put_count(group, "count", count);
+        if (2 * rate * USUAL_SERVICE_US > 1e6 * all) {
+            g_autofree char *service = g_strdup_printf("%uus", (guint)(1e6 * all / (2 * rate)));
+            put_text(group, "service", service);
+        }
+        group_fill(import, group, seen);
+    }
+}
+
+static void consumers_add(struct clients *clients, guint queue, guint *number)
+{
     struct import *import = clients->import;
     const struct tree_node *observed = observed_of(import, queue);
     const char *name = queue_name(import, queue);
@@ -186,32 +230,12 @@ static void consumers_add(struct clients *clients, guint queue, guint *number)
     if (observed != NULL && rate == 0)
         notes_add(import->notes, observed->at, "the file has no rate above 0, so an example feeds it", "queue", name,
                   NULL);
-    if (wanted == 0)
+    if (observed != NULL && wanted == 0)
         notes_add(import->notes, observed->at,
                   rate > 0 ? "it has no consumer, so its messages stay" : "it has no consumer, and gets an example",
                   "queue", name, NULL);
-    if (wanted == 0 && rate > 0)
-        return;
-    struct tree_node *group = group_add(import->consumers, "consumer", number);
-    guint room = CLIENTS_MAX - clients->count;
-    guint count = (guint)CLAMP(wanted, 1, room + 1);
-    clients->count += count - 1;
-    put_text(group, "queue", name);
-    if (count > 1)
-        put_count(group, "count", count);
-    if (count < wanted)
-        notes_add(import->notes, observed->at, "the scenario has no room for all its consumers", "queue", name, NULL);
-    if (2 * rate * USUAL_SERVICE_US > 1e6 * count) {
-        g_autofree char *service = g_strdup_printf("%uus", (guint)(1e6 * count / (2 * rate)));
-        put_text(group, "service", service);
-    }
-    gint64 prefetch = import_number(import, observed, "prefetch", -1);
-    if (has_any(observed, "ack"))
-        put_from(group, "ack", observed, "ack");
-    else if (prefetch == 0 || prefetch > G_MAXUINT16)
-        put_text(group, "prefetch", "unlimited");
-    else if (prefetch > 0)
-        put_count(group, "prefetch", (guint64)prefetch);
+    if (wanted > 0 || rate == 0)
+        groups_add(clients, queue, wanted, rate, number);
 }
 
 struct tree_node *example_pair_add(struct import *import, const char *queue)
@@ -239,8 +263,8 @@ void example_clients_add(struct import *import)
         if (reached[queue])
             consumers_add(&clients, queue, &consumers);
     if (clients.full)
-        problem_note(&import->problems, NOWHERE, true,
-                     "a scenario can have at most %d clients: the examples use %u of the %u queues, and not every "
-                     "binding",
-                     CLIENTS_MAX, consumers, queues);
+        import_unread(import, NOWHERE,
+                      "a scenario can have at most %d clients: the examples use %u of the %u queues, and not every "
+                      "binding",
+                      CLIENTS_MAX, consumers, queues);
 }

@@ -128,7 +128,8 @@ static void parameter_read(struct import *import, const struct tree_node *entry)
     if (g_str_equal(component, "operator_policy"))
         operator_policy_add(import, entry);
     else
-        notes_add(import->notes, entry->at, "not simulated", "parameter", text_of(entry, "name", "?"), component);
+        notes_add(text_matches(component, "^(shovel|federation)") ? import->gaps : import->notes, entry->at,
+                  "not simulated", "parameter", text_of(entry, "name", "?"), component);
 }
 
 /* Lists such as users and permissions. Texts, such as the version of the broker, are no settings. */
@@ -157,6 +158,20 @@ static void hosts_survey(struct import *import)
         entries_visit(import, "policies", host_compare);
 }
 
+/* To heal a partition, RabbitMQ restarts the nodes of one side. Only a quorum keeps what that side has accepted. */
+static void healing_note(struct import *import)
+{
+    const char *mode = text_of(import->settings, "cluster_partition_handling", "");
+    if (import->nodes == 1 || import->version >= VERSION(4, 3) || !text_matches(mode, "^(autoheal|pause_if_all_down)$"))
+        return;
+    for (guint i = 1; i < import->queues->items->len; i += 2)
+        if (!g_str_equal(text_of(import->queues->items->pdata[i], "replication", ""), "quorum")) {
+            g_ptr_array_add(import->unread,
+                            g_strdup_printf("'%s' is not simulated, and can lose messages of classic queues", mode));
+            return;
+        }
+}
+
 static void definitions_read(struct import *import)
 {
     hosts_survey(import);
@@ -183,6 +198,7 @@ static void definitions_read(struct import *import)
         import_bindings_to(import, EXAMPLE_QUEUE);
         g_ptr_array_add(import->unread, g_strdup("the files have no queues, so the scenario has an example"));
     }
+    healing_note(import);
     policies_note_unused(import);
     nodes_note(import);
     if (import->nodes_seen > 0 && import->nodes > 1 && !import->has_spread_leaders &&

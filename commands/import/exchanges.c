@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "commands/import/facts.h"
 #include "commands/import/json_tree.h"
 #include "commands/import/policies.h"
 #include "commands/import/settings.h"
@@ -28,18 +29,18 @@ void import_exchange(struct import *import, const struct tree_node *entry)
     if (delayed)
         type = text_of(arguments, "x-delayed-type", type);
     if (!type_is_known(type)) {
-        notes_add(import->notes, entry->at, TYPE_NOTE, "exchange", name, type);
+        notes_add(import->gaps, entry->at, TYPE_NOTE, "exchange", name, type);
         return;
     }
     struct tree_node *exchange = tree_collection(TREE_MAP, NOWHERE);
     put_text(exchange, "type", type);
     if (delayed)
-        notes_add(import->notes, entry->at,
+        notes_add(import->gaps, entry->at,
                   "the delay is not simulated, nor the loss of delayed messages; they are routed at once", "exchange",
                   name, NULL);
     if (g_str_equal(text_of(entry, "durable", ""), "false"))
-        notes_add(import->notes, entry->at, "'durable: false' is not simulated, so it survives each restart",
-                  "exchange", name, NULL);
+        notes_add(import->gaps, entry->at, "'durable: false' is not simulated, so it survives each restart", "exchange",
+                  name, NULL);
     import_note_others(import, "exchange", name, entry,
                        import->served_hosts != NULL ? EXCHANGE_KEYS "|auto_delete" : EXCHANGE_KEYS);
     import_note_others(import, "exchange", name, arguments, "alternate-exchange|x-delayed-type");
@@ -139,8 +140,7 @@ void import_binding(struct import *import, const struct tree_node *entry)
         return; /* the note of the exchange covers it */
     if (reason != NULL) {
         g_autofree char *one = problem_shown(source), *two = problem_shown(destination);
-        problem_note(&import->problems, entry->at, true, "the binding from '%s' to '%s' is left out: %s", one, two,
-                     reason);
+        import_unread(import, entry->at, "the binding from '%s' to '%s' is left out: %s", one, two, reason);
         return;
     }
     struct tree_node *binding = binding_put(import, from, to_queue, to, key);
@@ -163,8 +163,7 @@ void import_alternate(struct import *import, const struct tree_node *entry)
     const char *alternate = import_exchange_find(import, entry, own);
     if (alternate == NULL) {
         g_autofree char *reason = absence_text(import, entry, own, false);
-        problem_note(&import->problems, entry->at, true, "exchange '%s': its alternate exchange is left out: %s", name,
-                     reason);
+        import_unread(import, entry->at, "exchange '%s': its alternate exchange is left out: %s", name, reason);
     } else if (!g_str_equal(alternate, name)) { /* a policy for all exchanges also matches the alternate one */
         put_text(tree_get(import->exchanges, name), "alternate", alternate);
     }

@@ -130,8 +130,9 @@ void import_amount_put(struct import *import, struct tree_node *map, const struc
                                                        : decimal_text(possible, 0);
     put_text(map, key->name, text);
     g_autofree char *reason = g_strdup_printf("the nearest '%s' that crashq simulates is %s", key->name, text);
-    if (possible != amount.value)
-        notes_add(import->notes, amount.at, reason, amount.kind, amount.name, NULL);
+    if (possible != amount.value) /* a higher limit can keep messages that the broker drops */
+        notes_add(possible > amount.value ? import->gaps : import->notes, amount.at, reason, amount.kind, amount.name,
+                  NULL);
 }
 
 guint64 product_of(guint64 count, guint64 unit)

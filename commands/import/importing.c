@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "commands/import/facts.h"
 #include "sim/scenario/value.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -68,6 +69,14 @@ bool can_be_secret(const char *text)
     return text_matches(text, "(?i)pass|secret|token|credential|cookie|auth|(api|access|private).?key|://|@");
 }
 
+/* With these settings, the broker or a plugin can remove messages that the scenario keeps. It ignores unknown ones. */
+static bool can_hide_loss(const char *key, const char *fact)
+{
+    return text_matches(fact, "is not simulated|are dropped") &&
+           text_matches(key, "^(x-)?(auto_delete|exclusive|expires|max-age|max-length-bytes|message-deduplication|"
+                             "federation-upstream(-set)?|dead-letter-(exchange|routing-key))$");
+}
+
 void import_note_setting(struct import *import, const char *kind, const char *name, const char *key, const char *fact,
                          const struct tree_node *value)
 {
@@ -76,7 +85,8 @@ void import_note_setting(struct import *import, const char *kind, const char *na
     g_autofree char *shown = problem_shown(key), *reason = g_strdup_printf("'%s' %s", shown, fact);
     g_autofree char *text = value->kind == TREE_TEXT ? g_strdup(value->text) : tree_inline(value);
     bool hidden = g_str_equal(text, "true") || can_be_secret(key) || can_be_secret(text);
-    notes_add(import->notes, value->at, reason, kind, name, hidden ? NULL : text);
+    notes_add(can_hide_loss(key, fact) ? import->gaps : import->notes, value->at, reason, kind, name,
+              hidden ? NULL : text);
 }
 
 void import_note_others(struct import *import, const char *kind, const char *name, const struct tree_node *map,
@@ -94,7 +104,6 @@ void import_declare(struct import *import, struct tree_node *section, const char
                     struct place at)
 {
     if (tree_get(section, name) != NULL)
-        problem_note(&import->problems, at, true, "'%s' is declared again: only the last declaration is imported",
-                     name);
+        import_unread(import, at, "'%s' is declared again: only the last declaration is imported", name);
     tree_put(section, name, value);
 }

@@ -108,8 +108,10 @@ static void others_note(struct import *import, const struct tree_node *map, cons
     for (guint i = 0; item_at(map, i) != NULL; i += 2) {
         const struct tree_node *key = item_at(map, i);
         bool is_name = text_matches(key->text, "\\A[a-z]+(\\.[a-z][a-z0-9_]*)+\\z");
+        bool can_lose = text_matches(key->text, "^offsets\\.retention\\.minutes$|local\\.retention");
         if (!text_matches(key->text, known) && !text_matches(key->text, WITHOUT_EFFECT))
-            notes_add(import->notes, key->at, "not simulated", "setting", is_name ? key->text : "...", NULL);
+            notes_add(can_lose ? import->gaps : import->notes, key->at, "not simulated", "setting",
+                      is_name ? key->text : "...", NULL);
     }
 }
 
@@ -162,7 +164,7 @@ static void retention_put(const struct topic *topic)
     const char *policy = text_at(word_of(topic, "cleanup.policy", "log.cleanup.policy"), "", "delete");
     gint64 time_ms = retention_ms(topic), bytes = setting_of(topic, "retention.bytes", "log.retention.bytes", -1);
     if (strstr(policy, "compact") != NULL)
-        notes_add(topic->import->notes, topic->given->at, "compaction is not simulated", "topic", topic->name, NULL);
+        notes_add(topic->import->gaps, topic->given->at, "compaction is not simulated", "topic", topic->name, NULL);
     if (strstr(policy, "delete") == NULL)
         return;
     if (time_ms >= 0 && time_ms < DURATION_MAX_NS / NS_PER_MS)

@@ -52,8 +52,8 @@ static void others_note(const struct stream *stream, const struct tree_node *con
             text_matches(text_at(value, "", "?"), "\\A((0|-1)(\\.0)?|all|instant|default|)\\z"))
             continue;
         g_autofree char *shown = problem_shown(key->text), *reason = g_strdup_printf("'%s' is not simulated", shown);
-        bool can_lose =
-            text_matches(key->text, "^(max_msgs_per_subject|mirror|sources|no_ack|persist_mode|mem_storage)$");
+        bool can_lose = text_matches(key->text, "^(max_msgs_per_subject|mirror|sources|no_ack|persist_mode|mem_storage|"
+                                                "inactive_threshold|deliver_policy|allow_msg_ttl|allow_rollup_hdrs)$");
         notes_add(can_lose ? stream->import->gaps : stream->import->notes, key->at, reason, "stream", stream->name,
                   NULL);
     }
@@ -93,7 +93,7 @@ static void limits_put(const struct stream *stream)
                       : "acknowledged messages stay in the stream, but leave the simulated queue",
                   "stream", stream->name, NULL);
     else if (g_str_equal(retention, "interest"))
-        notes_add(stream->import->notes, config->at,
+        notes_add(stream->import->gaps, config->at,
                   "messages are dropped while the stream has no consumer, which is not simulated", "stream",
                   stream->name, NULL);
 }
@@ -113,6 +113,10 @@ static void consumer_put(const struct stream *stream, const struct tree_node *co
         put_text(consumer, "prefetch", "unlimited");
     else
         limit_put(stream, config, "max_ack_pending", consumer, key_find(IN_CONSUMER, "prefetch"));
+    if (g_str_equal(text_at(config, "ack_policy", ""), "all"))
+        notes_add(import->gaps, config->at,
+                  "an acknowledgement also covers all earlier messages, which is not simulated", "stream", stream->name,
+                  NULL);
     others_note(stream, config, CONSUMER_KEYS);
 }
 
@@ -173,7 +177,7 @@ void nats_convert(struct import *import)
     for (guint i = 0; (config = item_at(streams, i)) != NULL; i++) {
         const char *own = text_at(config, "name", ""), *name = names_declare(names, "", own, config->at);
         if (tree_get(import->queues, name) != NULL) {
-            notes_add(import->notes, config->at, "it is described again, and only the first is imported", "stream", own,
+            notes_add(import->gaps, config->at, "it is described again, and only the first is imported", "stream", own,
                       NULL);
             continue;
         }

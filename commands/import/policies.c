@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "commands/import/facts.h"
 struct policy {
     const char *name;
     guint name_hash;
@@ -129,7 +130,7 @@ static void policy_read(struct import *import, GArray *policies, const struct tr
         policy.pattern = g_regex_new(pattern, 0, 0, NULL);
     if (policy.pattern == NULL) {
         g_autofree char *shown = problem_shown(name);
-        problem_note(&import->problems, entry->at, true, "policy '%s' is left out: %s", shown, reason);
+        import_unread(import, entry->at, "policy '%s' is left out: %s", shown, reason);
         return;
     }
     prefix_find(&policy, pattern);
@@ -184,7 +185,7 @@ static struct policy *policy_best(struct import *import, const struct tree_node 
         best = tied ? best : policy;
     }
     if (tied)
-        notes_add(import->notes, best->entry->at, "RabbitMQ may choose another policy of the same priority",
+        notes_add(import->gaps, best->entry->at, "RabbitMQ may choose another policy of the same priority",
                   target == POLICY_FOR_EXCHANGES ? "exchange" : "queue", name, best->name);
     return best;
 }

@@ -3,6 +3,7 @@
 #include "commands/import/facts.h"
 #include "commands/import/policies.h"
 #include "commands/import/settings.h"
+#include "models/base/check.h"
 #include "models/base/limits.h"
 
 #define QUEUE_KEYS "name|vhost|durable|arguments|type"
@@ -119,8 +120,9 @@ static void queue_mirror(const struct settings *settings)
                    "again when the older messages are consumed");
     if (g_str_equal(settings_word(settings, "ha-promote-on-failure", "always"), "always") ||
         g_str_equal(settings_word(settings, "ha-promote-on-shutdown", "when-synced"), "always"))
-        queue_note(settings, mode->at,
-                   "RabbitMQ can promote a mirror that is out of sync, and lose messages; this is not simulated");
+        notes_add(settings->import->gaps, mode->at,
+                  "RabbitMQ can promote a mirror that is out of sync, and lose messages; this is not simulated",
+                  "queue", settings->name, NULL);
 }
 
 /* Members can be added and removed after the declaration. */
@@ -160,6 +162,7 @@ static void queue_stream(const struct settings *settings, struct place at)
 static void queue_add(struct import *import, const struct tree_node *entry, const char *name,
                       const struct tree_node *policy)
 {
+    CHECK(entry != NULL);
     const char *type = type_name(import, entry);
     struct settings settings = {.import = import,
                                 .name = name,
@@ -168,7 +171,7 @@ static void queue_add(struct import *import, const struct tree_node *entry, cons
                                 .arguments = tree_get(entry, "arguments"),
                                 .queue = tree_collection(TREE_MAP, NOWHERE)};
     if (settings.type == 0) {
-        notes_add(import->notes, entry->at, "an unknown type is imported as classic", "queue", name, type);
+        notes_add(import->gaps, entry->at, "an unknown type is imported as classic", "queue", name, type);
         settings.type = TYPE_CLASSIC;
     }
     settings.type = queue_type_in(import, settings.type);

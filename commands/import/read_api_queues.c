@@ -168,12 +168,32 @@ static void rate_observe(struct import *import, struct tree_node *observed, cons
     }
 }
 
+/* Equal consumers form a group, with their `count`, and their `ack` or `prefetch`. */
+static void consumers_observe(struct import *import, struct tree_node *observed, const struct tree_node *queue)
+{
+    struct tree_node *groups = collection_in(observed, "groups", TREE_MAP);
+    const struct tree_node *consumer;
+    for (guint i = 0; (consumer = item_at(list_at(queue, "consumer_details"), i)) != NULL; i++) {
+        bool acknowledges = import_flag(import, consumer, "ack_required", true);
+        gint64 prefetch = MAX(import_number(import, consumer, "prefetch_count", -1), -1);
+        g_autofree char *kind = acknowledges ? g_strdup_printf("%" G_GINT64_FORMAT, prefetch) : g_strdup("auto");
+        struct tree_node *group = collection_in(groups, kind, TREE_MAP);
+        put_count(group, "count", (guint64)import_number(import, group, "count", 0) + 1);
+        put_text(group, acknowledges ? "prefetch" : "ack", kind);
+    }
+    double unacknowledged = g_ascii_strtod(text_at(queue, "message_stats.deliver_no_ack_details.rate", "0"), NULL) +
+                            g_ascii_strtod(text_at(queue, "message_stats.get_no_ack_details.rate", "0"), NULL);
+    if (unacknowledged > 0 && tree_get(groups, "auto") == NULL)
+        notes_add(import->gaps, queue->at,
+                  "a client takes messages without acknowledgements, but the file does not list it", "queue",
+                  text_at(queue, "name", ""), NULL);
+}
+
 static void state_observe(struct listing *listing, const struct tree_node *queue, const char *identity)
 {
     struct import *import = listing->import;
     const char *name = text_at(queue, "name", "");
     struct tree_node *observed = tree_collection(TREE_MAP, queue->at);
-    const struct tree_node *consumer = item_at(list_at(queue, "consumer_details"), 0);
     gint64 messages = import_number(import, queue, "messages", 0);
     gint64 bytes = import_number(import, queue, "message_bytes", 0);
     rate_observe(import, observed, queue);
@@ -181,10 +201,7 @@ static void state_observe(struct listing *listing, const struct tree_node *queue
         put_count(observed, "replicas", list_length(queue, "members"));
     if (has_any(queue, "consumers"))
         put_count(observed, "consumers", (guint64)MAX(import_number(import, queue, "consumers", 0), 0));
-    if (has_any(consumer, "prefetch_count"))
-        put_count(observed, "prefetch", (guint64)MAX(import_number(import, consumer, "prefetch_count", 0), 0));
-    if (!import_flag(import, consumer, "ack_required", true))
-        put_text(observed, "ack", "auto");
+    consumers_observe(import, observed, queue);
     if (messages > 0 && bytes >= messages)
         put_count(observed, "size", (guint64)(bytes / messages));
     tree_put(import->observed, identity, observed);
@@ -215,13 +232,13 @@ static void queue_read(struct listing *listing, const struct tree_node *queue, G
         return;
     }
     if (import_flag(import, queue, "exclusive", false)) {
-        notes_add(import->notes, queue->at, "an exclusive queue ends with its connection, and is left out", "queue",
+        notes_add(import->gaps, queue->at, "an exclusive queue ends with its connection, and is left out", "queue",
                   name, NULL);
         return;
     }
     g_autofree char *identity = names_identity(host_in(listing, queue), name);
     if (tree_get(import->observed, identity) != NULL)
-        notes_add(import->notes, queue->at, "it is listed again, and its last state counts", "queue", name, NULL);
+        notes_add(import->gaps, queue->at, "it is listed again, and its last state counts", "queue", name, NULL);
     if (g_hash_table_add(listing->declared, g_strdup(identity))) {
         entry_add(listing, queue);
         if (!has_any(queue, "arguments"))

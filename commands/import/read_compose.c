@@ -126,7 +126,7 @@ static void files_note(struct import *import, const char *name, const struct tre
             notes_add(import->gaps, service->at, "a node can get settings from files that are not read", "field",
                       others[i], NULL);
     if (!keeps_data)
-        notes_add(import->notes, service->at,
+        notes_add(import->gaps, service->at,
                   "without a volume, a new container begins without messages; the scenario keeps the disk", "service",
                   name, NULL);
 }

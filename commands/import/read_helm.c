@@ -119,8 +119,12 @@ static void rabbitmq_read(struct import *import, const struct tree_node *values)
     const struct tree_node *handling =
         first_of(values, "clustering.partitionHandling|rabbitmqClusterPartitionHandling", NULL);
     nodes_read(import, values, REPLICAS, 1);
-    if (import->nodes_named > 1 && !import_flag(import, values, "clustering.enabled", true))
-        import_nodes_put(import, 1, node_at(values, "clustering.enabled")->at);
+    if (import->nodes_named > 1 && !import_flag(import, values, "clustering.enabled", true)) {
+        problem_note(&import->problems, node_at(values, "clustering.enabled")->at, true,
+                     "clustering is off, so the %u pods are separate brokers: the scenario has one of them",
+                     import->nodes_named);
+        import->nodes_named = 1;
+    }
     if (handling != NULL) {
         g_autofree char *word = g_strdelimit(g_strdup(text_at(handling, "", "")), "-", '_');
         put_text_at(import->settings, "cluster_partition_handling", word, handling->at);

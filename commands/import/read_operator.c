@@ -37,7 +37,7 @@ static void cluster_read(struct import *import, const struct tree_node *resource
         if (*text_at(spec, unread[i], "") != '\0')
             notes_add(import->gaps, node_at(spec, unread[i])->at, "not read", "field", unread[i], NULL);
     if (item_at(map_at(spec, "override.statefulSet"), 0) != NULL)
-        notes_add(import->notes, resource->at, "not read", "field", "override.statefulSet", NULL);
+        notes_add(import->gaps, resource->at, "not read", "field", "override.statefulSet", NULL);
     if (text_matches(text_at(spec, "persistence.storage", ""), "^0([KMGT]i?)?$"))
         import_unread(import, resource->at, WITHOUT_VOLUME);
 }

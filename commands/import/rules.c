@@ -30,7 +30,8 @@ static void number_put(const struct settings *settings, const char *name, const 
         return;
     const struct tree_node *value = settings_value(settings, name);
     g_autofree char *reason = g_strdup_printf("the nearest '%s' that crashq simulates is %s", key->name, text);
-    notes_add(settings->import->notes, value->at, reason, "queue", settings->name, value->text);
+    notes_add(possible > (guint64)number ? settings->import->gaps : settings->import->notes, value->at, reason, "queue",
+              settings->name, value->text);
 }
 
 void rule_number_write(const struct settings *settings, const char *name, const char *key)

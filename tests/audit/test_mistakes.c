@@ -127,6 +127,13 @@ static void a_scenario_can_have_a_dead_end_too(G_GNUC_UNUSED void **state)
     assert_int_equal(((const struct mistake *)mistakes->pdata[0])->queue, 0);
 }
 
+static void a_durable_queue_needs_a_durable_exchange(G_GNUC_UNUSED void **state)
+{
+#define FED "'exchanges': [{'name': 'e', 'vhost': '/', 'durable': false}], 'bindings': [" BINDING("e", "k", "q") "]"
+    assert_mistakes(V3 "'queues': [" QUEUE("q", QUORUM) "], " FED, "The exchange 'e' is not durable*\n");
+    assert_mistakes(V3 "'queues': [{'name': 'q', 'vhost': '/', 'durable': false}], " FED, "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -139,6 +146,7 @@ int main(void)
         cmocka_unit_test(a_version_drops_mirrors_and_lazy_queues),
         cmocka_unit_test(a_setting_in_the_wrong_place_or_type_is_a_mistake),
         cmocka_unit_test(a_scenario_can_have_a_dead_end_too),
+        cmocka_unit_test(a_durable_queue_needs_a_durable_exchange),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

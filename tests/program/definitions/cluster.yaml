@@ -3,8 +3,8 @@
 #   the nearest profile for version 3.8.2 is rabbitmq-3.10
 #   definitions name no nodes, so the scenario has 5: change it with --set cluster.nodes=N
 #   exchange '/:x': its alternate exchange is left out: there is no exchange 'gone' in the virtual host '/'
-#   'ha-sync-mode' is manual, so a mirror that was away stays out of sync; in RabbitMQ it is in sync again when the older messages are consumed: queue '/:b'
 #   RabbitMQ can promote a mirror that is out of sync, and lose messages; this is not simulated: queue '/:b'
+#   'ha-sync-mode' is manual, so a mirror that was away stays out of sync; in RabbitMQ it is in sync again when the older messages are consumed: queue '/:b'
 name: imported from cluster.json
 profile: rabbitmq-3.10
 cluster: {nodes: 5}
