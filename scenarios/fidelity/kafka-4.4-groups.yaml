@@ -25,13 +25,13 @@ producers:
   p6: {queue: stored-early, client: librdkafka, every: 25ms}
   p7: {queue: usual-session, client: librdkafka, every: 25ms, keys: 4}
 consumers:
-  w1: {queue: automatic, client: librdkafka, offset-reset: earliest, count: 2, service: 5ms, session-timeout: 8s, poll-timeout: 10s}
-  w2: {queue: manual, client: librdkafka, offset-reset: earliest, count: 2, service: 5ms, session-timeout: 8s, poll-timeout: 10s, commit: manual}
-  w3: {queue: cooperative, client: librdkafka, offset-reset: earliest, count: 2, service: 5ms, session-timeout: 8s, poll-timeout: 10s, assignment: cooperative-sticky}
-  w4: {queue: alone, client: librdkafka, offset-reset: earliest, service: 5ms, session-timeout: 8s, poll-timeout: 10s}
-  w5: {queue: alone-manual, client: librdkafka, offset-reset: earliest, service: 5ms, session-timeout: 8s, poll-timeout: 10s, commit: manual}
-  w6: {queue: stored-early, client: librdkafka, offset-reset: earliest, service: 5ms, session-timeout: 8s, poll-timeout: 10s, ack: auto}
-  w7: {queue: usual-session, client: librdkafka, offset-reset: earliest, count: 2, service: 5ms}
+  w1: {queue: automatic, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, count: 2, service: 5ms, session-timeout: 8s, poll-timeout: 10s}
+  w2: {queue: manual, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, count: 2, service: 5ms, session-timeout: 8s, poll-timeout: 10s, commit: manual}
+  w3: {queue: cooperative, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, count: 2, service: 5ms, session-timeout: 8s, poll-timeout: 10s, assignment: cooperative-sticky}
+  w4: {queue: alone, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, service: 5ms, session-timeout: 8s, poll-timeout: 10s}
+  w5: {queue: alone-manual, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, service: 5ms, session-timeout: 8s, poll-timeout: 10s, commit: manual}
+  w6: {queue: stored-early, client: librdkafka, offset-reset: earliest, poll-records: 500, service: 5ms, session-timeout: 8s, poll-timeout: 10s, ack: auto}
+  w7: {queue: usual-session, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, count: 2, service: 5ms}
 variants:
   worker-killed:
     drain: {for: 35s}

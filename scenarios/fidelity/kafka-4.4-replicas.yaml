@@ -27,13 +27,13 @@ producers:
   p7: {queue: two-of-two-deadline, client: librdkafka, every: 50ms, acks: all, idempotent: false, deadline: 5s}
   p8: {queue: two-of-three, client: librdkafka, every: 50ms, acks: all, idempotent: true}
 consumers:
-  w1: {queue: clean, client: librdkafka, offset-reset: earliest}
-  w2: {queue: unclean, client: librdkafka, offset-reset: earliest}
-  w3: {queue: unclean-latest, client: librdkafka, offset-reset: latest}
-  w5: {queue: two-of-two, client: librdkafka, offset-reset: earliest}
-  w6: {queue: two-of-two-acks-1, client: librdkafka, offset-reset: earliest}
-  w7: {queue: two-of-two-deadline, client: librdkafka, offset-reset: earliest}
-  w8: {queue: two-of-three, client: librdkafka, offset-reset: earliest}
+  w1: {queue: clean, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w2: {queue: unclean, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w3: {queue: unclean-latest, client: librdkafka, offset-reset: latest, ack: manual, poll-records: 500}
+  w5: {queue: two-of-two, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w6: {queue: two-of-two-acks-1, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w7: {queue: two-of-two-deadline, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w8: {queue: two-of-three, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
 variants:
   last-replica:
     duration: 46s

@@ -31,16 +31,16 @@ producers:
   p9: {queue: partitions, client: librdkafka, every: 50ms, keys: 3, acks: all, idempotent: true, retry: *retry}
   p10: {queue: acks-0, client: librdkafka, every: 50ms, acks: 0, idempotent: false, retry: *retry}
 consumers:
-  w1: {queue: idempotent, client: librdkafka, offset-reset: earliest}
-  w2: {queue: follower, client: librdkafka, offset-reset: earliest}
-  w3: {queue: follower-acks-1, client: librdkafka, offset-reset: earliest}
-  w4: {queue: acks-all, client: librdkafka, offset-reset: earliest}
-  w5: {queue: follower-impatient, client: librdkafka, offset-reset: earliest}
-  w6: {queue: follower-impatient-idempotent, client: librdkafka, offset-reset: earliest}
-  w7: {queue: acks-1, client: librdkafka, offset-reset: earliest}
-  w8: {queue: follower-needed, client: librdkafka, offset-reset: earliest}
-  w9: {queue: partitions, client: librdkafka, offset-reset: earliest}
-  w10: {queue: acks-0, client: librdkafka, offset-reset: earliest}
+  w1: {queue: idempotent, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w2: {queue: follower, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w3: {queue: follower-acks-1, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w4: {queue: acks-all, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w5: {queue: follower-impatient, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w6: {queue: follower-impatient-idempotent, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w7: {queue: acks-1, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w8: {queue: follower-needed, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w9: {queue: partitions, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w10: {queue: acks-0, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
 variants:
   kill: {duration: 28s, faults: [{name: kill, at: uniform(4s..6s), kill: n1, restart: 14s}]}
   quick-restart: {duration: 22s, faults: [{name: kill, at: uniform(4s..6s), kill: n1, restart: 500ms}]}

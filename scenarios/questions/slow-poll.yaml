@@ -2,7 +2,7 @@ name: My Kafka consumer has a backlog and processes the same records again and a
 description: >
   A poll returns up to 500 records. At one second each, they take longer than the poll timeout of 5 minutes, so the consumer
   leaves its group. Its commit then fails. It joins again and gets the same 500 records, for ever. With 100 records in a poll,
-  or a timeout of 10 minutes, it processes each record once. librdkafka commits by a timer, so it gets ahead, but it repeats
+  or a timeout of 10 minutes, it processes each record once. With commits by a timer, it gets ahead, but it repeats
   the records that it processes after leaving.
 profile: kafka-4
 duration: 1m

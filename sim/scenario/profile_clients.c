@@ -138,6 +138,8 @@ static const struct profile_row librdkafka[] = {
     {FOR_PRODUCERS, "batch.linger", "5ms", .source = "rdkafka_conf.c: queue.buffering.max.ms"},
     {FOR_PRODUCERS, "batch.size", "1MB", .source = "rdkafka_conf.c: batch.size"},
     {FOR_CONSUMERS, "offset-reset", "latest", .source = "rdkafka_conf.c: auto.offset.reset"},
+    {FOR_CONSUMERS, "ack", "auto", .source = "rdkafka_conf.c: enable.auto.offset.store"},
+    {FOR_CONSUMERS, "poll-records", "1", .source = "rdkafka.c: rd_kafka_consumer_poll returns one message"},
     {FOR_CONSUMERS, "commit-by", "timer", .source = "rdkafka_cgrp.c: rd_kafka_cgrp_offset_commit_tmr_cb"},
     {FOR_CONSUMERS, "truncation", "ignore", .source = "INTRODUCTION.md: KIP-320 is not supported"},
     {0},
