@@ -26,9 +26,25 @@ static void text_add(GPtrArray *texts, const char *name, const char *value)
         g_ptr_array_add(texts, g_steal_pointer(&text));
 }
 
-/* The value that the real run had; NULL: the usual one. */
-static const char *fact_measured(const struct fact *fact, const char *broker)
+/* Kafka's real clients are librdkafka, so they have its defaults, and they connect to the leader. */
+static bool librdkafka_has(const struct fact *fact, const struct facts *facts)
 {
+    bool named = false;
+    for (guint i = 0; i < facts->list->len; i++) {
+        const struct fact *other = &g_array_index(facts->list, struct fact, i);
+        if (g_str_has_suffix(other->name, ".*.client") && !(named = g_str_equal(other->value, "librdkafka")))
+            return false;
+    }
+    if (!named || !(g_str_has_prefix(fact->name, FACT_OF_PRODUCERS) || g_str_has_prefix(fact->name, FACT_OF_CONSUMERS)))
+        return false;
+    return g_str_has_suffix(fact->name, ".*.connect") ? g_str_has_prefix(fact->value, "a node") : !fact->written;
+}
+
+/* The value that the real run had; NULL: the usual one. */
+static const char *fact_measured(const struct fact *fact, const struct facts *facts, const char *broker)
+{
+    if (g_str_equal(broker, live_kafka.title) && librdkafka_has(fact, facts))
+        return fact->value;
     static const char *const of_library[][2] = {
         {".*.client", "librabbitmq"}, {".*.heartbeat-timers", "idle"}, {".*.after-cancel", "reconnect"}};
     for (size_t i = 0; g_str_equal(broker, live_rabbitmq.title) && i < G_N_ELEMENTS(of_library); i++)
@@ -61,13 +77,13 @@ static void facts_json(struct json *json, const struct prediction *prediction, c
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < facts->list->len; i++) {
         const struct fact *fact = &g_array_index(facts->list, struct fact, i);
-        const char *value = fact_measured(fact, broker);
+        const char *value = fact_measured(fact, facts, broker);
         if (value != NULL && g_strcmp0(value, fact->usual) != 0)
             g_hash_table_add(unusual, fact->name);
     }
     for (guint i = 0; i < facts->list->len; i++) {
         const struct fact *fact = &g_array_index(facts->list, struct fact, i);
-        const char *value = fact_measured(fact, broker);
+        const char *value = fact_measured(fact, facts, broker);
         if (value != NULL && g_hash_table_contains(unusual, fact->name))
             text_add(texts, fact->name, value);
         machine_add(texts, prediction, fact);
