@@ -46,6 +46,24 @@ static const char damaged[] = "duration: 4s\n"
                               "  - {at: 1s, corrupt: n1}\n"
                               "  - {at: 2s, kill: n1, restart: 500ms}\n" WAITS;
 
+static const char fenced[] = "profile: kafka-4\n"
+                             "duration: 30s\n"
+                             "cluster: {nodes: 3}\n"
+                             "queues: {orders: {replication: passive, replicas: 2, min-in-sync: 2, lag-timeout: 2s}}\n"
+                             "producers: {web: {queue: orders, rate: 10/s, retry: {timeout: 500ms}}}\n"
+                             "faults:\n"
+                             "  - {at: 1s, cut: n1 <-> n2, for: 5s}\n"
+                             "  - {at: 10s, kill: n2, restart: 1s}\n" WAITS;
+static const char grouped[] =
+    "duration: 20s\n"
+    "queues: {orders: {kind: log, partitions: 2, retention: {time: 2s}}}\n"
+    "producers: {web: {queue: orders, rate: 10/s}}\n"
+    "consumers: {worker: {queue: orders, count: 2, commit-interval: 500ms, heartbeat-interval: 200ms,\n"
+    "                     session-timeout: 5s, poll-timeout: 5s}}\n"
+    "faults:\n"
+    "  - {at: 1s, kill: consumer worker 1}\n"
+    "  - {at: 10s, stall: consumer worker 2, for: 6s}\n" WAITS;
+
 struct seen {
     enum event_kind awaited;
     int64_t told_ns, triggered_ns; /* NS_NEVER: not yet */
@@ -101,7 +119,11 @@ static void a_fault_is_triggered_when_the_trace_tells_its_event(void **state)
     for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
         if ((event_rows[kind].triggers & ~FAULT_PROGRAM) == 0)
             continue;
-        struct seen seen = run_awaiting(kind > EVENT_BROKEN || kind == EVENT_REJECTED ? ruled : replicated, kind);
+        const char *likely = kind >= EVENT_TRIMMED                           ? grouped
+                             : kind >= EVENT_RETRIED                         ? fenced
+                             : kind > EVENT_BROKEN || kind == EVENT_REJECTED ? ruled
+                                                                             : replicated;
+        struct seen seen = run_awaiting(likely, kind);
         if (seen.told_ns == NS_NEVER)
             seen = run_awaiting(unrouted, kind);
         if (seen.told_ns == NS_NEVER)
