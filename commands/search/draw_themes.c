@@ -416,7 +416,7 @@ static const struct theme themes[] = {
     {2, relays, {{"cut", "leader of <queue> <-> random"}, {"kill|stop|disconnect|2*-", NULL}}},
     {2, relays, {{"2*kill|disconnect", "consumer <consumer>"}, {"kill|stop|disconnect|2*-", "leader of <queue>"}}},
     {2, routes, {{"3*power-off|kill|disconnect", "all"}}},
-    {6, spreads, {{"2*kill|power-off|stop|disconnect", "random"}, {"cut|partition|pause|3*-", NULL}}},
+    {7, spreads, {{"2*kill|power-off|stop|disconnect", "random"}, {"cut|partition|pause|3*-", NULL}}},
     {2, trickles, {{"kill", "followers of <queue>|random"}, {"power-off", "followers of <queue>|random|all"}}},
     {4, deaths, {{"2*kill|2*power-off|disconnect|-", "random"}, {"cut|partition|pause|4*-", NULL}}},
     {3, precedence, {{"2*kill|stop|disconnect|-", "leader of <queue>|random"}, {"cut|kill|stall|alarm|3*-", NULL}}},
