@@ -160,7 +160,7 @@ static void poster_write(struct html *html, const struct chapter *chapter, guint
 
 static bool is_grid(const struct page_block *block)
 {
-    return block->kind == BLOCK_TABLE && block->table.tones != NULL;
+    return block != NULL && block->kind == BLOCK_TABLE && block->table.tones != NULL;
 }
 
 /* Side by side, with the note that follows the last one. */
@@ -174,7 +174,7 @@ static void grids_write(struct html *html, const struct chapter *chapter)
             continue;
         g_string_append(html->out, before);
         table_write(html, block);
-        before = next != NULL && is_grid(next) ? "" : "<div class=\"grids\">";
+        before = is_grid(next) ? "" : "<div class=\"grids\">";
         g_string_append(html->out, *before != '\0' ? "</div>\n" : "");
         if (next != NULL && next->kind == BLOCK_NOTE)
             sentence(html->out, "<p class=\"note\">", next, "</p>\n");

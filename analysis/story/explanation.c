@@ -398,9 +398,9 @@ static bool event_has_frame(const struct event *event, const struct frame *frame
     if (frame_message(frame) != NULL && event->message.sequence != 0)
         return message_same(frame_message(frame), &event->message);
     if (event->kind != EVENT_PROTOCOL)
-        return frame->kind == FRAME_CONFIRM ? event->kind == EVENT_CONFIRMED || event->kind == EVENT_REJECTED ||
-                                                  event->kind == EVENT_RETRIED
-                                            : frame->kind == FRAME_ACK && event->kind == EVENT_ACKNOWLEDGED;
+        return frame->kind == FRAME_CONFIRM
+                   ? event->kind == EVENT_CONFIRMED || event->kind == EVENT_REJECTED || event->kind == EVENT_RETRIED
+                   : frame->kind == FRAME_ACK && event->kind == EVENT_ACKNOWLEDGED;
     if (event->value == STEP_SENDS)
         return (frame->kind == FRAME_RAFT_ENTRY || frame->kind == FRAME_SHIP) &&
                frame->tag + (frame->kind == FRAME_RAFT_ENTRY) == (uint32_t)event->details.position;

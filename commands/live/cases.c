@@ -32,7 +32,7 @@ static bool librdkafka_has(const struct fact *fact, const struct facts *facts)
     bool named = false;
     for (guint i = 0; i < facts->list->len; i++) {
         const struct fact *other = &g_array_index(facts->list, struct fact, i);
-        if (g_str_has_suffix(other->name, ".*.client") && !(named = g_str_equal(other->value, "librdkafka")))
+        if (g_str_has_suffix(other->name, ".*.client") && !(named = g_strcmp0(other->value, "librdkafka") == 0))
             return false;
     }
     if (!named || !(g_str_has_prefix(fact->name, FACT_OF_PRODUCERS) || g_str_has_prefix(fact->name, FACT_OF_CONSUMERS)))

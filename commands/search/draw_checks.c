@@ -96,18 +96,15 @@ static const struct theme_range single[] = {
 
 /* A log with its group. Time-outs end sessions and polls, and let retention act. */
 static const struct theme_range grouped[] = {
-    {IN_SCENARIO, "model", "-"},
-    {IN_SCENARIO, "consumers", "2*1|2"},
-    {IN_CLUSTER, "nodes", "2*1|2"},
-    {IN_QUEUE, "kind", "log"},
-    {IN_QUEUE, "replication", "passive"},
-    {IN_QUEUE, "partitions", "2*-|2"},
-    {IN_CHECK, "timeouts", "-|2*1"},
-    {0},
+    {IN_SCENARIO, "model", "-"},          {IN_SCENARIO, "consumers", "2*1|2"},
+    {IN_CLUSTER, "nodes", "2*1|2"},       {IN_QUEUE, "kind", "log"},
+    {IN_QUEUE, "replication", "passive"}, {IN_QUEUE, "partitions", "2*-|2"},
+    {IN_CHECK, "timeouts", "-|2*1"},      {0},
 };
 
 const struct theme check_themes[] = {
-    {.weight = 5, .ranges = passive}, {.weight = 2, .ranges = resets}, {.weight = 3, .ranges = quorum},
-    {.weight = 1, .ranges = active},  {.weight = 2, .ranges = single}, {.weight = 2, .ranges = fenced},
+    {.weight = 5, .ranges = passive}, {.weight = 2, .ranges = resets},
+    {.weight = 3, .ranges = quorum},  {.weight = 1, .ranges = active},
+    {.weight = 2, .ranges = single},  {.weight = 2, .ranges = fenced},
     {.weight = 2, .ranges = grouped}, {0},
 };

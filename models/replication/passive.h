@@ -99,12 +99,12 @@ enum notice {
 
 /* Another node, as one queue of this node sees it. Only a leader uses the numbers and `state`. */
 struct remote {
-    uint64_t acked;  /* the operations up to this one are safe there */
+    uint64_t acked; /* the operations up to this one are safe there */
     union {
         uint64_t target; /* it has caught up when it acknowledges this operation */
         uint64_t filled; /* REMOTE_COPIES of a partition: it has the records up to so many bytes */
     };
-    uint64_t next;   /* the next operation to send */
+    uint64_t next; /* the next operation to send */
     union {
         struct {             /* REMOTE_COPIES */
             uint64_t copied; /* the places up to this one were sent */
@@ -428,9 +428,9 @@ void fencing_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_ev
 void fencing_heard(struct node *node, uint16_t queue, uint16_t peer, const struct passive_sessions *sessions);
 /* False: the node needs no SESSIONS. */
 bool fencing_tell(struct node *node, uint16_t queue, uint16_t peer, struct passive_sessions *ret_sessions);
-void fencing_timer(struct node *node, uint16_t queue);                      /* BROKER_TIMER_SESSIONS */
+void fencing_timer(struct node *node, uint16_t queue);                     /* BROKER_TIMER_SESSIONS */
 void fencing_follow(struct node *node, uint16_t queue, uint64_t complete); /* with the leader's last operation */
-void fencing_stop(struct node *node, uint16_t queue);                       /* the node will stop */
+void fencing_stop(struct node *node, uint16_t queue);                      /* the node will stop */
 void fencing_review(struct step *step, uint16_t queue);
 uint32_t fencing_awaiting(const struct node *node, uint16_t queue); /* controllers that wait for the last leader */
 uint32_t fencing_electable(const struct node *node, const struct replica *replica);
@@ -447,7 +447,7 @@ void lag_removed(struct step *step, uint16_t queue); /* a new in-sync set is pro
 
 /* passive_producers.c. All need settings.remembers. */
 void producers_entered(struct node *node, uint16_t queue, const struct message *message);
-void producers_undo(struct step *step, uint16_t queue, const struct message *message); /* one output */
+void producers_undo(struct step *step, uint16_t queue, const struct message *message);                 /* one output */
 void producers_left(struct node *node, uint16_t queue, uint64_t place, const struct message *message); /* a leader */
 /* The next part of a copy. False: it has all producers. */
 bool producers_copy(const struct node *node, uint16_t queue, struct remote *remote, struct passive_producer *ret_part);

@@ -259,8 +259,8 @@ static void link_verify(struct shadow *shadow, uint32_t index)
     struct shadow_link *link = &shadow->link[index];
     bool backs_off = link->errored && shadow->producer.flying == 0;
     bool waits = (link->state == SHADOW_DOWN || link->cancelled || backs_off) && !link->gave_up;
-    bool busy = (shadow->config->shares_thread && shadow_is_armed(shadow, TIMER_SERVICE)) ||
-                (backs_off && shadow->continues);
+    bool busy =
+        (shadow->config->shares_thread && shadow_is_armed(shadow, TIMER_SERVICE)) || (backs_off && shadow->continues);
     DEMAND(!link->must_close, "a client closes a connection that it cannot use");
     DEMAND(shadow_is_armed(shadow, TIMER_RECONNECT + index) ? waits : !waits || busy,
            "a client waits for its next attempt exactly while it lacks a connection or a subscription");
