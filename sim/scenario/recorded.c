@@ -177,16 +177,31 @@ static bool case_differs_in(const struct recorded_case *recorded, const char *fi
     return false;
 }
 
-/* Whether `one` is nearer than `other` in its faults or in a fact, and further in no fact. */
-static bool case_is_nearer(const struct facts *facts, const struct recorded_case *one,
-                           const struct recorded_case *other)
+/* The facts of a queue beside the recorded cases with its replication. */
+struct comparing {
+    const struct facts *facts;
+    const GPtrArray *cases;
+    double *distances; /* by case and fact; 0: not computed yet */
+};
+
+static double distance_at(const struct comparing *comparing, guint recorded, guint fact)
 {
-    bool nearer = !g_str_equal(one->faults, other->faults);
-    if (nearer && !g_str_equal(one->faults, facts->faults))
+    const GArray *list = comparing->facts->list;
+    double *distance = &comparing->distances[(size_t)recorded * list->len + fact];
+    if (*distance == 0)
+        *distance = fact_distance(&g_array_index(list, struct fact, fact), comparing->cases->pdata[recorded]);
+    return *distance;
+}
+
+/* Whether the case `one` is nearer than `other` in its faults or in a fact, and further in no fact. */
+static bool case_is_nearer(const struct comparing *comparing, guint one, guint other)
+{
+    const char *faults = ((const struct recorded_case *)comparing->cases->pdata[one])->faults;
+    bool nearer = !g_str_equal(faults, ((const struct recorded_case *)comparing->cases->pdata[other])->faults);
+    if (nearer && !g_str_equal(faults, comparing->facts->faults))
         return false;
-    for (guint i = 0; i < facts->list->len; i++) {
-        const struct fact *fact = &g_array_index(facts->list, struct fact, i);
-        double of_one = fact_distance(fact, one), of_other = fact_distance(fact, other);
+    for (guint i = 0; i < comparing->facts->list->len; i++) {
+        double of_one = distance_at(comparing, one, i), of_other = distance_at(comparing, other, i);
         if (of_one > of_other)
             return false;
         nearer |= of_one < of_other;
@@ -194,21 +209,20 @@ static bool case_is_nearer(const struct facts *facts, const struct recorded_case
     return nearer;
 }
 
-static bool doubt_is_refuted(const struct recorded_doubt *doubt, const GPtrArray *cases, const struct facts *facts)
+static bool doubt_is_refuted(const struct comparing *comparing, guint recorded, const char *figure)
 {
-    for (guint i = 0; i < cases->len; i++) {
-        const struct recorded_case *other = cases->pdata[i];
-        if (!case_differs_in(other, doubt->difference->figure) && case_is_nearer(facts, other, doubt->recorded))
+    for (guint i = 0; i < comparing->cases->len; i++)
+        if (!case_differs_in(comparing->cases->pdata[i], figure) && case_is_nearer(comparing, i, recorded))
             return true;
-    }
     return false;
 }
 
-static void doubts_add(struct coverage *coverage, const GPtrArray *cases, const struct facts *facts,
+/* `recorded`: the position of doubt.recorded among the cases. */
+static void doubts_add(struct coverage *coverage, const struct comparing *comparing, guint recorded,
                        struct recorded_doubt doubt)
 {
     for (doubt.difference = doubt.recorded->differences; doubt.difference->figure != NULL; doubt.difference++)
-        if (!doubt_is_refuted(&doubt, cases, facts))
+        if (!doubt_is_refuted(comparing, recorded, doubt.difference->figure))
             g_array_append_val(coverage->doubts, doubt);
 }
 
@@ -225,6 +239,8 @@ void coverage_init(struct coverage *coverage)
 void coverage_add(struct coverage *coverage, const GPtrArray *cases, const struct facts *facts, uint32_t queue)
 {
     g_autoptr(GPtrArray) kin = cases_with(cases, facts->replication, NULL), alike = g_ptr_array_new();
+    g_autofree double *distances = g_new0(double, (size_t)kin->len * facts->list->len);
+    const struct comparing comparing = {facts, kin, distances};
     for (guint i = 0; i < kin->len; i++) {
         const struct recorded_case *recorded = kin->pdata[i];
         if (g_str_equal(recorded->faults, facts->faults))
@@ -232,12 +248,12 @@ void coverage_add(struct coverage *coverage, const GPtrArray *cases, const struc
         if (g_str_equal(recorded->faults, facts->faults) && !g_ptr_array_find(coverage->alike, recorded, NULL))
             g_ptr_array_add(coverage->alike, kin->pdata[i]);
         if (g_str_equal(recorded->faults, FACTS_NO_FAULT))
-            doubts_add(coverage, kin, facts, (struct recorded_doubt){recorded, NULL, queue, UINT32_MAX});
+            doubts_add(coverage, &comparing, i, (struct recorded_doubt){recorded, NULL, queue, UINT32_MAX});
         for (guint n = 0; n < facts->each_fault->len; n++) {
             const struct fact_fault *fault = &g_array_index(facts->each_fault, struct fact_fault, n);
             if (faults_have(recorded->faults, fault->words, ",") ||
                 (fault->akin != NULL && faults_have(recorded->faults, fault->akin, ",")))
-                doubts_add(coverage, kin, facts, (struct recorded_doubt){recorded, NULL, queue, fault->entry});
+                doubts_add(coverage, &comparing, i, (struct recorded_doubt){recorded, NULL, queue, fault->entry});
         }
     }
     if (kin->len == 0)
