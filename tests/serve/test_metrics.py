@@ -19,11 +19,11 @@ class Node:
         self.channel = pika.BlockingConnection(pika.URLParameters(amqp)).channel()
         self.channel.confirm_delivery()
 
-    def value(self, part):
-        """The sum of the series whose name and labels contain this text."""
+    def value(self, part, prefix=("rabbitmq_", "crashq_")):
+        """The sum of the series with this prefix whose name and labels contain this text."""
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(self.url, timeout=60) as answer:
             lines = answer.read().decode().splitlines()
-        return sum(float(line.split()[-1]) for line in lines if part in line and not line.startswith("#"))
+        return sum(float(line.split()[-1]) for line in lines if part in line and line.startswith(prefix))
 
 
 @pytest.fixture
@@ -47,7 +47,8 @@ def test_the_counters_are_those_of_rabbitmq(node):
     channel.basic_reject(channel.basic_get("q")[0].delivery_tag, requeue=False)
     channel.basic_get("q", auto_ack=True)
     wanted = {"received": 11, "confirmed": 8, "returned": 1, "delivered": 3, "acknowledged": 1, "rejected": 1}
-    assert {name: node.value(f"_{name}_total") for name in wanted} == wanted
+    assert {name: node.value(f"_{name}_total", "rabbitmq_global_") for name in wanted} == wanted
+    assert node.value("_returned_total", "rabbitmq_channel_") == 1
     assert node.value("messages_ready") == 4
 
 
