@@ -17,7 +17,7 @@ uint64_t shape_notes_max(const struct scenario *scenario, uint64_t messages);
 void topics_count_members(struct world_shape *shape);
 
 /* Replaces the promises of a queue by those of a partition or a group. `question` is that of the partition. */
-void topic_promise(struct world_shape *shape, uint32_t queue, const struct promise_question *question);
+void topic_promise(struct world_shape *shape, uint32_t number, const struct promise_question *question);
 /* After all of them, and after `recovery_ns`. */
 void topics_finish_promises(struct world_shape *shape);
 
