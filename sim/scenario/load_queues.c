@@ -97,8 +97,6 @@ static void election_read(struct loading *loading, const struct tree_node *map, 
         queue->on_suspect = queue->on_disconnect;
 }
 
-#define QUORUM_DELIVERY_LIMIT 20 /* as in RabbitMQ 4 */
-
 /* To the broker, a quorum queue is one whose leader needs a majority for each message. It writes all messages to disk.
  * */
 static void quorum_read(struct loading *loading, const struct tree_node *map, struct scenario_queue *queue)

@@ -42,6 +42,13 @@ static bool returns_nothing(const struct usage *usage, uint32_t queue)
     return !usage->acknowledged[queue];
 }
 
+/* The default of a quorum queue gets no note, like any other default. */
+static bool limits_nothing(const struct usage *usage, uint32_t queue)
+{
+    const struct scenario_queue *it = &usage->scenario->queues[queue];
+    return returns_nothing(usage, queue) && !(it->quorum && it->delivery_limit == QUORUM_DELIVERY_LIMIT);
+}
+
 static bool answers_for_itself(const struct usage *usage, uint32_t queue)
 {
     return usage->scenario->node_count == 1 || usage->scenario->queues[queue].replication == REPLICATION_ACTIVE;
@@ -298,7 +305,7 @@ static const struct {
     {IN_QUEUE, NULL, "unavailable", NULL, answers_for_itself,
      "only other nodes answer so, and only for queues that are not active"},
     {IN_QUEUE, NULL, "failover", NULL, is_not_forwarded, "no node forwards to this queue; see 'cluster.routing'"},
-    {IN_QUEUE, NULL, "delivery-limit", "unlimited", returns_nothing,
+    {IN_QUEUE, NULL, "delivery-limit", "unlimited", limits_nothing,
      "only consumers with 'ack: manual' return messages, and the queue has none"},
     {IN_QUEUE, NULL, "counted-requeues", NULL, has_no_delivery_limit, "the queue has no 'delivery-limit'"},
     {IN_QUEUE, NULL, "counted-lost-nodes", NULL, has_no_delivery_limit, "the queue has no 'delivery-limit'"},

@@ -11,6 +11,8 @@
 #include "sim/scenario/problem.h"
 #include "sim/scenario/yaml_tree.h"
 
+#define QUORUM_DELIVERY_LIMIT 20 /* as in RabbitMQ 4 */
+
 struct loading {
     struct scenario *scenario; /* the scenario itself, then each variant */
     struct problems problems;
