@@ -67,7 +67,7 @@ static void set_add(GPtrArray *sets, const char *section, const char *name, cons
     g_ptr_array_add(sets, g_strconcat(path, ".", setting, NULL));
 }
 
-/* What the new replicas need besides, in settings of their own, so that the plan names it. */
+/* Adds the further settings that new replicas need. Each is a separate change, so that the plan lists it. */
 static void implied_sets(const struct remedy_target *target, GPtrArray *sets)
 {
     const struct scenario_queue *queue = queue_of(target);

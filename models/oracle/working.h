@@ -1,4 +1,4 @@
-/* What a set of working nodes can do for a queue: elect its leader, serve it, and confirm. */
+/* Tests whether a set of working nodes can elect the leader of a queue, serve the queue, and confirm publishes. */
 #ifndef CRASHQ_ORACLE_WORKING_H
 #define CRASHQ_ORACLE_WORKING_H
 

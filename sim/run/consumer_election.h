@@ -1,5 +1,5 @@
 /* `election.consumers: separate`: the state of a queue's consumers has a Raft group of its own, as in NATS
- * (processClusterCreateConsumer in jetstream_cluster.go, 2.9.10 and 2.15.3). It has the same nodes and timeouts as the
+ * (processClusterCreateConsumer in jetstream_cluster.go, 2.15.3). It has the same nodes and timeouts as the
  * queue, but nothing makes both elections end at the same time.
  *
  * Nothing is delivered until the later election has ended. An acknowledgement is a plain message to the leader of that

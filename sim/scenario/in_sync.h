@@ -30,7 +30,7 @@ static inline bool scenario_meets_leader(const struct scenario *scenario, const 
            scenario->model == MODEL_BROKER;
 }
 
-/* What a confirm to this producer waits for. Never ACKS_AUTO. */
+/* Returns the `acks` of a producer, with ACKS_AUTO resolved to one of the other values. */
 static inline enum scenario_acks scenario_acks(const struct scenario *scenario,
                                                const struct scenario_producer *producer)
 {
@@ -59,7 +59,7 @@ static inline bool scenario_deduplicates(const struct scenario *scenario, const 
            producer->persistent && scenario->queues[producer->queue].durable && scenario->guest == NULL;
 }
 
-/* Whether its messages enter and are confirmed whatever the followers do. */
+/* Whether the leader accepts the messages of this producer without waiting for any follower. */
 static inline bool scenario_confirms_early(const struct scenario *scenario, const struct scenario_producer *producer)
 {
     return scenario_meets_leader(scenario, producer) &&
