@@ -140,7 +140,10 @@ static void recv_input(struct step *step, const struct broker_input *in)
         recv_timer(step, in->timer);
         return;
     case INPUT_SYNCED:
-        fsync_done(step, in->value);
+        if (!fsync_done(step, in->value)) {
+            replication_views_synced(step->node, in->value);
+            return;
+        }
         replication_synced(step->node);
         leaders_synced(step->node);
         return;

@@ -1,7 +1,11 @@
 /* The leader of a partition sends its records to the members that fetch them.
  *
  * Kafka holds a fetch until it has data, and the member asks again at once. Here a member grants credit, and the leader
- * sends each record as soon as all replicas in sync have it. FRAME_MORE joins the records of one response. */
+ * sends each record as soon as all replicas in sync have it. FRAME_MORE joins the frames of one response.
+ *
+ * A follower answers fetches, too, unless they name an old term (Partition.scala: checkCurrentLeaderEpoch). So a member
+ * without FETCH_DETECTS stays at a former leader, and gets nothing until this node has the records of the new one. Here
+ * the node then sends it to the leader. */
 #include "models/broker/topics.h"
 
 static struct reader *reader_find(const struct node *node, uint16_t queue, uint16_t slot)
@@ -18,12 +22,16 @@ void reader_forget(struct node *node, uint16_t queue, uint16_t slot)
     topic_use(node, slot, queue, false);
 }
 
-void readers_dismiss(struct step *step, uint16_t queue)
+void readers_dismiss(struct step *step, uint16_t queue, bool all)
 {
     struct node *node = step->node;
-    uint64_t slot;
-    for (uint32_t at; omap_ceiling(&node->pool.arena, &topic_at(&node->pool, queue)->readers, 0, &slot, &at);) {
-        topic_refer(step, (uint16_t)slot, queue, ((const struct reader *)object_at(node, at))->round);
+    const struct omap *readers = &topic_at(&node->pool, queue)->readers;
+    uint64_t slot = 0;
+    for (uint32_t at; omap_ceiling(&node->pool.arena, readers, slot, &slot, &at); slot++) {
+        const struct reader *reader = object_at(node, at);
+        if (!all && !(reader->flags & FETCH_DETECTS))
+            continue;
+        topic_refer(step, (uint16_t)slot, queue, reader->round);
         reader_forget(node, queue, (uint16_t)slot);
     }
 }
@@ -36,8 +44,12 @@ static void reader_seek(struct step *step, uint16_t queue, uint16_t slot, uint64
                                       leadership_at(node, queue)->hidden);
     uint64_t before = partition_term_before(&node->pool, topic_at(&node->pool, queue), seek.cursor.offset);
     reader->cursor = seek.cursor;
+    struct cursor ahead = seek.cursor;
+    bool more = reader->credit > 0 && partition_read(&node->pool, queue_at(node, queue), &ahead,
+                                                     leadership_at(node, queue)->hidden, &(struct message){0});
     connection_send(step, slot,
                     &(struct frame){.kind = FRAME_FETCHING,
+                                    .flags = more ? FRAME_MORE : 0,
                                     .queue = queue,
                                     .count = seek.cause,
                                     .tag = seek.cursor.offset,
@@ -57,7 +69,8 @@ static bool fetch_begin(struct step *step, uint16_t slot, const struct frame *fr
         return false;
     }
     uint32_t at = pool_take(&node->pool, UNITS_OF(struct reader));
-    *(struct reader *)object_at(node, at) = (struct reader){.round = frame->epoch, .flags = frame->flags};
+    *(struct reader *)object_at(node, at) =
+        (struct reader){.round = frame->epoch, .credit = frame->count, .flags = frame->flags};
     pool_put(&node->pool, &topic->readers, slot, at);
     topic_use(node, slot, frame->queue, true);
     reader_seek(step, frame->queue, slot, frame->tag, frame->message.epoch);
@@ -73,9 +86,9 @@ void recv_fetch(struct step *step, uint16_t slot, const struct frame *frame)
     if ((frame->flags & FETCH_BEGINS) && !fetch_begin(step, slot, frame))
         return;
     struct reader *reader = reader_find(node, frame->queue, slot);
-    if (reader == NULL || reader->round != frame->epoch)
+    if (reader == NULL || reader->round != frame->epoch || topic_at(&node->pool, frame->queue)->term == 0)
         return;
-    reader->credit += frame->count;
+    reader->credit += (frame->flags & FETCH_BEGINS) ? 0 : frame->count;
     topic_at(&node->pool, frame->queue)->partition.read[frame->consumer] =
         frame->hint < reader->cursor.offset ? frame->hint : reader->cursor.offset;
     work_add(node, WORK_DELIVER, frame->queue);

@@ -74,7 +74,8 @@ void topics_finish(struct step *step)
 
 /* ---- the life of a leader ---- */
 
-/* A leader without a majority keeps its records, but forgets its members, who will come again. */
+/* A leader without a majority keeps its records, but forgets its members, who will come again. A check needs
+ * no readers that stay at a former leader, because it delays each MOVED by itself. */
 void topic_review(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
@@ -82,8 +83,12 @@ void topic_review(struct step *step, uint16_t queue)
     const struct leadership *leadership = leadership_at(node, queue);
     bool partition = topic->config.role == TOPIC_PARTITION;
     uint64_t term = leadership->stage >= (partition ? LEAD_ACTIVE : LEAD_SERVING) ? leadership->term : 0;
-    if (topic->term != 0 && (topic->term != term || leadership->stage != LEAD_SERVING))
-        (partition ? readers_dismiss : coordinator_dismiss)(step, queue);
+    bool ends = topic->term != 0 && (topic->term != term || leadership->stage != LEAD_SERVING);
+    bool begins = term != 0 && topic->term != term;
+    if (partition && (ends || begins))
+        readers_dismiss(step, queue, begins || !topic->config.timed || !replication_may_follow(node, queue));
+    else if (ends)
+        coordinator_dismiss(step, queue);
     if (topic->term != 0 && topic->term != term)
         topic_end(&node->pool, queue_at(node, queue));
     if (topic->term == term)
@@ -204,6 +209,8 @@ void topic_work(struct step *step, uint16_t queue)
     const struct topic *topic = topic_at(&step->node->pool, queue);
     if (topic->term != 0)
         (topic->config.role == TOPIC_PARTITION ? partition_work : coordinator_work)(step, queue);
+    else if (topic->readers.count > 0 && replication_is_current(step->node, queue))
+        readers_dismiss(step, queue, true);
     if (!step->exhausted)
         work_done(step->node, WORK_DELIVER, queue);
 }

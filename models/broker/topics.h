@@ -71,7 +71,7 @@ void topics_move(struct mover *mover, struct node *node); /* completes a canonic
 /* readers.c */
 void recv_fetch(struct step *step, uint16_t slot, const struct frame *frame);
 void readers_send(struct step *step, uint16_t queue);
-void readers_dismiss(struct step *step, uint16_t queue);
+void readers_dismiss(struct step *step, uint16_t queue, bool all); /* otherwise only those that name terms */
 void reader_forget(struct node *node, uint16_t queue, uint16_t slot);
 
 /* coordinator.c */

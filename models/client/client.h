@@ -113,7 +113,10 @@ struct client_config {
     uint32_t prefetch;       /* consumer; 0: unlimited */
     uint32_t dedupe_window;  /* consumer: number of messages remembered; 0: none */
     uint32_t reject_ppm;     /* consumer: share of messages that it rejects */
-    uint32_t ack_again_ppm;  /* consumer: share of acks that it sends twice by mistake (a broker answers 406) */
+    union {
+        uint32_t ack_again_ppm; /* consumer: share of acks that it sends twice by mistake (a broker answers 406) */
+        uint32_t check_ms;      /* producer: it notices a retry timeout at multiples of this time; 0: at once */
+    };
     uint16_t ack_every;      /* consumer: messages covered by one ack, at most `prefetch`; 0 means 1 */
     uint8_t acks_needed;     /* producer with `replicas`: confirms needed for each message; 0: from all connected
                                 replicas */

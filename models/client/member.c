@@ -14,9 +14,8 @@
 uint64_t member_bytes(const struct member_config *config)
 {
     uint64_t sets = (uint64_t)SHARE_SETS * bitset_words(config->partitions) * sizeof(uint64_t);
-    return config->partitions == 0
-               ? 0
-               : sizeof(struct member) + (config->partitions + UINT64_C(1)) * sizeof(struct share) + sets;
+    uint64_t bytes = sizeof(struct member) + (config->partitions + UINT64_C(1)) * sizeof(struct share) + sets;
+    return config->partitions == 0 ? 0 : (bytes + UNIT_BYTES - 1) / UNIT_BYTES * UNIT_BYTES;
 }
 
 bool member_afford(struct step *step)
@@ -172,7 +171,7 @@ static void buffer_clear_revoked(struct client *client)
         held_give(client, ref);
     }
     member->buffer = kept;
-    member->ready &= kept.first.at != 0;
+    member->ready = kept.first.at != 0;
     member->revoked = 0;
 }
 

@@ -31,7 +31,7 @@ struct bookmark {
     uint64_t offset, term;
 };
 
-/* A partition, as the member knows it. The share of the coordinator uses only `round`, `node`, `state` and `hinted`. */
+/* A partition, as the member knows it. The share of the coordinator has no offsets and no records. */
 struct share {
     struct bookmark polled;     /* the next poll begins here. Before the member owns it: the group's commit */
     struct bookmark fetched;    /* the next record to arrive */
@@ -47,7 +47,8 @@ struct share {
     uint8_t owned;
     uint8_t granted; /* it has the partition in the newest assignment */
     uint8_t ends;    /* `node` still sends its records */
-    uint8_t reserved[5];
+    uint8_t named;   /* SHARE_WAITS: 1 + the leader in the last hint, whose connection had failed; 0: none */
+    uint8_t reserved[4];
 };
 
 enum share_set {
@@ -55,6 +56,7 @@ enum share_set {
     SET_POLLED,  /* `polled` has moved since the last commit */
     SET_COMMIT,  /* COMMIT_DUE */
     SET_CHANGES, /* `owned` must follow `granted` */
+    SET_AWAITED, /* its part of a response has not ended */
     SHARE_SETS,
 };
 

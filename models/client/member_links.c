@@ -37,6 +37,9 @@ static void share_become(struct client *client, uint32_t partition, enum share_s
     struct share *share = share_at(client, partition);
     member_of(client)->waiting += (uint32_t)(state == SHARE_WAITS) - (share->state == SHARE_WAITS);
     share->state = (uint8_t)state;
+    share->named = 0;
+    if (partition < member_config(client)->partitions)
+        share_mark(client, SET_AWAITED, partition, state == SHARE_ASKED);
 }
 
 void share_ask(struct client *client, uint32_t partition)
@@ -78,6 +81,7 @@ static void share_search(struct client *client, uint32_t partition, uint64_t hin
         share->node = (uint8_t)((share->node + 1U) % brokers);
     while ((failed >> share->node & 1) != 0 && failed + 1 != 1U << brokers);
     share_become(client, partition, SHARE_WAITS);
+    share->named = hint != 0 && hint <= brokers && (failed >> (hint - 1) & 1) != 0 ? (uint8_t)hint : 0;
 }
 
 static void backoff_end(struct client *client)
@@ -123,6 +127,14 @@ void member_disconnect(struct step *step, uint32_t node)
     link_end(step, node);
 }
 
+/* The search ends its back-off when the node that it was told of is back. */
+static void link_returned(struct client *client, uint32_t node)
+{
+    for (uint32_t partition = 0; partition <= member_config(client)->partitions; partition++)
+        if (share_at(client, partition)->named == 1 + node)
+            share_search(client, partition, 1 + node);
+}
+
 static void link_resume(struct client *client, uint32_t node)
 {
     member_of(client)->blocked &= (uint16_t)~node_bit(node);
@@ -153,6 +165,8 @@ void links_input(struct step *step)
         member->open |= node_bit(node);
         member->connecting &= (uint16_t)~node_bit(node);
         member->failed &= (uint16_t)~node_bit(node);
+        if (member->waiting > 0)
+            link_returned(step->client, node);
         link_resume(step->client, node);
     }
 }
@@ -237,6 +251,17 @@ static bool buffer_add(struct client *client, const struct message *message, uin
     return true;
 }
 
+/* One response of a node has the records of all its partitions (AbstractFetch.java: prepareFetchRequests). */
+static bool response_is_whole(const struct client *client, uint32_t node)
+{
+    const uint64_t *awaited = share_set(client, SET_AWAITED);
+    uint32_t partitions = member_config(client)->partitions;
+    for (uint32_t each = 0; (each = bitset_next(awaited, partitions, each)) != BITSET_NONE; each++)
+        if (share_at(client, each)->node == node)
+            return false;
+    return true;
+}
+
 /* The application learns of a new offset after the records that came before. */
 static bool partition_receive(struct client *client, uint32_t partition, const struct frame *frame)
 {
@@ -247,15 +272,17 @@ static bool partition_receive(struct client *client, uint32_t partition, const s
             return false;
         share->fetched = (struct bookmark){frame->tag + 1, frame->count};
         share->buffered++;
-        member->ready |= ++member->buffered >= member_config(client)->poll_records || !(frame->flags & FRAME_MORE);
+        member->ready |= ++member->buffered >= member_config(client)->poll_records;
     } else if (frame->count != SEEK_AS_ASKED) {
         struct message note = {.route = frame->queue, .flags = MESSAGE_NOTE, .priority = (uint8_t)frame->count};
         if (!buffer_add(client, &note, frame->tag, frame->message.epoch))
             return false;
         share->fetched = (struct bookmark){frame->tag, frame->message.epoch};
         share->committed = share->committed < frame->tag ? share->committed : frame->tag;
-        member->ready = 1;
     }
+    bool more = (frame->flags & FRAME_MORE) != 0;
+    share_mark(client, SET_AWAITED, partition, more);
+    member->ready |= !more && member->buffer.first.at != 0 && response_is_whole(client, share->node);
     return true;
 }
 

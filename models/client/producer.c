@@ -1,5 +1,6 @@
 /* A producer: it attempts messages when they come due, sends them in order as fast as the connection, its window and
  * max-in-flight permit, and keeps them until they are answered. */
+#include "models/base/units.h"
 #include "models/client/client_block.h"
 
 static struct message producer_message(const struct client *client, const struct outgoing_copy *copy)
@@ -233,6 +234,22 @@ static const struct publish *link_oldest(const struct client *client, uint32_t i
     return waits ? &outgoing_at(client, link->waiting)->publish[index] : NULL;
 }
 
+/* librdkafka ends a request with the deadline of its first message (rdkafka_request.c: rd_kafka_ProduceRequest), and
+ * looks for such requests each second. So old messages that were sent again time out at each check. */
+static int64_t producer_retry_ns(const struct client *client, int64_t sent_ns)
+{
+    const struct client_config *config = &client->config;
+    int64_t due_ns = ns_later(sent_ns, config->retry_timeout_ns), check_ns = config->check_ms * NS_PER_MS;
+    if (check_ns == 0)
+        return due_ns;
+    if (client_retries(config) && config->deadline_ns != 0) {
+        int64_t arrived_ns = outgoing_at(client, link_at(client, 0)->waiting)->publish[1].sent_ns;
+        int64_t expires_ns = ns_later(arrived_ns, config->deadline_ns);
+        due_ns = expires_ns < sent_ns ? sent_ns : expires_ns < due_ns ? expires_ns : due_ns;
+    }
+    return ns_later(due_ns - due_ns % check_ns, check_ns);
+}
+
 static void producer_retry_arm(struct step *step)
 {
     struct client *client = step->client;
@@ -251,7 +268,7 @@ static void producer_retry_arm(struct step *step)
         const struct publish *oldest = link_oldest(client, link);
         link_at(client, link)->retry_tag = oldest != NULL && oldest->sent_ns == sent_ns ? oldest->tag : 0;
     }
-    client_arm(step, TIMER_RETRY, OUTPUT_TIMEOUT, sent_ns - step->in->now_ns + client->config.retry_timeout_ns);
+    client_arm(step, TIMER_RETRY, OUTPUT_TIMEOUT, producer_retry_ns(client, sent_ns) - step->in->now_ns);
 }
 
 static void producer_retry_forget(struct step *step)

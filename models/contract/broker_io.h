@@ -281,6 +281,7 @@ enum record_flag {
     RECORD_REPEATED = 2,  /* RAFT_ENTRY: it was performed at an earlier record */
     RECORD_COMMAND = 16,  /* RAFT_ENTRY: the entry is a published message */
     RECORD_TERM = 32,     /* RAFT_ENTRY: it is the first one of a leader, and has no command */
+    RECORD_DETACHED = 64, /* VIEW: a power loss has taken records before it (OUTPUT_VIEWS), so its position is void */
     RECORD_REPLACED = 128, /* any kind: it is the first record on a disk that was empty after a later boot */
 };
 
@@ -378,7 +379,7 @@ enum observation_kind {
     OBSERVE_LOST,   /* the client noticed the end of `connection`, or closed it */
     /* by the host */
     OBSERVE_CRASHED, /* `actor` stopped. A node: value: 0: its process, 1: its machine; position: the end of the last
-                        complete record that survives, 0: none does */
+                        complete record that survives, 0: none does; tag: enum crash_flag */
     OBSERVE_STARTED, /* `actor` was started again */
     /* the failure detector of `actor` on `connection` sends a heartbeat if value is 1; tag: 1: nothing was sent since
      * its last decision */
@@ -585,6 +586,9 @@ enum output_flag {
      * */
     OUTPUT_TIMEOUT = 1,
     OUTPUT_PROCESS = 2, /* ARM: a process of the host, such as arrivals, determines the time */
+    /* FSYNC: only the VIEW records become safe, as if they were in a file of their own. A power loss can take the other
+     * records, and then moves these views up, with RECORD_DETACHED */
+    OUTPUT_VIEWS = 4,
 };
 
 /* Unused members are 0, because outputs are compared as bytes. */

@@ -36,5 +36,6 @@ enum crash_flag {                    /* `tag` of OBSERVE_CRASHED */
                   CRASH_DAMAGED = 2, /* the log is damaged, so `position` is 0 */
                   CRASH_EXITED = 4,  /* after INPUT_DISK_FAILED. The disk is as after a power loss, so `value` is 1 */
 };
+#define CRASH_DETACHED_SHIFT 8 /* the rest of `tag`: the number of detached views behind `position` */
 
 #endif

@@ -13,7 +13,7 @@
  *   COMMIT        group      serial  partition  generation  offset   its id     term
  *   LEAVE_GROUP   group      serial                                  its id
  *   leader -> member
- *   FETCHING      partition  round              seek_cause  offset              term
+ *   FETCHING      partition  round              seek_cause  offset              term; MORE: a record follows
  *   FETCHED       partition  round              term        offset              the record; MORE: another one follows
  *   MOVED         either     either                                  1 + leader
  *   GROUP_STATE   group      serial  answer     generation

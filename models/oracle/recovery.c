@@ -18,7 +18,7 @@ void recovery_crashed(struct judgement *judgement)
     struct node_view *node = node_view(judgement->oracle, judgement->seen->actor);
     node->down = node->crashed = 1;
     node->refused = 0;
-    node->log_end = judgement->seen->position;
+    node->log_end = judgement->seen->position + (judgement->seen->tag >> CRASH_DETACHED_SHIFT) * RECORD_MESSAGE_BYTES;
     node->blank |= node->log_end == 0 && judgement->oracle->config.nodes > 1; /* alone, it needs no vote */
 }
 

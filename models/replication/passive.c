@@ -111,7 +111,8 @@ static void passive_init(struct node *node, uint16_t queue, const struct broker_
 }
 
 /* The newest VIEW contains the term, the vote, the view and the position of this node at that time. The numbered
- * records behind it continue the position; they have the low half of their number. */
+ * records behind it continue the position; they have the low half of their number. A detached VIEW
+ * leaves the position as it is. */
 static enum refuse_reason passive_recover(struct node *node, const struct record *record)
 {
     struct replica *replica = replica_at(node, record->queue);
@@ -128,14 +129,17 @@ static enum refuse_reason passive_recover(struct node *node, const struct record
         return REFUSE_CORRUPT;
     struct replica_report stored = replica_report_decode(&record->view);
     replica->view = stored.view;
-    replica->history.last = stored.last;
+    bool placed = (record->flags & RECORD_DETACHED) == 0;
+    if (placed) {
+        replica->history.last = stored.last;
+        replica->unplaced = (record->flags & RECORD_COPYING) != 0;
+    }
     replica->term = record->place;
     replica->voted = (uint16_t)record->index;
-    replica->unplaced = (record->flags & RECORD_COPYING) != 0;
     replica->disk_lost = (record->flags & RECORD_LOST) != 0;
     if (replica->settings.fences)
-        extension_at(node, record->queue)->flushed = (record->flags & RECORD_FLUSHED) != 0;
-    if (!replica->settings.remembers)
+        extension_at(node, record->queue)->flushed = placed && (record->flags & RECORD_FLUSHED) != 0;
+    if (!replica->settings.remembers && placed)
         log_pin(node, record->queue, node->log.end - record->length);
     return REFUSE_NOTHING;
 }
@@ -182,7 +186,7 @@ void replica_boot(struct step *step, uint16_t queue)
         history_reset(node, queue, replica->history.last);
         replica->view_unsafe = replica->data_unsafe = node->log.end;
         work_add(node, WORK_SYNC, queue);
-        fsync_hurry(step);
+        (replica->settings.fences ? fsync_hurry_views : fsync_hurry)(step);
     }
     replica->term_seen = replica->term;
     if (replica->settings.fences)
@@ -255,18 +259,23 @@ static void passive_syncing(struct node *node, uint16_t queue)
         as_follower(replica)->syncing = as_follower(replica)->owes_ack ? 1 + replica->history.last.index : 0;
 }
 
-static void passive_synced(struct node *node, uint16_t queue)
+void replica_synced(struct node *node, uint16_t queue, uint64_t safe)
 {
     struct replica *replica = replica_at(node, queue);
-    if (replica->data_unsafe <= node->log.synced)
+    if (replica->data_unsafe <= safe)
         replica->data_unsafe = 0;
-    if (replica->view_unsafe != 0 && replica->view_unsafe <= node->log.synced) {
+    if (replica->view_unsafe != 0 && replica->view_unsafe <= safe) {
         replica->view_unsafe = 0;
         replica_changed(node, queue);
     }
     if (role_follows(replica))
         follow_synced(node, queue);
     work_change(node, WORK_SYNC, queue, replica->data_unsafe != 0 || replica->view_unsafe != 0);
+}
+
+static void passive_synced(struct node *node, uint16_t queue)
+{
+    replica_synced(node, queue, node->log.synced);
 }
 
 /* ---- timers ---- */

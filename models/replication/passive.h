@@ -83,6 +83,7 @@ enum remote_flag {
     REMOTE_COPY_BEGUN = 8, /* COPY_BEGIN was sent */
     REMOTE_HAS_LEADER = 16,
     REMOTE_SUCCESSOR = 32, /* the next JOIN asks it to start an election (passive_hand_over.c) */
+    REMOTE_RECENT = 64,    /* it was in sync until it was fenced, and does not lag yet (passive_lag.c) */
 };
 
 /* The messages that wait for a connection, in the order in which they are sent. */
@@ -376,6 +377,7 @@ static inline uint32_t nodes_controlling(const struct node *node)
 void replica_boot(struct step *step, uint16_t queue);                 /* has no effect after the first call */
 uint64_t replica_last_place(const struct node *node, uint16_t queue); /* of its messages */
 void replica_changed(struct node *node, uint16_t queue);              /* requests a review */
+void replica_synced(struct node *node, uint16_t queue, uint64_t safe); /* all that it needs, up to this position */
 void remote_notify(struct node *node, uint16_t queue, uint16_t peer, enum notice notice);
 void remotes_notify(struct node *node, uint16_t queue, enum notice notice);
 
@@ -433,6 +435,7 @@ void fencing_follow(struct node *node, uint16_t queue, uint64_t complete); /* wi
 void fencing_stop(struct node *node, uint16_t queue);                      /* the node will stop */
 void fencing_review(struct step *step, uint16_t queue);
 uint32_t fencing_awaiting(const struct node *node, uint16_t queue); /* controllers that wait for the last leader */
+bool fencing_admits(const struct node *node, uint16_t queue, uint16_t peer); /* most controllers hear it */
 uint32_t fencing_electable(const struct node *node, const struct replica *replica);
 uint16_t fencing_preferred(const struct replica *replica, uint32_t nodes); /* NODES_MAX: `nodes` is empty */
 uint16_t fencing_next_leader(const struct node *node, const struct replica *replica);
@@ -443,6 +446,7 @@ uint16_t fencing_eligible(const struct replica *replica, uint32_t in_sync);
 void lag_review(struct step *step, uint16_t queue, bool in_step); /* `in_step`: the timer has just fired */
 void lag_check(struct step *step, uint16_t queue);                /* BROKER_TIMER_LAG */
 void lag_acknowledged(struct node *node, uint16_t queue, uint16_t peer);
+void lag_fenced(struct node *node, uint16_t queue, uint32_t members); /* they are about to leave the in-sync set */
 void lag_removed(struct step *step, uint16_t queue); /* a new in-sync set is proposed */
 
 /* passive_producers.c. All need settings.remembers. */

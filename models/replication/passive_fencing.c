@@ -119,6 +119,16 @@ bool fencing_tell(struct node *node, uint16_t queue, uint16_t peer, struct passi
     return true;
 }
 
+bool fencing_admits(const struct node *node, uint16_t queue, uint16_t peer)
+{
+    const struct extension *extension = extension_at(node, queue);
+    uint32_t hearing = nodes_present(node);
+    for (uint16_t controller = 0; controller < node->nodes; controller++)
+        if ((extension->said[controller].missed | extension->said[controller].unmet) >> peer & 1)
+            hearing &= ~(uint32_t)node_bit(controller);
+    return is_majority(node, hearing) && !(node->suspected >> peer & 1);
+}
+
 void fencing_timer(struct node *node, uint16_t queue)
 {
     extension_at(node, queue)->said[node->node].unmet = 0;

@@ -71,6 +71,8 @@ static void follow_placed(struct step *step, uint16_t queue, enum placed_by why)
     replica->unplaced = 0;
     history_observe(step, queue, why);
     view_append(step, queue);
+    if (queue_at(node, queue)->keeps && topic_at(&node->pool, queue)->readers.count > 0)
+        work_add(node, WORK_DELIVER, queue);
     if (!fsync_before_confirm(node->log.policy))
         return;
     replica->data_unsafe = node->log.end;

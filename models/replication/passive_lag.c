@@ -4,6 +4,10 @@
  * Like Kafka, a leader checks this every half of that time, so a follower that stands still leaves after 1 to 1.5 times
  * `lag_ns`. The leader needs no clock: it notes its last operation at each check, and demands it two checks later.
  *
+ * A follower that was fenced has left the set, but it counts as caught up until it lags. If the controllers admit it
+ * again before, confirms wait for it, although the leader may not reach it yet (maybeIncrementLeaderHW:
+ * shouldWaitForReplicaToJoinIsr).
+ *
  * All queues share the timer, which runs only while a follower is behind. */
 #include "models/replication/passive.h"
 
@@ -13,7 +17,8 @@ static uint16_t followers_behind(const struct node *node, uint16_t queue, uint64
     uint32_t behind = 0;
     for (uint16_t peer = 0; peer < node->nodes; peer++) {
         const struct remote *remote = remote_at(node, queue, peer);
-        bool awaited = (replica_at(node, queue)->view.in_sync >> peer & 1) || (remote->flags & REMOTE_CAUGHT_UP);
+        bool awaited =
+            (replica_at(node, queue)->view.in_sync >> peer & 1) || (remote->flags & (REMOTE_CAUGHT_UP | REMOTE_RECENT));
         behind |= (uint32_t)(awaited && peer != node->node && remote->acked < index) << peer;
     }
     return (uint16_t)behind;
@@ -40,7 +45,7 @@ static void lag_give_up(struct node *node, uint16_t queue, uint32_t followers)
 {
     for (; followers != 0; followers &= followers - 1) {
         struct remote *remote = remote_at(node, queue, (uint16_t)__builtin_ctz(followers));
-        remote->flags &= (uint8_t)~REMOTE_CAUGHT_UP;
+        remote->flags &= (uint8_t) ~(REMOTE_CAUGHT_UP | REMOTE_RECENT);
         if (remote->state == REMOTE_FOLLOWS)
             remote->target = replica_at(node, queue)->history.last.index;
     }
@@ -70,6 +75,15 @@ void lag_acknowledged(struct node *node, uint16_t queue, uint16_t peer)
         return;
     leader->lagging &= (uint16_t) ~(1U << peer);
     replica_changed(node, queue);
+}
+
+void lag_fenced(struct node *node, uint16_t queue, uint32_t members)
+{
+    for (members &= ~(uint32_t)as_leader(replica_at(node, queue))->lagging; members != 0; members &= members - 1) {
+        struct remote *remote = remote_at(node, queue, (uint16_t)__builtin_ctz(members));
+        if (remote->state == REMOTE_FOLLOWS)
+            remote->flags |= REMOTE_RECENT;
+    }
 }
 
 void lag_removed(struct step *step, uint16_t queue)

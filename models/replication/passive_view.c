@@ -77,13 +77,15 @@ void view_initial(struct node *node, uint16_t queue)
     history_reset(node, queue, (struct position){.term = member ? 1 : 0});
 }
 
+/* The first view of a log must never be detached, because no earlier one has a position. */
 void view_store(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
+    bool alone = replica_at(node, queue)->settings.fences && log_has_pin(node, queue);
     view_append(step, queue);
     replica_at(node, queue)->view_unsafe = node->log.end;
     work_add(node, WORK_SYNC, queue);
-    fsync_hurry(step);
+    (alone ? fsync_hurry_views : fsync_hurry)(step);
 }
 
 void term_raise(struct node *node, uint16_t queue, uint64_t term, uint16_t voted)
@@ -200,12 +202,15 @@ bool view_is_recorded(const struct node *node, uint16_t queue)
 
 /* ---- the in-sync set of a leader ---- */
 
-/* Nodes that have caught up and are not in the set yet. */
+/* Nodes that are not in the set yet, but for which confirms wait. */
 static uint16_t joining_nodes(const struct node *node, uint16_t queue)
 {
     uint32_t mask = 0;
-    for (uint16_t peer = 0; peer < node->nodes; peer++)
-        mask |= (uint32_t)((remote_at(node, queue, peer)->flags & REMOTE_CAUGHT_UP) != 0) << peer;
+    for (uint16_t peer = 0; peer < node->nodes; peer++) {
+        uint8_t flags = remote_at(node, queue, peer)->flags;
+        bool returns = (flags & REMOTE_RECENT) && fencing_admits(node, queue, peer);
+        mask |= (uint32_t)((flags & REMOTE_CAUGHT_UP) || returns) << peer;
+    }
     return (uint16_t)mask;
 }
 
@@ -329,6 +334,8 @@ static void view_propose(struct step *step, uint16_t queue)
     if (replica->settings.confirm_after == CONFIRM_AFTER_ONE && followers != 0 &&
         acked_by_one(node, queue, followers) < view_relied(node, queue))
         return; /* one of the remaining members must have all confirmed messages; its acknowledgement will come */
+    if (replica->settings.lags)
+        lag_fenced(node, queue, replica->view.in_sync & replica->fenced & ~set);
     replica->view.in_sync = (uint16_t)set;
     replica->view.eligible = eligible;
     replica->view.version++;
@@ -383,7 +390,7 @@ void view_review(struct step *step, uint16_t queue)
         leader->committed = replica->view.in_sync;
         for (uint16_t peer = 0; peer < node->nodes; peer++)
             if (leader->committed >> peer & 1)
-                remote_at(node, queue, peer)->flags &= (uint8_t)~REMOTE_CAUGHT_UP;
+                remote_at(node, queue, peer)->flags &= (uint8_t) ~(REMOTE_CAUGHT_UP | REMOTE_RECENT);
         role_observe(step, queue);
     }
     /* After its first boot, a leader can still lose its own record. Then no node could be elected from a set without

@@ -199,6 +199,13 @@ void replication_synced(struct node *node)
         mode_of(node, queue)->synced(node, queue);
 }
 
+void replication_views_synced(struct node *node, uint64_t position)
+{
+    for (uint16_t queue = 0; (queue = work_next(node, WORK_SYNC, queue)) != QUEUE_NONE; queue++)
+        if (leadership_at(node, queue)->mode == MODE_PASSIVE && replica_at(node, queue)->settings.fences)
+            replica_synced(node, queue, position);
+}
+
 void replication_hand_over(struct node *node)
 {
     for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++) {
@@ -297,6 +304,20 @@ uint16_t replication_hint(const struct node *node, uint16_t queue)
     const struct leadership *leadership = leadership_at(node, queue);
     uint32_t hint = leadership->mode == MODE_SINGLE ? 1 + leadership->state : leadership->leader;
     return hint == 0 || leadership->stage != LEAD_NONE || (node->suspected >> (hint - 1) & 1) ? 0 : (uint16_t)hint;
+}
+
+bool replication_may_follow(const struct node *node, uint16_t queue)
+{
+    return leadership_at(node, queue)->mode == MODE_PASSIVE && replica_at(node, queue)->settings.fences &&
+           replica_at(node, queue)->settings.catch_up;
+}
+
+/* A broker that shuts down fetches no more (ReplicaManager.scala: applyLocalFollowersDelta). */
+bool replication_is_current(const struct node *node, uint16_t queue)
+{
+    const struct replica *replica = replica_at(node, queue);
+    return replica_has_leader(replica) && replica->history.last.term == replica->term &&
+           !extension_at(node, queue)->stops;
 }
 
 struct queue_view replication_view(const struct node *node, uint16_t queue)

@@ -118,6 +118,7 @@ void replication_peer(struct node *node, uint16_t peer, enum peer_event event); 
 bool replication_receive(struct step *step, uint16_t peer, const struct frame *frame); /* false: it does not fit */
 void replication_timer(struct step *step, uint16_t timer);
 void replication_synced(struct node *node);
+void replication_views_synced(struct node *node, uint64_t position); /* see OUTPUT_VIEWS */
 void replication_hand_over(struct node *node);
 
 /* ---- work ---- */
@@ -138,6 +139,10 @@ struct preview {
 bool replication_preview(const struct node *node, const struct frame *frame, struct preview *ret_preview);
 
 uint16_t replication_hint(const struct node *node, uint16_t queue); /* 1 + the node that clients should try; 0: none */
+/* In Kafka, a former leader answers fetches as a follower. Whether this replica could, and whether it has the records
+ * of the present leader by now. WORK_DELIVER announces the second. */
+bool replication_may_follow(const struct node *node, uint16_t queue);
+bool replication_is_current(const struct node *node, uint16_t queue);
 struct queue_view replication_view(const struct node *node, uint16_t queue);
 /* Completes a canonical form. Positions in the log are lowered by `by`. */
 void replication_move(struct mover *mover, struct node *node, uint16_t queue, uint64_t by);

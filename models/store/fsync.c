@@ -13,12 +13,15 @@
  *   never       messages request none; moved records are treated as with `each`
  *
  * Votes and views of replicated queues do not wait for the interval. Nor does a trim with `background`, because the
- * log would grow for minutes. */
+ * log would grow for minutes.
+ *
+ * Kafka keeps leaders and in-sync sets in a log of their own. So with fencing and `never`, the fsync of a view saves no
+ * message. It moves neither `asked` nor `synced`. */
 #include "models/store/node.h"
 
 void fsync_want(struct log *log)
 {
-    if (log->wait == LOG_WAIT_NOT)
+    if (log->wait == LOG_WAIT_NOT || log->wait == LOG_WAIT_VIEWS)
         log->wait = LOG_WAIT_WANTED;
 }
 
@@ -36,6 +39,15 @@ void fsync_hurry(struct step *step)
     log->wait = LOG_WAIT_DUE;
 }
 
+void fsync_hurry_views(struct step *step)
+{
+    struct log *log = &step->node->log;
+    if (log->policy != FSYNC_NEVER || log->interval_ns != 0)
+        fsync_hurry(step);
+    else if (log->wait == LOG_WAIT_NOT)
+        log->wait = LOG_WAIT_VIEWS;
+}
+
 void fsync_want_trim(struct step *step)
 {
     if (step->node->log.policy == FSYNC_BACKGROUND)
@@ -51,17 +63,21 @@ void fsync_timer(struct step *step)
     log->wait = LOG_WAIT_DUE;
 }
 
-void fsync_done(struct step *step, uint64_t position)
+bool fsync_done(struct step *step, uint64_t position)
 {
     struct log *log = &step->node->log;
     CHECK(log->in_flight);
     CHECK(position >= log->synced && position <= log->end);
-    log->in_flight = 0;
+    bool all = log->in_flight == LOG_FSYNC_ALL;
+    log->in_flight = LOG_FSYNC_NONE;
+    if (!all)
+        return false;
     log->synced = position;
     if (log->moved <= position)
         log->moved = 0;
     if (log->trim_after <= position)
         log->trim_after = 0;
+    return true;
 }
 
 static void fsync_time(struct step *step, struct log *log)
@@ -81,11 +97,12 @@ bool fsync_start(struct step *step)
     struct log *log = &step->node->log;
     if (log->wait == LOG_WAIT_WANTED)
         fsync_time(step, log);
-    if (log->wait != LOG_WAIT_DUE || log->in_flight)
+    bool all = log->wait == LOG_WAIT_DUE;
+    if ((!all && log->wait != LOG_WAIT_VIEWS) || log->in_flight)
         return false;
-    step_output(step, OUTPUT_FSYNC);
-    log->in_flight = 1;
-    log->asked = log->end;
+    step_output(step, OUTPUT_FSYNC)->flags = all ? 0 : OUTPUT_VIEWS;
+    log->in_flight = all ? LOG_FSYNC_ALL : LOG_FSYNC_VIEWS;
+    log->asked = all ? log->end : log->asked;
     log->wait = LOG_WAIT_NOT;
-    return true;
+    return all;
 }

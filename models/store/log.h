@@ -19,7 +19,10 @@ enum log_wait {
     LOG_WAIT_WANTED,
     LOG_WAIT_TIMED, /* the timer of the interval is armed */
     LOG_WAIT_DUE,   /* the next fsync starts when the running one is complete */
+    LOG_WAIT_VIEWS, /* ... and needs to cover only the views */
 };
+
+enum log_fsync { LOG_FSYNC_NONE, LOG_FSYNC_ALL, LOG_FSYNC_VIEWS };
 
 struct log {
     uint64_t start, end; /* positions of the first byte and behind the last one */
@@ -36,7 +39,7 @@ struct log {
     uint32_t slack_bytes;         /* dead bytes that are not worth a trim */
     uint16_t first_pin, last_pin; /* 1 + the queues with the oldest and the newest pin; 0: none */
     uint8_t policy;               /* enum fsync_policy */
-    uint8_t in_flight;            /* an fsync is running */
+    uint8_t in_flight;            /* enum log_fsync */
     uint8_t wait;                 /* enum log_wait */
     uint8_t origin;               /* enum log_origin */
 };
@@ -82,12 +85,14 @@ static inline uint64_t position_lowered(uint64_t position, uint64_t by) /* 0 sta
     return position == 0 ? 0 : position - by;
 }
 
-void fsync_want(struct log *log);        /* the last record must become safe */
-void fsync_want_data(struct log *log);   /* ... unless the policy is `never` */
-void fsync_hurry(struct step *step);     /* ... without waiting for the interval; one output */
-void fsync_want_trim(struct step *step); /* ... before the log can be trimmed */
+void fsync_want(struct log *log);          /* the last record must become safe */
+void fsync_want_data(struct log *log);     /* ... unless the policy is `never` */
+void fsync_hurry(struct step *step);       /* ... without waiting for the interval; one output */
+void fsync_hurry_views(struct step *step); /* the same, but with the policy `never` only for the views */
+void fsync_want_trim(struct step *step);   /* ... before the log can be trimmed */
 void fsync_timer(struct step *step);
-void fsync_done(struct step *step, uint64_t position);
-bool fsync_start(struct step *step); /* at the end of a step, as the policy demands. Returns whether one begins */
+/* The next two return whether that fsync covers all records. */
+bool fsync_done(struct step *step, uint64_t position);
+bool fsync_start(struct step *step); /* at the end of a step, as the policy demands. False also if none begins */
 
 #endif

@@ -103,7 +103,6 @@ void topic_begin(struct pool *pool, const struct queue *queue, uint64_t term, in
 void topic_end(struct pool *pool, const struct queue *queue)
 {
     struct topic *topic = topic_at(pool, queue->number);
-    CHECK(topic->readers.count == 0);
     if (topic->config.role == TOPIC_GROUP)
         group_end(pool, topic);
     omap_clear(&pool->arena, &topic->notes);

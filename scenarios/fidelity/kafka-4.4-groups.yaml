@@ -7,7 +7,7 @@ duration: 30s
 warm-up: 3s
 drain: {for: 10s}
 measures: {min-outage: 500ms}
-cluster: {nodes: 1, client-detector: {kind: freshness, interval: 500ms, alpha: 60s}}
+cluster: {nodes: 1}
 queues:
   automatic: &topic {kind: log, partitions: 4}
   manual: *topic

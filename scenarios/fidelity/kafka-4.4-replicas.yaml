@@ -7,7 +7,7 @@ duration: 5s
 warm-up: 3s
 drain: {for: 12s}
 measures: {min-outage: 500ms} # a starting broker takes the processors from the others
-cluster: {nodes: 3, controllers: 1, placement: n1, client-detector: {kind: freshness, interval: 500ms, alpha: 60s}}
+cluster: {nodes: 3, controllers: 1, placement: n1}
 queues:
   clean: {kind: log, replication: passive, replicas: 2, lag-timeout: 6s, election: {eligible: true}}
   unclean: &unclean {kind: log, replication: passive, replicas: 2, lag-timeout: 6s, election: {kind: unclean, eligible: true}}

@@ -7,7 +7,7 @@ duration: 5s
 warm-up: 3s
 drain: {for: 15s}
 measures: {min-outage: 500ms} # a starting broker takes the processors from the others
-cluster: {nodes: 3, controllers: 1, client-detector: {kind: freshness, interval: 500ms, alpha: 12s}}
+cluster: {nodes: 3, controllers: 1}
 queues: # their first leaders are n1, n2, n3, n1 and so on
   idempotent: &topic {kind: log, replication: passive, min-in-sync: 2, lag-timeout: 30s, election: {eligible: true}}
   follower: *topic
@@ -31,16 +31,16 @@ producers:
   p9: {queue: partitions, client: librdkafka, every: 50ms, keys: 3, acks: all, idempotent: true, retry: *retry}
   p10: {queue: acks-0, client: librdkafka, every: 50ms, acks: 0, idempotent: false, retry: *retry}
 consumers:
-  w1: {queue: idempotent, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
-  w2: {queue: follower, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
-  w3: {queue: follower-acks-1, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
-  w4: {queue: acks-all, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
-  w5: {queue: follower-impatient, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
-  w6: {queue: follower-impatient-idempotent, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
-  w7: {queue: acks-1, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
-  w8: {queue: follower-needed, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
-  w9: {queue: partitions, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
-  w10: {queue: acks-0, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500}
+  w1: {queue: idempotent, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, heartbeat-timeout: 12s}
+  w2: {queue: follower, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, heartbeat-timeout: 12s}
+  w3: {queue: follower-acks-1, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, heartbeat-timeout: 12s}
+  w4: {queue: acks-all, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, heartbeat-timeout: 12s}
+  w5: {queue: follower-impatient, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, heartbeat-timeout: 12s}
+  w6: {queue: follower-impatient-idempotent, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, heartbeat-timeout: 12s}
+  w7: {queue: acks-1, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, heartbeat-timeout: 12s}
+  w8: {queue: follower-needed, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, heartbeat-timeout: 12s}
+  w9: {queue: partitions, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, heartbeat-timeout: 12s}
+  w10: {queue: acks-0, client: librdkafka, offset-reset: earliest, ack: manual, poll-records: 500, heartbeat-timeout: 12s}
 variants:
   kill: {duration: 28s, faults: [{name: kill, at: uniform(4s..6s), kill: n1, restart: 14s}]}
   quick-restart: {duration: 22s, faults: [{name: kill, at: uniform(4s..6s), kill: n1, restart: 500ms}]}
@@ -57,6 +57,7 @@ variants:
     faults: [{name: kill, at: uniform(4s..6s), kill: n1, restart: 14s}]
   machine-dies:
     duration: 72s
-    cluster: {client-detector: {kind: freshness, interval: 500ms, alpha: 60s}}
+    consumers: {w1: &patient {heartbeat-timeout: 60s}, w2: *patient, w3: *patient, w4: *patient, w5: *patient, w6: *patient,
+                w7: *patient, w8: *patient, w9: *patient, w10: *patient}
     producers: {p1: &usual {retry: {timeout: 60s}}, p2: *usual, p3: *usual, p4: *usual, p7: *usual, p8: *usual, p9: *usual, p10: *usual}
     faults: [{name: power, at: uniform(4s..6s), power-off: n1}]

@@ -28,4 +28,4 @@ variants:
       - {name: first, at: uniform(4s..6s), kill: n1, restart: 3s}
       - {name: second, at: 20s, kill: n2, restart: 3s}
       - {name: third, at: 35s, kill: n3, restart: 3s}
-    expect: {lost: 0, messages.rejected: 0, max-outage: 7s..10500ms}
+    expect: {lost: 0, messages.rejected: 0, max-outage: 7s..11500ms}

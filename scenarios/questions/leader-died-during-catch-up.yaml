@@ -6,7 +6,7 @@ description: >
 profile: kafka
 duration: 40s
 measures: {deadline: 50ms, window: 100ms}
-cluster: {nodes: 3}
+cluster: {nodes: 3, controllers: 3}
 queues: {orders: {replication: passive, replicas: 2}}
 producers: {web: {queue: orders, rate: 200/s}}
 consumers: {worker: {queue: orders}}

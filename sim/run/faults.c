@@ -12,6 +12,7 @@
 #include "models/base/intmath.h"
 #include "models/base/units.h"
 #include "sim/run/clocks.h"
+#include "sim/run/controller.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/faults.h"
 #include "sim/run/fencing.h"
@@ -78,6 +79,7 @@ static void fault_record(struct simulator *sim, enum history_kind kind, const st
         clocks_update(sim, target->actor);
     if (clock != FAULT_CLOCK_JUMPS) /* no recovery waits for a wall clock */
         reviews_disturbed(sim);
+    controller_review(sim);
     simulator_record(sim, &(struct history_event){
                               .kind = kind, .fault = target->fault, .actor = target->actor, .value = target->other});
 }

@@ -8,6 +8,7 @@
 #include "sim/run/fencing.h"
 
 #include "models/base/units.h"
+#include "sim/run/controller.h"
 #include "sim/world/suspicion.h"
 
 #define RESET_NS (200 * NS_PER_MS) /* a node is assumed to send a packet within this time */
@@ -26,15 +27,21 @@ static int64_t session_end_ns(const struct simulator *sim, uint32_t node)
 {
     int64_t crashed_ns = sim->host_slots[node].session_ns;
     int64_t from_ns = crashed_ns > sim->controlled_ns ? crashed_ns : sim->controlled_ns;
+    from_ns = from_ns > sim->controller.since_ns ? from_ns : sim->controller.since_ns;
     return crashed_ns == 0 ? 0 : ns_later(from_ns, suspicion_session_ns(sim->scenario));
+}
+
+void fencing_forget_sessions(struct simulator *sim)
+{
+    for (uint32_t node = 0; node < sim->shape->node_count; node++)
+        if (session_end_ns(sim, node) <= sim->now_ns)
+            sim->host_slots[node].session_ns = 0;
 }
 
 void fencing_crashed(struct simulator *sim, uint32_t node)
 {
     struct host_slot *host = &sim->host_slots[node];
-    for (uint32_t other = 0; other < sim->shape->node_count; other++)
-        if (session_end_ns(sim, other) <= sim->now_ns)
-            sim->host_slots[other].session_ns = 0;
+    fencing_forget_sessions(sim);
     bool broker = node < scenario_brokers(sim->scenario);
     if (broker && (host->silent || host->unnoticed))
         host->session_ns = 1 + sim->now_ns;
@@ -43,6 +50,7 @@ void fencing_crashed(struct simulator *sim, uint32_t node)
     host->absent = true;
     if (!controllers_run(sim))
         sim->controlled_ns = NS_NEVER;
+    controller_crashed(sim, node, host->lingers);
 }
 
 void fencing_register(struct simulator *sim, const struct due *due)
@@ -51,6 +59,7 @@ void fencing_register(struct simulator *sim, const struct due *due)
     host->absent = false;
     if (sim->controlled_ns == NS_NEVER && controllers_run(sim))
         sim->controlled_ns = sim->now_ns;
+    controller_review(sim);
     int64_t end_ns = session_end_ns(sim, due->actor);
     struct due next = *due;
     if (end_ns <= sim->now_ns)
@@ -89,6 +98,18 @@ int64_t fencing_notice_ns(const struct simulator *sim, uint32_t actor, uint32_t 
     int64_t crashed_ns = sim->host_slots[actor].session_ns, reset_ns = sim->now_ns + RESET_NS;
     if (crashed_ns == 0 || !is_session(sim, actor, connection))
         return reset_ns;
-    int64_t end_ns = ns_later(crashed_ns, suspicion_session_ns(sim->scenario));
+    int64_t from_ns = crashed_ns > sim->controller.since_ns ? crashed_ns : sim->controller.since_ns;
+    int64_t end_ns = ns_later(from_ns, suspicion_session_ns(sim->scenario));
     return end_ns > reset_ns ? end_ns : reset_ns;
+}
+
+/* A broker hands over at once, but learns only at its next heartbeat that it may stop (BrokerLifecycleManager.scala:
+ * PENDING_CONTROLLED_SHUTDOWN). Only members that stay at a former leader notice this (models/broker/readers.c). */
+int64_t fencing_linger_ns(const struct simulator *sim, uint32_t connection, unsigned end)
+{
+    uint32_t actor = shape_actor_at(sim->shape, connection, end);
+    if (!sim->host_slots[shape_actor_at(sim->shape, connection, 1U - end)].lingers || shape_is_node(sim->shape, actor))
+        return 0;
+    const struct client_config *config = &sim->shape->client[actor - sim->shape->node_count];
+    return client_is_member(config) && !config->member.detects_truncation ? sim->scenario->detector.interval_ns : 0;
 }

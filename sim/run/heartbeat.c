@@ -18,6 +18,7 @@
 #include "models/base/digest.h"
 #include "models/detector/detector.h"
 #include "sim/run/clocks.h"
+#include "sim/run/controller.h"
 #include "sim/run/watchers.h"
 #include "sim/world/client_setup.h"
 #include "sim/world/suspicion.h"
@@ -296,12 +297,27 @@ static void heartbeat_change_verdict(struct simulator *sim, const struct due *du
     simulator_apply(sim, &(struct action){.kind = (uint8_t)kind, .connection = due->connection, .end = due->end});
 }
 
+/* Whether a controller keeps the session of a silent broker for now. It then checks again. */
+static bool heartbeat_postpones(struct simulator *sim, const struct due *due)
+{
+    struct watcher *watcher = heartbeat_watcher(sim, due);
+    if (!heartbeat_sets_check(sim, due) || watcher->watch.suspects)
+        return false;
+    int64_t now_ns = heartbeat_now_ns(sim, due), suspects_ns = sim->now_ns - (now_ns - watcher->deadline_ns);
+    int64_t wait_ns = controller_verdict_ns(sim, due->connection, due->end, suspects_ns) - sim->now_ns;
+    if (wait_ns > 0)
+        watcher->check = heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, ns_later(now_ns, wait_ns));
+    return wait_ns > 0;
+}
+
 void heartbeat_check(struct simulator *sim, const struct due *due)
 {
     if (!heartbeat_lives(sim, due))
         return;
     heartbeat_judge_times(sim, due);
     bool suspects = heartbeat_suspects(sim, due);
+    if (suspects && heartbeat_postpones(sim, due))
+        return;
     if (suspects && !heartbeat_detector(sim, due)->only_suspects) {
         heartbeat_close(sim, due);
         return;

@@ -223,6 +223,7 @@ static void pending_notice(struct simulator *sim, const struct pending *pending)
 {
     uint32_t peer = shape_actor_at(sim->shape, pending->connection, 1u - pending->end);
     bool of_node = shape_is_node(sim->shape, shape_actor_at(sim->shape, pending->connection, pending->end));
+    int64_t linger_ns = fencing_linger_ns(sim, pending->connection, pending->end);
     if (sim->host_slots[peer].silent && !of_node) {
         lane_of(sim, pending->connection, 1)->forgotten = 1;
         sim->half_open = true;
@@ -230,6 +231,8 @@ static void pending_notice(struct simulator *sim, const struct pending *pending)
     }
     if (sim->host_slots[peer].silent || (sim->host_slots[peer].unnoticed && of_node))
         network_notice_at(sim, pending->connection, pending->end, sim->now_ns + network_gives_up_ns(), true);
+    else if (linger_ns > 0)
+        network_notice_at(sim, pending->connection, pending->end, sim->now_ns + linger_ns, false);
     else
         network_send(sim, pending->connection, pending->end, ACTION_NOTICE, NULL);
 }

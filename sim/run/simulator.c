@@ -9,6 +9,7 @@
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
 #include "sim/run/consumer_election.h"
+#include "sim/run/controller.h"
 #include "sim/run/fencing.h"
 #include "sim/run/minority.h"
 #include "sim/run/simulator_state.h"
@@ -142,6 +143,7 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     simulator_boot(sim);
     network_init(sim);
     processes_init(sim);
+    controller_init(sim);
     faults_init(sim);
     balancer_init(sim);
     reviews_init(sim);

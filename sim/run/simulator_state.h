@@ -105,6 +105,7 @@ struct host_slot { /* the simulator's state of one actor */
     uint32_t elected_term;         /* ... the last term of its queue */
     int64_t session_ns;            /* fencing.h: 1 + the time of the crash that left its session open; 0: none did */
     bool absent;                   /* ... its process is down, or has not booted yet */
+    bool lingers;                  /* ... it stops just now, and would close its sockets only a heartbeat later */
     uint32_t disk_error;           /* 1 + the active fault that fails its disk; 0: none */
     uint32_t failed_writes;        /* ... since it began */
     event_handle timer[TIMERS_MAX];
@@ -143,6 +144,14 @@ struct fault_target {
     uint16_t actor, other;
 };
 
+struct active_controller { /* controller.h */
+    int64_t since_ns;   /* it takes over at this time, which can lie ahead, or before the run */
+    int64_t earlier_ns; /* ... and `former` did at this one */
+    uint32_t draws;
+    uint16_t node;   /* NODES_MAX: no controller reaches a majority */
+    uint16_t former; /* it stays active if it returns before `since_ns`; NODES_MAX: it has crashed */
+};
+
 struct watcher_layout { /* of simulator.arrivals */
     uint64_t client_bytes, node_bytes; /* of the watchers at one end of a client's connection, and between nodes */
     uint64_t offsets[DETECTORS_MAX];   /* of each detector within them */
@@ -162,6 +171,7 @@ struct simulator {
     struct host_failure check; /* BROKEN */
     bool load_over;
     int64_t controlled_ns; /* fencing.h: since when a majority of the controllers runs; NS_NEVER: it does not */
+    struct active_controller controller;
     bool half_open; /* a lane was `forgotten` */
     bool drifted;   /* the monotonic clock of some node may differ from the true time */
     bool disturbed;        /* a fault began or ended since the last review */

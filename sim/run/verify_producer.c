@@ -1,4 +1,5 @@
 /* The messages of a producer's shadow (verify_client.h). */
+#include "models/base/units.h"
 #include "sim/run/verify_client.h"
 
 #define FORGOTTEN_AT_ONCE 1024u
@@ -128,14 +129,26 @@ static void arrival_note(struct shadow *shadow)
         shadow->producer.batch_first = shadow->producer.attempted;
 }
 
+/* When the producer must notice that this publish has no answer. */
+static int64_t timeout_due_ns(const struct shadow *shadow, const struct item *item)
+{
+    const struct client_config *config = shadow->config;
+    int64_t waits_ns = config->retry_timeout_ns, left_ns = config->deadline_ns - (item->sent_ns - item->due_ns);
+    int64_t check_ns = config->check_ms * NS_PER_MS;
+    if (check_ns == 0)
+        return ns_later(item->sent_ns, waits_ns);
+    if (retries(shadow) && config->deadline_ns != 0 && left_ns < waits_ns)
+        waits_ns = left_ns > 0 ? left_ns : 0;
+    return ns_later(ns_later(item->sent_ns, waits_ns) / check_ns * check_ns, check_ns);
+}
+
 /* The message for which the retry timer runs must be closed, and one that has waited as long may be. */
 static void retry_note(struct shadow *shadow)
 {
     const struct item *oldest = item_oldest(shadow);
-    int64_t timeout_ns = shadow->config->retry_timeout_ns;
     for (uint32_t index = 0; index < shadow->links; index++)
         shadow->link[index].may_close =
-            shadow->links > 1 || (oldest != NULL && oldest->sent_ns + timeout_ns <= shadow->due_ns[TIMER_RETRY]);
+            shadow->links > 1 || (oldest != NULL && timeout_due_ns(shadow, oldest) <= shadow->due_ns[TIMER_RETRY]);
     shadow->link->must_close = oldest != NULL && sequence_of(shadow, oldest) == shadow->producer.timed;
 }
 
@@ -291,7 +304,7 @@ static void timer_verify(struct shadow *shadow, const struct broker_output *arm)
     const struct client_config *config = shadow->config;
     const struct item *oldest = arm->timer == TIMER_RETRY ? item_oldest(shadow) : NULL;
     if (arm->timer == TIMER_RETRY && shadow->links == 1) {
-        DEMAND(oldest != NULL && shadow->due_ns[TIMER_RETRY] == oldest->sent_ns + config->retry_timeout_ns,
+        DEMAND(oldest != NULL && shadow->due_ns[TIMER_RETRY] == timeout_due_ns(shadow, oldest),
                "the retry timeout counts from the oldest unanswered publish");
         shadow->producer.timed = sequence_of(shadow, oldest);
     } else if (arm->timer == TIMER_DEADLINE && retries(shadow)) {

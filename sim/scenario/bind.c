@@ -244,8 +244,8 @@ static char *range_bind(const struct key *key, const char *text, int64_t *field)
     if (!problem && dots)
         problem = value_duration(dots + 2, &greatest);
     if (!problem && (least < (int64_t)key->min || greatest < least))
-        problem = g_strdup_printf("'%s' needs two durations above 0, the shorter one first, such as %s", key->name,
-                                  key->fallback);
+        problem = g_strdup_printf("'%s' needs two durations%s, the shorter one first, such as %s", key->name,
+                                  key->min > 0 ? " above 0" : "", key->min > 0 ? key->fallback : "1s..2s");
     if (!problem) {
         field[0] = least;
         field[1] = greatest;

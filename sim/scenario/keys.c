@@ -193,7 +193,8 @@ const struct key keys[] = {
     {IN_SIZES, "window", KEY_COUNT, FIELD(scenario, sizes.window_frames), .min = 2, .max = 4096,
      .line = "frames in flight on a connection; further ones wait in the sender (default: 256)", .range = "-|<2..32>"},
     {IN_SIZES, "log-slack", KEY_SIZE, FIELD(scenario, sizes.log_slack_bytes), .min = 64, .max = 1 << 24,
-     .line = "obsolete bytes that a log keeps before it is trimmed (default: 64KiB, more with many queues)",
+     .line = "obsolete bytes that a log keeps before it is trimmed (default: 64KiB, more with many queues or "
+             "if Kafka can lose power)",
      .range = "-|2*<64..4000>B"},
     {IN_SIZES, "step-work", KEY_COUNT, FIELD(scenario, sizes.step_work), .min = 2, .max = STEP_WORK_MAX,
      .line = "messages that a node moves in one step (default: 16)", .range = "-|<2..6>"},

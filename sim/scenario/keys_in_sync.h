@@ -16,6 +16,13 @@
     {IN_CLUSTER, "stop-keeps-session", KEY_BOOL, FIELD(scenario, stop_keeps_session), .fallback = "false",             \
      .range = "-|true",                                                                                                \
      .line = "fencing: a node waits for the end of its session also after a graceful stop, as in Kafka 4"},            \
+    {IN_CLUSTER, "session-checks", KEY_COUNT, FIELD(scenario, session_checks), .min = 1, .max = 1000,                  \
+     .zero = "exact", .fallback = "exact", .range = "-|<1..8>",                                                        \
+     .line = "fencing: the controllers look for ended sessions so many times in the length of a session"},             \
+    {IN_CLUSTER, "controller-failover", KEY_RANGE, FIELD(scenario, controller_failover_ns), .fallback = "0s",          \
+     .range = "-|<100..500>ms..<500..2000>ms",                                                                         \
+     .line = "fencing: a lost active controller is replaced after this time, and all sessions begin anew; 0s: the "    \
+             "controllers decide together"},                                                                           \
     {IN_CLUSTER, "serial-requests", KEY_BOOL, FIELD(scenario, serial_requests), .fallback = "false",                   \
      .range = "7*-|true",                                                                                              \
      .line = "a node reads the next publishes of a connection only when it has answered the last ones, as in Kafka"}
@@ -35,6 +42,10 @@
     {IN_PRODUCER, "idempotent", KEY_WORD, FIELD(scenario_producer, idempotence), .words = "false|true|auto",           \
      .fallback = "false", .range = "4*-|true|auto",                                                                    \
      .line = "the queue stores a repeated publish only once; auto: with acks all, where the queue can do it"},         \
+    {IN_RETRY, "check", KEY_DURATION, FIELD(scenario_producer, retry_check_ns), .min = MS, .max = INT64_C(10000) * MS, \
+     .zero = "exact", .fallback = "exact", .range = "8*-|<10..500>ms",                                                 \
+     .line = "as in librdkafka: the producer looks for timeouts at this interval, and with retriable errors a "        \
+             "publish also times out at its deadline"},                                                                \
     {IN_RETRY, "errors", KEY_WORD, FIELD(scenario_producer, retries_errors), .words = "none|retriable",                \
      .fallback = "none", .range = "3*-|retriable",                                                                     \
      .line = "retriable: a publish that found too few replicas in sync is sent again, until the deadline"}

@@ -67,12 +67,22 @@ static struct place place_of(const struct tree_node *map, const char *key)
 }
 
 /* Scenarios for Kafka have used `prefetch` for max.poll.records. */
+/* Kafka's clients have no heartbeats on their connections. Their `heartbeat-timeout` is that of a fetch. */
+static void request_timeout_set(struct detector_config *own, const struct detector_config *of_fetches)
+{
+    int64_t timeout_ns = own->timeout_ns;
+    *own = *of_fetches;
+    own->alpha_ns = own->timeout_ns = timeout_ns;
+}
+
 static void member_read(struct loading *loading, const struct tree_node *map, struct scenario_consumer *consumer)
 {
     struct scenario_member *member = &consumer->member;
     const struct tree_node *prefetch = tree_get(map, "prefetch");
     if (tree_get(map, "poll-records") == NULL && prefetch != NULL && consumer->prefetch > 0)
         member->poll_records = MIN(consumer->prefetch, UINT16_MAX);
+    if (consumer->access.detector.timeout_ns > 0 && loading->scenario->client_detector.kind == DETECTOR_FRESHNESS)
+        request_timeout_set(&consumer->access.detector, &loading->scenario->client_detector);
     if (member->heartbeat_ns >= member->session_ns)
         problem_add(&loading->problems, place_of(map, "session-timeout"),
                     "'session-timeout' must be longer than 'heartbeat-interval'");

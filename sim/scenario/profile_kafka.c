@@ -31,6 +31,10 @@ static const struct profile_row rows[] = {
     {FOR_CLUSTER, "serial-requests", "true", "SocketServer.scala: processCompletedReceives mutes the connection",
      .since = 2},
     {FOR_CLUSTER, "stop-keeps-session", "true", "BrokerHeartbeatTracker.java: hasValidSession", KAFKA_4, .since = 2},
+    {FOR_CLUSTER, "session-checks", "8", "QuorumController.java: maybeFenceStaleBrokerPeriodNs", KAFKA_4, .since = 3},
+    /* The fetch timeout of 2 s began up to 500 ms before. A split vote adds an election timeout of up to 2 s. */
+    {FOR_CLUSTER, "controller-failover", "1500ms..4s",
+     "QuorumConfig.java: the fetch and election timeouts; KafkaRaftClient.java: MAX_FETCH_WAIT_MS", .since = 3},
     {FOR_PASSIVE, "lag-timeout", "30s", "ReplicationConfigs.java: REPLICA_LAG_TIME_MAX_MS_DEFAULT", .since = 2},
     {FOR_CLUSTER, "replica-timeout", "30s", "ReplicationConfigs.java: REPLICA_SOCKET_TIMEOUT_MS_DEFAULT", .since = 2},
     {FOR_PASSIVE, "election.eligible", "true", "EligibleLeaderReplicasVersion.java: ELRV_1", KAFKA_4, .since = 2},

@@ -165,6 +165,7 @@ struct scenario_producer {
     uint8_t acks;           /* enum scenario_acks, as written; scenario_acks() has its effect */
     uint8_t idempotence;    /* enum scenario_idempotence, as written; scenario_deduplicates() has its effect */
     uint8_t retries_errors; /* `retry.errors: retriable` */
+    int64_t retry_check_ns; /* 0: it notices a retry timeout at once */
     struct variate interval; /* POISSON: exponential; PERIODIC: any distribution */
     int64_t *trace_ns;       /* TRACE: times since the load phase began */
     uint32_t *trace_size;    /* TRACE: bytes, or NULL */
@@ -507,6 +508,8 @@ struct scenario {
     bool fencing;         /* as written; scenario_fences() has its effect */
     bool serial_requests; /* see struct broker_config */
     bool stop_keeps_session;
+    uint32_t session_checks;                 /* in the time of one session; 0: a session ends exactly */
+    int64_t controller_failover_ns[2];       /* the shortest and the longest; 0: there is no active controller */
     int64_t replica_timeout_ns;              /* as written */
     struct detector_config replica_detector; /* between two brokers, if its alpha is not 0 */
     uint32_t placement; /* 1 + the first node of all queues; 0: they are balanced */

@@ -289,7 +289,7 @@ void output_perform(const struct part_context *context, struct actor *actor, uin
         output_to_disk(context, self, PART_DISK_APPEND, effects)->u.record = output->u.record;
         return;
     case OUTPUT_FSYNC:
-        output_to_disk(context, self, PART_DISK_FSYNC, effects);
+        output_to_disk(context, self, PART_DISK_FSYNC, effects)->flags = output->flags;
         return;
     case OUTPUT_TRUNCATE:
         output_truncate(context, self, output, effects);

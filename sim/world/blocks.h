@@ -41,7 +41,7 @@ struct disk_damage {
     uint8_t kind;      /* ... enum damage_kind */
     uint8_t exposed;   /* the bytes of the log are damaged, from `whole` on */
     uint8_t discarded; /* see struct disk_view */
-    uint8_t reserved[9];
+    uint8_t reserved;
 };
 
 /* A disk: one log. Positions count bytes since the log was created. */
@@ -51,6 +51,8 @@ struct disk {
     uint64_t whole;      /* end of the whole records; less than `end` until a torn record is truncated */
     uint64_t offset;     /* index in bytes[] of position `start` */
     uint64_t fsync;      /* the end of the log that the fsync in flight covers; 0: no fsync is in flight */
+    uint64_t views : 56; /* behind `synced`, the VIEW records up to here survive a power loss, too; 0: none do */
+    uint64_t views_only : 8; /* the fsync in flight has OUTPUT_VIEWS */
     struct disk_damage damage;
     uint8_t bytes[];
 };
@@ -159,7 +161,7 @@ struct part_input *output_to_connection(const struct part_context *context, uint
                                         enum part_input_kind kind, struct part_effects *effects);
 bool disk_append(const struct world_shape *shape, struct disk *disk, uint32_t node, const struct record *record,
                  struct part_effects *effects);
-void disk_fsync(struct disk *disk, uint32_t node, struct part_effects *effects);
+void disk_fsync(struct disk *disk, uint32_t node, uint8_t flags, struct part_effects *effects);
 uint64_t disk_complete(struct disk *disk); /* returns the position that the fsync has covered */
 void disk_report_synced(const struct world_shape *shape, uint32_t node, uint64_t position,
                         struct part_effects *effects);

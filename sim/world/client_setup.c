@@ -17,6 +17,7 @@ static void producer_setup(const struct scenario_producer *producer, bool timed,
     config->socket_bytes = producer->socket_bytes;
     config->batch_bytes = producer->batch_bytes;
     config->linger_ns = producer->linger_ns;
+    config->check_ms = (uint32_t)(producer->retry_check_ns / NS_PER_MS);
     if (!config->confirms && config->replicas == 0)
         config->attempts_max = 1;
 }

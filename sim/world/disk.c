@@ -8,6 +8,9 @@
  * File Systems Are Not Created Equal", OSDI 2014). A crash never reorders records or loses synced data. Only
  * disk_damage.c changes synced data.
  *
+ * An fsync with OUTPUT_VIEWS saves only views. If a power loss takes a record before such views, they move up behind
+ * the surviving prefix, with new sequence numbers.
+ *
  * Whole records end at `whole`. A node that mistakes torn bytes for records and writes behind them is faulty, and the
  * monitor reports it. The disk then no longer counts the records behind the gap as whole.
  *
@@ -17,9 +20,11 @@
  *
  * Nodes trim the beginning of the log. The remaining bytes are moved only when they are fewer than the trimmed ones, so
  * trimming costs amortised constant time per byte written. */
+#include <stddef.h>
 #include <string.h>
 
 #include "models/base/check.h"
+#include "models/base/digest.h"
 #include "sim/world/blocks.h"
 
 static uint8_t *disk_at(struct disk *disk, uint64_t position)
@@ -103,10 +108,11 @@ bool disk_append(const struct world_shape *shape, struct disk *disk, uint32_t no
     return true;
 }
 
-void disk_fsync(struct disk *disk, uint32_t node, struct part_effects *effects)
+void disk_fsync(struct disk *disk, uint32_t node, uint8_t flags, struct part_effects *effects)
 {
     CHECK(disk->fsync == 0 && disk->end > 0);
     disk->fsync = disk->end;
+    disk->views_only = (flags & OUTPUT_VIEWS) != 0;
     effect_pending(effects, PENDING_SYNCED)->actor = (uint16_t)node;
 }
 
@@ -121,13 +127,21 @@ void disk_report_synced(const struct world_shape *shape, uint32_t node, uint64_t
     seen->position = position;
 }
 
+static void disk_keep_views(struct disk *disk, uint64_t position)
+{
+    position = position < disk->whole ? position : disk->whole;
+    disk->views = (position > disk->synced ? position : 0) & (UINT64_MAX >> 8);
+}
+
 uint64_t disk_complete(struct disk *disk)
 {
     uint64_t position = disk->fsync;
     CHECK(position > 0 && position <= disk->end);
     disk->fsync = 0;
-    if (position > disk->synced)
+    if (position > disk->synced && !disk->views_only)
         disk->synced = position;
+    disk_keep_views(disk, position);
+    disk->views_only = 0;
     return position;
 }
 
@@ -140,6 +154,7 @@ static void disk_end_at(struct disk *disk, uint64_t position)
         disk->whole = position;
     if (disk->synced > position)
         disk->synced = position;
+    disk_keep_views(disk, disk->views);
     if (disk->start == disk->end)
         disk->offset = 0;
 }
@@ -155,6 +170,7 @@ static void disk_trim(struct disk *disk, uint64_t position)
         disk->synced = position;
     if (disk->whole < position)
         disk->whole = position;
+    disk_keep_views(disk, disk->views);
     if (disk->offset >= stay) {
         memcpy(disk->bytes, disk->bytes + disk->offset, stay);
         memset(disk->bytes + disk->offset, 0, stay);
@@ -175,36 +191,65 @@ static uint64_t disk_tear(struct disk *disk, uint64_t position, enum torn_kind t
     return after;
 }
 
-static void disk_lose_power(struct disk *disk, const struct part_input *in)
+/* Moves the safe views from behind `lost` to this position, and returns their number. */
+static uint64_t disk_detach_views(struct disk *disk, uint64_t lost)
+{
+    struct record record;
+    uint64_t count = 0, sequence = 0;
+    for (uint64_t at = lost; at < disk->views;) {
+        at += disk_record(disk, at, &record);
+        sequence = sequence != 0 ? sequence : record.sequence;
+        if (record.kind != RECORD_VIEW)
+            continue;
+        record.flags |= RECORD_DETACHED;
+        record.sequence = sequence + count;
+        record.checksum = digest_checksum(&record.sequence, record.length - offsetof(struct record, sequence));
+        memcpy(disk_at(disk, lost + count++ * RECORD_MESSAGE_BYTES), &record, RECORD_MESSAGE_BYTES);
+    }
+    return count;
+}
+
+/* Returns the number of detached views. */
+static uint64_t disk_lose_power(struct disk *disk, const struct part_input *in)
 {
     uint64_t whole = disk->synced < disk->whole ? disk->synced : disk->whole, end = disk->synced;
     for (uint64_t kept = in->value; kept > 0 && end < disk->whole; kept--)
         whole = end = disk_after(disk, end);
-    if (end < disk->whole)
+    struct record next;
+    while (end < disk->views && disk_record(disk, end, &next) > 0 && next.kind == RECORD_VIEW)
+        whole = end += next.length;
+    uint64_t detached = disk_detach_views(disk, end);
+    if (detached > 0)
+        whole = end += detached * RECORD_MESSAGE_BYTES;
+    else if (end < disk->whole)
         end = disk_tear(disk, end, (enum torn_kind)in->torn);
+    disk->views = 0;
     disk_end_at(disk, end);
     disk->whole = whole;
     disk->synced = end;
+    return detached;
 }
 
 static void disk_crash(const struct part_context *context, struct disk *disk, const struct part_input *in,
                        struct part_effects *effects)
 {
+    uint64_t detached = 0;
     if (in->torn == TORN_WIPED)
         memset(disk, 0, disk_used_bytes(disk));
     else if (in->flags && !disk->damage.exposed)
-        disk_lose_power(disk, in);
+        detached = disk_lose_power(disk, in);
     disk_expose_damage(disk);
-    disk->fsync = 0;
+    disk->fsync = disk->views_only = 0;
+    detached = disk->damage.exposed ? 0 : detached;
 
     struct observation *seen =
         &effect_input(effects, shape_part_monitor(context->shape), PART_MONITOR_OBSERVE)->u.observation;
     seen->kind = OBSERVE_CRASHED;
     seen->actor = (uint16_t)(in->part - shape_part_disk(context->shape, 0));
     seen->value = in->flags;
-    seen->position = disk->damage.exposed ? 0 : disk->whole;
+    seen->position = disk->damage.exposed ? 0 : disk->whole - detached * RECORD_MESSAGE_BYTES;
     seen->tag = (in->torn == TORN_WIPED ? CRASH_WIPED : 0U) | (disk->damage.exposed ? CRASH_DAMAGED : 0U) |
-                (in->end ? CRASH_EXITED : 0U);
+                (in->end ? CRASH_EXITED : 0U) | detached << CRASH_DETACHED_SHIFT;
 }
 
 static void disk_discard(struct disk *disk)
@@ -223,7 +268,7 @@ void disk_step(const struct part_context *context, struct disk *disk, const stru
             effects->truncated = BOUND_DISK;
         return;
     case PART_DISK_FSYNC:
-        disk_fsync(disk, node, effects);
+        disk_fsync(disk, node, in->flags, effects);
         return;
     case PART_DISK_TRUNCATE:
         if (in->flags)

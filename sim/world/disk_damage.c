@@ -64,6 +64,7 @@ void disk_expose_damage(struct disk *disk)
         memset(bytes, 0, hidden.to - hidden.from);
     }
     disk->whole = hidden.from;
+    disk->views = 0;
     disk->damage = (struct disk_damage){.exposed = 1, .discarded = hidden.discarded};
 }
 

@@ -469,7 +469,7 @@ uint32_t events_of_observation(const struct world *world, struct role_seen *role
         world_queue(world, seen->actor, seen->queue).role == ROLE_BACKUP)
         event.kind = EVENT_REPLICATED;
     if (event.kind == EVENT_KILLED && shape_is_node(shape, seen->actor))
-        event.value = seen->tag;
+        event.value = seen->tag & ((1U << CRASH_DETACHED_SHIFT) - 1);
     if (event.kind == EVENT_KILLED && shape_is_node(shape, seen->actor) && seen->value == 1 &&
         (seen->tag & CRASH_EXITED) == 0)
         event.kind = EVENT_LOST_POWER;

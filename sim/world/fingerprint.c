@@ -261,6 +261,8 @@ static struct digest disk_digest(const struct world_shape *shape, uint32_t node,
                         disk->whole - disk->start,
                         disk->fsync == 0 ? 0 : 1 + (fsync > disk->start ? fsync - disk->start : 0)};
     struct digest digest = digest_bytes(marks, sizeof marks, disk->end > 0);
+    if (loses_power && disk->views != 0)
+        digest = digest_fold_u64(digest, disk->views - disk->start);
     if (shape->oracle.damages) {
         struct disk_damage damage = disk->damage;
         damage.from -= damage.to != 0 ? disk->start : 0;

@@ -240,7 +240,7 @@ static void shape_configure_node(struct world_shape *shape, uint32_t node)
         .first_publish_blocks = scenario->first_publish_blocks,
         .serial_requests = scenario->serial_requests,
         .controllers = (uint8_t)scenario->controllers,
-        .sizes = scenario->sizes,
+        .sizes = shape_core_sizes(shape, is_run(scenario, shape->purpose)),
         .operations_max = shape->pair_count == 0 && scenario->guest == NULL ? 0 : operations,
         .unconfirmed_max = (uint32_t)messages_room(shape, RUN_UNCONFIRMED_MAX),
     };
@@ -459,8 +459,9 @@ static void shape_configure_oracle(struct world_shape *shape)
     if (shape->model->log_slack_bytes != NULL)
         shape->oracle.log_slack_bytes =
             shape->model->log_slack_bytes(shape->actors[0].block_bytes, scenario_queue_total(scenario));
-    if (scenario->sizes.log_slack_bytes > shape->oracle.log_slack_bytes)
-        shape->oracle.log_slack_bytes = scenario->sizes.log_slack_bytes;
+    uint32_t slack_bytes = shape_core_sizes(shape, is_run(scenario, shape->purpose)).log_slack_bytes;
+    if (slack_bytes > shape->oracle.log_slack_bytes)
+        shape->oracle.log_slack_bytes = slack_bytes;
     if (scenario->guest != NULL)
         shape_admit_guest(shape);
     shape_promise(shape);

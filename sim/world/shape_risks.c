@@ -226,8 +226,9 @@ static int64_t fencing_ns(const struct world_shape *shape)
         return 0;
     for (uint32_t queue = 0; queue < scenario->queue_count && lag_ns == 0 && shape_may_suspect(shape); queue++)
         lag_ns = scenario->queues[queue].lag_timeout_ns;
+    int64_t late_ns = ns_later(scenario->controller_failover_ns[1], suspicion_check_ns(scenario));
     return ns_later(lag_ns + lag_ns / 2 + scenario->detector.interval_ns + scenario->replica_detector.alpha_ns,
-                    suspicion_session_ns(scenario));
+                    ns_later(suspicion_session_ns(scenario), late_ns));
 }
 
 int64_t shape_recovery_ns(const struct world_shape *shape)

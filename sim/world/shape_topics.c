@@ -7,6 +7,7 @@
 #define FETCH_BYTES (1U << 20) /* max.partition.fetch.bytes */
 #define WINDOW_RECORDS 1024U   /* unless a poll returns more */
 #define BUFFERED_MAX (1U << 19)
+#define UNSYNCED_BYTES (1U << 24) /* the largest `log-slack` */
 #define NOTES_OF_A_QUEUE 8
 #define GROUP_DELAYS_NS (9 * NS_PER_S) /* an empty group waits for further members */
 #define HEARTBEAT_STEPS 4              /* two frames, and a step at each end */
@@ -48,6 +49,19 @@ struct topic_config shape_topic_config(const struct world_shape *shape, const st
     config.retention = retention_within(shape, config.retention, timed);
     config.timed = timed;
     return config;
+}
+
+/* A trim needs an fsync, which Kafka does not make. So a node trims seldom if that could hide a power loss. */
+struct core_sizes shape_core_sizes(const struct world_shape *shape, bool timed)
+{
+    const struct scenario *scenario = shape->scenario;
+    struct core_sizes sizes = scenario->sizes;
+    if (sizes.log_slack_bytes != 0 || !timed || !scenario->fencing || !shape_may_crash(shape, true))
+        return sizes;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        if (scenario->queues[queue].is_log && scenario->queues[queue].fsync == FSYNC_NEVER)
+            sizes.log_slack_bytes = UNSYNCED_BYTES;
+    return sizes;
 }
 
 struct member_config shape_member_config(const struct world_shape *shape, const struct scenario_consumer *consumer,

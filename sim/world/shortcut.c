@@ -69,7 +69,7 @@ static bool shortcut_pass_on(struct shortcut *way, uint32_t index)
         if (!disk_append(world->shape, world_block(world, disk), way->self, &output->u.record, &way->effects))
             return world_note_full(world, disk, BOUND_DISK);
     } else if (output->kind == OUTPUT_FSYNC && is_node) {
-        disk_fsync(world_block(world, disk), way->self, &way->effects);
+        disk_fsync(world_block(world, disk), way->self, output->flags, &way->effects);
     } else {
         output_perform(&way->cascade.context, world_block(world, way->self), way->self, output, &way->effects);
     }

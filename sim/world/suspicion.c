@@ -71,6 +71,11 @@ int64_t suspicion_session_ns(const struct scenario *scenario)
                                     : SESSION_OTHERWISE_NS;
 }
 
+int64_t suspicion_check_ns(const struct scenario *scenario)
+{
+    return scenario->session_checks == 0 ? 0 : (suspicion_session_ns(scenario) - 1) / scenario->session_checks + 1;
+}
+
 void suspicion_step(const struct part_context *context, struct connection *connection, const struct part_input *in,
                     struct part_effects *effects)
 {

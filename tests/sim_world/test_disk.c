@@ -95,6 +95,55 @@ static void an_fsync_covers_what_was_written_when_it_began(void **state)
     assert_int_equal(lone_told(lone)->value, bytes_of(1, 2));
 }
 
+static void appends_a_view(struct lone_part *lone, uint64_t sequence)
+{
+    struct part_input in = {.kind = PART_DISK_APPEND};
+    in.u.record = (struct record){.kind = RECORD_VIEW, .sequence = sequence, .place = 100 + sequence};
+    record_seal(&in.u.record);
+    lone_step(lone, in);
+}
+
+/* The records 1 and 2 are synced. Of the rest, 3, 5 and 7 are views, and the first two of them are safe. */
+static void has_safe_views(struct lone_part *lone)
+{
+    synced_up_to(lone, 2);
+    appends_a_view(lone, 3);
+    appends(lone, 4, 4);
+    appends_a_view(lone, 5);
+    appends(lone, 6, 6);
+    lone_step(lone, (struct part_input){.kind = PART_DISK_FSYNC, .flags = OUTPUT_VIEWS});
+    appends_a_view(lone, 7);
+    happens(lone, PART_DISK_COMPLETE, 0);
+}
+
+static void an_fsync_of_the_views_saves_no_other_record(void **state)
+{
+    struct lone_part *lone = *state;
+    has_safe_views(lone);
+    loses_power(lone, 0, TORN_SHORT);
+    struct disk_view view = view_of(lone);
+    struct record first, second;
+    assert_int_equal(view.end, bytes_of(1, 2) + 2 * RECORD_MESSAGE_BYTES);
+    assert_true(record_read(&view, bytes_of(1, 2), &first));
+    assert_true(record_read(&view, bytes_of(1, 2) + RECORD_MESSAGE_BYTES, &second));
+    assert_int_equal(first.flags, 0);
+    assert_int_equal(second.flags, RECORD_DETACHED);
+    assert_int_equal(second.sequence, 4);
+    assert_int_equal(second.place, 105);
+}
+
+static void views_stay_in_place_if_all_before_them_survives(void **state)
+{
+    struct lone_part *lone = *state;
+    has_safe_views(lone);
+    loses_power(lone, 2, TORN_NOTHING);
+    struct disk_view view = view_of(lone);
+    struct record last;
+    assert_true(record_read(&view, view.end - RECORD_MESSAGE_BYTES, &last));
+    assert_int_equal(last.sequence, 5);
+    assert_int_equal(last.flags, 0);
+}
+
 static void an_fsync_completes_once(void **state)
 {
     struct lone_part *lone = *state;
@@ -472,6 +521,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(an_fsync_covers_what_was_written_when_it_began),
+        TEST(an_fsync_of_the_views_saves_no_other_record),
+        TEST(views_stay_in_place_if_all_before_them_survives),
         TEST(an_fsync_completes_once),
         TEST(a_process_crash_keeps_every_written_byte),
         TEST(a_power_loss_can_take_what_a_killed_process_wrote),

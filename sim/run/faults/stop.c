@@ -55,8 +55,11 @@ void stop_complete_work(struct simulator *sim, uint32_t actor)
 static void stop_now(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     stop_complete_work(sim, actor);
+    struct host_slot *host = &sim->host_slots[actor];
+    host->lingers = scenario_fences(sim->scenario) && shape_is_node(sim->shape, actor) && host->stops_by_ns != 0;
     if (sim->status == SIMULATOR_RUNNING)
         fault_crash(sim, fault, actor, false);
+    host->lingers = false;
 }
 
 /* Called again every millisecond until the node can stop. A paused node does nothing before it stops. False: another
