@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "commands/folder/door.h"
+#include "sim/scenario/setting_names.h"
 
 /* ---- runs ---- */
 
@@ -96,6 +97,16 @@ static gboolean some_run_stopped(const struct experiment *experiment)
     return FALSE;
 }
 
+/* Why the real broker or client does not accept a candidate; NULL: it does. */
+static char *candidate_refusal(const struct tune *tune, const struct scenario *point)
+{
+    struct scenario named = tune_named(tune, point);
+    char *refusal = NULL;
+    for (uint32_t i = 0; refusal == NULL && i < point->varied_count; i++)
+        refusal = profile_setting_refusal(&named, point->varied[i].path, point->varied[i].value);
+    return refusal;
+}
+
 /* More seeds can cure a vacuous result, except a run that stopped early, whose measures also prove no failure. */
 static void contender_judge(struct tune *tune, struct contender *contender, struct experiment *experiment)
 {
@@ -106,7 +117,9 @@ static void contender_judge(struct tune *tune, struct contender *contender, stru
         tune->status = EXIT_INTERNAL;
     if (complete && vacuous == NULL && estimate_interval(experiment, tune->path).count == 0)
         vacuous = g_strdup_printf("no run measured %s", tune->path);
-    contender->reason = stopped ? NULL : tune_failure(experiment, complete);
+    contender->reason = candidate_refusal(tune, experiment->scenario);
+    if (contender->reason == NULL && !stopped)
+        contender->reason = tune_failure(experiment, complete);
     if (contender->reason != NULL) {
         contender->standing = experiment == tune->confirmed ? STANDING_REFUTED : STANDING_FAILED;
     } else if (vacuous != NULL && (complete || stopped)) {

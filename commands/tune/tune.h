@@ -53,4 +53,12 @@ char *tune_failure(const struct experiment *experiment, gboolean complete);
 /* The text of result.json, after tune_search(). Free it with g_free(). */
 char *tune_json(const struct tune *tune);
 
+/* A candidate with the tree of the first scenario, which names the clients. */
+static inline struct scenario tune_named(const struct tune *tune, const struct scenario *point)
+{
+    struct scenario named = *point;
+    named.tree = tune->scenario->tree;
+    return named;
+}
+
 #endif

@@ -117,8 +117,7 @@ static void json_winner(struct json *json, const struct tune *tune)
     json_unsigned(json, "expectations", point->expectation_count);
     json_rivals(json, tune);
     harm_json(json, tune->confirmed);
-    struct scenario named = *point; /* only the first scenario has the tree, which names the clients */
-    named.tree = tune->scenario->tree;
+    struct scenario named = tune_named(tune, point);
     json_open(json, "changes", '[');
     for (const struct scenario_varied *varied = point->varied; varied < point->varied + point->varied_count; varied++) {
         g_autofree char *present = present_value(tune->scenario, varied->path);

@@ -6,6 +6,7 @@
 
 #include "models/base/units.h"
 #include "sim/scenario/logs.h"
+#include "sim/scenario/setting_names.h"
 
 #define GROUP_REPLICAS 3 /* offsets.topic.replication.factor */
 #define GROUP_UNNAMED "group"
@@ -66,7 +67,6 @@ static struct place place_of(const struct tree_node *map, const char *key)
     return tree_get(map, key) != NULL ? tree_get(map, key)->at : map->at;
 }
 
-/* Scenarios for Kafka have used `prefetch` for max.poll.records. */
 /* Kafka's clients have no heartbeats on their connections. Their `heartbeat-timeout` is that of a fetch. */
 static void request_timeout_set(struct detector_config *own, const struct detector_config *of_fetches)
 {
@@ -75,6 +75,19 @@ static void request_timeout_set(struct detector_config *own, const struct detect
     own->alpha_ns = own->timeout_ns = timeout_ns;
 }
 
+static void session_note(struct loading *loading, const struct tree_node *session)
+{
+    g_autofree char *refusal =
+        session != NULL && session->text != NULL
+            ? profile_setting_refusal(loading->scenario, "consumers.any.session-timeout", session->text)
+            : NULL;
+    if (refusal != NULL)
+        problem_note(&loading->problems, session->at, true,
+                     "%s: change the brokers' group.min.session.timeout.ms or group.max.session.timeout.ms, too",
+                     refusal);
+}
+
+/* Scenarios for Kafka have used `prefetch` for max.poll.records. */
 static void member_read(struct loading *loading, const struct tree_node *map, struct scenario_consumer *consumer)
 {
     struct scenario_member *member = &consumer->member;
@@ -83,6 +96,7 @@ static void member_read(struct loading *loading, const struct tree_node *map, st
         member->poll_records = MIN(consumer->prefetch, UINT16_MAX);
     if (consumer->access.detector.timeout_ns > 0 && loading->scenario->client_detector.kind == DETECTOR_FRESHNESS)
         request_timeout_set(&consumer->access.detector, &loading->scenario->client_detector);
+    session_note(loading, tree_get(map, "session-timeout"));
     if (member->heartbeat_ns >= member->session_ns)
         problem_add(&loading->problems, place_of(map, "session-timeout"),
                     "'session-timeout' must be longer than 'heartbeat-interval'");
@@ -109,6 +123,12 @@ static void groups_add(struct loading *loading, const struct tree_node *map, str
                     groups->first[group]->name);
     groups->members[group] += consumer->count;
     consumer->member.number = (uint8_t)group;
+    uint32_t partitions = loading->scenario->queues[consumer->queue].partitions;
+    if (groups->members[group] > partitions)
+        problem_note(&loading->problems, place_of(map, "count"), true,
+                     "%u of the %u members of this group are idle, because a partition has one reader: raise "
+                     "'partitions' if they shall work",
+                     groups->members[group] - partitions, groups->members[group]);
 }
 
 /* ---- the further queues ---- */

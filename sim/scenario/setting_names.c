@@ -67,7 +67,10 @@ static const struct setting {
      .words = "unlimited=-1"},
     {"kafka*", "queues.*.replicas", "replication.factor", .place = "the topic"},
     {"kafka*", "queues.*.min-in-sync", "min.insync.replicas", .place = "the topic"},
-    {"kafka*", "queues.*.fsync", "flush.messages", "the topic", .words = "each=1"},
+    {"kafka*", "queues.*.fsync", "flush.messages", "the topic", .words = "each=1 never=unset"},
+    {"kafka*", "queues.*.partitions", "partitions", .place = "the topic; kafka-topics.sh can only add some"},
+    {"kafka*", "queues.*.retention.time", "retention.ms", "the topic", "unlimited=-1", .step_ns = NS_PER_MS},
+    {"kafka*", "queues.*.retention.segment-time", "segment.ms", "the topic", .step_ns = NS_PER_MS, .least = 1},
     {"kafka*", "queues.*.election.kind", "unclean.leader.election.enable", "the topic",
      .words = "clean=false unclean=true"},
     {"kafka-4", "queues.*.election.eligible", "eligible.leader.replicas.version", "kafka-features.sh",
@@ -79,6 +82,15 @@ static const struct setting {
     {"kafka*", "producers.*.idempotent", "enable.idempotence", "the producer", .words = "false=false true=true"},
     {"kafka*", "producers.*.retry.attempts", "retries", "the producer", "unlimited=2147483647", .more = -1,
      .most = INT32_MAX},
+    {"kafka*", "consumers.*.session-timeout", "session.timeout.ms", "the consumer; brokers accept 6 s to 30 min",
+     .step_ns = NS_PER_MS, .least = 6000, .most = 1800000}, /* GroupCoordinatorConfig.java in 4.1.0 */
+    {"kafka*", "consumers.*.heartbeat-interval", "heartbeat.interval.ms", "the consumer", .step_ns = NS_PER_MS},
+    {"kafka*", "consumers.*.poll-timeout", "max.poll.interval.ms", "the consumer", .step_ns = NS_PER_MS},
+    {"kafka*", "consumers.*.poll-records", "max.poll.records", .place = "the Java consumer"},
+    {"kafka*", "consumers.*.commit", "enable.auto.commit", "the consumer", .words = "auto=true manual=false"},
+    {"kafka*", "consumers.*.commit-interval", "auto.commit.interval.ms", "the consumer", .step_ns = NS_PER_MS},
+    {"kafka*", "consumers.*.offset-reset", "auto.offset.reset", "the consumer",
+     .words = "earliest=earliest latest=latest"},
 };
 
 /* NULL: the setting has no such value. */
@@ -123,5 +135,11 @@ char *profile_setting_text(const struct scenario *scenario, const char *path, co
         return NULL;
     g_autofree char *theirs = real.value;
     return theirs ? g_strdup_printf("%s = %s (%s)", real.name, theirs, real.place)
-                  : g_strdup_printf("%s (%s) has no value for %s", real.name, real.place, value);
+                  : g_strdup_printf("%s (%s)" NO_VALUE "%s", real.name, real.place, value);
+}
+
+char *profile_setting_refusal(const struct scenario *scenario, const char *path, const char *value)
+{
+    g_autofree char *text = g_ascii_isdigit(*value) ? profile_setting_text(scenario, path, value) : NULL;
+    return text != NULL && strstr(text, NO_VALUE) != NULL ? g_steal_pointer(&text) : NULL;
 }

@@ -9,6 +9,8 @@
  *
  * Some settings limit each other, so the scenario must already have all values that change with this one. */
 char *profile_setting_text(const struct scenario *scenario, const char *path, const char *value);
+/* That text if the value is a number which the real setting cannot have; otherwise NULL. */
+char *profile_setting_refusal(const struct scenario *scenario, const char *path, const char *value);
 
 struct real_setting {
     const char *name, *place;

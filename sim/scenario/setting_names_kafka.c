@@ -44,7 +44,7 @@ static char *producer_text(const struct scenario *scenario, uint32_t index, unsi
     if (lowered)
         ns[REQUEST] = room_ns - room_ns % NS_PER_MS;
     if (room_ns < NS_PER_MS || !is_within(&limits[which], ns[which]))
-        return g_strdup_printf("%s (the producer) has no value for %s", limits[which].name, value);
+        return g_strdup_printf("%s (the producer)" NO_VALUE "%s", limits[which].name, value);
     GString *text = g_string_new(NULL);
     g_string_printf(text, "%s = %" PRId64, limits[which].name, ns[which] / NS_PER_MS);
     if (lowered && which != REQUEST)
@@ -61,7 +61,7 @@ static char *session_text(const struct detector_config *detector, const char *va
     int64_t session_ns = ns_later(detector->interval_ns, detector->alpha_ns);
     if (detector->kind != DETECTOR_FRESHNESS || !is_within(&limit, detector->interval_ns) ||
         !is_within(&limit, session_ns) || session_ns < 2 * detector->interval_ns)
-        return g_strdup_printf("%s (the controllers) has no value for %s", limit.name, value);
+        return g_strdup_printf("%s (the controllers)" NO_VALUE "%s", limit.name, value);
     return g_strdup_printf("broker.heartbeat.interval.ms = %" PRId64 " and %s = %" PRId64 " (brokers and controllers)",
                            detector->interval_ns / NS_PER_MS, limit.name, session_ns / NS_PER_MS);
 }
