@@ -165,6 +165,8 @@ int candidates_try(struct shrinking *shrinking, GPtrArray *candidates)
         struct scenario *scenario = tree_load(shrinking->file, candidates->pdata[i]);
         if (scenario != NULL && shrinking->fixed != NULL && !tree_keeps(scenario->tree, shrinking->fixed, TRUE))
             g_clear_pointer(&scenario, scenario_free);
+        if (scenario != NULL && shrinking->profile != NULL && scenario->profile != shrinking->profile)
+            g_clear_pointer(&scenario, scenario_free);
         g_ptr_array_add(batch.shapes, scenario != NULL ? failure_shape(scenario) : NULL);
     }
     g_mutex_init(&batch.mutex);

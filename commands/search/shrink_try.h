@@ -14,6 +14,7 @@ struct shrinking {
     gboolean endless;       /* ... but its run was stopped, because it had too many events */
     gboolean runs_are_short;
     const struct tree_node *fixed; /* see shrink_drawn(); NULL: the scenario was not drawn */
+    const struct profile *profile; /* which each candidate keeps; NULL: any */
     struct failure failure;
     const char *check_cause; /* instead of `failure`, if the scenario is that of a check */
     guint64 states_max;      /* ... for each candidate */
