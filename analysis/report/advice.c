@@ -12,8 +12,27 @@ struct aim {
     GPtrArray *best;              /* struct json_object */
 };
 
+/* All kinds of losses are one aim. Otherwise a producer without confirms would lose the fewest messages. */
+static struct interval losses_of(struct json_object *variant)
+{
+    struct interval sum = entry_harm(variant, harm_kinds);
+    for (const struct harm_kind *kind = harm_kinds + 1; kind->severity == SEVERITY_LOST; kind++) {
+        struct interval more = entry_harm(variant, kind);
+        if (more.centre > 0 && isnan(sum.centre))
+            sum = (struct interval){0};
+        if (more.centre > 0) {
+            sum.centre += more.centre;
+            sum.low += more.low;
+            sum.high += more.high;
+        }
+    }
+    return sum;
+}
+
 static struct interval aim_value(const struct harm_kind *harm, struct json_object *variant)
 {
+    if (harm == harm_kinds)
+        return losses_of(variant);
     return harm != NULL ? entry_harm(variant, harm) : entry_interval(variant, "latency.confirm.p50");
 }
 
@@ -96,7 +115,8 @@ void advice_add(struct chapter *chapter, struct json_object *list)
             g_ptr_array_add(variants, field_item(list, "", i));
     for (size_t i = 0; i <= HARM_KINDS; i++) {
         const struct harm_kind *harm = i < HARM_KINDS ? &harm_kinds[i] : NULL;
-        g_autoptr(GPtrArray) best = best_find(variants, harm);
+        bool is_part = i > 0 && harm != NULL && harm->severity == SEVERITY_LOST;
+        g_autoptr(GPtrArray) best = is_part ? NULL : best_find(variants, harm);
         if (best == NULL || harm == harm_kind_named("downtime")) /* the others may have it as an outage */
             continue;
         if (first.best == NULL)

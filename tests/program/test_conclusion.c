@@ -88,6 +88,18 @@ static void advice_names_no_variant_that_failed_or_was_not_tested_or_had_avoidab
                 "For the fewest lost messages, choose e.");
 }
 
+static void advice_against_losses_counts_those_without_a_confirm(void **state)
+{
+    (void)state;
+    assert_says("variants",
+                HARMED("all", "held", "", 1) HARMED("one", "held", HARM("lost", 50, 1), 1)
+                    HARMED("zero", "held", HARM("undelivered", 50, 1), 1),
+                "For the fewest lost messages, choose all.");
+    assert_says("variants",
+                HARMED("one", "held", HARM("lost", 5, 1), 1) HARMED("zero", "held", HARM("undelivered", 50, 1), 1),
+                "For the fewest lost messages, choose one.");
+}
+
 static void advice_tells_the_cost_of_a_lesser_aim(void **state)
 {
     (void)state;
@@ -158,6 +170,7 @@ int main(void)
         cmocka_unit_test(an_untested_variant_is_neither_safe_nor_lowest),
         cmocka_unit_test(advice_needs_intervals_that_are_apart),
         cmocka_unit_test(advice_names_no_variant_that_failed_or_was_not_tested_or_had_avoidable_harm),
+        cmocka_unit_test(advice_against_losses_counts_those_without_a_confirm),
         cmocka_unit_test(advice_tells_the_cost_of_a_lesser_aim),
         cmocka_unit_test(harm_that_differs_precedes_harm_that_is_alike_but_not_the_worst),
         cmocka_unit_test(a_sweep_counts_clear_wins_and_names_the_strongest_parameter),
