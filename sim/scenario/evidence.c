@@ -321,9 +321,9 @@ static char *difference_sentence(const struct scenario *scenario, const char *fi
         return NULL;
     GString *sentence = g_string_new("Doubtful: ");
     words_append(g_string_append(sentence, figure), " in ", queues);
-    g_string_append_printf(sentence, ". In the similar recording %s, crashq predicts %s, and %s %s had %s.",
-                           worst->recorded->recording, worst->difference->predicted, scenario->profile->title,
-                           worst->recorded->version, worst->difference->measured);
+    g_string_append_printf(sentence, ". In the similar recording %s (queue %s), crashq predicts %s, and %s %s had %s.",
+                           worst->recorded->recording, worst->recorded->queue, worst->difference->predicted,
+                           scenario->profile->title, worst->recorded->version, worst->difference->measured);
     return g_string_free(sentence, FALSE);
 }
 

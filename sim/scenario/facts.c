@@ -4,6 +4,7 @@
 
 #include "models/base/bits.h"
 #include "models/base/units.h"
+#include "sim/scenario/in_sync.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/situations.h"
@@ -33,6 +34,8 @@ static const char *const irrelevant[] = {"schema",
                                          "cluster.nodes",
                                          "cluster.placement",
                                          "queues.*.replication",
+                                         "producers.*.acks",
+                                         "producers.*.idempotent",
                                          "producers.*.client",
                                          "producers.*.queue",
                                          "producers.*.connect",
@@ -309,6 +312,18 @@ static void group_gather(struct gathering *gathering, const struct tree_node *ma
     map_gather(gathering, map, place, prefix, false);
 }
 
+/* The effects of two keys, since 'auto' stands for any of their values. */
+static void confirms_gather(struct gathering *gathering, const struct scenario_producer *producer)
+{
+    static char *const acks[] = {[ACKS_NONE] = "0", [ACKS_LEADER] = "1", [ACKS_ALL] = "all"};
+    const struct scenario *scenario = gathering->scenario;
+    fact_add(gathering, (struct fact){FACT_OF_PRODUCERS "acks", acks[scenario_acks(scenario, producer)], "all",
+                                      producer->acks != ACKS_AUTO, FACT_EQUAL});
+    fact_add(gathering, (struct fact){FACT_OF_PRODUCERS "idempotent",
+                                      scenario_is_idempotent(scenario, producer) ? "true" : "false", "false",
+                                      producer->idempotence == IDEMPOTENCE_ON, FACT_EQUAL});
+}
+
 /* Also the amounts that no single key shows. The backlog is that which slow consumers leave without any fault. */
 static void clients_gather(struct gathering *gathering, const struct tree_node *tree)
 {
@@ -322,6 +337,7 @@ static void clients_gather(struct gathering *gathering, const struct tree_node *
         producers += producer->count;
         backlog += producer_messages_planned(scenario, producer);
         group_gather(gathering, tree_entry(tree, "producers", i), IN_PRODUCER, &producer->access, producer->first_node);
+        confirms_gather(gathering, producer);
     }
     for (uint32_t i = 0; i < scenario->consumer_count; i++) {
         const struct scenario_consumer *consumer = &scenario->consumers[i];
