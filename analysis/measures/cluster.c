@@ -102,6 +102,11 @@ static void watch_leader_changes(struct recorder *recorder, int64_t now_ns, stru
 {
     watch_loss_noticed(recorder, now_ns, watch, leader);
     const struct cause *cause = &watch->primary_losses[leader].cause;
+    const struct cause *of_primary = silence_cause(recorder, watch->primary, watch->primary);
+    bool own_crash = cause->fault != NULL && cause->fault == recorder->crashes[leader].fault &&
+                     cause->since_ns == recorder->crashes[leader].since_ns;
+    if (own_crash && of_primary != NULL) /* the old leader went on without this node, until it failed itself */
+        cause = of_primary;
     watch->leader_changes++;
     if (cause->fault != NULL && cause->since_ns >= watch->led_since_ns) {
         struct failover failover = {.fault = cause->fault,

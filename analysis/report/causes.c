@@ -67,6 +67,10 @@ static void faults_append(GString *text, struct json_object *harm)
                                : needed   ? "one of them"
                                           : "them",
                                harm_noun(harm), remaining);
+    g_autofree char *milder = amount_words(harm, "milder");
+    if (field(harm, "aggravating") != NULL)
+        g_string_append_printf(text, "; without %s at %.6g s, the %s is only %s", field_text(harm, "aggravating.fault"),
+                               field_number(harm, "aggravating.start"), harm_noun(harm), milder);
 }
 
 static void resources_append(GString *text, struct json_object *harm)

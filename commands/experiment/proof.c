@@ -291,6 +291,9 @@ static bool needed_find(struct inquiry *inquiry, struct harm *harm, const GArray
         if (left <= inquiry->gone) {
             g_array_append_val(harm->faults, suspect);
             harm->remaining = MAX(harm->remaining, left);
+        } else if (left <= harm->amount / 2 && (harm->aggravating == 0 || left < harm->milder)) {
+            harm->aggravating = 1 + suspect;
+            harm->milder = left;
         }
     }
     return true;
@@ -351,6 +354,7 @@ static enum finding cause_find(struct inquiry *inquiry, struct harm *harm)
     bool complete = needed_find(inquiry, harm, nearest);
     if (harm->faults->len > 0)
         return FINDING_NEEDED;
+    harm->aggravating = 0;
     return complete ? group_find(inquiry, harm, nearest) : FINDING_UNPROVED;
 }
 

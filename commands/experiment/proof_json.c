@@ -12,8 +12,9 @@ static double seconds(int64_t ns)
 }
 
 /* An occurrence with several spans is named without targets. */
-static void occurrence_json(struct json *json, const struct experiment *experiment, const struct occurrence *occurrence)
+static void occurrence_json(struct json *json, const char *key, const struct experiment *experiment, guint index)
 {
+    const struct occurrence *occurrence = &g_array_index(experiment->proof->occurrences, struct occurrence, index);
     const GArray *spans = experiment->proof->run->measures->fault_spans;
     const struct fault_span *only = NULL;
     guint count = 0;
@@ -24,7 +25,7 @@ static void occurrence_json(struct json *json, const struct experiment *experime
             only = count++ == 0 ? span : NULL;
     }
     g_autofree char *text = span_text(experiment, occurrence->fault, only);
-    json_open(json, NULL, '{');
+    json_open(json, key, '{');
     json_string(json, "name", experiment->scenario->faults[occurrence->fault].name);
     json_string(json, "fault", text);
     json_number(json, "start", seconds(occurrence->begin_ns));
@@ -36,11 +37,13 @@ static void finding_json(struct json *json, const struct experiment *experiment,
     static const char *const resources[RESOURCES] = {"consumers", "cpu", "disk", "network"};
     json_number(json, "remaining", harm_is_period(harm) ? seconds(harm->remaining) : (double)harm->remaining);
     json_open(json, "faults", '[');
-    for (guint i = 0; i < harm->faults->len; i++) {
-        guint index = g_array_index(harm->faults, guint, i);
-        occurrence_json(json, experiment, &g_array_index(experiment->proof->occurrences, struct occurrence, index));
-    }
+    for (guint i = 0; i < harm->faults->len; i++)
+        occurrence_json(json, NULL, experiment, g_array_index(harm->faults, guint, i));
     json_close(json, ']');
+    if (harm->aggravating != 0) {
+        occurrence_json(json, "aggravating", experiment, harm->aggravating - 1);
+        json_number(json, "milder", harm_is_period(harm) ? seconds(harm->milder) : (double)harm->milder);
+    }
     json_open(json, "too_slow", '[');
     for (uint32_t resource = 0; resource < RESOURCES; resource++)
         if ((harm->resources >> resource & 1) != 0)
