@@ -166,6 +166,9 @@ static const struct observation *member_observed(struct recorder *recorder, int6
     case OBSERVE_COMMITTED:
         offset_set(recorder, now_ns, seen->queue, &offsets->committed[group], seen->value);
         return NULL;
+    case OBSERVE_OVERDUE:
+        member->traffic->counts.poll_timeouts++;
+        return NULL;
     case OBSERVE_LOST: /* it keeps its records */
         recorder_connection(recorder, now_ns, seen);
         return NULL;
@@ -258,5 +261,6 @@ double measured_skipped(const struct measured_run *run)
 double measured_group_changes(const struct measured_run *run)
 {
     const struct message_counts *counts = &run->recorder->traffic[run->subject].counts;
-    return counts->logs > 0 ? (double)(run->name == 0 ? counts->rebalances : counts->offset_resets) : NAN;
+    const uint64_t changes[] = {counts->rebalances, counts->offset_resets, counts->poll_timeouts};
+    return counts->logs > 0 ? (double)changes[run->name] : NAN;
 }

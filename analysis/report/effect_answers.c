@@ -8,6 +8,7 @@ struct effect {
     const char *count;         /* a measure of the run, or only of each queue if it has no dot */
     const char *one, *several; /* follow the count */
     const char *time, *lead;   /* a measure in seconds and the words before it, or NULL */
+    const char *of_logs;       /* follows the words if the scenario has a log */
 };
 
 #define WAS(noun, rest) .one = noun " was " rest, .several = noun "s were " rest
@@ -20,8 +21,8 @@ static const struct effect effects[] = {
     {"availability.delivery.connections_lost", .one = "connection of a consumer was lost",
      .several = "connections of consumers were lost"},
     {"messages.stuck", WAS("message", "stuck at a consumer"), "system.stuck_max", ", for up to"},
-    {"messages.removed.ttl", WAS("message", "removed by a TTL")},
-    {"messages.removed.max_length", WAS("message", "dropped by a length limit")},
+    {"messages.removed.ttl", WAS("message", "removed by a TTL"), .of_logs = " or by 'retention.time'"},
+    {"messages.removed.max_length", WAS("message", "dropped by a length limit"), .of_logs = " or by 'retention.size'"},
     {"messages.overflowed", WAS("message", "refused by a full queue")},
     {"messages.removed.rejected", WAS("message", "rejected by a consumer without requeue")},
     {"messages.removed.purged", WAS("message", "purged")},
@@ -33,6 +34,11 @@ static const struct effect effects[] = {
     {"messages.timed_out", WAS("message", "held beyond the consumer timeout")},
     {"active_changes", WAS("active consumer", "replaced by another one")},
     {"consumers_cancelled", WAS("consumer", "cancelled by the broker")},
+    {"poll_timeouts", .one = "poll took longer than 'poll-timeout', so its member left the group",
+     .several = "polls took longer than 'poll-timeout', so their members left the group"},
+    {"rebalances", .one = "rebalance of a group took place", .several = "rebalances of groups took place"},
+    {"offset_resets", .one = "time, a member missed its offset and moved to another one",
+     .several = "times, a member missed its offset and moved to another one"},
     {"alarms.memory", WAS("memory alarm", "raised"), "alarms.blocked", "; alarms blocked publishers for"},
     {"alarms.disk", WAS("disk alarm", "raised"), "alarms.blocked", "; alarms blocked publishers for"},
     {"disks.errors", .one = "write or fsync failed", .several = "writes or fsyncs failed"},
@@ -68,6 +74,8 @@ static void effect_add(const struct subject *subject, const GPtrArray *queues, c
                         sum == 1 ? effect->one : effect->several);
     else
         g_string_printf(text, "In %.0f of %.0f runs, %s", over.hits, over.runs, effect->several);
+    if (effect->of_logs != NULL && field(result, "summary.settings.logs") != NULL)
+        g_string_append(text, effect->of_logs);
     queues_append(text, result, effect->count);
     if (over.runs > 1 && !of_queues)
         over_runs_append(g_string_append(text, ": "), &over, MEASURE_COUNT);

@@ -130,6 +130,13 @@ static void idle_remedy_add(const struct subject *subject, struct json_object *i
                     "To test with a backlog, let the fault strike after the first confirms.");
         return;
     }
+    if (field(idle, "log") != NULL) { /* a stalled member still fetches */
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "To test with a backlog, stop the consumers from before the fault until after it: {at: TIME, stop: "
+                    "consumer %s, restart: DURATION}",
+                    field_text(idle, "consumer"));
+        return;
+    }
     chapter_add(subject->chapter, BLOCK_ANSWER,
                 "To test with a backlog, give the consumers a prefetch and stall them from before the fault until "
                 "after it: {at: TIME, stall: consumer %s, for: DURATION}",

@@ -75,6 +75,8 @@ void risk_json(struct json *json, const struct scenario *scenario, const struct 
     if (count > 0) {
         json_string(json, "queue", scenario->queues[first].name);
         json_string(json, "consumer", consumer);
+        if (scenario->queues[first].is_log)
+            json_bool(json, "log", true);
         json_unsigned(json, "in_runs", risk->queues[first].empty);
         json_unsigned(json, "of_runs", risk->runs);
     }

@@ -211,8 +211,10 @@ static void replication_read(struct loading *loading, const struct tree_node *ma
     }
     confirm_after_read(loading, tree_get(map, "confirm-after"), queue, count);
     if (queue->min_in_sync > count) {
-        problem_add(&loading->problems, tree_get(map, "min-in-sync")->at,
-                    "more replicas in sync than the queue has: lower 'min-in-sync' to %u or less", count);
+        problem_add(
+            &loading->problems, tree_get(map, "min-in-sync")->at,
+            "more replicas in sync than the queue has: lower 'min-in-sync' to %u or less, or give it %u 'replicas'",
+            count, queue->min_in_sync);
         queue->min_in_sync = count;
     }
     if (passive)

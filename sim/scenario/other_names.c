@@ -80,6 +80,7 @@ static const struct {
     {"replication", "1|2|3|4|5|7", "the number of copies is 'replicas'"},
     {"confirm-after", "leader|1", "in a passive queue, the leader alone is 'primary'"},
     {"confirm-after", "majority|quorum", "a majority needs 'replication: quorum'"},
+    {"acks", "-1", "Kafka's -1 is 'all'"},
     {"overflow", "reject-publish", "RabbitMQ's reject-publish is 'reject'"},
     {"overflow", "reject-publish-dlx", "RabbitMQ's reject-publish-dlx is 'reject-dead-letter'"},
 };

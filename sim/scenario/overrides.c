@@ -11,6 +11,7 @@
 #include "sim/scenario/detector_list.h"
 #include "sim/scenario/formats.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/other_names.h"
 #include "sim/scenario/path.h"
 #include "sim/scenario/tables.h"
 
@@ -214,12 +215,13 @@ static void walk_keys(struct walk *walk, enum key_place place, struct tree_node 
 {
     const struct key *key = key_find_loosely(place, part(walk)->text);
     struct place at = place_at(walk, part(walk)->offset);
-    g_autofree char *shown = problem_shown(part(walk)->text);
     const char *renamed = is_last(walk) ? format_key(place, map, part(walk)->text) : NULL;
     if (renamed) {
         put(walk, map, renamed);
     } else if (!key) {
-        g_autofree char *hint = key_hint(place, part(walk)->text);
+        const char *rest = g_utf8_offset_to_pointer(walk->path, part(walk)->offset); /* such as min.insync.replicas */
+        const char *name = other_key_advice(place, rest) != NULL ? rest : part(walk)->text;
+        g_autofree char *shown = problem_shown(name), *hint = key_hint(place, name);
         problem_add(walk->problems, at, "unknown key '%s'%s", shown, hint);
     } else if (is_last(walk)) {
         put(walk, map, key->name);
