@@ -2,6 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <json-c/json.h>
+
 #include "analysis/report/door.h"
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
@@ -64,6 +66,17 @@ static gboolean group_reduce(const struct hunt *hunt, const struct group *group,
 
 /* ---- the report ---- */
 
+/* The trace of a whole run shows losses and broken properties. A duplicate is only in the story of its message. */
+static void message_add(GString *line, const char *directory)
+{
+    g_autofree char *file = g_build_filename(directory, "result.json", NULL);
+    struct json_object *result = json_object_from_file(file);
+    if (field_is(result, "verdict", "violated") && field_count(result, "expectations") > 0 &&
+        !(field_number(result, "messages.lost") > 0) && *run_telling_message(result) != '\0')
+        command_add(line, "", run_telling_message(result));
+    json_object_put(result);
+}
+
 /* Suggests a look at the most frequent cause that has a scenario. */
 static void next_add(struct chapter *chapter, const struct hunt *hunt, const struct group *reduced)
 {
@@ -79,6 +92,8 @@ static void next_add(struct chapter *chapter, const struct hunt *hunt, const str
                                             : g_strdup_printf("%s/seed-%" G_GUINT64_FORMAT ".yaml", hunt->directory,
                                                               first->first);
     command_add(line, "", path);
+    if (reduced != NULL && !group_is_of_check(reduced))
+        message_add(line, path);
     chapter_labelled(chapter, BLOCK_CODE, "next", "%s", line->str);
 }
 
