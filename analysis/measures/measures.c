@@ -508,7 +508,7 @@ const struct measure_row measure_rows[] = {
     {"queues.*.lag_mean|lag_max", MEASURE_NUMBER, BARE_AT_MOST,
      "messages behind the committed offsets of the slowest group (log)", queue_lag},
     {"queues.*.rebalances|offset_resets|poll_timeouts", MEASURE_COUNT, BARE_EXACTLY,
-     "rebalances after the first; times that a member missed its offset; polls that took too long (log)", measured_group_changes},
+     "rebalances after the first; missed offsets; polls that took too long (log)", measured_group_changes},
     {"queues.*.divergent_messages", MEASURE_COUNT, BARE_EXACTLY, "messages that only some replicas appended (active)",
      divergent_messages},
     {"queues.*.active_changes", MEASURE_COUNT, BARE_EXACTLY,

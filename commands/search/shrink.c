@@ -390,7 +390,8 @@ static struct shrunk *shrunk_new(struct shrinking *shrinking)
 
 struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolean findings, guint jobs, gboolean quiet)
 {
-    struct shrinking shrinking = {.file = scenario->file, .seed = seed, .profile = scenario->profile, .jobs = jobs, .runs = 1};
+    struct shrinking shrinking = {
+        .file = scenario->file, .seed = seed, .profile = scenario->profile, .jobs = jobs, .runs = 1};
     struct world_shape *shape = failure_shape(scenario);
     struct shrunk *shrunk = NULL;
     int64_t cut_ns;
