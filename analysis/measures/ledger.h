@@ -29,7 +29,7 @@ enum ledger_flag {
 struct ledger_hold {
     uint64_t position; /* log position after its first record; 0: only in memory */
     uint32_t copies;   /* since the last crash of the node; a message that was sent again is in the queue twice */
-    uint32_t reserved;
+    uint32_t branch;   /* only in topics.c */
 };
 
 struct ledger_entry {

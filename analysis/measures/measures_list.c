@@ -5,6 +5,7 @@
 
 #include "analysis/measures/letters.h"
 #include "analysis/measures/outages.h"
+#include "analysis/measures/topics.h"
 #include "models/base/check.h"
 
 static const char *const latency_names[LATENCY_KINDS] = {"confirm", "delivery", "completion", "confirm_during_faults",
@@ -421,6 +422,7 @@ static struct measures *measures_make(struct recorder *recorder, const struct hi
     traffic_init(&all, recorder->scenario);
     measures->lost_from = g_new0(uint64_t, recorder->scenario->queue_count + 1);
     messages_close(recorder, measures->lost_from);
+    topics_close(recorder, measures->lost_from);
     letters_close(recorder, NULL);
     service_changed(recorder, recorder->end_ns);
     measures->downtimes = service_downtimes(recorder);

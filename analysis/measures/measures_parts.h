@@ -36,6 +36,7 @@ double measured_limit_block(const struct measured_run *run);
 double measured_outage_min_length(const struct measured_run *run);
 
 /* topics.c */
+double measured_erased(const struct measured_run *run);
 double measured_skipped(const struct measured_run *run);
 double measured_group_changes(const struct measured_run *run);
 

@@ -4,6 +4,7 @@
 #include "analysis/measures/rules.h"
 #include "analysis/measures/topics.h"
 #include "models/base/after_disconnect.h"
+#include "sim/scenario/in_sync.h"
 
 struct open_messages {
     struct recorder *recorder;
@@ -132,6 +133,12 @@ static bool *queues_with_auto_ack(const struct scenario *scenario)
     return auto_ack;
 }
 
+/* A queue can promise durability to its other producers. Only the oracle knows whether it does to this one. */
+static bool may_be_at_risk(const struct recorder *recorder, const struct producer_record *producer)
+{
+    return producer->scenario != NULL && scenario_confirms_early(recorder->scenario, producer->scenario);
+}
+
 void messages_close(struct recorder *recorder, uint64_t *lost_from)
 {
     struct open_messages open = {.recorder = recorder, .lost_from = lost_from};
@@ -146,7 +153,7 @@ void messages_close(struct recorder *recorder, uint64_t *lost_from)
         open.auto_ack = auto_ack[MIN(open.queue, recorder->scenario->queue_count)];
         open.record = producer;
         open.blames = recorder->guest == UINT32_MAX && recorder->view != VIEW_CLIENTS;
-        open.blames = open.blames && !disks_excuse(recorder, open.queue);
+        open.blames = open.blames && !disks_excuse(recorder, open.queue) && !may_be_at_risk(recorder, producer);
         ledger_foreach_open(producer->ledger, open_message, &open);
         outages_series_end(recorder, open.traffic, &open.series);
     }

@@ -70,7 +70,7 @@ struct message_counts { /* only members of type uint64_t: see traffic_merge() */
     uint64_t in_progress;                                                          /* of the unprocessed ones */
     uint64_t withdrawn; /* removed for good before a delivery, so that they no longer wait */
     uint64_t active_changes, consumers_cancelled, fall_backs, can_fall_back;
-    uint64_t logs, rebalances, offset_resets, poll_timeouts, skipped; /* see topics.h */
+    uint64_t logs, rebalances, offset_resets, poll_timeouts, skipped, erased, uncoordinated; /* see topics.h */
 };
 
 struct priority_wait { /* until the first deliveries of one priority */

@@ -1,11 +1,15 @@
 #include "analysis/measures/topics.h"
 
+#include "analysis/measures/erasures.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
 
 struct offsets { /* of a partition */
     uint64_t term, start, end;
     uint64_t position[GROUPS_MAX], committed[GROUPS_MAX]; /* by group */
+    uint64_t overtaken[GROUPS_MAX]; /* ... `start`, when retention had last removed its position */
+    struct erasures erasures;
+    uint32_t coordinator; /* of a replicated group instead: 1 + the node that leads it in `term`; 0: none does */
 };
 
 /* Sums over the partitions of a topic, by group. */
@@ -18,8 +22,8 @@ struct topics_record {
     struct topic_sums *sums; /* by named queue */
 };
 
-/* A record of a log has one more hold than there are nodes. Its `position` is 1 + the offset, and `copies` has these
- * bits. */
+/* A record of a log has one more hold than there are nodes. Its `position` is 1 + the offset in `branch`, and `copies`
+ * has these bits. */
 #define POLLED_BY(group) (1U << (group))
 #define PROCESSED_BY(group) (1U << (GROUPS_MAX + (group)))
 #define FOLDED (1U << 2 * GROUPS_MAX)
@@ -39,6 +43,8 @@ void topics_end(struct recorder *recorder)
 {
     if (recorder->topics == NULL)
         return;
+    for (uint32_t queue = 0; queue < scenario_queue_total(recorder->scenario); queue++)
+        erasures_clear(&recorder->topics->offsets[queue].erasures);
     g_free(recorder->topics->offsets);
     g_free(recorder->topics->sums);
     g_clear_pointer(&recorder->topics, g_free);
@@ -91,6 +97,8 @@ static void offsets_begin(struct recorder *recorder, int64_t now_ns, const struc
 {
     struct offsets *offsets = &recorder->topics->offsets[seen->queue];
     sums_change(recorder, now_ns, seen->queue, -1);
+    bool replicated = recorder->scenario->queues[seen->queue].replication == REPLICATION_PASSIVE;
+    erasures_branch(&offsets->erasures, seen->tag, replicated ? seen->message.epoch : 0, seen->value);
     offsets->start = seen->position;
     for (uint32_t group = 0; group < GROUPS_MAX; group++) {
         offsets->position[group] = MIN(offsets->position[group], seen->value);
@@ -110,8 +118,25 @@ static void leader_observed(struct recorder *recorder, int64_t now_ns, const str
         offsets_begin(recorder, now_ns, seen);
     offset_set(recorder, now_ns, seen->queue, seen->kind == OBSERVE_TRIMMED ? &offsets->start : &offsets->end,
                seen->value + (seen->kind == OBSERVE_NUMBERED));
-    if (hold != NULL)
-        hold->position = 1 + seen->value;
+    if (seen->kind == OBSERVE_TRIMMED)
+        erasures_trim(&offsets->erasures, seen->value);
+    if (hold == NULL)
+        return;
+    hold->position = 1 + seen->value;
+    hold->branch = erasures_newest(&offsets->erasures);
+}
+
+/* `other` is the flag that the record must have already: it is confirmed and processed with this observation. */
+static void record_finished(struct recorder *recorder, const struct observation *seen, uint32_t other)
+{
+    const struct ledger_entry *entry = holdings_entry(recorder, &seen->message);
+    const struct producer_record *producer = recorder_record(recorder, &seen->message);
+    if (entry == NULL || !record_has_topic(recorder, producer) ||
+        (entry->flags & (LEDGER_ACKNOWLEDGED | LEDGER_COMPLETED)) != other)
+        return;
+    const struct ledger_hold *hold = &entry->hold[recorder->nodes];
+    if (seen->kind == OBSERVE_ANSWERED || hold->position == 1 + seen->tag) /* otherwise it has another copy */
+        erasures_finish(&recorder->topics->offsets[producer->partition].erasures, hold->branch, hold->position - 1);
 }
 
 /* Only the last group passes a record on to the other measures. They also count the repetitions after that. */
@@ -126,6 +151,8 @@ static const struct observation *record_observed(struct recorder *recorder, int6
     bool again = hold == NULL || (hold->copies & own) != 0;
     if (hold != NULL)
         hold->copies |= own;
+    if (!polled && hold != NULL && (hold->copies & all) == all)
+        record_finished(recorder, seen, LEDGER_ACKNOWLEDGED);
     if (named && (hold == NULL || (hold->copies & all) == all))
         return seen;
     struct observation work = *seen;
@@ -159,6 +186,8 @@ static const struct observation *member_observed(struct recorder *recorder, int6
         return ret_changed;
     case OBSERVE_SOUGHT:
         member->traffic->counts.offset_resets += seen->flags != SEEK_AS_ASKED;
+        if (seen->flags == SEEK_REMOVED)
+            offsets->overtaken[group] = offsets->start;
         offset_set(recorder, now_ns, seen->queue, &offsets->position[group], seen->value);
         if (seen->flags != SEEK_AS_ASKED && seen->value > offsets->committed[group])
             return NULL;
@@ -177,7 +206,18 @@ static const struct observation *member_observed(struct recorder *recorder, int6
     }
 }
 
-/* Retention counts as a removal only for a record that some group has not processed. */
+/* Whether a group has gone past a record without a poll, while the log had it. */
+static bool record_was_skipped(const struct recorder *recorder, uint32_t queue, const struct ledger_hold *hold)
+{
+    const struct offsets *offsets = &recorder->topics->offsets[queue];
+    bool skipped = false;
+    for (uint32_t group = 0; group < recorder->scenario->queues[queue].topic.groups; group++)
+        skipped |= (hold->copies & POLLED_BY(group)) == 0 && hold->position > offsets->overtaken[group] &&
+                   hold->position <= offsets->position[group];
+    return skipped;
+}
+
+/* Retention counts as a removal only for a record that some group has neither processed nor skipped. */
 static const struct observation *entry_left(struct recorder *recorder, const struct observation *seen,
                                             struct observation *ret_changed)
 {
@@ -186,11 +226,31 @@ static const struct observation *entry_left(struct recorder *recorder, const str
         return NULL;
     *ret_changed = *seen;
     ret_changed->message.route = (uint16_t)scenario_topic(recorder->scenario, seen->queue);
-    if (seen->kind == OBSERVE_SETTLED)
-        entry->hold[recorder->nodes].copies |= FOLDED;
-    else if ((entry->flags & LEDGER_COMPLETED) != 0)
+    struct ledger_hold *hold = &entry->hold[recorder->nodes];
+    if (seen->kind == OBSERVE_SETTLED ||
+        ((entry->flags & LEDGER_REMOVED) == 0 && record_was_skipped(recorder, seen->queue, hold)))
+        hold->copies |= FOLDED;
+    if ((hold->copies & FOLDED) != 0 || (entry->flags & LEDGER_COMPLETED) != 0)
         ret_changed->kind = OBSERVE_SETTLED;
     return ret_changed;
+}
+
+static void coordinator_observed(struct recorder *recorder, const struct observation *seen)
+{
+    struct offsets *group = &recorder->topics->offsets[seen->queue];
+    if (seen->value == ROLE_PRIMARY && seen->tag >= group->term) {
+        group->term = seen->tag;
+        group->coordinator = 1U + seen->actor;
+    } else if (group->coordinator == 1U + seen->actor) {
+        group->coordinator = 0;
+    }
+}
+
+static bool lacks_coordinator(const struct recorder *recorder, uint32_t queue)
+{
+    const struct offsets *group = &recorder->topics->offsets[queue];
+    return scenario_role(recorder->scenario, queue) == TOPIC_GROUP && group->term != 0 &&
+           (group->coordinator == 0 || !(recorder->serving >> (group->coordinator - 1) & 1));
 }
 
 const struct observation *topics_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen,
@@ -202,6 +262,8 @@ const struct observation *topics_observed(struct recorder *recorder, int64_t now
     if (seen->actor >= recorder->nodes) {
         const struct scenario_consumer *consumer = recorder->producers[seen->actor - recorder->nodes].consumes;
         bool is_member = consumer != NULL && scenario->queues[consumer->queue].is_log;
+        if (seen->kind == OBSERVE_ANSWERED && (seen->flags & FRAME_NEGATIVE) == 0)
+            record_finished(recorder, seen, LEDGER_COMPLETED);
         return is_member ? member_observed(recorder, now_ns, seen, ret_changed) : seen;
     }
     enum topic_role role = scenario_role(scenario, seen->queue);
@@ -220,6 +282,8 @@ const struct observation *topics_observed(struct recorder *recorder, int64_t now
     case OBSERVE_DROPPED:
         return entry_left(recorder, seen, ret_changed);
     case OBSERVE_ROLE:
+        if (role == TOPIC_GROUP)
+            coordinator_observed(recorder, seen);
         return role == TOPIC_PARTITION ? seen : NULL;
     case OBSERVE_QUEUE:
     case OBSERVE_HEARD:
@@ -252,6 +316,25 @@ bool topics_passed(const struct recorder *recorder, const struct producer_record
 
 /* ---- the measures ---- */
 
+void topics_close(struct recorder *recorder, uint64_t *lost_from)
+{
+    const struct scenario *scenario = recorder->scenario;
+    for (uint32_t queue = 0; recorder->topics != NULL && queue < scenario_queue_total(scenario); queue++) {
+        uint32_t topic = scenario_topic(scenario, queue);
+        uint64_t erased = erasures_count(&recorder->topics->offsets[queue].erasures);
+        recorder->traffic[topic].counts.erased += erased;
+        recorder->traffic[topic].counts.uncoordinated += lacks_coordinator(recorder, queue);
+        if (!scenario->queues[topic].confirms_early && !disks_excuse(recorder, topic))
+            lost_from[topic] += erased;
+    }
+}
+
+double measured_erased(const struct measured_run *run)
+{
+    const struct message_counts *counts = &run->traffic->counts;
+    return run->recorder->view == VIEW_ALL && counts->logs > 0 ? (double)counts->erased : NAN;
+}
+
 double measured_skipped(const struct measured_run *run)
 {
     const struct message_counts *counts = &run->traffic->counts;
@@ -261,6 +344,7 @@ double measured_skipped(const struct measured_run *run)
 double measured_group_changes(const struct measured_run *run)
 {
     const struct message_counts *counts = &run->recorder->traffic[run->subject].counts;
-    const uint64_t changes[] = {counts->rebalances, counts->offset_resets, counts->poll_timeouts};
+    const uint64_t changes[] = {counts->rebalances, counts->offset_resets, counts->poll_timeouts,
+                                counts->uncoordinated};
     return counts->logs > 0 ? (double)changes[run->name] : NAN;
 }

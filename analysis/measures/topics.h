@@ -12,6 +12,9 @@ void topics_end(struct recorder *recorder);
 const struct observation *topics_observed(struct recorder *recorder, int64_t now_ns, const struct observation *seen,
                                           struct observation *ret_changed);
 
+/* At the end of a run. Adds to `lost_from`, as messages_close() does. */
+void topics_close(struct recorder *recorder, uint64_t *lost_from);
+
 /* Whether a group has passed this record of a log, and will not come back to it. */
 bool topics_passed(const struct recorder *recorder, const struct producer_record *producer,
                    const struct ledger_entry *entry);

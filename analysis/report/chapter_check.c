@@ -46,9 +46,8 @@ static void found_add(const struct subject *subject, struct json_object *trace)
     bool violation = trace_is_violation(subject->result, trace), unpromised = field_is(trace, "promised", "false");
     const char *why = "";
     if (!violation)
-        why = field_is(trace, "promised", "true") ? " in a queue that does not promise it"
-              : unpromised                        ? ", which this configuration does not promise"
-                                                  : " where this configuration does not promise it";
+        why = unpromised ? ", which this configuration does not promise"
+                         : " where this configuration does not promise it";
     else if (unpromised)
         why = field_is(trace, "expected", "true") ? ", although the scenario expects it" : " without any fault";
     struct property_harm harm = property_harm(field_text(trace, "property"));

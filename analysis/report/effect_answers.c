@@ -39,6 +39,8 @@ static const struct effect effects[] = {
     {"rebalances", .one = "rebalance of a group took place", .several = "rebalances of groups took place"},
     {"offset_resets", .one = "time, a member missed its offset and moved to another one",
      .several = "times, a member missed its offset and moved to another one"},
+    {"uncoordinated", .one = "group had no coordinator at the end, so it could neither commit nor rebalance",
+     .several = "groups had no coordinator at the end, so they could neither commit nor rebalance"},
     {"alarms.memory", WAS("memory alarm", "raised"), "alarms.blocked", "; alarms blocked publishers for"},
     {"alarms.disk", WAS("disk alarm", "raised"), "alarms.blocked", "; alarms blocked publishers for"},
     {"disks.errors", .one = "write or fsync failed", .several = "writes or fsyncs failed"},

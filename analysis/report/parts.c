@@ -184,11 +184,10 @@ static void idle_entries_add(const struct subject *subject, struct json_object *
         idle_remedy_add(subject, last);
 }
 
-void later_losses_answer_add(const struct subject *subject)
+static void later_loss_add(const struct subject *subject, const struct harm_kind *kind)
 {
     struct json_object *result = subject->result, *entry;
     const char *list = field(result, "points") != NULL ? "points" : "variants";
-    const struct harm_kind *kind = harm_kind_named("lost_after_delivery");
     bool passed =
         field_is(result, "verdict", "held") && (field(field(result, "summary.harm"), kind->key) != NULL ||
                                                 field_number(field(result, "at_risk.runs_with_harm"), kind->key) > 0);
@@ -197,7 +196,14 @@ void later_losses_answer_add(const struct subject *subject)
     if (passed)
         chapter_add(subject->chapter, BLOCK_ANSWER,
                     "Note: the measure 'lost' counts only messages that no consumer received. To forbid losses after a "
-                    "delivery too, add 'messages.unprocessed: 0' to 'expect'.");
+                    "delivery too, add '%s: 0' to 'expect'.",
+                    kind->path);
+}
+
+void later_losses_answer_add(const struct subject *subject)
+{
+    later_loss_add(subject, harm_kind_named("lost_after_delivery"));
+    later_loss_add(subject, harm_kind_named("erased"));
 }
 
 void idle_answer_add(const struct subject *subject)

@@ -105,7 +105,8 @@ static void lost_append(GString *text, struct json_object *result)
 {
     struct over_runs lost = summary_over(result, "messages.lost");
     double confirmed = total(result, "messages.acknowledged");
-    bool later = total(result, "messages.unprocessed") > total(result, "messages.in_progress");
+    bool later = total(result, "messages.unprocessed") > total(result, "messages.in_progress") ||
+                 total(result, "messages.erased") > 0;
     const char *when = later ? " before its delivery" : "";
     if (lost.hits > 0 && lost.runs == 1) {
         g_string_append_printf(text, "%.0f of %.0f confirmed messages %s lost", lost.sum, confirmed,
@@ -173,6 +174,12 @@ static void fates_add(const struct subject *subject)
     /* A rejected message can be lost as a dead letter. */
     harm_fate_add(subject, "lost_after_delivery", "were was",
                   setting_is_on(result, "dead_letters") ? "lost after a delivery" : "lost during processing");
+    harm_fate_add(subject, "erased", "were was",
+                  "confirmed and processed, and then lost by a log, so no replay is possible");
+    fate_add(subject, NULL, total(result, "messages.skipped"), "were was",
+             "skipped by a group while still in a log, which counts as a loss");
+    if (summary_over(result, "messages.skipped").measured > 0) /* only a log is chosen for its order */
+        fate_add(subject, NULL, total(result, "messages.reordered"), "were was", "delivered out of order");
     harm_fate_add(subject, "expired", "were was", "expired, dropped or purged");
     harm_fate_add(subject, "discarded", "were was", "discarded after a delivery");
     g_autoptr(GString) cause = g_string_new(NULL);

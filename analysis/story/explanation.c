@@ -177,19 +177,25 @@ static bool node_matters(const struct explanation *explanation, uint32_t actor)
     return shape_is_node(explanation->shape, actor) && (explanation->concern.nodes >> actor & 1) != 0;
 }
 
+static bool is_of_skip(const struct explanation *explanation)
+{
+    return explanation->mismatch.kind == MISMATCH_SKIPPED;
+}
+
 static bool client_matters(const struct explanation *explanation, uint32_t actor)
 {
     const struct world_shape *shape = explanation->shape;
     const struct concern *concern = &explanation->concern;
-    if (actor >= shape->actor_count || shape_is_node(shape, actor) || is_about(explanation, OF_LOGS) ||
-        is_about(explanation, OF_ELECTIONS))
+    if (actor >= shape->actor_count || shape_is_node(shape, actor) ||
+        (is_about(explanation, OF_LOGS | OF_ELECTIONS) && !is_of_skip(explanation)))
         return false;
     if (actor == concern->clients[0] || actor == concern->clients[1])
         return true;
     if (is_about(explanation, OF_PUBLISHES))
         return actor == concern->messages[0] >> 32;
     return shape->actors[actor].kind == CLIENT_CONSUMER &&
-           shape->scenario->consumers[shape->actors[actor].group].queue == explanation->mismatch.queue;
+           shape->scenario->consumers[shape->actors[actor].group].queue ==
+               scenario_topic(shape->scenario, explanation->mismatch.queue);
 }
 
 static bool term_is_named(const struct explanation *explanation, uint64_t term)
@@ -261,11 +267,39 @@ static enum weight message_weight(const struct explanation *explanation, const s
     return !of_copies || is_about(explanation, stored | BIT(ENQUEUED_ONCE)) ? DECISIVE : OMITTED;
 }
 
+/* Whether a partition or a group is the one of the breach, or its counterpart in the same log. */
+static bool topic_matters(const struct explanation *explanation, uint32_t queue)
+{
+    const struct scenario *scenario = explanation->shape->scenario;
+    uint32_t broken = explanation->mismatch.queue;
+    return queue == broken || (scenario_topic(scenario, queue) == scenario_topic(scenario, broken) &&
+                               scenario_role(scenario, queue) != scenario_role(scenario, broken));
+}
+
+static enum weight topic_weight(const struct explanation *explanation, const struct event *event)
+{
+    uint32_t of_members = PROPERTIES_OF_OFFSETS | BIT(DELIVERED) | BIT(CONSUMER_TIMEOUT);
+    if (!topic_matters(explanation, event->queue))
+        return OMITTED;
+    if (event->kind == EVENT_TRIMMED)
+        return is_about(explanation, BIT(TTL) | BIT(MAX_LENGTH) | BIT(DURABILITY) | BIT(DELIVERED)) ? BACKGROUND
+                                                                                                    : OMITTED;
+    if (!is_about(explanation, of_members) && !is_of_skip(explanation))
+        return OMITTED;
+    bool of_offsets = event->kind == EVENT_ASSIGNED || event->kind == EVENT_OFFSET_RESET ||
+                      event->kind == EVENT_REVOKED || event->kind == EVENT_COMMITTED;
+    if (of_offsets && explanation->property == PROPERTY_CONSUMER_TIMEOUT)
+        return OMITTED;
+    return of_offsets && event->kind != EVENT_COMMITTED ? DECISIVE : CIRCUMSTANCE;
+}
+
 static enum weight event_weight(const struct explanation *explanation, const struct event *event, uint64_t *acked)
 {
     const struct world_shape *shape = explanation->shape;
     bool of_client = client_matters(explanation, event->actor);
     bool of_nodes = shape_is_node(shape, event->actor) && shape_is_node(shape, event->peer);
+    if (event->kind >= EVENT_TRIMMED && event->kind <= EVENT_POLL_TIMEOUT)
+        return topic_weight(explanation, event);
     switch (event->kind) {
     case EVENT_PROTOCOL:
         return step_weight(explanation, event, acked);
@@ -290,7 +324,13 @@ static enum weight event_weight(const struct explanation *explanation, const str
         return CIRCUMSTANCE;
     case EVENT_IN_SYNC:
     case EVENT_CATCH_UP_STARTED:
+        if (explanation->mismatch.kind >= MISMATCH_LAGS_BRIEFLY)
+            return event->queue == explanation->mismatch.queue ? CIRCUMSTANCE : OMITTED;
         return is_about(explanation, (OF_LOGS & ~OF_RAFT) | BIT(ANSWERED) | BIT(SERVES)) ? CIRCUMSTANCE : OMITTED;
+    case EVENT_LAGGING:
+    case EVENT_DOUBTED:
+    case EVENT_COMPLETE:
+        return event->queue == explanation->mismatch.queue ? CIRCUMSTANCE : OMITTED;
     case EVENT_CONNECTED:
     case EVENT_DISCONNECTED:
     case EVENT_SUSPECTED:

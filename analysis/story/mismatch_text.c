@@ -149,6 +149,20 @@ static const struct {
     ROW(EXPELLED_EARLY, "%Q keeps a silent member for %d0", "%A removed %a2 after %d1"),
     ROW(LEAVES_EARLY, "a member has %d0 for the messages of a poll", "%a2 left %Q after %d1"),
     ROW(STAYS_MEMBER, "a member leaves %Q if a poll takes longer than %d0", "%a2 is still in it after %d1"),
+    ROW(SKIPPED, "%q0 processes the confirmed message %M", "it has skipped the message, which was still in %Q"),
+    ROW(ERASED, "%Q keeps its confirmed messages until retention removes them", "it has lost processed ones"),
+    ROW(ERROR_IS_FINAL, "%C sends %M again after a retriable error", "it took the message for rejected"),
+    ROW(GIVEN_UP_EARLY, "%C tries to publish %M until its deadline or its last attempt", "it gave up within %d0"),
+    ROW(SENT_LATE, "%C gives %M up after its deadline of %d0", "it sent the message again after %d1"),
+    ROW(DELIVERED_EARLY, "%M is delivered only when %s0 have it, and at least %n2 replicas",
+        "%A received it while it was on %s1"),
+    ROW(LAGS_BRIEFLY, "%a2 may lag in %Q for %d0", "%A gave up waiting for it within %d1"),
+    ROW(LAGS_LONG, "%a2 leaves the in-sync set of %Q when it has lagged for %d0", "%a3 still waits for it after %d1"),
+    ROW(FENCED_IN_VAIN, "%a0 keeps its place in %Q while the controllers reach it", "%A acted as if it were fenced"),
+    ROW(FENCED_EARLY, "the session of %a0 outlasts a silent fault by at least %d1",
+        "%A acted in %Q as if it were fenced after %d2"),
+    ROW(NOT_FENCED, "%a0 is fenced, because no controller reaches it",
+        "it still %w1 %Q after the time that a recovery may take", {"is in the in-sync set of", "leads"}),
 #undef ROW
 };
 

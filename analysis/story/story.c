@@ -195,7 +195,7 @@ static void tell_observation(struct story *story, const struct observation *seen
 }
 
 static void tell_breaches(struct story *story, const struct observation *seen, uint32_t broken, uint32_t breaches,
-                          const struct message *subject)
+                          const struct message *subject, struct mismatch loss)
 {
     uint32_t told = story->shape->purpose == SHAPE_CHECK ? story->shape->scenario->check.properties : UINT32_MAX;
     for (uint32_t properties = broken & told; properties != 0; properties &= properties - 1) {
@@ -205,7 +205,7 @@ static void tell_breaches(struct story *story, const struct observation *seen, u
             event_new(property == PROPERTY_DURABILITY ? EVENT_LOST : EVENT_BROKEN, anywhere ? UINT32_MAX : seen->actor);
         event.message = *subject;
         event.queue = subject->route;
-        event.value = event.kind == EVENT_BROKEN ? property : 0;
+        event.value = event.kind == EVENT_BROKEN ? property : loss.kind == MISMATCH_SKIPPED ? LOST_SKIPPED : 0;
         event.lost = (broken & (broken - 1)) == 0 ? breaches : 1;
         tell(story, event);
     }
@@ -218,10 +218,11 @@ static void tell_verdict(struct story *story, const struct observation *seen, co
     for (uint64_t i = 0; story->mismatch_listener != NULL && i < verdict->mismatch_count; i++)
         if (verdict->mismatches[i].violated || (verdict->violated >> verdict->mismatches[i].property & 1) == 0)
             story->mismatch_listener(story->mismatch_context, &verdict->mismatches[i]);
-    tell_breaches(story, seen, verdict->violated, verdict->violations, &verdict->violation);
+    tell_breaches(story, seen, verdict->violated, verdict->violations, &verdict->violation,
+                  verdict_mismatch(verdict, PROPERTY_DURABILITY, true));
     if (verdict->breaches > verdict->violations)
         tell_breaches(story, seen, found != 0 ? found : verdict->breached, verdict->breaches - verdict->violations,
-                      &verdict->message);
+                      &verdict->message, verdict_mismatch(verdict, PROPERTY_DURABILITY, false));
 }
 
 /* ---- frames and fsyncs ---- */

@@ -194,6 +194,8 @@ static void put_loss(GString *text, const struct world_shape *shape, const struc
         g_string_append(text, " is lost");
     if ((event->value & LOST_DEAD_LETTER) != 0)
         g_string_append(text, ": no queue has the dead letter at the end");
+    if ((event->value & LOST_SKIPPED) != 0)
+        g_string_append(text, ": skipped by a group, although still in the log");
     if ((event->value & LOST_NEVER_STORED) != 0)
         g_string_append(text, ": no node has stored it");
     if ((uint32_t)event->value == 0)
@@ -285,6 +287,11 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
         static const char *const damages[] = {
             [DAMAGE_BIT] = "a flipped bit", [DAMAGE_BLOCK] = "a block of zeros", [DAMAGE_END] = "a lost end"};
         g_string_append(text, damages[event->value]);
+    } else if (item == 's') {
+        static const char *const claims[] = {[CLAIM_IN_SYNC] = "",
+                                             [CLAIM_ELIGIBLE] = ", as an eligible replica",
+                                             [CLAIM_UNCLEAN] = ", although it was not in sync"};
+        g_string_append(text, claims[event->claim]);
     } else if (item == 'k') {
         g_string_append(text, event->value ? ", in memory only" : "");
     } else if (item == 'u') {

@@ -133,7 +133,14 @@ static void json_item(struct json *json, const struct world_shape *shape, const 
     if (item == 'n') {
         json_nodes(json, shape, event->value);
     } else if (item == 'v') {
-        json_unsigned(json, "term", event->value);
+        bool of_topic = event->kind >= EVENT_TRIMMED && event->kind <= EVENT_POLL_TIMEOUT;
+        json_unsigned(json,
+                      event->kind == EVENT_REBALANCED ? "generation"
+                      : of_topic                      ? "offset"
+                                                      : "term",
+                      event->value);
+    } else if (item == 's' && event->claim != CLAIM_IN_SYNC) {
+        json_string(json, "reason", event->claim == CLAIM_ELIGIBLE ? "eligible" : "unclean");
     } else if (item == 'b') {
         json_string(json, "property", property_name((enum property)event->value));
     } else if (item == 'a') {
@@ -145,6 +152,8 @@ static void json_item(struct json *json, const struct world_shape *shape, const 
     } else if (item == 'l') {
         json_unsigned(json, "messages", event->lost);
         json_nodes(json, shape, (uint32_t)event->value);
+        if ((event->value & LOST_SKIPPED) != 0)
+            json_string(json, "reason", "skipped");
     }
 }
 

@@ -28,6 +28,8 @@ const struct harm_kind harm_kinds[HARM_KINDS] = {
      .parts = {"messages.lost", "messages.kept", "messages.expired", "messages.rejected", "messages.unanswered"}},
     {"dead_letters_lost", SEVERITY_LOST, "lost dead letters", "Dead letters were lost",
      .path = "messages.dead_letters_lost"},
+    {"erased", SEVERITY_LOST, "erased messages", "Processed messages were erased from a log",
+     .path = "messages.erased"},
     {"expired", SEVERITY_UNFINISHED, "expired messages", "Messages were expired, dropped or purged",
      .path = "messages.expired"},
     {"discarded", SEVERITY_UNFINISHED, "discarded messages", "Messages were discarded after a delivery",

@@ -16,6 +16,7 @@ static const struct {
     {"messages.dead_lettered", "dead-lettered messages", NULL},
     {"messages.dead_letters_kept", "waiting dead letters", "dead letters that are still in a queue at the end"},
     {"messages.dead_letters_lost", "lost dead letters", "dead letters that vanished on their way or in a later queue"},
+    {"messages.erased", "erased messages", "confirmed and processed, and then lost by their log"},
     {"messages.timed_out", "consumer timeouts", NULL},
     {"alarms.blocked", "time of alarms", NULL},
     {"availability.fall_back.count", "fall-backs", NULL},

@@ -26,8 +26,10 @@ static struct breach loss_of_analysis(const struct experiment *experiment, const
             breach.message = witness->message;
     }
     breach.message.route = queue;
-    breach.mismatch =
-        (struct mismatch){.kind = MISMATCH_NEVER_PROCESSED, .message = message_key(&breach.message), .queue = queue};
+    bool erased = breach.message.sequence == 0 && measures_get(measures, "messages.erased").value > 0;
+    breach.mismatch = (struct mismatch){.kind = erased ? MISMATCH_ERASED : MISMATCH_NEVER_PROCESSED,
+                                        .message = message_key(&breach.message),
+                                        .queue = queue};
     return breach;
 }
 

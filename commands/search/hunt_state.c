@@ -371,7 +371,8 @@ static gboolean risk_read(struct risk *risk, struct json_object *tree)
     }
     struct json_object *harms = field(tree, "at_risk.runs_with_harm");
     for (size_t kind = 0; harms != NULL && kind < HARM_KINDS; kind++)
-        if (!number_read(harms, harm_kinds[kind].key, &risk->runs_with_harm[kind]))
+        if (field(harms, harm_kinds[kind].key) != NULL && /* an earlier release knew fewer kinds */
+            !number_read(harms, harm_kinds[kind].key, &risk->runs_with_harm[kind]))
             return FALSE;
     return number_read(tree, "at_risk.runs", &risk->runs) &&
            number_read(tree, "at_risk.runs_with_loss", &risk->runs_with_loss);

@@ -66,6 +66,14 @@ static bool message_enters(const struct selection *selection, uint32_t queue)
     return queue < scenario_queue_total(selection->shape->scenario) && selection->copies[queue].entered;
 }
 
+/* Whether a partition or a group belongs to the log of the message. */
+static bool message_has_topic(const struct selection *selection, uint32_t queue)
+{
+    const struct world_shape *shape = selection->shape;
+    uint32_t own = shape->scenario->producers[shape->actors[selection->filter->message.producer].group].queue;
+    return scenario_role(shape->scenario, queue) != TOPIC_NONE && scenario_topic(shape->scenario, queue) == own;
+}
+
 /* Nodes, the producer of the message, and the consumers of its queues. */
 static bool actor_matters(const struct selection *selection, uint32_t actor)
 {
@@ -73,8 +81,8 @@ static bool actor_matters(const struct selection *selection, uint32_t actor)
     if (actor >= shape->actor_count || shape_is_node(shape, actor) || actor == selection->filter->message.producer)
         return actor < shape->actor_count;
     const struct shape_actor *client = &shape->actors[actor];
-    return client->kind == CLIENT_CONSUMER &&
-           message_enters(selection, shape->scenario->consumers[client->group].queue);
+    uint32_t queue = client->kind == CLIENT_CONSUMER ? shape->scenario->consumers[client->group].queue : UINT32_MAX;
+    return message_enters(selection, queue) || message_has_topic(selection, queue);
 }
 
 static bool is_between_nodes(const struct world_shape *shape, const struct event *event)
@@ -110,7 +118,13 @@ static bool event_explains(struct selection *selection, const struct event *even
     case EVENT_COMPLETE:
     case EVENT_LOSS_REPORTED:
     case EVENT_REPAIRED:
+    case EVENT_ASSIGNED:
+    case EVENT_OFFSET_RESET:
+    case EVENT_REVOKED:
         return of_queue;
+    case EVENT_EXPELLED:
+    case EVENT_POLL_TIMEOUT:
+        return message_has_topic(selection, event->queue);
     case EVENT_FOLLOWS: /* a leader steps down */
     case EVENT_LEADERLESS:
     case EVENT_CANDIDATE:
@@ -124,13 +138,13 @@ static bool event_explains(struct selection *selection, const struct event *even
     }
 }
 
-/* Connections of clients and fsyncs are left out of the overview. */
+/* Connections of clients, fsyncs and commits are left out of the overview. */
 static bool event_is_of_cluster(const struct world_shape *shape, const struct event *event)
 {
     if (event->kind == EVENT_CONNECTED || event->kind == EVENT_DISCONNECTED || event->kind == EVENT_SUSPECTED)
         return is_between_nodes(shape, event);
-    return event->kind == EVENT_LOST ||
-           (event_rows[event->kind].about != ABOUT_MESSAGE && event->kind != EVENT_FSYNC_STARTED);
+    return event->kind == EVENT_LOST || (event_rows[event->kind].about != ABOUT_MESSAGE &&
+                                         event->kind != EVENT_FSYNC_STARTED && event->kind != EVENT_COMMITTED);
 }
 
 /* The overview leaves out the start of the cluster. */
@@ -139,7 +153,8 @@ static bool event_disturbs(const struct event *event)
     return event->kind == EVENT_LOST || event->kind == EVENT_BROKEN || event->kind == EVENT_KILLED ||
            event->kind == EVENT_LOST_POWER || event->kind == EVENT_SUSPECTED || event->kind == EVENT_DISCONNECTED ||
            event->kind == EVENT_FAULT_BEGAN || event->kind == EVENT_ALARM || event->kind == EVENT_FALL_BACK ||
-           event->kind == EVENT_CORRUPTED || event->kind == EVENT_LAGGING;
+           event->kind == EVENT_CORRUPTED || event->kind == EVENT_LAGGING || event->kind == EVENT_EXPELLED ||
+           event->kind == EVENT_POLL_TIMEOUT || event->kind == EVENT_OFFSET_RESET;
 }
 
 static void losses_emit(struct selection *selection)
@@ -212,6 +227,10 @@ static struct copies *copies_new(const struct world_shape *shape, const struct m
     const struct reroute *route = guest_route(scenario, message);
     for (uint32_t queue = 0; route == NULL && queue < scenario_queue_total(scenario); queue++)
         copies[queue].entered = scenario_producer_enters(producer, queue);
+    if (shape->actors[message->producer].lane > 0) {
+        copies[producer->queue].entered = false;
+        copies[scenario_partition(scenario, producer->queue, shape->actors[message->producer].lane)].entered = true;
+    }
     for (uint32_t i = 0; route != NULL && i < route->count; i++)
         copies[route->queues[i]].entered = true;
     return copies;
@@ -301,7 +320,7 @@ static void selection_event(void *context, const struct event *event)
         events_emit(selection, selection->waiting);
         struct event told = *event;
         if (event->kind == EVENT_LOST && message_same(&event->message, &selection->filter->message)) {
-            if (event->value != LOST_DEAD_LETTER)
+            if (event->value != LOST_DEAD_LETTER && event->value != LOST_SKIPPED)
                 told.value = selection->blind ? 0 : copies_reason(copies_of(selection, event));
             told.lost = 1;
         }

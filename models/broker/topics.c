@@ -96,12 +96,15 @@ void topic_review(struct step *step, uint16_t queue)
     topic_begin(&node->pool, queue_at(node, queue), term, step_ms(step), topic_wall_ms(step));
     topic_want_timer(step, queue);
     work_add(node, WORK_DELIVER, queue);
-    if (partition)
-        observe_or_defer(step, &(struct observation){.kind = OBSERVE_SPANS,
-                                                     .queue = queue,
-                                                     .tag = term,
-                                                     .position = topic->partition.start.offset,
-                                                     .value = topic->partition.end.offset});
+    if (!partition)
+        return;
+    uint64_t last_term = partition_term_before(&node->pool, topic, topic->partition.end.offset);
+    observe_or_defer(step, &(struct observation){.kind = OBSERVE_SPANS,
+                                                 .queue = queue,
+                                                 .tag = term,
+                                                 .position = topic->partition.start.offset,
+                                                 .value = topic->partition.end.offset,
+                                                 .message.epoch = (uint32_t)last_term});
 }
 
 /* ---- chores ---- */

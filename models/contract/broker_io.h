@@ -462,6 +462,7 @@ enum review_flag {
     REVIEW_CONSUMERS = 8, /* ... a consumer */
     REVIEW_LAST = 16,     /* the run ends here, before the interval is over */
     REVIEW_PARTIAL = 32,  /* a node outside the set still reaches one inside: it is slow, or only some links are cut */
+    REVIEW_MEMBERS = 64,  /* with CONSUMERS: a fault hits a member of a group that is not down */
 };
 
 /* The role of a node in a queue. */

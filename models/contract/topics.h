@@ -143,7 +143,8 @@ enum expulsion {
 enum topic_observation {
     /* by the leader of a partition. tag: its term */
     OBSERVE_NUMBERED = 112, /* after APPENDED. value: the offset of the record */
-    OBSERVE_SPANS,          /* it begins to lead. position: the first offset; value: the next one */
+    OBSERVE_SPANS,          /* it begins to lead. position: the first offset; value: the next one; message.epoch: the
+                               term of the record before that one */
     OBSERVE_TRIMMED,        /* retention has removed the offsets below `value`; `reason` */
     /* by a coordinator. tag: the generation */
     OBSERVE_HEARD,      /* from the member whose actor is `connection`, and whose id is `position` */

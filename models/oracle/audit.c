@@ -242,6 +242,10 @@ static void wire_seen(struct judgement *judgement)
         break;
     case WIRE_BACKLOG: /* liveness.c */
     case WIRE_ALARM:   /* alarms.c */
+    case WIRE_ACKNOWLEDGED:
+    case WIRE_JOINED:
+    case WIRE_FAULT:
+    case WIRE_CONTROL: /* timing.c */
         break;
     case WIRE_VOTE:
         vote_sent(judgement);

@@ -196,7 +196,11 @@ void fifo_delivered(struct judgement *judgement)
         return;
     judge_exercise(judgement, PROPERTY_FIFO);
     bool late = message->sequence < producer->delivered_max;
-    if ((late && !fifo_excuses(oracle, producer, message->sequence)) || overtaken != 0)
+    if (late && !producer->config.idempotent && queue_is_there(oracle, message->route) &&
+        queue_state(oracle, message->route)->config.risks_repeated)
+        judge_finding(judgement, PROPERTY_FIFO, message,
+                      MISMATCH(LATE, view_message_key(oracle, view, producer->delivered_max)));
+    else if ((late && !fifo_excuses(oracle, producer, message->sequence)) || overtaken != 0)
         judge_breach(judgement, PROPERTY_FIFO, message,
                      overtaken != 0 ? MISMATCH(OVERTAKES, view_message_key(oracle, view, overtaken))
                                     : MISMATCH(LATE, view_message_key(oracle, view, producer->delivered_max)));

@@ -75,8 +75,13 @@ static void live_lost(struct judgement *judgement, struct live *live, const stru
     if ((live->flags & LIVE_LOST) != 0)
         return;
     live->flags |= LIVE_LOST;
-    damage_lost(judgement, live, message->route);
     struct mismatch mismatch = loss_mismatch(judgement->oracle, live, message->route);
+    if (routable(judgement->oracle, message) && queue_state(judgement->oracle, message->route)->config.risks_early &&
+        message_producer(judgement->oracle, message)->config.early) {
+        judge_finding(judgement, PROPERTY_DURABILITY, message, &mismatch);
+        return;
+    }
+    damage_lost(judgement, live, message->route);
     judge_breach(judgement, PROPERTY_DURABILITY, message, &mismatch);
 }
 

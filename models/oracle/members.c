@@ -40,11 +40,31 @@ static void reading_judge(const struct reading *reading, enum property property,
         topic_judge(reading->judgement, reading->queue, reading->actor, property, holds, mismatch);
 }
 
-static void group_works(const struct reading *reading)
+static void share_moves(const struct reading *reading)
 {
-    const struct judgement *judgement = reading->judgement;
-    uint16_t group = topic_group_queue(judged_topic(judgement, reading->queue), reading->config->group);
-    topic_view(judgement->oracle, group)->works = judgement->oracle->config.reviews;
+    if (!reading->judgement->oracle->config.reviews)
+        return;
+    reading->share->moved = 1;
+    reading->member->busy |= reading->member->batch >= reading->config->poll_records;
+}
+
+/* A member that resets to the latest offset can come to the end without some records. */
+static void jump_review(const struct reading *reading)
+{
+    struct share_view *share = reading->share;
+    if (!share->jumped || reading->member->batch > 0 ||
+        share->position != topic_view(reading->judgement->oracle, reading->queue)->end)
+        return;
+    share->jumped = 0;
+    partition_find_skipped(reading->judgement, (uint16_t)reading->queue);
+}
+
+/* The other members get its partitions only after the next rebalance. */
+static void member_leaves(const struct reading *reading)
+{
+    const struct oracle *oracle = reading->judgement->oracle;
+    topic_view(oracle, reading->queue)->waits = oracle->config.reviews;
+    expel(reading->member, reading->judgement->seen->tag);
 }
 
 /* ---- records ---- */
@@ -75,6 +95,7 @@ static void record_polled(const struct reading *reading)
     reading->member->batch++;
     if (seen->message.sequence != 0) {
         no_phantom_delivered(judgement);
+        replicas_agree_delivered(judgement);
         fifo_delivered(judgement);
     }
     reading_judge(reading, PROPERTY_PREFETCH, reading->member->batch <= reading->config->poll_records,
@@ -128,16 +149,19 @@ static void partition_taken(const struct reading *reading)
 static void offset_reset(const struct reading *reading)
 {
     const struct observation *seen = reading->judgement->seen;
-    const struct topic_view *view = topic_view(reading->judgement->oracle, reading->queue);
+    struct topic_view *view = topic_view(reading->judgement->oracle, reading->queue);
     bool forwards = seen->value > seen->position;
     bool excused = seen->flags == SEEK_REMOVED && seen->position < view->start && forwards &&
                    (seen->value <= view->start || reading->config->resets_to_latest);
     reading_judge(
         reading, forwards ? PROPERTY_DELIVERED : PROPERTY_REDELIVERY_CAUSE, excused,
         MISMATCH(OFFSET, reading->actor, seen->position > view->start ? seen->position : view->start, seen->value));
+    view->skips |= excused && reading->config->resets_to_latest;
     reach(reading->share, seen->value);
     if (reading->share->owner == reading->actor)
         reading->share->position = seen->value;
+    reading->share->jumped = reading->judgement->oracle->config.reviews && reading->config->resets_to_latest;
+    jump_review(reading);
 }
 
 static void offset_committed(const struct reading *reading)
@@ -161,6 +185,7 @@ static void member_crashed(const struct reading *reading)
         share->owner = share->owner == reading->actor ? 0 : share->owner;
     }
     reading->member->batch = 0;
+    reading->member->down = 1;
 }
 
 static void member_expelled(const struct reading *reading)
@@ -173,7 +198,7 @@ static void member_expelled(const struct reading *reading)
             reading->judgement, reading->queue, reading->actor, PROPERTY_CONSUMER_TIMEOUT,
             silent_ns + ROUNDING_NS >= reading->config->session_ns,
             MISMATCH(EXPELLED_EARLY, (uint64_t)reading->config->session_ns, (uint64_t)silent_ns, reading->actor));
-    expel(reading->member, seen->tag);
+    member_leaves(reading);
 }
 
 static void member_overdue(const struct reading *reading)
@@ -182,7 +207,7 @@ static void member_overdue(const struct reading *reading)
     topic_judge(reading->judgement, reading->queue, reading->actor, PROPERTY_CONSUMER_TIMEOUT,
                 reading->member->batch > 0 && held_ns >= reading->config->poll_ns,
                 MISMATCH(LEAVES_EARLY, (uint64_t)reading->config->poll_ns, (uint64_t)held_ns, reading->actor));
-    expel(reading->member, reading->judgement->seen->tag);
+    member_leaves(reading);
 }
 
 void members_observed(struct judgement *judgement)
@@ -198,12 +223,13 @@ void members_observed(struct judgement *judgement)
     switch (seen->kind) {
     case OBSERVE_DELIVERED:
         record_polled(&reading);
-        group_works(&reading);
+        share_moves(&reading);
         break;
     case OBSERVE_COMPLETED:
     case OBSERVE_IGNORED:
         record_processed(&reading);
-        group_works(&reading);
+        jump_review(&reading);
+        share_moves(&reading);
         break;
     case OBSERVE_SOUGHT:
         (seen->flags == SEEK_AS_ASKED ? partition_taken : offset_reset)(&reading);
@@ -225,6 +251,9 @@ void members_observed(struct judgement *judgement)
     case OBSERVE_OVERDUE:
         member_overdue(&reading);
         break;
+    case OBSERVE_STARTED:
+        reading.member->down = 0;
+        break;
     default:
         member_crashed(&reading);
         break;
@@ -233,52 +262,66 @@ void members_observed(struct judgement *judgement)
 
 /* ---- reviews ---- */
 
-/* The first partition that has records for the group; UINT32_MAX: none. */
-static uint32_t partition_unread(const struct judgement *judgement, const struct topic_config *group)
+/* A busy member can leave a partition unread while it works on its other ones. */
+static bool share_is_idle(const struct judgement *judgement, uint16_t queue, uint16_t group, uint32_t number)
 {
-    for (uint32_t partition = 0; partition < group->partitions; partition++) {
-        uint16_t queue = topic_partition_queue(group->first, group->further, partition);
-        if (share_view(judgement->oracle, queue, group->number)->reached < topic_view(judgement->oracle, queue)->end &&
-            topic_promises(judgement, queue, PROPERTY_DELIVERED) && topic_is_led(judgement, queue))
-            return queue;
-    }
-    return UINT32_MAX;
+    const struct oracle *oracle = judgement->oracle;
+    const struct share_view *share = share_view(oracle, queue, number);
+    bool busy = topic_promises(judgement, queue, PROPERTY_REDELIVERY_CAUSE)
+                    ? share->owner != 0 && member_view(oracle, share->owner)->busy
+                    : topic_view(oracle, group)->busy;
+    return !share->moved && !busy && share->reached < topic_view(oracle, queue)->end &&
+           topic_promises(judgement, queue, PROPERTY_DELIVERED) && topic_is_led(judgement, queue);
 }
 
 /* For the first half of its patience, a group may only be waiting for the end of a session. */
-static void group_review(struct judgement *judgement, uint16_t number)
+static void share_review(struct judgement *judgement, uint16_t queue, uint16_t number, bool excused)
 {
-    const struct oracle *oracle = judgement->oracle;
     const struct topic_config *group = judged_topic(judgement, number);
-    struct topic_view *view = topic_view(oracle, number);
-    bool excused = view->works || (judgement->seen->flags & REVIEW_CONSUMERS) != 0 || !topic_is_led(judgement, number);
-    uint32_t queue = excused || group->members == 0 ? UINT32_MAX : partition_unread(judgement, group);
+    struct share_view *share = share_view(judgement->oracle, queue, group->number);
+    bool idle = !excused && share_is_idle(judgement, queue, number, group->number);
     int64_t now_ns = judgement->circumstances->now_ns;
-    view->works = 0;
-    view->idle_ns = queue == UINT32_MAX ? 0 : view->idle_ns != 0 ? view->idle_ns : now_ns;
-    if (queue == UINT32_MAX)
+    share->moved = 0;
+    share->idle_ns = !idle ? 0 : share->idle_ns != 0 ? share->idle_ns : now_ns;
+    if (!idle)
         return;
-    if (judgement->seen->kind == OBSERVE_REVIEW && now_ns - view->idle_ns <= group->patience_ns)
-        judgement->verdict->pending |= (uint32_t)(now_ns - view->idle_ns > group->patience_ns / 2)
+    if (judgement->seen->kind == OBSERVE_REVIEW && now_ns - share->idle_ns <= group->patience_ns)
+        judgement->verdict->pending |= (uint32_t)(now_ns - share->idle_ns > group->patience_ns / 2)
                                        << PROPERTY_DELIVERED;
     else
         topic_judge(judgement, queue, 0, PROPERTY_DELIVERED, false,
-                    MISMATCH(UNREAD, number, share_view(oracle, queue, group->number)->reached,
-                             topic_view(oracle, queue)->end));
+                    MISMATCH(UNREAD, number, share->reached, topic_view(judgement->oracle, queue)->end));
 }
 
-/* A member that has polled records keeps its group at work, until its poll timeout. */
+/* The members that are left must take over the partitions of those that are down. */
+static void group_review(struct judgement *judgement, uint16_t number)
+{
+    const struct topic_config *group = judged_topic(judgement, number);
+    struct topic_view *view = topic_view(judgement->oracle, number);
+    bool excused = view->waits || !view->alive || (judgement->seen->flags & REVIEW_MEMBERS) != 0 ||
+                   !topic_is_led(judgement, number);
+    for (uint32_t partition = 0; partition < group->partitions; partition++)
+        share_review(judgement, topic_partition_queue(group->first, group->further, partition), number, excused);
+    view->waits = view->busy = view->alive = 0;
+    view->reviewed_ns = judgement->circumstances->now_ns;
+}
+
+/* A member in a long poll holds a rebalance up, until its poll timeout. */
 static void member_review(struct judgement *judgement, uint32_t client)
 {
     const struct oracle *oracle = judgement->oracle;
     const struct oracle_client *config = &client_view(oracle, client)->config;
     const struct member_view *member = member_view(oracle, oracle->config.nodes + client);
-    if (config->kind != ORACLE_MEMBER || member->batch == 0)
+    if (config->kind != ORACLE_MEMBER)
         return;
     uint16_t group = topic_group_queue(judged_topic(judgement, config->queue), config->group);
+    struct topic_view *view = topic_view(oracle, group);
     int64_t held_ns = judgement->circumstances->now_ns - member->polled_ns, poll_ns = config->poll_ms * NS_PER_MS;
-    topic_view(oracle, group)->works = 1;
-    if (!is_expelled(member) && (judgement->seen->flags & (REVIEW_CONSUMERS | REVIEW_DISTURBED)) == 0 &&
+    view->alive |= !member->down;
+    view->busy |= member->busy != 0;
+    view->waits |= member->batch > 0 && member->polled_ns <= view->reviewed_ns;
+    if (member->batch > 0 && !is_expelled(member) &&
+        (judgement->seen->flags & (REVIEW_MEMBERS | REVIEW_DISTURBED)) == 0 &&
         topic_promises(judgement, config->queue, PROPERTY_REDELIVERY_CAUSE))
         topic_judge(judgement, group, oracle->config.nodes + client, PROPERTY_CONSUMER_TIMEOUT,
                     held_ns <= poll_ns + ROUNDING_NS,
@@ -287,9 +330,12 @@ static void member_review(struct judgement *judgement, uint32_t client)
 
 void members_review(struct judgement *judgement)
 {
-    for (uint32_t client = 0; client < judgement->oracle->clients; client++)
+    const struct oracle *oracle = judgement->oracle;
+    for (uint32_t client = 0; client < oracle->clients; client++)
         member_review(judgement, client);
-    for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++)
+    for (uint16_t queue = 0; queue < oracle->config.queues; queue++)
         if (judged_topic(judgement, queue)->role == TOPIC_GROUP)
             group_review(judgement, queue);
+    for (uint32_t actor = oracle->config.nodes; actor < oracle->config.actors; actor++)
+        member_view(oracle, actor)->busy = 0;
 }

@@ -130,6 +130,18 @@ enum mismatch_kind {
     MISMATCH_EXPELLED_EARLY,   /* timeout, time, member */
     MISMATCH_LEAVES_EARLY,     /* the same */
     MISMATCH_STAYS_MEMBER,     /* the same */
+    MISMATCH_SKIPPED,          /* group */
+    MISMATCH_ERASED,
+    /* retries, lag and sessions */
+    MISMATCH_ERROR_IS_FINAL,
+    MISMATCH_GIVEN_UP_EARLY,  /* age */
+    MISMATCH_SENT_LATE,       /* deadline, age */
+    MISMATCH_DELIVERED_EARLY, /* set that must have it, set with a copy, min-in-sync */
+    MISMATCH_LAGS_BRIEFLY,    /* lag time-out, lag, follower */
+    MISMATCH_LAGS_LONG,       /* the same, and the leader */
+    MISMATCH_FENCED_IN_VAIN,  /* broker */
+    MISMATCH_FENCED_EARLY,    /* broker, least time after the fault, time */
+    MISMATCH_NOT_FENCED,      /* broker, 1: it leads */
     MISMATCH_KINDS,
 };
 

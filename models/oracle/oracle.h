@@ -56,7 +56,18 @@ enum property {
 };
 #define PROPERTIES_OF_RULES (UINT32_MAX << PROPERTY_TTL)
 #define PROPERTIES_ALL (UINT32_MAX >> (32 - PROPERTY_COUNT))
+/* In a topic, these need a history of the partition and of its groups that no fault cuts short. */
+#define PROPERTIES_OF_OFFSETS                                                                                          \
+    (1u << PROPERTY_REDELIVERY_CAUSE | 1u << PROPERTY_SINGLE_ACTIVE_CONSUMER | 1u << PROPERTY_FIFO)
 #define PROPERTIES_OF_LIVENESS ((2u << PROPERTY_REDUNDANCY_RETURNS) - (1u << PROPERTY_DELIVERED))
+
+/* See timing.h. */
+enum timing_subject {
+    TIMING_RETRIES = 1,  /* at least one producer repeats publishes after retriable errors */
+    TIMING_SETS = 2,     /* in a run: at least one queue has fencing or a lag time-out */
+    TIMING_SESSIONS = 4, /* ... and no session ends without a fault */
+    TIMING_TOPICS = 8,   /* in a run: there is a topic, which needs only marks */
+};
 
 struct oracle_config {
     uint16_t nodes, queues;
@@ -79,7 +90,8 @@ struct oracle_config {
     uint8_t damages;   /* 1: logs can be damaged */
     uint8_t controllers; /* see struct broker_config */
     uint8_t topics;      /* 1 + the most groups of a topic: the host calls oracle_step_topics(); 0: there is no topic */
-    uint8_t reserved[2];
+    uint8_t timing;      /* enum timing_subject. Unless it is 0, the host also calls oracle_step_timing() */
+    uint8_t reserved;
     uint32_t spare; /* pairs of a queue and a producer whose dead letters enter it, or of a queue and the guest */
     uint64_t followed_sequence;
 };
@@ -107,8 +119,10 @@ struct oracle_queue {
     uint8_t counts_lost_nodes : 1; /* the deliveries of a node that the leader loses count as failed */
     uint8_t fences : 1;  /* PASSIVE: see models/replication/passive_fencing.c */
     uint8_t unclean : 1; /* ... and any replica is elected if all members are gone */
-    uint8_t hides : 1;   /* PASSIVE: each later leader has every message that was delivered */
-    uint8_t reserved : 3;
+    uint8_t hides : 1;   /* PASSIVE: each later leader has every message that was delivered; see enum exposure */
+    uint8_t risks_early : 1;    /* it promises durability only to the producers that are not `early` */
+    uint8_t risks_repeated : 1; /* ... fifo only to the idempotent ones */
+    uint8_t reserved : 1;
     uint8_t delivery_limit; /* a message is removed when its delivery fails more often; 0: never */
     /* for the audit */
     uint8_t dispatch : 3; /* enum dispatch_policy */
@@ -171,7 +185,35 @@ enum wire_event {
     WIRE_CANCEL,   /* it told a consumer of `queue` that it is cancelled */
     WIRE_ALARM,    /* faults force the alarms `tag` on it */
     WIRE_FILL,     /* it received folded records in a copy of `queue` */
+    /* only with TIMING_SETS */
+    WIRE_ACKNOWLEDGED, /* node `position` told it in a term that it has `queue` up to an index; `tag` has both */
+    WIRE_JOINED,       /* ... asked to follow it, or reported its position */
+    WIRE_FAULT,        /* about no node: a fault begins at the time `position`, and can end a session from `tag` on */
+    WIRE_CONTROL,      /* about no node, before a review. position: control_word() */
 };
+
+/* How the faults stand between the brokers and the controllers. The first three have a bit for each node. */
+struct control {
+    uint16_t able;      /* it works, and reaches a working majority of the controllers */
+    uint16_t heard;     /* ... and each controller that is not lost. These all work, and reach each other */
+    uint16_t lost;      /* no frame passes between it and any other controller */
+    uint16_t faultless; /* 1: no fault is active */
+    uint64_t reserved;
+};
+
+static inline uint64_t control_word(struct control control)
+{
+    return control.able | (uint64_t)control.heard << 16 | (uint64_t)control.lost << 32 |
+           (uint64_t)control.faultless << 48;
+}
+
+static inline struct control control_of(uint64_t word)
+{
+    return (struct control){.able = (uint16_t)word,
+                            .heard = (uint16_t)(word >> 16),
+                            .lost = (uint16_t)(word >> 32),
+                            .faultless = (uint16_t)(word >> 48)};
+}
 
 /* The `flags` of OBSERVE_CHECK. Except for the first, the host of a run compares a time of the detector (`value`) with
  * the one that follows from its configuration and its heartbeats (`tag`). `position` is the peer. */
@@ -236,6 +278,9 @@ struct circumstances {
     uint32_t queue_count;
     const uint16_t *queues;
     const struct member_config *member; /* that has observed it, or of which a coordinator reports; NULL: none */
+    bool retries;                       /* the observer is a producer that repeats publishes after retriable errors */
+    uint32_t attempts_max;              /* ... up to so many attempts; 0: any number */
+    int64_t deadline_ns;                /* ... and for so long; 0: for ever */
 };
 bool oracle_step_ruled(struct oracle *oracle, const struct circumstances *circumstances, const struct observation *seen,
                        struct verdict *ret_verdict);
@@ -243,6 +288,10 @@ bool oracle_step_ruled(struct oracle *oracle, const struct circumstances *circum
 /* The same in a world with topics, with or without rules. */
 bool oracle_step_topics(struct oracle *oracle, const struct circumstances *circumstances,
                         const struct observation *seen, struct verdict *ret_verdict);
+
+/* Follows one of the three steps above, and adds to its verdict. */
+void oracle_step_timing(struct oracle *oracle, const struct circumstances *circumstances,
+                        const struct observation *seen, struct verdict *verdict);
 
 /* The marks that the judge has seen, as in mark_set.of_rules. */
 uint64_t oracle_marks(const struct oracle *oracle);
@@ -277,7 +326,7 @@ struct promise_question {
     uint8_t falls_back;   /* see struct oracle_queue */
     uint8_t times_out;    /* the consumer timeout can end before the run does */
     uint8_t retakes;      /* ... and only returns the message */
-    uint8_t early;              /* at least one producer's confirms wait for no follower */
+    uint8_t early;        /* the confirms of its producers wait for no follower */
     uint8_t idempotent;         /* at least one producer is */
     uint8_t reorders;           /* in a log: at least one is not */
     uint8_t outvotes;           /* eligible replicas are elected, and fewer than `min_in_sync` nodes can ever crash */

@@ -93,6 +93,10 @@ struct damage_view {
     uint8_t reserved : 5;
 };
 
+/* With fencing, an elected leader that has fewer replicas in sync than it needs delivers all that it had at its
+ * election. Another replica can lack such a message, and be the next leader. */
+enum exposure { EXPOSURE_NONE, EXPOSURE_POSSIBLE, EXPOSURE_OUTLIVED /* there is a later leader */ };
+
 struct queue_state {
     struct oracle_queue config;
     /* PASSIVE: the newest view that a primary has committed */
@@ -117,7 +121,8 @@ struct queue_state {
     /* with config.fences, bit per node */
     uint16_t eligible, proposed_eligible; /* beside `in_sync` and `proposed` */
     uint16_t doubted;                     /* it has crashed, and not reported since that it is complete */
-    uint16_t reserved3[5];
+    uint16_t exposure;                    /* no set, but an enum exposure */
+    uint16_t reserved3[4];
 };
 
 /* An entry in the logs of a Raft group. Several entries with the same index are ordered by term and digest. */
@@ -214,7 +219,8 @@ struct oracle {
     uint16_t excuses;       /* enum review_flag: for the next review */
     uint32_t rules_table;   /* 0: there are neither rules nor a guest (rules.h) */
     uint16_t damaged;       /* bit per node that has not found the damage of its log yet */
-    uint16_t reserved[3];
+    uint16_t reserved;
+    uint32_t timing_table; /* 0: config.timing is 0 (timing.h) */
     uint32_t topics_table; /* 0: there is no topic (topics.h) */
     uint32_t free_lives; /* the first freed struct live, if that is too large for the free lists of the arena */
 };
@@ -234,6 +240,7 @@ struct judgement {
     const struct observation *seen;
     struct verdict *verdict;
     const struct circumstances *circumstances; /* only for rules.h */
+    bool permitted;                            /* see judge_finding() */
 };
 
 static inline uint32_t views_max(const struct oracle_config *config)
@@ -248,11 +255,16 @@ uint32_t live_take(struct oracle *oracle); /* a zeroed struct live; 0: the block
 
 /* oracle_step.c */
 void judge_observation(struct judgement *judgement);
+
+/* verdicts.c */
 void judge_exercise(struct judgement *judgement, enum property property);
 /* `message` selects the queue whose promise counts. A queue number beyond all queues selects the promises of the
  * nodes. */
 void judge_breach(struct judgement *judgement, enum property property, const struct message *message,
                   const struct mismatch *mismatch);
+/* The same for a breach that the queue permits, although it may promise the property in other cases. */
+void judge_finding(struct judgement *judgement, enum property property, const struct message *message,
+                   const struct mismatch *mismatch);
 
 static inline struct node_view *node_view(const struct oracle *oracle, uint32_t node)
 {
@@ -486,6 +498,7 @@ void durability_crashed(struct judgement *judgement);
 void durability_recovered(struct judgement *judgement);
 void durability_recovery_done(struct judgement *judgement);
 void replicas_agree_answered(struct judgement *judgement, struct live *live, const struct message *message);
+void replicas_agree_delivered(struct judgement *judgement);
 void replicas_agree_at_rest(struct judgement *judgement, struct live *live, const struct message *message,
                             uint32_t nodes);
 void no_phantom_delivered(struct judgement *judgement);

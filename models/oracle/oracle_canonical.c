@@ -3,6 +3,7 @@
  * in use. Sequence numbers identify messages and stay as they are. */
 #include <string.h>
 
+#include "models/oracle/timing.h"
 #include "models/oracle/topics.h"
 
 static void anchor_lowest(struct anchor *anchor, uint64_t value)
@@ -235,6 +236,8 @@ void oracle_canonical(const struct oracle *oracle, const struct anchor *anchors,
     }
     if (oracle->config.topics != 0)
         memcpy(topic_view(ret_oracle, 0), topic_view(oracle, 0), topics_bytes(&oracle->config));
+    if (oracle->config.timing != 0)
+        memcpy(timing_of(ret_oracle), timing_of(oracle), timing_bytes(&oracle->config));
     for (uint32_t node = 0; node < oracle->config.nodes; node++)
         copy_node(oracle, node, anchors, count, ret_oracle);
     for (uint16_t queue = 0; queue < oracle->config.queues; queue++)

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "models/oracle/ledger.h"
+#include "models/oracle/timing.h"
 #include "models/oracle/topics.h"
 
 /* Each round of a retry cycle leaves gaps in the sequence numbers, however few the messages are. */
@@ -36,8 +37,9 @@ uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t message
     uint64_t pairs = clients * clients * 3 * UNIT_BYTES; /* pairs of a deduplicating consumer and a producer */
     uint64_t audit = config->audits == 0 ? 0 : audit_bytes(config) + UNIT_BYTES;
     uint64_t bytes = sizeof(struct oracle) + UNIT_BYTES + audit + rules + config->nodes * sizeof(struct node_view) +
-           config->queues * sizeof(struct queue_state) + logs + histories + links + pairs + topics_bytes(config) +
-           views * (sizeof(struct client_view) + 4 * UNIT_BYTES) + messages_max * message;
+                     config->queues * sizeof(struct queue_state) + logs + histories + links + pairs +
+                     topics_bytes(config) + timing_bytes(config) +
+                     views * (sizeof(struct client_view) + 4 * UNIT_BYTES) + messages_max * message;
     return bytes < BLOCK_BYTES_MAX ? bytes : BLOCK_BYTES_MAX;
 }
 
@@ -93,6 +95,7 @@ void oracle_lay_out(struct oracle *oracle, const struct oracle_config *config, u
     if (config->rules != 0)
         oracle->rules_table = arena_reserve(&oracle->arena, units_of(rules_bytes(config)));
     oracle->topics_table = config->topics == 0 ? 0 : arena_reserve(&oracle->arena, units_of(topics_bytes(config)));
+    oracle->timing_table = config->timing == 0 ? 0 : arena_reserve(&oracle->arena, units_of(timing_bytes(config)));
     CHECK(oracle->node_table != 0 && (config->queues == 0 || oracle->queue_table != 0));
     CHECK((config->groups == 0 || oracle->log_table != 0) && (config->audits == 0 || oracle->audit_table != 0));
     CHECK(clients == 0 || oracle->client_table != 0);
@@ -123,96 +126,6 @@ void oracle_init(struct oracle *oracle, const struct oracle_config *config, cons
         client_lay_out_links(oracle, client_view(oracle, client));
     if (config->audits)
         turns_init(oracle);
-}
-
-/* ---- verdicts ---- */
-
-static bool judged(const struct oracle *oracle, enum property property)
-{
-    return oracle->frozen == 0 || oracle->frozen == 1 + (uint32_t)property || oracle->config.continues;
-}
-
-void judge_exercise(struct judgement *judgement, enum property property)
-{
-    if (judged(judgement->oracle, property))
-        judgement->verdict->exercised |= 1u << property;
-}
-
-static bool is_promised(const struct oracle *oracle, enum property property, uint16_t queue)
-{
-    uint32_t promised = oracle->config.promised;
-    if (queue < oracle->config.queues)
-        promised |= queue_state(oracle, queue)->config.promised;
-    return (promised >> property & 1) != 0;
-}
-
-static bool is_followed(const struct oracle *oracle, const struct message *message)
-{
-    return message->sequence % ONE_DEATH == oracle->config.followed_sequence &&
-           message->producer == oracle->config.followed_producer && message->sequence != 0;
-}
-
-/* A review looks at all queues, but its verdict has one subject. So it names one violated property. */
-static bool review_is_decided(const struct judgement *judgement, enum property property)
-{
-    bool review = judgement->seen->kind == OBSERVE_REVIEW || judgement->seen->kind == OBSERVE_QUIET;
-    return review && (judgement->verdict->violated & ~(1u << property)) != 0;
-}
-
-static uint64_t mismatch_index(const struct verdict *verdict, uint32_t property, bool violated)
-{
-    uint64_t i = 0;
-    while (i < verdict->mismatch_count &&
-           (verdict->mismatches[i].property != property || verdict->mismatches[i].violated != violated))
-        i++;
-    return i;
-}
-
-struct mismatch verdict_mismatch(const struct verdict *verdict, uint32_t property, bool violated)
-{
-    uint64_t i = mismatch_index(verdict, property, violated);
-    return i < verdict->mismatch_count ? verdict->mismatches[i] : (struct mismatch){0};
-}
-
-static void mismatch_note(struct judgement *judgement, enum property property, const struct message *message,
-                          struct mismatch mismatch)
-{
-    struct verdict *verdict = judgement->verdict;
-    mismatch.message = message_key(message);
-    mismatch.queue = message->route;
-    mismatch.actor = judgement->seen->actor;
-    mismatch.property = (uint8_t)property;
-    mismatch.violated = is_promised(judgement->oracle, property, message->route);
-    uint64_t i = mismatch_index(verdict, property, mismatch.violated);
-    if (i == VERDICT_MISMATCHES || (i < verdict->mismatch_count && !is_followed(judgement->oracle, message)))
-        return;
-    verdict->mismatches[i] = mismatch;
-    verdict->mismatch_count += i == verdict->mismatch_count;
-}
-
-void judge_breach(struct judgement *judgement, enum property property, const struct message *message,
-                  const struct mismatch *mismatch)
-{
-    struct oracle *oracle = judgement->oracle;
-    struct verdict *verdict = judgement->verdict;
-    if (!judged(oracle, property) || review_is_decided(judgement, property))
-        return;
-    mismatch_note(judgement, property, message, *mismatch);
-    bool followed = is_followed(oracle, message);
-    bool no_finding = verdict->breaches++ == verdict->violations;
-    verdict->breached |= 1u << property;
-    verdict->exercised |= 1u << property;
-    if (!is_promised(oracle, property, message->route)) {
-        if (no_finding || followed)
-            verdict->message = *message;
-        return;
-    }
-    if (verdict->violations++ == 0 || (followed && !is_followed(oracle, &verdict->violation)))
-        verdict->violation = *message;
-    if (no_finding)
-        verdict->message = verdict->violation;
-    verdict->violated |= 1u << property;
-    oracle->frozen = (uint8_t)(1 + property);
 }
 
 /* ---- messages ---- */
@@ -383,6 +296,7 @@ static void step_delivered(struct judgement *judgement)
     no_phantom_delivered(judgement);
     redelivered_delivered(judgement);
     delivery_limit_delivered(judgement);
+    replicas_agree_delivered(judgement);
     fifo_delivered(judgement);
     prefetch_delivered(judgement);
     durability_delivered(judgement);

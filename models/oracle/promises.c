@@ -29,7 +29,7 @@ static const struct {
                            "a restart accepts exactly the records that survived the crash, and reports damage"},
     [PROPERTY_BOUNDED_DISK] = {"bounded-disk", "a node's log shrinks when its messages are gone"},
     [PROPERTY_DETECTION] = {"detection", "an idle connection carries heartbeats; a silent peer is suspected at the "
-                                         "time that the kind of its detector defines"},
+                                         "time that the kind of its detector defines; lag and sessions end in time"},
     [PROPERTY_DELIVERY_LIMIT] = {"delivery-limit", "a message is removed when its delivery has failed more often than "
                                                    "the limit of its queue, and not before"},
     [PROPERTY_DELIVERED] = {"delivered", "every confirmed message reaches a consumer, and each consumer gets its turn "

@@ -4,8 +4,8 @@
  * A message may enter at a second leader if the first one took it along. Then the second one has no copy of it, and
  * no consumer has received it.
  *
- * The message of an idempotent producer enters once however often it is sent. This needs no audit, so a check judges it
- * too. */
+ * The message of an idempotent producer enters once however often it is sent, and not behind a later one. This needs no
+ * audit, so a check judges it too. */
 #include "models/oracle/audit.h"
 
 bool publishes_repeated(const struct oracle *oracle, const struct message *message)
@@ -84,6 +84,18 @@ void publishes_entered(struct judgement *judgement)
     producer->term = seen->tag >> 32;
 }
 
+/* A later message of the same producer that the observing node holds; 0: none. */
+static uint64_t later_held(const struct judgement *judgement, const struct client_view *view)
+{
+    const struct oracle *oracle = judgement->oracle;
+    struct live_ref ref;
+    for (uint64_t later = judgement->seen->message.sequence + 1;
+         omap_ceiling(&oracle->arena, &view->live, later, &later, &ref.at); later++)
+        if (live_held_by(live_at(oracle, ref), judgement->seen->actor))
+            return later;
+    return 0;
+}
+
 void idempotence_entered(struct judgement *judgement)
 {
     const struct oracle *oracle = judgement->oracle;
@@ -96,7 +108,12 @@ void idempotence_entered(struct judgement *judgement)
     if (live == NULL || (state->leading >> seen->actor & 1) == 0 || seen->tag >> 32 < state->epoch)
         return;
     judge_exercise(judgement, PROPERTY_ENQUEUED_ONCE);
+    bool hides = state->config.hides && state->exposure != EXPOSURE_OUTLIVED;
+    uint64_t later = later_held(judgement, view);
     if (live->at[seen->actor].written + live->at[seen->actor].memory > 1 ||
-        (state->config.hides && seqset_has(&oracle->arena, &view->delivered, seen->message.sequence)))
+        (hides && seqset_has(&oracle->arena, &view->delivered, seen->message.sequence)))
         judge_breach(judgement, PROPERTY_ENQUEUED_ONCE, &seen->message, MISMATCH(ENTERS_TWICE, seen->tag));
+    else if (later != 0)
+        judge_breach(judgement, PROPERTY_ENQUEUED_ONCE, &seen->message,
+                     MISMATCH(ENTERS_LATE, view_message_key(oracle, view_number(oracle, view), later)));
 }

@@ -28,9 +28,19 @@ static void set_is_proposed(struct queue_state *state, const struct observation 
 {
     if (seen->tag < state->proposed_epoch)
         return;
+    if (seen->tag > state->proposed_epoch && state->exposure != EXPOSURE_NONE)
+        state->exposure = EXPOSURE_OUTLIVED;
     state->proposed_epoch = seen->tag;
     state->proposed = (uint16_t)seen->position;
     state->proposed_eligible = state->config.fences ? seen->connection : 0;
+}
+
+static void exposure_note(struct queue_state *state, const struct observation *seen)
+{
+    bool exposes = state->config.fences && state->config.hides && seen->tag > 1 &&
+                   bits_count((uint32_t)seen->position) < state->config.min_in_sync;
+    if (exposes && state->exposure != EXPOSURE_OUTLIVED)
+        state->exposure = seen->tag < state->proposed_epoch ? EXPOSURE_OUTLIVED : EXPOSURE_POSSIBLE;
 }
 
 void single_leader_proposed(struct judgement *judgement)
@@ -38,10 +48,11 @@ void single_leader_proposed(struct judgement *judgement)
     struct queue_state *state = queue_state(judgement->oracle, judgement->seen->queue);
     liveness_led(judgement);
     state->timely &= (uint16_t)~observer_bit(judgement);
-    if (judgement->seen->tag < state->epoch)
-        return;
-    state->timely |= observer_bit(judgement);
-    set_is_proposed(state, judgement->seen);
+    if (judgement->seen->tag >= state->epoch) {
+        state->timely |= observer_bit(judgement);
+        set_is_proposed(state, judgement->seen);
+    }
+    exposure_note(state, judgement->seen);
 }
 
 static void judge_primary(struct judgement *judgement, struct queue_state *state)
@@ -109,7 +120,9 @@ void single_leader_doubted(struct judgement *judgement)
  *
  * Replicas normally lag behind their primary. But with `confirm-after: all`, every member of the in-sync set holds
  * every confirmed message from the confirm until a consumer settles it. And when nothing is on its way any more, all
- * members hold exactly the same messages. An eligible replica holds every confirmed message, too. */
+ * members hold exactly the same messages. An eligible replica holds every confirmed message, too.
+ *
+ * With fencing and `deliver-after: all`, the same holds for a delivered message. */
 
 void replicas_agree_answered(struct judgement *judgement, struct live *live, const struct message *message)
 {
@@ -120,6 +133,8 @@ void replicas_agree_answered(struct judgement *judgement, struct live *live, con
     if (message_producer(judgement->oracle, message)->config.early)
         return;
     uint32_t members = (state->in_sync | state->eligible) & ~(uint32_t)state->damage.unsound;
+    if (!(state->config.promised >> PROPERTY_REPLICAS_AGREE & 1)) /* so a crash may take messages, and all know it */
+        members &= ~(uint32_t)state->doubted;
     judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);
     for (uint32_t node = 0; node < judgement->oracle->config.nodes; node++) {
         if ((members >> node & 1) == 0 || live_held_by(live, node))
@@ -129,6 +144,26 @@ void replicas_agree_answered(struct judgement *judgement, struct live *live, con
                      MISMATCH(CONFIRMED_EARLY, state->in_sync | state->eligible, node));
         return;
     }
+}
+
+void replicas_agree_delivered(struct judgement *judgement)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct message *message = &judgement->seen->message;
+    const struct queue_state *state =
+        queue_is_there(oracle, message->route) ? queue_state(oracle, message->route) : NULL;
+    if (state == NULL || !state->config.fences || !state->config.hides || state->exposure != EXPOSURE_NONE ||
+        !queue_confirms_everywhere(state) || !(state->config.promised >> PROPERTY_REPLICAS_AGREE & 1) ||
+        oracle->config.damages)
+        return;
+    const struct live *live = message_live(oracle, message);
+    if (live == NULL || (live->flags & LIVE_DONE) != 0 || live_is_dying(live))
+        return;
+    uint32_t members = state->in_sync | state->eligible, holders = live_holders(oracle, live);
+    judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);
+    if ((members & ~holders) != 0 || bits_count(holders) < state->config.min_in_sync)
+        judge_breach(judgement, PROPERTY_REPLICAS_AGREE, message,
+                     MISMATCH(DELIVERED_EARLY, members, holders, state->config.min_in_sync));
 }
 
 void replicas_agree_at_rest(struct judgement *judgement, struct live *live, const struct message *message,

@@ -1,5 +1,6 @@
 /* The step of a judge whose world has rules or a guest. */
 #include "models/oracle/ledger.h"
+#include "models/oracle/timing.h"
 
 uint64_t rules_bytes(const struct oracle_config *config)
 {
@@ -10,7 +11,8 @@ uint64_t rules_bytes(const struct oracle_config *config)
 
 uint64_t oracle_marks(const struct oracle *oracle)
 {
-    return oracle->rules_table == 0 ? 0 : rules_state(oracle)->marks;
+    return (oracle->rules_table == 0 ? 0 : rules_state(oracle)->marks) |
+           (oracle->timing_table == 0 ? 0 : timing_of(oracle)->marks);
 }
 
 void rules_judge(struct judgement *judgement, enum property property, bool holds, const struct mismatch *mismatch)

@@ -231,14 +231,14 @@ static void consumer_review(const struct review *review, uint32_t view)
 
 /* ---- producers ---- */
 
-/* A publish for several queues needs all of them. */
+/* A publish for several queues needs all of them. An early confirm needs no follower. */
 static bool producer_is_owed(const struct review *review, const struct client_view *sender)
 {
     const struct oracle *oracle = review->oracle;
     for (uint32_t i = 0; i <= sender->config.further_count; i++) {
         uint16_t queue = client_view(oracle, view_of_queue(oracle, sender, i))->config.queue;
         if (!(audit_queue(oracle, queue)->found & FOUND_SERVED) || !audit_judges(oracle, queue, PROPERTY_SERVES) ||
-            !liveness_confirms(oracle, queue, review->nodes))
+            !(sender->config.early || liveness_confirms(oracle, queue, review->nodes)))
             return false;
     }
     return !(review->flags & REVIEW_PRODUCERS);

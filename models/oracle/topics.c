@@ -1,5 +1,6 @@
-/* The step of a judge whose world has topics, and the properties of retention:
+/* The step of a judge whose world has topics, and the properties of partitions:
  *
+ *   durability  a record that a group has skipped is lost, too
  *   ttl         no record leaves before its retention time, and none stays much longer than its segment requires
  *   max-length  the same for the retention size */
 #include "models/oracle/topics.h"
@@ -131,12 +132,79 @@ static bool is_about_entry(const struct judgement *judgement)
     return of_entry && judged_topic(judgement, seen->queue)->role != TOPIC_NONE;
 }
 
-/* Where a group may skip records, the leader also folds some that it has not processed. They are still in the log. */
-static bool record_is_released(const struct judgement *judgement)
+/* The first group that has not processed a record; see record_settled(). */
+static uint32_t group_lacking(const struct live *live)
+{
+    return (uint32_t)__builtin_ctz(~(uint32_t)live->held);
+}
+
+static bool may_skip(const struct judgement *judgement, uint16_t queue)
+{
+    return !topic_promises(judgement, queue, PROPERTY_REDELIVERY_CAUSE) || topic_view(judgement->oracle, queue)->skips;
+}
+
+/* The log has kept its promise, but the record counts as lost. */
+static void record_skipped(struct judgement *judgement, struct live *live, const struct message *message,
+                           uint32_t group)
+{
+    live->flags |= LIVE_LOST;
+    judge_finding(judgement, PROPERTY_DURABILITY, message,
+                  MISMATCH(SKIPPED, topic_group_queue(judged_topic(judgement, message->route), group)));
+}
+
+/* A group that has come to the end of a partition will not process the records that it lacks. */
+static void record_at_end(struct judgement *judgement, struct live *live, const struct message *message)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct queue_state *state = queue_state(oracle, message->route);
+    if (!live_is_owed(live) || (live_holders(oracle, live) & queue_servers(state)) == 0)
+        return;
+    for (uint32_t group = 0; group < judged_topic(judgement, message->route)->groups && live_is_owed(live); group++) {
+        const struct share_view *share = share_view(oracle, message->route, group);
+        if (!(live->held >> group & 1) && share->owner != 0 && member_view(oracle, share->owner)->batch == 0 &&
+            share->position == topic_view(oracle, message->route)->end)
+            record_skipped(judgement, live, message, group);
+    }
+}
+
+void partition_find_skipped(struct judgement *judgement, uint16_t queue)
+{
+    if (may_skip(judgement, queue))
+        live_foreach_in(judgement, queue, record_at_end);
+}
+
+static void partitions_end(struct judgement *judgement)
+{
+    for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++)
+        if (judged_topic(judgement, queue)->role == TOPIC_PARTITION && topic_is_led(judgement, queue))
+            partition_find_skipped(judgement, queue);
+}
+
+/* Only retention may remove a record that a group has not processed. Where a group may skip records, the leader also
+ * folds such records, which are still in the log. */
+static void record_leaves(struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
-    return seen->kind == OBSERVE_DROPPED ||
-           (seen->kind == OBSERVE_SETTLED && !topic_promises(judgement, seen->queue, PROPERTY_DURABILITY));
+    const struct topic_config *topic = judged_topic(judgement, seen->queue);
+    const struct queue_state *state = queue_state(judgement->oracle, seen->queue);
+    bool retains = seen->reason == REMOVAL_EXPIRED ? topic->retention.time_ns != 0 : topic->retention.bytes != 0;
+    if (seen->kind == OBSERVE_DROPPED && retains)
+        durability_exhausted(judgement);
+    if (seen->kind != OBSERVE_SETTLED || !may_skip(judgement, seen->queue) || topic->groups == 0 ||
+        (state->config.replication == REPLICATION_PASSIVE && state->primary != seen->actor))
+        return;
+    struct live *live = message_live(judgement->oracle, &seen->message);
+    if (live != NULL && live_is_owed(live))
+        record_skipped(judgement, live, &seen->message, group_lacking(live));
+    durability_exhausted(judgement);
+}
+
+/* The records that a member has read may be gone, so nothing follows from its offsets any more. */
+static void exposure_review(const struct judgement *judgement)
+{
+    struct queue_state *state = queue_state(judgement->oracle, judgement->seen->queue);
+    if (state->exposure == EXPOSURE_OUTLIVED && judged_topic(judgement, judgement->seen->queue)->role != TOPIC_NONE)
+        state->config.promised &= ~PROPERTIES_OF_OFFSETS;
 }
 
 bool oracle_step_topics(struct oracle *oracle, const struct circumstances *circumstances,
@@ -155,15 +223,19 @@ bool oracle_step_topics(struct oracle *oracle, const struct circumstances *circu
         members_observed(&judgement);
         return !oracle->full;
     }
-    if (is_about_entry(&judgement) && record_is_released(&judgement))
-        durability_exhausted(&judgement);
+    if (is_about_entry(&judgement))
+        record_leaves(&judgement);
     if (oracle->config.rules && !is_about_entry(&judgement))
         oracle_step_ruled(oracle, circumstances, seen, ret_verdict);
     else
         judge_observation(&judgement);
-    if (by_member && seen->kind == OBSERVE_CRASHED)
+    if (by_member && (seen->kind == OBSERVE_CRASHED || seen->kind == OBSERVE_STARTED))
         members_observed(&judgement);
+    else if (seen->kind == OBSERVE_ROLE || seen->kind == OBSERVE_PROPOSED)
+        exposure_review(&judgement);
     else if (seen->kind == OBSERVE_REVIEW || seen->kind == OBSERVE_QUIET)
         topics_review(&judgement);
+    if (seen->kind == OBSERVE_QUIET || (seen->kind == OBSERVE_REVIEW && (seen->flags & REVIEW_LAST) != 0))
+        partitions_end(&judgement);
     return !oracle->full;
 }

@@ -22,9 +22,13 @@ struct topic_view {
     uint64_t term;       /* of the newest leader */
     uint64_t start, end; /* the highest first offset so far; the next one of that leader */
     struct probe probe;
-    int64_t idle_ns; /* group: reviews have found since then that it leaves records unread; 0: none has */
-    uint32_t works;  /* group, only in runs: a member has polled or processed a record since the last review */
+    int64_t reviewed_ns; /* group: the last review */
     uint32_t largest_bytes;
+    uint8_t skips; /* partition: a member has gone to the latest offset, past records that were still there */
+    /* group, only in runs and since the last review */
+    uint8_t waits; /* a member was removed, or is still in the same poll, so a rebalance may be under way */
+    uint8_t busy;  /* a member is */
+    uint8_t alive; /* only during a review: a member is not down */
     uint64_t reserved;
 };
 
@@ -35,6 +39,10 @@ struct share_view {
     uint64_t committed;  /* as its owners have heard */
     uint32_t generation; /* in which `owner` took it */
     uint32_t owner;      /* an actor; 0: none */
+    /* only in runs */
+    int64_t idle_ns; /* reviews have found since then that the group leaves records unread; 0: none has */
+    uint32_t moved;  /* a member has polled or processed a record since the last review */
+    uint32_t jumped; /* it may have skipped records, which shows when it has come to the end */
 };
 
 struct member_view {
@@ -44,9 +52,10 @@ struct member_view {
     uint32_t expelled;           /* 1 + the newest generation from which it was removed */
     uint32_t heard_by;
     uint32_t batch; /* records that it has polled and not processed */
-    uint64_t reserved;
+    uint32_t busy;  /* only in runs: a poll since the last review was full, so its records may wait for each other */
+    uint32_t down;
 };
-static_assert(sizeof(struct topic_view) == 80 && sizeof(struct share_view) == 32 && sizeof(struct member_view) == 48,
+static_assert(sizeof(struct topic_view) == 80 && sizeof(struct share_view) == 48 && sizeof(struct member_view) == 48,
               "no padding in stored structs");
 
 static inline uint64_t topics_bytes(const struct oracle_config *config)
@@ -90,6 +99,9 @@ void topic_judge(struct judgement *judgement, uint32_t queue, uint32_t actor, en
                  const struct mismatch *mismatch);
 /* Whether a review or a quiet state finds a leader of the queue that can pass records on. */
 bool topic_is_led(const struct judgement *judgement, uint32_t queue);
+
+/* Reports the confirmed records that a group lacks, although it has come to the end of this partition. */
+void partition_find_skipped(struct judgement *judgement, uint16_t queue);
 
 void members_observed(struct judgement *judgement); /* by a member, or by a coordinator about one */
 void members_review(struct judgement *judgement);   /* REVIEW and QUIET */

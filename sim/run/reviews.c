@@ -5,6 +5,7 @@
 #include "models/base/bits.h"
 #include "models/base/check.h"
 #include "sim/run/clocks.h"
+#include "sim/world/shape_risks.h"
 
 #define REVIEWS_PER_RECOVERY 4
 
@@ -129,6 +130,9 @@ static uint32_t clients_hit(const struct simulator *sim, uint32_t nodes)
             well = actors_reach(sim, client, (uint32_t)__builtin_ctz(left));
         if (!well)
             flags |= sim->shape->actors[client].kind == CLIENT_PRODUCER ? REVIEW_PRODUCERS : REVIEW_CONSUMERS;
+        if (!well && client_is_member(&sim->shape->client[client - sim->shape->node_count]) &&
+            world_actor_up(sim->world, client))
+            flags |= REVIEW_MEMBERS;
     }
     return flags;
 }
@@ -162,6 +166,75 @@ static bool window_is_busy(const struct simulator *sim, uint32_t nodes)
                     return true;
             }
     return false;
+}
+
+/* ---- brokers and controllers ---- */
+
+static bool node_controls(const struct simulator *sim, uint32_t node)
+{
+    return sim->scenario->controllers == 0 || node >= scenario_brokers(sim->scenario);
+}
+
+static bool node_is_lost(const struct simulator *sim, uint32_t node)
+{
+    if (!world_actor_up(sim->world, node) || sim->host_slots[node].pauses > 0)
+        return true;
+    uint32_t others = 0;
+    for (uint32_t other = 0; other < sim->shape->node_count; other++) {
+        if (other == node || !node_controls(sim, other))
+            continue;
+        if (nodes_touch(sim, node, other))
+            return false;
+        others++;
+    }
+    return others > 0;
+}
+
+/* The working controllers that a node reaches; 0: it does not work itself. */
+static uint32_t controllers_reached(const struct simulator *sim, uint32_t node)
+{
+    uint32_t reached = 0;
+    for (uint32_t other = 0; other < sim->shape->node_count && actor_works(sim, node); other++)
+        if (node_controls(sim, other) && actor_works(sim, other) && actors_reach(sim, node, other))
+            reached |= 1U << other;
+    return reached;
+}
+
+static struct control control_find(const struct simulator *sim)
+{
+    uint32_t controllers = 0, able = 0, heard = 0, lost = 0;
+    for (uint32_t node = 0; node < sim->shape->node_count; node++) {
+        controllers |= (uint32_t)node_controls(sim, node) << node;
+        lost |= (uint32_t)node_is_lost(sim, node) << node;
+    }
+    for (uint32_t node = 0; node < sim->shape->node_count; node++) {
+        uint32_t reached = controllers_reached(sim, node);
+        able |= (uint32_t)(2 * bits_count(reached) > bits_count(controllers)) << node;
+        heard |= (uint32_t)(reached == (controllers & ~lost)) << node;
+    }
+    return (struct control){.able = (uint16_t)able,
+                            .heard = (uint16_t)((controllers & ~lost & ~heard) == 0 ? heard & able : 0),
+                            .lost = (uint16_t)lost,
+                            .faultless = sim->targets.count == 0};
+}
+
+/* A fault of a client, or of the link between two mere brokers, ends no session. A fault that the other nodes notice at
+ * once may end one at once, and so may a clock that runs fast. */
+void reviews_fault(struct simulator *sim, const struct fault_target *target)
+{
+    const struct scenario_fault *fault = &sim->scenario->faults[target->fault];
+    const struct host_slot *host = &sim->host_slots[target->actor];
+    if (!(sim->shape->oracle.timing & TIMING_SESSIONS) || !shape_is_node(sim->shape, target->actor) ||
+        !shape_is_node(sim->shape, target->other) ||
+        (target->actor != target->other && !node_controls(sim, target->actor) && !node_controls(sim, target->other)))
+        return;
+    bool noticed = (fault_effects(fault) & FAULT_DISCONNECTS) != 0 || fault->kind->clock == FAULT_CLOCK_DRIFTS ||
+                   ((fault_effects(fault) & FAULT_CRASHES) != 0 && !host->silent && !host->unnoticed);
+    int64_t ends_ns = ns_later(sim->now_ns, noticed ? 1 : shape_spared_ns(sim->shape));
+    simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE,
+                                               .value = WIRE_FAULT,
+                                               .position = (uint64_t)sim->now_ns,
+                                               .tag = (uint64_t)ends_ns});
 }
 
 /* ---- the observations ---- */
@@ -228,6 +301,10 @@ static void review(struct simulator *sim, uint32_t flags)
     sim->disturbed = false;
     sim->totals.pending = 0;
     review_backlogs(sim, nodes);
+    if (sim->shape->oracle.timing & TIMING_SETS)
+        simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE,
+                                                   .value = WIRE_CONTROL,
+                                                   .position = control_word(control_find(sim))});
     simulator_judge(sim, &(struct observation){.kind = OBSERVE_REVIEW,
                                                .flags = (uint8_t)flags,
                                                .tag = backoff_reviews(sim),

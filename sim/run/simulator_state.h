@@ -256,6 +256,7 @@ void work_end(struct simulator *sim, uint32_t actor); /* done or cancelled */
 /* reviews.c: reports the passage of time to the judge of liveness */
 void reviews_init(struct simulator *sim);
 void reviews_disturbed(struct simulator *sim); /* a fault begins or ends */
+void reviews_fault(struct simulator *sim, const struct fault_target *target); /* it has begun */
 void reviews_due(struct simulator *sim);
 void reviews_end(struct simulator *sim); /* the run is over, but actions are still pending */
 

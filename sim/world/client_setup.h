@@ -32,4 +32,9 @@ bool clients_may_disconnect(const struct world_shape *shape, int64_t delay_ns);
 void clients_limit_promises(struct world_shape *shape);
 uint32_t clients_max_size(const struct scenario *scenario); /* of a message, in bytes */
 
+static inline bool client_repeats_errors(const struct client_config *config)
+{
+    return config->kind == CLIENT_PRODUCER && config->confirms && (config->publish_flags & FRAME_RETRIES) != 0;
+}
+
 #endif

@@ -61,7 +61,7 @@ const struct event_row event_rows[EVENT_KINDS] = {
 
     [EVENT_CANDIDATE] = {"candidate", ABOUT_QUEUE, FAULT_NODES, "wants to lead %q (term %v)",
                          "a replica asks for votes"},
-    [EVENT_ELECTED] = {"elected", ABOUT_QUEUE, FAULT_NODES, "leads %q (term %v)",
+    [EVENT_ELECTED] = {"elected", ABOUT_QUEUE, FAULT_NODES, "leads %q (term %v)%s",
                        "a replica became the leader of a queue"},
     [EVENT_FOLLOWS] = {"follows", ABOUT_QUEUE, FAULT_NODES, "follows the leader of %q (term %v)",
                        "a replica follows a leader"},
@@ -352,6 +352,12 @@ static uint32_t events_of_role(const struct scenario *scenario, struct role_seen
     uint32_t count = 0;
     event.queue = seen->queue;
     event.value = seen->tag;
+    if (seen->value == ROLE_CANDIDATE && (scenario_fences_queue(scenario, &scenario->queues[seen->queue]) ||
+                                          scenario_role(scenario, seen->queue) != TOPIC_NONE))
+        known->claim = seen->position >> seen->actor & 1     ? CLAIM_IN_SYNC
+                       : seen->connection >> seen->actor & 1 ? CLAIM_ELIGIBLE
+                                                             : CLAIM_UNCLEAN;
+    event.claim = event.kind == EVENT_ELECTED ? known->claim : CLAIM_IN_SYNC;
     if (known->role != seen->value && event.kind != EVENT_KINDS)
         ret[count++] = event;
     if (seen->value == ROLE_PRIMARY && known->in_sync != seen->position) {

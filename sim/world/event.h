@@ -99,6 +99,9 @@ extern const struct event_row event_rows[EVENT_KINDS];
 
 #define EVENT_NO_QUEUE UINT16_MAX
 
+/* With fencing, and in a log: why a replica could be elected. */
+enum leader_claim { CLAIM_IN_SYNC, CLAIM_ELIGIBLE, CLAIM_UNCLEAN };
+
 struct event {
     int64_t time_ns; /* set by the story */
     enum event_kind kind;
@@ -110,12 +113,13 @@ struct event {
     /* Term, bits of nodes, or property; PUBLISHED, DELIVERED: 1: again; APPENDED: 1: in memory only; ACKNOWLEDGED: 1: a
      * rejection; REMOVED, EXPIRED, DROPPED, DEAD_LETTERED: 1 + enum removal, or 0, with REMOVED_STAYS; DEAD_END: enum
      * dead_end; ALARM: enum alarm; KILLED, LOST_POWER: enum crash_flag; CORRUPTED: enum damage_kind;
-     * LOST: LOST_DEAD_LETTER, or the nodes
+     * LOST: LOST_DEAD_LETTER, LOST_SKIPPED, or the nodes
      * that had the message, with LOST_MEMORY or LOST_REMOVED, or LOST_NEVER_STORED, or 0 if they are not known;
      * SUSPECTED: 1: the connection stays open */
     uint64_t value;
     uint32_t lost; /* LOST: number of messages; `message` is the first */
     bool earlier;  /* it happened before the beginning of the trace, and still has an effect */
+    uint8_t claim; /* ELECTED: enum leader_claim */
     struct {
         uint64_t term, position, before;
     } details; /* PROTOCOL */
@@ -124,6 +128,7 @@ struct event {
 #define LOST_REMOVED (UINT64_C(1) << 33) /* they had removed it before a consumer received it */
 #define LOST_NEVER_STORED (UINT64_C(1) << 34)
 #define LOST_DEAD_LETTER (UINT64_C(1) << 35) /* told at the end of the run */
+#define LOST_SKIPPED (UINT64_C(1) << 36)     /* by a group, although its log had it */
 #define REMOVED_STAYS (UINT64_C(1) << 8)     /* until its dead letter is confirmed */
 
 /* Whether the node no longer has the message in that queue. */
@@ -158,6 +163,7 @@ struct role_seen {
     uint8_t alarms; /* of the node; only in the first queue */
     uint16_t in_sync;
     bool damaged; /* it has found damage, and not repaired the queue yet */
+    uint8_t claim; /* enum leader_claim, of its last candidacy */
 };
 static inline uint32_t role_index(const struct scenario *scenario, uint32_t node, uint32_t queue)
 {

@@ -1,6 +1,7 @@
 #include "sim/world/monitor.h"
 
 #include "models/base/units.h"
+#include "sim/world/client_setup.h"
 #include "sim/world/guest.h"
 
 static int64_t message_ttl_ns(const struct world_shape *shape, const struct message *message)
@@ -22,11 +23,21 @@ static const struct member_config *member_concerned(const struct world_shape *sh
     return config != NULL && client_is_member(config) ? &config->member : NULL;
 }
 
+/* NULL: the observer is no producer that repeats publishes after retriable errors. */
+static const struct client_config *retrying_producer(const struct world_shape *shape, const struct observation *seen)
+{
+    if (!(shape->oracle.timing & TIMING_RETRIES) || shape_is_node(shape, seen->actor))
+        return NULL;
+    const struct client_config *config = &shape->client[seen->actor - shape->node_count];
+    return client_repeats_errors(config) ? config : NULL;
+}
+
 bool monitor_judge_ruled(const struct part_context *context, struct oracle *oracle, const struct observation *seen,
                          struct verdict *ret_verdict)
 {
     const struct world_shape *shape = context->shape;
     const struct reroute *route = shape->oracle.rules ? guest_route(shape->scenario, &seen->message) : NULL;
+    const struct client_config *retrying = retrying_producer(shape, seen);
     const struct circumstances circumstances = {
         .broker = &shape->broker[0],
         .now_ns = seen->kind == OBSERVE_REVIEW ? (int64_t)seen->value : context->now_ns,
@@ -36,7 +47,14 @@ bool monitor_judge_ruled(const struct part_context *context, struct oracle *orac
         .rerouted = route != NULL,
         .queue_count = route != NULL ? route->count : 0,
         .queues = route != NULL ? route->queues : NULL,
+        .retries = retrying != NULL,
+        .attempts_max = retrying != NULL ? retrying->attempts_max : 0,
+        .deadline_ns = retrying != NULL ? retrying->deadline_ns : 0,
     };
-    return (shape->oracle.topics != 0 ? oracle_step_topics : oracle_step_ruled)(oracle, &circumstances, seen,
-                                                                                ret_verdict);
+    bool fits = shape->oracle.topics != 0 ? oracle_step_topics(oracle, &circumstances, seen, ret_verdict)
+                : shape->oracle.rules     ? oracle_step_ruled(oracle, &circumstances, seen, ret_verdict)
+                                          : oracle_step(oracle, seen, ret_verdict);
+    if (shape->oracle.timing != 0)
+        oracle_step_timing(oracle, &circumstances, seen, ret_verdict);
+    return fits;
 }

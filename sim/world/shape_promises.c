@@ -24,6 +24,7 @@ struct asked {
     struct promise_question question;
     uint32_t consumers;
     bool hasty;        /* one of its producers, see is_hasty() */
+    bool asks, waits;  /* ... for confirms; ... which wait for the followers */
     bool second_hand;  /* it receives only dead letters */
     uint64_t messages; /* that the queue will ever receive; UINT64_MAX: unlimited */
 };
@@ -77,13 +78,16 @@ static bool is_hasty(const struct world_shape *shape, const struct scenario_prod
     return shape->purpose == SHAPE_RUN && timeout_ns > 0 && (timeout_ns - wait_ns) / ways < way_ns;
 }
 
-static void asked_add_producer(struct asked *asked, const struct scenario_producer *producer)
+static void asked_add_producer(struct asked *asked, const struct scenario *scenario,
+                               const struct scenario_producer *producer)
 {
     uint64_t each = producer->messages > 0 ? producer->messages : producer->trace_count;
     bool unlimited = each == 0 || asked->messages == UINT64_MAX;
     asked->question.producers = 1;
     asked->question.persistent &= producer->persistent;
     asked->question.confirms &= producer->confirms;
+    asked->asks |= producer->confirms;
+    asked->waits |= producer->confirms && !scenario_confirms_early(scenario, producer);
     asked->messages = unlimited ? UINT64_MAX : asked->messages + each * producer->count;
 }
 
@@ -172,15 +176,31 @@ static void in_sync_ask(const struct world_shape *shape, uint32_t number, struct
                          shape_crashes(shape) < queue->min_in_sync && !shape_disks_may(shape, FAULT_DAMAGES_DISK);
 }
 
-/* A new leader below `min-in-sync` delivers all that it has, so an eligible replica can lack a delivered message. */
-static void in_sync_promise(struct world_shape *shape, uint32_t number)
+/* In Kafka, each producer chooses its `acks`, and takes no promise from the others. */
+static void acks_ask(const struct world_shape *shape, struct asked *asked)
+{
+    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++) {
+        if (shape->scenario->queues[queue].is_log || shape->queue[queue].session_ns != 0)
+            asked[queue].question.confirms |= asked[queue].asks;
+        asked[queue].question.early &= !asked[queue].waits;
+    }
+}
+
+/* A leader delivers a message before its own fsync, so a power loss can take a delivered message. */
+static void in_sync_promise(struct world_shape *shape, uint32_t number, struct promise_question question)
 {
     const struct queue_config *config = &shape->queue[number];
     struct oracle_queue *queue = &shape->oracle_queue[number];
     queue->fences = config->session_ns != 0;
     queue->unclean = queue->fences && config->unclean;
-    queue->hides = config->delivers_committed && config->confirm_after == CONFIRM_AFTER_ALL &&
-                   (!queue->fences || config->min_in_sync <= 1);
+    queue->hides = config->delivers_committed && config->confirm_after == CONFIRM_AFTER_ALL && !question.power_loss;
+    question.early = 1;
+    queue->risks_early =
+        shape->scenario->queues[number].confirms_early && (oracle_promises(&question) & 1u << PROPERTY_DURABILITY) == 0;
+    if (shape->oracle.audits && (queue->fences || config->lag_ns != 0)) {
+        shape->oracle.timing |= TIMING_SETS | (shape_spared_ns(shape) > 0 ? TIMING_SESSIONS : 0);
+        queue->promised |= 1u << PROPERTY_DETECTION;
+    }
     if (shape_may_lag(shape, &shape->scenario->queues[number]))
         queue->promised &= ~PROPERTIES_OF_LIVENESS;
 }
@@ -240,17 +260,18 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
     for (uint32_t i = 0; i + shape->oracle.guests < scenario->producer_count; i++) {
         const struct scenario_producer *producer = &scenario->producers[i];
         if (producer->queue < scenario->queue_count) {
-            asked_add_producer(&ret_asked[producer->queue], producer);
+            asked_add_producer(&ret_asked[producer->queue], scenario, producer);
             ret_asked[producer->queue].question.impatient |= is_impatient(scenario, producer, producer->queue);
             ret_asked[producer->queue].hasty |= is_hasty(shape, producer, producer->queue);
         }
         for (uint32_t further = 0; further < producer->further_count; further++) {
-            asked_add_producer(&ret_asked[producer->further[further]], producer);
+            asked_add_producer(&ret_asked[producer->further[further]], scenario, producer);
             ret_asked[producer->further[further]].question.impatient |=
                 is_impatient(scenario, producer, producer->further[further]);
             ret_asked[producer->further[further]].hasty |= is_hasty(shape, producer, producer->further[further]);
         }
     }
+    acks_ask(shape, ret_asked);
     if (shape->oracle.guests)
         letters_ask_unrouted(shape, ret_asked);
     else
@@ -436,7 +457,7 @@ void shape_promise(struct world_shape *shape)
         if (asked[queue].hasty)
             shape->oracle_queue[queue].promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
         queue_promise_rules(shape, queue, &asked[queue]);
-        in_sync_promise(shape, queue);
+        in_sync_promise(shape, queue, *question);
         if (scenario_role(scenario, queue) != TOPIC_NONE)
             topic_promise(shape, queue, question);
         bool passive = scenario->queues[queue].replication == REPLICATION_PASSIVE;
@@ -458,9 +479,12 @@ void shape_promise(struct world_shape *shape)
         shape->oracle.promised |= 1u << PROPERTY_DETECTION;
     shape->oracle.tracks_log = shape_may_crash(shape, true) || shape->oracle.damages;
     shape->recovery_ns = simulated ? shape_drifted_recovery_ns(shape, shape_recovery_ns(shape)) : NS_NEVER;
-    for (uint32_t client = 0; client < shape->client_count; client++)
+    for (uint32_t client = 0; client < shape->client_count; client++) {
         if (client_lingers(shape, &shape->client[client]))
             shape->oracle_client[client].lingers = 1;
+        if (client_repeats_errors(&shape->client[client]) && !shape->oracle.guests)
+            shape->oracle.timing |= TIMING_RETRIES;
+    }
     clients_limit_promises(shape);
     topics_finish_promises(shape);
     shape->promised = promises_to_test(shape);

@@ -172,6 +172,18 @@ bool shape_may_suspect(const struct world_shape *shape)
            (shape_checks(shape) && (shape->scenario->check.suspicions | shape->scenario->check.ticks) > 0);
 }
 
+/* The first connection of a broker waits for those of all clients, and then takes two frames in each direction. */
+int64_t shape_spared_ns(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    int64_t ns = suspicion_tolerance_ns(scenario), way_ns = shape_slowest_ns(shape);
+    ns = ns < suspicion_session_ns(scenario) ? ns : suspicion_session_ns(scenario);
+    if (scenario->loss_ppm > 0 || shape->silence_ns > 0 || way_ns >= ns / 8 ||
+        scenario->connect_ns >= ns / 2 / shape->actor_count)
+        return 0;
+    return ns - 2 * way_ns;
+}
+
 /* ---- how long recovery may take ---- */
 
 #define RECOVERY_LEAST_NS (4 * NS_PER_S) /* enough for a dozen elections and connection attempts */

@@ -23,6 +23,8 @@ int64_t shape_slowest_ns(const struct world_shape *shape);
  * consumer is not silent. */
 bool shape_may_disconnect(const struct world_shape *shape);
 bool shape_may_suspect(const struct world_shape *shape);
+/* With fencing: the least time from a silent fault to the end of a session. 0: one can end without a fault. */
+int64_t shape_spared_ns(const struct world_shape *shape);
 /* Only detectors notice silent faults. */
 int64_t shape_recovery_ns(const struct world_shape *shape);
 

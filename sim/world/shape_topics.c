@@ -13,8 +13,6 @@
 #define HEARTBEAT_STEPS 4              /* two frames, and a step at each end */
 
 #define BIT(name) (1U << PROPERTY_##name)
-/* The properties of offsets and members need a history of the partition and of its group that no fault cuts short. */
-#define OF_STABLE_HISTORY (BIT(REDELIVERY_CAUSE) | BIT(SINGLE_ACTIVE_CONSUMER) | BIT(FIFO))
 
 /* ---- configurations ---- */
 
@@ -149,7 +147,8 @@ void topics_count_members(struct world_shape *shape)
 
 /* ---- promises ---- */
 
-/* Whether each later leader has all that a member has read or committed. */
+/* Whether each later leader has all that a member has read or committed. The oracle follows the one exception in each
+ * run (enum exposure). */
 static bool history_is_stable(const struct world_shape *shape, uint32_t queue, struct promise_question question)
 {
     bool fails_over = question.crash || question.power_loss || question.suspicion;
@@ -166,19 +165,20 @@ void topic_promise(struct world_shape *shape, uint32_t number, const struct prom
     struct oracle_queue *queue = &shape->oracle_queue[number];
     bool faults = question->crash || question->power_loss || question->suspicion || question->disconnect;
     bool timed = shape->purpose == SHAPE_RUN && !clocks_fail(shape->scenario);
-    queue->promised &= ~(BIT(REDELIVERED) | BIT(PREFETCH) | OF_STABLE_HISTORY);
+    queue->promised &= ~(BIT(REDELIVERED) | BIT(PREFETCH) | PROPERTIES_OF_OFFSETS);
     queue->consumers = queue->auto_ack = 0;
     if (history_is_stable(shape, number, *question))
-        queue->promised |= OF_STABLE_HISTORY;
+        queue->promised |= PROPERTIES_OF_OFFSETS;
     if (topic->role == TOPIC_GROUP) {
         queue->promised |= timed ? BIT(CONSUMER_TIMEOUT) : 0;
         return;
     }
     if (!question->producers || question->consumers == 0)
-        queue->promised &= ~OF_STABLE_HISTORY;
+        queue->promised &= ~PROPERTIES_OF_OFFSETS;
     else
         queue->promised |= BIT(PREFETCH);
-    if ((faults && question->reorders) || topic->retention.check_ns != 0)
+    queue->risks_repeated = faults && question->reorders;
+    if ((queue->risks_repeated && !question->idempotent) || topic->retention.check_ns != 0)
         queue->promised &= ~BIT(FIFO);
     if (timed && question->producers)
         queue->promised |=
@@ -204,15 +204,11 @@ static int64_t member_patience_ns(const struct world_shape *shape, const struct 
     return ns;
 }
 
-/* A member that resets to the latest offset skips records that are still there. */
 static uint32_t member_denies(struct world_shape *shape, uint32_t client, uint32_t of_group)
 {
     const struct client_config *config = &shape->client[client];
-    bool retains = shape->queue[config->queue].topic.retention.check_ns != 0;
     bool stable = (shape->oracle_queue[config->queue].promised & of_group & BIT(REDELIVERY_CAUSE)) != 0;
-    uint32_t denied = stable ? 0 : OF_STABLE_HISTORY;
-    if ((config->member.resets_to_latest && retains) || (!stable && shape->queue[config->queue].topic.folds))
-        denied |= BIT(DURABILITY);
+    uint32_t denied = stable ? 0 : PROPERTIES_OF_OFFSETS;
     if (member_is_hasty(shape, &config->member) || !(of_group & BIT(SERVES)))
         denied |= BIT(DELIVERED);
     return denied;
@@ -237,11 +233,13 @@ void topics_finish_promises(struct world_shape *shape)
         struct topic_config *topic = &shape->queue[queue].topic;
         if (topic->role != TOPIC_NONE && topic->groups >= shape->oracle.topics)
             shape->oracle.topics = (uint8_t)(1 + topic->groups);
+        if (topic->role != TOPIC_NONE && shape->oracle.audits)
+            shape->oracle.timing |= TIMING_TOPICS;
         if (topic->role == TOPIC_PARTITION)
             topic->patience_ns = shape->recovery_ns;
         if (topic->role == TOPIC_GROUP) /* it has neither producers nor messages */
             shape->oracle_queue[queue].promised &= BIT(SINGLE_LEADER) | BIT(LEADER_RETURNS) | BIT(LOG_MATCHING) |
                                                    BIT(REPLICAS_AGREE) | BIT(REDUNDANCY_RETURNS) |
-                                                   BIT(CONSUMER_TIMEOUT);
+                                                   BIT(CONSUMER_TIMEOUT) | BIT(DETECTION);
     }
 }

@@ -33,6 +33,13 @@ void wire_frame(const struct world_shape *shape, uint32_t node, uint16_t slot, c
         struct observation *seen = wire_report(shape, node, slot, WIRE_COPY, effects);
         seen->queue = frame->queue;
         seen->tag = frame->hint;
+    } else if ((frame->kind == FRAME_SHIPPED || frame->kind == FRAME_JOIN) && (shape->oracle.timing & TIMING_SETS) &&
+               shape->queue[frame->queue].lag_ns != 0) {
+        struct observation *seen =
+            wire_report(shape, node, slot, frame->kind == FRAME_JOIN ? WIRE_JOINED : WIRE_ACKNOWLEDGED, effects);
+        seen->queue = frame->queue;
+        seen->tag = frame->term << 32 | (uint32_t)frame->tag;
+        seen->position = slot / 2U - shape->client_count;
     }
 }
 

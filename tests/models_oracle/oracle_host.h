@@ -97,6 +97,8 @@ static inline void host_observe(struct oracle_host *host, struct observation see
     host->breached_before |= host->verdict.breached;
     host->full = host->config.rules ? !oracle_step_ruled(host->oracle, &host->circumstances, &seen, &host->verdict)
                                     : !oracle_step(host->oracle, &seen, &host->verdict);
+    if (host->config.timing)
+        oracle_step_timing(host->oracle, &host->circumstances, &seen, &host->verdict);
     host->exercised |= host->verdict.exercised;
 }
 

@@ -1,0 +1,84 @@
+/* detection, for the sessions of brokers. The judge knows only the faults, and nothing of heartbeats or controllers.
+ *
+ * Not early: a silent fault needs a session to take effect. Until then no election begins, and a follower leaves the
+ * in-sync set only if it lags or has restarted. Without a lag time-out, a leader also removes a follower that only it
+ * has lost, so only elections are judged.
+ *
+ * Not never: a broker that no controller reaches leaves the in-sync sets, and loses its leaderships. */
+#include "models/oracle/timing.h"
+
+void fences_fault(const struct judgement *judgement)
+{
+    struct timing *timing = timing_of(judgement->oracle);
+    if (timing->spared_ns != 0 && timing->spared_ns <= (int64_t)judgement->seen->tag)
+        return;
+    timing->fault_ns = (int64_t)judgement->seen->position;
+    timing->spared_ns = (int64_t)judgement->seen->tag;
+}
+
+static void fencing_judge(struct judgement *judgement, uint32_t broker)
+{
+    const struct timing *timing = timing_of(judgement->oracle);
+    int64_t now_ns = judgement->circumstances->now_ns;
+    if (!(judgement->oracle->config.timing & TIMING_SESSIONS))
+        return;
+    timing_judge(judgement, judgement->seen->queue, timing->spared_ns != 0 && now_ns + 1 >= timing->spared_ns,
+                 timing->spared_ns == 0
+                     ? MISMATCH(FENCED_IN_VAIN, broker)
+                     : MISMATCH(FENCED_EARLY, broker, (uint64_t)(timing->spared_ns - timing->fault_ns),
+                                (uint64_t)(now_ns - timing->fault_ns)));
+}
+
+void fences_removed(struct judgement *judgement, uint32_t followers)
+{
+    uint16_t queue = judgement->seen->queue;
+    if (!queue_state(judgement->oracle, queue)->config.fences || judged_lag_ns(judgement, queue) == 0)
+        return;
+    for (followers &= ~(uint32_t)timing_of(judgement->oracle)->restarted; followers != 0; followers &= followers - 1) {
+        uint32_t node = (uint32_t)__builtin_ctz(followers);
+        if (lag_is_over(judgement, node))
+            continue;
+        timing_mark(judgement, MARK_FOLLOWER_FENCED, true);
+        fencing_judge(judgement, node);
+    }
+}
+
+/* A node that has just started knows no leader for a moment, so it may support an election. */
+void fences_contested(struct judgement *judgement)
+{
+    const struct set_view *set = set_view(judgement->oracle, judgement->seen->queue);
+    const struct circumstances *given = judgement->circumstances;
+    struct timing *timing = timing_of(judgement->oracle);
+    if (given->now_ns < given->broker->queue[judgement->seen->queue].session_ns)
+        timing->spared_ns = 1 + given->now_ns;
+    else if (set->term != 0 && (timing->restarted & ~(1U << set->leader)) == 0)
+        fencing_judge(judgement, set->leader);
+}
+
+void fences_review(struct judgement *judgement, uint16_t queue)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct control *control = &timing_of(oracle)->control;
+    const struct queue_state *state = queue_state(oracle, queue);
+    const struct set_view *set = set_view(oracle, queue);
+    bool led = ((state->leading & control->heard) >> set->leader & 1) != 0;
+    bool replaceable = (state->in_sync & state->proposed & ~state->doubted & control->heard) != 0;
+    uint32_t due = set_must_change(judgement, queue) ? set->members & control->lost : 0;
+    for (uint32_t node = 0; node < oracle->config.nodes; node++) {
+        bool open = (due >> node & 1) != 0 && (node == set->leader ? replaceable : led);
+        if (rules_overdue(judgement, &follower_view(oracle, queue, node)->lost_reviews, open))
+            timing_judge(judgement, queue, false, MISMATCH(NOT_FENCED, node, node == set->leader));
+    }
+}
+
+/* The effects of a fault last for at most a recovery time after its end. */
+void fences_reviewed(const struct judgement *judgement)
+{
+    struct timing *timing = timing_of(judgement->oracle);
+    bool calm = timing->control.faultless && judgement->seen->flags == 0 &&
+                judgement->seen->position == (1U << judgement->oracle->config.nodes) - 1;
+    if (!rules_overdue(judgement, &timing->calm, calm))
+        return;
+    timing->fault_ns = timing->spared_ns = 0;
+    timing->restarted = 0;
+}

@@ -1,0 +1,124 @@
+/* See timing.h. */
+#include "models/oracle/timing.h"
+
+void timing_judge(struct judgement *judgement, uint16_t queue, bool holds, const struct mismatch *mismatch)
+{
+    judge_exercise(judgement, PROPERTY_DETECTION);
+    if (!holds)
+        judge_breach(judgement, PROPERTY_DETECTION, &(struct message){.route = queue}, mismatch);
+}
+
+/* A node that has lost its log records no set until all nodes are back. */
+bool set_must_change(const struct judgement *judgement, uint16_t queue)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct queue_state *state = queue_state(oracle, queue);
+    const struct set_view *set = set_view(oracle, queue);
+    for (uint32_t node = 0; node < oracle->config.nodes; node++)
+        if (node_view(oracle, node)->blank || node_view(oracle, node)->refused)
+            return false;
+    return (judgement->seen->flags & (REVIEW_DISTURBED | REVIEW_BUSY)) == 0 && set->term != 0 &&
+           audit_judges(oracle, queue, PROPERTY_LEADER_RETURNS) && state->damage.unsound == 0;
+}
+
+/* ---- in-sync sets ---- */
+
+static bool set_is_timed(const struct judgement *judgement, uint32_t queue)
+{
+    return queue < judgement->oracle->config.queues &&
+           (queue_state(judgement->oracle, (uint16_t)queue)->config.fences || judged_lag_ns(judgement, queue) != 0);
+}
+
+static void set_role(struct judgement *judgement, struct set_view *set)
+{
+    const struct observation *seen = judgement->seen;
+    const struct queue_state *state = queue_state(judgement->oracle, seen->queue);
+    if (seen->value == ROLE_PRIMARY && seen->tag > set->term) {
+        *set =
+            (struct set_view){.term = (uint32_t)seen->tag, .leader = seen->actor, .members = (uint16_t)seen->position};
+        laggards_begins(judgement);
+    } else if (seen->value == ROLE_CANDIDATE && state->config.fences) {
+        fences_contested(judgement);
+    } else if (seen->value == ROLE_ELECT && state->config.fences && !(state->in_sync >> seen->actor & 1)) {
+        timing_mark(judgement, state->eligible >> seen->actor & 1 ? MARK_ELIGIBLE_ELECTED : MARK_UNCLEAN_ELECTED, true);
+    }
+}
+
+static void set_observed(struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    struct set_view *set = set_view(judgement->oracle, seen->queue);
+    if (seen->kind == OBSERVE_ROLE)
+        set_role(judgement, set);
+    if (set->term == 0 || seen->actor != set->leader)
+        return;
+    if (seen->kind == OBSERVE_PROPOSED && seen->tag == set->term) {
+        fences_removed(judgement, set->members & ~(uint32_t)seen->position);
+        set->members = (uint16_t)seen->position;
+    } else if (seen->kind == OBSERVE_LAGGING) {
+        laggards_reported(judgement);
+    } else if (seen->kind != OBSERVE_WIRE) {
+        laggards_performed(judgement);
+    } else if (seen->value == WIRE_ACKNOWLEDGED || seen->value == WIRE_JOINED) {
+        laggards_heard(judgement);
+    }
+}
+
+static void sets_review(struct judgement *judgement)
+{
+    for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++) {
+        if (judged_lag_ns(judgement, queue) != 0)
+            laggards_review(judgement, queue);
+        if (queue_state(judgement->oracle, queue)->config.fences)
+            fences_review(judgement, queue);
+    }
+    fences_reviewed(judgement);
+}
+
+static void sets_observed(struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    struct timing *timing = timing_of(judgement->oracle);
+    if (seen->kind == OBSERVE_REVIEW)
+        sets_review(judgement);
+    else if (seen->kind == OBSERVE_WIRE && seen->value == WIRE_FAULT)
+        fences_fault(judgement);
+    else if (seen->kind == OBSERVE_WIRE && seen->value == WIRE_CONTROL)
+        timing->control = control_of(seen->position);
+    else if (seen->kind == OBSERVE_STARTED)
+        timing->restarted |= (uint16_t)(1U << seen->actor);
+    else if (set_is_timed(judgement, seen->queue))
+        set_observed(judgement);
+}
+
+/* ---- the step ---- */
+
+static void topics_mark(const struct judgement *judgement)
+{
+    static const uint8_t resets[] = {[SEEK_REMOVED] = MARK_OFFSET_REMOVED,
+                                     [SEEK_BEYOND] = MARK_OFFSET_BEYOND_END,
+                                     [SEEK_TRUNCATED] = MARK_TRUNCATION_DETECTED};
+    const struct observation *seen = judgement->seen;
+    if (seen->kind == OBSERVE_TRIMMED)
+        timing_mark(judgement, seen->reason == REMOVAL_EXPIRED ? MARK_SEGMENT_EXPIRED : MARK_SEGMENT_DROPPED, true);
+    else if (seen->kind == OBSERVE_EXPELLED && seen->value != EXPELLED_LEFT)
+        timing_mark(judgement, seen->value == EXPELLED_SILENT ? MARK_MEMBER_SILENT : MARK_MEMBER_OVERDUE, true);
+    else if (seen->kind == OBSERVE_SOUGHT && seen->flags != SEEK_AS_ASKED && seen->flags <= SEEK_TRUNCATED)
+        timing_mark(judgement, (enum mark)resets[seen->flags], true);
+    else
+        timing_mark(judgement, MARK_POLL_TIMED_OUT, seen->kind == OBSERVE_OVERDUE);
+}
+
+void oracle_step_timing(struct oracle *oracle, const struct circumstances *circumstances,
+                        const struct observation *seen, struct verdict *verdict)
+{
+    struct judgement judgement = {.oracle = oracle, .seen = seen, .verdict = verdict, .circumstances = circumstances};
+    if (seen->kind > OBSERVE_SPANS)
+        topics_mark(&judgement);
+    else if (seen->kind == OBSERVE_REPEATED)
+        timing_mark(&judgement, MARK_PUBLISH_DEDUPLICATED, true);
+    else if (circumstances->retries)
+        retries_observed(&judgement);
+    else if (seen->actor < oracle->config.nodes && (oracle->config.timing & TIMING_SETS))
+        sets_observed(&judgement);
+}

@@ -1,0 +1,127 @@
+/* The judgements of Kafka's time-outs. They follow the other judgements of an observation, so other worlds do not pay
+ * for them. Private to this folder.
+ *
+ *   timing.c    the step, and the marks of producers, in-sync sets and topics
+ *   retries.c   one-answer: a producer repeats a publish until its deadline
+ *   laggards.c  detection: a follower leaves the in-sync set after the lag time-out, and not before
+ *   fences.c    detection: a broker is fenced after its session, and not before
+ *
+ * A check has no clock, so it has only those judgements of retries that need none. */
+#ifndef CRASHQ_ORACLE_TIMING_H
+#define CRASHQ_ORACLE_TIMING_H
+
+#include "models/oracle/rules.h"
+
+/* With TIMING_RETRIES, a retry_view for each client follows it. With TIMING_SETS, the sets and their followers do. */
+struct timing {
+    uint64_t marks;
+    /* since the cluster was last calm for a recovery time: */
+    int64_t fault_ns;   /* the fault after which a session can end first */
+    int64_t spared_ns;  /* ... at this time; 0: there was none */
+    uint16_t restarted; /* bit per node */
+    uint8_t calm;       /* reviews in a row */
+    uint8_t reserved[5];
+    struct control control; /* of the next review */
+};
+
+/* The judge follows one message of a producer at a time, so its memory does not grow. */
+struct retry_view {
+    uint64_t sequence; /* 0: there is none */
+    int64_t due_ns;
+    int64_t late_ns;    /* it was first sent after its deadline; 0: it was not */
+    int64_t arrived_ns; /* the producer's newest message came due */
+    uint32_t chances;   /* at least as many as its attempts: each publish, and each lost connection */
+    uint32_t errored;   /* the producer's last answer was a retriable error, and it has sent nothing since */
+    uint64_t reserved;
+};
+
+/* The in-sync set of the newest leader. */
+struct set_view {
+    uint64_t operation; /* its last one */
+    uint32_t term;      /* 0: none has led yet */
+    uint16_t leader;
+    uint16_t members; /* as it has last proposed them */
+};
+
+struct follower_view {
+    int64_t caught_ns;                 /* it has acknowledged all operations that the leader made before this time */
+    int64_t owed_ns;                   /* ... but not `owed`, which the leader had at this time */
+    uint32_t owed;                     /* an index; 0: it has acknowledged all */
+    uint8_t lag_reviews, lost_reviews; /* see rules_overdue() */
+    uint8_t reserved[10];
+};
+static_assert(sizeof(struct timing) == 48 && sizeof(struct retry_view) == 48 && sizeof(struct set_view) == 16 &&
+                  sizeof(struct follower_view) == 32,
+              "no padding in stored structs");
+
+static inline uint64_t retries_bytes(const struct oracle_config *config)
+{
+    return config->timing & TIMING_RETRIES ? ((uint64_t)config->actors - config->nodes) * sizeof(struct retry_view) : 0;
+}
+
+static inline uint64_t set_bytes(const struct oracle_config *config)
+{
+    return config->timing & TIMING_SETS ? sizeof(struct set_view) + config->nodes * sizeof(struct follower_view) : 0;
+}
+
+static inline uint64_t timing_bytes(const struct oracle_config *config)
+{
+    return config->timing == 0 ? 0 : sizeof(struct timing) + retries_bytes(config) + config->queues * set_bytes(config);
+}
+
+static inline struct timing *timing_of(const struct oracle *oracle)
+{
+    return arena_at(&oracle->arena, oracle->timing_table);
+}
+
+static inline struct retry_view *retry_view(const struct oracle *oracle, uint32_t actor)
+{
+    CHECK(actor >= oracle->config.nodes && actor < oracle->config.actors);
+    return (struct retry_view *)(timing_of(oracle) + 1) + (actor - oracle->config.nodes);
+}
+
+static inline struct set_view *set_view(const struct oracle *oracle, uint32_t queue)
+{
+    CHECK(queue < oracle->config.queues);
+    return (struct set_view *)((char *)(timing_of(oracle) + 1) + retries_bytes(&oracle->config) +
+                               queue * set_bytes(&oracle->config));
+}
+
+static inline struct follower_view *follower_view(const struct oracle *oracle, uint32_t queue, uint32_t node)
+{
+    CHECK(node < oracle->config.nodes);
+    return (struct follower_view *)(set_view(oracle, queue) + 1) + node;
+}
+
+static inline int64_t judged_lag_ns(const struct judgement *judgement, uint32_t queue)
+{
+    return judgement->circumstances->broker->queue[queue].lag_ns;
+}
+
+static inline void timing_mark(const struct judgement *judgement, enum mark mark, bool reached)
+{
+    mark_if(&timing_of(judgement->oracle)->marks, mark, reached && judgement->oracle->config.reviews);
+}
+
+/* Tests `detection` in a queue. */
+void timing_judge(struct judgement *judgement, uint16_t queue, bool holds, const struct mismatch *mismatch);
+/* Whether this review may demand that the queue changes its in-sync set or its leader. */
+bool set_must_change(const struct judgement *judgement, uint16_t queue);
+
+void retries_observed(struct judgement *judgement); /* by a producer with circumstances->retries */
+
+void laggards_begins(const struct judgement *judgement);    /* the observer leads in a new term */
+void laggards_performed(const struct judgement *judgement); /* the leader may have made an operation */
+void laggards_heard(const struct judgement *judgement);     /* WIRE_ACKNOWLEDGED and WIRE_JOINED */
+void laggards_reported(struct judgement *judgement);        /* OBSERVE_LAGGING */
+void laggards_review(struct judgement *judgement, uint16_t queue);
+/* Whether a follower of the observing leader may lag for longer than the time-out. */
+bool lag_is_over(const struct judgement *judgement, uint32_t follower);
+
+void fences_fault(const struct judgement *judgement);                 /* WIRE_FAULT */
+void fences_removed(struct judgement *judgement, uint32_t followers); /* the leader proposes a set without them */
+void fences_contested(struct judgement *judgement);                   /* the observer is a candidate */
+void fences_review(struct judgement *judgement, uint16_t queue);
+void fences_reviewed(const struct judgement *judgement);
+
+#endif

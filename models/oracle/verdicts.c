@@ -1,0 +1,99 @@
+/* Collects the tests and the breaches of one observation in its verdict. */
+#include "models/oracle/oracle_block.h"
+
+static bool judged(const struct oracle *oracle, enum property property)
+{
+    return oracle->frozen == 0 || oracle->frozen == 1 + (uint32_t)property || oracle->config.continues;
+}
+
+void judge_exercise(struct judgement *judgement, enum property property)
+{
+    if (judged(judgement->oracle, property))
+        judgement->verdict->exercised |= 1u << property;
+}
+
+static bool is_promised(const struct judgement *judgement, enum property property, uint16_t queue)
+{
+    const struct oracle *oracle = judgement->oracle;
+    uint32_t promised = oracle->config.promised;
+    if (queue < oracle->config.queues)
+        promised |= queue_state(oracle, queue)->config.promised;
+    return (promised >> property & 1) != 0 && !judgement->permitted;
+}
+
+static bool is_followed(const struct oracle *oracle, const struct message *message)
+{
+    return message->sequence % ONE_DEATH == oracle->config.followed_sequence &&
+           message->producer == oracle->config.followed_producer && message->sequence != 0;
+}
+
+/* A review looks at all queues, but its verdict has one subject. So it names one violated property. */
+static bool review_is_decided(const struct judgement *judgement, enum property property)
+{
+    bool review = judgement->seen->kind == OBSERVE_REVIEW || judgement->seen->kind == OBSERVE_QUIET;
+    return review && (judgement->verdict->violated & ~(1u << property)) != 0;
+}
+
+static uint64_t mismatch_index(const struct verdict *verdict, uint32_t property, bool violated)
+{
+    uint64_t i = 0;
+    while (i < verdict->mismatch_count &&
+           (verdict->mismatches[i].property != property || verdict->mismatches[i].violated != violated))
+        i++;
+    return i;
+}
+
+struct mismatch verdict_mismatch(const struct verdict *verdict, uint32_t property, bool violated)
+{
+    uint64_t i = mismatch_index(verdict, property, violated);
+    return i < verdict->mismatch_count ? verdict->mismatches[i] : (struct mismatch){0};
+}
+
+static void mismatch_note(struct judgement *judgement, enum property property, const struct message *message,
+                          struct mismatch mismatch)
+{
+    struct verdict *verdict = judgement->verdict;
+    mismatch.message = message_key(message);
+    mismatch.queue = message->route;
+    mismatch.actor = judgement->seen->actor;
+    mismatch.property = (uint8_t)property;
+    mismatch.violated = is_promised(judgement, property, message->route);
+    uint64_t i = mismatch_index(verdict, property, mismatch.violated);
+    if (i == VERDICT_MISMATCHES || (i < verdict->mismatch_count && !is_followed(judgement->oracle, message)))
+        return;
+    verdict->mismatches[i] = mismatch;
+    verdict->mismatch_count += i == verdict->mismatch_count;
+}
+
+void judge_breach(struct judgement *judgement, enum property property, const struct message *message,
+                  const struct mismatch *mismatch)
+{
+    struct oracle *oracle = judgement->oracle;
+    struct verdict *verdict = judgement->verdict;
+    if (!judged(oracle, property) || review_is_decided(judgement, property))
+        return;
+    mismatch_note(judgement, property, message, *mismatch);
+    bool followed = is_followed(oracle, message);
+    bool no_finding = verdict->breaches++ == verdict->violations;
+    verdict->breached |= 1u << property;
+    verdict->exercised |= 1u << property;
+    if (!is_promised(judgement, property, message->route)) {
+        if (no_finding || followed)
+            verdict->message = *message;
+        return;
+    }
+    if (verdict->violations++ == 0 || (followed && !is_followed(oracle, &verdict->violation)))
+        verdict->violation = *message;
+    if (no_finding)
+        verdict->message = verdict->violation;
+    verdict->violated |= 1u << property;
+    oracle->frozen = (uint8_t)(1 + property);
+}
+
+void judge_finding(struct judgement *judgement, enum property property, const struct message *message,
+                   const struct mismatch *mismatch)
+{
+    struct judgement lenient = *judgement;
+    lenient.permitted = true;
+    judge_breach(&lenient, property, message, mismatch);
+}

@@ -1,0 +1,177 @@
+/* The times of retries, of the lag of followers, and of the sessions of brokers. */
+#include "rules_host.h"
+
+enum { DEADLINE_MS = 1000, LAG_MS = 2000, SPARED_MS = 700 };
+#define IN_TERM_1 (UINT64_C(1) << 32)
+
+/* ---- retries ---- */
+
+static struct oracle_host *producer_new(uint32_t attempts_max)
+{
+    struct oracle_host *host = host_prepare(BIT(PROPERTY_ONE_ANSWER));
+    host->config.timing = TIMING_RETRIES;
+    host->circumstances = (struct circumstances){
+        .now_ns = NS_PER_S, .retries = true, .attempts_max = attempts_max, .deadline_ns = DEADLINE_MS * NS_PER_MS};
+    host_open_session(host, 100);
+    see_attempted(host, WEB, 1);
+    return host;
+}
+
+static struct oracle_host *later(struct oracle_host *host, int64_t ms, enum observation_kind kind, uint64_t tag)
+{
+    time_passes(host, ms);
+    host_observe(host, (struct observation){.kind = (uint8_t)kind,
+                                            .flags = kind == OBSERVE_ANSWERED ? FRAME_NEGATIVE : 0,
+                                            .actor = WEB,
+                                            .tag = tag,
+                                            .message = host_message(WEB, 1)});
+    return host;
+}
+
+static struct oracle_host *refused(struct oracle_host *host, uint64_t attempt)
+{
+    see_answer(later(host, 0, OBSERVE_SENT, attempt), WEB, attempt, FRAME_NEGATIVE | FRAME_RETRIES);
+    return host;
+}
+
+static void a_retriable_error_is_final_only_after_the_last_attempt(void **state)
+{
+    (void)state;
+    end_broken(later(refused(producer_new(0), 1), 0, OBSERVE_ANSWERED, 1), PROPERTY_ONE_ANSWER, 1);
+    end_broken(later(refused(producer_new(2), 1), 0, OBSERVE_ANSWERED, 1), PROPERTY_ONE_ANSWER, 1);
+    end_held(later(refused(refused(producer_new(2), 1), 2), 0, OBSERVE_ANSWERED, 2), PROPERTY_ONE_ANSWER);
+}
+
+static void a_message_is_given_up_after_its_deadline_or_its_last_attempt(void **state)
+{
+    (void)state;
+    end_held(later(refused(producer_new(0), 1), DEADLINE_MS, OBSERVE_ABANDONED, 0), PROPERTY_ONE_ANSWER);
+    end_broken(later(refused(producer_new(0), 1), DEADLINE_MS - 1, OBSERVE_ABANDONED, 0), PROPERTY_ONE_ANSWER, 1);
+    end_broken(later(refused(producer_new(2), 1), 1, OBSERVE_ABANDONED, 0), PROPERTY_ONE_ANSWER, 1);
+    end_held(later(refused(refused(producer_new(2), 1), 2), 1, OBSERVE_ABANDONED, 0), PROPERTY_ONE_ANSWER);
+}
+
+static void a_message_is_not_repeated_after_its_deadline(void **state)
+{
+    (void)state;
+    struct oracle_host *host = later(refused(producer_new(0), 1), DEADLINE_MS + 1, OBSERVE_SENT, 2);
+    expect_no_breach(host); /* its timer may be late */
+    end_broken(later(host, 1, OBSERVE_SENT, 3), PROPERTY_ONE_ANSWER, 1);
+}
+
+/* ---- in-sync sets: N1 leads, and has just appended an operation that N2 has acknowledged ---- */
+
+static void see_host(struct oracle_host *host, enum wire_event event, uint64_t position, uint64_t tag)
+{
+    host_observe(host, (struct observation){.kind = OBSERVE_WIRE, .value = event, .position = position, .tag = tag});
+}
+
+static struct oracle_host *set_new(int64_t lag_ms)
+{
+    struct oracle_host *host = audit_prepare();
+    host->config.timing = TIMING_SETS | TIMING_SESSIONS;
+    host->queues[ORDERS].confirm_after = CONFIRM_AFTER_ALL;
+    host->queues[ORDERS].fences = 1;
+    host->queues[ORDERS].promised = BIT(PROPERTY_DETECTION) | BIT(PROPERTY_LEADER_RETURNS);
+    host->settings[ORDERS] = (struct queue_config){.lag_ns = lag_ms * NS_PER_MS, .session_ns = NS_PER_S};
+    host->broker = (struct broker_config){.queues = QUEUES, .queue = host->settings};
+    host->circumstances = (struct circumstances){.broker = &host->broker, .now_ns = 10 * NS_PER_S};
+    audit_open(host);
+    host_observe(host, (struct observation){.kind = OBSERVE_PLACED, .actor = N1, .tag = IN_TERM_1 | 1});
+    see_host(host, WIRE_ACKNOWLEDGED, N2, IN_TERM_1 | 1);
+    return host;
+}
+
+static struct oracle_host *lags(struct oracle_host *host, int64_t ms, unsigned node)
+{
+    time_passes(host, ms);
+    host_observe(host, (struct observation){.kind = OBSERVE_LAGGING, .actor = N1, .value = 1U << node});
+    return host;
+}
+
+/* Reviews each second, until one finds a breach. */
+static struct oracle_host *reviewed(struct oracle_host *host, struct control control)
+{
+    for (unsigned i = 0; i < 20 && (host->verdict.breached & BIT(PROPERTY_DETECTION)) == 0; i++) {
+        time_passes(host, 1000);
+        see_host(host, WIRE_CONTROL, control_word(control), 0);
+        host_observe(host, (struct observation){.kind = OBSERVE_REVIEW, .flags = REVIEW_PARTIAL, .position = ALL});
+    }
+    return host;
+}
+
+static void end_with(struct oracle_host *host, enum mismatch_kind kind)
+{
+    assert_int_equal(host->breached_before & BIT(PROPERTY_DETECTION), 0);
+    assert_int_equal(verdict_mismatch(&host->verdict, PROPERTY_DETECTION, true).kind, kind);
+    host_free(host);
+}
+
+static void a_follower_lags_only_after_the_time_out(void **state)
+{
+    (void)state;
+    end_with(lags(set_new(LAG_MS), LAG_MS, N3), MISMATCH_NONE);
+    end_with(lags(set_new(LAG_MS), LAG_MS - 10, N3), MISMATCH_LAGS_BRIEFLY);
+    end_with(lags(set_new(LAG_MS), LAG_MS, N2), MISMATCH_LAGS_BRIEFLY);
+}
+
+static void a_leader_that_reaches_the_controllers_removes_a_lagging_follower(void **state)
+{
+    (void)state;
+    end_with(reviewed(set_new(LAG_MS), (struct control){.able = SET(N1, N2)}), MISMATCH_LAGS_LONG);
+    end_with(reviewed(set_new(LAG_MS), (struct control){.able = SET(N2, N3)}), MISMATCH_NONE);
+}
+
+static struct oracle_host *after_fault(struct oracle_host *host, int64_t ms)
+{
+    int64_t now_ns = host->circumstances.now_ns;
+    see_host(host, WIRE_FAULT, (uint64_t)now_ns, (uint64_t)(now_ns + SPARED_MS * NS_PER_MS));
+    time_passes(host, ms);
+    return host;
+}
+
+static struct oracle_host *without_n2(struct oracle_host *host)
+{
+    host_observe(host, (struct observation){.kind = OBSERVE_PROPOSED, .actor = N1, .tag = 1, .position = SET(N1, N3)});
+    return host;
+}
+
+static struct oracle_host *contested(struct oracle_host *host)
+{
+    see_role(host, N2, ROLE_CANDIDATE, 2, ALL);
+    return host;
+}
+
+static void a_broker_is_fenced_only_a_session_after_a_fault(void **state)
+{
+    (void)state;
+    end_with(without_n2(set_new(LAG_MS)), MISMATCH_FENCED_IN_VAIN);
+    end_with(without_n2(after_fault(set_new(LAG_MS), SPARED_MS - 1)), MISMATCH_FENCED_EARLY);
+    end_with(without_n2(after_fault(set_new(LAG_MS), SPARED_MS)), MISMATCH_NONE);
+    end_with(contested(after_fault(set_new(LAG_MS), SPARED_MS - 1)), MISMATCH_FENCED_EARLY);
+    end_with(contested(after_fault(set_new(LAG_MS), SPARED_MS)), MISMATCH_NONE);
+}
+
+static void a_broker_that_no_controller_reaches_is_fenced(void **state)
+{
+    (void)state;
+    const struct control follower = {.heard = SET(N1, N3), .lost = 1U << N2};
+    end_with(reviewed(set_new(0), follower), MISMATCH_NOT_FENCED);
+    end_with(reviewed(without_n2(set_new(0)), follower), MISMATCH_NONE);
+    end_with(reviewed(set_new(0), (struct control){.heard = SET(N2, N3), .lost = 1U << N1}), MISMATCH_NOT_FENCED);
+    end_with(reviewed(set_new(0), (struct control){.lost = 1U << N1}), MISMATCH_NONE);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_retriable_error_is_final_only_after_the_last_attempt),
+        cmocka_unit_test(a_message_is_given_up_after_its_deadline_or_its_last_attempt),
+        cmocka_unit_test(a_message_is_not_repeated_after_its_deadline),
+        cmocka_unit_test(a_follower_lags_only_after_the_time_out),
+        cmocka_unit_test(a_leader_that_reaches_the_controllers_removes_a_lagging_follower),
+        cmocka_unit_test(a_broker_is_fenced_only_a_session_after_a_fault),
+        cmocka_unit_test(a_broker_that_no_controller_reaches_is_fenced),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
