@@ -250,6 +250,8 @@ static struct arrow arrow_of(const struct world_shape *shape, const struct frame
         [FRAME_ASSIGNED] = {"assign", LEGEND_OTHER},
         [FRAME_STORED] = {"stored", LEGEND_OTHER},
         [FRAME_FILL] = {"copy", LEGEND_OTHER},
+        [FRAME_FIND] = {"leaders?", LEGEND_OTHER},
+        [FRAME_FOUND] = {"leaders", LEGEND_OTHER},
     };
     if (frame->kind >= FRAME_KINDS)
         return (struct arrow){model_frame_name(shape->model, frame->kind), LEGEND_OTHER};

@@ -83,6 +83,8 @@ static const char *const frame_texts[FRAME_KINDS] = {
     [FRAME_ASSIGNED] = "assigns partitions",
     [FRAME_STORED] = "answers a commit",
     [FRAME_FILL] = "copies messages that all groups have read",
+    [FRAME_FIND] = "asks for leaders, or whether the node answers",
+    [FRAME_FOUND] = "answers with the leaders that it knows",
 };
 
 char *frame_text(const struct world_shape *shape, const struct frame *frame)

@@ -150,6 +150,8 @@ const struct live_broker live_kafka = {
                                      OF_LIBRARY,
                                      "consumers.*.truncation",
                                      OF_LIBRARY,
+                                     "consumers.*.recovery",
+                                     OF_LIBRARY,
                                      "consumers.*.heartbeats",
                                      OF_LIBRARY,
                                      NULL},

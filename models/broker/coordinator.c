@@ -1,8 +1,15 @@
 /* The leader of a group answers its members. A commit and a generation wait in the outbox until their notes are safe.
  *
  * In a run, a member learns of a rebalance from the answer to its next heartbeat. A check has no heartbeats, so there
- * the coordinator tells it at once. */
+ * the coordinator tells it at once.
+ *
+ * Kafka 4 also holds the answer to a heartbeat until all earlier notes are safe (GroupCoordinatorService.java:
+ * heartbeat; CoordinatorRuntime.java; at commit 1eb76443). So while a dead follower holds up a commit, no heartbeat
+ * succeeds. Only a member that ends its own session notices this, so only it asks for GROUP_IN_ORDER. */
 #include "models/broker/topics.h"
+
+#define ANSWER_TIMEOUT_MS 5000  /* offsets.commit.timeout.ms */
+#define OF_HEARTBEAT UINT64_MAX /* the partition of a REPLY_STORED whose `offset` is an enum group_answer */
 
 static struct topic *group_at(const struct step *step, uint16_t queue)
 {
@@ -68,8 +75,14 @@ void coordinator_timer(struct step *step, uint16_t queue, int64_t at_ms)
 {
     struct topic *topic = group_at(step, queue);
     enum expulsion why = EXPELLED_SILENT;
-    for (struct group_member *member; (member = group_expired(&step->node->pool, topic, at_ms, &why)) != NULL;)
-        member_expel(step, queue, member, why);
+    for (struct group_member *expired; (expired = group_expired(&step->node->pool, topic, at_ms, &why)) != NULL;)
+        member_expel(step, queue, expired, why);
+    struct group_member *member = group_next(&step->node->pool, topic, 0);
+    for (; member != NULL; member = group_next(&step->node->pool, topic, member->id + 1))
+        if (member->answer_ms != 0 && member->answer_ms <= at_ms) {
+            member->answer_ms = 0;
+            member_send(step, queue, member, (struct frame){.kind = FRAME_MOVED});
+        }
     rebalance_review(step, queue, at_ms);
 }
 
@@ -118,6 +131,18 @@ static void assignment_send(struct step *step, uint16_t queue, struct group_memb
         member_tell(step, queue, member, GROUP_REBALANCES);
 }
 
+static void stored_send(struct step *step, uint16_t queue, struct group_member *member,
+                        const struct reply_stored *stored)
+{
+    bool heartbeat = stored->partition == OF_HEARTBEAT;
+    member->answer_ms = 0;
+    member_send(step, queue, member,
+                (struct frame){.kind = heartbeat ? FRAME_GROUP_STATE : FRAME_STORED,
+                               .count = stored->generation,
+                               .tag = heartbeat ? 0 : stored->offset,
+                               .consumer = (uint16_t)(heartbeat ? stored->offset : stored->partition)});
+}
+
 void coordinator_replied(struct step *step, const struct reply *reply)
 {
     const struct pool *pool = &step->node->pool;
@@ -126,13 +151,9 @@ void coordinator_replied(struct step *step, const struct reply *reply)
     if (!topic_is_served(step->node, reply->queue))
         return;
     if (reply->kind == REPLY_STORED) {
-        const struct group_member *member = group_find(pool, topic, reply->consumer);
+        struct group_member *member = group_find(pool, topic, reply->consumer);
         if (member != NULL && member->serial == stored->serial)
-            member_send(step, reply->queue, member,
-                        (struct frame){.kind = FRAME_STORED,
-                                       .count = stored->generation,
-                                       .tag = stored->offset,
-                                       .consumer = (uint16_t)stored->partition});
+            stored_send(step, reply->queue, member, stored);
         return;
     }
     if (stored->generation != topic->group.generation)
@@ -181,6 +202,34 @@ static bool recv_join(struct step *step, uint16_t slot, const struct frame *fram
     return true;
 }
 
+static void request_hold(struct step *step, const struct frame *request, struct reply_stored stored,
+                         struct safety safety)
+{
+    struct group_member *member = group_find(&step->node->pool, group_at(step, request->queue), request->hint);
+    stored.generation = request->count;
+    stored.serial = request->epoch;
+    reply_later(
+        step->node, step->node->node,
+        &(struct reply){.kind = REPLY_STORED, .queue = request->queue, .consumer = request->hint, .stored = stored},
+        safety);
+    if ((request->flags & GROUP_IN_ORDER) && member->answer_ms == 0) {
+        member->answer_ms = step_ms(step) + ANSWER_TIMEOUT_MS;
+        bell_want(&topics_of(step->node)->bell, member->answer_ms);
+    }
+}
+
+static void recv_heartbeat(struct step *step, uint16_t slot, const struct frame *frame, bool current)
+{
+    enum group_answer answer = !current                                          ? GROUP_FENCES
+                               : group_at(step, frame->queue)->group.due_ms != 0 ? GROUP_REBALANCES
+                                                                                 : GROUP_STABLE;
+    if (current && (frame->flags & GROUP_IN_ORDER) && leader_at(step->node, frame->queue)->outbox.first != 0)
+        request_hold(step, frame, (struct reply_stored){.offset = answer, .partition = OF_HEARTBEAT},
+                     (struct safety){0});
+    else
+        request_answer(step, slot, frame, answer);
+}
+
 /* False: the memory is full. */
 static bool recv_commit(struct step *step, uint16_t slot, const struct frame *frame, bool current)
 {
@@ -189,12 +238,6 @@ static bool recv_commit(struct step *step, uint16_t slot, const struct frame *fr
                                    .offset = frame->tag & PLACE_MASK,
                                    .commit_term = frame->message.epoch,
                                    .partition = frame->consumer}};
-    struct reply reply = {
-        .kind = REPLY_STORED,
-        .queue = frame->queue,
-        .consumer = frame->hint,
-        .stored = {
-            .offset = frame->tag, .generation = frame->count, .serial = frame->epoch, .partition = frame->consumer}};
     struct safety safety = {0};
     if (!current) {
         connection_send(step, slot,
@@ -209,7 +252,7 @@ static bool recv_commit(struct step *step, uint16_t slot, const struct frame *fr
     }
     if (!topic_perform(step, frame->queue, &chore, &safety))
         return false;
-    reply_later(step->node, step->node->node, &reply, safety);
+    request_hold(step, frame, (struct reply_stored){.offset = frame->tag, .partition = frame->consumer}, safety);
     return true;
 }
 
@@ -238,10 +281,7 @@ bool recv_of_member(struct step *step, uint16_t slot, const struct frame *frame)
     if (frame->kind == FRAME_HEARTBEAT) {
         if (member != NULL && topic->config.timed)
             group_observe(step, frame->queue, OBSERVE_HEARD, frame->hint, 0);
-        request_answer(step, slot, frame,
-                       !current                   ? GROUP_FENCES
-                       : topic->group.due_ms != 0 ? GROUP_REBALANCES
-                                                  : GROUP_STABLE);
+        recv_heartbeat(step, slot, frame, current);
     } else if (frame->kind == FRAME_OWNED && member != NULL) {
         group_claim(&node->pool, member, frame->consumer);
     } else if (frame->kind == FRAME_LEAVE_GROUP && member != NULL) {

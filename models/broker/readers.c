@@ -57,14 +57,16 @@ static void reader_seek(struct step *step, uint16_t queue, uint16_t slot, uint64
                                     .epoch = reader->round});
 }
 
-/* A member that has read from a later leader shows that this one is deposed, and may lack records. */
+/* A member that has read from a later leader shows that this one is deposed, and may lack records. Without
+ * FETCH_DETECTS it names no term, so it can find its offset out of range. */
 static bool fetch_begin(struct step *step, uint16_t slot, const struct frame *frame)
 {
     struct node *node = step->node;
     struct topic *topic = topic_at(&node->pool, frame->queue);
     reader_forget(node, frame->queue, slot);
-    if (!topic_is_served(node, frame->queue) ||
-        (frame->message.epoch > topic->partition.term && replication_view(node, frame->queue).role != ROLE_ALONE)) {
+    bool deposed = (frame->flags & FETCH_DETECTS) && frame->message.epoch > topic->partition.term &&
+                   replication_view(node, frame->queue).role != ROLE_ALONE;
+    if (!topic_is_served(node, frame->queue) || deposed) {
         topic_refer(step, slot, frame->queue, frame->epoch);
         return false;
     }

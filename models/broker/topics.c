@@ -245,12 +245,35 @@ static uint16_t use_next(const struct node *node, uint16_t slot, uint16_t from)
     return found && key >> USE_SHIFT == slot ? (uint16_t)key : QUEUE_NONE;
 }
 
+/* Any node answers, with what it knows. So a deposed leader names itself. */
+static void recv_find(struct step *step, uint16_t slot, const struct frame *frame, const struct topic_config *topic)
+{
+    struct frame found = *frame;
+    found.kind = FRAME_FOUND;
+    found.tag = frame->count == FIND_COORDINATOR ? replication_named_leader(step->node, frame->queue, frame->queue) : 0;
+    for (uint32_t partition = 0; frame->count == FIND_LEADERS && partition < topic->partitions; partition++) {
+        if (partition - found.hint == FOUND_LEADERS) {
+            connection_send(step, slot, &found);
+            found.hint = partition;
+            found.tag = 0;
+        }
+        uint16_t queue = topic_partition_queue(topic->first, topic->further, partition);
+        found.tag |= (uint64_t)replication_named_leader(step->node, queue, frame->queue)
+                     << 8 * (partition % FOUND_LEADERS);
+    }
+    connection_send(step, slot, &found);
+}
+
 bool topics_receive(struct step *step, uint16_t slot, const struct frame *frame)
 {
     const struct node *node = step->node;
     if (!queue_exists(node, frame->queue) || !queue_at(node, frame->queue)->keeps)
         return false;
     const struct topic_config *config = &topic_at(&node->pool, frame->queue)->config;
+    if (config->role == TOPIC_GROUP && frame->kind == FRAME_FIND) {
+        recv_find(step, slot, frame, config);
+        return true;
+    }
     if (config->role == TOPIC_GROUP)
         return recv_of_member(step, slot, frame);
     if (frame->kind != FRAME_FETCH || frame->consumer >= config->groups)

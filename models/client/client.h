@@ -58,6 +58,7 @@ enum client_timer {
     TIMER_POLL = TIMER_RETRY, /* OUTPUT_TIMEOUT: the records of a poll may take too long */
     TIMER_HEARTBEAT = TIMER_RECONNECT + 1,
     TIMER_COMMIT,
+    TIMER_TICK,
 };
 
 #define CLIENT_NO_NODE (NODES_MAX + 1)

@@ -4,9 +4,9 @@
  * An automatic commit happens at a poll, or with `commits_by_timer` at any time, as in librdkafka. It covers only
  * processed records. With `auto_ack`, a record counts as processed when it is polled, as with enable.auto.offset.store
  * of librdkafka 2.0.2. */
-#include "models/client/member.h"
-
 #include <string.h>
+
+#include "models/client/member_survey.h"
 
 #define WORK_OUTPUTS 3
 #define TAIL_OUTPUTS 5 /* timers, and the request to continue */
@@ -15,6 +15,8 @@ uint64_t member_bytes(const struct member_config *config)
 {
     uint64_t sets = (uint64_t)SHARE_SETS * bitset_words(config->partitions) * sizeof(uint64_t);
     uint64_t bytes = sizeof(struct member) + (config->partitions + UINT64_C(1)) * sizeof(struct share) + sets;
+    if (config->surveys)
+        bytes += sizeof(struct survey) + (config->brokers + UINT64_C(1)) * sizeof(struct handle);
     return config->partitions == 0 ? 0 : (bytes + UNIT_BYTES - 1) / UNIT_BYTES * UNIT_BYTES;
 }
 
@@ -225,6 +227,22 @@ static void join_prepare(struct client *client)
     member->claimed = 0;
 }
 
+/* False: the commits of a session that it has ended are still open. They need its old id. */
+static bool loss_take(struct step *step)
+{
+    struct client *client = step->client;
+    struct member *member = member_of(client);
+    if (member->commits > 0)
+        return false;
+    if (member_config(client)->surveys && survey_of(client)->expired != 0) {
+        survey_of(client)->expired = 0;
+        member->id = member_id(client->config.actor, step->in->now_ns);
+    }
+    member->lost = 0;
+    changes_begin(client, true);
+    return true;
+}
+
 /* ---- the application ---- */
 
 /* False: it has nothing to do, or this step can do no more. */
@@ -240,8 +258,7 @@ static bool between_polls(struct step *step)
     } else if (member->revoked) {
         buffer_clear_revoked(client);
     } else if (member->lost) {
-        member->lost = 0;
-        changes_begin(client, true);
+        return loss_take(step);
     } else if (member->assigned) {
         assignment_take(client);
     } else if (member->phase == MEMBER_MUST_JOIN) {
@@ -344,8 +361,13 @@ static void timer_fired(struct step *step)
     case TIMER_COMMIT:
         member->commit_armed = 0;
         member->commit_due = !config->commits_by_timer;
-        if (config->commits_by_timer)
+        if (config->commits_by_timer && config->surveys && survey_of(client)->search != SEARCH_DONE)
+            survey_of(client)->deferred = 1;
+        else if (config->commits_by_timer)
             commits_begin(client);
+        break;
+    case TIMER_TICK:
+        survey_tick(step);
         break;
     case TIMER_HEARTBEAT:
         group_heartbeat(step);
@@ -367,12 +389,18 @@ static void member_boot(struct step *step)
     for (uint32_t partition = 0; partition < config->partitions; partition++)
         share_at(client, partition)->node = (uint8_t)((config->first_leader + partition) % config->brokers);
     coordinator_of(client)->node = config->first_coordinator;
-    share_ask(client, config->partitions);
+    if (config->surveys)
+        survey_boot(step);
+    else
+        share_ask(client, config->partitions);
 }
 
 void member_step(struct step *step)
 {
     struct client *client = step->client;
+    bool surveys = member_config(client)->surveys;
+    if (surveys)
+        survey_wake(step);
     if (step->in->kind == INPUT_FRAME)
         links_receive(step, &step->in->frame);
     else if (step->in->kind == INPUT_TIMER)
@@ -386,6 +414,8 @@ void member_step(struct step *step)
     else
         links_input(step);
     application_run(step);
+    if (surveys)
+        survey_pump(step);
     group_send(step);
     links_pump(step);
     timers_arm(step);

@@ -8,6 +8,8 @@
  *   member_group.c  joins, heartbeats and commits
  *   member_links.c  connections, the search for leaders, and fetches
  *
+ * With `recovery: librdkafka`, member_survey.h replaces that search.
+ *
  * Its memory follows the link of the client: struct member | a share for each partition, and one for the coordinator |
  * the sets. */
 #ifndef CRASHQ_CLIENT_MEMBER_H
@@ -48,7 +50,10 @@ struct share {
     uint8_t granted; /* it has the partition in the newest assignment */
     uint8_t ends;    /* `node` still sends its records */
     uint8_t named;   /* SHARE_WAITS: 1 + the leader in the last hint, whose connection had failed; 0: none */
-    uint8_t reserved[4];
+    /* with `surveys` */
+    uint8_t leaderless; /* its metadata names no leader */
+    uint8_t resets;     /* a node lacked its offset, so it asks for another one */
+    uint8_t reserved[2];
 };
 
 enum share_set {
@@ -158,6 +163,7 @@ void group_send(struct step *step);
 void group_moved(struct client *client); /* the coordinator will answer no earlier frame */
 void group_heartbeat(struct step *step); /* TIMER_HEARTBEAT */
 void group_leave(struct client *client);
+void group_abandon(struct client *client); /* it ends its session without telling the coordinator */
 void commits_begin(struct client *client); /* of all partitions that it has polled, up to its unprocessed records */
 void commit_forget(struct client *client, uint32_t partition);
 
@@ -166,9 +172,11 @@ uint16_t member_slot(const struct member *member, uint32_t node);
 bool member_can_send(const struct member *member, uint32_t node);
 void member_send(struct step *step, uint32_t partition, const struct frame *frame); /* to its node, about its queue */
 void share_ask(struct client *client, uint32_t partition);                          /* it becomes SHARE_DUE */
+void share_become(struct client *client, uint32_t partition, enum share_state state);
 void share_found(struct client *client, uint32_t partition);
 void share_stop(struct client *client, uint32_t partition);
-void links_input(struct step *step); /* OPENED, LOST, BLOCKED, WRITABLE, and their two timers */
+void link_resume(struct client *client, uint32_t node); /* it can take the fetches that have waited */
+void links_input(struct step *step);                    /* OPENED, LOST, BLOCKED, WRITABLE, and their two timers */
 void member_disconnect(struct step *step, uint32_t node);
 void links_receive(struct step *step, const struct frame *frame);
 void links_pump(struct step *step);

@@ -4,7 +4,7 @@
  * A heartbeat also asks a node whether it is the coordinator. Until one has answered, the member sends nothing else.
  * A commit that the coordinator has not answered goes to the next one. */
 #include "models/base/units.h"
-#include "models/client/member.h"
+#include "models/client/member_survey.h"
 
 /* ---- commits ---- */
 
@@ -32,6 +32,8 @@ void commits_begin(struct client *client)
             continue;
         share_at(client, partition)->committing = share_at(client, partition)->polled;
         commit_set(client, partition, COMMIT_DUE);
+        if (member_config(client)->surveys)
+            survey_of(client)->unsent = survey_of(client)->search != SEARCH_DONE;
     }
     struct held_ref ref = client->config.auto_ack ? (struct held_ref){0} : member_of(client)->batch.first;
     for (; ref.at != 0; ref = held_at(client, ref)->after) {
@@ -45,11 +47,12 @@ void commits_begin(struct client *client)
 
 /* ---- the member's place in its group ---- */
 
-static void membership_lose(struct client *client)
+static void membership_lose(struct client *client, bool keeps_commits)
 {
     struct member *member = member_of(client);
     for (uint32_t partition = 0; partition < member_config(client)->partitions; partition++) {
-        commit_forget(client, partition);
+        if (!keeps_commits)
+            commit_forget(client, partition);
         share_mark(client, SET_CHANGES, partition, false);
     }
     member->generation = 0;
@@ -68,17 +71,26 @@ void group_moved(struct client *client)
     if (member->phase == MEMBER_JOINS)
         member->phase = MEMBER_CLAIMS;
     member->claimed = 0;
+    if (member_config(client)->surveys)
+        survey_of(client)->beat_ns = 0;
+}
+
+/* A commit that a connection has taken is repeated as it is. A later one would lack the id, and fail. */
+void group_abandon(struct client *client)
+{
+    survey_of(client)->expired = member_of(client)->generation;
+    membership_lose(client, !survey_of(client)->unsent);
 }
 
 void group_leave(struct client *client)
 {
-    membership_lose(client);
+    membership_lose(client, false);
     member_of(client)->leave_due = 1;
     if (coordinator_of(client)->state == SHARE_SERVED)
         group_moved(client);
 }
 
-/* A coordinator that has not answered for a whole session is given up. */
+/* The Java client gives up a coordinator that has not answered for a whole session, and keeps its partitions. */
 void group_heartbeat(struct step *step)
 {
     struct client *client = step->client;
@@ -86,9 +98,13 @@ void group_heartbeat(struct step *step)
     if (member->generation == 0)
         return;
     client_arm(step, TIMER_HEARTBEAT, 0, member_config(client)->heartbeat_ns);
-    if (member->phase > MEMBER_MUST_JOIN || coordinator_of(client)->state != SHARE_SERVED)
+    if (member->phase > MEMBER_MUST_JOIN)
         return;
-    if (step->in->now_ns - member->answered_ns > member_config(client)->session_ns)
+    if (member_config(client)->surveys)
+        member->heartbeat_due = survey_of(client)->beat_ns == 0;
+    else if (coordinator_of(client)->state != SHARE_SERVED)
+        return;
+    else if (step->in->now_ns - member->answered_ns > member_config(client)->session_ns)
         member_disconnect(step, coordinator_of(client)->node);
     else
         member->heartbeat_due = 1;
@@ -101,7 +117,7 @@ static void state_receive(struct client *client, const struct frame *frame)
     struct member *member = member_of(client);
     bool current = member->phase <= MEMBER_MUST_JOIN && member->generation != 0 && frame->count == member->generation;
     if (frame->consumer == GROUP_REFUSES || (current && frame->consumer == GROUP_FENCES))
-        membership_lose(client);
+        membership_lose(client, false);
     else if (current && frame->consumer == GROUP_REBALANCES)
         member->phase = MEMBER_MUST_JOIN;
 }
@@ -122,6 +138,10 @@ static void assignment_receive(struct step *step, const struct frame *frame)
     member->generation = frame->count;
     member->phase = MEMBER_STABLE;
     member->assigned = 1;
+    if (member_config(client)->surveys && share_at(client, 0)->granted) { /* it has computed the assignment */
+        coordinator_handle(client)->owes |= 1U << FIND_LEADERS;
+        survey_of(client)->changed = 1;
+    }
     if (member_config(client)->timed)
         member_arm(step, TIMER_HEARTBEAT, member_config(client)->heartbeat_ns, frame->count == 1);
 }
@@ -151,7 +171,11 @@ static void stored_receive(struct step *step, const struct frame *frame)
 void group_receive(struct step *step, const struct frame *frame)
 {
     struct client *client = step->client;
-    member_of(client)->answered_ns = step->in->now_ns;
+    bool surveys = member_config(client)->surveys;
+    if (!surveys || frame->kind != FRAME_STORED)
+        member_of(client)->answered_ns = step->in->now_ns;
+    if (surveys && frame->kind == FRAME_GROUP_STATE)
+        survey_of(client)->beat_ns = 0;
     if (frame->kind == FRAME_GROUP_STATE)
         state_receive(client, frame);
     else if (frame->kind == FRAME_ASSIGNED)
@@ -167,6 +191,12 @@ static void request_send(struct step *step, struct frame frame)
     const struct member *member = member_of(step->client);
     frame.count = member->generation;
     frame.hint = member->id;
+    if (member_config(step->client)->surveys && (frame.kind == FRAME_HEARTBEAT || frame.kind == FRAME_COMMIT)) {
+        struct survey *survey = survey_of(step->client);
+        frame.flags = GROUP_IN_ORDER;
+        frame.count = member->generation != 0 ? member->generation : survey->expired;
+        survey->beat_ns = frame.kind == FRAME_HEARTBEAT ? step->in->now_ns : survey->beat_ns;
+    }
     member_send(step, member_config(step->client)->partitions, &frame);
 }
 

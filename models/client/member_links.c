@@ -3,7 +3,7 @@
  * Kafka's clients learn the leaders from any broker that they reach. Here a member asks the node that led at first, and
  * follows its hint. Otherwise it asks the next node after a back-off. It skips a node whose connection has failed, and
  * connects to it again in the background, so a silent node holds up no search. */
-#include "models/client/member.h"
+#include "models/client/member_survey.h"
 
 static uint16_t node_bit(uint32_t node)
 {
@@ -28,11 +28,13 @@ void member_send(struct step *step, uint32_t partition, const struct frame *fram
     output->u.frame = *frame;
     output->u.frame.queue = share_queue(step->client, partition);
     output->u.frame.epoch = share->round;
+    if (member_config(step->client)->surveys && (frame->kind != FRAME_FETCH || (frame->flags & FETCH_BEGINS)))
+        request_observe(step, share->node);
 }
 
 /* ---- the search for a leader ---- */
 
-static void share_become(struct client *client, uint32_t partition, enum share_state state)
+void share_become(struct client *client, uint32_t partition, enum share_state state)
 {
     struct share *share = share_at(client, partition);
     member_of(client)->waiting += (uint32_t)(state == SHARE_WAITS) - (share->state == SHARE_WAITS);
@@ -45,7 +47,10 @@ static void share_become(struct client *client, uint32_t partition, enum share_s
 void share_ask(struct client *client, uint32_t partition)
 {
     share_become(client, partition, SHARE_DUE);
-    member_of(client)->wanted |= node_bit(share_at(client, partition)->node);
+    if (member_config(client)->surveys)
+        survey_of(client)->changed = 1;
+    else
+        member_of(client)->wanted |= node_bit(share_at(client, partition)->node);
     if (partition < member_config(client)->partitions)
         share_mark(client, SET_FETCH, partition, true);
 }
@@ -62,7 +67,8 @@ void share_stop(struct client *client, uint32_t partition)
     struct share *share = share_at(client, partition);
     bool ends = share->ends || share->state >= SHARE_ASKED;
     share_become(client, partition, SHARE_IDLE);
-    *share = (struct share){.round = share->round + 1, .node = share->node, .ends = ends};
+    *share =
+        (struct share){.round = share->round + 1, .node = share->node, .ends = ends, .leaderless = share->leaderless};
     share_mark(client, SET_FETCH, partition, ends);
 }
 
@@ -111,6 +117,10 @@ static void link_end(struct step *step, uint32_t node)
     member->blocked &= others;
     member->failed |= node_bit(node);
     member->ready = member->buffer.first.at != 0;
+    if (member_config(client)->surveys) {
+        survey_lost(step, node);
+        return;
+    }
     for (uint32_t partition = 0; partition <= partitions; partition++) {
         struct share *share = share_at(client, partition);
         if (share->node != node)
@@ -135,9 +145,8 @@ static void link_returned(struct client *client, uint32_t node)
             share_search(client, partition, 1 + node);
 }
 
-static void link_resume(struct client *client, uint32_t node)
+void link_resume(struct client *client, uint32_t node)
 {
-    member_of(client)->blocked &= (uint16_t)~node_bit(node);
     for (uint32_t partition = 0; partition < member_config(client)->partitions; partition++) {
         const struct share *share = share_at(client, partition);
         if (share->node == node && (share->ends || share->state == SHARE_DUE || share->credit > 0))
@@ -150,8 +159,14 @@ void links_input(struct step *step)
     struct member *member = member_of(step->client);
     const struct broker_input *in = step->in;
     uint32_t node = in->connection / 2U;
+    bool surveys = member_config(step->client)->surveys;
+    if (surveys)
+        survey_of(step->client)->changed = 1;
     if (in->kind == INPUT_TIMER && in->timer == TIMER_RECONNECT) {
-        backoff_end(step->client);
+        if (surveys)
+            survey_of(step->client)->armed_ns = 0;
+        else
+            backoff_end(step->client);
     } else if (in->kind == INPUT_TIMER) {
         for (uint32_t left = member->overdue & member->connecting; left != 0; left &= left - 1)
             member_disconnect(step, (uint32_t)__builtin_ctz(left));
@@ -165,6 +180,7 @@ void links_input(struct step *step)
         member->open |= node_bit(node);
         member->connecting &= (uint16_t)~node_bit(node);
         member->failed &= (uint16_t)~node_bit(node);
+        member->blocked &= (uint16_t)~node_bit(node);
         if (member->waiting > 0)
             link_returned(step->client, node);
         link_resume(step->client, node);
@@ -200,8 +216,8 @@ static void fetch_send(struct step *step, uint32_t partition)
         frame.flags = FETCH_BEGINS | (config->resets_to_latest ? FETCH_LATEST : 0) |
                       (config->detects_truncation ? FETCH_DETECTS : 0);
         frame.count = config->window - share->buffered;
-        frame.tag = share->fetched.offset;
-        frame.message.epoch = (uint32_t)share->fetched.term;
+        frame.tag = share->resets ? UINT64_MAX : share->fetched.offset;
+        frame.message.epoch = share->resets ? 0 : (uint32_t)share->fetched.term;
         share_become(client, partition, SHARE_ASKED);
     } else if (share->ends) {
         frame.flags = FETCH_ENDS;
@@ -210,14 +226,21 @@ static void fetch_send(struct step *step, uint32_t partition)
     member_send(step, partition, &frame);
 }
 
+static bool fetch_is_possible(const struct client *client, const struct share *share)
+{
+    if (share->state == SHARE_DUE && member_config(client)->surveys &&
+        (share->leaderless || handle_at(client, share->node)->state != HANDLE_UP))
+        return false;
+    return (share->ends || share->state >= SHARE_DUE) && member_can_send(member_of(client), share->node);
+}
+
 void links_pump(struct step *step)
 {
     struct client *client = step->client;
     struct member *member = member_of(client);
     uint16_t before = member->connecting;
     for (uint32_t partition; (partition = share_first(client, SET_FETCH)) != BITSET_NONE;) {
-        const struct share *share = share_at(client, partition);
-        bool sends = (share->ends || share->state >= SHARE_DUE) && member_can_send(member, share->node);
+        bool sends = fetch_is_possible(client, share_at(client, partition));
         if (sends && !member_afford(step))
             break;
         if (sends)
@@ -234,7 +257,7 @@ void links_pump(struct step *step)
     }
     if ((member->overdue | member->connecting) != 0)
         attempts_watch(step, before);
-    if (member->waiting > 0 && !member->backs_off)
+    if (member->waiting > 0 && !member->backs_off && !member_config(client)->surveys)
         connect_back_off(step, 0);
     member->backs_off |= member->waiting > 0;
 }
@@ -294,8 +317,16 @@ void links_receive(struct step *step, const struct frame *frame)
     partition = partition < config->partitions ? partition : config->partitions;
     struct share *share = share_at(client, partition);
     CHECK(frame->kind >= FRAME_FETCHING && frame->queue == share_queue(client, partition));
+    if (frame->kind == FRAME_FOUND) {
+        survey_found(step, frame);
+        return;
+    }
     if (frame->epoch != share->round || share->state < SHARE_ASKED || share->node != step->in->connection / 2U)
         return;
+    if (frame->kind == FRAME_MOVED && config->surveys) {
+        survey_moved(step, partition, frame->hint);
+        return;
+    }
     if (frame->kind == FRAME_MOVED) {
         if (partition == config->partitions && share->state == SHARE_SERVED)
             group_moved(client);
@@ -307,6 +338,7 @@ void links_receive(struct step *step, const struct frame *frame)
         share_found(client, partition);
     if (partition == config->partitions)
         group_receive(step, frame);
-    else if (!partition_receive(client, partition, frame))
+    else if ((!config->surveys || survey_fetched(step, partition, frame)) &&
+             !partition_receive(client, partition, frame))
         member_disconnect(step, share->node);
 }

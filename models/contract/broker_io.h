@@ -180,8 +180,9 @@ enum frame_kind {
     FRAME_FETCH, FRAME_HEARTBEAT, FRAME_OWNED, FRAME_JOIN_GROUP, FRAME_COMMIT, FRAME_LEAVE_GROUP,
     FRAME_FETCHING, FRAME_FETCHED, FRAME_MOVED, FRAME_GROUP_STATE, FRAME_ASSIGNED, FRAME_STORED,
     FRAME_FILL, /* primary -> replica, in a copy: `count` bytes of folded records */
+    FRAME_FIND, FRAME_FOUND, /* a member asks any node for leaders: see topics.h */
 };
-#define FRAME_KINDS (FRAME_FILL + 1)
+#define FRAME_KINDS (FRAME_FOUND + 1)
 
 enum frame_flag {
     FRAME_MULTIPLE = 1,

@@ -12,6 +12,7 @@
  *   JOIN_GROUP    group      serial             generation  times    its id
  *   COMMIT        group      serial  partition  generation  offset   its id     term
  *   LEAVE_GROUP   group      serial                                  its id
+ *   FIND          group      serial  handle     its kind                        to any node
  *   leader -> member
  *   FETCHING      partition  round              seek_cause  offset              term; MORE: a record follows
  *   FETCHED       partition  round              term        offset              the record; MORE: another one follows
@@ -19,6 +20,7 @@
  *   GROUP_STATE   group      serial  answer     generation
  *   ASSIGNED      group      serial  partition  generation  offset              term; LAST: no partition, that was all
  *   STORED        group      serial  partition  generation  offset              NEGATIVE: the commit is refused
+ *   FOUND         group      serial  handle     its kind    leaders  partition  see found_leader()
  *
  * A reply repeats the `epoch` of its request, so that a member can ignore old ones. `term` is that of the leader that
  * appended the record before the offset; 0: unknown. */
@@ -79,7 +81,7 @@ struct member_config {
     uint8_t cooperative : 1, commits_manually : 1, resets_to_latest : 1, detects_truncation : 1, timed : 1;
     uint8_t watches_polls : 1; /* it has a timer for `poll_ns` */
     uint8_t commits_by_timer : 1;
-    uint8_t reserved : 1;
+    uint8_t surveys : 1; /* `recovery: librdkafka`, in a run (models/client/member_survey.h) */
     uint8_t spare[2];
 };
 static_assert(sizeof(struct member_config) == 48, "no padding in stored structs");
@@ -95,6 +97,23 @@ enum fetch_flag {
     FETCH_LATEST = FRAME_NEGATIVE, /* with BEGINS: see `resets_to_latest` */
     FETCH_DETECTS = FRAME_REQUEUE, /* ... `detects_truncation` */
 };
+
+/* A flag of HEARTBEAT and COMMIT. Their answers wait for all earlier notes, and become a MOVED if that takes too long. */
+#define GROUP_IN_ORDER FRAME_FIRST
+
+enum find_kind {
+    FIND_NOTHING, /* whether the node answers */
+    FIND_LEADERS,
+    FIND_COORDINATOR,
+};
+
+#define FOUND_LEADERS 8U /* in one frame */
+
+/* 1 + the leader of the partition `hint` + `index`, or of the group; 0: it has none. */
+static inline uint8_t found_leader(const struct frame *frame, uint32_t index)
+{
+    return (uint8_t)(frame->tag >> 8 * index);
+}
 
 /* Why a member reads from an offset. */
 enum seek_cause {
@@ -156,7 +175,10 @@ enum topic_observation {
     OBSERVE_COMMITTED, /* the coordinator has stored offset `value` */
     OBSERVE_IGNORED,   /* instead of COMPLETED: the record is in its dedupe window */
     /* by a member, about its group */
-    OBSERVE_OVERDUE, /* it leaves, because the records of a poll take too long */
+    OBSERVE_OVERDUE,  /* it leaves, because the records of a poll take too long */
+    OBSERVE_ABANDONS, /* it gives up its partitions and its id, because no heartbeat has succeeded for a session */
+    /* With `surveys`: a packet leaves on `connection`. Credit is none, nor is a fetch that has arrived long ago */
+    OBSERVE_REQUESTED,
 };
 
 #endif

@@ -214,7 +214,7 @@ void members_observed(struct judgement *judgement)
 {
     const struct oracle *oracle = judgement->oracle;
     const struct observation *seen = judgement->seen;
-    if (seen->kind == OBSERVE_REBALANCED)
+    if (seen->kind == OBSERVE_REBALANCED || seen->kind == OBSERVE_ABANDONS || seen->kind == OBSERVE_REQUESTED)
         return;
     struct reading reading = {.judgement = judgement, .config = judgement->circumstances->member, .queue = seen->queue};
     reading.actor = seen->actor < oracle->config.nodes ? seen->connection : seen->actor;

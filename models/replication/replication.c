@@ -306,6 +306,17 @@ uint16_t replication_hint(const struct node *node, uint16_t queue)
     return hint == 0 || leadership->stage != LEAD_NONE || (node->suspected >> (hint - 1) & 1) ? 0 : (uint16_t)hint;
 }
 
+uint16_t replication_named_leader(const struct node *node, uint16_t queue, uint16_t witness)
+{
+    const struct leadership *leadership = leadership_at(node, queue);
+    if (leadership->stage != LEAD_NONE)
+        return (uint16_t)(1 + node->node);
+    if (!replication_may_follow(node, witness))
+        return replication_hint(node, queue);
+    uint32_t leader = leadership->mode == MODE_SINGLE ? leadership->state : replica_at(node, queue)->view.leader;
+    return leader == node->node || (replica_at(node, witness)->fenced >> leader & 1) ? 0 : (uint16_t)(1 + leader);
+}
+
 bool replication_may_follow(const struct node *node, uint16_t queue)
 {
     return leadership_at(node, queue)->mode == MODE_PASSIVE && replica_at(node, queue)->settings.fences &&

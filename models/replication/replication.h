@@ -139,6 +139,8 @@ struct preview {
 bool replication_preview(const struct node *node, const struct frame *frame, struct preview *ret_preview);
 
 uint16_t replication_hint(const struct node *node, uint16_t queue); /* 1 + the node that clients should try; 0: none */
+/* The same in Kafka's metadata, which names a dead leader until it is fenced. `witness`: a queue that knows who is. */
+uint16_t replication_named_leader(const struct node *node, uint16_t queue, uint16_t witness);
 /* In Kafka, a former leader answers fetches as a follower. Whether this replica could, and whether it has the records
  * of the present leader by now. WORK_DELIVER announces the second. */
 bool replication_may_follow(const struct node *node, uint16_t queue);

@@ -60,6 +60,7 @@ bool group_hear(struct pool *pool, struct topic *topic, struct group_member *mem
     if (serial > member->serial) {
         topic->group.joined -= member->joined;
         member->joined = member->owed = 0;
+        member->answer_ms = 0;
         omap_clear(&pool->arena, &member->claims);
     }
     member->serial = serial;
@@ -96,14 +97,19 @@ struct group_member *group_expired(const struct pool *pool, const struct topic *
     return member;
 }
 
+/* 0 stands for never. */
+static int64_t earlier_ms(int64_t one_ms, int64_t other_ms)
+{
+    return one_ms == 0 || (other_ms != 0 && other_ms < one_ms) ? other_ms : one_ms;
+}
+
 /* In a check, a rebalance has no time-out. The poll timeout of the slow member stands for it. */
 int64_t group_due_ms(const struct pool *pool, const struct topic *topic)
 {
     int64_t due_ms = topic->config.timed || topic->group.latest_ms != 0 ? topic->group.due_ms : 0;
     const struct group_member *member = group_next(pool, topic, 0);
     for (; member != NULL; member = group_next(pool, topic, member->id + 1))
-        if (member->expires_ms != 0 && (due_ms == 0 || member->expires_ms < due_ms))
-            due_ms = member->expires_ms;
+        due_ms = earlier_ms(due_ms, earlier_ms(member->expires_ms, member->answer_ms));
     return due_ms;
 }
 

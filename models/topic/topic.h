@@ -79,6 +79,7 @@ struct partition {
 struct group_member {
     uint64_t id;
     int64_t expires_ms; /* its session; 0: never */
+    int64_t answer_ms;  /* its oldest request with GROUP_IN_ORDER times out; 0: none waits */
     struct omap claims; /* the partitions that it still reads while it joins */
     struct omap owns;   /* ... that it has in the present generation */
     uint32_t session_ms, poll_ms;
@@ -86,6 +87,7 @@ struct group_member {
     uint16_t slot;   /* 1 + its connection; 0: none */
     uint8_t joined;  /* it waits for the next generation */
     uint8_t owed;    /* ... for its partitions in the present one */
+    uint64_t reserved;
 };
 
 struct group {
@@ -112,7 +114,7 @@ struct topic {
         struct group group;
     };
 };
-static_assert(sizeof(struct partition) == 200 && sizeof(struct group) == 40 && sizeof(struct group_member) == 48 &&
+static_assert(sizeof(struct partition) == 200 && sizeof(struct group) == 40 && sizeof(struct group_member) == 64 &&
                   sizeof(struct topic) == 296,
               "no padding in stored structs");
 

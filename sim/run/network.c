@@ -258,11 +258,11 @@ static void network_reset_forgotten(struct simulator *sim, const struct due *due
     network_send(sim, due->connection, 0, ACTION_NOTICE, NULL);
 }
 
-/* Whether a client has sent a publish, a subscription or an acknowledgement. */
+/* Whether a client has sent a publish, a subscription, an acknowledgement or a request of librdkafka. */
 static bool observation_sends(const struct world_shape *shape, const struct observation *seen)
 {
     if (seen->kind != OBSERVE_OPENED && seen->kind != OBSERVE_ACKED)
-        return seen->kind == OBSERVE_SENT;
+        return seen->kind == OBSERVE_SENT || seen->kind == OBSERVE_REQUESTED;
     const struct client_config *config = &shape->client[seen->actor - shape->node_count];
     return seen->kind == OBSERVE_OPENED ? config->kind == CLIENT_CONSUMER : !config->auto_ack;
 }

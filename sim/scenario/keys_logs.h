@@ -59,6 +59,9 @@
     {IN_CONSUMER, "truncation", KEY_WORD, MEMBER(ignores_truncation), .words = "detect|ignore", .fallback = "detect",  \
      .range = "2*-|ignore",                                                                                            \
      .line = LOG_LINE "whether a member notices that a new leader has other messages before its offset"},              \
+    {IN_CONSUMER, "recovery", KEY_WORD, MEMBER(surveys), .words = "kafka|librdkafka", .fallback = "kafka",             \
+     .range = "-|librdkafka",                                                                                          \
+     .line = LOG_LINE "the client whose rules a member follows when it loses a leader or its coordinator"},            \
     {IN_CONSUMER, "assignment", KEY_WORD, MEMBER(assignment), .words = "range|round-robin|cooperative-sticky",         \
      .fallback = "range", .range = "-|round-robin|2*cooperative-sticky",                                               \
      .line = LOG_LINE "how a group divides the partitions; cooperative-sticky: members keep theirs in a rebalance"}

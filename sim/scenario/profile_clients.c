@@ -130,7 +130,11 @@ static const struct profile_row librdkafka[] = {
     {FOR_PRODUCERS, "connect-timeout", "1s", /* it waits 30 s for one broker, but tries others meanwhile */
      .source = "rdkafka.c: rd_kafka_1s_tmr_cb; rdkafka_broker.c: rd_kafka_connect_any"},
     {FOR_BOTH, "retry.backoff", "250ms..1s",
-     .source = "rdkafka_conf.c: topic.metadata.refresh.fast.interval.ms; rdkafka.c: rd_kafka_1s_tmr_cb"},
+     .source = "rdkafka_conf.c: topic.metadata.refresh.fast.interval.ms; rdkafka.c: rd_kafka_1s_tmr_cb", .until = 2},
+    {FOR_PRODUCERS, "retry.backoff", "250ms..1s",
+     "rdkafka_conf.c: topic.metadata.refresh.fast.interval.ms; rdkafka.c: rd_kafka_1s_tmr_cb", .since = 3},
+    {FOR_CONSUMERS, "retry.backoff", "100ms..10s", "rdkafka_conf.c: reconnect.backoff.ms, reconnect.backoff.max.ms",
+     .since = 3},
     {FOR_PRODUCERS, "heartbeat-timeout", "never", .source = "rdkafka_conf.c: socket.keepalive.enable"},
     {FOR_CONSUMERS, "heartbeat-timeout", "60s", "rdkafka_conf.c: socket.timeout.ms", .since = 3},
     {FOR_PRODUCERS, "retry.wait", "before-round", "rdkafka_broker.c: rd_kafka_connect_any tries each broker",
@@ -146,6 +150,7 @@ static const struct profile_row librdkafka[] = {
     {FOR_CONSUMERS, "poll-records", "1", .source = "rdkafka.c: rd_kafka_consumer_poll returns one message"},
     {FOR_CONSUMERS, "commit-by", "timer", .source = "rdkafka_cgrp.c: rd_kafka_cgrp_offset_commit_tmr_cb"},
     {FOR_CONSUMERS, "truncation", "ignore", .source = "INTRODUCTION.md: KIP-320 is not supported"},
+    {FOR_CONSUMERS, "recovery", "librdkafka", "rdkafka_cgrp.c: rd_kafka_cgrp_serve", .since = 3},
     {0},
 };
 

@@ -128,6 +128,9 @@ const struct event_row event_rows[EVENT_KINDS] = {
                          "a member learned that its offset is stored"},
     [EVENT_POLL_TIMEOUT] = {"poll-timeout", ABOUT_QUEUE, FAULT_CONSUMERS, "leaves %q, because its poll takes too long",
                             "a member did not process the messages of a poll within poll-timeout"},
+    [EVENT_SESSION_TIMEOUT] = {"session-timeout", ABOUT_QUEUE, FAULT_CONSUMERS,
+                               "ends its session in %q, because no heartbeat succeeds",
+                               "a member gave up its partitions after session-timeout, to join with a new id"},
 
     [EVENT_CORRUPTED] = {"corrupted", ABOUT_ACTOR, FAULT_NODES, "has %g in its log", "the log of a node was damaged"},
     [EVENT_DAMAGE_FOUND] = {"damage-found", ABOUT_ACTOR, FAULT_NODES, "finds its log damaged, and discards it",
@@ -250,6 +253,8 @@ static enum event_kind event_kind_of_topic(const struct observation *seen)
         return EVENT_COMMITTED;
     case OBSERVE_OVERDUE:
         return EVENT_POLL_TIMEOUT;
+    case OBSERVE_ABANDONS:
+        return EVENT_SESSION_TIMEOUT;
     default:
         return EVENT_KINDS;
     }

@@ -79,6 +79,7 @@ enum event_kind {
     EVENT_REVOKED,
     EVENT_COMMITTED,
     EVENT_POLL_TIMEOUT,
+    EVENT_SESSION_TIMEOUT,
     /* damaged logs */
     EVENT_CORRUPTED,
     EVENT_DAMAGE_FOUND,

@@ -11,6 +11,9 @@ static const char *const client_timers[] = {
     [TIMER_CONNECT + 3] = "connect-4",     [TIMER_CONNECT + 4] = "connect-5",     [TIMER_BATCH] = "batch",
 };
 
+static const char *const member_timers[CLIENT_TIMERS] = {
+    [TIMER_POLL] = "poll", [TIMER_HEARTBEAT] = "heartbeat", [TIMER_COMMIT] = "commit", [TIMER_TICK] = "tick"};
+
 static const char *const node_timers[] = {
     [BROKER_TIMER_FSYNC] = "fsync",         [BROKER_TIMER_CONNECT] = "connect", [BROKER_TIMER_ELECTION] = "election",
     [BROKER_TIMER_SHIP] = "ship",           [BROKER_TIMER_ATTEMPT] = "attempt", [BROKER_TIMER_SUSPICION] = "suspicion",
@@ -32,8 +35,8 @@ const char *shape_timer_name(const struct world_shape *shape, uint32_t actor, ui
     if (timer >= named || is_foreign(shape, actor, timer))
         return NULL;
     if (!is_node && client_is_member(&shape->client[actor - shape->node_count]) &&
-        (timer == TIMER_POLL || timer == TIMER_HEARTBEAT || timer == TIMER_COMMIT))
-        return timer == TIMER_POLL ? "poll" : timer == TIMER_HEARTBEAT ? "heartbeat" : "commit";
+        member_timers[timer] != NULL)
+        return member_timers[timer];
     return is_node ? node_timers[timer] : client_timers[timer];
 }
 

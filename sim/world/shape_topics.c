@@ -92,6 +92,7 @@ struct member_config shape_member_config(const struct world_shape *shape, const 
         .commits_by_timer = member->commits_by_timer,
         .resets_to_latest = member->resets_to_latest,
         .detects_truncation = !member->ignores_truncation,
+        .surveys = timed && member->surveys,
         .timed = timed,
         .watches_polls = timed ? member->poll_ns <= run_end_ns(scenario) : scenario->check.timeouts > 0,
     };
@@ -199,6 +200,8 @@ static int64_t member_patience_ns(const struct world_shape *shape, const struct 
 {
     int64_t ns = ns_later(ns_later(shape->recovery_ns, shape->recovery_ns), GROUP_DELAYS_NS);
     ns = ns_later(ns, ns_later(config->member.session_ns, config->member.heartbeat_ns) * 2);
+    if (config->member.surveys) /* it may end its session, and then wait for that of its old id */
+        ns = ns_later(ns, ns_later(config->member.session_ns, config->member.heartbeat_ns) * 2);
     for (uint32_t node = 0; node < 2U * config->member.brokers; node++)
         ns = ns_later(ns, ns_later(config->backoff_max_ns, config->connect_timeout_ns));
     return ns;

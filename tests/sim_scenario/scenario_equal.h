@@ -151,6 +151,7 @@ static inline void assert_consumers_equal(const struct scenario_consumer *a, con
     assert_int_equal(a->after_cancel, b->after_cancel);
     assert_int_equal(a->member.number, b->member.number);
     assert_int_equal(a->member.commits_manually, b->member.commits_manually);
+    assert_int_equal(a->member.surveys, b->member.surveys);
     assert_int_equal(a->member.assignment, b->member.assignment);
     assert_int_equal(a->member.poll_records, b->member.poll_records);
     assert_int_equal(a->member.commit_ns, b->member.commit_ns);
