@@ -11,6 +11,7 @@
 
 #define FOLD_RECORDS_MAX 1024U
 #define ALLOWANCE_MAX 64U
+#define AGE_STEPS 100 /* in the retention time: a new leader knows the age of the newest record to one of them */
 
 /* The first record from a place on; NULL: none. */
 static const struct entry *record_from(const struct pool *pool, const struct queue *queue, uint64_t place,
@@ -95,7 +96,7 @@ static void misplaced_notes_outdate(struct pool *pool, const struct queue *queue
         struct note note = note_read(message);
         if (!message_is_note(message))
             extent.offset++;
-        else if (note.kind != NOTE_FOLDED && note.offset != extent.offset &&
+        else if (note.kind != NOTE_FOLDED && note.kind != NOTE_AGE && note.offset != extent.offset &&
                  notes_from(pool, topic, note.kind, note.offset).ref.at == ref.at)
             notes_outdate(pool, topic, ref);
     }
@@ -114,8 +115,11 @@ void partition_begin(struct pool *pool, const struct queue *queue, uint64_t term
     partition->end = extent_advance(pool, queue, partition->folded, UINT64_MAX, 0);
     partition->term = term > last_term ? term : last_term + 1;
     partition->segment_bytes = newest.ref.at != 0 ? 1 + newest.note.bytes : 0;
-    partition->opened_ms = newest.note.offset < partition->end.offset && retains(topic) ? wall_ms : -1;
-    partition->newest_ms = retains(topic) ? wall_ms : 0;
+    struct filed age = notes_from(pool, topic, NOTE_AGE, 0);
+    int64_t opened_ms = age.ref.at != 0 ? (int64_t)age.note.opened_ms : wall_ms;
+    int64_t newest_ms = age.ref.at != 0 && (int64_t)age.note.wall_ms < wall_ms ? (int64_t)age.note.wall_ms : wall_ms;
+    partition->opened_ms = newest.note.offset < partition->end.offset && retains(topic) ? opened_ms : -1;
+    partition->newest_ms = retains(topic) ? newest_ms : 0;
     partition->checked_ms = -1;
     partition->reason = topic->config.retention.time_ns != 0 ? REMOVAL_EXPIRED : REMOVAL_OVERFLOW;
 }
@@ -138,9 +142,12 @@ void partition_entered(struct topic *topic, const struct message *message, uint6
         partition->folded = extent_of(&note, 0);
     } else if (note.kind == NOTE_TERM) {
         partition->term_offset = 1 + note.offset;
+    } else if (note.kind == NOTE_AGE) {
+        partition->noted_ms = (int64_t)note.wall_ms;
     } else {
         partition->segment_bytes = 1 + note.bytes;
         partition->opened_ms = -1;
+        partition->noted_ms = 0;
     }
 }
 
@@ -168,6 +175,15 @@ static bool segment_is_full(const struct topic *topic, uint32_t size_bytes, int6
                                          is_older(partition->opened_ms, wall_ms, retention->segment_ns));
 }
 
+/* An entry has no room for a time either. A note covers the records of a short time in advance. */
+static struct note age_note(const struct topic *topic, int64_t wall_ms)
+{
+    const struct retention *retention = &topic->config.retention;
+    int64_t step_ms = retention->time_ns != 0 ? retention->time_ns / NS_PER_MS / AGE_STEPS + 1 : INT32_MAX;
+    int64_t opened_ms = topic->partition.opened_ms >= 0 ? topic->partition.opened_ms : wall_ms;
+    return (struct note){.kind = NOTE_AGE, .opened_ms = (uint64_t)opened_ms, .wall_ms = (uint64_t)(wall_ms + step_ms)};
+}
+
 struct note partition_precedes(const struct topic *topic, uint32_t size_bytes, int64_t wall_ms)
 {
     const struct partition *partition = &topic->partition;
@@ -175,6 +191,8 @@ struct note partition_precedes(const struct topic *topic, uint32_t size_bytes, i
         return segment_note(partition);
     if (partition->term_offset == 0)
         return (struct note){.kind = NOTE_TERM, .offset = partition->end.offset, .term = partition->term};
+    if (retains(topic) && topic->config.timed && wall_ms >= partition->noted_ms)
+        return age_note(topic, wall_ms);
     return (struct note){.kind = NOTE_STALE};
 }
 

@@ -25,12 +25,13 @@ enum note_kind {
     NOTE_COMMIT,     /* `offset` and `commit_term` for the key `partition` */
     NOTE_MEMBER,     /* the key `id`, with its two timeouts */
     NOTE_GENERATION, /* of the group */
+    NOTE_AGE,        /* the newest segment got its first record at `opened_ms`, and none after `wall_ms` */
 };
 
 struct note {
     enum note_kind kind;
     union { /* 48 bits */
-        uint64_t offset, session_ms, generation;
+        uint64_t offset, session_ms, generation, opened_ms;
     };
     union {
         uint64_t bytes, commit_term, id;
@@ -67,7 +68,8 @@ struct partition {
     uint64_t term_offset;   /* 1 + the first offset in it; 0: it has no note yet */
     uint64_t segment_bytes; /* 1 + the bytes before the newest segment; 0: there is none */
     int64_t opened_ms;      /* when the first record of that segment entered; -1: it is empty */
-    int64_t newest_ms;      /* ... the last record. A new leader takes its own beginning for both */
+    int64_t newest_ms;      /* ... the last record. A new leader takes both from NOTE_AGE */
+    int64_t noted_ms;       /* records that enter before this time need no new NOTE_AGE */
     int64_t checked_ms;     /* retention removes the segments that were due at this time; -1: no check is under way */
     uint64_t read[GROUPS_MAX]; /* by group: its commit, as its member reports it */
     uint32_t allowance; /* folded entries that may leave now: two for each new record, so that none come in bursts */
@@ -114,8 +116,8 @@ struct topic {
         struct group group;
     };
 };
-static_assert(sizeof(struct partition) == 200 && sizeof(struct group) == 40 && sizeof(struct group_member) == 64 &&
-                  sizeof(struct topic) == 296,
+static_assert(sizeof(struct partition) == 208 && sizeof(struct group) == 40 && sizeof(struct group_member) == 64 &&
+                  sizeof(struct topic) == 304,
               "no padding in stored structs");
 
 /* Only for a queue that `keeps`. */
