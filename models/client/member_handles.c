@@ -51,16 +51,18 @@ bool handle_close(struct step *step, struct handle *handle)
     return was_up;
 }
 
-/* Brokers that it has never tried come first (rd_kafka_connect_any). */
+/* Of the brokers that it does not need, those that it has never tried come first (rd_kafka_connect_any). */
 static void handles_try_any(struct step *step)
 {
     struct survey *survey = survey_of(step->client);
     uint32_t idle = 0, untried = 0;
     for (uint32_t node = 0; node < member_config(step->client)->brokers; node++) {
         const struct handle *handle = handle_at(step->client, node);
-        idle |= (uint32_t)(handle->state == HANDLE_IDLE) << node;
-        untried |= (uint32_t)(handle->state == HANDLE_IDLE && handle->serial == 0) << node;
+        idle |= (uint32_t)(handle->state == HANDLE_IDLE && handle->owes == 0) << node;
+        untried |= (uint32_t)(handle->serial == 0) << node;
     }
+    idle &= ~(uint32_t)survey->needed;
+    untried &= idle;
     if (idle == 0 || step->in->now_ns - survey->tried_ns < NS_PER_S)
         return;
     struct handle *handle = handle_drawn(step, untried != 0 ? untried : idle);

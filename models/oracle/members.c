@@ -145,7 +145,7 @@ static void partition_taken(const struct reading *reading)
     share->position = seen->value;
 }
 
-/* With a stable history, only retention moves a member. */
+/* With a stable history, only retention moves a member, or a deposed leader that it does not recognise. */
 static void offset_reset(const struct reading *reading)
 {
     const struct observation *seen = reading->judgement->seen;
@@ -153,6 +153,10 @@ static void offset_reset(const struct reading *reading)
     bool forwards = seen->value > seen->position;
     bool excused = seen->flags == SEEK_REMOVED && seen->position < view->start && forwards &&
                    (seen->value <= view->start || reading->config->resets_to_latest);
+    if (seen->flags == SEEK_BEYOND && !reading->config->detects_truncation && view->term > 1) {
+        excused = reading->config->resets_to_latest || seen->value <= view->start;
+        reading->share->committed = seen->value < reading->share->committed ? seen->value : reading->share->committed;
+    }
     reading_judge(
         reading, forwards ? PROPERTY_DELIVERED : PROPERTY_REDELIVERY_CAUSE, excused,
         MISMATCH(OFFSET, reading->actor, seen->position > view->start ? seen->position : view->start, seen->value));
