@@ -98,7 +98,7 @@ enum fetch_flag {
     FETCH_DETECTS = FRAME_REQUEUE, /* ... `detects_truncation` */
 };
 
-/* A flag of HEARTBEAT and COMMIT. Their answers wait for all earlier notes, and become a MOVED if that takes too long. */
+/* A flag of HEARTBEAT and COMMIT. Their answers wait for all earlier notes, or become a MOVED after a time-out. */
 #define GROUP_IN_ORDER FRAME_FIRST
 
 enum find_kind {
