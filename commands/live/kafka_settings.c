@@ -31,9 +31,7 @@ char *kafka_producer_settings(const struct scenario *scenario, const struct scen
     uint32_t in_flight = idempotent ? IN_FLIGHT_IDEMPOTENT : IN_FLIGHT_MAX;
     int64_t request_ms = producer->retry_timeout_ns > 0 ? whole_ms(producer->retry_timeout_ns) : REQUEST_TIMEOUT_MS;
     GString *settings = g_string_new(NULL);
-    /* The simulated producer tries one broker after the other. librdkafka need not give one up to try the next. */
-    connection_add(settings, producer->retry_timeout_ns,
-                   producer->connect_timeout_ns == NS_PER_S ? 30 * NS_PER_S : producer->connect_timeout_ns);
+    connection_add(settings, producer->retry_timeout_ns, producer->connect_timeout_ns);
     number_add(settings, "acks", acks[scenario_acks(scenario, producer)]);
     number_add(settings, "enable.idempotence", idempotent);
     number_add(settings, "retries", producer->attempts_max > 0 ? producer->attempts_max - 1 : INT32_MAX);

@@ -7,12 +7,14 @@
 #include "commands/live/machine.h"
 #include "commands/live/schedule.h"
 #include "commands/live/tally.h"
+#include "models/base/draw.h"
 
 #define TICK_NS (5 * NS_PER_MS)
 #define PATIENCE_S 180 /* for each step outside of the scenario's time */
 #define RETRY_US (100 * G_TIME_SPAN_MILLISECOND)
-#define CALM_NS NS_PER_S       /* without an event, before the drain ends early */
-#define DELAY_MIN_NS NS_PER_MS /* a scenario with less latency means a local network */
+#define CALM_NS NS_PER_S         /* without an event, before the drain ends early */
+#define PHASES_NS (6 * NS_PER_S) /* Kafka's heartbeats come every 2 and 3 s, and its commits every 5 s */
+#define DELAY_MIN_NS NS_PER_MS   /* a scenario with less latency means a local network */
 
 struct run {
     struct cluster cluster;
@@ -56,6 +58,17 @@ static bool clients_await(struct run *run)
     return true;
 }
 
+/* The timers of brokers and clients run from their start on. Without this wait, a fault at a given time would meet the
+ * same phase of them in each run. */
+static bool phase_await(struct run *run)
+{
+    uint64_t bits = draw_keyed(run->cluster.plan->seed, DRAW_FAULT, g_str_hash(run->cluster.scenario->name), 0);
+    for (int64_t until_ns = live_clock_ns() + (int64_t)draw_below(bits, PHASES_NS); live_clock_ns() < until_ns;)
+        if (!run_has_patience(run, until_ns))
+            return false;
+    return true;
+}
+
 static bool run_boot(struct run *run)
 {
     struct cluster *cluster = &run->cluster;
@@ -72,7 +85,7 @@ static bool run_boot(struct run *run)
     for (int64_t since_ns = live_clock_ns();;) {
         g_autofree char *problem = cluster->plan->broker->declare(cluster);
         if (problem == NULL)
-            return !log->by_library || clients_await(run);
+            return !log->by_library || (clients_await(run) && phase_await(run));
         if (!run_has_patience(run, since_ns))
             return live_fail(log, "cannot declare the queues: %s", problem);
     }

@@ -56,6 +56,12 @@ static const char *const key_notes[] = {"cluster.boot-time",
                                         LIVE_OF_BROKER,
                                         "cluster.controller-failover",
                                         LIVE_OF_BROKER,
+                                        "cluster.handover-lag",
+                                        LIVE_OF_BROKER,
+                                        "producers.*.retry.lookup",
+                                        OF_LIBRARY,
+                                        "producers.*.retry.reconnect",
+                                        OF_LIBRARY,
                                         "producers.*.retry.check",
                                         "the real client has its own timers",
                                         "cluster.serial-requests",
@@ -355,7 +361,7 @@ GPtrArray *live_notes(const struct live_plan *plan)
         scenario->client_detector.timeout_ns != live_heartbeat_s(scenario) * NS_PER_S)
         live_line_add(lines, "cluster.client-detector.timeout is rounded to %d s", live_heartbeat_s(scenario));
     for (uint32_t i = 0; i < plan->shape->client_count; i++)
-        if (plan->shape->client[i].balanced)
+        if (plan->shape->client[i].balanced == GUIDE_BALANCER)
             live_line_add(lines, "not applied: cluster.balancer (its clients try the nodes in turn)");
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         fault_note(plan, &scenario->faults[i], lines);

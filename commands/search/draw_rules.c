@@ -257,6 +257,7 @@ static const struct {
     {IN_CLUSTER, "stop-keeps-session", has_no_fencing, NULL},
     {IN_CLUSTER, "session-checks", has_no_fencing, NULL},
     {IN_CLUSTER, "controller-failover", has_no_fencing, NULL},
+    {IN_CLUSTER, "handover-lag", has_no_fencing, NULL},
     {IN_CLUSTER, "controllers", has_no_fencing, NULL},
     {IN_PRODUCER, "idempotent", has_no_passive_queue, NULL},
     {IN_PRODUCER, "messages", is_closed_loop, "<messages>"},

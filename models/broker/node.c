@@ -320,6 +320,7 @@ void broker_init(struct node *node, const struct broker_config *config, uint64_t
         peers->nodes = broker->peer_slots < config->connections ? config->nodes : 0;
         peers->first_slot = broker->peer_slots;
         peers->controllers = config->controllers;
+        peers->gets_sessions = config->gets_sessions;
     }
     log_configure(&node->log, config);
     sizes_configure(broker, config, block_bytes);

@@ -77,6 +77,13 @@ enum client_order {
     ORDER_RANDOM, /* any, and the others follow in a random order, too */
 };
 
+/* Who chooses the node, by the value of TIMER_RECONNECT. */
+enum client_guide {
+    GUIDE_NONE,
+    GUIDE_BALANCER, /* but the client follows hints */
+    GUIDE_METADATA, /* the host asks the nodes for the leader */
+};
+
 /* `value` of TIMER_SERVICE if the answer to this message would get lost. The consumer then sends none. */
 #define SERVICE_LOSES_ACK 1
 
@@ -134,7 +141,7 @@ struct client_config {
     };
     uint64_t addresses;     /* the nodes that it knows, in the order to try; see client_address() */
     uint8_t address_count;  /* 0: it knows all nodes */
-    uint8_t balanced;       /* it connects through a load balancer */
+    uint8_t balanced;       /* enum client_guide */
     uint8_t wait;           /* enum client_wait */
     uint8_t after_disconnect; /* consumer: enum after_disconnect */
     uint8_t shares_thread;    /* consumer: during a task it does not connect, and its host sends no heartbeats */
@@ -158,6 +165,13 @@ struct client_config {
     uint8_t looks_up;      /* it sends FRAME_LOOKUP before its first publish on a connection */
     struct member_config member; /* consumer of a topic (member.h) */
 };
+
+/* librdkafka begins a new epoch when a message has passed its deadline (rdkafka_broker.c:
+ * rd_kafka_toppar_producer_serve), and no node recognises the messages that it then sends again. */
+static inline bool client_renews_epoch(const struct client_config *config)
+{
+    return (config->publish_flags & FRAME_IDEMPOTENT) != 0 && config->check_ms != 0 && config->deadline_ns != 0;
+}
 
 static inline bool client_is_member(const struct client_config *config)
 {

@@ -124,6 +124,7 @@ struct client {
     uint64_t attempted;     /* number of messages attempted so far */
     uint64_t deadline_mark; /* last message that was due when the deadline timer was armed */
     uint64_t expired;       /* messages up to this one are too old to be sent */
+    int64_t renewed_ns;     /* client_renews_epoch(): messages that came due before are not idempotent any more */
     struct outgoing_ref first, last;
     struct outgoing_ref review; /* copies from here on may be finished, because a link was lost */
     uint32_t wanted;            /* closed loop: number of messages to attempt now */
@@ -140,7 +141,7 @@ static_assert(sizeof(struct outgoing_copy) == 32, "no padding in stored structs"
 static_assert(sizeof(struct held) == 48, "no padding in stored structs");
 static_assert(sizeof(struct link) == 64, "no padding in stored structs");
 static_assert(sizeof(struct client_config) == 192, "no padding in stored structs");
-static_assert(sizeof(struct client) == 48 + 192 + 16 + 24 + 28 + 12 + 40, "no padding in stored structs");
+static_assert(sizeof(struct client) == 48 + 192 + 16 + 32 + 28 + 12 + 40, "no padding in stored structs");
 static_assert(CLIENT_TIMERS <= TIMERS_MAX, "a timer of each kind per link");
 
 #define UNITS_OF(type) ((uint32_t)(sizeof(type) / UNIT_BYTES))

@@ -205,7 +205,7 @@ void connect_redirected(struct step *step, uint32_t index, const struct frame *f
     struct client *client = step->client;
     struct link *link = link_at(client, index);
     CHECK(frame->hint <= client->config.nodes);
-    if (client->config.replicas == 0)
+    if (client->config.replicas == 0 && client->config.balanced != GUIDE_METADATA)
         link->hint = (uint8_t)frame->hint;
     if (frame->tag != 0 && client->config.kind == CLIENT_PRODUCER)
         producer_redirected(step, index, frame->tag);

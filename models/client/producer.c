@@ -380,8 +380,11 @@ static bool producer_has_expired(const struct client *client)
 static void producer_work_expired(struct step *step)
 {
     struct client *client = step->client;
-    for (struct outgoing_ref ref; step->work > 0 && (ref = producer_expired(client)).at != 0; step->work--)
+    for (struct outgoing_ref ref; step->work > 0 && (ref = producer_expired(client)).at != 0; step->work--) {
         producer_give_up_copy(step, ref);
+        if (client_renews_epoch(&client->config))
+            client->renewed_ns = step->in->now_ns;
+    }
 }
 
 /* ---- the connection ---- */
@@ -473,13 +476,15 @@ static void producer_send(struct step *step, uint32_t index, bool batched)
         return;
     }
     struct message message = producer_message(client, copy);
+    bool renewed = client->renewed_ns != 0 && copy->publish[1].sent_ns < client->renewed_ns;
+    uint32_t omitted = (batched ? 0U : FRAME_BATCHED) | (renewed ? FRAME_IDEMPOTENT : 0U);
     copy->attempts++;
     copy->returned = 0;
     copy->publish[index] =
         (struct publish){.tag = client->config.confirms ? link->next_tag++ : 0, .sent_ns = step->in->now_ns};
     client_send(step, link,
                 &(struct frame){.kind = FRAME_PUBLISH,
-                                .flags = (uint8_t)(client->config.publish_flags & ~(batched ? 0 : FRAME_BATCHED)),
+                                .flags = (uint8_t)(client->config.publish_flags & ~omitted),
                                 .queue = message.route,
                                 .count = producer_gap(client, copy),
                                 .tag = copy->publish[index].tag,

@@ -535,6 +535,9 @@ enum {
      * value; message: the dead letter, which can be any message. It goes to message.route, or INPUT_ADDRESSED.
      * FRAME_NEGATIVE: a queue was left out because of a cycle */
     INPUT_DEAD_LETTER,
+    /* To a controller, with broker_config.gets_sessions. value: a bit per broker that is fenced, and NODES_MAX bits
+     * higher, a bit per broker whose present process has not registered */
+    INPUT_SESSIONS,
 };
 enum input_flag {
     INPUT_PEER_NODE = 1,

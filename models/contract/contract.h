@@ -156,6 +156,7 @@ struct broker_config {
     uint8_t first_publish_blocks; /* later publishes of a connection wait for the answer to its first forwarded one */
     uint8_t serial_requests;      /* ... and to the request before them, see models/broker/alarm.c */
     uint8_t controllers;          /* only so many last nodes elect the leaders of passive queues; 0: all nodes do */
+    uint8_t gets_sessions;        /* with fencing: INPUT_SESSIONS says who is fenced, and the connections do not */
 };
 
 /* The timers of a node. Those marked OUTPUT_TIMEOUT are its time-outs. A model numbers its own timers from
@@ -214,7 +215,8 @@ struct queue_view {
     uint8_t paused;   /* a primary that reaches no majority */
     uint8_t leaves;   /* a primary that hands over its leadership */
     uint8_t crowded;  /* a primary whose log has no room for more uncommitted entries */
-    uint8_t reserved[2];
+    uint8_t named;    /* 1 + the leader that this node would name to a client; 0: none */
+    uint8_t reserved;
     uint64_t pending;  /* records that the log needs besides messages and views, such as uncommitted entries */
     uint64_t consumers; /* at the leader */
     uint64_t stored, committed; /* Raft groups: the last entry that this replica can vouch for, and its commit index */

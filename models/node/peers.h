@@ -27,9 +27,9 @@ struct peers {
     uint16_t first_slot; /* a connection to node n has slot first_slot + 2 * n, or the next one */
     uint8_t connecting;  /* BROKER_TIMER_CONNECT is armed */
     uint8_t attempting;  /* BROKER_TIMER_ATTEMPT is armed */
-    uint8_t controllers; /* this member and the next two are free for the model */
-    uint8_t lag_armed, sessions_armed;
-    uint8_t reserved[5];
+    uint8_t controllers; /* this member and the next five are free for the model */
+    uint8_t lag_armed, sessions_armed, gets_sessions;
+    uint16_t fenced, unregistered;
     struct peer peer[]; /* by number */
 };
 static_assert(sizeof(struct peers) == 16, "no padding in stored structs");

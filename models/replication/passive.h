@@ -270,7 +270,8 @@ struct extension {
         uint16_t missed, unmet; /* see struct passive_sessions */
     } said[NODES_MAX];          /* by controller, including this node */
     uint16_t untold;            /* bit per node that must get SESSIONS */
-    uint8_t stops;              /* the node will stop, and has an fsync before each acknowledgement */
+    uint8_t stops : 1;          /* the node will stop, and has an fsync before each acknowledgement */
+    uint8_t keeps : 7;          /* fencing_keeps_leader() at the last review */
     uint8_t flushed;            /* the last VIEW record has RECORD_FLUSHED */
     /* passive_producers.c */
     uint16_t remembered;   /* the most producers */
@@ -366,6 +367,11 @@ static inline uint16_t nodes_present(const struct node *node)
     return (uint16_t)((node->open & ~(uint32_t)node->suspected) | 1U << node->node);
 }
 
+static inline bool node_gets_sessions(const struct node *node)
+{
+    return node->clustered && peers_at(node)->gets_sessions;
+}
+
 /* The nodes whose votes and records count. */
 static inline uint32_t nodes_controlling(const struct node *node)
 {
@@ -430,11 +436,14 @@ void fencing_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_ev
 void fencing_heard(struct node *node, uint16_t queue, uint16_t peer, const struct passive_sessions *sessions);
 /* False: the node needs no SESSIONS. */
 bool fencing_tell(struct node *node, uint16_t queue, uint16_t peer, struct passive_sessions *ret_sessions);
+void fencing_count(struct node *node, uint16_t queue);                     /* the sessions may have changed */
 void fencing_timer(struct node *node, uint16_t queue);                     /* BROKER_TIMER_SESSIONS */
 void fencing_follow(struct node *node, uint16_t queue, uint64_t complete); /* with the leader's last operation */
 void fencing_stop(struct node *node, uint16_t queue);                      /* the node will stop */
 void fencing_review(struct step *step, uint16_t queue);
 uint32_t fencing_awaiting(const struct node *node, uint16_t queue); /* controllers that wait for the last leader */
+bool fencing_keeps_leader(const struct node *node, uint16_t queue);  /* this controller does, though it misses it */
+uint32_t fencing_barred(const struct node *node, const struct replica *replica); /* they cannot lead for now */
 bool fencing_admits(const struct node *node, uint16_t queue, uint16_t peer); /* most controllers hear it */
 uint32_t fencing_electable(const struct node *node, const struct replica *replica);
 uint16_t fencing_preferred(const struct replica *replica, uint32_t nodes); /* NODES_MAX: `nodes` is empty */

@@ -120,12 +120,13 @@ static void history_restart(struct node *node, uint16_t queue)
     history_reset(node, queue, (struct position){.term = replica->term, .index = index > place ? index : place});
 }
 
-/* The nodes that may stay in the in-sync set when a candidate wins. */
-static uint32_t voters_in_sync(const struct replica *replica)
+/* The nodes that may stay in the in-sync set when a candidate wins. Kafka's controller removes only fenced ones. */
+static uint32_t voters_in_sync(const struct node *node, const struct replica *replica)
 {
     const struct candidate_state *votes = as_candidate(replica);
     if (replica->settings.fences)
-        return votes->with_data & ~(uint32_t)(replica->fenced | replica->doubted);
+        return (votes->with_data | (node_gets_sessions(node) ? ~(uint32_t)votes->granted : 0)) &
+               ~(uint32_t)(replica->fenced | replica->doubted);
     return replica->settings.confirm_after == CONFIRM_AFTER_ONE ? votes->as_complete : votes->with_data;
 }
 
@@ -326,7 +327,7 @@ void elect_count(struct step *step, uint16_t queue)
         remotes_notify(node, queue, NOTICE_VOTE_REQUEST);
     }
     if (elect_wins(node, queue))
-        elected(step, queue, voters_in_sync(replica));
+        elected(step, queue, voters_in_sync(node, replica));
 }
 
 void elect_finish(struct step *step, uint16_t queue)

@@ -7,8 +7,13 @@
  * which a majority elects; here the majority decides directly. After its boot, a controller gives each node a whole
  * session to connect (ClusterControlManager.java: activate).
  *
- * A leader does not know that it is fenced, so it serves until it hears of a newer term. An election compares no
- * histories: the first replica in the order of preference wins (PartitionChangeBuilder.java: electAnyLeader).
+ * A host with a clock can keep the sessions itself (INPUT_SESSIONS, sim/run/sessions.c). The controllers then pass on
+ * its verdicts, and a lost connection ends no session. A restarted node votes and follows at once, but leads only when
+ * it has registered. Until then its last process keeps its leaderships, unless it is fenced.
+ *
+ * A leader that is cut off does not know that it is fenced, so it serves until it hears of a newer term. An election
+ * compares no histories: the first replica in the order of preference wins (PartitionChangeBuilder.java:
+ * electAnyLeader).
  *
  * That is safe only if each candidate has all that it has acknowledged. Without an fsync before the acknowledgement, a
  * crash can break this. So a replica is doubted after each boot, unless it has stopped in good order, until it has
@@ -61,12 +66,16 @@ static uint16_t nodes_fenced(const struct node *node, const struct extension *ex
     return (uint16_t)fenced;
 }
 
-static void sessions_count(struct node *node, uint16_t queue)
+void fencing_count(struct node *node, uint16_t queue)
 {
     struct replica *replica = replica_at(node, queue);
     struct extension *extension = extension_at(node, queue);
     uint16_t unmet = extension->said[node->node].unmet & (uint16_t)~node->open;
     uint16_t missed = (uint16_t)(((1U << node->nodes) - 1) & ~(uint32_t)(nodes_present(node) | unmet));
+    if (node_gets_sessions(node)) {
+        missed = peers_at(node)->fenced;
+        unmet = peers_at(node)->unregistered;
+    }
     if (is_controller(node, node->node) && replica->booted &&
         (missed != extension->said[node->node].missed || unmet != extension->said[node->node].unmet)) {
         extension->said[node->node].missed = missed;
@@ -93,7 +102,7 @@ void fencing_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_ev
         extension->untold &= (uint16_t)~node_bit(peer);
         replica_at(node, queue)->doubted &= (uint16_t)~node_bit(peer);
     }
-    sessions_count(node, queue);
+    fencing_count(node, queue);
 }
 
 void fencing_heard(struct node *node, uint16_t queue, uint16_t peer, const struct passive_sessions *sessions)
@@ -103,7 +112,7 @@ void fencing_heard(struct node *node, uint16_t queue, uint16_t peer, const struc
     extension->said[peer].missed = sessions->missed;
     extension->said[peer].unmet = sessions->unmet;
     replica->doubted = (uint16_t)((replica->doubted & ~node_bit(peer)) | sessions->doubted << peer);
-    sessions_count(node, queue);
+    fencing_count(node, queue);
     lead_note_caught_up(node, queue, peer);
 }
 
@@ -132,14 +141,14 @@ bool fencing_admits(const struct node *node, uint16_t queue, uint16_t peer)
 void fencing_timer(struct node *node, uint16_t queue)
 {
     extension_at(node, queue)->said[node->node].unmet = 0;
-    sessions_count(node, queue);
+    fencing_count(node, queue);
 }
 
 /* All queues of a node meet the same nodes, so they share the timer. */
 static void sessions_arm(struct step *step, const struct extension *extension)
 {
     uint8_t *armed = &peers_at(step->node)->sessions_armed;
-    bool wanted = extension->said[step->node->node].unmet != 0;
+    bool wanted = extension->said[step->node->node].unmet != 0 && !node_gets_sessions(step->node);
     if (wanted == *armed)
         return;
     struct broker_output *output = step_output(step, wanted ? OUTPUT_ARM : OUTPUT_CANCEL);
@@ -164,7 +173,9 @@ void fencing_boot(struct step *step, uint16_t queue)
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
     struct extension *extension = extension_at(node, queue);
-    if (is_controller(node, node->node))
+    if (node_gets_sessions(node))
+        fencing_count(node, queue);
+    else if (is_controller(node, node->node))
         extension->said[node->node].unmet = (uint16_t)(((1U << node->nodes) - 1) & ~(uint32_t)nodes_present(node));
     if (replica->is_new || !(replica->settings.replicas >> node->node & 1))
         return;
@@ -213,12 +224,40 @@ void fencing_stop(struct node *node, uint16_t queue)
     replica_changed(node, queue);
 }
 
+static uint32_t nodes_unregistered(const struct node *node, const struct replica *replica)
+{
+    const struct extension *extension = (const struct extension *)&replica->remote[node->nodes];
+    uint32_t unregistered = 0;
+    for (uint16_t controller = 0; controller < node->nodes; controller++)
+        unregistered |= extension->said[controller].unmet;
+    return unregistered;
+}
+
+/* A leader waits for no follower whose fetches came from an earlier process (Partition.scala: isReplicaIsrEligible). */
+static void verdicts_review(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    struct replica *replica = replica_at(node, queue);
+    if (role_leads(replica) && (replica->fenced >> node->node & 1))
+        role_step_down(step, queue);
+    for (uint32_t left = nodes_unregistered(node, replica); left != 0; left &= left - 1)
+        replica->remote[__builtin_ctz(left)].flags &= (uint8_t)~REMOTE_RECENT;
+    if (extension_at(node, queue)->keeps == fencing_keeps_leader(node, queue))
+        return;
+    extension_at(node, queue)->keeps ^= 1;
+    for (uint16_t peer = 0; peer < node->nodes && !role_leads(replica); peer++)
+        if (!replica_follows(replica, peer))
+            remote_notify(node, queue, peer, NOTICE_JOIN);
+}
+
 void fencing_review(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct replica *replica = replica_at(node, queue);
     struct extension *extension = extension_at(node, queue);
     sessions_arm(step, extension);
+    if (node_gets_sessions(node))
+        verdicts_review(step, queue);
     if ((replica->doubted >> node->node & 1) && doubt_is_over(replica, extension)) {
         replica->doubted &= (uint16_t)~node_bit(node->node);
         extension->complete_at = 0;
@@ -233,9 +272,27 @@ void fencing_review(struct step *step, uint16_t queue)
 
 /* ---- elections ---- */
 
+/* Only the leader itself can tell that it does not lead any more. */
+bool fencing_keeps_leader(const struct node *node, uint16_t queue)
+{
+    const struct replica *replica = replica_at(node, queue);
+    uint16_t leader = replica->view.leader;
+    if (!node_gets_sessions(node) || !is_controller(node, node->node) || (peers_at(node)->fenced >> leader & 1))
+        return false;
+    return (peers_at(node)->unregistered >> leader & 1) ||
+           (leader != node->node && !(replica->remote[leader].flags & REMOTE_HEARD));
+}
+
+uint32_t fencing_barred(const struct node *node, const struct replica *replica)
+{
+    return node_gets_sessions(node) ? replica->fenced | nodes_unregistered(node, replica) : 0;
+}
+
 uint32_t fencing_awaiting(const struct node *node, uint16_t queue)
 {
     uint32_t awaiting = 0, leader = replica_at(node, queue)->view.leader;
+    if (node_gets_sessions(node)) /* the others say it in their JOIN */
+        return (uint32_t)fencing_keeps_leader(node, queue) << node->node;
     for (uint16_t controller = 0; controller < node->nodes; controller++)
         awaiting |= (extension_at(node, queue)->said[controller].unmet >> leader & 1U) << controller;
     return awaiting;
@@ -245,9 +302,10 @@ uint32_t fencing_electable(const struct node *node, const struct replica *replic
 {
     uint32_t members = replica->view.in_sync | replica->view.eligible;
     uint32_t complete = members & ~(uint32_t)replica->doubted;
-    if (replica->settings.unclean && (complete & ~(uint32_t)replica->fenced) == 0)
-        return replica->settings.replicas;
-    return complete != 0 || (members & ~(uint32_t)nodes_present(node)) != 0 ? complete : members;
+    uint32_t barred = fencing_barred(node, replica), away = barred | ~(uint32_t)nodes_present(node);
+    if (replica->settings.unclean && (complete & ~(replica->fenced | barred)) == 0)
+        return replica->settings.replicas & ~barred;
+    return (complete != 0 || (members & away) != 0 ? complete : members) & ~barred;
 }
 
 uint16_t fencing_preferred(const struct replica *replica, uint32_t nodes)

@@ -104,7 +104,8 @@ static struct passive_join join_compose(const struct node *node, uint16_t queue,
 {
     const struct replica *replica = replica_at(node, queue);
     /* Only the leader itself does not learn that it is suspected. */
-    bool follows = replica_follows(replica, peer) || replica_trusts_leader(node, replica);
+    bool follows = replica_follows(replica, peer) || replica_trusts_leader(node, replica) ||
+                   (replica->settings.fences && peer != replica->view.leader && fencing_keeps_leader(node, queue));
     bool has_bytes = queue_at(node, queue)->keeps && replica_follows(replica, peer);
     return (struct passive_join){.sender = replica_report(replica),
                                  .last_place = replica_last_place(node, queue),

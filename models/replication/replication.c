@@ -206,14 +206,32 @@ void replication_views_synced(struct node *node, uint64_t position)
             replica_synced(node, queue, position);
 }
 
+/* With INPUT_SESSIONS, the controllers fence a node that stops. A partition without replicas then has no leader. */
 void replication_hand_over(struct node *node)
 {
     for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++) {
-        if (leadership_at(node, queue)->mode == MODE_PASSIVE && replica_at(node, queue)->settings.fences)
+        const struct leadership *leadership = leadership_at(node, queue);
+        bool fences = leadership->mode == MODE_PASSIVE && replica_at(node, queue)->settings.fences;
+        if (fences)
             fencing_stop(node, queue);
-        if (leadership_at(node, queue)->stage != LEAD_NONE && mode_of(node, queue)->hand_over != NULL)
+        if (leadership->stage == LEAD_NONE || (fences && node_gets_sessions(node)))
+            continue;
+        if (mode_of(node, queue)->hand_over != NULL)
             mode_of(node, queue)->hand_over(node, queue);
+        else if (queue_at(node, queue)->keeps && node_gets_sessions(node))
+            leadership_set(node, queue, LEAD_NONE, 0, 0);
     }
+}
+
+void replication_sessions(struct node *node, uint16_t fenced, uint16_t unregistered)
+{
+    if (!node_gets_sessions(node))
+        return;
+    peers_at(node)->fenced = fenced;
+    peers_at(node)->unregistered = unregistered;
+    for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++)
+        if (leadership_at(node, queue)->mode == MODE_PASSIVE && replica_at(node, queue)->settings.fences)
+            fencing_count(node, queue);
 }
 
 /* ---- work ---- */
@@ -334,8 +352,11 @@ bool replication_is_current(const struct node *node, uint16_t queue)
 struct queue_view replication_view(const struct node *node, uint16_t queue)
 {
     struct queue_view view = {.ready = queue_at(node, queue)->ready, .unacknowledged = queue_at(node, queue)->unacked};
-    if (queue_exists(node, queue))
-        mode_of(node, queue)->view(node, queue, &view);
+    if (!queue_exists(node, queue))
+        return view;
+    view.named =
+        (uint8_t)(leadership_at(node, queue)->stage != LEAD_NONE ? 1 + node->node : replication_hint(node, queue));
+    mode_of(node, queue)->view(node, queue, &view);
     return view;
 }
 

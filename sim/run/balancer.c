@@ -7,7 +7,8 @@ enum check_phase { CHECK_BEGINS, CHECK_TIMES_OUT };
 
 static bool is_behind(const struct simulator *sim, uint32_t actor)
 {
-    return !shape_is_node(sim->shape, actor) && sim->shape->client[actor - sim->shape->node_count].balanced;
+    return !shape_is_node(sim->shape, actor) &&
+           sim->shape->client[actor - sim->shape->node_count].balanced == GUIDE_BALANCER;
 }
 
 static void check_schedule(struct simulator *sim, uint32_t node, enum check_phase phase, int64_t after_ns)

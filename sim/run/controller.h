@@ -4,11 +4,15 @@
 
 #include "sim/run/simulator_state.h"
 
+uint32_t controllers_all(const struct simulator *sim);
+/* Whether both nodes run, and packets pass between them. */
+bool nodes_talk(const struct simulator *sim, uint32_t one, uint32_t other);
+uint64_t controller_draw(struct simulator *sim, uint64_t below);
+int64_t controller_draw_ns(struct simulator *sim, const int64_t range_ns[2]);
+
 void controller_init(struct simulator *sim);
 void controller_review(struct simulator *sim); /* a fault has begun or ended, or a node has booted */
 void controller_crashed(struct simulator *sim, uint32_t node, bool resigns); /* any node, which is `absent` by now */
-/* When the controller at this end closes the connection, if its detector suspects the peer from `suspects_ns` on. For
- * any other end, that is `suspects_ns`. */
-int64_t controller_verdict_ns(const struct simulator *sim, uint32_t connection, unsigned end, int64_t suspects_ns);
+uint32_t controller_active(const struct simulator *sim);                     /* NODES_MAX: none is now */
 
 #endif

@@ -12,15 +12,15 @@
 #include "models/base/intmath.h"
 #include "models/base/units.h"
 #include "sim/run/clocks.h"
-#include "sim/run/controller.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/faults.h"
-#include "sim/run/fencing.h"
 #include "sim/run/minority.h"
+#include "sim/run/sessions.h"
 #include "sim/run/wires.h"
 #include "sim/world/guest.h"
 
 #define PPM INT64_C(1000000)
+#define RESET_NS (200 * NS_PER_MS) /* a node is assumed to send a packet within this time */
 
 static void fault_push(struct simulator *sim, int64_t time_ns, uint32_t fault)
 {
@@ -79,7 +79,8 @@ static void fault_record(struct simulator *sim, enum history_kind kind, const st
         clocks_update(sim, target->actor);
     if (clock != FAULT_CLOCK_JUMPS) /* no recovery waits for a wall clock */
         reviews_disturbed(sim);
-    controller_review(sim);
+    if (sim->shape->keeps_sessions)
+        sessions_disturbed(sim, kind == HISTORY_FAULT_ENDS && target->actor != target->other);
     simulator_record(sim, &(struct history_event){
                               .kind = kind, .fault = target->fault, .actor = target->actor, .value = target->other});
 }
@@ -501,6 +502,6 @@ void fault_restart(struct simulator *sim, uint32_t fault, uint32_t actor)
         if (lane_of(sim, connection, 1)->forgotten)
             continue;
         unsigned peer = 1u - shape_end_of(sim->shape, connection, actor);
-        network_notice_at(sim, connection, peer, fencing_notice_ns(sim, actor, connection), false);
+        network_notice_at(sim, connection, peer, sim->now_ns + RESET_NS, false);
     }
 }

@@ -18,7 +18,7 @@
 #include "models/base/digest.h"
 #include "models/detector/detector.h"
 #include "sim/run/clocks.h"
-#include "sim/run/controller.h"
+#include "sim/run/sessions.h"
 #include "sim/run/watchers.h"
 #include "sim/world/client_setup.h"
 #include "sim/world/suspicion.h"
@@ -300,14 +300,19 @@ static void heartbeat_change_verdict(struct simulator *sim, const struct due *du
     simulator_apply(sim, &(struct action){.kind = (uint8_t)kind, .connection = due->connection, .end = due->end});
 }
 
-/* Whether a controller keeps the session of a silent broker for now. It then checks again. */
+static bool heartbeat_is_of_session(const struct simulator *sim, const struct due *due)
+{
+    return sim->shape->keeps_sessions && shape_joins_nodes(sim->shape, due->connection) && heartbeat_owner(due) == 0;
+}
+
+/* Whether a broker of Kafka keeps a silent connection for now. It then checks again. */
 static bool heartbeat_postpones(struct simulator *sim, const struct due *due)
 {
     struct watcher *watcher = heartbeat_watcher(sim, due);
-    if (!heartbeat_sets_check(sim, due) || watcher->watch.suspects)
+    if (!heartbeat_is_of_session(sim, due) || !heartbeat_sets_check(sim, due) || watcher->watch.suspects)
         return false;
-    int64_t now_ns = heartbeat_now_ns(sim, due), suspects_ns = sim->now_ns - (now_ns - watcher->deadline_ns);
-    int64_t wait_ns = controller_verdict_ns(sim, due->connection, due->end, suspects_ns) - sim->now_ns;
+    int64_t now_ns = heartbeat_now_ns(sim, due);
+    int64_t wait_ns = sessions_patience_ns(sim, due->connection, now_ns - watcher->deadline_ns);
     if (wait_ns > 0)
         watcher->check = heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, ns_later(now_ns, wait_ns));
     return wait_ns > 0;
@@ -341,6 +346,9 @@ static void heartbeat_heard(struct simulator *sim, const struct due *due, uint64
     if (detector_counts_bytes(detector) || !world_end_is_open(sim->world, due->connection, due->end))
         return;
     watcher_hear(heartbeat_watcher(sim, due), detector, number, heartbeat_now_ns(sim, due));
+    if (heartbeat_is_of_session(sim, due))
+        sessions_heard(sim, due->actor, shape_actor_at(sim->shape, due->connection, 1U - due->end),
+                       clocks_due_ns(sim, due->actor, heartbeat_watcher(sim, due)->deadline_ns));
     if (heartbeat_sets_check(sim, due))
         heartbeat_await(sim, due);
 }

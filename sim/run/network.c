@@ -20,7 +20,6 @@
 #include "models/base/inlining.h"
 #include "models/base/units.h"
 #include "sim/run/clocks.h"
-#include "sim/run/fencing.h"
 #include "sim/world/client_setup.h"
 
 #define PPM 1000000u
@@ -314,8 +313,6 @@ void network_arrive(struct simulator *sim, const struct due *due)
     bool provokes_reset = lane->forgotten && due->generation == sim->generations[due->connection];
     if ((!provokes_reset && due_is_void(sim, due)) || network_holds_up(sim, due))
         return;
-    if (due->argument == ACTION_ACCEPT && sim->scenario->controllers != 0 && fencing_delays(sim, due))
-        return;
     lane_heard(sim, lane, due->actor);
     lane->ended |= due->argument == ACTION_NOTICE && notice_is_real(sim, due);
     struct due next = *due;
@@ -370,6 +367,13 @@ void network_retransmit(struct simulator *sim, const struct due *due)
         network_try_again(sim, due);
     else
         network_release(sim, due);
+}
+
+void network_delay(struct simulator *sim, uint32_t connection, unsigned end, int64_t ns)
+{
+    struct lane *lane = lane_of(sim, connection, end);
+    if (sim->lossy_lanes == NULL && lane->last_due_ns < ns_later(sim->now_ns, ns))
+        lane->last_due_ns = ns_later(sim->now_ns, ns);
 }
 
 void network_closed(struct simulator *sim, uint32_t connection)

@@ -3,8 +3,8 @@
 #include "models/base/inlining.h"
 #include "models/base/intmath.h"
 #include "models/base/units.h"
-#include "sim/run/fencing.h"
 #include "sim/run/clocks.h"
+#include "sim/run/sessions.h"
 
 /* ---- arrivals of messages, and service times of consumers ---- */
 
@@ -155,6 +155,8 @@ static int64_t timer_length(struct simulator *sim, const struct pending *pending
 {
     if (pending->min_ns >= pending->max_ns)
         return pending->min_ns > 0 ? pending->min_ns : 0;
+    if (pending->timer == BROKER_TIMER_LAG && sim->shape->keeps_sessions && shape_is_node(sim->shape, pending->actor))
+        return sessions_lag_check_ns(sim, pending->actor, pending->max_ns);
     uint64_t bits = host_slot_draw(sim, pending->actor, DRAW_TIMER);
     return pending->min_ns + (int64_t)draw_below(bits, (uint64_t)(pending->max_ns - pending->min_ns) + 1);
 }
@@ -222,17 +224,16 @@ NOT_INLINED
 static void pending_notice(struct simulator *sim, const struct pending *pending)
 {
     uint32_t peer = shape_actor_at(sim->shape, pending->connection, 1u - pending->end);
-    bool of_node = shape_is_node(sim->shape, shape_actor_at(sim->shape, pending->connection, pending->end));
-    int64_t linger_ns = fencing_linger_ns(sim, pending->connection, pending->end);
+    uint32_t actor = shape_actor_at(sim->shape, pending->connection, pending->end);
+    bool of_node = shape_is_node(sim->shape, actor);
+    bool ignores = of_node && (!sim->shape->keeps_sessions || actor == sim->sessions.keeper);
     if (sim->host_slots[peer].silent && !of_node) {
         lane_of(sim, pending->connection, 1)->forgotten = 1;
         sim->half_open = true;
         network_send_unacknowledged(sim, pending->connection);
     }
-    if (sim->host_slots[peer].silent || (sim->host_slots[peer].unnoticed && of_node))
+    if (sim->host_slots[peer].silent || (sim->host_slots[peer].unnoticed && ignores))
         network_notice_at(sim, pending->connection, pending->end, sim->now_ns + network_gives_up_ns(), true);
-    else if (linger_ns > 0)
-        network_notice_at(sim, pending->connection, pending->end, sim->now_ns + linger_ns, false);
     else
         network_send(sim, pending->connection, pending->end, ACTION_NOTICE, NULL);
 }
@@ -243,13 +244,14 @@ static void pending_down(struct simulator *sim, const struct pending *pending)
     struct host_slot *host = &sim->host_slots[pending->actor];
     host->generation++;
     station_crashed(sim, pending->actor);
-    if (scenario_fences(sim->scenario) && shape_is_node(sim->shape, pending->actor))
-        fencing_crashed(sim, pending->actor);
+    if (sim->shape->keeps_sessions && shape_is_node(sim->shape, pending->actor))
+        sessions_crashed(sim, pending->actor);
     host->disk_until_ns = sim->now_ns;
     event_queue_cancel(&sim->queue, host->fsync);
     event_queue_cancel(&sim->queue, host->stop);
     host->fsync = host->stop = 0;
     host->stops_by_ns = 0;
+    host->granted = host->restarts = host->stopped = false;
     for (uint32_t timer = 0; timer < TIMERS_MAX; timer++) {
         event_queue_cancel(&sim->queue, host->timer[timer]);
         host->timer[timer] = 0;
@@ -264,7 +266,7 @@ static void pending_serve(struct simulator *sim, const struct pending *pending)
     int64_t takes_ns = variate_at(&sim->scenario->boot_time, host_slot_draw(sim, pending->actor, DRAW_BOOT));
     host->boot = event_queue_push(
         &sim->queue, ns_later(sim->now_ns, takes_ns),
-        &(struct due){.kind = scenario_fences(sim->scenario) ? DUE_REGISTER : DUE_APPLY,
+        &(struct due){.kind = DUE_APPLY,
                       .argument = ACTION_SERVE,
                       .actor = pending->actor,
                       .generation = host->generation});

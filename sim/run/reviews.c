@@ -5,6 +5,7 @@
 #include "models/base/bits.h"
 #include "models/base/check.h"
 #include "sim/run/clocks.h"
+#include "sim/run/metadata.h"
 #include "sim/world/shape_risks.h"
 
 #define REVIEWS_PER_RECOVERY 4
@@ -112,9 +113,11 @@ static bool nodes_are_touched(const struct simulator *sim, uint32_t nodes)
 static bool client_finds(const struct simulator *sim, uint32_t client, uint32_t nodes)
 {
     const struct client_config *config = &sim->shape->client[client - sim->shape->node_count];
-    if (config->balanced)
+    if (config->balanced == GUIDE_BALANCER)
         return sim->balancer.healthy == nodes;
     uint32_t others = config->order == ORDER_NEXT ? 0 : client_known_nodes(config) & ~nodes;
+    if (config->balanced == GUIDE_METADATA) /* any of them can name a former leader */
+        others = ((1U << scenario_brokers(sim->scenario)) - 1) & ~nodes;
     for (uint32_t left = others; left != 0; left &= left - 1)
         if (world_actor_up(sim->world, (uint32_t)__builtin_ctz(left)))
             return false;
@@ -285,6 +288,8 @@ static uint64_t backoff_reviews(const struct simulator *sim)
     for (uint32_t client = 0; client < sim->shape->client_count; client++) {
         const struct client_config *config = &sim->shape->client[client];
         int64_t attempt_ns = ns_later(config->backoff_max_ns, connect_overtime_ns(sim, config));
+        if (config->balanced == GUIDE_METADATA)
+            attempt_ns = ns_later(attempt_ns, metadata_slowest_ns(sim, sim->shape->node_count + client));
         if (config->kind == CLIENT_PRODUCER && attempt_ns > longest_ns)
             longest_ns = attempt_ns;
     }

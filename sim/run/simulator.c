@@ -9,9 +9,10 @@
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
 #include "sim/run/consumer_election.h"
-#include "sim/run/controller.h"
-#include "sim/run/fencing.h"
+#include "sim/run/metadata.h"
 #include "sim/run/minority.h"
+#include "sim/run/send_buffer.h"
+#include "sim/run/sessions.h"
 #include "sim/run/simulator_state.h"
 #include "sim/run/verify.h"
 #include "sim/run/watchers.h"
@@ -32,6 +33,7 @@ enum range_array {
     RANGE_LOSSY_LANES,
     RANGE_GENERATIONS,
     RANGE_PROCESSES,
+    RANGE_LOOKUPS,
     RANGE_FAULTS,
     RANGE_ROLES,
     RANGE_ARRIVALS,
@@ -55,6 +57,14 @@ static uint64_t lossy_lanes_count(const struct world_shape *shape)
     return loss_ppm > 0 ? 2 * (uint64_t)shape->connection_count : 0;
 }
 
+static uint64_t lookups_count(const struct world_shape *shape)
+{
+    for (uint32_t actor = shape->node_count; actor < shape->actor_count; actor++)
+        if (metadata_guides(shape, actor))
+            return shape->client_count;
+    return 0;
+}
+
 /* The offset of each array from the struct, in bytes; the last one is the size of the range. */
 static void range_offsets(const struct world_shape *shape, uint64_t ret_offset[RANGE_ARRAYS + 1])
 {
@@ -64,6 +74,7 @@ static void range_offsets(const struct world_shape *shape, uint64_t ret_offset[R
         [RANGE_LOSSY_LANES] = lossy_lanes_count(shape) * sizeof(struct lossy_lane),
         [RANGE_GENERATIONS] = shape->connection_count * sizeof(uint32_t),
         [RANGE_PROCESSES] = shape->client_count * sizeof(struct process),
+        [RANGE_LOOKUPS] = lookups_count(shape) * sizeof(struct lookup),
         [RANGE_FAULTS] = shape->scenario->fault_count * sizeof(struct fault_state),
         [RANGE_ROLES] = roles_count(shape->scenario) * sizeof(struct role_seen),
         [RANGE_ARRIVALS] = watchers_bytes(shape),
@@ -83,6 +94,7 @@ static void range_lay_out(struct simulator *sim)
     sim->lossy_lanes = lossy_lanes_count(sim->shape) > 0 ? (void *)(base + offset[RANGE_LOSSY_LANES]) : NULL;
     sim->generations = (void *)(base + offset[RANGE_GENERATIONS]);
     sim->processes = (void *)(base + offset[RANGE_PROCESSES]);
+    sim->lookups = lookups_count(sim->shape) > 0 ? (void *)(base + offset[RANGE_LOOKUPS]) : NULL;
     sim->faults = (void *)(base + offset[RANGE_FAULTS]);
     sim->roles = (void *)(base + offset[RANGE_ROLES]);
     sim->arrivals = (void *)(base + offset[RANGE_ARRIVALS]);
@@ -143,7 +155,8 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     simulator_boot(sim);
     network_init(sim);
     processes_init(sim);
-    controller_init(sim);
+    if (shape->keeps_sessions)
+        sessions_init(sim);
     faults_init(sim);
     balancer_init(sim);
     reviews_init(sim);
@@ -210,6 +223,8 @@ static void simulator_observe(struct simulator *sim, const struct world_effects 
         simulator_record(sim, &event);
         if (seen->kind == OBSERVE_RECOVERY_DONE)
             alarms_recovered(sim, seen->actor);
+        if (seen->kind == OBSERVE_RECOVERY_DONE && sim->shape->keeps_sessions)
+            sessions_recovered(sim, seen->actor);
         if (seen->kind == OBSERVE_ROLE)
             consumer_election_begin(sim, seen);
         if (effects->verdicts[i].breached == 0)
@@ -233,7 +248,7 @@ static uint32_t action_stepper(const struct simulator *sim, const struct action 
 {
     bool by_end = action->kind == ACTION_DELIVER || action->kind == ACTION_NOTICE || action->kind == ACTION_WRITABLE ||
                   action->kind == ACTION_GIVE_UP || action->kind == ACTION_HANG_UP || action->kind == ACTION_SUSPECT ||
-                  action->kind == ACTION_TRUST;
+                  action->kind == ACTION_TRUST || action->kind == ACTION_BLOCK;
     if (by_end)
         return shape_actor_at(sim->shape, action->connection, action->end);
     if (action->kind == ACTION_ACCEPT)
@@ -265,6 +280,10 @@ void simulator_apply(struct simulator *sim, struct action *action)
     pending_schedule(sim, effects);
     if (sim->wires != NULL)
         wires_applied(sim, action, effects);
+    if (sim->lookups != NULL && metadata_guides(sim->shape, action_stepper(sim, action)))
+        metadata_stepped(sim, action_stepper(sim, action), action, effects);
+    if (sim->lookups != NULL && shape_fills_socket(sim->shape, action_stepper(sim, action)))
+        send_buffer_stepped(sim, action_stepper(sim, action), effects);
     if (sim->half_open)
         network_send_dropped(sim, effects);
     if (action->kind == ACTION_ACCEPT || action->kind == ACTION_ESTABLISHED)
@@ -287,7 +306,7 @@ static void due_count_progress(void *context, const struct due *due)
     bool timeout = due->kind == DUE_APPLY && due->argument == ACTION_TIMER &&
                    shape_timer_is_timeout(sim->shape, due->actor, due->connection);
     bool token = due->kind == DUE_APPLY || due->kind == DUE_SERVE || due->kind == DUE_ARRIVE;
-    if (token && !timeout && !due_is_void(sim, due))
+    if ((token && !timeout && !due_is_void(sim, due)) || due->kind == DUE_SEND_BUFFER)
         ++*progress;
 }
 
@@ -304,7 +323,7 @@ static bool simulator_quiet(struct simulator *sim)
         if (sim->lanes[lane].cuts > 0 || sim->lanes[lane].retransmitting)
             return false;
     event_queue_foreach(&sim->queue, due_count_progress, context);
-    return progress == 0 && !world_has_suspicion(sim->world);
+    return progress == 0 && sim->sessions.told == 0 && !world_has_suspicion(sim->world);
 }
 
 static void simulator_end(struct simulator *sim)
@@ -375,8 +394,14 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
     case DUE_MINORITY:
         minority_due(sim, due);
         break;
-    case DUE_REGISTER:
-        fencing_register(sim, due);
+    case DUE_SESSIONS:
+        sessions_check(sim);
+        break;
+    case DUE_METADATA:
+        metadata_due(sim, due);
+        break;
+    case DUE_SEND_BUFFER:
+        send_buffer_due(sim, due);
         break;
     case DUE_REVIEW:
         reviews_due(sim);

@@ -40,7 +40,9 @@ enum due_kind {
     DUE_FAULT_OVER, /* argument: the fault; actor: its target; connection: the far end of a link, or the target again */
     DUE_HEALTH_CHECK, /* actor: the node that the load balancer checks */
     DUE_MINORITY,     /* actor: the node counts the others; value: bit per node that it has just lost */
-    DUE_REGISTER,     /* actor: the node has booted, and asks the controllers to admit it (fencing.h) */
+    DUE_SESSIONS,     /* sessions.h */
+    DUE_METADATA,     /* actor: the producer may ask for the leader again, although it connects (metadata.h) */
+    DUE_SEND_BUFFER,  /* actor, connection: its socket is full; value: until it gives up (send_buffer.h) */
     DUE_REVIEW,
     DUE_LOAD_ENDS,
     DUE_END,
@@ -103,9 +105,9 @@ struct host_slot { /* the simulator's state of one actor */
     uint16_t in_minority;          /* ... it has stopped, and waits for a majority */
     int64_t elected_ns;            /* consumer_election.h: a consumer gets no frames before this time */
     uint32_t elected_term;         /* ... the last term of its queue */
-    int64_t session_ns;            /* fencing.h: 1 + the time of the crash that left its session open; 0: none did */
-    bool absent;                   /* ... its process is down, or has not booted yet */
-    bool lingers;                  /* ... it stops just now, and would close its sockets only a heartbeat later */
+    bool granted;                  /* sessions.h: the controller has let it stop */
+    bool restarts;                 /* ... and then restart, because its fault is over */
+    bool stopped;                  /* ... it ends in good order just now */
     uint32_t disk_error;           /* 1 + the active fault that fails its disk; 0: none */
     uint32_t failed_writes;        /* ... since it began */
     event_handle timer[TIMERS_MAX];
@@ -152,6 +154,40 @@ struct active_controller { /* controller.h */
     uint16_t former; /* it stays active if it returns before `since_ns`; NODES_MAX: it has crashed */
 };
 
+struct session_slot { /* of a broker */
+    int64_t ends_ns;   /* unless a heartbeat comes before */
+    int64_t asks_ns;   /* its next attempt to register */
+    int64_t booted_ns; /* 0: before the run */
+};
+
+struct sessions { /* sessions.h */
+    struct session_slot of[NODES_MAX];
+    int64_t since_ns; /* `keeper` has had them since this time */
+    event_handle review;
+    uint32_t told;   /* the last argument of ACTION_SESSIONS */
+    uint16_t keeper; /* the controller that is active, or was the last to be */
+    /* a bit per node */
+    uint16_t absent; /* its process is down, or has not recovered yet */
+    uint16_t fenced, unregistered;
+    uint16_t leaving; /* it is fenced, because it will stop */
+};
+
+struct reconnect { /* from a producer to one broker */
+    int64_t next_ns, backoff_ns;
+    bool under_way; /* the real client is connected, or connects */
+};
+
+struct lookup { /* of a producer, see metadata.h */
+    struct reconnect to[NODES_MAX];
+    int64_t asks_ns; /* for the leader, at the earliest */
+    event_handle watch;
+    uint16_t preferred;    /* bit per broker that it asks first */
+    uint8_t leader, tried; /* 1 + the leader as it knows it, and the node of its last attempt; 0: none */
+    bool connected;
+    uint64_t unread_bytes; /* send_buffer.h */
+    event_handle full;
+};
+
 struct watcher_layout { /* of simulator.arrivals */
     uint64_t client_bytes, node_bytes; /* of the watchers at one end of a client's connection, and between nodes */
     uint64_t offsets[DETECTORS_MAX];   /* of each detector within them */
@@ -170,8 +206,8 @@ struct simulator {
     char failure[WORLD_BOUND_TEXT];
     struct host_failure check; /* BROKEN */
     bool load_over;
-    int64_t controlled_ns; /* fencing.h: since when a majority of the controllers runs; NS_NEVER: it does not */
     struct active_controller controller;
+    struct sessions sessions;
     bool half_open; /* a lane was `forgotten` */
     bool drifted;   /* the monotonic clock of some node may differ from the true time */
     bool disturbed;        /* a fault began or ended since the last review */
@@ -188,6 +224,7 @@ struct simulator {
     struct lossy_lane *lossy_lanes; /* the same; NULL: the scenario loses no packets */
     uint32_t *generations;        /* by connection */
     struct process *processes;    /* by client */
+    struct lookup *lookups;       /* by client; NULL: no producer asks for metadata */
     struct fault_state *faults;   /* by fault */
     struct role_seen *roles;      /* by role_index(), if a fault waits for an event */
     unsigned char *arrivals;      /* the state of the failure detectors (watchers.h) */
@@ -225,6 +262,8 @@ void network_send_dropped(struct simulator *sim, const struct world_effects *eff
 /* The node has lost its power. If its TCP had delayed the acknowledgement of the client's last packet, the client sends
  * that packet again. */
 void network_send_unacknowledged(struct simulator *sim, uint32_t connection);
+/* Frames that are sent to this end from now on arrive no sooner than after this time, unless packets get lost. */
+void network_delay(struct simulator *sim, uint32_t connection, unsigned end, int64_t ns);
 void network_closed(struct simulator *sim, uint32_t connection);
 uint64_t network_frame_bytes(const struct frame *frame);
 

@@ -4,7 +4,8 @@
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
 #include "sim/run/consumer_election.h"
-#include "sim/run/simulator_state.h"
+#include "sim/run/metadata.h"
+#include "sim/run/sessions.h"
 #include "sim/run/wires.h"
 
 /* ---- work ----
@@ -270,8 +271,10 @@ static void due_action(const struct simulator *sim, const struct due *due, struc
             due->argument == ACTION_ESTABLISHED || due->argument == ACTION_ACCEPT || due->argument == ACTION_REFUSE
                 ? 0
                 : due->end;
+        uint32_t node = shape_actor_at(sim->shape, due->connection, 1);
         if (due->argument == ACTION_ACCEPT &&
-            !world_actor_up(sim->world, shape_actor_at(sim->shape, due->connection, 1)))
+            (!world_actor_up(sim->world, node) ||
+             (sessions_refuse(sim, node) && !shape_joins_nodes(sim->shape, due->connection))))
             ret_action->kind = ACTION_REFUSE;
         return;
     }
@@ -317,12 +320,15 @@ void station_apply(struct simulator *sim, const struct due *due)
         if (!world_is_enabled(sim->world, &action))
             return; /* a time-out that the check's budget does not permit */
         host->timer[action.argument] = 0;
-        if (sim->balancer.used && action.argument == TIMER_RECONNECT)
+        if (action.argument == TIMER_RECONNECT && metadata_guides(sim->shape, due->actor))
+            action.value = metadata_choose(sim, due->actor);
+        else if (sim->balancer.used && action.argument == TIMER_RECONNECT)
             action.value = balancer_choose(sim, due->actor);
     } else if (due_of_connection(due) && due->argument != ACTION_DELIVER && !world_is_enabled(sim->world, &action)) {
         station_too_early(sim, due);
         return;
-    } else if (due->argument == ACTION_ALARM && !alarms_due(sim, &action)) {
+    } else if ((due->argument == ACTION_ALARM && !alarms_due(sim, &action)) ||
+               (due->argument == ACTION_SESSIONS && !sessions_due(sim, &action))) {
         return;
     } else if (due->argument == ACTION_DISK_ERROR) {
         if (host->failed_writes > 0)

@@ -132,7 +132,8 @@ static void shadow_boot(struct shadow *shadow, const struct client_config *confi
 static void frame_note(struct shadow *shadow, struct shadow_link *link, const struct frame *frame)
 {
     if (frame->kind == FRAME_NOT_LEADER) {
-        link->hint = shadow->config->replicas == 0 ? (uint8_t)frame->hint : 0;
+        bool takes_hints = shadow->config->replicas == 0 && shadow->config->balanced != GUIDE_METADATA;
+        link->hint = takes_hints ? (uint8_t)frame->hint : 0;
         link->redirects += link->redirects < REDIRECTS_MAX && (link->tried & node_bit(link->node)) == 0;
         link->doublings = link->redirects;
         link->may_close = true;

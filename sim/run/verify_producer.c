@@ -253,7 +253,8 @@ static void publish_verify(struct shadow *shadow, struct shadow_link *link, cons
     const struct message *message = &frame->message;
     DEMAND(frame->kind == FRAME_PUBLISH && frame->queue == config->queue && frame->hint == config->ttl_hint &&
                message->flags == config->message_flags && message->priority == config->priority &&
-               (frame->flags | (config->publish_flags & FRAME_BATCHED)) == config->publish_flags,
+               (frame->flags | (config->publish_flags & FRAME_BATCHED) |
+                (client_renews_epoch(config) ? FRAME_IDEMPOTENT : 0)) == config->publish_flags,
            "a publish has the settings of its producer");
     DEMAND(frame->tag == (config->confirms ? ++link->tags : 0), "publishes with confirms are numbered from 1");
     DEMAND(shadow_can_send(link), "a producer sends nothing while it is blocked");

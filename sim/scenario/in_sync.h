@@ -2,6 +2,8 @@
 #ifndef CRASHQ_SCENARIO_IN_SYNC_H
 #define CRASHQ_SCENARIO_IN_SYNC_H
 
+#include <stddef.h>
+
 #include "sim/scenario/scenario.h"
 
 /* Whether the controllers fence nodes. Without a majority there are none. */
@@ -9,6 +11,12 @@ static inline bool scenario_fences(const struct scenario *scenario)
 {
     return scenario->fencing && scenario->partition_handling == PARTITION_PAUSE_MINORITY &&
            scenario->model == MODEL_BROKER;
+}
+
+/* Whether sessions have a length. Otherwise the connection to a controller stands for the session. */
+static inline bool scenario_has_sessions(const struct scenario *scenario)
+{
+    return scenario_fences(scenario) && scenario->detector.kind == DETECTOR_FRESHNESS && scenario->guest == NULL;
 }
 
 static inline bool queue_has_in_sync_set(const struct scenario_queue *queue)
@@ -28,6 +36,14 @@ static inline bool scenario_meets_leader(const struct scenario *scenario, const 
     return producer->queue < scenario->queue_count && producer->further_count == 0 &&
            queue_has_in_sync_set(&scenario->queues[producer->queue]) && !scenario_forwards(scenario, producer->queue) &&
            scenario->model == MODEL_BROKER;
+}
+
+/* Whether the producer learns from the metadata of any node where its one queue is. */
+static inline bool scenario_asks_metadata(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    return producer->asks_metadata && producer->queue < scenario->queue_count && producer->further_count == 0 &&
+           scenario->queues[producer->queue].replication != REPLICATION_ACTIVE && !producer->access.balanced &&
+           !scenario_forwards(scenario, producer->queue) && scenario->model == MODEL_BROKER && scenario->guest == NULL;
 }
 
 /* Returns the `acks` of a producer, with ACKS_AUTO resolved to one of the other values. */
@@ -57,6 +73,13 @@ static inline bool scenario_deduplicates(const struct scenario *scenario, const 
 {
     return scenario_is_idempotent(scenario, producer) && scenario_meets_leader(scenario, producer) &&
            producer->persistent && scenario->queues[producer->queue].durable && scenario->guest == NULL;
+}
+
+/* ... all of them: librdkafka begins a new epoch when a message passes its deadline. */
+static inline bool scenario_stays_idempotent(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    bool expires = producer->deadline_ns != 0 && producer->deadline_ns - scenario->drain_ns <= scenario->duration_ns;
+    return scenario_deduplicates(scenario, producer) && !(expires && producer->retry_check_ns != 0);
 }
 
 /* Whether the leader accepts the messages of this producer without waiting for any follower. */

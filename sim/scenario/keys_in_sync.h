@@ -12,7 +12,7 @@
      .line = "fencing: so many further nodes c1, c2, ... are the controllers; brokers: all nodes are"},                \
     {IN_CLUSTER, "replica-timeout", KEY_DURATION, FIELD(scenario, replica_timeout_ns), .min = MS,                      \
      .max = INTERVAL_MAX, .zero = "auto", .fallback = "auto", .range = "-|<500..3000>ms",                              \
-     .line = "separate controllers: a longer alpha of the freshness detector between two brokers; auto: the same"},    \
+     .line = "fencing: a longer alpha of the detector, except for connections to the active controller"},              \
     {IN_CLUSTER, "stop-keeps-session", KEY_BOOL, FIELD(scenario, stop_keeps_session), .fallback = "false",             \
      .range = "-|true",                                                                                                \
      .line = "fencing: a node waits for the end of its session also after a graceful stop, as in Kafka 4"},            \
@@ -21,8 +21,10 @@
      .line = "fencing: the controllers look for ended sessions so many times in the length of a session"},             \
     {IN_CLUSTER, "controller-failover", KEY_RANGE, FIELD(scenario, controller_failover_ns), .fallback = "0s",          \
      .range = "-|<100..500>ms..<500..2000>ms",                                                                         \
-     .line = "fencing: a lost active controller is replaced after this time, and all sessions begin anew; 0s: the "    \
-             "controllers decide together"},                                                                           \
+     .line = "fencing: a lost active controller is replaced after this time, and all sessions begin anew"},            \
+    {IN_CLUSTER, "handover-lag", KEY_RANGE, FIELD(scenario, handover_lag_ns), .fallback = "0s",                        \
+     .range = "-|<1..20>ms..<20..200>ms",                                                                              \
+     .line = "fencing: a leader that stops learns of its successor so much later than the others, and serves on"},     \
     {IN_CLUSTER, "serial-requests", KEY_BOOL, FIELD(scenario, serial_requests), .fallback = "false",                   \
      .range = "7*-|true",                                                                                              \
      .line = "a node reads the next publishes of a connection only when it has answered the last ones, as in Kafka"}
@@ -46,6 +48,13 @@
      .zero = "exact", .fallback = "exact", .range = "8*-|<10..500>ms",                                                 \
      .line = "as in librdkafka: the producer looks for timeouts at this interval, and with retriable errors a "        \
              "publish also times out at its deadline"},                                                                \
+    {IN_RETRY, "lookup", KEY_WORD, FIELD(scenario_producer, asks_metadata), .words = "hints|metadata",                 \
+     .fallback = "hints", .range = "5*-|metadata",                                                                     \
+     .line = "how it finds the leader: it tries nodes and follows their hints, or it asks one that it reaches, as "    \
+             "in Kafka"},                                                                                              \
+    {IN_RETRY, "reconnect", KEY_RANGE, FIELD(scenario_producer, reconnect_ns), .fallback = "0s",                       \
+     .range = "3*-|<5..50>ms..<100..2000>ms",                                                                          \
+     .line = "lookup metadata: the wait between two connections to the same node, which grows as in librdkafka"},      \
     {IN_RETRY, "errors", KEY_WORD, FIELD(scenario_producer, retries_errors), .words = "none|retriable",                \
      .fallback = "none", .range = "3*-|retriable",                                                                     \
      .line = "retriable: a publish that found too few replicas in sync is sent again, until the deadline"}

@@ -96,16 +96,6 @@ static void producers_count(struct scenario *scenario)
     }
 }
 
-/* Only the controllers watch sessions. A follower keeps a silent connection until its fetch times out. */
-static void replica_detector_set(struct scenario *scenario)
-{
-    if (scenario->controllers == 0 || scenario->detector.kind != DETECTOR_FRESHNESS ||
-        scenario->replica_timeout_ns <= scenario->detector.alpha_ns)
-        return;
-    scenario->replica_detector = scenario->detector;
-    scenario->replica_detector.alpha_ns = scenario->replica_timeout_ns;
-}
-
 void load_in_sync(struct loading *loading, const struct tree_node *root)
 {
     if (problems_any(&loading->problems))
@@ -115,5 +105,4 @@ void load_in_sync(struct loading *loading, const struct tree_node *root)
     for (uint32_t i = 0; i < loading->scenario->producer_count; i++)
         producer_check(loading, tree_entry(root, "producers", i), &loading->scenario->producers[i]);
     producers_count(loading->scenario);
-    replica_detector_set(loading->scenario);
 }

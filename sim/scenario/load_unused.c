@@ -6,6 +6,7 @@
  * Consumers that process duplicates of an active queue are noted as well, and crashes that can never hit their work. */
 #include "models/base/units.h"
 #include "models/contract/contract.h"
+#include "sim/scenario/in_sync.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/usage.h"
@@ -19,6 +20,22 @@ static bool takes_all(const struct usage *usage, uint32_t consumer)
 static bool shares_equally(const struct usage *usage, uint32_t consumer)
 {
     return usage->scenario->queues[usage->scenario->consumers[consumer].queue].dispatch != DISPATCH_WEIGHTED;
+}
+
+static bool takes_hints(const struct usage *usage, uint32_t producer)
+{
+    return !scenario_asks_metadata(usage->scenario, &usage->scenario->producers[producer]);
+}
+
+static bool has_no_sessions(const struct usage *usage, uint32_t cluster)
+{
+    (void)cluster;
+    return !scenario_has_sessions(usage->scenario);
+}
+
+static bool never_times_out(const struct usage *usage, uint32_t producer)
+{
+    return !usage->scenario->producers[producer].confirms && takes_hints(usage, producer);
 }
 
 static bool asks_for_no_answer(const struct usage *usage, uint32_t producer)
@@ -268,6 +285,7 @@ static bool never_fills(const struct usage *usage, uint32_t cluster)
 
 /* ---- the notes ---- */
 
+static const char no_sessions[] = "it needs 'fencing: true' and the detector 'freshness'";
 static const char no_balancer[] = "no client has 'connect: balancer'";
 static const char no_peers[] = "nodes exchange messages only if a queue has 'replication: passive' or 'quorum'";
 
@@ -282,8 +300,10 @@ static const struct {
      "with 'ack: auto', the broker sends messages without limit"},
     {IN_CONSUMER, NULL, "ack-every", NULL, takes_all, "with 'ack: auto', the consumer sends no acknowledgements"},
     {IN_CONSUMER, NULL, "weight", NULL, shares_equally, "only a queue with 'dispatch: weighted' uses weights"},
-    {IN_PRODUCER, "retry", "timeout", "never", asks_for_no_answer,
+    {IN_PRODUCER, "retry", "timeout", "never", never_times_out,
      "with 'confirms: false', the client expects no answers"},
+    {IN_PRODUCER, "retry", "lookup", NULL, takes_hints, "it needs one queue whose clients are redirected"},
+    {IN_PRODUCER, "retry", "reconnect", NULL, takes_hints, "it needs 'retry.lookup: metadata'"},
     {IN_PRODUCER, "retry", "attempts", "1", asks_for_no_answer,
      "with 'confirms: false', the client sends each message once"},
     {IN_PRODUCER, NULL, "max-in-flight", "unlimited", asks_for_no_answer,
@@ -343,6 +363,11 @@ static const struct {
     {IN_CLUSTER, NULL, "first-publish-blocks", NULL, forwards_nothing, "no node forwards; see 'cluster.routing'"},
     {IN_CLUSTER, NULL, "routing", NULL, routes_as_without, "no node forwards here, with or without it"},
     {IN_CLUSTER, NULL, "keep-clients", "false", forwards_nothing, "no node forwards; see 'cluster.routing'"},
+    {IN_CLUSTER, NULL, "replica-timeout", NULL, has_no_sessions, no_sessions},
+    {IN_CLUSTER, NULL, "stop-keeps-session", NULL, has_no_sessions, no_sessions},
+    {IN_CLUSTER, NULL, "session-checks", NULL, has_no_sessions, no_sessions},
+    {IN_CLUSTER, NULL, "controller-failover", NULL, has_no_sessions, no_sessions},
+    {IN_CLUSTER, NULL, "handover-lag", NULL, has_no_sessions, no_sessions},
     {IN_CLUSTER, NULL, "boot-time", NULL, restarts_no_node, "no fault restarts a node"},
     {IN_CHECK, NULL, "stops", "0", has_no_peers, no_peers},
     {IN_CHECK, NULL, "suspicions", "0", has_no_peers, no_peers},

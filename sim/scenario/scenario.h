@@ -165,7 +165,9 @@ struct scenario_producer {
     uint8_t acks;           /* enum scenario_acks, as written; scenario_acks() has its effect */
     uint8_t idempotence;    /* enum scenario_idempotence, as written; scenario_deduplicates() has its effect */
     uint8_t retries_errors; /* `retry.errors: retriable` */
+    uint8_t asks_metadata;  /* `retry.lookup: metadata`, as written; scenario_asks_metadata() has its effect */
     int64_t retry_check_ns; /* 0: it notices a retry timeout at once */
+    int64_t reconnect_ns[2]; /* the first and the longest wait between two connections to a node; 0: none */
     struct variate interval; /* POISSON: exponential; PERIODIC: any distribution */
     int64_t *trace_ns;       /* TRACE: times since the load phase began */
     uint32_t *trace_size;    /* TRACE: bytes, or NULL */
@@ -510,9 +512,9 @@ struct scenario {
     bool serial_requests; /* see struct broker_config */
     bool stop_keeps_session;
     uint32_t session_checks;                 /* in the time of one session; 0: a session ends exactly */
-    int64_t controller_failover_ns[2];       /* the shortest and the longest; 0: there is no active controller */
-    int64_t replica_timeout_ns;              /* as written */
-    struct detector_config replica_detector; /* between two brokers, if its alpha is not 0 */
+    int64_t controller_failover_ns[2];       /* the shortest and the longest */
+    int64_t handover_lag_ns[2];              /* the same */
+    int64_t replica_timeout_ns;
     uint32_t placement; /* 1 + the first node of all queues; 0: they are balanced */
     struct variate boot_time;     /* from the restart of a node's process until the node serves */
     struct variate cpu;           /* per message at a node */

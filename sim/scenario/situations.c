@@ -111,6 +111,8 @@ unsigned situations_of(const struct scenario *scenario, const bool *struck)
             found |= WHEN_SHARED_LOG_FAILS;
         if ((found & (WHEN_NODE_SILENT | WHEN_NODES_SPLIT)) != 0 && scenario->queues[i].quorum)
             found |= WHEN_QUORUM_SUSPECTS;
+        if ((found & WHEN_NODE_FAILS) != 0 && scenario->queues[i].unclean)
+            found |= WHEN_UNCLEAN;
     }
     return found;
 }

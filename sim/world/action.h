@@ -15,7 +15,7 @@ enum action_kind {
     ACTION_BOOT,        /* actor: a client or node starts for the first time */
     ACTION_DELIVER,     /* connection, end: the oldest frame on its way to that end arrives */
     ACTION_ACCEPT,      /* connection: the accepting node receives the request to open it */
-    ACTION_REFUSE,      /* connection: the accepting node is down, and the attempt fails */
+    ACTION_REFUSE,      /* connection: the accepting node is down or has not registered, and the attempt fails */
     ACTION_ESTABLISHED, /* connection: the opener receives the answer: it is open */
     ACTION_NOTICE,      /* connection, end: the notice that the connection is gone arrives, after the last frame */
     ACTION_WRITABLE,    /* connection, end: a full window has drained */
@@ -46,6 +46,8 @@ enum action_kind {
      * In a check only while the node is down, because a node reads its log only when it starts */
     ACTION_CORRUPT,
     ACTION_DISK_ERROR, /* node: a write or an fsync fails. kept, torn: the disk, if the node stops */
+    ACTION_SESSIONS,   /* node; argument: see INPUT_SESSIONS. Only if shape.keeps_sessions */
+    ACTION_BLOCK,      /* connection, end: the socket of a producer is full, see shape_fills_socket() */
     ACTION_KINDS,
 };
 

@@ -30,6 +30,8 @@
     ROW(LOOK,        "look",        FROM_END, NONE,  END,      NONE, CONNECTION_LOOK,        TICKS,       NEVER)      \
     ROW(GUEST,       "guest",       ACTOR,    NONE,  ACTOR,    NONE, NONE,                   NOTHING,     NEVER)      \
     ROW(ALARM,       "alarm",       ACTOR,    NONE,  ACTOR,    UP,   ACTOR_ALARM,            NOTHING,     FAULT)      \
+    ROW(SESSIONS,    "sessions",    ACTOR,    NONE,  ACTOR,    UP,   ACTOR_SESSIONS,         NOTHING,     NEVER)      \
+    ROW(BLOCK,       "block",       FROM_END, NONE,  END,      NONE, CONNECTION_BLOCK,       NOTHING,     NEVER)      \
     ROW(BREAK,       "break",       BOTH,     KEEP,  NONE,     NONE, CONNECTION_BREAK,       DISCONNECTS, FAULT)
 /* clang-format on */
 

@@ -58,7 +58,7 @@ static void input_set_values(struct part_input *input, const struct action *acti
     switch ((enum action_values)action_rows[action->kind].values) {
     case VALUES_NONE:
         input->flags = action->kind == ACTION_RESTART || action->kind == ACTION_SERVE;
-        input->value = action->kind == ACTION_ALARM ? action->argument : 0;
+        input->value = action->kind == ACTION_ALARM || action->kind == ACTION_SESSIONS ? action->argument : 0;
         return;
     case VALUES_TIMER:
         input->timer = (uint16_t)action->argument;
@@ -194,6 +194,11 @@ bool part_offers_action(const struct world_shape *shape, const void *block, cons
     case ACTION_ALARM:
         return shape->purpose != SHAPE_CHECK && shape->scenario->has_alarms && shape_is_node(shape, action->actor) &&
                actor->up && !actor->recovering;
+    case ACTION_SESSIONS:
+        return shape->keeps_sessions && shape_is_node(shape, action->actor) && actor->up && !actor->recovering;
+    case ACTION_BLOCK:
+        return connection->end[end] == END_OPEN && !connection->blocked[end] &&
+               shape_fills_socket(shape, shape_actor_at(shape, action->connection, end));
     case ACTION_DISK_ERROR:
         return disk_offers_error(shape, disk, action);
     case ACTION_CORRUPT:
@@ -363,7 +368,7 @@ bool action_allowed(const struct world_shape *shape, const struct action *action
                     bool node_up)
 {
     enum action_needs needs = action_rows[action->kind].needs;
-    if (needs == NEEDS_OFF && shape->purpose != SHAPE_CHECK)
+    if ((needs == NEEDS_OFF && shape->purpose != SHAPE_CHECK) || (needs == NEEDS_DOWN && shape->keeps_sessions))
         needs = NEEDS_NONE;
     if (needs != NEEDS_NONE && node_up != (needs == NEEDS_UP))
         return false;

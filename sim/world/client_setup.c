@@ -92,6 +92,16 @@ void client_setup(const struct scenario *scenario, uint32_t group, bool timed, s
     config->loses_acks = loses_acks(scenario, &scenario->consumers[group]);
 }
 
+/* Without confirms, the simulator fills its socket, so a message that it has not sent is not in there. */
+void client_setup_metadata(const struct scenario *scenario, const struct scenario_producer *producer,
+                           struct client_config *config)
+{
+    if (!scenario_asks_metadata(scenario, producer))
+        return;
+    config->balanced = GUIDE_METADATA;
+    config->socket_bytes = config->confirms ? config->socket_bytes : 0;
+}
+
 const struct scenario_access *client_access(const struct world_shape *shape, uint32_t actor)
 {
     return group_access(shape->scenario, shape->actors[actor].kind, shape->actors[actor].group);
@@ -193,7 +203,7 @@ bool clients_may_disconnect(const struct world_shape *shape, int64_t delay_ns)
     for (uint32_t client = 0; client < shape->client_count; client++)
         if (shape->client[client].shares_thread || client_is_strict(shape, shape->node_count + client, delay_ns) ||
             (shape->client[client].kind == CLIENT_CONSUMER && shape->client[client].crashes) ||
-            (shape->client[client].balanced && shape->scenario->balancer.closes))
+            (shape->client[client].balanced == GUIDE_BALANCER && shape->scenario->balancer.closes))
             return true;
     return false;
 }

@@ -117,14 +117,19 @@ bool connection_push(const struct world_shape *shape, struct connection *connect
     return true;
 }
 
+static void connection_block(const struct part_context *context, struct connection *connection,
+                             const struct part_input *in, struct part_effects *effects)
+{
+    connection->blocked[in->end] = 1;
+    connection_input(context, in, effects, PART_ACTOR_BLOCKED, in->end);
+}
+
 static void connection_pushed(const struct part_context *context, struct connection *connection,
                               const struct part_input *in, struct part_effects *effects)
 {
-    if (connection->end[in->end] != END_OPEN || connection->blocked[in->end] ||
-        connection->inbound[1u - in->end].count <= context->shape->window_frames)
-        return;
-    connection->blocked[in->end] = 1;
-    connection_input(context, in, effects, PART_ACTOR_BLOCKED, in->end);
+    if (connection->end[in->end] == END_OPEN && !connection->blocked[in->end] &&
+        connection->inbound[1u - in->end].count > context->shape->window_frames)
+        connection_block(context, connection, in, effects);
 }
 
 void connection_pop(const struct world_shape *shape, struct connection *connection, uint32_t number, unsigned end,
@@ -372,6 +377,9 @@ void connection_step(const struct part_context *context, struct connection *conn
         return;
     case PART_CONNECTION_NOTICE:
         connection_notice(context, connection, in, effects);
+        return;
+    case PART_CONNECTION_BLOCK:
+        connection_block(context, connection, in, effects);
         return;
     case PART_CONNECTION_WRITABLE:
         connection_writable(context, connection, in, effects);

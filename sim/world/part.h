@@ -41,6 +41,7 @@ enum part_input_kind {
     PART_ACTOR_DECLARE,     /* see struct guest_step */
     PART_ACTOR_DEAD_LETTER, /* u.frame */
     PART_ACTOR_ALARM,       /* value: bits of enum alarm */
+    PART_ACTOR_SESSIONS,    /* value: see INPUT_SESSIONS */
     /* clears the block and its timers; effects: the disk crashes (the monitor is told instead if this is a client), and
      * the actor's ends of all connections die */
     PART_ACTOR_CRASH,
@@ -64,6 +65,7 @@ enum part_input_kind {
     PART_CONNECTION_POP,
     PART_CONNECTION_CLOSE,
     PART_CONNECTION_NOTICE,
+    PART_CONNECTION_BLOCK,
     PART_CONNECTION_WRITABLE,
     PART_CONNECTION_BREAK,
     PART_CONNECTION_END_DIES,

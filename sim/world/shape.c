@@ -18,6 +18,7 @@
 /* Limits of a run. They are far larger than a scenario needs, which costs nothing, because memory is committed when it
  * is first used. */
 #define RUN_WINDOW_FRAMES 256u
+#define SOCKET_WINDOW_FRAMES 2048u /* a socket that counts bytes is full before */
 #define RUN_NODE_MESSAGES (UINT64_C(1) << 24)
 #define RUN_CLIENT_MESSAGES (UINT64_C(1) << 20)
 #define RUN_ORACLE_MESSAGES (UINT64_C(1) << 25)
@@ -239,6 +240,7 @@ static void shape_configure_node(struct world_shape *shape, uint32_t node)
         .keeps_clients = scenario->keeps_clients,
         .first_publish_blocks = scenario->first_publish_blocks,
         .serial_requests = scenario->serial_requests,
+        .gets_sessions = shape->keeps_sessions,
         .controllers = (uint8_t)scenario->controllers,
         .sizes = shape_core_sizes(shape, is_run(scenario, shape->purpose)),
         .operations_max = shape->pair_count == 0 && scenario->guest == NULL ? 0 : operations,
@@ -390,6 +392,8 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
         config.dispatch_hint = dispatch_hint(scenario, &scenario->consumers[group], *actor);
     client_replicate(scenario, &config);
     client_setup(scenario, group, is_run(scenario, shape->purpose), &config);
+    if (config.kind == CLIENT_PRODUCER && shape->purpose == SHAPE_RUN)
+        client_setup_metadata(scenario, &scenario->producers[group], &config);
     shape->client[client] = config;
     if (config.kind == CLIENT_PRODUCER && shape->producer_trail != NULL)
         shape->producer_trail[*actor] = scenario->producers[group].trail;
@@ -403,7 +407,8 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
         .prefetch = config.prefetch,
         .weight = (uint16_t)config.dispatch_hint,
         .early = (config.publish_flags & FRAME_EARLY) != 0,
-        .idempotent = (config.publish_flags & FRAME_IDEMPOTENT) != 0,
+        .idempotent = config.kind == CLIENT_PRODUCER && (config.publish_flags & FRAME_IDEMPOTENT) != 0 &&
+                      scenario_stays_idempotent(scenario, &scenario->producers[group]),
     };
     if (client_is_member(&config))
         shape->oracle_client[client] = shape_member_expected(&config);
@@ -532,6 +537,10 @@ static void shape_count(struct world_shape *shape)
     shape->part_count = shape_part_budget(shape) + 1;
     ends_make(shape);
     shape->window_frames = is_run(scenario, shape->purpose) ? RUN_WINDOW_FRAMES : CHECK_WINDOW_FRAMES;
+    shape->keeps_sessions = shape->purpose == SHAPE_RUN && scenario_has_sessions(scenario);
+    for (uint32_t i = 0; i < scenario->producer_count && shape->purpose == SHAPE_RUN; i++)
+        if (scenario_asks_metadata(scenario, &scenario->producers[i]) && !scenario->producers[i].confirms)
+            shape->window_frames = SOCKET_WINDOW_FRAMES;
     if (scenario->sizes.window_frames != 0)
         shape->window_frames = scenario->sizes.window_frames;
     shape->connection_frames = shape->window_frames + OUTPUTS_MAX;

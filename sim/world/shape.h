@@ -86,6 +86,7 @@ struct world_shape {
     int64_t silence_ns;  /* scenario_silence_ns() */
     int64_t drift_tolerance_ppm; /* see shape_clocks.h */
     bool fails_disks;            /* a write or an fsync can fail */
+    bool keeps_sessions;         /* the simulator does, for the controllers (sim/run/sessions.c) */
     int64_t recovery_ns; /* in a run, the time that recovery may take after the last fault; NS_NEVER: unlimited */
 };
 
@@ -110,17 +111,21 @@ static inline bool shape_is_node(const struct world_shape *s, uint32_t actor) { 
 /* Whether a restarted process serves only after a boot. */
 static inline bool shape_boots(const struct world_shape *s, uint32_t actor)
 {
-    return shape_is_node(s, actor) && (s->scenario->boot_time.kind != VARIATE_CONSTANT ||
-                                       s->scenario->boot_time.a > 0 || scenario_fences(s->scenario));
+    return shape_is_node(s, actor) && (s->scenario->boot_time.kind != VARIATE_CONSTANT || s->scenario->boot_time.a > 0);
 }
 static inline bool shape_joins_nodes(const struct world_shape *s, uint32_t connection)
 {
     return connection >= s->client_connections;
 }
-const struct detector_config *shape_node_detector(const struct world_shape *shape, uint32_t connection);
+/* Whether the simulator counts the bytes in the socket of this actor (sim/run/send_buffer.c). */
+static inline bool shape_fills_socket(const struct world_shape *s, uint32_t actor)
+{
+    return !shape_is_node(s, actor) && s->client[actor - s->node_count].balanced == GUIDE_METADATA &&
+           !s->client[actor - s->node_count].confirms;
+}
 static inline const struct detector_config *shape_detector(const struct world_shape *s, uint32_t connection)
 {
-    return shape_joins_nodes(s, connection) ? shape_node_detector(s, connection) : &s->scenario->client_detector;
+    return shape_joins_nodes(s, connection) ? &s->scenario->detector : &s->scenario->client_detector;
 }
 /* Whether the ends of a connection carry failure detectors that tick: in a check that has a budget for it. */
 static inline bool shape_watches(const struct world_shape *s, uint32_t connection)

@@ -226,7 +226,7 @@ static void topics_ask(const struct scenario *scenario, struct asked *asked)
         for (uint32_t lane = 0;
              scenario_role(scenario, producer->queue) != TOPIC_NONE && lane < producer_lanes(producer); lane++)
             asked[scenario_partition(scenario, producer->queue, lane)].question.reorders |=
-                !scenario_deduplicates(scenario, producer);
+                !scenario_stays_idempotent(scenario, producer);
     }
 }
 

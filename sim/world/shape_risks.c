@@ -229,7 +229,8 @@ static int64_t slowest_queue_ns(const struct scenario *scenario)
 }
 
 /* With fencing, a leader waits for a follower that only it has lost until that one lags. A controller that has booted
- * waits a session for the others, and a restarted broker for the end of its last one. */
+ * waits a session for the others. A broker needs an interval to stop, and then waits for the end of its last session
+ * and for its next attempt to register. */
 static int64_t fencing_ns(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
@@ -239,7 +240,8 @@ static int64_t fencing_ns(const struct world_shape *shape)
     for (uint32_t queue = 0; queue < scenario->queue_count && lag_ns == 0 && shape_may_suspect(shape); queue++)
         lag_ns = scenario->queues[queue].lag_timeout_ns;
     int64_t late_ns = ns_later(scenario->controller_failover_ns[1], suspicion_check_ns(scenario));
-    return ns_later(lag_ns + lag_ns / 2 + scenario->detector.interval_ns + scenario->replica_detector.alpha_ns,
+    late_ns = ns_later(late_ns, scenario->handover_lag_ns[1]);
+    return ns_later(lag_ns + lag_ns / 2 + 3 * scenario->detector.interval_ns + scenario->replica_timeout_ns,
                     ns_later(suspicion_session_ns(scenario), late_ns));
 }
 

@@ -51,15 +51,6 @@ int64_t suspicion_settled_ns(const struct scenario *scenario)
     return ns_later(closed_ns, trusted_ns);
 }
 
-const struct detector_config *shape_node_detector(const struct world_shape *shape, uint32_t connection)
-{
-    const struct scenario *scenario = shape->scenario;
-    bool of_replicas = scenario->replica_detector.alpha_ns != 0 &&
-                       shape_actor_at(shape, connection, 0) < scenario_brokers(scenario) &&
-                       shape_actor_at(shape, connection, 1) < scenario_brokers(scenario);
-    return of_replicas ? &scenario->replica_detector : &scenario->detector;
-}
-
 #define SESSION_OTHERWISE_NS (2 * NS_PER_S)
 
 int64_t suspicion_session_ns(const struct scenario *scenario)

@@ -118,6 +118,8 @@ static inline void assert_producers_equal(const struct scenario_producer *a, con
     assert_int_equal(a->lanes, b->lanes);
     assert_int_equal(a->retries_errors, b->retries_errors);
     assert_int_equal(a->retry_check_ns, b->retry_check_ns);
+    assert_int_equal(a->asks_metadata, b->asks_metadata);
+    assert_memory_equal(a->reconnect_ns, b->reconnect_ns, sizeof a->reconnect_ns);
     assert_int_equal(a->attempts_max, b->attempts_max);
     assert_int_equal(a->deadline_ns, b->deadline_ns);
     assert_int_equal(a->retry_timeout_ns, b->retry_timeout_ns);
@@ -281,6 +283,7 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_int_equal(a->replica_timeout_ns, b->replica_timeout_ns);
     assert_int_equal(a->stop_keeps_session, b->stop_keeps_session);
     assert_int_equal(a->session_checks, b->session_checks);
+    assert_memory_equal(a->handover_lag_ns, b->handover_lag_ns, sizeof a->handover_lag_ns);
     assert_memory_equal(a->controller_failover_ns, b->controller_failover_ns, sizeof a->controller_failover_ns);
     assert_int_equal(a->serial_requests, b->serial_requests);
     assert_int_equal(a->verifies, b->verifies);

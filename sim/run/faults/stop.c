@@ -1,10 +1,11 @@
 /* stop: a graceful shutdown. A node first hands over its leadership, so that another one serves its queues within
  * milliseconds. Then it completes its fsyncs, so that it still confirms what it has written, and closes its
  * connections; frames that it has sent arrive. A consumer of a log finishes its message, commits, and leaves its
- * group. After 10 s they stop in any case. */
+ * group. After 10 s they stop in any case. A broker of Kafka asks its controller instead (sim/run/sessions.c). */
 #include "models/base/units.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
+#include "sim/run/sessions.h"
 #include "sim/scenario/keys.h"
 
 #define STOP_POLL_NS NS_PER_MS
@@ -56,34 +57,64 @@ static void stop_now(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     stop_complete_work(sim, actor);
     struct host_slot *host = &sim->host_slots[actor];
-    host->lingers = scenario_fences(sim->scenario) && shape_is_node(sim->shape, actor) && host->stops_by_ns != 0;
+    bool restarts = host->restarts;
+    host->stopped = host->stops_by_ns != 0 && host->pauses == 0;
     if (sim->status == SIMULATOR_RUNNING)
         fault_crash(sim, fault, actor, false);
-    host->lingers = false;
+    if (sim->status == SIMULATOR_RUNNING && restarts)
+        fault_restart(sim, fault, actor);
 }
 
-/* Called again every millisecond until the node can stop. A paused node does nothing before it stops. False: another
- * fault is stopping the node already. */
-static bool stop_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
+/* The next two return when the actor may be ready to stop. */
+static int64_t stop_hand_over(struct simulator *sim, uint32_t actor)
 {
     struct host_slot *host = &sim->host_slots[actor];
-    if (host->stop != 0)
-        return false;
     if (host->stops_by_ns == 0 && host->pauses == 0 && stop_apply(sim, actor, ACTION_HAND_OVER))
         host->stops_by_ns = ns_later(sim->now_ns, STOP_PATIENCE_NS);
-    if (sim->now_ns < host->stops_by_ns && stop_must_wait(sim, actor)) {
-        struct due again = {.kind = DUE_FAULT_AGAIN, .argument = fault, .actor = (uint16_t)actor};
-        host->stop = event_queue_push(&sim->queue, sim->now_ns + STOP_POLL_NS, &again);
-    } else {
+    return sim->now_ns + (sim->now_ns < host->stops_by_ns && stop_must_wait(sim, actor) ? STOP_POLL_NS : 0);
+}
+
+static int64_t stop_ask_controller(struct simulator *sim, uint32_t node)
+{
+    struct host_slot *host = &sim->host_slots[node];
+    if (host->stops_by_ns == 0 && host->pauses == 0)
+        host->stops_by_ns = ns_later(sim->now_ns, STOP_PATIENCE_NS);
+    if (host->granted || sim->now_ns >= host->stops_by_ns)
+        return sim->now_ns;
+    int64_t lives_ns = host->pauses > 0 ? NS_NEVER : sessions_leave(sim, node);
+    if (lives_ns == NS_NEVER)
+        return sim->now_ns + STOP_POLL_NS;
+    stop_apply(sim, node, ACTION_HAND_OVER);
+    host->granted = true;
+    return ns_later(sim->now_ns, lives_ns);
+}
+
+static bool stop_needs_controller(const struct simulator *sim, uint32_t actor)
+{
+    return sim->shape->keeps_sessions && shape_is_node(sim->shape, actor);
+}
+
+/* Called again until the node can stop. A paused node does nothing before it stops. False: another fault is stopping
+ * the node already. */
+static bool stop_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
+{
+    if (sim->host_slots[actor].stop != 0)
+        return false;
+    int64_t due_ns = stop_needs_controller(sim, actor) ? stop_ask_controller(sim, actor) : stop_hand_over(sim, actor);
+    struct due again = {.kind = DUE_FAULT_AGAIN, .argument = fault, .actor = (uint16_t)actor};
+    if (due_ns > sim->now_ns)
+        sim->host_slots[actor].stop = event_queue_push(&sim->queue, due_ns, &again);
+    else
         stop_now(sim, fault, actor);
-    }
     return true;
 }
 
-/* The time of the restart may come before the node has stopped. */
+/* The time of the restart may come before the node has stopped. A broker of Kafka then finishes its shutdown. */
 static void stop_end(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
-    if (event_queue_cancel(&sim->queue, sim->host_slots[actor].stop))
+    struct host_slot *host = &sim->host_slots[actor];
+    host->restarts = host->stop != 0 && stop_needs_controller(sim, actor);
+    if (!host->restarts && event_queue_cancel(&sim->queue, host->stop))
         stop_now(sim, fault, actor);
     fault_restart(sim, fault, actor);
 }

@@ -1,0 +1,193 @@
+/* Kafka's clients have a connection to each broker, and ask one that answers for the leader. So a silent broker holds
+ * them up only if it leads. The producers of the world have one connection, and this file tells them where to open it.
+ * The requests for metadata take no time. The names are those of librdkafka 2.0.2.
+ *
+ * Without `retry.check`, a producer asks after each back-off. With it, it asks when librdkafka does:
+ *
+ *   its connection has broken       at once, and another broker             rd_kafka_broker_fail
+ *   the broker does not lead        that broker, after 250 ms               rd_kafka_metadata_fast_leader_query
+ *   it is not connected to a leader at each check, even during an attempt   rd_kafka_topic_scan_all
+ *
+ * With `retry.reconnect`, it also keeps a distance between two connections to the same broker, which doubles with each
+ * attempt and again with each refusal (rd_kafka_broker_update_reconnect_backoff). From 100 ms on, the attempts come
+ * after about 0, 0.2, 1.1, 4.7, 14 and 24 s, so a leader that is back can stay unused for 10 s.
+ *
+ * The lanes of a producer share these distances, and the times of their checks. */
+#include "sim/run/metadata.h"
+
+#include "models/base/bits.h"
+#include "sim/run/controller.h"
+#include "sim/run/sessions.h"
+
+#define FAST_QUERY_NS (250 * NS_PER_MS) /* topic.metadata.refresh.fast.interval.ms */
+
+static const struct scenario_producer *producer_of(const struct simulator *sim, uint32_t actor)
+{
+    return &sim->scenario->producers[sim->shape->actors[actor].group];
+}
+
+static uint32_t first_lane(const struct simulator *sim, uint32_t actor)
+{
+    return actor - sim->shape->actors[actor].lane;
+}
+
+int64_t metadata_next_check_ns(const struct simulator *sim, uint32_t actor, int64_t after_ns)
+{
+    int64_t check_ns = producer_of(sim, actor)->retry_check_ns;
+    if (check_ns == 0)
+        return after_ns;
+    uint64_t bits = draw_keyed(sim->options.seed, DRAW_DETECTOR, sim->host_slots[first_lane(sim, actor)].identity, 0);
+    return ns_later(after_ns, check_ns - (after_ns + (int64_t)draw_below(bits, (uint64_t)check_ns)) % check_ns);
+}
+
+int64_t metadata_slowest_ns(const struct simulator *sim, uint32_t actor)
+{
+    return ns_later(FAST_QUERY_NS + producer_of(sim, actor)->retry_check_ns, producer_of(sim, actor)->reconnect_ns[1]);
+}
+
+/* ---- questions ---- */
+
+static uint32_t brokers_answering(const struct simulator *sim, uint32_t actor)
+{
+    uint32_t answering = 0;
+    for (uint32_t node = 0; node < scenario_brokers(sim->scenario); node++) {
+        uint32_t connection = shape_connection_between(sim->shape, actor, node, 0);
+        bool runs = world_actor_up(sim->world, node) && sim->host_slots[node].pauses == 0;
+        if (runs && !sessions_refuse(sim, node) && lane_of(sim, connection, 0)->cuts == 0 &&
+            lane_of(sim, connection, 1)->cuts == 0)
+            answering |= 1U << node;
+    }
+    return answering;
+}
+
+/* A queue without replicas knows no sessions, but has no leader either while its node is fenced. */
+static uint8_t leader_named(const struct simulator *sim, uint32_t node, uint16_t queue)
+{
+    uint8_t named = world_queue(sim->world, node, queue).named;
+    bool fenced = named != 0 && (sim->sessions.fenced >> (named - 1) & 1) != 0;
+    return fenced && sim->scenario->queues[queue].replication == REPLICATION_NONE &&
+                   nodes_talk(sim, node, sim->sessions.keeper)
+               ? 0
+               : named;
+}
+
+/* librdkafka asks the broker that it has used last (rd_kafka_broker_weight_usable). */
+static void metadata_ask(struct simulator *sim, uint32_t actor)
+{
+    struct lookup *lookup = lookup_of(sim, actor);
+    uint32_t brokers = brokers_answering(sim, actor);
+    if (sim->now_ns < lookup->asks_ns || brokers == 0)
+        return;
+    if ((brokers & lookup->preferred) != 0)
+        brokers &= lookup->preferred;
+    for (uint64_t skipped = draw_below(host_slot_draw(sim, actor, DRAW_DETECTOR), bits_count(brokers)); skipped > 0;
+         skipped--)
+        brokers &= brokers - 1;
+    uint32_t node = (uint32_t)__builtin_ctz(brokers);
+    lookup->leader = leader_named(sim, node, sim->shape->client[actor - sim->shape->node_count].queue);
+    lookup->asks_ns = metadata_next_check_ns(sim, actor, sim->now_ns);
+    lookup->preferred = (uint16_t)(lookup->asks_ns > sim->now_ns && lookup->leader != 0 ? 1U << node : 0);
+}
+
+/* ---- connections ---- */
+
+static struct reconnect *reconnect_of(const struct simulator *sim, uint32_t actor, uint32_t node)
+{
+    return &lookup_of(sim, first_lane(sim, actor))->to[node];
+}
+
+/* The jitter goes from -25 to +50 %. */
+static void reconnect_put_off(struct simulator *sim, uint32_t actor, struct reconnect *reconnect)
+{
+    const int64_t *range_ns = producer_of(sim, actor)->reconnect_ns;
+    if (reconnect->backoff_ns == 0 || ns_later(reconnect->next_ns, range_ns[1]) < sim->now_ns)
+        reconnect->backoff_ns = range_ns[0];
+    int64_t least_ns = reconnect->backoff_ns / 4 * 3;
+    int64_t ns =
+        ns_later(least_ns, (int64_t)draw_below(host_slot_draw(sim, actor, DRAW_TIMER), (uint64_t)least_ns + 1));
+    reconnect->next_ns = ns_later(sim->now_ns, ns < range_ns[1] ? ns : range_ns[1]);
+    reconnect->backoff_ns = reconnect->backoff_ns < range_ns[1] / 2 ? 2 * reconnect->backoff_ns : range_ns[1];
+}
+
+static void metadata_watch(struct simulator *sim, uint32_t actor)
+{
+    struct lookup *lookup = lookup_of(sim, actor);
+    event_queue_cancel(&sim->queue, lookup->watch);
+    lookup->watch = event_queue_push(&sim->queue, metadata_next_check_ns(sim, actor, sim->now_ns),
+                                     &(struct due){.kind = DUE_METADATA, .actor = (uint16_t)actor});
+}
+
+uint64_t metadata_choose(struct simulator *sim, uint32_t actor)
+{
+    struct lookup *lookup = lookup_of(sim, actor);
+    if (lookup->connected)
+        return 0; /* the back-off after an error */
+    if (sim->now_ns == 0)
+        lookup->leader =
+            (uint8_t)(1 + sim->scenario->queues[sim->shape->client[actor - sim->shape->node_count].queue].first);
+    else
+        metadata_ask(sim, actor);
+    if (lookup->leader == 0)
+        return CLIENT_NO_NODE;
+    struct reconnect *reconnect = reconnect_of(sim, actor, lookup->leader - 1U);
+    if (!reconnect->under_way && sim->now_ns < reconnect->next_ns)
+        return CLIENT_NO_NODE;
+    if (!reconnect->under_way)
+        reconnect_put_off(sim, actor, reconnect);
+    reconnect->under_way = true;
+    lookup->tried = lookup->leader;
+    if (producer_of(sim, actor)->retry_check_ns != 0)
+        metadata_watch(sim, actor);
+    return lookup->leader;
+}
+
+/* The real client keeps its attempt, and connects to the new leader as well. */
+void metadata_due(struct simulator *sim, const struct due *due)
+{
+    struct host_slot *host = &sim->host_slots[due->actor];
+    const struct lookup *lookup = lookup_of(sim, due->actor);
+    if (host->timer[TIMER_CONNECT] == 0)
+        return;
+    if (host->pauses == 0)
+        metadata_ask(sim, due->actor);
+    if (host->pauses > 0 || lookup->leader == lookup->tried)
+        metadata_watch(sim, due->actor);
+    else if (event_queue_cancel(&sim->queue, host->timer[TIMER_CONNECT]))
+        station_apply(sim, &(struct due){.kind = DUE_APPLY,
+                                         .argument = ACTION_TIMER,
+                                         .actor = due->actor,
+                                         .connection = TIMER_CONNECT,
+                                         .generation = host->generation});
+}
+
+/* The real client keeps its connection to a broker that does not lead. */
+static void connection_ended(struct simulator *sim, uint32_t actor, uint32_t node, bool redirected)
+{
+    struct lookup *lookup = lookup_of(sim, actor);
+    bool waits = redirected && producer_of(sim, actor)->retry_check_ns != 0;
+    lookup->connected = false;
+    lookup->leader = redirected ? 0 : lookup->leader;
+    lookup->asks_ns = sim->now_ns + (waits ? FAST_QUERY_NS : 0);
+    lookup->preferred = (uint16_t)(redirected ? 1U << node : ~(1U << node));
+    reconnect_of(sim, actor, node)->under_way = redirected;
+}
+
+void metadata_stepped(struct simulator *sim, uint32_t actor, const struct action *action,
+                      const struct world_effects *effects)
+{
+    struct lookup *lookup = lookup_of(sim, actor);
+    if (action->kind == ACTION_CRASH)
+        *lookup = (struct lookup){0};
+    if (action->kind == ACTION_REFUSE) {
+        struct reconnect *reconnect = reconnect_of(sim, actor, shape_actor_at(sim->shape, action->connection, 1));
+        if (reconnect->under_way)
+            reconnect_put_off(sim, actor, reconnect);
+        reconnect->under_way = false;
+    }
+    for (uint32_t i = 0; i < effects->observation_count; i++) {
+        const struct observation *seen = &effects->observations[i];
+        lookup->connected |= seen->kind == OBSERVE_OPENED;
+        if (seen->kind == OBSERVE_LOST)
+            connection_ended(sim, actor, seen->connection / 2U, action->kind == ACTION_DELIVER);
+    }
+}

@@ -1,0 +1,83 @@
+/* A producer of Kafka with `acks: 0` gets no answers, so it notices a silent leader only when its socket is full. Its
+ * next request then waits in the client, and times out like any other (rdkafka_broker.c: rd_kafka_broker_timeout_scan,
+ * in librdkafka 2.0.2). The socket fills while TCP gets no acknowledgements. The machine of a paused node still sends
+ * them, until its own buffer is full, too. */
+#include "sim/run/send_buffer.h"
+
+#include "sim/run/metadata.h"
+
+#define REQUEST_BYTES 113          /* the headers of a produce request and of its batch */
+#define RECORD_BYTES 9             /* ... and of each record */
+#define RECEIVE_BYTES (2 * 102400) /* socket.receive.buffer.bytes, which Linux doubles */
+#define LOOK_AGAIN_NS (20 * NS_PER_MS)
+
+static const struct scenario_producer *producer_of(const struct simulator *sim, uint32_t actor)
+{
+    return &sim->scenario->producers[sim->shape->actors[actor].group];
+}
+
+/* The bytes that the connection takes before it stands still; 0: it does not. */
+static uint64_t room_bytes(const struct simulator *sim, uint32_t connection)
+{
+    const struct host_slot *node = &sim->host_slots[shape_actor_at(sim->shape, connection, 1)];
+    const struct lane *lane = lane_of(sim, connection, 1);
+    uint64_t own_bytes = producer_of(sim, shape_actor_at(sim->shape, connection, 0))->socket_bytes;
+    if (lane->cuts > 0 || lane->retransmitting || node->silent)
+        return 1 + own_bytes;
+    return node->pauses > 0 ? own_bytes + RECEIVE_BYTES : 0;
+}
+
+static int64_t times_out_ns(const struct simulator *sim, uint32_t actor)
+{
+    const struct scenario_producer *producer = producer_of(sim, actor);
+    int64_t ns = producer->retry_timeout_ns;
+    if (ns == 0)
+        return NS_NEVER;
+    ns = producer->deadline_ns != 0 && producer->deadline_ns < ns ? producer->deadline_ns : ns;
+    return metadata_next_check_ns(sim, actor, ns_later(sim->now_ns, ns));
+}
+
+void send_buffer_stepped(struct simulator *sim, uint32_t actor, const struct world_effects *effects)
+{
+    struct lookup *lookup = lookup_of(sim, actor);
+    uint32_t connection = SHAPE_NO_CONNECTION;
+    uint64_t bytes = REQUEST_BYTES;
+    for (uint32_t i = 0; i < effects->observation_count; i++) {
+        const struct observation *seen = &effects->observations[i];
+        if (seen->kind == OBSERVE_OPENED)
+            lookup->unread_bytes = 0;
+        if (seen->kind != OBSERVE_SENT)
+            continue;
+        connection = shape_connection_of(sim->shape, actor, seen->connection);
+        bytes += RECORD_BYTES + seen->message.size_bytes;
+    }
+    if (connection == SHAPE_NO_CONNECTION)
+        return;
+    uint64_t room = room_bytes(sim, connection);
+    lookup->unread_bytes = room == 0 ? 0 : lookup->unread_bytes + bytes;
+    if (room == 0 || lookup->unread_bytes < room)
+        return;
+    event_queue_cancel(&sim->queue, lookup->full);
+    lookup->full = event_queue_push(&sim->queue, sim->now_ns,
+                                    &(struct due){.kind = DUE_SEND_BUFFER,
+                                                  .actor = (uint16_t)actor,
+                                                  .connection = connection,
+                                                  .generation = sim->generations[connection],
+                                                  .value = (uint64_t)times_out_ns(sim, actor)});
+}
+
+void send_buffer_due(struct simulator *sim, const struct due *due)
+{
+    if (due->generation != sim->generations[due->connection] || !world_end_is_open(sim->world, due->connection, 0))
+        return;
+    bool runs = sim->host_slots[due->actor].pauses == 0, stands = room_bytes(sim, due->connection) != 0;
+    struct action action = {.kind = ACTION_BLOCK, .connection = due->connection};
+    if (!stands)
+        action.kind = ACTION_WRITABLE;
+    else if (sim->now_ns >= (int64_t)due->value)
+        action.kind = ACTION_GIVE_UP;
+    if (!runs || action.kind == ACTION_BLOCK)
+        lookup_of(sim, due->actor)->full = event_queue_push(&sim->queue, sim->now_ns + LOOK_AGAIN_NS, due);
+    if (runs && world_is_enabled(sim->world, &action))
+        simulator_apply(sim, &action);
+}

@@ -1,0 +1,262 @@
+/* The active controller fences a broker a session after its last heartbeat, whatever has become of its connections. It
+ * looks for ended sessions periodically, from its activation on, and admits the broker again at its next heartbeat. The
+ * controllers of the world get these verdicts as INPUT_SESSIONS. The names are those of Kafka 4.1.0.
+ *
+ * A new process asks to register once in each interval of the heartbeats (BrokerLifecycleManager.scala), and is refused
+ * while the session of the last one is open (ClusterControlManager.java: registerBroker). Meanwhile it follows and
+ * votes, but has no clients. With a session of 9 s, and heartbeats every 2 s:
+ *
+ *   0.0 s   its last heartbeat
+ *   0.5 s   it is killed, and keeps its leaderships
+ *   2.5 s   it has booted, and is refused now and at 4.5, 6.5 and 8.5 s
+ *   9.6 s   the controller finds that the session has ended, and fences it
+ *  10.5 s   it registers, and can lead again
+ *
+ * A broker that stops is fenced at once. If it led a partition, it learns only at its next heartbeat that it may go
+ * (BrokerHeartbeatManager.java: calculateNextBrokerState).
+ *
+ * A check needs none of this: there a connection stands for a session, and can end at any time. */
+#include "sim/run/sessions.h"
+
+#include "sim/run/controller.h"
+#include "sim/world/suspicion.h"
+
+#define OWN_IDENTITY UINT64_C(0x73657373) /* separates these random numbers from others */
+#define SYN_NS NS_PER_S                   /* TCP_TIMEOUT_INIT */
+
+static uint16_t node_bit(uint32_t node)
+{
+    return (uint16_t)(1U << node);
+}
+
+static int64_t session_from(const struct simulator *sim, int64_t heard_ns)
+{
+    return ns_later(heard_ns, suspicion_session_ns(sim->scenario));
+}
+
+/* Whether no connection carries the heartbeats of this broker. */
+static bool is_heard_directly(const struct simulator *sim, uint32_t node)
+{
+    return node == sim->sessions.keeper || sim->shape->pair_count == 0;
+}
+
+static void review_at(struct simulator *sim, int64_t time_ns)
+{
+    event_queue_cancel(&sim->queue, sim->sessions.review);
+    sim->sessions.review =
+        time_ns == NS_NEVER ? 0 : event_queue_push(&sim->queue, time_ns, &(struct due){.kind = DUE_SESSIONS});
+}
+
+void sessions_init(struct simulator *sim)
+{
+    controller_init(sim);
+    sim->sessions.keeper = sim->controller.node;
+    sim->sessions.since_ns = sim->controller.since_ns;
+    for (uint32_t node = 0; node < scenario_brokers(sim->scenario); node++)
+        sim->sessions.of[node].ends_ns = session_from(sim, 0);
+    review_at(sim, session_from(sim, 0));
+}
+
+/* ---- verdicts ---- */
+
+static uint32_t verdicts(const struct sessions *sessions)
+{
+    return (uint32_t)sessions->unregistered << NODES_MAX | sessions->fenced;
+}
+
+static void verdicts_send(struct simulator *sim, uint32_t controllers)
+{
+    for (uint32_t left = controllers & controllers_all(sim); left != 0; left &= left - 1) {
+        uint16_t node = (uint16_t)__builtin_ctz(left);
+        event_queue_push(&sim->queue, sim->now_ns,
+                         &(struct due){.kind = DUE_APPLY,
+                                       .argument = ACTION_SESSIONS,
+                                       .actor = node,
+                                       .generation = sim->host_slots[node].generation});
+    }
+}
+
+static void sessions_tell(struct simulator *sim)
+{
+    if (sim->sessions.told != verdicts(&sim->sessions))
+        verdicts_send(sim, ~(uint32_t)sim->sessions.absent);
+    sim->sessions.told = verdicts(&sim->sessions);
+}
+
+bool sessions_due(const struct simulator *sim, struct action *action)
+{
+    action->argument = verdicts(&sim->sessions);
+    return world_is_enabled(sim->world, action);
+}
+
+/* ---- reviews ---- */
+
+static void sessions_begin_anew(struct simulator *sim, uint32_t active)
+{
+    struct sessions *sessions = &sim->sessions;
+    sessions->keeper = (uint16_t)active;
+    sessions->since_ns = sim->controller.since_ns;
+    for (uint32_t node = 0; node < scenario_brokers(sim->scenario); node++)
+        sessions->of[node].ends_ns = sessions->fenced >> node & 1 ? 0 : session_from(sim, sim->now_ns);
+}
+
+/* QuorumController.java: maybeFenceStaleBroker */
+static int64_t noticed_ns(const struct simulator *sim, int64_t ends_ns)
+{
+    int64_t since_ns = sim->sessions.since_ns, check_ns = suspicion_check_ns(sim->scenario);
+    if (check_ns == 0 || ends_ns <= since_ns || ends_ns == NS_NEVER)
+        return ends_ns;
+    return ns_later(ends_ns, check_ns - 1 - (ends_ns - since_ns - 1) % check_ns);
+}
+
+/* An attempt that cannot reach the controller waits for it. */
+static void session_register(struct simulator *sim, uint32_t node)
+{
+    struct session_slot *session = &sim->sessions.of[node];
+    if (session->asks_ns > sim->now_ns || !nodes_talk(sim, node, sim->sessions.keeper))
+        return;
+    session->asks_ns = ns_later(sim->now_ns, sim->scenario->detector.interval_ns);
+    if (session->ends_ns > sim->now_ns)
+        return;
+    sim->sessions.unregistered &= (uint16_t)~node_bit(node);
+    session->ends_ns = session_from(sim, sim->now_ns);
+}
+
+/* Returns when it is due again. */
+static int64_t session_review(struct simulator *sim, uint32_t node)
+{
+    struct sessions *sessions = &sim->sessions;
+    struct session_slot *session = &sessions->of[node];
+    if (sessions_refuse(sim, node))
+        session_register(sim, node);
+    else if (is_heard_directly(sim, node))
+        session->ends_ns = session_from(sim, sim->now_ns);
+    if (session->ends_ns > sim->now_ns && !((sessions->unregistered | sessions->leaving) >> node & 1))
+        sessions->fenced &= (uint16_t)~node_bit(node);
+    int64_t fenced_ns = noticed_ns(sim, session->ends_ns);
+    if (fenced_ns <= sim->now_ns)
+        sessions->fenced |= node_bit(node);
+    int64_t due_ns = sessions->fenced >> node & 1 ? NS_NEVER : fenced_ns;
+    bool asks = sessions_refuse(sim, node) && session->asks_ns > sim->now_ns;
+    return asks && session->asks_ns < due_ns ? session->asks_ns : due_ns;
+}
+
+void sessions_check(struct simulator *sim)
+{
+    controller_review(sim);
+    uint32_t active = controller_active(sim);
+    int64_t due_ns = sim->controller.since_ns > sim->now_ns ? sim->controller.since_ns : NS_NEVER;
+    if (active != NODES_MAX && (active != sim->sessions.keeper || sim->controller.since_ns != sim->sessions.since_ns))
+        sessions_begin_anew(sim, active);
+    for (uint32_t node = 0; active != NODES_MAX && node < scenario_brokers(sim->scenario); node++) {
+        int64_t own_ns = session_review(sim, node);
+        due_ns = own_ns < due_ns ? own_ns : due_ns;
+    }
+    review_at(sim, due_ns);
+    sessions_tell(sim);
+}
+
+/* ---- events ---- */
+
+/* Requests to a controller time out after 2 s, and the next connection waits for a retransmission of its SYN. All links
+ * that heal together draw the same time. */
+void sessions_disturbed(struct simulator *sim, bool link_heals)
+{
+    uint64_t bits = draw_keyed(sim->options.seed, DRAW_DETECTOR, OWN_IDENTITY, (uint64_t)sim->now_ns);
+    if (link_heals)
+        event_queue_push(&sim->queue, sim->now_ns + (int64_t)draw_below(bits, SYN_NS),
+                         &(struct due){.kind = DUE_SESSIONS});
+    else
+        sessions_check(sim);
+}
+
+void sessions_heard(struct simulator *sim, uint32_t node, uint32_t peer, int64_t deadline_ns)
+{
+    if (node != sim->sessions.keeper || peer >= scenario_brokers(sim->scenario) || sessions_refuse(sim, peer))
+        return;
+    sim->sessions.of[peer].ends_ns = deadline_ns;
+    if (sim->sessions.fenced >> peer & 1)
+        review_at(sim, sim->now_ns);
+}
+
+void sessions_crashed(struct simulator *sim, uint32_t node)
+{
+    struct sessions *sessions = &sim->sessions;
+    struct session_slot *session = &sessions->of[node];
+    bool in_order = sim->host_slots[node].stopped;
+    if (in_order && (sessions->leaving >> node & 1))
+        session->ends_ns = sim->scenario->stop_keeps_session ? session_from(sim, sim->now_ns) : 0;
+    else if (is_heard_directly(sim, node) && !sessions_refuse(sim, node))
+        session->ends_ns = session_from(sim, sim->now_ns) -
+                           (int64_t)controller_draw(sim, (uint64_t)sim->scenario->detector.interval_ns);
+    session->asks_ns = NS_NEVER;
+    sessions->absent |= node_bit(node);
+    sessions->leaving &= (uint16_t)~node_bit(node);
+    sessions->unregistered |= node < scenario_brokers(sim->scenario) ? node_bit(node) : 0;
+    controller_crashed(sim, node, in_order);
+    sessions_check(sim);
+}
+
+void sessions_recovered(struct simulator *sim, uint32_t node)
+{
+    if (!(sim->sessions.absent >> node & 1))
+        return;
+    sim->sessions.absent &= (uint16_t)~node_bit(node);
+    sim->sessions.of[node].asks_ns = sim->sessions.of[node].booted_ns = sim->now_ns;
+    verdicts_send(sim, node_bit(node));
+    sessions_check(sim);
+}
+
+static bool node_leads(const struct simulator *sim, uint32_t node)
+{
+    for (uint32_t queue = 0; queue < scenario_queue_total(sim->scenario); queue++)
+        if (world_queue(sim->world, node, (uint16_t)queue).named == 1 + node)
+            return true;
+    return false;
+}
+
+/* Each broker applies a decision of the controller at its own pace, and the one that stops was the slowest in each
+ * recording. So it hears nothing of other nodes for `handover-lag`, and confirms to `acks: 1` meanwhile. */
+int64_t sessions_leave(struct simulator *sim, uint32_t node)
+{
+    if (node >= scenario_brokers(sim->scenario) || sessions_refuse(sim, node))
+        return 0;
+    if (controller_active(sim) == NODES_MAX || !nodes_talk(sim, node, controller_active(sim)))
+        return NS_NEVER;
+    int64_t lag_ns = controller_draw_ns(sim, sim->scenario->handover_lag_ns);
+    for (uint32_t slot = 0; slot < shape_slots(sim->shape, node); slot++) {
+        uint32_t connection = shape_connection_of(sim->shape, node, slot);
+        if (connection != SHAPE_NO_CONNECTION && shape_joins_nodes(sim->shape, connection))
+            network_delay(sim, connection, shape_end_of(sim->shape, connection, node), lag_ns);
+    }
+    bool waits = sim->shape->pair_count > 0 && !(sim->sessions.fenced >> node & 1) && node_leads(sim, node);
+    sim->sessions.leaving |= node_bit(node);
+    sim->sessions.fenced |= node_bit(node);
+    sessions_tell(sim);
+    return ns_later(lag_ns, waits ? sim->scenario->detector.interval_ns : 0);
+}
+
+/* ---- timers of the brokers ---- */
+
+/* A follower keeps a silent connection until its fetch times out. The requests to the controller time out sooner. */
+int64_t sessions_patience_ns(const struct simulator *sim, uint32_t connection, int64_t overdue_ns)
+{
+    const struct detector_config *detector = &sim->scenario->detector;
+    for (unsigned end = 0; end < 2; end++) {
+        uint32_t node = shape_actor_at(sim->shape, connection, end);
+        if (node == sim->controller.node || node >= scenario_brokers(sim->scenario))
+            return 0;
+    }
+    int64_t left_ns = sim->scenario->replica_timeout_ns - detector->alpha_ns - overdue_ns;
+    return left_ns < detector->interval_ns ? left_ns : detector->interval_ns;
+}
+
+/* The checks begin with the boot (ReplicaManager.scala: startup), so brokers that started together check together. */
+int64_t sessions_lag_check_ns(const struct simulator *sim, uint32_t node, int64_t every_ns)
+{
+    int64_t from_ns = sim->sessions.of[node].booted_ns;
+    if (from_ns == 0)
+        from_ns =
+            -(int64_t)draw_below(draw_keyed(sim->options.seed, DRAW_DETECTOR, OWN_IDENTITY, 0), (uint64_t)every_ns);
+    return every_ns - (sim->now_ns - from_ns) % every_ns;
+}
