@@ -70,7 +70,7 @@ static void member_start(struct cluster *cluster, uint32_t actor)
     struct member *member = &cluster->members[actor];
     if (member->started_ns != 0 && cluster->plan->shape->actors[actor].lane == 0)
         live_log_observe(cluster->log, &(struct observation){.kind = OBSERVE_STARTED, .actor = (uint16_t)actor});
-    *member = (struct member){.started_ns = live_clock_ns()};
+    *member = (struct member){.started_ns = live_clock_ns(), .due_ns = member->due_ns};
     if (cluster->plan->shape->actors[actor].lane > 0)
         return; /* the process of the first lane has all partitions */
     if (actor >= cluster->scenario->node_count) {
@@ -116,6 +116,8 @@ static void node_probe(struct cluster *cluster, uint32_t node, int64_t now_ns)
     int64_t boot_ns = now_ns - member->started_ns;
     if (cluster->plan->broker->waited_ns != NULL)
         boot_ns = MAX(boot_ns - cluster->plan->broker->waited_ns(node), 1);
+    else if (member->due_ns != 0) /* the old process may have been slow to stop */
+        boot_ns = now_ns - member->due_ns;
     machine->boot_min_ns = machine->boot_max_ns == 0 ? boot_ns : MIN(machine->boot_min_ns, boot_ns);
     machine->boot_max_ns = MAX(machine->boot_max_ns, boot_ns);
 }
@@ -160,6 +162,7 @@ void cluster_end(struct cluster *cluster, uint32_t actor, int number)
     struct member *member = &cluster->members[actor];
     member->wanted = member->serves = false;
     member->ended_ns = live_clock_ns();
+    member->due_ns = 0;
     if (member->pid != 0)
         kill(member->pid, number);
 }

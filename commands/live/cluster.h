@@ -16,6 +16,7 @@ struct member {
     uint8_t alarms;
     bool wipes;                              /* its data is deleted when its process has ended */
     int64_t started_ns, probed_ns, ended_ns; /* of live_clock_ns(). ended_ns 0: the process was not told to end */
+    int64_t due_ns;                          /* since when its next or present process is wanted; 0: unknown */
 };
 
 struct cluster {

@@ -6,8 +6,11 @@
 
 #include <gsl/gsl_statistics_double.h>
 
+#include "models/base/bits.h"
+
 #define SAMPLES 31
 #define CLOSED_PORT 1
+#define TRIPS_MAX 1000 /* samples */
 
 struct processor_time machine_processor_time(void)
 {
@@ -51,4 +54,46 @@ int64_t machine_fsync_ns(void)
     }
     close(file);
     return (int64_t)gsl_stats_median(samples_ns, 1, SAMPLES);
+}
+
+/* There and back: between client and node, between that node and the leader, and between leader and follower. 0: it is
+ * unknown, or the confirm also waits for timers. */
+static int confirm_trips(const struct scenario *scenario, const struct observation *sent)
+{
+    if (sent->message.route >= scenario->queue_count)
+        return 0;
+    const struct scenario_queue *queue = &scenario->queues[sent->message.route];
+    if (queue->replication != REPLICATION_NONE && !queue->quorum)
+        return 0;
+    return 2 * (1 + (sent->connection / 2 != queue->first) + (bits_count(queue->replicas) > 1));
+}
+
+int64_t machine_trip_ns(const struct live_log *log, const struct scenario *scenario)
+{
+    struct {
+        int64_t sent_ns;
+        uint32_t open;
+        int trips;
+    } producers[LIVE_ACTORS_MAX] = {0};
+    double samples_ns[TRIPS_MAX];
+    size_t count = 0;
+    struct history_event event;
+    for (uint64_t i = 0; i < live_log_count(log) && count < TRIPS_MAX; i++) {
+        if (!live_log_at(log, i, &event))
+            continue;
+        if (event.kind == HISTORY_FAULT_BEGINS)
+            break;
+        const struct observation *seen = event.observation;
+        if (event.kind != HISTORY_OBSERVED || (seen->kind != OBSERVE_SENT && seen->kind != OBSERVE_ANSWERED))
+            continue;
+        uint32_t actor = seen->actor;
+        if (seen->kind == OBSERVE_SENT) {
+            producers[actor].trips = producers[actor].open++ == 0 ? confirm_trips(scenario, seen) : 0;
+            producers[actor].sent_ns = event.time_ns;
+        } else if (--producers[actor].open == 0 && producers[actor].trips != 0 && !(seen->flags & FRAME_NEGATIVE)) {
+            int64_t wait_ns = event.time_ns - producers[actor].sent_ns - log->machine.fsync_ns;
+            samples_ns[count++] = (double)MAX(wait_ns, 0) / producers[actor].trips;
+        }
+    }
+    return count == 0 ? 0 : (int64_t)gsl_stats_median(samples_ns, 1, count);
 }

@@ -218,6 +218,7 @@ void prediction_simulate(struct prediction *prediction, const struct request *re
     here.faults = faults;
     if (machine_has_time(prediction, "late_max"))
         faults_delay(&here, machine_ns(prediction, "late_max"));
+    here.started_together = true;
     here.producers = producers;
     here.consumers = consumers;
     if (g_str_equal(field_text(prediction->measured, "broker"), live_rabbitmq.title))

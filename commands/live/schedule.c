@@ -118,8 +118,12 @@ static void process_derive(const struct schedule *schedule, uint32_t actor)
     cluster->log->orders[actor].stalled = stalled;
     cluster->log->orders[actor].factor_ppm = MAX(factor_ppm, 1);
     bool needed = actor < schedule->scenario->node_count || cluster->log->stage < STAGE_COUNT_REST;
-    if (cluster->members[actor].ended_ns != 0)
-        cluster->members[actor].wanted = needed && !down;
+    struct member *member = &cluster->members[actor];
+    if (member->ended_ns == 0)
+        return;
+    if (!member->wanted)
+        member->due_ns = live_clock_ns();
+    member->wanted = needed && !down;
 }
 
 static void hit_begin(const struct schedule *schedule, struct hit *hit)

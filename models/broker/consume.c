@@ -134,6 +134,17 @@ static bool subscription_continue(struct step *step, const struct channel *chann
     return false;
 }
 
+/* RabbitMQ closes the channel with 404 NOT_FOUND (with/4 in rabbit_amqqueue.erl), and the client tries another node. A
+ * node that has not met the queue's node since its boot does not know whether it is away. */
+static bool queue_is_absent(const struct node *node, uint16_t queue)
+{
+    const struct leadership *leadership = leadership_at(node, queue);
+    uint8_t refusal = session_at(node, queue)->refusal;
+    if (refusal == REFUSAL_NEVER || leadership->leader != 0 || !leadership->had_leader)
+        return false;
+    return refusal == REFUSAL_DOWN || (broker_of(node)->leaving >> (replication_hint(node, queue) - 1) & 1) != 0;
+}
+
 void recv_consume(struct step *step, uint16_t slot, const struct frame *frame)
 {
     struct node *node = step->node;
@@ -145,6 +156,11 @@ void recv_consume(struct step *step, uint16_t slot, const struct frame *frame)
     if (channel != 0 && leadership_at(node, frame->queue)->stage != LEAD_SERVING &&
         session_at(node, frame->queue)->redirects) {
         connection_refuse(step, slot, frame->queue, 0);
+        return;
+    }
+    if (channel != 0 && queue_is_absent(node, frame->queue)) {
+        step_send(step, slot, &(struct frame){.kind = FRAME_NOT_LEADER, .queue = frame->queue});
+        connection_close(step, slot);
         return;
     }
     bool valid = channel != 0 && !number_is_used(node, slot, frame->consumer);

@@ -275,8 +275,10 @@ static void queue_init(struct node *node, uint16_t queue, const struct broker_co
     *session_at(node, queue) = (struct session){
         .redirects = !settings->forwards, .unavailable = settings->unavailable & 3u, .count = COUNT_KNOWN};
     queue_at(node, queue)->continues = settings->continues && settings->forwards && !queue_at(node, queue)->lends;
-    if (settings->forwards)
-        session_forward(node, queue);
+    if (!settings->forwards)
+        return;
+    session_forward(node, queue);
+    session_at(node, queue)->refusal = settings->refuses & 3U;
 }
 
 static void sizes_configure(struct broker *broker, const struct broker_config *config, uint64_t block_bytes)

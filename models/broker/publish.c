@@ -173,7 +173,7 @@ void parcels_abandon(struct step *step, uint16_t queue)
             connection_close(step, channel_at(node, channel)->slot);
         else if (channel != 0 && session->unavailable == UNAVAILABLE_NO_RESPONDERS)
             ticket_lapse(step, parcel_at(node, at)->ticket);
-        parcel_end(node, at, session->unavailable != UNAVAILABLE_DROP);
+        parcel_end(node, at, session->unavailable != UNAVAILABLE_DROP || session->refusal == REFUSAL_DOWN);
     }
 }
 

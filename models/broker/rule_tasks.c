@@ -149,13 +149,15 @@ static bool node_leaves(const struct node *node, uint16_t of)
     return (broker_of(node)->leaving >> of & 1) != 0;
 }
 
-/* The disconnected timeout is for a node that may still have its consumers, so the others must know the difference. */
+/* The disconnected timeout is for a node that may still have its consumers, so the others must know the difference.
+ * They also need it for REFUSAL_STOPPED. */
 void rules_leave(struct step *step)
 {
     struct node *node = step->node;
     bool awaited = false;
     for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++) {
         awaited |= rules_of(&node->pool, queue)->disconnected_timeout_ns != 0;
+        awaited |= session_at(node, queue)->refusal == REFUSAL_STOPPED && session_at(node, queue)->served;
         if (!queue_at(node, queue)->buffers_acks || leadership_at(node, queue)->stage != LEAD_SERVING)
             continue;
         broker_of(node)->leaving |= (uint16_t)(1U << node->node);

@@ -32,7 +32,7 @@
  *
  * Other queues cannot continue a session. When it ends, the node cancels its consumers, and the queue's setting
  * `unavailable` decides how the node answers the open publishes. With `unavailable: no-responders`, the session of a
- * quorum queue also gives up its open publishes.
+ * quorum queue also gives up its open publishes. A new consumer waits for the next session, unless `refusal` applies.
  *
  * With `continues`, the node of a passive queue hides the end from its clients, as with a mirrored queue of RabbitMQ
  * (queue_down_consumer_action/2 in rabbit_channel.erl, 3.10.8). It forgets the deliveries of its consumers, subscribes
@@ -122,7 +122,8 @@ struct session {
     uint16_t entered;   /* `resumes`: the publishes of this node before those in `sent`, modulo 2^16 */
     uint8_t count;      /* enum session_count. Publishes wait until it is known */
     uint8_t asked;      /* RESUME was sent */
-    uint8_t served;     /* this node served the queue at the last review */
+    uint8_t served : 1; /* this node served the queue at the last review */
+    uint8_t refusal : 7; /* a setting: enum consumer_refusal */
     uint8_t full : 1;   /* the leader has said so */
     uint8_t defers : 1; /* a question may wait */
     /* settings */

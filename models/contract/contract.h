@@ -68,6 +68,13 @@ struct ack_buffer_config {
     uint8_t reserved[3];
 };
 
+/* When other nodes refuse new consumers of a queue on one node, instead of letting them wait for it. */
+enum consumer_refusal {
+    REFUSAL_NEVER,
+    REFUSAL_STOPPED, /* that node has stopped in good order */
+    REFUSAL_DOWN,    /* ... or in any way. They also reject the publishes that it has not answered */
+};
+
 struct queue_config {
     uint8_t durable;     /* it survives a restart, with its persistent messages */
     uint8_t fsync;       /* enum fsync_policy. Durable queues on the same node share its log, with the strictest policy:
@@ -110,6 +117,8 @@ struct queue_config {
     int64_t session_ns;      /* of a node with the controllers, which fence it afterwards; 0: there is no fencing */
     int64_t lag_ns;          /* see passive_lag.c. The same in all queues that have it; 0: followers may lag for ever */
     struct topic_config topic; /* not in a node that gets declarations */
+    uint8_t refuses;           /* NONE, and `forwards`: enum consumer_refusal */
+    uint8_t patient;           /* CONFIRM_AFTER_MAJORITY: a pre-vote is repeated only after the suspicion's wait */
 };
 
 /* The queues that messages of one exchange and routing key enter: queue_number[first .. first + count), ascending. */
@@ -216,7 +225,7 @@ struct queue_view {
     uint8_t leaves;   /* a primary that hands over its leadership */
     uint8_t crowded;  /* a primary whose log has no room for more uncommitted entries */
     uint8_t named;    /* 1 + the leader that this node would name to a client; 0: none */
-    uint8_t reserved;
+    uint8_t known_leader; /* quorum queues: 1 + the leader of its term, also if it is suspected; 0: none */
     uint64_t pending;  /* records that the log needs besides messages and views, such as uncommitted entries */
     uint64_t consumers; /* at the leader */
     uint64_t stored, committed; /* Raft groups: the last entry that this replica can vouch for, and its commit index */

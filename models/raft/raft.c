@@ -31,7 +31,8 @@ uint32_t raft_init(struct arena *block, const struct raft_config *config)
     raft->nodes = config->nodes;
     raft->window = config->window;
     raft->pre_vote = config->pre_vote;
-    raft->votes_by_log = config->votes_by_log;
+    raft->votes_by_log = config->votes_by_log != 0;
+    raft->patient = config->patient != 0;
     raft->speculative = config->speculative;
     raft->log.plain = config->speculative != 0;
     raft->commit_lag = config->commit_lag;
@@ -64,7 +65,7 @@ void raft_connected(struct raft *raft, uint16_t peer)
         raft_ask_for_terms(raft);
     if (raft->role == RAFT_LEADER)
         raft_begin_streams(raft);
-    else
+    else if (!raft->patient || raft->role != RAFT_PRE_CANDIDATE)
         raft_ask_for_vote(raft, peer);
 }
 

@@ -127,6 +127,7 @@ struct raft_config {
     uint8_t commit_lag; /* a follower may miss so many commits before the leader sends a message only to tell them */
     uint16_t spare; /* room beyond entries_max, only for the first entries of leaders that commit nothing */
     uint8_t votes_by_log; /* 1: a node that has a leader answers requests for votes, too (elect.c) */
+    uint8_t patient;      /* 1: a pre-vote asks only the nodes that are connected when it begins */
 };
 
 struct raft; /* raft_block.h */

@@ -186,7 +186,7 @@ struct raft {
     uint8_t timer_anew; /* the election timer must start again */
     uint8_t speculative, commit_lag;
     uint8_t voided; /* see speculate.c */
-    uint8_t votes_by_log;
+    uint8_t votes_by_log : 1, patient : 7;
     uint8_t doubts; /* follower: it has refused a pre-vote since the last message of its leader */
     uint16_t heard; /* lost: nodes that have answered the roll call */
     uint16_t blank; /* lost, in term 0: nodes that have reported term 0 since the newest connection */

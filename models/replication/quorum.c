@@ -2,7 +2,10 @@
  *
  * A new leader serves when its first entry is committed, because only then does it know all that its predecessors have
  * committed. A leader that has lost the connections to a majority pauses, and continues when they return. It steps down
- * only if it still has a follower, whose vote the others may need. */
+ * only if it still has a follower, whose vote the others may need.
+ *
+ * A `patient` replica waits long after a pre-vote that has found no majority, as in Ra (pre_vote/3 in
+ * ra_server_proc.erl, 2.17.2). So the next election usually begins with the first timeout of a node that returns. */
 #include "models/replication/quorum_roster.h"
 
 #define ENTRIES_MIN 16U /* half of them are for the first entries of leaders that commit nothing */
@@ -54,6 +57,7 @@ static void quorum_init(struct node *node, uint16_t queue, const struct broker_c
     raft.commit_lag = STRIDE_MAX;
     raft.pre_vote = !settings->hasty;
     raft.votes_by_log = settings->votes_by_log;
+    raft.patient = quorum->patient = settings->patient != 0;
     quorum->raft = raft_init(&node->pool.arena, &raft);
     CHECK(quorum->raft != 0);
 }
@@ -177,6 +181,8 @@ static void timer_review(struct node *node, uint16_t queue, const struct raft_vi
         wants = quorum->lost_connection && (node->open & quorum->replicas) != 0;
     if (trusted_leader(node, view) != 0) /* a follower that doubts its leader waits as long as after a suspicion */
         quorum->suspects = wants && view->role != RAFT_LEADER;
+    else if (quorum->patient && view->role != RAFT_FOLLOWER)
+        quorum->suspects = view->role == RAFT_PRE_CANDIDATE;
     node->election_anew |= anew;
     work_change(node, WORK_SEEK, queue, wants && !quorum->suspects);
     work_change(node, WORK_SUSPECT, queue, wants && quorum->suspects);
@@ -382,9 +388,13 @@ static void quorum_timeout(struct node *node, uint16_t queue)
     work_add(node, WORK_REVIEW, queue);
 }
 
+/* Ra elects a successor only when the leader has stopped, and so none if the others are no majority. */
 static void quorum_hand_over(struct node *node, uint16_t queue)
 {
-    quorum_at(node, queue)->hands_over = 1;
+    struct quorum *quorum = quorum_at(node, queue);
+    if (quorum->patient && 2 * bits_count(node->open & quorum->replicas) <= bits_count(quorum->replicas))
+        return;
+    quorum->hands_over = 1;
     work_add(node, WORK_REVIEW, queue);
 }
 
@@ -420,6 +430,7 @@ static void quorum_view(const struct node *node, uint16_t queue, struct queue_vi
     struct raft_view raft = raft_view(quorum_raft(node, quorum), &node->pool.arena);
     view->role = quorum->booted ? (uint8_t)role_of(node, quorum, &raft) : ROLE_NONE;
     view->epoch = raft.term;
+    view->known_leader = (uint8_t)raft.leader;
     view->in_sync = view->role == ROLE_LEADER ? quorum->replicas : 0;
     view->paused = view->role == ROLE_LEADER && quorum->lost_connection;
     view->leaves = quorum->hands_over || raft.leaves;

@@ -95,7 +95,8 @@ struct quorum {
     uint8_t hands_over;      /* leader: it will hand over as soon as it can */
     uint8_t has_roster;      /* a struct roster follows `outgoing` */
     uint8_t silent;          /* 1 + its leader, if a suspicion began while it followed this one */
-    uint8_t forgetful;       /* it commits entries before their fsync, so a new leader can lack them */
+    uint8_t forgetful : 1;   /* it commits entries before their fsync, so a new leader can lack them */
+    uint8_t patient : 7;     /* see struct queue_config */
     struct damage damage;
     struct outgoing_copy outgoing[]; /* by node */
 };

@@ -497,11 +497,11 @@ void fault_restart(struct simulator *sim, uint32_t fault, uint32_t actor)
         uint32_t connection = shape_connection_of(sim->shape, actor, slot);
         if (connection == SHAPE_NO_CONNECTION || !world_connection_open(sim->world, connection))
             continue;
-        /* The restarted machine answers the next packet of the peer with a reset. network.c follows the packets of a
-         * client; a node is assumed to send one soon. */
-        if (lane_of(sim, connection, 1)->forgotten)
-            continue;
+        /* The restarted machine answers the next packet of the peer with a reset. Unless network.c follows these
+         * packets, the peer is assumed to send one soon. */
         unsigned peer = 1u - shape_end_of(sim->shape, connection, actor);
+        if (lane_of(sim, connection, 1U - peer)->forgotten)
+            continue;
         network_notice_at(sim, connection, peer, sim->now_ns + RESET_NS, false);
     }
 }

@@ -5,7 +5,7 @@
  *
  * The clocks of real nodes do not start at the same moment. Each end therefore sends heartbeats and checks at a random
  * phase, which is drawn when it opens. So a fault at a fixed time falls at a different point between two checks for
- * each seed.
+ * each seed. Only nodes that have `started_together` poll at the same times.
  *
  * If a queue has an `election.timeout`, the first detector between nodes acts after the shortest one without any byte,
  * regardless of its kind.
@@ -91,6 +91,11 @@ static int64_t detector_phase_ns(const struct simulator *sim, const struct due *
     int64_t own_ns = heartbeat_timers(sim, due).check_ns, check_ns = own_ns > 0 ? own_ns : detector_check_ns(detector);
     uint64_t identity = lane_of(sim, due->connection, due->end)->identity;
     uint64_t index = (uint64_t)heartbeat_owner(due) << 32 | opening;
+    if (detector->kind == DETECTOR_MONITOR && sim->scenario->started_together &&
+        sim->host_slots[due->actor].generation == 0 && shape_joins_nodes(sim->shape, due->connection)) {
+        int64_t shared_ns = (int64_t)draw_below(draw_keyed(sim->options.seed, DRAW_DETECTOR, 0, 0), (uint64_t)check_ns);
+        return check_ns - (heartbeat_now_ns(sim, due) + shared_ns) % check_ns;
+    }
     uint64_t bits = draw_keyed(sim->options.seed, DRAW_DETECTOR, identity, index);
     return 1 + (int64_t)draw_below(bits, (uint64_t)(check_ns > 0 ? check_ns : detector->interval_ns));
 }

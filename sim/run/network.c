@@ -12,7 +12,19 @@
  * (Linux's tcp_retries2). The connection breaks, and frames on their way are lost. The sender notices at once; the
  * other end receives a notice over the network, or, if the cut holds up the notice too, gives up by itself after the
  * same time. Only an opening is retried without end, because clients have a time-out for it. A refusal arrives as soon
- * as the opening has reached a machine whose process is down: its way back takes no time. */
+ * as the opening has reached a machine whose process is down: its way back takes no time.
+ *
+ * `cluster.tcp: linux` adds these things, which were measured on Linux 7.3:
+ *
+ * - Its timers are later, see tcp_linux_due_ns(). A single lost packet first has a probe, and an opening is repeated
+ *   each second at first.
+ * - A node delays an acknowledgement only if its last packet has followed one of the client within that delay.
+ *   Otherwise it acknowledges as soon as it reads.
+ * - The peers of a machine that has lost its power get the reset only for a retransmission, unless the node has booted
+ *   before. A node connects to its peers as soon as it has booted.
+ * - A client that closes its socket behind a cut leaves its data to the kernel. A retransmission has one segment, and
+ *   the rest follows the delayed acknowledgement. If the node sends anything before, such as a confirm, the closed
+ *   socket answers with a reset, and the rest is lost. */
 #include <string.h>
 
 #include "models/base/check.h"
@@ -188,7 +200,9 @@ void network_send(struct simulator *sim, uint32_t connection, unsigned end, enum
     uint64_t index, identity = network_identity(sim, connection, end, frame, &index);
     uint64_t bytes = frame != NULL ? network_frame_bytes(frame) : 40;
     struct due token = token_of(sim, connection, end, DUE_ARRIVE, kind);
-    watch_sent(&lane_of(sim, connection, 1 - end)->watch);
+    struct lane *back = lane_of(sim, connection, 1 - end);
+    watch_sent(&back->watch);
+    back->answered = sim->now_ns - back->sent_ns < sim->scenario->ack_delay_ns;
     network_transmit(sim, &token, identity, index, bytes);
 }
 
@@ -215,7 +229,7 @@ static bool lane_is_cut(const struct simulator *sim, const struct due *due)
 static void lane_forget_stalls(struct lane *lane)
 {
     memset(lane->stalled, 0, sizeof lane->stalled);
-    lane->retransmitting = lane->retries = 0;
+    lane->retransmitting = lane->retries = lane->probes = lane->orphan = 0;
 }
 
 /* The rest of a client's `tcp-timeout`, which counts from its first retransmission (retransmits_timed_out() in
@@ -234,6 +248,29 @@ static int64_t lane_patience_ns(const struct simulator *sim, const struct due *d
     return ns;
 }
 
+static bool lane_is_opening(const struct lane *lane, const struct due *due)
+{
+    return due->end == 1 && lane->stalled[0] > 0;
+}
+
+/* Whether the first timer has found a single packet in flight. Nodes have more traffic than the world shows. */
+static bool lane_needs_probe(const struct simulator *sim, const struct lane *lane, const struct due *due)
+{
+    return lane->retries == 1 && !lane->probes && !shape_joins_nodes(sim->shape, due->connection) &&
+           lane->stalled[0] == 0 && lane->stalled[1] + lane->stalled[2] + lane->stalled[3] == 1;
+}
+
+static int64_t lane_linux_due_ns(const struct simulator *sim, struct lane *lane, const struct due *due)
+{
+    uint64_t sender = sim->host_slots[shape_actor_at(sim->shape, due->connection, 1U - due->end)].identity;
+    int64_t uptime_ns = (int64_t)draw_below(draw_with_key(sim->keys[DRAW_LOSS], sender, UINT64_MAX), 3600 * NS_PER_S);
+    if (lane_needs_probe(sim, lane, due)) {
+        lane->probes = 1;
+        lane->retries = 0;
+    }
+    return tcp_linux_due_ns(sim->now_ns + uptime_ns, lane->retries, lane_is_opening(lane, due)) - uptime_ns;
+}
+
 NOT_INLINED
 static void network_try_again(struct simulator *sim, const struct due *due)
 {
@@ -242,19 +279,77 @@ static void network_try_again(struct simulator *sim, const struct due *due)
     again.kind = DUE_RETRANSMIT;
     lane->retransmitting = 1;
     int64_t wait_ns = tcp_timeout_ns(0, lane->retries), left_ns = lane_patience_ns(sim, due);
+    if (sim->scenario->linux_tcp && left_ns == NS_NEVER)
+        wait_ns = lane_linux_due_ns(sim, lane, due) - sim->now_ns;
     event_queue_push(&sim->queue, sim->now_ns + (left_ns > 0 && left_ns < wait_ns ? left_ns : wait_ns), &again);
     if (lane->retries <= TCP_RETRIES_MAX)
         lane->retries++;
 }
 
-/* A machine that has lost its power answers the first packet of an old connection with a reset. */
+/* Whether the client has closed the connection, and a cut has held up data that it sent before. */
+static bool is_orphan(const struct simulator *sim, uint32_t connection)
+{
+    const struct lane *to_node = lane_of(sim, connection, 1);
+    return to_node->stalled[1] > 0 && sim->scenario->linux_tcp && !shape_joins_nodes(sim->shape, connection) &&
+           !world_end_is_open(sim->world, connection, 0) && world_frames_under_way(sim->world, connection, 1) > 0;
+}
+
+/* A machine that has lost its power answers the first packet of an old connection with a reset. So does an orphan. */
 static void network_reset_forgotten(struct simulator *sim, const struct due *due)
 {
     struct lane *lane = lane_of(sim, due->connection, due->end);
+    if (due->end == 0 && is_orphan(sim, due->connection))
+        lane_of(sim, due->connection, 1)->orphan = ORPHAN_RESET;
     if (!lane->forgotten || lane_is_cut(sim, due))
         return;
     lane->forgotten = 0;
-    network_send(sim, due->connection, 0, ACTION_NOTICE, NULL);
+    network_send(sim, due->connection, 1U - due->end, ACTION_NOTICE, NULL);
+}
+
+void network_send_stray(struct simulator *sim, uint32_t connection)
+{
+    if (is_orphan(sim, connection))
+        network_send(sim, connection, 0, ACTION_DELIVER, NULL);
+}
+
+/* The world drops the frames for a dead node, so a packet stands for them. */
+void network_peer_forgets(struct simulator *sim, uint32_t connection, unsigned end)
+{
+    if (!sim->scenario->linux_tcp || scenario_fences(sim->scenario))
+        return;
+    lane_of(sim, connection, end)->forgotten = 1;
+    network_send(sim, connection, end, ACTION_DELIVER, NULL);
+}
+
+/* In the world, the node with the higher number opens a connection, and repeats its attempts at intervals. */
+static void peer_connect_now(struct simulator *sim, uint32_t peer)
+{
+    struct host_slot *host = &sim->host_slots[peer];
+    if (!event_queue_cancel(&sim->queue, host->timer[BROKER_TIMER_CONNECT]))
+        return;
+    struct due due = {.kind = DUE_APPLY,
+                      .argument = ACTION_TIMER,
+                      .actor = (uint16_t)peer,
+                      .connection = BROKER_TIMER_CONNECT,
+                      .generation = host->generation};
+    host->timer_ns[BROKER_TIMER_CONNECT] = clocks_now_ns(sim, peer);
+    host->timer[BROKER_TIMER_CONNECT] = event_queue_push(&sim->queue, sim->now_ns, &due);
+}
+
+void network_booted(struct simulator *sim, uint32_t node)
+{
+    if (!sim->scenario->linux_tcp || !shape_is_node(sim->shape, node))
+        return;
+    for (uint32_t peer = node + 1; peer < sim->shape->node_count; peer++)
+        peer_connect_now(sim, peer);
+    for (uint32_t slot = 0; slot < shape_slots(sim->shape, node); slot++) {
+        uint32_t connection = shape_connection_of(sim->shape, node, slot);
+        if (connection == SHAPE_NO_CONNECTION || !shape_joins_nodes(sim->shape, connection))
+            continue;
+        unsigned end = shape_end_of(sim->shape, connection, node);
+        struct due own = token_of(sim, connection, end, DUE_ARRIVE, ACTION_NOTICE);
+        network_reset_forgotten(sim, &own);
+    }
 }
 
 /* Whether a client has sent a publish, a subscription, an acknowledgement or a request of librdkafka. */
@@ -274,7 +369,7 @@ void network_send_dropped(struct simulator *sim, const struct world_effects *eff
             continue;
         uint32_t connection = shape_connection_of(sim->shape, seen->actor, seen->connection);
         const struct lane *lane = lane_of(sim, connection, 1);
-        if (lane->forgotten && !lane->retransmitting)
+        if (lane->forgotten && (!lane->retransmitting || (sim->scenario->linux_tcp && lane->stalled[1] == 1)))
             network_send(sim, connection, 1, ACTION_DELIVER, NULL);
     }
 }
@@ -282,6 +377,8 @@ void network_send_dropped(struct simulator *sim, const struct world_effects *eff
 void network_send_unacknowledged(struct simulator *sim, uint32_t connection)
 {
     const struct lane *to_node = lane_of(sim, connection, 1);
+    if (sim->scenario->linux_tcp && !to_node->answered)
+        return;
     if (!to_node->retransmitting && to_node->sent_ns > lane_of(sim, connection, 0)->sent_ns &&
         sim->now_ns - to_node->sent_ns < sim->scenario->ack_delay_ns)
         network_send(sim, connection, 1, ACTION_DELIVER, NULL);
@@ -310,7 +407,8 @@ FLATTENED
 void network_arrive(struct simulator *sim, const struct due *due)
 {
     struct lane *lane = lane_of(sim, due->connection, due->end);
-    bool provokes_reset = lane->forgotten && due->generation == sim->generations[due->connection];
+    bool provokes_reset = (lane->forgotten || (due->end == 0 && is_orphan(sim, due->connection))) &&
+                          due->generation == sim->generations[due->connection];
     if ((!provokes_reset && due_is_void(sim, due)) || network_holds_up(sim, due))
         return;
     lane_heard(sim, lane, due->actor);
@@ -350,11 +448,45 @@ static void network_give_up(struct simulator *sim, const struct due *due)
     network_notice_at(sim, due->connection, 1u - due->end, sim->now_ns, true);
 }
 
+/* Lets the first segment of an orphan arrive. False: it has all data. */
+static bool orphan_resume(struct simulator *sim, const struct due *due)
+{
+    struct lane *lane = lane_of(sim, due->connection, 1);
+    uint64_t frames = TCP_SEGMENT_BYTES / network_frame_bytes(world_next_frame(sim->world, due->connection, 1));
+    if (frames >= lane->stalled[1])
+        return false;
+    for (; frames > 0; frames--, lane->stalled[1]--)
+        network_token(sim, due->connection, 1, DUE_SERVE, ACTION_DELIVER, sim->now_ns);
+    lane->orphan = ORPHAN_RESUMED;
+    event_queue_push(&sim->queue, sim->now_ns + sim->scenario->ack_delay_ns, due);
+    return true;
+}
+
+/* The node's end closes, and the frames on their way to it are lost. A paused node notices this later. */
+static void orphan_end(struct simulator *sim, const struct due *due)
+{
+    if (sim->host_slots[due->actor].pauses > 0)
+        station_wait(sim, due);
+    else
+        simulator_apply(sim, &(struct action){.kind = ACTION_GIVE_UP, .connection = due->connection, .end = 1});
+}
+
+/* False: the retransmission is an ordinary one. */
+static bool orphan_retransmit(struct simulator *sim, const struct due *due)
+{
+    if (due->end == 0 || !is_orphan(sim, due->connection) || lane_is_cut(sim, due))
+        return false;
+    uint8_t orphan = lane_of(sim, due->connection, 1)->orphan;
+    if (orphan == ORPHAN_RESET)
+        orphan_end(sim, due);
+    return orphan == ORPHAN_RESET || (orphan == ORPHAN_NONE && orphan_resume(sim, due));
+}
+
 void network_retransmit(struct simulator *sim, const struct due *due)
 {
     const struct lane *lane = lane_of(sim, due->connection, due->end);
-    bool opening = due->end == 1 && lane->stalled[0] > 0;
-    if (due->generation != sim->generations[due->connection])
+    bool opening = lane_is_opening(lane, due);
+    if (due->generation != sim->generations[due->connection] || orphan_retransmit(sim, due))
         return;
     bool expired = lane_patience_ns(sim, due) <= 0;
     if (expired && world_end_is_disconnected(sim->world, due->connection, 0)) {

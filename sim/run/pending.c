@@ -231,6 +231,8 @@ static void pending_notice(struct simulator *sim, const struct pending *pending)
         lane_of(sim, pending->connection, 1)->forgotten = 1;
         sim->half_open = true;
         network_send_unacknowledged(sim, pending->connection);
+    } else if (sim->host_slots[peer].silent) {
+        network_peer_forgets(sim, pending->connection, 1U - pending->end);
     }
     if (sim->host_slots[peer].silent || (sim->host_slots[peer].unnoticed && ignores))
         network_notice_at(sim, pending->connection, pending->end, sim->now_ns + network_gives_up_ns(), true);
@@ -334,6 +336,9 @@ void pending_schedule(struct simulator *sim, const struct world_effects *effects
             break;
         case PENDING_SERVE:
             pending_serve(sim, pending);
+            break;
+        case PENDING_STRAY:
+            network_send_stray(sim, pending->connection);
             break;
         }
     }

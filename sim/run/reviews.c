@@ -5,6 +5,7 @@
 #include "models/base/bits.h"
 #include "models/base/check.h"
 #include "sim/run/clocks.h"
+#include "sim/run/leader_call.h"
 #include "sim/run/metadata.h"
 #include "sim/world/shape_risks.h"
 
@@ -128,7 +129,7 @@ static uint32_t clients_hit(const struct simulator *sim, uint32_t nodes)
 {
     uint32_t flags = 0;
     for (uint32_t client = sim->shape->node_count; client < sim->shape->actor_count; client++) {
-        bool well = actor_works(sim, client) && client_finds(sim, client, nodes);
+        bool well = actor_works(sim, client) && client_finds(sim, client, nodes) && !leader_call_blocks(sim, client);
         for (uint32_t left = nodes; left != 0 && well; left &= left - 1)
             well = actors_reach(sim, client, (uint32_t)__builtin_ctz(left));
         if (!well)

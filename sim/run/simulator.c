@@ -9,6 +9,7 @@
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
 #include "sim/run/consumer_election.h"
+#include "sim/run/leader_call.h"
 #include "sim/run/metadata.h"
 #include "sim/run/minority.h"
 #include "sim/run/send_buffer.h"
@@ -291,8 +292,12 @@ void simulator_apply(struct simulator *sim, struct action *action)
     if (scenario_stops_minority(sim->scenario) && sim->shape->pair_count > 0 && action->kind != ACTION_DELIVER &&
         shape_is_node(sim->shape, action_stepper(sim, action)))
         minority_watch(sim, action_stepper(sim, action));
-    if (action->kind == ACTION_SERVE)
+    if (action->kind == ACTION_ACCEPT)
+        leader_call_begin(sim, action->connection);
+    if (action->kind == ACTION_SERVE) {
+        network_booted(sim, action->actor);
         reviews_disturbed(sim);
+    }
     if (sim->options.applied != NULL)
         sim->options.applied(sim->options.applied_context, sim->now_ns, action, sim->world, effects);
 }
@@ -320,7 +325,7 @@ static bool simulator_quiet(struct simulator *sim)
             sim->host_slots[actor].work.under_way)
             return false;
     for (uint32_t lane = 0; lane < 2 * sim->shape->connection_count; lane++)
-        if (sim->lanes[lane].cuts > 0 || sim->lanes[lane].retransmitting)
+        if (sim->lanes[lane].cuts > 0 || sim->lanes[lane].retransmitting || sim->lanes[lane].call.until_ns != 0)
             return false;
     event_queue_foreach(&sim->queue, due_count_progress, context);
     return progress == 0 && sim->sessions.told == 0 && !world_has_suspicion(sim->world);
@@ -402,6 +407,9 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
         break;
     case DUE_SEND_BUFFER:
         send_buffer_due(sim, due);
+        break;
+    case DUE_LEADER_CALL:
+        leader_call_due(sim, due);
         break;
     case DUE_REVIEW:
         reviews_due(sim);

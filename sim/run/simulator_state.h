@@ -43,10 +43,26 @@ enum due_kind {
     DUE_SESSIONS,     /* sessions.h */
     DUE_METADATA,     /* actor: the producer may ask for the leader again, although it connects (metadata.h) */
     DUE_SEND_BUFFER,  /* actor, connection: its socket is full; value: until it gives up (send_buffer.h) */
+    DUE_LEADER_CALL,  /* connection: its node may have the answer of the leader (leader_call.h) */
     DUE_REVIEW,
     DUE_LOAD_ENDS,
     DUE_END,
     DUE_WIRE, /* wires.h */
+};
+
+struct leader_call {    /* leader_call.h */
+    int64_t until_ns;   /* 0: there is none */
+    uint64_t term;      /* of the leader */
+    uint32_t link;      /* the connection between the node and the leader */
+    uint32_t generation; /* ... of that connection */
+    uint32_t frames;    /* of the client, which wait */
+    bool lost;          /* the leader will never answer */
+};
+
+enum orphan { /* a socket that its client has closed with unsent data */
+    ORPHAN_NONE,
+    ORPHAN_RESUMED, /* its first segment has arrived */
+    ORPHAN_RESET,   /* it has answered a packet of the node with a reset, and is gone */
 };
 
 struct lane {            /* one direction of one connection */
@@ -64,8 +80,12 @@ struct lane {            /* one direction of one connection */
     uint64_t heartbeats;     /* sent so far over both slots of the pair (kept at the first): numbers their draws */
     uint64_t openings;       /* ... and how often its end opened */
     int64_t sent_ns;         /* when the other end last sent something */
-    uint32_t forgotten;      /* 1: the node at this end has lost its power, and the client does not know */
+    uint32_t forgotten;      /* 1: the node at this end has lost its power, and the peer does not know */
     uint32_t ended;          /* 1: the end of the connection has arrived, and may still wait for its actor */
+    uint8_t probes;          /* `tcp: linux`: 1: a tail loss probe has preceded the retransmissions */
+    bool answered;           /* ... the last frame of this end has followed one from the other end promptly */
+    uint8_t orphan;          /* ... enum orphan, of the other end */
+    struct leader_call call; /* of the node at this end, for a client */
 };
 
 struct lossy_lane { /* the tokens of the packets in the sender's tail can still move */
@@ -208,6 +228,7 @@ struct simulator {
     bool load_over;
     struct active_controller controller;
     struct sessions sessions;
+    bool calls;     /* a lane had a `call` */
     bool half_open; /* a lane was `forgotten` */
     bool drifted;   /* the monotonic clock of some node may differ from the true time */
     bool disturbed;        /* a fault began or ended since the last review */
@@ -264,6 +285,10 @@ void network_send_dropped(struct simulator *sim, const struct world_effects *eff
 void network_send_unacknowledged(struct simulator *sim, uint32_t connection);
 /* Frames that are sent to this end from now on arrive no sooner than after this time, unless packets get lost. */
 void network_delay(struct simulator *sim, uint32_t connection, unsigned end, int64_t ns);
+/* The node at this end has lost its power, and its peer is a node. */
+void network_peer_forgets(struct simulator *sim, uint32_t connection, unsigned end);
+void network_booted(struct simulator *sim, uint32_t node);           /* it connects to its peers */
+void network_send_stray(struct simulator *sim, uint32_t connection); /* PENDING_STRAY */
 void network_closed(struct simulator *sim, uint32_t connection);
 uint64_t network_frame_bytes(const struct frame *frame);
 

@@ -4,6 +4,7 @@
 #include "models/base/units.h"
 #include "sim/run/alarms.h"
 #include "sim/run/consumer_election.h"
+#include "sim/run/leader_call.h"
 #include "sim/run/metadata.h"
 #include "sim/run/sessions.h"
 #include "sim/run/wires.h"
@@ -169,6 +170,8 @@ void station_serve(struct simulator *sim, const struct due *due)
         station_wait(sim, due);
         return;
     }
+    if (sim->calls && leader_call_holds(sim, due))
+        return;
     if (cpu_is_busy(sim, due->actor)) {
         cpu_wait(sim, &next);
         return;

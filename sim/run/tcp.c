@@ -9,6 +9,9 @@
 #define RTO_MAX_NS (120 * NS_PER_S)  /* TCP_RTO_MAX */
 #define RTO_OPENING_NS NS_PER_S      /* TCP_TIMEOUT_INIT */
 #define PROBE_MIN_NS (2 * NS_PER_MS) /* TCP_TIMEOUT_MIN_US */
+#define TICK_NS (4 * NS_PER_MS)      /* a jiffy */
+#define LINEAR_OPENINGS 4            /* net.ipv4.tcp_syn_linear_timeouts, since Linux 6.5 */
+#define WHEEL_SLOTS 63               /* of each level; those of the next level are 8 times as long */
 
 static int64_t earlier(int64_t one_ns, int64_t other_ns)
 {
@@ -28,6 +31,16 @@ static int64_t backed_off_ns(int64_t first_ns, unsigned retries)
 int64_t tcp_timeout_ns(int64_t round_trip_ns, unsigned retries)
 {
     return backed_off_ns(RTO_MIN_NS + round_trip_ns, retries);
+}
+
+int64_t tcp_linux_due_ns(int64_t uptime_ns, unsigned retries, bool opens)
+{
+    int64_t wait_ns = tcp_timeout_ns(TICK_NS, retries), slot_ns = TICK_NS;
+    if (opens)
+        wait_ns = backed_off_ns(RTO_OPENING_NS, retries > LINEAR_OPENINGS ? retries - LINEAR_OPENINGS : 0);
+    while (wait_ns >= WHEEL_SLOTS * slot_ns)
+        slot_ns *= 8;
+    return ((uptime_ns + wait_ns) / slot_ns + 1) * slot_ns;
 }
 
 static int64_t after_timeouts(int64_t from_ns, int64_t first_ns, unsigned count)

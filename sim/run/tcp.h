@@ -50,4 +50,10 @@ uint32_t tcp_send(struct tcp_sender *sender, const struct tcp_packet *packet, in
 /* The retransmission timeout after this number of earlier ones. */
 int64_t tcp_timeout_ns(int64_t round_trip_ns, unsigned retries);
 
+/* When Linux retransmits on a local network, if it sets its timer at this uptime after this number of retransmissions.
+ * Its timeout has a whole tick for the round trip. Its timer wheel (kernel/time/timer.c, with HZ=250) rounds a longer
+ * wait up to 32 ms, 256 ms or 2 s. So the retransmissions come after 0.21, 0.63, 1.46, 3.1, 6.5 and 13.2 s. Those of an
+ * opening come after 1, 2, 3, 4, 5, 7 and 11 s (net.ipv4.tcp_syn_linear_timeouts). */
+int64_t tcp_linux_due_ns(int64_t uptime_ns, unsigned retries, bool opens);
+
 #endif

@@ -175,6 +175,9 @@ const struct key keys[] = {
     {IN_CLUSTER, "tcp-ack-delay", KEY_DURATION, FIELD(scenario, ack_delay_ns), .fallback = "0s", .range = "5*-|40ms",
      .line = "a node's TCP acknowledges a packet so late, unless it answers. A client then retransmits its last one "
              "after a power-off, and so notices the restart"},
+    {IN_CLUSTER, "tcp", KEY_WORD, FIELD(scenario, linux_tcp), .words = "simple|linux", .fallback = "simple",
+     .line = "linux: retransmissions have the timers of Linux, nodes notice a rebooted machine only through them, and "
+             "a socket that a client closes behind a cut can lose its data", .range = "3*-|linux"},
     {IN_CLUSTER, "notice-kills", KEY_WORD, FIELD(scenario, ignores_kills), .words = "at-once|by-detector",
      .fallback = "at-once",
      .line = "when nodes react to a killed peer; by-detector: after its silence or its restart, as in Kafka",
@@ -277,6 +280,14 @@ const struct key keys[] = {
      .line = "without a leader, or if the only node is down: publishes wait in the client (buffer), are rejected, or "
              "are confirmed and lost (drop). no-responders: rejected, but those to a silent or lost leader get no "
              "answer", .range = "20*-|4*reject|drop|no-responders"},
+    {IN_QUEUE, "refuse-when", KEY_WORD, FIELD(scenario_queue, refuses), .words = "never|stopped|down",
+     .fallback = "never", .range = "10*-|stopped|down",
+     .line = "without replication: other nodes refuse new consumers after a graceful stop of its node (stopped), or "
+             "whenever it is down. down also rejects the publishes that were on their way to it"},
+    {IN_QUEUE, "call-timeout", KEY_DURATION, FIELD(scenario_queue, call_timeout_ns), .with = "quorum",
+     .max = INT64_C(3600000) * MS, .fallback = "0s", .range = "5*-|<1..20>s",
+     .line = "quorum: the first request of a connection waits at most so long for a silent leader, even after the "
+             "election of another one"},
     {IN_QUEUE, "durable", KEY_BOOL, FIELD(scenario_queue, durable), .fallback = "true",
      .line = "the queue and its persistent messages survive a restart", .range = "24*-|false"},
     {IN_QUEUE, "fsync", KEY_OWN, .inner = IN_FSYNC, .words = "each|group|background|never",
@@ -346,6 +357,10 @@ const struct key keys[] = {
      .fallback = "without-leader", .range = "4*-|by-log",
      .line = "quorum: a follower votes only if it has no leader, or for any node whose log is complete. Then one cut "
              "link can move the leadership"},
+    {IN_ELECTION, "repeat", KEY_WORD, FIELD(scenario_queue, patient), .words = "soon|late", .fallback = "soon",
+     .range = "5*-|late",
+     .line = "quorum: a pre-vote without a majority is repeated after on-disconnect and on each new connection (soon), "
+             "or only after on-suspect (late)"},
     {IN_ELECTION, "consumers", KEY_WORD, FIELD(scenario_queue, consumers_elect), .words = "shared|separate",
      .fallback = "shared", .range = "9*-|separate",
      .line = "quorum: separate: deliveries also wait for a second election. With on-timeout: redeliver, "

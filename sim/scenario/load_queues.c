@@ -80,7 +80,7 @@ static void timeout_read(struct loading *loading, const struct tree_node *node, 
 
 static void election_read(struct loading *loading, const struct tree_node *map, struct scenario_queue *queue)
 {
-    static const char *const of_quorum[] = {"timeout", "pre-vote", "votes", "consumers"};
+    static const char *const of_quorum[] = {"timeout", "pre-vote", "votes", "repeat", "consumers"};
     const struct tree_node *election = tree_get(map, "election");
     bool passive = queue->replication == REPLICATION_PASSIVE;
     for (size_t i = 0; passive && election && i < G_N_ELEMENTS(of_quorum); i++)

@@ -56,6 +56,9 @@ struct scenario_queue {
     int64_t lag_timeout_ns;     /* PASSIVE: a follower that lags for so long leaves the in-sync set; 0: never */
     int64_t fall_back_ns;       /* PASSIVE: a confirm waits at most so long for followers; 0: no limit */
     uint8_t votes_by_log, repeats_missed, counts_lost_nodes, spares_timeouts; /* see struct queue_config */
+    uint8_t patient;            /* `election.repeat: late` */
+    uint8_t refuses;            /* enum consumer_refusal */
+    int64_t call_timeout_ns;    /* see sim/run/leader_call.c; 0: there is no such call */
     uint8_t consumers_elect;    /* `election.consumers: separate` */
     uint8_t continues;          /* PASSIVE: `failover: continue` */
     uint8_t syncs_for_confirms; /* `fsync-for: confirms`. `fsync` has the effect of this and of the next member */
@@ -536,6 +539,8 @@ struct scenario {
     bool keeps_clients;           /* a node that stops serving a queue that forwards keeps its clients */
     bool stops_minority;          /* `minority: stop`; see scenario_stops_minority() */
     int64_t ack_delay_ns;         /* `cluster.tcp-ack-delay` */
+    bool linux_tcp;               /* `cluster.tcp: linux` */
+    bool started_together;        /* no key: `live` starts all nodes at once, so their detectors poll in step */
     bool first_publish_blocks;    /* see struct broker_config */
     bool ignores_kills;           /* only detectors tell a node that the process of a peer was killed */
     struct detector_config detector, client_detector; /* between nodes, and between clients and nodes */

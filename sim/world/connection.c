@@ -104,8 +104,12 @@ bool connection_push(const struct world_shape *shape, struct connection *connect
                      const struct frame *frame, struct part_effects *effects)
 {
     unsigned to = 1u - end;
-    if (connection->end[end] != END_OPEN || connection->disconnected[end])
+    if (connection->end[end] != END_OPEN || connection->disconnected[end]) {
+        if (shape->scenario->linux_tcp && shape->purpose != SHAPE_CHECK && end == 1 &&
+            connection->inbound[1].count > 0 && !shape_joins_nodes(shape, number))
+            end_pending(effects, PENDING_STRAY, number, to);
         return true; /* dropped, as on a socket whose peer is gone */
+    }
     CHECK(connection->end[to] != END_NONE);
     if (connection->inbound[to].count == shape->connection_frames)
         return false;

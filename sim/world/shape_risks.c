@@ -217,6 +217,8 @@ static int64_t slowest_queue_ns(const struct scenario *scenario)
             ns = ns_later(ns, RECOVERY_ELECTIONS * variate_at(&it->on_disconnect, UINT64_MAX));
         if (it->replication == REPLICATION_PASSIVE && scenario_uses_on_suspect(scenario))
             ns = ns_later(ns, variate_at(&it->on_suspect, UINT64_MAX));
+        if (it->patient)
+            ns = ns_later(ns, RECOVERY_ELECTIONS * variate_at(&it->on_suspect, UINT64_MAX));
         ns = ns_later(ns, variate_at(&it->timeout, UINT64_MAX));
         ns = ns_later(ns, ns_later(it->fall_back_ns, it->rules.disconnected_timeout_ns));
         if (it->consumers_elect)

@@ -53,6 +53,8 @@ enum pending_kind {
     PENDING_CLOSED,      /* connection: its slot is free again; everything pending on it is void */
     PENDING_DOWN,        /* actor: crashed; all its timers, continues and fsyncs are void */
     PENDING_SERVE,       /* actor: a restarted node, which serves when it has booted */
+    /* connection: a node has written a frame for a client that has closed it. Only in runs with `cluster.tcp: linux` */
+    PENDING_STRAY = PENDING_SERVE + 2,
 };
 /* actor: a node; connection: its slot of a real connection; frame: it sends this; NULL: it closes the connection */
 enum { PENDING_GUEST = PENDING_SERVE + 1 };

@@ -86,13 +86,13 @@ def messages_of(failure: Failure) -> int:
 def scenario_of(failure: Failure) -> dict[str, Any]:
     task = json.dumps({"task": "work", "id": "{{id}}", "args": []})
     steady = {"connect": "only n2", "retry": {"backoff": "100ms..100ms"}, "heartbeat-timeout": "2s"}
-    # The broker of `serve` repeats no missed deliveries and delays no TCP acknowledgements, and both sides need the same broker.
-    rules = {"missed-deliveries": "skip"} if failure.replication == "quorum" else {}
+    # The broker of `serve` lacks these rules and those of Linux's TCP, and both sides need the same broker.
+    rules = {"missed-deliveries": "skip", "call-timeout": "0s"} if failure.replication == "quorum" else {"refuse-when": "never"}
     return {
         "profile": "rabbitmq-4.2",
         "duration": f"{failure.duration_s}s",
         "drain": {"for": "60s"},
-        "cluster": {"nodes": 3, "placement": "n3", "tcp-ack-delay": "0s"},
+        "cluster": {"nodes": 3, "placement": "n3", "tcp-ack-delay": "0s", "tcp": "simple"},
         "queues": {queue: {"replication": failure.replication, **rules} for queue in ROLES.values()},
         "producers": {"feed": {"queue": "in", "every": f"{EVERY_MS}ms", "content-type": "application/json", "body": task, **steady}},
         "consumers": {"sink": {"queue": "out", **steady}},

@@ -68,6 +68,9 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_int_equal(a->votes_by_log, b->votes_by_log);
     assert_int_equal(a->consumers_elect, b->consumers_elect);
     assert_int_equal(a->repeats_missed, b->repeats_missed);
+    assert_int_equal(a->patient, b->patient);
+    assert_int_equal(a->refuses, b->refuses);
+    assert_int_equal(a->call_timeout_ns, b->call_timeout_ns);
     assert_int_equal(a->continues, b->continues);
     assert_int_equal(a->counts_lost_nodes, b->counts_lost_nodes);
     assert_int_equal(a->spares_timeouts, b->spares_timeouts);
@@ -289,6 +292,7 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_int_equal(a->verifies, b->verifies);
     assert_int_equal(a->stops_minority, b->stops_minority);
     assert_int_equal(a->ack_delay_ns, b->ack_delay_ns);
+    assert_int_equal(a->linux_tcp, b->linux_tcp);
     assert_int_equal(a->first_publish_blocks, b->first_publish_blocks);
     assert_memory_equal(&a->detector, &b->detector, sizeof a->detector);
     assert_int_equal(a->further_detector_count, b->further_detector_count);

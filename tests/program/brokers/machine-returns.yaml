@@ -6,4 +6,4 @@ queues: {orders: {replication: none}}
 producers: {web: {queue: orders, every: 10ms, connect: n2}}
 consumers: {worker: {queue: orders, service: 1ms, connect: n1}}
 faults: [{at: 5.005s, power-off: n1, restart: 5s}]
-expect: {availability.delivery.max_gap: 6.2s..6.5s}
+expect: {availability.delivery.max_gap: 6.4s..7.1s}
