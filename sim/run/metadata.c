@@ -109,6 +109,41 @@ static void reconnect_put_off(struct simulator *sim, uint32_t actor, struct reco
     reconnect->backoff_ns = reconnect->backoff_ns < range_ns[1] / 2 ? 2 * reconnect->backoff_ns : range_ns[1];
 }
 
+/* Whether the producer may connect now. Otherwise it plans to. */
+static bool reconnect_begin(struct simulator *sim, uint32_t actor, uint32_t node)
+{
+    struct reconnect *reconnect = reconnect_of(sim, actor, node);
+    bool waits = !reconnect->under_way && sim->now_ns < reconnect->next_ns;
+    if (waits && !reconnect->planned)
+        event_queue_push(&sim->queue, reconnect->next_ns,
+                         &(struct due){.kind = DUE_RECONNECT, .actor = (uint16_t)actor, .argument = node});
+    if (!waits && !reconnect->under_way)
+        reconnect_put_off(sim, actor, reconnect);
+    reconnect->planned = waits;
+    reconnect->under_way = !waits;
+    return !waits;
+}
+
+static void reconnect_refused(struct simulator *sim, uint32_t actor, uint32_t node)
+{
+    struct reconnect *reconnect = reconnect_of(sim, actor, node);
+    if (reconnect->under_way)
+        reconnect_put_off(sim, actor, reconnect);
+    reconnect->under_way = false;
+}
+
+/* The planned attempt needs no connection in the world: the producer follows at the end of its back-off. */
+void metadata_reconnect(struct simulator *sim, const struct due *due)
+{
+    uint32_t node = due->argument;
+    const struct reconnect *reconnect = reconnect_of(sim, due->actor, node);
+    if (!reconnect->planned || sim->now_ns < reconnect->next_ns)
+        return;
+    reconnect_begin(sim, due->actor, node);
+    if (!sim->host_slots[node].silent && (!world_actor_up(sim->world, node) || sessions_refuse(sim, node)))
+        reconnect_refused(sim, due->actor, node);
+}
+
 static void metadata_watch(struct simulator *sim, uint32_t actor)
 {
     struct lookup *lookup = lookup_of(sim, actor);
@@ -127,14 +162,8 @@ uint64_t metadata_choose(struct simulator *sim, uint32_t actor)
             (uint8_t)(1 + sim->scenario->queues[sim->shape->client[actor - sim->shape->node_count].queue].first);
     else
         metadata_ask(sim, actor);
-    if (lookup->leader == 0)
+    if (lookup->leader == 0 || !reconnect_begin(sim, actor, lookup->leader - 1U))
         return CLIENT_NO_NODE;
-    struct reconnect *reconnect = reconnect_of(sim, actor, lookup->leader - 1U);
-    if (!reconnect->under_way && sim->now_ns < reconnect->next_ns)
-        return CLIENT_NO_NODE;
-    if (!reconnect->under_way)
-        reconnect_put_off(sim, actor, reconnect);
-    reconnect->under_way = true;
     lookup->tried = lookup->leader;
     if (producer_of(sim, actor)->retry_check_ns != 0)
         metadata_watch(sim, actor);
@@ -160,12 +189,22 @@ void metadata_due(struct simulator *sim, const struct due *due)
                                          .generation = host->generation});
 }
 
-/* The real client keeps its connection to a broker that does not lead. */
-static void connection_ended(struct simulator *sim, uint32_t actor, uint32_t node, bool redirected)
+/* A node that stops leading closes the connections of its producers. A real broker answers with errors instead, unless
+ * the producer wants no answers, and the client keeps the connection. */
+static bool is_redirect(const struct simulator *sim, uint32_t actor, uint32_t node, enum action_kind kind)
+{
+    if (kind != ACTION_NOTICE)
+        return kind == ACTION_DELIVER;
+    return producer_of(sim, actor)->confirms && !lookup_of(sim, actor)->reset && world_actor_up(sim->world, node) &&
+           !sessions_refuse(sim, node);
+}
+
+static void connection_ended(struct simulator *sim, uint32_t actor, uint32_t node, enum action_kind kind)
 {
     struct lookup *lookup = lookup_of(sim, actor);
+    bool redirected = is_redirect(sim, actor, node, kind);
     bool waits = redirected && producer_of(sim, actor)->retry_check_ns != 0;
-    lookup->connected = false;
+    lookup->connected = lookup->reset = false;
     lookup->leader = redirected ? 0 : lookup->leader;
     lookup->asks_ns = sim->now_ns + (waits ? FAST_QUERY_NS : 0);
     lookup->preferred = (uint16_t)(redirected ? 1U << node : ~(1U << node));
@@ -178,16 +217,13 @@ void metadata_stepped(struct simulator *sim, uint32_t actor, const struct action
     struct lookup *lookup = lookup_of(sim, actor);
     if (action->kind == ACTION_CRASH)
         *lookup = (struct lookup){0};
-    if (action->kind == ACTION_REFUSE) {
-        struct reconnect *reconnect = reconnect_of(sim, actor, shape_actor_at(sim->shape, action->connection, 1));
-        if (reconnect->under_way)
-            reconnect_put_off(sim, actor, reconnect);
-        reconnect->under_way = false;
-    }
+    if (action->kind == ACTION_REFUSE)
+        reconnect_refused(sim, actor, shape_actor_at(sim->shape, action->connection, 1));
+    lookup->reset |= action->kind == ACTION_BREAK && lookup->connected;
     for (uint32_t i = 0; i < effects->observation_count; i++) {
         const struct observation *seen = &effects->observations[i];
         lookup->connected |= seen->kind == OBSERVE_OPENED;
         if (seen->kind == OBSERVE_LOST)
-            connection_ended(sim, actor, seen->connection / 2U, action->kind == ACTION_DELIVER);
+            connection_ended(sim, actor, seen->connection / 2U, (enum action_kind)action->kind);
     }
 }

@@ -19,6 +19,7 @@ uint64_t metadata_choose(struct simulator *sim, uint32_t actor); /* the value of
 void metadata_stepped(struct simulator *sim, uint32_t actor, const struct action *action,
                       const struct world_effects *effects);
 void metadata_due(struct simulator *sim, const struct due *due);                               /* DUE_METADATA */
+void metadata_reconnect(struct simulator *sim, const struct due *due);                         /* DUE_RECONNECT */
 int64_t metadata_next_check_ns(const struct simulator *sim, uint32_t actor, int64_t after_ns); /* see `retry.check` */
 int64_t metadata_slowest_ns(const struct simulator *sim, uint32_t actor); /* by which it can put off an attempt */
 

@@ -405,6 +405,9 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
     case DUE_METADATA:
         metadata_due(sim, due);
         break;
+    case DUE_RECONNECT:
+        metadata_reconnect(sim, due);
+        break;
     case DUE_SEND_BUFFER:
         send_buffer_due(sim, due);
         break;

@@ -42,6 +42,7 @@ enum due_kind {
     DUE_MINORITY,     /* actor: the node counts the others; value: bit per node that it has just lost */
     DUE_SESSIONS,     /* sessions.h */
     DUE_METADATA,     /* actor: the producer may ask for the leader again, although it connects (metadata.h) */
+    DUE_RECONNECT,    /* actor: the producer; argument: the broker to which it has planned to connect */
     DUE_SEND_BUFFER,  /* actor, connection: its socket is full; value: until it gives up (send_buffer.h) */
     DUE_LEADER_CALL,  /* connection: its node may have the answer of the leader (leader_call.h) */
     DUE_REVIEW,
@@ -195,6 +196,7 @@ struct sessions { /* sessions.h */
 struct reconnect { /* from a producer to one broker */
     int64_t next_ns, backoff_ns;
     bool under_way; /* the real client is connected, or connects */
+    bool planned;   /* ... or it will at `next_ns`, even if the broker leads no more */
 };
 
 struct lookup { /* of a producer, see metadata.h */
@@ -203,7 +205,7 @@ struct lookup { /* of a producer, see metadata.h */
     event_handle watch;
     uint16_t preferred;    /* bit per broker that it asks first */
     uint8_t leader, tried; /* 1 + the leader as it knows it, and the node of its last attempt; 0: none */
-    bool connected;
+    bool connected, reset;
     uint64_t unread_bytes; /* send_buffer.h */
     event_handle full;
 };
