@@ -211,7 +211,7 @@ static void heartbeat_judge_times(struct simulator *sim, const struct due *due)
 static void heartbeat_transmit(struct simulator *sim, const struct due *due, uint64_t number)
 {
     unsigned to = 1u - due->end;
-    if (lane_of(sim, due->connection, to)->forgotten &&
+    if (lane_of(sim, due->connection, to)->forgotten && !shape_is_node(sim->shape, due->actor) &&
         sim->shape->client[due->actor - sim->shape->node_count].member.surveys)
         return; /* librdkafka sends nothing while it waits for an answer, so it provokes no reset */
     uint64_t identity = digest_u64(lane_of(sim, due->connection, to)->identity, HEARTBEAT_IDENTITY);
