@@ -1,7 +1,7 @@
 name: How many duplicates do Kafka's retries cause, with and without an idempotent producer?
 description: >
   A producer that gets no answer in time sends its messages again, although the leader may have stored them. Here a follower
-  dies, and confirms wait 9 s until it is fenced. With `request.timeout.ms=3000`, the consumers get 280 messages twice. With the
+  dies, and confirms wait 8.5 s until it is fenced. With `request.timeout.ms=3000`, the consumers get 310 messages twice. With the
   default of 30 s, the producer sends nothing again in this case, but it would after a lost connection. An idempotent producer
   causes no duplicates with either time-out, because each replica knows its last message. That does not cover a producer that
   is restarted, or a consumer that gets a message again.

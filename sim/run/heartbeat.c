@@ -358,9 +358,16 @@ static void heartbeat_heard(struct simulator *sim, const struct due *due, uint64
         heartbeat_await(sim, due);
 }
 
+/* Two brokers of Kafka exchange only fetches, so no heartbeat between them makes TCP back off. */
+static bool heartbeat_vanishes(const struct simulator *sim, const struct due *due)
+{
+    return heartbeat_is_of_session(sim, due) && lane_of(sim, due->connection, due->end)->cuts > 0 &&
+           sessions_patience_ns(sim, due->connection, 0) > 0;
+}
+
 void heartbeat_arrive(struct simulator *sim, const struct due *due)
 {
-    if (due->generation != sim->generations[due->connection])
+    if (due->generation != sim->generations[due->connection] || heartbeat_vanishes(sim, due))
         return;
     if (!network_holds_up(sim, due)) {
         heartbeat_heard(sim, due, due->value);

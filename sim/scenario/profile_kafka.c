@@ -37,6 +37,7 @@ static const struct profile_row rows[] = {
      "QuorumConfig.java: the fetch and election timeouts; KafkaRaftClient.java: MAX_FETCH_WAIT_MS", .since = 3},
     {FOR_CLUSTER, "handover-lag", "20ms..80ms", "measured on 4.4.0, in the logs of four controlled shutdowns",
      .since = 3},
+    {FOR_CLUSTER, "tcp", "linux", "Linux 7.3, measured with TCP_INFO", .since = 3},
     {FOR_PASSIVE, "lag-timeout", "30s", "ReplicationConfigs.java: REPLICA_LAG_TIME_MAX_MS_DEFAULT", .since = 2},
     {FOR_CLUSTER, "replica-timeout", "30s", "ReplicationConfigs.java: REPLICA_SOCKET_TIMEOUT_MS_DEFAULT", .since = 2},
     {FOR_PASSIVE, "election.eligible", "true", "EligibleLeaderReplicasVersion.java: ELRV_1", KAFKA_4, .since = 2},
