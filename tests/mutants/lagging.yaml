@@ -1,8 +1,8 @@
 name: the leader alone loses a follower
-duration: 20s
-cluster: {nodes: 3, controllers: 1, fencing: true, notice-kills: by-detector, detector: {timeout: 200ms}}
-queues: {orders: {replication: passive, lag-timeout: 2s}}
+duration: 50s
+cluster: {nodes: 3, controllers: 1, fencing: true, notice-kills: by-detector, detector: {timeout: 1s}}
+queues: {orders: {replication: passive, lag-timeout: 4s}}
 producers: {web: {queue: orders, rate: 20/s}}
 consumers: {worker: {queue: orders}}
-faults: [{at: 1s, cut: n1 <-> n2, for: 18s}]
-expect: {confirm.max: 2s..3100ms}
+faults: [{at: 1s, cut: n1 <-> n2, for: 48s}]
+expect: {confirm.max: 4s..6100ms}

@@ -13,3 +13,4 @@ expect:
   messages.rejected: 0
   queues.clicks.latency.confirm.max: below 50ms
   queues.clicks.latency.delivery.max: more than 2s
+check: {messages: 1, clients: 1, kills: 1, power-offs: 0, disconnects: 0, suspicions: 0, timeouts: 0}
