@@ -588,6 +588,7 @@ void recorder_sink(void *context, const struct history_event *event)
         break;
     case HISTORY_GUEST_INPUT:
     case HISTORY_GUEST_HEARD:
+    case HISTORY_CONTROLLED:
     case HISTORY_BREACH:
     case HISTORY_FAULT_SKIPPED:
     case HISTORY_FAULT_TRIGGERED:

@@ -298,7 +298,7 @@ static enum weight event_weight(const struct explanation *explanation, const str
     const struct world_shape *shape = explanation->shape;
     bool of_client = client_matters(explanation, event->actor);
     bool of_nodes = shape_is_node(shape, event->actor) && shape_is_node(shape, event->peer);
-    if (event->kind >= EVENT_TRIMMED && event->kind <= EVENT_POLL_TIMEOUT)
+    if (event->kind >= EVENT_TRIMMED && event->kind <= EVENT_SESSION_TIMEOUT)
         return topic_weight(explanation, event);
     switch (event->kind) {
     case EVENT_PROTOCOL:
@@ -321,6 +321,9 @@ static enum weight event_weight(const struct explanation *explanation, const str
     case EVENT_DAMAGE_FOUND:
     case EVENT_LOSS_REPORTED:
     case EVENT_REPAIRED:
+    case EVENT_CONTROLS:
+    case EVENT_FENCED:
+    case EVENT_ADMITTED:
         return CIRCUMSTANCE;
     case EVENT_IN_SYNC:
     case EVENT_CATCH_UP_STARTED:

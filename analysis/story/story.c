@@ -311,7 +311,7 @@ void story_recorded(struct story *story, const struct history_event *event)
         story->time_ns = event->time_ns;
         tell_verdict(story, event->observation, event->verdict);
     }
-    if (event->kind == HISTORY_GUEST_EVENT) {
+    if (event->kind == HISTORY_GUEST_EVENT || event->kind == HISTORY_CONTROLLED) {
         tell_held(story);
         story->time_ns = event->time_ns;
         tell(story, *event->told);

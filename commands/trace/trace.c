@@ -124,6 +124,7 @@ static bool event_explains(struct selection *selection, const struct event *even
         return of_queue;
     case EVENT_EXPELLED:
     case EVENT_POLL_TIMEOUT:
+    case EVENT_SESSION_TIMEOUT:
         return message_has_topic(selection, event->queue);
     case EVENT_FOLLOWS: /* a leader steps down */
     case EVENT_LEADERLESS:
@@ -133,6 +134,10 @@ static bool event_explains(struct selection *selection, const struct event *even
     case EVENT_SUSPECTED:
     case EVENT_TRUSTED:
         return is_between_nodes(shape, event);
+    case EVENT_FENCED:
+        return actor_matters(selection, event->peer);
+    case EVENT_CONTROLS:
+        return true;
     default:
         return false;
     }

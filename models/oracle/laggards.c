@@ -53,6 +53,13 @@ void laggards_heard(const struct judgement *judgement)
     }
 }
 
+void laggards_copied(const struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    if (set_view(judgement->oracle, seen->queue)->members >> seen->actor & 1)
+        follower_view(judgement->oracle, seen->queue, seen->actor)->copied = 1;
+}
+
 static int64_t lag_at_most_ns(const struct judgement *judgement, uint32_t node)
 {
     const struct follower_view *follower = follower_view(judgement->oracle, judgement->seen->queue, node);
@@ -61,7 +68,9 @@ static int64_t lag_at_most_ns(const struct judgement *judgement, uint32_t node)
 
 bool lag_is_over(const struct judgement *judgement, uint32_t follower)
 {
-    return lag_at_most_ns(judgement, follower) + ROUNDING_NS >= judged_lag_ns(judgement, judgement->seen->queue);
+    uint16_t queue = judgement->seen->queue;
+    return follower_view(judgement->oracle, queue, follower)->copied ||
+           lag_at_most_ns(judgement, follower) + ROUNDING_NS >= judged_lag_ns(judgement, queue);
 }
 
 void laggards_reported(struct judgement *judgement)

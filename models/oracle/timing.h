@@ -48,7 +48,8 @@ struct follower_view {
     int64_t owed_ns;                   /* ... but not `owed`, which the leader had at this time */
     uint32_t owed;                     /* an index; 0: it has acknowledged all */
     uint8_t lag_reviews, lost_reviews; /* see rules_overdue() */
-    uint8_t reserved[10];
+    uint8_t copied;                    /* it got a copy while in sync, so the leader ignored some acknowledgements */
+    uint8_t reserved[9];
 };
 static_assert(sizeof(struct timing) == 48 && sizeof(struct retry_view) == 48 && sizeof(struct set_view) == 16 &&
                   sizeof(struct follower_view) == 32,
@@ -112,7 +113,8 @@ void retries_observed(struct judgement *judgement); /* by a producer with circum
 
 void laggards_begins(const struct judgement *judgement);    /* the observer leads in a new term */
 void laggards_performed(const struct judgement *judgement); /* the leader may have made an operation */
-void laggards_heard(const struct judgement *judgement);     /* WIRE_ACKNOWLEDGED and WIRE_JOINED */
+void laggards_heard(const struct judgement *judgement);
+void laggards_copied(const struct judgement *judgement);     /* WIRE_ACKNOWLEDGED and WIRE_JOINED */
 void laggards_reported(struct judgement *judgement);        /* OBSERVE_LAGGING */
 void laggards_review(struct judgement *judgement, uint16_t queue);
 /* Whether a follower of the observing leader may lag for longer than the time-out. */

@@ -76,8 +76,19 @@ static void verdicts_send(struct simulator *sim, uint32_t controllers)
     }
 }
 
+static void keeper_record(struct simulator *sim, enum event_kind kind, uint32_t broker)
+{
+    struct event event = event_new(kind, sim->sessions.keeper);
+    event.peer = broker;
+    simulator_record(sim, &(struct history_event){.kind = HISTORY_CONTROLLED, .told = &event});
+}
+
 static void sessions_tell(struct simulator *sim)
 {
+    for (uint32_t left = (uint16_t)sim->sessions.told ^ sim->sessions.fenced; left != 0; left &= left - 1) {
+        uint32_t node = (uint32_t)__builtin_ctz(left);
+        keeper_record(sim, sim->sessions.fenced >> node & 1 ? EVENT_FENCED : EVENT_ADMITTED, node);
+    }
     if (sim->sessions.told != verdicts(&sim->sessions))
         verdicts_send(sim, ~(uint32_t)sim->sessions.absent);
     sim->sessions.told = verdicts(&sim->sessions);
@@ -96,6 +107,7 @@ static void sessions_begin_anew(struct simulator *sim, uint32_t active)
     struct sessions *sessions = &sim->sessions;
     sessions->keeper = (uint16_t)active;
     sessions->since_ns = sim->controller.since_ns;
+    keeper_record(sim, EVENT_CONTROLS, UINT32_MAX);
     for (uint32_t node = 0; node < scenario_brokers(sim->scenario); node++)
         sessions->of[node].ends_ns = sessions->fenced >> node & 1 ? 0 : session_from(sim, sim->now_ns);
 }

@@ -112,6 +112,12 @@ const struct event_row event_rows[EVENT_KINDS] = {
                        "fencing: a replica cannot be elected while one that has not crashed may return"},
     [EVENT_COMPLETE] = {"complete", ABOUT_QUEUE, FAULT_NODES, "counts as complete in %q again",
                         "fencing: a doubted replica has caught up, or was elected"},
+    [EVENT_CONTROLS] = {"controls", ABOUT_ACTOR, 0, "becomes the active controller, and begins all sessions anew",
+                        "fencing: the controllers have replaced the active one"},
+    [EVENT_FENCED] = {"fenced", ABOUT_ACTOR, 0, "ends the session of %p, and fences it",
+                      "fencing: a broker loses its leaderships, and leaves the in-sync sets"},
+    [EVENT_ADMITTED] = {"admitted", ABOUT_ACTOR, 0, "admits %p again",
+                        "fencing: the active controller hears a fenced broker, which can lead again"},
 
     [EVENT_TRIMMED] = {"trimmed", ABOUT_QUEUE, FAULT_NODES, "removes the messages of %q before offset %v",
                        "retention removed the oldest segment of a partition"},

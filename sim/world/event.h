@@ -70,6 +70,9 @@ enum event_kind {
     EVENT_LAGGING,
     EVENT_DOUBTED,
     EVENT_COMPLETE,
+    EVENT_CONTROLS, /* these three only as HISTORY_CONTROLLED */
+    EVENT_FENCED,
+    EVENT_ADMITTED,
     /* partitions and consumer groups */
     EVENT_TRIMMED,
     EVENT_EXPELLED,

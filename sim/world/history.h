@@ -35,6 +35,7 @@ enum history_kind {
     HISTORY_GUEST_INPUT, /* the input at the offset `value` of the guest's inputs is performed now */
     /* A frame of the channel `actor` reaches the guest on the wire `value`. `fault` is 1 if the end of the wire does */
     HISTORY_GUEST_HEARD,
+    HISTORY_CONTROLLED, /* told: an event of the active controller, which the host simulates */
 };
 enum history_phase { PHASE_WARM_UP, PHASE_LOAD, PHASE_DRAIN, PHASE_END };
 
@@ -47,7 +48,7 @@ struct history_event {
     uint32_t value;
     const struct observation *observation; /* OBSERVED, BREACH */
     const struct verdict *verdict;         /* BREACH */
-    const struct event *told;              /* GUEST_EVENT; sim/world/event.h */
+    const struct event *told;              /* GUEST_EVENT, CONTROLLED; sim/world/event.h */
 };
 
 typedef void (*history_sink)(void *context, const struct history_event *event);
