@@ -147,8 +147,11 @@ static void coordinator_update(struct step *step, uint8_t named)
 static void coordinator_moved(struct step *step)
 {
     const struct member *member = member_of(step->client);
+    bool closes = member->commits > 0 || member->phase >= MEMBER_CLAIMS;
+    if (!closes && survey_of(step->client)->beat_ns == 0)
+        return; /* a real coordinator only answers requests */
     survey_of(step->client)->beat_ns = 0;
-    if (member->commits > 0 || member->phase >= MEMBER_CLAIMS) {
+    if (closes) {
         survey_of(step->client)->rests_ns = step->in->now_ns + RETRY_NS;
         coordinator_update(step, 0);
     }

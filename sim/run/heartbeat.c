@@ -212,8 +212,10 @@ static void heartbeat_transmit(struct simulator *sim, const struct due *due, uin
 {
     unsigned to = 1u - due->end;
     if (lane_of(sim, due->connection, to)->forgotten && !shape_is_node(sim->shape, due->actor) &&
-        sim->shape->client[due->actor - sim->shape->node_count].member.surveys)
+        sim->shape->client[due->actor - sim->shape->node_count].member.surveys) {
+        lane_of(sim, due->connection, to)->sent_ns = sim->now_ns;
         return; /* librdkafka sends nothing while it waits for an answer, so it provokes no reset */
+    }
     uint64_t identity = digest_u64(lane_of(sim, due->connection, to)->identity, HEARTBEAT_IDENTITY);
     uint64_t index = lane_of(sim, due->connection & ~UINT32_C(1), to)->heartbeats++;
     struct due arrives = heartbeat_due(sim, due->connection, to, heartbeat_owner(due));

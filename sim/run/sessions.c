@@ -248,6 +248,17 @@ int64_t sessions_leave(struct simulator *sim, uint32_t node)
     return ns_later(lag_ns, waits ? sim->scenario->detector.interval_ns : 0);
 }
 
+/* A broker that wakes must fetch and apply the decisions that it has missed. Its clients race with that, and may be
+ * served by a deposed leader. */
+void sessions_woken(struct simulator *sim, uint32_t node)
+{
+    const int64_t *lag_ns = sim->scenario->handover_lag_ns;
+    if (node >= scenario_brokers(sim->scenario) || !(sim->sessions.fenced >> node & 1))
+        return;
+    sim->host_slots[node].wakes_ns[0] = sim->now_ns + controller_draw_ns(sim, (const int64_t[]){0, lag_ns[1]});
+    sim->host_slots[node].wakes_ns[1] = sim->now_ns + controller_draw_ns(sim, lag_ns);
+}
+
 /* ---- timers of the brokers ---- */
 
 /* A follower keeps a silent connection until its fetch times out. The requests to the controller time out sooner. */

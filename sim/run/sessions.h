@@ -11,6 +11,7 @@ void sessions_disturbed(struct simulator *sim, bool link_heals); /* a fault has 
 /* A heartbeat of another node has arrived, and its detector has a new deadline. */
 void sessions_heard(struct simulator *sim, uint32_t node, uint32_t peer, int64_t deadline_ns);
 void sessions_crashed(struct simulator *sim, uint32_t node);
+void sessions_woken(struct simulator *sim, uint32_t node); /* its pause has ended */
 void sessions_recovered(struct simulator *sim, uint32_t node);
 /* A broker asks to stop. Returns the time for which it lives on, or NS_NEVER if it reaches no active controller. */
 int64_t sessions_leave(struct simulator *sim, uint32_t node);

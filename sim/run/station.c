@@ -156,6 +156,18 @@ static void cpu_next(struct simulator *sim, struct host_slot *host)
     work_begin(sim, &next, cpu_time_ns(sim, &next));
 }
 
+/* Postpones a token that a broker does not hear yet after its pause. */
+static bool station_wakes(struct simulator *sim, const struct due *due)
+{
+    const int64_t *wakes_ns = sim->host_slots[due->actor].wakes_ns;
+    if (wakes_ns[1] == 0 || (due->argument != ACTION_SESSIONS && !due_of_connection(due)))
+        return false;
+    int64_t due_ns = wakes_ns[due->argument == ACTION_SESSIONS || shape_joins_nodes(sim->shape, due->connection)];
+    if (due_ns > sim->now_ns)
+        event_queue_push(&sim->queue, due_ns, due);
+    return due_ns > sim->now_ns;
+}
+
 void station_serve(struct simulator *sim, const struct due *due)
 {
     struct due next = *due;
@@ -170,7 +182,7 @@ void station_serve(struct simulator *sim, const struct due *due)
         station_wait(sim, due);
         return;
     }
-    if (sim->calls && leader_call_holds(sim, due))
+    if (station_wakes(sim, due) || (sim->calls && leader_call_holds(sim, due)))
         return;
     if (cpu_is_busy(sim, due->actor)) {
         cpu_wait(sim, &next);
@@ -313,6 +325,8 @@ void station_apply(struct simulator *sim, const struct due *due)
         station_wait(sim, due);
         return;
     }
+    if (due->argument == ACTION_SESSIONS && station_wakes(sim, due))
+        return;
     if (due->argument == ACTION_GUEST) {
         wires_serve(sim, due);
         return;

@@ -8,7 +8,8 @@
 #include "sim/scenario/logs.h"
 #include "sim/scenario/setting_names.h"
 
-#define GROUP_REPLICAS 3 /* offsets.topic.replication.factor */
+#define GROUP_REPLICAS 3             /* offsets.topic.replication.factor */
+#define GROUP_LAG_NS (30 * NS_PER_S) /* replica.lag.time.max.ms, if its log has no replicas that would set it */
 #define GROUP_UNNAMED "group"
 #define SEGMENTS_OTHERWISE 10
 
@@ -153,8 +154,10 @@ static void replicas_place(struct scenario_queue *queue, uint32_t first, uint32_
         queue->replicas |= (uint16_t)(1U << (first + i) % brokers);
 }
 
-static void coordinator_configure(struct scenario_queue *queue, uint32_t brokers)
+static void coordinator_configure(struct scenario_queue *queue, uint32_t brokers, bool fences)
 {
+    if (queue->replication != REPLICATION_PASSIVE && fences && brokers > 1)
+        queue->lag_timeout_ns = GROUP_LAG_NS;
     if (queue->replication != REPLICATION_PASSIVE)
         queue->on_disconnect = queue->on_suspect = variate_constant(0);
     replicas_place(queue, brokers - 1, MIN(brokers, GROUP_REPLICAS), brokers);
@@ -203,7 +206,7 @@ static void topic_add(struct loading *loading, uint32_t named, const struct log_
     for (uint32_t number = 0; number < groups->count; number++) {
         char *name = g_strdup_printf("%s/%s", topic->name, group_name(groups->first[number]));
         struct scenario_queue *queue = queue_add(loading, named, name);
-        coordinator_configure(queue, brokers);
+        coordinator_configure(queue, brokers, scenario->fencing);
         queue->topic.number = (uint16_t)number;
         queue->topic.assignment = groups->first[number]->member.assignment;
     }

@@ -2,6 +2,7 @@
  * connections stay open. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
+#include "sim/run/sessions.h"
 #include "sim/scenario/keys.h"
 
 static const struct key pause_keys[] = {
@@ -20,6 +21,8 @@ static bool pause_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
 static void pause_end(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     (void)fault;
+    if (sim->shape->keeps_sessions)
+        sessions_woken(sim, actor);
     fault_release(sim, actor, &sim->host_slots[actor].pauses);
 }
 
