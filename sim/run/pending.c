@@ -151,13 +151,23 @@ void pending_disk_speed(struct simulator *sim, uint32_t node, int64_t factor, in
 
 /* ---- timers ---- */
 
+/* The members of a group got their last assignment together, so their heartbeats have the same phase. */
+static uint64_t timer_draw(struct simulator *sim, const struct pending *pending)
+{
+    const struct client_config *client =
+        shape_is_node(sim->shape, pending->actor) ? NULL : &sim->shape->client[pending->actor - sim->shape->node_count];
+    if (client == NULL || !client_is_member(client) || pending->timer != TIMER_HEARTBEAT)
+        return host_slot_draw(sim, pending->actor, DRAW_TIMER);
+    return draw_keyed(sim->options.seed, DRAW_TIMER, client->queue, client->member.group);
+}
+
 static int64_t timer_length(struct simulator *sim, const struct pending *pending)
 {
     if (pending->min_ns >= pending->max_ns)
         return pending->min_ns > 0 ? pending->min_ns : 0;
     if (pending->timer == BROKER_TIMER_LAG && sim->shape->keeps_sessions && shape_is_node(sim->shape, pending->actor))
         return sessions_lag_check_ns(sim, pending->actor, pending->max_ns);
-    uint64_t bits = host_slot_draw(sim, pending->actor, DRAW_TIMER);
+    uint64_t bits = timer_draw(sim, pending);
     return pending->min_ns + (int64_t)draw_below(bits, (uint64_t)(pending->max_ns - pending->min_ns) + 1);
 }
 
