@@ -2,7 +2,7 @@ name: The task was finished, its acknowledgement failed, and it ran again. How o
 description: >
   Once for each task that the workers hold when the broker's machine dies. They finish these tasks, but the broker does not
   receive the acknowledgements and delivers them again: 100 tasks for 10 workers with a prefetch of 10, and about 11 with a prefetch
-  of 1. It hardly helps if each worker remembers its finished tasks (85), because most tasks go to another worker.
+  of 1. It hardly helps if each worker remembers its finished tasks (89), because most tasks go to another worker.
 profile: rabbitmq-3.13
 duration: 30s
 queues: {tasks: {}}

@@ -1,7 +1,7 @@
 name: The majority is down, and publishing seems to work. Are these messages stored?
 description: >
   Not yet. The remaining node of a quorum queue accepts some 300 messages and then stops reading, so further ones wait in the
-  socket. It forwards them when a majority is back, here after 20 s. If it restarts before, these 500 messages are gone, and a
+  socket. It forwards them when a majority is back, here after 21 s. If it restarts before, these 500 messages are gone, and a
   producer without confirms does not notice. With confirms, it sends them again, and all arrive.
 profile: rabbitmq-4.2
 duration: 60s
