@@ -365,8 +365,7 @@ _Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor)
     /* A subscription to a queue that is away would end the only channel. */
     config.after_cancel = AFTER_CANCEL_RECONNECT;
     config.jitter_ppm = 0;
-    if (config.kind == CLIENT_CONSUMER)
-        config.pending_ns = 0; /* the broker is real */
+    config.withholds = 0; /* the broker is real */
     client_init(driver.client, &config, self->block_bytes);
     driver_step(&driver, (struct broker_input){.kind = INPUT_BOOT});
     for (;;)

@@ -213,11 +213,13 @@ static bool leaders_place(struct admin *admin, const struct scenario *scenario)
     return placed;
 }
 
+/* A restarted server applies the last entry of the cluster's own log only when it hears from a leader. So the first
+ * queue is declared once more, or the last consumer would start late, unlike in a cluster that has run for a while. */
 static char *node_declare(const struct cluster *cluster, uint32_t node)
 {
     struct admin admin = admin_open(cluster, node, ADMIN_PATIENCE_MS);
-    for (uint32_t queue = 0; queue < cluster->scenario->queue_count; queue++)
-        queue_declare(&admin, cluster->scenario, queue);
+    for (uint32_t queue = 0; queue <= cluster->scenario->queue_count; queue++)
+        queue_declare(&admin, cluster->scenario, queue % cluster->scenario->queue_count);
     if (!live_is_active(cluster->scenario) && !leaders_place(&admin, cluster->scenario) && admin.problem == NULL)
         admin.problem = g_strdup("the leaders are not on their first nodes");
     return admin_close(&admin);

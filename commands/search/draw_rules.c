@@ -246,6 +246,7 @@ static const struct {
     {IN_SCENARIO, "bindings", has_no_exchange, NULL},
     {IN_SCENARIO, "bindings", has_many_queues, "<8..48>"},
     {IN_ELECTION, "timeout", is_passive, NULL},
+    {IN_ELECTION, "on-refusal", is_passive, NULL},
     {IN_ELECTION, "pre-vote", is_passive, NULL},
     {IN_ELECTION, "votes", is_passive, NULL},
     {IN_ELECTION, "consumers", is_passive, NULL},

@@ -4,6 +4,9 @@
  * it is idle (next_state/1 in rabbit_amqqueue_process.erl). Version 2 also deletes a file as soon as all its messages
  * are acknowledged (update_ack_state/3 in rabbit_classic_queue_index_v2.erl). So there, only a backlog is affected.
  *
+ * NATS writes the whole state of a consumer, and then sleeps for an interval (flushLoop of consumerFileStore in
+ * filestore.go, 2.9.10 and 2.15.3). The sleep begins after the write, so the writes drift against a periodic producer.
+ *
  * The message has left its queue, but keeps its entry, so the log keeps its record. */
 #include "models/broker/rulebook.h"
 
@@ -25,10 +28,14 @@ void ack_buffer_review(const struct step *step, uint16_t queue, const struct que
     struct ack_buffer *buffer = ack_buffer_at(node, queue);
     if (buffer->unwritten.count == 0)
         return;
-    bool writes = effect->change == CHANGE_ENTERED && entry_at(&node->pool, effect->entry)->record != 0;
+    bool periodic = buffer->config.interval_ms != 0;
+    bool writes = !periodic && effect->change == CHANGE_ENTERED && entry_at(&node->pool, effect->entry)->record != 0;
     bool empty = messages->ready == 0 && messages->unacked == 0;
     buffer->flushes |= writes || (empty && buffer->config.when_empty) || buffer->unwritten.count >= buffer->config.size;
     buffer->idle_ms = buffer->config.idle_ns == 0 ? 0 : step_ms_after(step, buffer->config.idle_ns);
+    if (periodic)
+        buffer->idle_ms = ms_earlier(buffer->idle_ms, (int64_t)buffer->next_ms);
+    buffer->flushes |= periodic && (int64_t)buffer->next_ms <= step_ms(step);
 }
 
 void ack_buffer_write(struct step *step, uint16_t queue)
@@ -44,6 +51,8 @@ void ack_buffer_write(struct step *step, uint16_t queue)
     log_forget(node, ref);
     buffer->flushes = buffer->unwritten.count > 0;
     buffer->idle_ms = 0;
+    if (buffer->config.interval_ms != 0)
+        buffer->next_ms = (uint64_t)(step_ms(step) + 1 + buffer->config.interval_ms) & INT64_MAX;
 }
 
 static void unwritten_moved(void *mover, void *copy)

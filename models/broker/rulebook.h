@@ -24,8 +24,9 @@ struct rule_state {
 struct ack_buffer {
     struct ack_buffer_config config;
     struct omap unwritten; /* place -> entry, which is GONE */
-    int64_t idle_ms;       /* when it counts as idle; 0: never */
-    uint64_t flushes;      /* 1: all of them must be written */
+    int64_t idle_ms;       /* when it counts as idle, or its interval is over; 0: never */
+    uint64_t flushes : 1;  /* all of them must be written */
+    uint64_t next_ms : 63; /* with an interval: its end */
 };
 
 /* Of a queue that `repeats_missed`. */

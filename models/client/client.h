@@ -59,6 +59,8 @@ enum client_timer {
     TIMER_HEARTBEAT = TIMER_RECONNECT + 1,
     TIMER_COMMIT,
     TIMER_TICK,
+    /* Another consumer that `withholds`. value: twice the position of a message, and perhaps RELEASE_DISCARDS */
+    TIMER_RELEASE = TIMER_BATCH,
 };
 
 #define CLIENT_NO_NODE (NODES_MAX + 1)
@@ -86,6 +88,7 @@ enum client_guide {
 
 /* `value` of TIMER_SERVICE if the answer to this message would get lost. The consumer then sends none. */
 #define SERVICE_LOSES_ACK 1
+#define RELEASE_DISCARDS 1
 
 /* `value` of OBSERVE_LOST and OBSERVE_OPENED if only the subscription ends or begins, and the connection stays. */
 #define CLIENT_SUBSCRIPTION 1
@@ -152,14 +155,12 @@ struct client_config {
         uint32_t batch_bytes; /* producer: a batch of this size does not linger */
         uint32_t crashes;     /* consumer: instead of rejecting a message, it drops its connection and its messages */
     };
-    union {
-        int64_t linger_ns; /* producer: a batch collects messages for this long; 0: there are no batches */
-        /* consumer: the messages of a lost connection count against `prefetch` until so long after their delivery */
-        int64_t pending_ns;
-    };
+    int64_t linger_ns; /* producer: a batch collects messages for this long; 0: there are no batches */
     uint32_t jitter_ppm; /* a back-off is longer or shorter by up to this share */
     uint8_t order;       /* enum client_order */
-    uint8_t loses_acks;  /* consumer: its host can give it SERVICE_LOSES_ACK */
+    uint8_t skips_acks : 1; /* consumer: a later ack can precede one, because of SERVICE_LOSES_ACK or TIMER_RELEASE */
+    uint8_t withholds : 1;  /* consumer: a delivery reaches it only with TIMER_RELEASE (sim/run/ack_wait.h) */
+    uint8_t reserved : 6;
     /* producer with a single link: */
     uint8_t publish_flags; /* FRAME_EARLY, FRAME_IDEMPOTENT, FRAME_RETRIES; FRAME_BATCHED: it marks its batches */
     uint8_t looks_up;      /* it sends FRAME_LOOKUP before its first publish on a connection */
@@ -181,6 +182,15 @@ static inline bool client_is_member(const struct client_config *config)
 struct client;
 /* After INPUT_HAND_OVER, a member stays until it has committed and left its group. */
 bool member_stays(const struct client *client);
+
+struct withheld {
+    struct message message;
+    bool redelivered;
+    uint8_t node;      /* that has sent it */
+    uint32_t link, at; /* its place in the client; 0 before the first call */
+};
+/* Moves on to the next delivery that waits for TIMER_RELEASE. False: there is none. */
+bool consumer_next_withheld(const struct client *client, struct withheld *withheld);
 
 #define CLIENT_ADDRESS_BITS 4u
 static_assert(NODES_MAX <= 16, "all addresses fit into 64 bits");

@@ -58,11 +58,11 @@ struct held {
     struct held_ref after;
     union {
         struct {
-            uint8_t flags;    /* flags of its ack */
+            uint8_t flags;    /* flags of its ack, or of its frame while it is withheld */
             uint8_t times;    /* how often its ack is sent; 0: the ack still collects messages */
             uint16_t covered; /* number of messages that the ack covers */
         };
-        uint32_t delivered_ms; /* before that, with `pending_ns`: the low half of this time */
+        uint32_t delivered_ms; /* a member has a term here (member.h) */
     };
 };
 
@@ -99,7 +99,7 @@ struct link {
     uint64_t next_tag;     /* tag of the next publish on this connection; 0: not open */
     union {
         uint64_t retry_tag; /* the publish for which the retry timer is armed; 0: one of another link */
-        int64_t full_ns;    /* consumer: messages of a lost connection fill its prefetch until then */
+        struct held_list withheld; /* consumer: deliveries that wait for TIMER_RELEASE */
     };
     uint64_t answered_tag; /* all publishes up to this one are answered */
     struct outgoing_ref waiting, unsent;
@@ -242,6 +242,7 @@ bool producer_has_backlog(const struct client *client);
 void consumer_opened(struct step *step, uint32_t link);
 void consumer_lost(struct step *step, uint32_t link);
 void consumer_deliver(struct step *step, uint32_t link, const struct frame *frame);
+void consumer_release(struct step *step);
 void consumer_served(struct step *step);
 void consumer_pump(struct step *step); /* starts the next message, sends acks and frees memory */
 bool consumer_has_backlog(const struct client *client);

@@ -25,6 +25,8 @@ static uint64_t lowest_delivery_tag(const struct client *client, uint32_t index)
 {
     uint64_t lowest = lowest_held(client, link_at(client, index)->held.first, UINT64_MAX);
     lowest = lowest_held(client, link_at(client, index)->acks.first, lowest);
+    if (client->config.withholds)
+        lowest = lowest_held(client, link_at(client, index)->withheld.first, lowest);
     return lowest == UINT64_MAX ? 0 : lowest;
 }
 
@@ -126,6 +128,13 @@ static void canonical_held(const struct client *client, uint32_t index, uint64_t
         const struct held *held = held_at(client, ref);
         struct held *copy = held_copy(ret_client, &to->held, lowered(held->tag, lowest));
         copy->message = held->message;
+    }
+    for (struct held_ref ref = link->withheld.first; client->config.withholds && ref.at != 0;) {
+        const struct held *held = held_at(client, ref);
+        struct held *copy = held_copy(ret_client, &to->withheld, lowered(held->tag, lowest));
+        copy->message = held->message;
+        copy->flags = held->flags;
+        ref = held->after;
     }
     for (struct held_ref ref = link->acks.first; ref.at != 0; ref = held_at(client, ref)->after) {
         const struct held *ack = held_at(client, ref);

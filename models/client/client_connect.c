@@ -34,21 +34,6 @@ void connect_boot(struct step *step, uint32_t index)
         connect_start(step, index);
 }
 
-/* A subscription would bring nothing yet. So the consumer waits, as after a cancel. */
-static bool prefetch_is_full(const struct step *step, const struct link *link)
-{
-    return link->full_ns != 0 && link->full_ns > step->in->now_ns;
-}
-
-static void prefetch_await(struct step *step, uint32_t index)
-{
-    struct link *link = link_at(step->client, index);
-    if ((link->blocked & BLOCKED_BY_CANCEL) == 0)
-        client_observe(step, link, OBSERVE_LOST)->value = CLIENT_SUBSCRIPTION;
-    link->blocked |= BLOCKED_BY_CANCEL;
-    client_arm(step, TIMER_RECONNECT + index, 0, link->full_ns - step->in->now_ns);
-}
-
 void connect_opened(struct step *step, uint32_t index)
 {
     struct client *client = step->client;
@@ -61,8 +46,6 @@ void connect_opened(struct step *step, uint32_t index)
     client_observe(step, link, OBSERVE_OPENED);
     if (client->config.kind == CLIENT_PRODUCER)
         producer_opened(step, index);
-    else if (prefetch_is_full(step, link))
-        prefetch_await(step, index);
     else
         consumer_opened(step, index);
 }
@@ -263,8 +246,6 @@ void connect_resume(struct step *step, uint32_t index)
     } else if (link->blocked & BLOCKED_BY_BACKOFF) {
         link->blocked &= (uint8_t)~BLOCKED_BY_BACKOFF;
         outgoing_repeat(step->client);
-    } else if (link->blocked == BLOCKED_BY_CANCEL && prefetch_is_full(step, link)) {
-        prefetch_await(step, index);
     } else if (link->blocked == BLOCKED_BY_CANCEL) {
         link->blocked = 0;
         client_observe(step, link, OBSERVE_OPENED)->value = CLIENT_SUBSCRIPTION;

@@ -121,7 +121,9 @@ void client_cancel(struct step *step, uint32_t timer)
 static void step_timer(struct step *step)
 {
     uint16_t timer = step->in->timer;
-    if (timer == TIMER_BATCH)
+    if (timer == TIMER_RELEASE && step->client->config.withholds)
+        consumer_release(step);
+    else if (timer == TIMER_BATCH)
         batch_close(step->client);
     else if (timer >= TIMER_CONNECT)
         connect_abandon(step, timer - TIMER_CONNECT);

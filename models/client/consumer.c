@@ -6,7 +6,6 @@
  * until more messages arrive, as with real client libraries. A message is rejected alone, after an ack of the batch
  * before it. Messages of an incomplete batch are processed again after a lost connection. */
 #include "models/base/digest.h"
-#include "models/base/units.h"
 #include "models/client/client_block.h"
 
 void held_put(struct client *client, struct held_list *list, struct held_ref ref)
@@ -100,7 +99,6 @@ static uint16_t ack_collect(struct client *client, struct link *link)
 {
     struct held_ref ref = held_take(client, &link->held);
     struct held *held = held_at(client, ref);
-    held->delivered_ms = 0;
     held->covered = 1;
     if (!ack_collects(client, link)) {
         held_put(client, &link->acks, ref);
@@ -203,26 +201,10 @@ static void consumer_orphan_task(struct client *client, struct link *link)
     client->serving = SERVING_ORPHAN;
 }
 
-/* NATS ties a delivery to no connection. It stays pending until its ack_wait is over, and nothing is delivered while
- * max_ack_pending messages are (getNextMsg and checkPending in consumer.go). */
-static void pending_note(const struct step *step, struct link *link)
-{
-    const struct client *client = step->client;
-    uint32_t count = 0;
-    for (struct held_ref ref = link->held.first; ref.at != 0; ref = held_at(client, ref)->after)
-        count++;
-    if (count == 0 || count < client->config.prefetch)
-        return;
-    uint32_t age_ms = (uint32_t)(step->in->now_ns / NS_PER_MS) - held_at(client, link->held.first)->delivered_ms;
-    link->full_ns = ns_later(step->in->now_ns, client->config.pending_ns) - age_ms * NS_PER_MS;
-}
-
 void consumer_lost(struct step *step, uint32_t index)
 {
     struct client *client = step->client;
     struct link *link = link_at(client, index);
-    if (client->config.pending_ns > 0)
-        pending_note(step, link);
     if (client->serving == index + 1 && client->config.after_disconnect == AFTER_DISCONNECT_INTERRUPT) {
         client->serving = 0;
         client_cancel(step, TIMER_SERVICE);
@@ -233,6 +215,7 @@ void consumer_lost(struct step *step, uint32_t index)
         held_join(client, &client->orphans, &link->held);
     held_discard(client, &link->held);
     held_discard(client, &link->acks);
+    held_discard(client, &link->withheld);
 }
 
 /* ---- work ---- */
@@ -276,28 +259,91 @@ static void consumer_serve(struct step *step)
     }
 }
 
+/* ---- deliveries ---- */
+
+static void delivery_observe(struct step *step, const struct link *link, const struct message *message, uint64_t tag,
+                             uint8_t flags)
+{
+    struct observation *seen = client_observe(step, link, OBSERVE_DELIVERED);
+    seen->message = *message;
+    seen->tag = tag;
+    seen->flags = flags & FRAME_REDELIVERED;
+    seen->value = dedupe_knows(step->client, message);
+}
+
 void consumer_deliver(struct step *step, uint32_t index, const struct frame *frame)
 {
     struct client *client = step->client;
     struct link *link = link_at(client, index);
     CHECK(client->config.kind == CLIENT_CONSUMER);
-    struct observation *seen = client_observe(step, link, OBSERVE_DELIVERED);
-    seen->message = frame->message;
-    seen->tag = frame->tag;
-    seen->flags = frame->flags & FRAME_REDELIVERED;
-    seen->value = dedupe_knows(client, &frame->message);
-    struct held_ref ref = held_append(client, &link->held);
+    if (!client->config.withholds)
+        delivery_observe(step, link, &frame->message, frame->tag, frame->flags);
+    struct held_ref ref = held_append(client, client->config.withholds ? &link->withheld : &link->held);
     if (ref.at == 0) { /* no memory: the node will deliver it again */
         connect_abandon(step, index);
         return;
     }
     held_at(client, ref)->message = frame->message;
     held_at(client, ref)->tag = frame->tag;
-    if (client->config.pending_ns > 0)
-        held_at(client, ref)->delivered_ms = (uint32_t)(step->in->now_ns / NS_PER_MS);
-    if (client->config.auto_ack)
+    if (client->config.withholds) {
+        held_at(client, ref)->flags = frame->flags & FRAME_REDELIVERED;
+        client_arm(step, TIMER_RELEASE, 0, 0);
+    } else if (client->config.auto_ack) {
         consumer_observe_ack(step, link, &frame->message, frame->tag, 0);
+    }
 }
+
+bool consumer_next_withheld(const struct client *client, struct withheld *withheld)
+{
+    struct held_ref ref = {withheld->at};
+    ref = ref.at == 0 ? link_at(client, 0)->withheld.first : held_at(client, ref)->after;
+    while (ref.at == 0 && ++withheld->link < client->links)
+        ref = link_at(client, withheld->link)->withheld.first;
+    if (ref.at == 0)
+        return false;
+    withheld->message = held_at(client, ref)->message;
+    withheld->redelivered = held_at(client, ref)->flags != 0;
+    withheld->node = link_at(client, withheld->link)->node;
+    withheld->at = ref.at;
+    return true;
+}
+
+/* `before`: the message in front of it; 0: it is the first one. */
+static void withheld_remove(struct client *client, struct held_list *list, struct held_ref before, struct held_ref ref)
+{
+    *(before.at == 0 ? &list->first : &held_at(client, before)->after) = held_at(client, ref)->after;
+    if (list->last.at == ref.at)
+        list->last = before;
+}
+
+/* The connection may have taken all messages with it since the timer was armed. */
+void consumer_release(struct step *step)
+{
+    struct client *client = step->client;
+    struct withheld found = {0}, before = {0};
+    for (uint64_t position = 0; position <= step->in->value / 2; position++) {
+        before = found;
+        if (!consumer_next_withheld(client, &found))
+            return;
+    }
+    struct link *link = link_at(client, found.link);
+    struct held_ref ref = {found.at};
+    struct held *held = held_at(client, ref);
+    withheld_remove(client, &link->withheld, (struct held_ref){before.link == found.link ? before.at : 0}, ref);
+    if (consumer_next_withheld(client, &(struct withheld){0}))
+        client_arm(step, TIMER_RELEASE, 0, 0);
+    if (step->in->value & RELEASE_DISCARDS) {
+        held_give(client, ref);
+        return;
+    }
+    delivery_observe(step, link, &held->message, held->tag, held->flags);
+    held->flags = 0;
+    held_put(client, &link->held, ref);
+    if (client->config.auto_ack)
+        consumer_observe_ack(step, link, &held->message, held->tag, 0);
+}
+
+/* ---- the end of a task ---- */
 
 /* Whether the consumer cannot process this message, however often it is delivered. */
 static bool message_is_poison(const struct client_config *config, const struct message *message)

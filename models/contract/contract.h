@@ -65,7 +65,8 @@ struct ack_buffer_config {
     int64_t idle_ns;    /* ... or the queue has been idle for so long; 0: never */
     uint32_t size;      /* ... or there are so many. 0: each is written at once */
     uint8_t when_empty; /* ... or the queue is empty */
-    uint8_t reserved[3];
+    uint8_t reserved;
+    uint16_t interval_ms; /* instead of with the next message: as soon as the last write is so old */
 };
 
 /* When other nodes refuse new consumers of a queue on one node, instead of letting them wait for it. */

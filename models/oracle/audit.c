@@ -196,6 +196,17 @@ static void replica_copies(struct judgement *judgement)
 
 /* ---- the observations ---- */
 
+static void answer_seen(const struct oracle *oracle, const struct observation *seen)
+{
+    struct audit_end *end = audit_end(oracle, seen->actor, seen->connection);
+    end->skipped |= seen->position != 0 && (uint32_t)seen->tag != end->answered + 1;
+    if (end->skipped)
+        turns_left(oracle, seen);
+    else if (audit_client(oracle, seen->connection / 2U)->taker.era != 0)
+        turns_answered(oracle, seen);
+    end->answered = (uint32_t)seen->tag;
+}
+
 static void wire_seen(struct judgement *judgement)
 {
     const struct oracle *oracle = judgement->oracle;
@@ -227,9 +238,7 @@ static void wire_seen(struct judgement *judgement)
             turns_delivered(judgement);
         break;
     case WIRE_ANSWER:
-        if (audit_client(oracle, seen->connection / 2U)->taker.era != 0)
-            turns_answered(oracle, seen);
-        audit_end(oracle, seen->actor, seen->connection)->answered = (uint32_t)seen->tag;
+        answer_seen(oracle, seen);
         break;
     case WIRE_COPY:
         replica_copies(judgement);

@@ -39,8 +39,9 @@ struct audit_end {
     uint32_t opened;    /* moment */
     uint32_t blocked;   /* the moment at which its window was full for the first time; 0: never */
     uint32_t delivered; /* the low half of the last delivery tag */
-    uint32_t answered;  /* ... whose answer has arrived. Consumers answer in order */
-    uint32_t state;     /* enum end_state */
+    uint32_t answered;  /* ... whose answer has arrived. Consumers answer in order, unless `skipped` */
+    uint16_t state;     /* enum end_state */
+    uint16_t skipped;   /* 1: an answer has overtaken an earlier delivery */
     uint32_t shaken;    /* consumer: session_may_end() when it opened */
 };
 

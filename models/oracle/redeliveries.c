@@ -62,7 +62,8 @@ static enum cause cause_find(const struct oracle *oracle, uint16_t queue, const 
                           (end->blocked != 0 || audit_end(oracle, next->node, next->slot)->blocked != 0);
     if (claims_are_apart(oracle, queue, last, next) || unseen_timeout)
         return CAUSE_APART;
-    if (audit_of(oracle)->crashed[last->node] > since || end->opened > last->moment)
+    if (audit_of(oracle)->crashed[last->node] > since || end->opened > last->moment ||
+        (end->state != END_IS_OPEN && end->skipped))
         return CAUSE_RETURNED;
     bool uncounted = changed || last->inherited; /* a node does not repeat a failure to the next leader */
     if (end->state != END_IS_OPEN && !claim_is_answered(last, end))

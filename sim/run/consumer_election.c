@@ -1,67 +1,342 @@
 #include "sim/run/consumer_election.h"
 
 #include "models/base/bits.h"
+#include "models/base/host.h"
+#include "sim/world/client_setup.h"
 
-/* NULL: the actor is no simulated consumer. */
-static const struct scenario_consumer *consumer_of(const struct simulator *sim, uint32_t actor)
+#define LOOK_NS (20 * NS_PER_MS)
+
+struct voter {
+    int64_t timeout_ns; /* when it stands; 0: it leads, hears a leader, or is down */
+    uint64_t term, voted_term;
+    uint64_t log;        /* the term of its last entry in the upper half, and its number in the lower one */
+    uint32_t generation; /* of its process */
+    uint16_t unasked;    /* candidate: bit per node to which its request is on its way */
+    uint16_t votes;      /* candidate: bit per node; 0: it is none */
+};
+
+struct consumer_group {
+    const struct scenario_queue *queue; /* NULL: it has no such group */
+    uint16_t replicas;                  /* bit per node */
+    uint16_t leaders;                   /* bit per node. A leader that hears no other node stays one */
+    bool awake;
+    struct voter voters[NODES_MAX];
+};
+
+/* The lowest of `nodes` that is at least `from`, or NODES_MAX. */
+static uint32_t node_next(uint32_t nodes, uint32_t from)
 {
-    const struct shape_actor *it = &sim->shape->actors[actor];
-    bool consumes = !it->is_node && it->kind == CLIENT_CONSUMER && actor != sim->shape->guest;
-    return consumes ? &sim->scenario->consumers[it->group] : NULL;
+    return nodes >> from == 0 ? NODES_MAX : from + (uint32_t)__builtin_ctz(nodes >> from);
 }
 
-/* An election begins with the first timeout of a follower. */
-static int64_t first_timeout_ns(struct simulator *sim, uint32_t node, const struct scenario_queue *queue)
+static uint64_t groups_bytes(const struct simulator *sim)
 {
-    int64_t first_ns = NS_NEVER;
-    for (uint32_t follower = 1; follower < (uint32_t)bits_count(queue->replicas); follower++) {
-        int64_t ns = host_slot_value(sim, node, DRAW_TIMER, &queue->on_disconnect);
-        first_ns = ns < first_ns ? ns : first_ns;
+    return sim->scenario->queue_count * sizeof(struct consumer_group);
+}
+
+void consumer_election_init(struct simulator *sim)
+{
+    for (uint32_t number = 0; number < sim->scenario->queue_count; number++) {
+        const struct scenario_queue *queue = &sim->scenario->queues[number];
+        if (!queue->consumers_elect || bits_count(queue->replicas) < 2)
+            continue;
+        if (sim->consumer_groups == NULL)
+            sim->consumer_groups = host_reserve(groups_bytes(sim));
+        sim->consumer_groups[number].queue = queue;
+        sim->consumer_groups[number].replicas = queue->replicas;
+        sim->consumer_groups[number].leaders = (uint16_t)(1U << queue->first);
     }
-    return first_ns;
 }
 
-/* A node that stops hands over both groups. */
-static bool is_hand_over(const struct simulator *sim, const struct scenario_queue *queue)
+void consumer_election_free(struct simulator *sim)
 {
-    for (uint32_t left = queue->replicas; left != 0; left &= left - 1)
-        if (sim->host_slots[__builtin_ctz(left)].stop != 0)
+    if (sim->consumer_groups != NULL)
+        host_release(sim->consumer_groups, groups_bytes(sim));
+}
+
+/* ---- elections ---- */
+
+static bool is_majority(const struct consumer_group *group, uint32_t nodes)
+{
+    return 2 * bits_count(nodes & group->replicas) > bits_count(group->replicas);
+}
+
+static void timer_start(struct simulator *sim, struct consumer_group *group, uint32_t node, const struct variate *wait)
+{
+    if (wait == NULL)
+        wait = variate_at(&group->queue->timeout, 0) > 0 ? &group->queue->timeout : &group->queue->on_disconnect;
+    group->voters[node].timeout_ns = ns_later(sim->now_ns, 1 + host_slot_value(sim, node, DRAW_TIMER, wait));
+}
+
+static void term_enter(struct consumer_group *group, uint32_t node, uint64_t term)
+{
+    group->leaders &= (uint16_t) ~(1U << node);
+    group->voters[node].term = term;
+    group->voters[node].votes = group->voters[node].unasked = 0;
+}
+
+static void lead(struct consumer_group *group, uint32_t node)
+{
+    struct voter *voter = &group->voters[node];
+    voter->timeout_ns = voter->votes = voter->unasked = 0;
+    voter->log = voter->term << 32;
+    group->leaders |= (uint16_t)(1U << node);
+}
+
+static bool pre_vote_wins(const struct simulator *sim, const struct consumer_group *group, uint32_t node)
+{
+    uint32_t votes = 0;
+    for (uint32_t peer = node_next(group->replicas, 0); peer < NODES_MAX; peer = node_next(group->replicas, peer + 1)) {
+        const struct voter *voter = &group->voters[peer];
+        if (voter->timeout_ns != 0 && voter->log <= group->voters[node].log && network_joins(sim, node, peer))
+            votes |= 1U << peer;
+    }
+    return is_majority(group, votes);
+}
+
+static void stand(struct simulator *sim, struct consumer_group *group, uint32_t node)
+{
+    struct voter *voter = &group->voters[node];
+    timer_start(sim, group, node, NULL);
+    if (group->queue->pre_vote && !pre_vote_wins(sim, group, node))
+        return;
+    voter->voted_term = ++voter->term;
+    voter->votes = (uint16_t)(1U << node);
+    uint32_t peers = group->replicas & ~(1U << node);
+    for (uint32_t peer = node_next(peers, 0); peer < NODES_MAX; peer = node_next(peers, peer + 1))
+        voter->unasked |= (uint16_t)((network_connection(sim, node, peer) != SHAPE_NO_CONNECTION) << peer);
+}
+
+static void vote(struct simulator *sim, struct consumer_group *group, uint32_t node, uint32_t for_node)
+{
+    struct voter *voter = &group->voters[node], *candidate = &group->voters[for_node];
+    if (voter->term > candidate->term) {
+        term_enter(group, for_node, voter->term);
+        return;
+    }
+    if (voter->term < candidate->term)
+        term_enter(group, node, candidate->term);
+    if (voter->voted_term == voter->term || (group->leaders >> node & 1) != 0)
+        return;
+    if (candidate->log >= voter->log) {
+        voter->voted_term = voter->term;
+        candidate->votes |= (uint16_t)(1U << node);
+        timer_start(sim, group, node, NULL);
+    } else if (variate_at(&group->queue->on_refusal, UINT64_MAX) > 0) {
+        timer_start(sim, group, node, &group->queue->on_refusal);
+    }
+}
+
+static void candidate_ask(struct simulator *sim, struct consumer_group *group, uint32_t node)
+{
+    struct voter *candidate = &group->voters[node];
+    for (uint32_t peer = node_next(candidate->unasked, 0); peer < NODES_MAX;
+         peer = node_next(candidate->unasked, peer + 1)) {
+        if (candidate->votes == 0 || !network_joins(sim, node, peer))
+            continue;
+        candidate->unasked &= (uint16_t) ~(1U << peer);
+        vote(sim, group, peer, node);
+    }
+    if (is_majority(group, candidate->votes))
+        lead(group, node);
+}
+
+/* Returns the nodes that follow it. A higher term of any one deposes it. */
+static uint32_t leader_append(const struct simulator *sim, struct consumer_group *group, uint32_t node)
+{
+    uint32_t followers = 0;
+    uint32_t peers = group->replicas & ~(1U << node);
+    for (uint32_t peer = node_next(peers, 0); peer < NODES_MAX; peer = node_next(peers, peer + 1)) {
+        if ((group->leaders >> node & 1) == 0 || !network_joins(sim, node, peer))
+            continue;
+        if (group->voters[peer].term > group->voters[node].term) {
+            term_enter(group, node, group->voters[peer].term);
+            return 0;
+        }
+        term_enter(group, peer, group->voters[node].term);
+        group->voters[peer].log = group->voters[node].log;
+        group->voters[peer].timeout_ns = 0;
+        followers |= 1U << peer;
+    }
+    return followers;
+}
+
+/* Returns the replicas that are up. */
+static uint32_t crashes_note(const struct simulator *sim, struct consumer_group *group)
+{
+    uint32_t up = 0;
+    for (uint32_t node = node_next(group->replicas, 0); node < NODES_MAX; node = node_next(group->replicas, node + 1)) {
+        struct voter *voter = &group->voters[node];
+        up |= (uint32_t)world_actor_up(sim->world, node) << node;
+        if (voter->generation == sim->host_slots[node].generation && (up >> node & 1) != 0)
+            continue;
+        voter->generation = sim->host_slots[node].generation;
+        voter->timeout_ns = 0;
+        term_enter(group, node, voter->term);
+        for (uint32_t peer = node_next(group->replicas, 0); peer < NODES_MAX;
+             peer = node_next(group->replicas, peer + 1))
+            group->voters[peer].unasked &= (uint16_t) ~(1U << node);
+    }
+    return up;
+}
+
+/* Timers come first, so a follower that continues after a long pause stands before it reads its connections. Returns
+ * whether all that are up follow one leader. */
+static bool group_advance(struct simulator *sim, struct consumer_group *group)
+{
+    uint32_t up = crashes_note(sim, group), following = 0;
+    for (uint32_t node = node_next(up, 0); node < NODES_MAX; node = node_next(up, node + 1)) {
+        const struct voter *voter = &group->voters[node];
+        if (voter->timeout_ns != 0 && voter->timeout_ns <= sim->now_ns && sim->host_slots[node].pauses == 0)
+            stand(sim, group, node);
+        candidate_ask(sim, group, node);
+    }
+    for (uint32_t node = node_next(group->leaders, 0); node < NODES_MAX; node = node_next(group->leaders, node + 1))
+        following |= leader_append(sim, group, node);
+    uint32_t alone = up & ~(following | group->leaders);
+    for (uint32_t node = node_next(alone, 0); node < NODES_MAX; node = node_next(alone, node + 1))
+        if (group->voters[node].timeout_ns == 0)
+            timer_start(sim, group, node, NULL);
+    return bits_count(group->leaders) == 1 && (following | group->leaders) == up;
+}
+
+static void look_again(struct simulator *sim, uint32_t queue, int64_t time_ns)
+{
+    sim->consumer_groups[queue].awake = true;
+    event_queue_push(&sim->queue, time_ns, &(struct due){.kind = DUE_CONSUMER_GROUP, .argument = queue});
+}
+
+void consumer_election_wake(struct simulator *sim)
+{
+    for (uint32_t queue = 0; sim->consumer_groups != NULL && queue < sim->scenario->queue_count; queue++)
+        if (sim->consumer_groups[queue].queue != NULL && !sim->consumer_groups[queue].awake)
+            look_again(sim, queue, sim->now_ns);
+}
+
+static bool nodes_are_whole(const struct simulator *sim, uint32_t leader)
+{
+    for (uint32_t node = 0; node < sim->shape->node_count; node++)
+        if (sim->host_slots[node].stop != 0 || (world_actor_up(sim->world, node) && !network_joins(sim, leader, node)))
+            return false;
+    return true;
+}
+
+void consumer_election_due(struct simulator *sim, const struct due *due)
+{
+    struct consumer_group *group = &sim->consumer_groups[due->argument];
+    group->awake = false;
+    if (group_advance(sim, group) && nodes_are_whole(sim, (uint32_t)__builtin_ctz(group->leaders)))
+        return;
+    int64_t next_ns = ns_later(sim->now_ns, LOOK_NS);
+    for (uint32_t node = node_next(group->replicas, 0); node < NODES_MAX; node = node_next(group->replicas, node + 1))
+        if (group->voters[node].timeout_ns > sim->now_ns && group->voters[node].timeout_ns < next_ns)
+            next_ns = group->voters[node].timeout_ns;
+    look_again(sim, due->argument, next_ns);
+}
+
+/* The successor is the first of a random order (StepDown in raft.go). */
+void consumer_election_hand_over(struct simulator *sim, uint32_t actor)
+{
+    for (uint32_t queue = 0; sim->consumer_groups != NULL && queue < sim->scenario->queue_count; queue++) {
+        struct consumer_group *group = &sim->consumer_groups[queue];
+        if (!shape_is_node(sim->shape, actor) || (group->leaders >> actor & 1) == 0)
+            continue;
+        uint32_t followers = leader_append(sim, group, actor);
+        if (followers == 0)
+            continue;
+        uint64_t skipped = draw_below(host_slot_draw(sim, actor, DRAW_TIMER), bits_count(followers));
+        for (; skipped > 0; skipped--)
+            followers &= followers - 1;
+        uint32_t successor = (uint32_t)__builtin_ctz(followers);
+        for (uint32_t node = node_next(group->replicas, 0); node < NODES_MAX;
+             node = node_next(group->replicas, node + 1))
+            timer_start(sim, group, node, NULL);
+        stand(sim, group, successor);
+        group_advance(sim, group);
+    }
+}
+
+/* ---- deliveries and acknowledgements ---- */
+
+/* NULL: the queue has no group, or all of its nodes hear its leader. */
+static struct consumer_group *group_disturbed(const struct simulator *sim, uint32_t queue)
+{
+    return sim->consumer_groups != NULL && sim->consumer_groups[queue].awake ? &sim->consumer_groups[queue] : NULL;
+}
+
+static void entry_append(const struct simulator *sim, struct consumer_group *group, uint32_t leader)
+{
+    group->voters[leader].log++;
+    leader_append(sim, group, leader);
+}
+
+/* The oracle knows nothing of this group, so a wait for it counts as a fault. */
+bool consumer_election_serves(struct simulator *sim, uint32_t queue, uint32_t node)
+{
+    struct consumer_group *group = group_disturbed(sim, queue);
+    if (group == NULL)
+        return true;
+    uint32_t primary = world_primary(sim->world, (uint16_t)queue);
+    for (uint32_t leader = node_next(group->leaders, 0); leader < NODES_MAX;
+         leader = node_next(group->leaders, leader + 1)) {
+        if (network_joins(sim, leader, primary == UINT32_MAX ? leader : primary) &&
+            network_joins(sim, leader, node == NODES_MAX ? leader : node)) {
+            entry_append(sim, group, leader);
             return true;
+        }
+    }
+    sim->disturbed = true;
     return false;
 }
 
-/* How much later than the queue the other group elects; negative: earlier. */
-static int64_t lag_draw(struct simulator *sim, uint32_t leader, const struct scenario_queue *queue)
+/* The end of the faults that hit a node or its links now. */
+static int64_t faults_end_ns(const struct simulator *sim, uint32_t node)
 {
-    if (is_hand_over(sim, queue))
-        return 0;
-    int64_t of_queue_ns = first_timeout_ns(sim, leader, queue);
-    return first_timeout_ns(sim, leader, queue) - of_queue_ns;
-}
-
-void consumer_election_begin(struct simulator *sim, const struct observation *role)
-{
-    if (role->value != ROLE_PRIMARY || role->tag <= 1 || role->queue >= sim->scenario->queue_count ||
-        !sim->scenario->queues[role->queue].consumers_elect)
-        return;
-    int64_t lag_ns = lag_draw(sim, role->actor, &sim->scenario->queues[role->queue]);
-    for (uint32_t actor = sim->shape->node_count; actor < sim->shape->actor_count; actor++) {
-        const struct scenario_consumer *consumer = consumer_of(sim, actor);
-        struct host_slot *host = &sim->host_slots[actor];
-        if (consumer == NULL || consumer->queue != role->queue || host->elected_term >= role->tag)
-            continue;
-        host->elected_term = (uint32_t)role->tag;
-        if (lag_ns > 0 && ns_later(sim->now_ns, lag_ns) > host->elected_ns)
-            host->elected_ns = ns_later(sim->now_ns, lag_ns);
+    int64_t end_ns = sim->now_ns;
+    for (uint64_t i = 0; i < sim->targets.count; i++) {
+        const struct fault_target *target = vector_at(&sim->targets, i);
+        if ((target->actor == node || target->other == node) && target->ends_ns > end_ns)
+            end_ns = target->ends_ns;
     }
+    return end_ns;
 }
 
-bool consumer_election_loses_ack(const struct simulator *sim, uint32_t actor)
+/* Whether a majority has lost this leader, and stands before it returns. */
+static bool leader_is_doomed(const struct simulator *sim, const struct consumer_group *group, uint32_t leader)
 {
-    const struct scenario_consumer *consumer = consumer_of(sim, actor);
-    if (consumer == NULL || !sim->shape->client[actor - sim->shape->node_count].loses_acks)
+    uint32_t waiting = 0;
+    int64_t first_ns = NS_NEVER;
+    for (uint32_t node = node_next(group->replicas, 0); node < NODES_MAX; node = node_next(group->replicas, node + 1)) {
+        const struct voter *voter = &group->voters[node];
+        if (voter->term > group->voters[leader].term && (group->leaders >> node & 1) != 0)
+            return true;
+        if (voter->timeout_ns == 0 || sim->host_slots[node].pauses > 0)
+            continue;
+        waiting |= 1U << node;
+        first_ns = voter->timeout_ns < first_ns ? voter->timeout_ns : first_ns;
+    }
+    return is_majority(group, waiting) && first_ns < faults_end_ns(sim, leader);
+}
+
+/* TCP keeps an acknowledgement for a leader that is only silent. Whether it will count follows from the times that are
+ * drawn already. */
+bool consumer_election_loses_ack(struct simulator *sim, uint32_t actor)
+{
+    const struct shape_actor *it = &sim->shape->actors[actor];
+    if (it->is_node || it->kind != CLIENT_CONSUMER || actor == sim->shape->guest)
         return false;
-    return sim->now_ns < sim->host_slots[actor].elected_ns ||
-           (world_primary(sim->world, (uint16_t)consumer->queue) == UINT32_MAX &&
-            !is_hand_over(sim, &sim->scenario->queues[consumer->queue]));
+    const struct scenario_consumer *consumer = &sim->scenario->consumers[it->group];
+    struct consumer_group *group = group_disturbed(sim, consumer->queue);
+    if (group == NULL || !sim->shape->client[actor - sim->shape->node_count].withholds ||
+        !consumer_may_lose_acks(sim->scenario, consumer))
+        return false;
+    for (uint32_t leader = node_next(group->leaders, 0); leader < NODES_MAX;
+         leader = node_next(group->leaders, leader + 1)) {
+        if (world_actor_up(sim->world, leader) && !leader_is_doomed(sim, group, leader)) {
+            if (network_joins(sim, leader, leader))
+                entry_append(sim, group, leader);
+            return false;
+        }
+    }
+    return true;
 }

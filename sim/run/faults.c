@@ -87,7 +87,8 @@ static void fault_record(struct simulator *sim, enum history_kind kind, const st
 
 void fault_started(struct simulator *sim, uint32_t fault, uint32_t actor, uint32_t other)
 {
-    struct fault_target target = {.fault = fault, .actor = (uint16_t)actor, .other = (uint16_t)other};
+    struct fault_target target = {
+        .fault = fault, .actor = (uint16_t)actor, .other = (uint16_t)other, .ends_ns = NS_NEVER};
     *(struct fault_target *)vector_push(&sim->targets) = target;
     sim->faults[fault].active++;
     if (sim->scenario->faults[fault].kind->slows != FAULT_SLOWS_NOTHING)
@@ -143,6 +144,9 @@ void fault_ends_later(struct simulator *sim, uint32_t fault, uint32_t actor, uin
         return;
     uint64_t target = link ? 0 : digest_u64(host->identity, host->identity); /* all links heal at the same time */
     int64_t length_ns = variate_at(&scenario->length, fault_draw(sim, fault, ASK_LENGTH, target));
+    uint64_t index = fault_target_find(sim, fault, actor, other);
+    if (index < sim->targets.count)
+        ((struct fault_target *)vector_at(&sim->targets, index))->ends_ns = ns_later(sim->now_ns, length_ns);
     event_queue_push(&sim->queue, ns_later(sim->now_ns, length_ns),
                      &(struct due){.kind = DUE_FAULT_OVER,
                                    .argument = fault,

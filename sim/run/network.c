@@ -397,6 +397,33 @@ bool network_holds_up(struct simulator *sim, const struct due *due)
     return true;
 }
 
+uint32_t network_connection(const struct simulator *sim, uint32_t actor, uint32_t other)
+{
+    for (uint32_t turn = 0; turn < 2; turn++) {
+        uint32_t connection = shape_connection_between(sim->shape, actor, other, turn);
+        if (connection != SHAPE_NO_CONNECTION &&
+            world_end_is_open(sim->world, connection, shape_end_of(sim->shape, connection, actor)))
+            return connection;
+    }
+    return SHAPE_NO_CONNECTION;
+}
+
+static bool end_hears(const struct simulator *sim, uint32_t connection, unsigned end)
+{
+    const struct lane *lane = lane_of(sim, connection, end);
+    return world_end_is_open(sim->world, connection, end) && lane->cuts == 0 && !lane->retransmitting;
+}
+
+bool network_joins(const struct simulator *sim, uint32_t node, uint32_t other)
+{
+    if (sim->host_slots[node].pauses > 0 || sim->host_slots[other].pauses > 0)
+        return false;
+    if (node == other)
+        return world_actor_up(sim->world, node);
+    uint32_t connection = network_connection(sim, node, other);
+    return connection != SHAPE_NO_CONNECTION && end_hears(sim, connection, 0) && end_hears(sim, connection, 1);
+}
+
 /* A restarted machine sends a notice on all its connections, also on those that are just being opened. */
 static bool notice_is_real(const struct simulator *sim, const struct due *due)
 {

@@ -215,6 +215,11 @@ static void pending_timer(struct simulator *sim, const struct pending *pending)
         host->timer[pending->timer] = event_queue_push(&sim->queue, due_ns, &due);
 }
 
+void pending_timer_again(struct simulator *sim, uint32_t actor, uint16_t timer, int64_t after_ns)
+{
+    pending_timer(sim, &(struct pending){.actor = (uint16_t)actor, .timer = timer, .min_ns = after_ns});
+}
+
 /* ---- everything else ---- */
 
 static void pending_continue(struct simulator *sim, const struct pending *pending)

@@ -5,6 +5,7 @@
 #include "models/base/bits.h"
 #include "models/base/check.h"
 #include "sim/run/clocks.h"
+#include "sim/run/consumer_election.h"
 #include "sim/run/leader_call.h"
 #include "sim/run/metadata.h"
 #include "sim/world/shape_risks.h"
@@ -33,6 +34,7 @@ void reviews_disturbed(struct simulator *sim)
 {
     sim->disturbed = true;
     sim->totals.disturbed_ns = sim->now_ns;
+    consumer_election_wake(sim);
 }
 
 /* ---- circumstances ---- */

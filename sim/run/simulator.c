@@ -7,8 +7,10 @@
 #include "models/base/host.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
+#include "sim/run/ack_wait.h"
 #include "sim/run/alarms.h"
 #include "sim/run/consumer_election.h"
+#include "sim/run/election_timers.h"
 #include "sim/run/leader_call.h"
 #include "sim/run/metadata.h"
 #include "sim/run/minority.h"
@@ -158,6 +160,9 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     processes_init(sim);
     if (shape->keeps_sessions)
         sessions_init(sim);
+    ack_wait_init(sim);
+    consumer_election_init(sim);
+    election_timers_init(sim);
     faults_init(sim);
     balancer_init(sim);
     reviews_init(sim);
@@ -173,6 +178,8 @@ void simulator_free(struct simulator *sim)
     if (sim == NULL)
         return;
     verifier_free(sim->verifier);
+    ack_wait_free(sim);
+    consumer_election_free(sim);
     vector_free(&sim->targets);
     host_slots_free(sim->host_slots, sim->shape->actor_count);
     event_queue_free(&sim->queue);
@@ -226,8 +233,8 @@ static void simulator_observe(struct simulator *sim, const struct world_effects 
             alarms_recovered(sim, seen->actor);
         if (seen->kind == OBSERVE_RECOVERY_DONE && sim->shape->keeps_sessions)
             sessions_recovered(sim, seen->actor);
-        if (seen->kind == OBSERVE_ROLE)
-            consumer_election_begin(sim, seen);
+        if (sim->ack_waits != NULL)
+            ack_wait_observe(sim, seen);
         if (effects->verdicts[i].breached == 0)
             continue;
         event.kind = HISTORY_BREACH;
@@ -266,6 +273,7 @@ void simulator_apply(struct simulator *sim, struct action *action)
     struct tape tape;
     struct host_slot *stepper = &sim->host_slots[action_stepper(sim, action)];
     tape_draw_for(&tape, sim->keys[DRAW_PICK], stepper->identity, stepper->draws[DRAW_PICK]++);
+    const struct variate *refusal = sim->times_refusals ? election_refusal(sim, action) : NULL;
     int64_t input_ns = sim->options.untimed_inputs ? 0 : sim->now_ns;
     if (!world_apply(sim->world, action, input_ns, &tape, action, &effects)) {
         sim->status = SIMULATOR_FULL;
@@ -279,6 +287,14 @@ void simulator_apply(struct simulator *sim, struct action *action)
     if (sim->awaited != 0)
         triggers_applied(sim, action, effects);
     pending_schedule(sim, effects);
+    if (sim->ack_waits != NULL)
+        ack_wait_sent(sim, effects);
+    if (refusal != NULL)
+        election_refused(sim, action_stepper(sim, action), refusal);
+    if (action->kind == ACTION_HAND_OVER) {
+        ack_wait_stops(sim, action->actor);
+        consumer_election_hand_over(sim, action->actor);
+    }
     if (sim->wires != NULL)
         wires_applied(sim, action, effects);
     if (sim->lookups != NULL && metadata_guides(sim->shape, action_stepper(sim, action)))
@@ -413,6 +429,9 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
         break;
     case DUE_LEADER_CALL:
         leader_call_due(sim, due);
+        break;
+    case DUE_CONSUMER_GROUP:
+        consumer_election_due(sim, due);
         break;
     case DUE_REVIEW:
         reviews_due(sim);

@@ -45,6 +45,7 @@ enum due_kind {
     DUE_RECONNECT,    /* actor: the producer; argument: the broker to which it has planned to connect */
     DUE_SEND_BUFFER,  /* actor, connection: its socket is full; value: until it gives up (send_buffer.h) */
     DUE_LEADER_CALL,  /* connection: its node may have the answer of the leader (leader_call.h) */
+    DUE_CONSUMER_GROUP, /* argument: the queue whose consumers have an election (consumer_election.h) */
     DUE_REVIEW,
     DUE_LOAD_ENDS,
     DUE_END,
@@ -130,6 +131,8 @@ struct host_slot { /* the simulator's state of one actor */
     bool granted;                  /* sessions.h: the controller has let it stop */
     bool restarts;                 /* ... and then restart, because its fault is over */
     bool stopped;                  /* ... it ends in good order just now */
+    int64_t paused_ns;                 /* the begin of its last pause */
+    bool held_back;                    /* ack_wait.h: a new delivery to this consumer waits */
     uint32_t disk_error;           /* 1 + the active fault that fails its disk; 0: none */
     uint32_t failed_writes;        /* ... since it began */
     event_handle timer[TIMERS_MAX];
@@ -166,6 +169,7 @@ struct fault_state {
 struct fault_target {
     uint32_t fault;
     uint16_t actor, other;
+    int64_t ends_ns; /* at the latest; NS_NEVER: it has no end */
 };
 
 struct active_controller { /* controller.h */
@@ -241,6 +245,9 @@ struct simulator {
     struct balancer balancer;
     struct node_clock clocks[NODES_MAX];
     struct verifier *verifier; /* NULL without scenario->verifies */
+    struct ack_waits *ack_waits;            /* NULL: no consumer `withholds` */
+    struct consumer_group *consumer_groups; /* by queue; NULL: none has `election.consumers: separate` */
+    bool times_refusals;                    /* a queue has `election.on-refusal` */
     struct wires *wires; /* of scenario->guest; NULL: none */
     /* arrays in the same allocation, after this struct */
     struct host_slot *host_slots; /* by actor */
@@ -264,6 +271,7 @@ void simulator_record(struct simulator *sim, struct history_event *event);
 
 /* pending.c */
 void processes_init(struct simulator *sim); /* the arrivals of all producers */
+void pending_timer_again(struct simulator *sim, uint32_t actor, uint16_t timer, int64_t after_ns); /* it is armed */
 void pending_schedule(struct simulator *sim, const struct world_effects *effects);
 /* The disk of a node continues at another speed: the rest of its work takes factor / per times as long. */
 uint64_t pending_young_records(struct simulator *sim, uint32_t node); /* the operating system may not have written
@@ -298,6 +306,10 @@ uint64_t network_frame_bytes(const struct frame *frame);
 /* Sends something now, and schedules `token` for its arrival. `identity` and `index` key its draws. */
 void network_transmit(struct simulator *sim, const struct due *token, uint64_t identity, uint64_t index,
                       uint64_t bytes);
+
+/* Whether both nodes run, and the frames of each reach the other now. A node reaches itself. */
+bool network_joins(const struct simulator *sim, uint32_t node, uint32_t other);
+uint32_t network_connection(const struct simulator *sim, uint32_t actor, uint32_t other); /* open at `actor`, or none */
 
 /* heartbeat.c */
 void heartbeat_opened(struct simulator *sim, uint32_t connection, unsigned end); /* that end is open from now on */

@@ -2,6 +2,7 @@
 #include "models/base/check.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
+#include "sim/run/ack_wait.h"
 #include "sim/run/alarms.h"
 #include "sim/run/consumer_election.h"
 #include "sim/run/leader_call.h"
@@ -174,10 +175,6 @@ void station_serve(struct simulator *sim, const struct due *due)
     next.kind = DUE_APPLY;
     if (due_is_void(sim, due))
         return;
-    if (sim->host_slots[due->actor].elected_ns > sim->now_ns) {
-        event_queue_push(&sim->queue, sim->host_slots[due->actor].elected_ns, due);
-        return;
-    }
     if (sim->host_slots[due->actor].pauses > 0) {
         station_wait(sim, due);
         return;
@@ -224,7 +221,7 @@ void station_worked(struct simulator *sim, uint32_t actor)
 {
     struct due result = sim->host_slots[actor].work.result;
     work_end(sim, actor);
-    if (result.argument == ACTION_TIMER && consumer_election_loses_ack(sim, actor))
+    if (result.argument == ACTION_TIMER && sim->consumer_groups != NULL && consumer_election_loses_ack(sim, actor))
         result.value = SERVICE_LOSES_ACK;
     station_apply(sim, &result);
     struct vector *waiting = &sim->host_slots[actor].waiting;
@@ -341,6 +338,8 @@ void station_apply(struct simulator *sim, const struct due *due)
             action.value = metadata_choose(sim, due->actor);
         else if (sim->balancer.used && action.argument == TIMER_RECONNECT)
             action.value = balancer_choose(sim, due->actor);
+        if (sim->ack_waits != NULL && !ack_wait_permits(sim, &action))
+            return;
     } else if (due_of_connection(due) && due->argument != ACTION_DELIVER && !world_is_enabled(sim->world, &action)) {
         station_too_early(sim, due);
         return;

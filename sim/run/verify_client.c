@@ -123,6 +123,7 @@ static void shadow_boot(struct shadow *shadow, const struct client_config *confi
     shadow->links = config->replicas != 0 ? bits_count(config->replicas) : 1;
     vector_init(&shadow->items, role_of(shadow)->item_bytes);
     vector_init(&shadow->consumer.processed, sizeof(uint64_t));
+    vector_init(&shadow->consumer.withheld, role_of(shadow)->item_bytes);
     uint32_t nodes = config->replicas != 0 ? config->replicas : node_bit(config->first_node);
     for (struct shadow_link *link = shadow->link; nodes != 0; nodes &= nodes - 1, link++)
         *link =
@@ -227,9 +228,7 @@ static void arm_verify(struct shadow *shadow, const struct broker_output *arm)
     } else if (arm->timer >= TIMER_RECONNECT && arm->timer < TIMER_CONNECT) {
         struct shadow_link *link = &shadow->link[arm->timer - TIMER_RECONNECT];
         bool late = shadow->config->shares_thread && shadow_timer_fires(shadow, TIMER_SERVICE) && !link->closed;
-        /* otherwise a consumer waits for its lost prefetch */
-        if (link->state != SHADOW_OPEN || link->cancelled || link->errored)
-            wait_verify(shadow, link, arm, late);
+        wait_verify(shadow, link, arm, late);
     }
 }
 
@@ -295,4 +294,5 @@ void shadow_free(struct shadow *shadow)
         return;
     vector_free(&shadow->items);
     vector_free(&shadow->consumer.processed);
+    vector_free(&shadow->consumer.withheld);
 }

@@ -32,7 +32,6 @@ struct shadow_link {
     uint16_t permitted; /* bit per node, for the next attempt */
     uint64_t tags;      /* producer: of its last publish */
     uint64_t answered;  /* producer: all publishes up to this tag are */
-    int64_t full_ns;    /* consumer: its lost prefetch is pending until then */
     uint64_t acks_due;  /* consumer: the sum of the digests of the acks that it has decided and not sent */
 };
 
@@ -56,6 +55,7 @@ struct shadow {
     } producer;
     struct {
         struct vector processed; /* uint64_t: the last ones are its dedupe window */
+        struct vector withheld;  /* tasks that wait for TIMER_RELEASE */
         uint32_t uncovered;      /* processed messages without an ack */
         uint8_t owed;            /* enum owed: what this step must still show */
         bool follows;            /* `items` are its tasks */

@@ -1,14 +1,13 @@
 /* The tasks and acks of a consumer's shadow (verify_client.h). */
 #include "models/base/digest.h"
-#include "models/base/units.h"
 #include "sim/run/verify_client.h"
 
 #define FORGOTTEN_AT_ONCE 1024u
+#define MESSAGE_UNITS 3
 
 struct task {
     struct message message;
     uint64_t tag; /* 0: its connection or subscription is gone */
-    int64_t delivered_ns;
 };
 
 enum owed { OWES_COMPLETION = 1, OWES_DECISION = 2, OWES_SUBSCRIPTION = 4 };
@@ -74,6 +73,17 @@ static void service_note(struct shadow *shadow)
     task_drop(shadow);
 }
 
+static void release_note(struct shadow *shadow)
+{
+    struct vector *withheld = &shadow->consumer.withheld;
+    uint64_t position = shadow->in->value / 2;
+    if (position >= withheld->count)
+        return;
+    if ((shadow->in->value & RELEASE_DISCARDS) == 0)
+        *(struct task *)vector_push(&shadow->items) = *(const struct task *)vector_at(withheld, position);
+    vector_remove(withheld, position, 1);
+}
+
 static void consumer_input(struct shadow *shadow, struct shadow_link *link)
 {
     const struct broker_input *in = shadow->in;
@@ -85,28 +95,12 @@ static void consumer_input(struct shadow *shadow, struct shadow_link *link)
         shadow->consumer.owed |= OWES_SUBSCRIPTION;
     }
     if (in->kind == INPUT_FRAME && in->frame.kind == FRAME_DELIVER && shadow->consumer.follows)
-        *(struct task *)vector_push(&shadow->items) =
-            (struct task){.message = in->frame.message, .tag = in->frame.tag, .delivered_ns = in->now_ns};
+        *(struct task *)vector_push(shadow->config->withholds ? &shadow->consumer.withheld : &shadow->items) =
+            (struct task){.message = in->frame.message, .tag = in->frame.tag};
+    if (shadow_timer_fires(shadow, TIMER_RELEASE) && shadow->consumer.follows)
+        release_note(shadow);
     if (shadow_timer_fires(shadow, TIMER_SERVICE))
         service_note(shadow);
-}
-
-/* With a dedupe window, `items` can still have duplicates that the consumer has acknowledged. */
-static bool knows_pending(const struct shadow *shadow)
-{
-    return shadow->config->pending_ns > 0 && shadow->consumer.follows && shadow->config->dedupe_window == 0;
-}
-
-static void pending_note(const struct shadow *shadow, struct shadow_link *link)
-{
-    if (shadow->items.count - shadow->first < shadow->config->prefetch)
-        return;
-    const struct task *oldest = vector_at(&shadow->items, shadow->items.count - shadow->config->prefetch);
-    for (uint64_t at = shadow->items.count - shadow->config->prefetch; at-- > shadow->first;)
-        if (((const struct task *)vector_at(&shadow->items, at))->tag != 0)
-            oldest = vector_at(&shadow->items, at);
-    if (oldest->tag != 0)
-        link->full_ns = oldest->delivered_ns + shadow->config->pending_ns;
 }
 
 /* A task that ends with a crash is no longer running, and takes the others with it. */
@@ -117,8 +111,7 @@ static void consumer_lost(struct shadow *shadow, struct shadow_link *link, bool 
     bool crashes = shadow_timer_fires(shadow, TIMER_SERVICE);
     bool runs_on = shadow_is_armed(shadow, TIMER_SERVICE) && after != AFTER_DISCONNECT_INTERRUPT;
     uint64_t end = shadow->first;
-    if (knows_pending(shadow) && !crashes)
-        pending_note(shadow, link);
+    shadow->consumer.withheld.count = 0;
     for (; end < shadow->items.count; end++) {
         struct task *task = vector_at(&shadow->items, end);
         if (task->tag != 0 && (crashes || after != AFTER_DISCONNECT_CONTINUE) && !(runs_on && end == shadow->first))
@@ -147,7 +140,6 @@ static void frame_verify(struct shadow *shadow, struct shadow_link *link, const 
         return;
     }
     DEMAND((shadow->consumer.owed & OWES_SUBSCRIPTION) != 0, "a consumer subscribes only if it has no subscription");
-    DEMAND(shadow->in->now_ns + NS_PER_MS > link->full_ns, "a consumer waits while its lost prefetch is pending");
     DEMAND(frame->kind == FRAME_CONSUME && frame->queue == config->queue && frame->count == config->prefetch &&
                (frame->flags == FRAME_AUTO_ACK) == (config->auto_ack != 0) &&
                frame->tag == (uint16_t)config->priority && frame->hint == config->dispatch_hint,
@@ -203,24 +195,11 @@ static void task_begin(struct shadow *shadow)
     DEMAND(task_first(shadow) != NULL, "a consumer processes only what its after-disconnect and dedupe leave");
 }
 
-/* It waits instead of subscribing. Its times are whole milliseconds. */
-static void pending_verify(struct shadow *shadow, struct shadow_link *link, int64_t wait_ns)
-{
-    int64_t most_ns = knows_pending(shadow) ? link->full_ns - shadow->in->now_ns : shadow->config->pending_ns;
-    DEMAND(shadow->config->pending_ns > 0 && wait_ns < most_ns + NS_PER_MS,
-           "a consumer waits only while its lost prefetch is pending");
-    link->cancelled = true;
-    shadow->consumer.owed &= (uint8_t)~OWES_SUBSCRIPTION;
-}
-
 static void consumer_output(struct shadow *shadow, struct shadow_link *link, const struct broker_output *output)
 {
     const struct observation *seen = output->kind == OUTPUT_OBSERVE ? &output->u.observation : NULL;
     if (output->kind == OUTPUT_SEND)
         frame_verify(shadow, link, &output->u.frame);
-    if (output->kind == OUTPUT_ARM && output->timer >= TIMER_RECONNECT && output->timer < TIMER_CONNECT &&
-        (shadow->consumer.owed & OWES_SUBSCRIPTION) != 0)
-        pending_verify(shadow, &shadow->link[output->timer - TIMER_RECONNECT], output->u.arm.min_ns);
     if (seen != NULL && seen->kind == OBSERVE_ACKED && !shadow->config->auto_ack)
         ack_verify(shadow, seen);
     if (!shadow->consumer.follows)
@@ -245,7 +224,8 @@ static void idleness_verify(struct shadow *shadow)
     duplicates_drop(shadow);
     DEMAND(task_first(shadow) == NULL, "a consumer is not idle while it has a message");
     if (shadow->link->acks_due == 0 && (shadow->config->ack_every <= 1 || shadow->link->state != SHADOW_OPEN))
-        DEMAND(shadow_units(shadow) == 2 * known - (known > 0), "a consumer frees its finished messages");
+        DEMAND(shadow_units(shadow) == 2 * known - (known > 0) + MESSAGE_UNITS * shadow->consumer.withheld.count,
+               "a consumer frees its finished messages");
 }
 
 static void consumer_end(struct shadow *shadow)
@@ -257,6 +237,8 @@ static void consumer_end(struct shadow *shadow)
         DEMAND(link->acks_due == 0 || !shadow_can_send(link) || shadow->continues, "a consumer sends each of its acks");
     if (!shadow->consumer.follows)
         return;
+    DEMAND(shadow->consumer.withheld.count == 0 || shadow_is_armed(shadow, TIMER_RELEASE),
+           "a consumer asks for its withheld messages");
     DEMAND((shadow->consumer.owed & OWES_COMPLETION) == 0, "a task that has had its service time is complete");
     if ((shadow->consumer.owed & OWES_DECISION) != 0)
         task_accept(shadow);

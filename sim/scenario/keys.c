@@ -329,6 +329,9 @@ const struct key keys[] = {
      .fallback = "1s", .range = "-|<5..500>ms", .line = "they are also written when the queue has been idle so long"},
     {IN_ACK_BUFFER, "when-empty", KEY_BOOL, FIELD(scenario_queue, ack_buffer.when_empty), .fallback = "true",
      .range = "-|false", .line = "they are also written when the queue becomes empty"},
+    {IN_ACK_BUFFER, "interval", KEY_DURATION, FIELD(scenario_queue, ack_interval_ns), .min = MS, .max = 60000LL * MS,
+     .zero = "never", .fallback = "never", .range = "2*-|<5..200>ms",
+     .line = "they are written when the last write is this old, instead of with the next message"},
 
     {IN_SHIP, "every", KEY_DURATION, FIELD(scenario_queue, ship_every_ns), .fallback = "0s",
      .line = "copies messages in batches, once per interval", .range = "<1..300>ms"},
@@ -347,6 +350,10 @@ const struct key keys[] = {
      .line = "quorum: the same after the last message from the leader, as in Raft. The first cluster.detector then "
              "acts when a node is silent for the shortest timeout of all queues, regardless of its kind",
      .range = "8*-|uniform(<400..1000>ms..<1200..2500>ms)"},
+    {IN_ELECTION, "on-refusal", KEY_DISTRIBUTION, FIELD(scenario_queue, on_refusal), .zero = "never",
+     .fallback = "never", .range = "8*-|uniform(<20..100>ms..<200..900>ms)",
+     .line = "quorum: the same after it has refused its vote to a candidate with a shorter log; never: its earlier "
+             "wait goes on"},
     {IN_ELECTION, "kind", KEY_WORD, FIELD(scenario_queue, unclean), .words = "clean|unclean", .fallback = "clean",
      .line = "passive: unclean elects a replica that is not in sync if no other one is left, and can lose confirmed "
              "messages", .range = "7*-|unclean"},
@@ -363,8 +370,8 @@ const struct key keys[] = {
              "or only after on-suspect (late)"},
     {IN_ELECTION, "consumers", KEY_WORD, FIELD(scenario_queue, consumers_elect), .words = "shared|separate",
      .fallback = "shared", .range = "9*-|separate",
-     .line = "quorum: separate: deliveries also wait for a second election. With on-timeout: redeliver, "
-             "acknowledgements are lost until its end"},
+     .line = "quorum: separate: deliveries need a second leader, which has its own elections. With on-timeout: "
+             "redeliver, acknowledgements that do not reach it are lost"},
 
     {IN_EXCHANGE, "type", KEY_WORD, FIELD(scenario_exchange, type), .words = "direct|fanout|topic|headers",
      .fallback = "direct",

@@ -55,8 +55,8 @@
              "only after its connection has broken (ignore)"},                                                         \
     {IN_CONSUMER, "lost-prefetch", KEY_WORD, FIELD(scenario_consumer, stays_pending), .words = "freed|pending",        \
      .fallback = "freed", .range = "5*-|pending",                                                                      \
-     .line = "pending: a consumer that loses its connection with a full prefetch gets nothing until the "              \
-             "consumer-timeout of the oldest of these messages"},                                                      \
+     .line = "pending: the messages of a lost connection return only after their consumer-timeout, and count "         \
+             "against the prefetch until then"},                                                                       \
     {IN_CONSUMER, "heartbeats", KEY_WORD, FIELD(scenario_consumer, shares_thread), .words = "separate|shared",         \
      .fallback = "separate", .range = "8*-|shared",                                                                    \
      .line = "shared: the client sends no heartbeats during a task, so a long one breaks the connection"},             \

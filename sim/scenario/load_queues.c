@@ -80,7 +80,7 @@ static void timeout_read(struct loading *loading, const struct tree_node *node, 
 
 static void election_read(struct loading *loading, const struct tree_node *map, struct scenario_queue *queue)
 {
-    static const char *const of_quorum[] = {"timeout", "pre-vote", "votes", "repeat", "consumers"};
+    static const char *const of_quorum[] = {"timeout", "on-refusal", "pre-vote", "votes", "repeat", "consumers"};
     const struct tree_node *election = tree_get(map, "election");
     bool passive = queue->replication == REPLICATION_PASSIVE;
     for (size_t i = 0; passive && election && i < G_N_ELEMENTS(of_quorum); i++)
@@ -91,6 +91,8 @@ static void election_read(struct loading *loading, const struct tree_node *map, 
         problem_add(&loading->problems, tree_key(election, "kind")->at, "'kind: unclean' needs replication: passive");
     if (!passive && election && tree_get(election, "timeout"))
         timeout_read(loading, tree_get(election, "timeout"), &queue->timeout);
+    if (!passive && variate_at(&queue->on_refusal, UINT64_MAX) > 0)
+        wait_read(loading, election, "on-refusal", false, &queue->on_refusal);
     if (!wait_read(loading, election, "on-disconnect", passive, &queue->on_disconnect) && passive)
         queue->on_disconnect = variate_constant(0);
     if (!wait_read(loading, election, "on-suspect", passive, &queue->on_suspect) && passive)

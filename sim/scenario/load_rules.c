@@ -147,8 +147,10 @@ static void storage_read(const struct loading *loading, const struct tree_node *
 {
     struct scenario_queue *queue = &loading->scenario->queues[number];
     if (!tree_get(map, "ack-buffer") || queue->ack_buffer.size <= 1 ||
-        queue_acknowledges_itself(loading->scenario, number))
+        queue_acknowledges_itself(loading->scenario, number)) {
         queue->ack_buffer = (struct ack_buffer_config){0};
+        queue->ack_interval_ns = 0;
+    }
     loading->scenario->buffers_acks |= queue->ack_buffer.size > 0 && queue->replication == REPLICATION_NONE;
     if ((queue->syncs_for_confirms || queue->fsync_below_bytes > 0) && queue_skips_fsync(loading, number)) {
         queue->fsync = FSYNC_NEVER;

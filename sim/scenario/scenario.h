@@ -42,6 +42,7 @@ struct scenario_queue {
      * and after this connection ended otherwise. CONSTANT or UNIFORM */
     struct variate on_suspect, on_disconnect;
     struct variate timeout;  /* quorum: the same after the last message from the leader. 0: never */
+    struct variate on_refusal; /* quorum: ... after it has refused a vote. 0: its timer runs on */
     bool pre_vote;           /* quorum: a follower stands for election only if a majority has no leader */
     uint32_t min_in_sync;    /* PASSIVE: with fewer replicas in sync, publishes are rejected */
     uint8_t unavailable;     /* NONE, PASSIVE: enum unavailable */
@@ -61,9 +62,12 @@ struct scenario_queue {
     int64_t call_timeout_ns;    /* see sim/run/leader_call.c; 0: there is no such call */
     uint8_t consumers_elect;    /* `election.consumers: separate` */
     uint8_t continues;          /* PASSIVE: `failover: continue` */
+    bool ring;                  /* PASSIVE: see sim/run/ring.h */
+    uint8_t rejoins;            /* PASSIVE: `rejoin: empty` */
     uint8_t syncs_for_confirms; /* `fsync-for: confirms`. `fsync` has the effect of this and of the next member */
     uint32_t fsync_below_bytes; /* 0: no limit */
     struct ack_buffer_config ack_buffer;
+    int64_t ack_interval_ns; /* `ack-buffer.interval` */
     struct queue_rules rules;
     uint32_t priorities;           /* as written, with UINT32_MAX for `fair`; `rules` has its effect */
     uint32_t dead_letter_exchange; /* with rules.dead_letters: index; SCENARIO_NO_EXCHANGE: the default exchange */

@@ -52,16 +52,24 @@ static void consumer_setup(const struct scenario_consumer *consumer, bool timed,
     config->shares_thread = timed && consumer->shares_thread;
 }
 
-/* A consumer that continues can still acknowledge its messages in NATS. */
-static int64_t pending_ns(const struct scenario *scenario, const struct scenario_consumer *consumer)
+/* A consumer that continues can still acknowledge its messages in NATS, and the acknowledgement of a batch would also
+ * cover pending messages. */
+int64_t consumers_pending_ns(const struct scenario *scenario, uint32_t queue)
 {
-    bool stays = consumer->stays_pending && consumer->prefetch > 0 && !consumer->auto_ack &&
-                 consumer->after_disconnect != AFTER_DISCONNECT_CONTINUE;
-    return stays ? scenario->queues[consumer->queue].rules.consumer_timeout_ns : 0;
+    bool any = false;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *it = &scenario->consumers[i];
+        if (it->queue != queue)
+            continue;
+        if (!it->stays_pending || it->auto_ack || it->ack_every > 1 || it->after_disconnect == AFTER_DISCONNECT_CONTINUE)
+            return 0;
+        any = true;
+    }
+    return any && scenario->guest == NULL ? scenario->queues[queue].rules.consumer_timeout_ns : 0;
 }
 
 /* The acknowledgement of a batch would also cover the lost ones, and a crash sends none. */
-static bool loses_acks(const struct scenario *scenario, const struct scenario_consumer *consumer)
+bool consumer_may_lose_acks(const struct scenario *scenario, const struct scenario_consumer *consumer)
 {
     const struct scenario_queue *queue = &scenario->queues[consumer->queue];
     return queue->consumers_elect && queue->rules.consumer_timeout_ns > 0 && queue->rules.timeout_redelivers &&
@@ -88,8 +96,10 @@ void client_setup(const struct scenario *scenario, uint32_t group, bool timed, s
         retries_setup(scenario, &scenario->producers[group], config);
     if (config->kind != CLIENT_CONSUMER || !timed)
         return;
-    config->pending_ns = pending_ns(scenario, &scenario->consumers[group]);
-    config->loses_acks = loses_acks(scenario, &scenario->consumers[group]);
+    const struct scenario_consumer *consumer = &scenario->consumers[group];
+    bool pends = consumers_pending_ns(scenario, consumer->queue) > 0;
+    config->withholds = pends || scenario->queues[consumer->queue].consumers_elect;
+    config->skips_acks = pends || consumer_may_lose_acks(scenario, consumer);
 }
 
 /* Without confirms, the simulator fills its socket, so a message that it has not sent is not in there. */
@@ -154,9 +164,11 @@ int64_t clients_slowest_ns(const struct world_shape *shape)
 int64_t clients_pending_ns(const struct world_shape *shape)
 {
     int64_t longest_ns = 0;
-    for (uint32_t client = 0; client < shape->client_count; client++)
-        if (shape->client[client].kind == CLIENT_CONSUMER && shape->client[client].pending_ns > longest_ns)
-            longest_ns = shape->client[client].pending_ns;
+    for (uint32_t client = 0; client < shape->client_count; client++) {
+        const struct client_config *config = &shape->client[client];
+        int64_t ns = config->withholds ? consumers_pending_ns(shape->scenario, config->queue) : 0;
+        longest_ns = ns > longest_ns ? ns : longest_ns;
+    }
     return longest_ns;
 }
 

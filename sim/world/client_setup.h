@@ -23,8 +23,11 @@ struct client_timers {  /* the heartbeats of a library. 0: as the detector itsel
 struct client_timers client_timers_of(const struct world_shape *shape, uint32_t actor);
 /* The longest time until both ends of any client's connection have noticed a silence. */
 int64_t clients_slowest_ns(const struct world_shape *shape);
-/* The longest time for which messages of a lost connection can fill a prefetch. */
-int64_t clients_pending_ns(const struct world_shape *shape);
+/* With `lost-prefetch: pending`: how long a message of this queue stays pending after its delivery. Otherwise 0. */
+int64_t consumers_pending_ns(const struct scenario *scenario, uint32_t queue);
+int64_t clients_pending_ns(const struct world_shape *shape); /* the longest of these times */
+/* Whether its acknowledgements depend on the election of sim/run/consumer_election.h. */
+bool consumer_may_lose_acks(const struct scenario *scenario, const struct scenario_consumer *consumer);
 /* Among the detectors of all clients, the first and the last one to notice a silence. */
 const struct detector_config *clients_fastest_detector(const struct world_shape *shape);
 const struct detector_config *clients_slowest_detector(const struct world_shape *shape);

@@ -23,6 +23,7 @@
 
 #include "models/base/check.h"
 #include "sim/world/blocks.h"
+#include "sim/world/client_setup.h"
 
 uint32_t part_frames(const void *connection_block, unsigned end)
 {
@@ -104,6 +105,9 @@ bool connection_push(const struct world_shape *shape, struct connection *connect
                      const struct frame *frame, struct part_effects *effects)
 {
     unsigned to = 1u - end;
+    if (connection->disconnected[end] && frame->kind == FRAME_DELIVER && shape->purpose != SHAPE_CHECK &&
+        consumers_pending_ns(shape->scenario, frame->queue) != 0)
+        end_pending(effects, (enum pending_kind)PENDING_UNDELIVERED, number, to)->frame = frame;
     if (connection->end[end] != END_OPEN || connection->disconnected[end]) {
         if (shape->scenario->linux_tcp && shape->purpose != SHAPE_CHECK && end == 1 &&
             connection->inbound[1].count > 0 && !shape_joins_nodes(shape, number))

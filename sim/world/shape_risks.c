@@ -221,6 +221,7 @@ static int64_t slowest_queue_ns(const struct scenario *scenario)
             ns = ns_later(ns, RECOVERY_ELECTIONS * variate_at(&it->on_suspect, UINT64_MAX));
         ns = ns_later(ns, variate_at(&it->timeout, UINT64_MAX));
         ns = ns_later(ns, ns_later(it->fall_back_ns, it->rules.disconnected_timeout_ns));
+        ns = ns_later(ns, RECOVERY_ELECTIONS * variate_at(&it->on_refusal, UINT64_MAX));
         if (it->consumers_elect)
             ns = ns_later(ns, variate_at(&it->on_disconnect, UINT64_MAX));
         if (it->consumers_elect && it->rules.timeout_redelivers)

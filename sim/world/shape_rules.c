@@ -1,5 +1,7 @@
 #include "sim/world/shape_rules.h"
 
+#include "models/base/units.h"
+
 /* Like the time-outs of clients, that of a consumer is armed in a check only if its budget permits one. */
 struct queue_rules shape_queue_rules(const struct scenario *scenario, const struct scenario_queue *queue, bool timed)
 {
@@ -16,8 +18,9 @@ struct ack_buffer_config shape_ack_buffer(const struct scenario *scenario, const
                                           bool timed)
 {
     struct ack_buffer_config buffer = queue->ack_buffer;
+    buffer.interval_ms = (uint16_t)(queue->ack_interval_ns / NS_PER_MS);
     if (!timed)
-        buffer.idle_ns = 0;
+        buffer.idle_ns = buffer.interval_ms = 0;
     return queue->replication == REPLICATION_NONE && scenario->guest == NULL ? buffer : (struct ack_buffer_config){0};
 }
 

@@ -37,6 +37,8 @@ const char *shape_timer_name(const struct world_shape *shape, uint32_t actor, ui
     if (!is_node && client_is_member(&shape->client[actor - shape->node_count]) &&
         member_timers[timer] != NULL)
         return member_timers[timer];
+    if (!is_node && timer == TIMER_RELEASE && shape->client[actor - shape->node_count].withholds)
+        return "release";
     return is_node ? node_timers[timer] : client_timers[timer];
 }
 

@@ -524,9 +524,15 @@ uint32_t world_primary(const struct world *world, uint16_t queue)
     return primary;
 }
 
+const struct client *world_client(const struct world *world, uint32_t actor)
+{
+    CHECK(!shape_is_node(world->shape, actor) && world_actor_up(world, actor));
+    return actor_core(world_block(world, actor));
+}
+
 bool world_member_stays(const struct world *world, uint32_t actor)
 {
-    return world_actor_up(world, actor) && member_stays(actor_core(world_block(world, actor)));
+    return world_actor_up(world, actor) && member_stays(world_client(world, actor));
 }
 
 struct queue_view world_queue(const struct world *world, uint32_t node, uint16_t queue)

@@ -58,6 +58,8 @@ enum pending_kind {
 };
 /* actor: a node; connection: its slot of a real connection; frame: it sends this; NULL: it closes the connection */
 enum { PENDING_GUEST = PENDING_SERVE + 1 };
+/* Like PENDING_FRAME, for a delivery to an end that is gone. Only in runs with `lost-prefetch: pending` */
+enum { PENDING_UNDELIVERED = PENDING_SERVE + 3 };
 struct pending {
     uint8_t kind, end, flags, reserved;
     uint16_t actor, timer;
@@ -137,6 +139,7 @@ uint32_t world_unsynced_records(const struct world *world, uint32_t node);
 uint32_t world_sound_records(const struct world *world, uint32_t node); /* synced ones that can be damaged */
 struct queue_view world_queue(const struct world *world, uint32_t node, uint16_t queue); /* all 0: the node is down */
 struct node_usage world_usage(const struct world *world, uint32_t node); /* it is up, and its model has `usage` */
+const struct client *world_client(const struct world *world, uint32_t actor); /* it is up */
 bool world_member_stays(const struct world *world, uint32_t actor); /* see member_stays() */
 /* The node that serves a queue: up, with role PRIMARY or ALONE, in the highest epoch; among several the one with the
  * lowest number. UINT32_MAX: none. */

@@ -61,6 +61,8 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_memory_equal(&a->on_suspect, &b->on_suspect, sizeof a->on_suspect);
     assert_memory_equal(&a->on_disconnect, &b->on_disconnect, sizeof a->on_disconnect);
     assert_memory_equal(&a->timeout, &b->timeout, sizeof a->timeout);
+    assert_memory_equal(&a->on_refusal, &b->on_refusal, sizeof a->on_refusal);
+    assert_int_equal(a->ack_interval_ns, b->ack_interval_ns);
     assert_int_equal(a->acks_needed, b->acks_needed);
     assert_int_equal(a->delivery_limit, b->delivery_limit);
     assert_int_equal(a->pre_vote, b->pre_vote);

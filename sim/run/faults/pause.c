@@ -1,5 +1,6 @@
 /* pause: the process stops and later continues, as with SIGSTOP, a long garbage collection or a VM migration. Its
  * connections stay open. */
+#include "sim/run/election_timers.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/sessions.h"
@@ -13,7 +14,8 @@ static const struct key pause_keys[] = {
 static bool pause_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     (void)fault;
-    sim->host_slots[actor].pauses++;
+    if (sim->host_slots[actor].pauses++ == 0)
+        sim->host_slots[actor].paused_ns = sim->now_ns;
     work_suspend(sim, actor);
     return true;
 }
@@ -24,6 +26,8 @@ static void pause_end(struct simulator *sim, uint32_t fault, uint32_t actor)
     if (sim->shape->keeps_sessions)
         sessions_woken(sim, actor);
     fault_release(sim, actor, &sim->host_slots[actor].pauses);
+    if (sim->host_slots[actor].pauses == 0 && shape_is_node(sim->shape, actor))
+        election_after_pause(sim, actor);
 }
 
 const struct fault_kind fault_pause = {
