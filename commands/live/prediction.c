@@ -216,6 +216,8 @@ void prediction_simulate(struct prediction *prediction, const struct request *re
     g_autofree void *consumers = g_memdup2(here.consumers, here.consumer_count * sizeof *here.consumers);
     g_autofree void *faults = g_memdup2(here.faults, here.fault_count * sizeof *here.faults);
     here.faults = faults;
+    for (uint32_t i = 0; i < here.fault_count; i++)
+        here.faults[i].keeps_written = true;
     if (machine_has_time(prediction, "late_max"))
         faults_delay(&here, machine_ns(prediction, "late_max"));
     here.started_together = true;

@@ -43,6 +43,17 @@ static void ticket_leave_channel(struct node *node, struct channel *channel, str
     *ticket = (struct ticket){.next = ticket->next, .tag = ticket->tag != 0, .waits = ticket->waits};
 }
 
+void ticket_received(struct node *node, uint32_t at)
+{
+    if (at == 0 || ticket_at(node, at)->channel == 0)
+        return;
+    struct connection *connection = connection_at(node, channel_at(node, ticket_at(node, at)->channel)->slot);
+    if (connection->first == FIRST_WAITS) {
+        connection->first = FIRST_ANSWERED;
+        broker_of(node)->parked_wait = 0;
+    }
+}
+
 void ticket_lapse(struct step *step, uint32_t at)
 {
     struct ticket *ticket = ticket_at(step->node, at);

@@ -19,7 +19,7 @@ struct connection {
     uint32_t unsent_count;
     uint32_t channels;    /* the first one */
     uint32_t unconfirmed; /* publishes that no frame answers yet */
-    uint32_t forwarded;   /* ... with or without a tag, for queues that this node did not serve */
+    uint32_t forwarded;   /* ... with or without a tag, for a ring, or queues that this node did not serve */
     uint8_t state;        /* enum connection_state */
     uint8_t blocked;      /* its send window is full */
     uint8_t paused;       /* ... or was, and frames still wait: its consumers take no messages */

@@ -57,6 +57,10 @@ void publish_answer(struct step *step, uint16_t queue, uint16_t to, bool rejecte
         return;
     }
     CHECK(!rejected); /* a rejection waits for nothing, so the replies in the outbox can be merged */
+    /* Behind other confirms, an answer for no publish tells that the leader is not silent. */
+    struct reply receipt = {.kind = REPLY_COMMITTED, .queue = queue, .committed = {.skipped = account->unanswered}};
+    if (last != NULL && to != node->node && replication_has_ring(node, queue))
+        reply_now(step, to, &receipt, (struct safety){0});
     account->unanswered++;
     if (last == NULL || last->node != to || last->safety.record <= node->log.asked || safety.index != 0 ||
         last->safety.index != 0) {

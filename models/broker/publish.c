@@ -113,6 +113,8 @@ void parcels_answered(struct step *step, const struct reply *reply)
     uint32_t at = answer.skipped == 0 ? session->sent.first : session->sent.last;
     for (uint32_t older = session->sent_count - 1; answer.skipped != 0 && older > answer.skipped; older--)
         at = parcel_at(node, at)->before;
+    if (answer.count == 0)
+        ticket_received(node, parcel_at(node, at)->ticket);
     if (answer.retriable)
         ticket_at(node, parcel_at(node, at)->ticket)->retriable = 1;
     for (uint32_t i = 0, next; i < answer.count; i++, at = next) {
@@ -306,7 +308,7 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
 {
     struct node *node = step->node;
     uint32_t channel = publish_admit(node, slot, frame, count), ways = 0;
-    bool tracked = frame->tag != 0;
+    bool tracked = frame->tag != 0, ring = false;
     if (channel == 0) {
         connection_close(step, slot);
         return;
@@ -314,6 +316,7 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
     for (uint32_t i = 0; i < count; i++) {
         ways |= 1U << way_to(node, queues[i]);
         tracked |= session_at(node, queues[i])->forwards || queue_at(node, queues[i])->lends;
+        ring |= replication_has_ring(node, queues[i]);
         if (ways >> WAY_REDIRECT & 1) {
             connection_refuse(step, slot, queues[i], frame->tag);
             return;
@@ -322,7 +325,7 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
     if (count == 0 && (frame->message.flags & MESSAGE_MANDATORY))
         connection_send(step, slot,
                         &(struct frame){.kind = FRAME_RETURN, .message = frame->message, .channel = frame->channel});
-    uint32_t ticket = tracked ? ticket_new(node, channel, frame->tag, ways >> WAY_FORWARD & 1) : 0;
+    uint32_t ticket = tracked ? ticket_new(node, channel, frame->tag, ring || (ways >> WAY_FORWARD & 1)) : 0;
     struct content_ref content = content_new(&node->pool, &frame->message);
     if (frame->hint != 0 && frame->hint <= TTL_MS_MAX + 1)
         message_stamp(content_at(&node->pool, content), (int64_t)frame->hint - 1);
@@ -341,6 +344,8 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
         ticket_answer(node, ticket, ways >> WAY_REJECT & 1);
     if (ways >> WAY_FORWARD & 1)
         publish_forwarded(step, channel_at(node, channel));
+    else if (ring && ticket != 0)
+        flow_review(step, channel_at(node, channel));
     if (frame->flags & FRAME_LAST)
         admissions_end_commit(node, channel_at(node, channel));
 }

@@ -183,6 +183,7 @@ void parcels_take_back(struct node *node, uint16_t queue); /* those that were se
 void parcels_forget(struct node *node);                    /* the unsent ones that their clients will send again */
 
 /* confirm.c */
+void ticket_received(struct node *node, uint32_t at); /* the leader has its publish, and confirms it later */
 uint32_t ticket_new(struct node *node, uint32_t channel, uint64_t tag, bool forwarded); /* it waits once */
 void ticket_answer(struct node *node, uint32_t at, bool rejected);                      /* ends one wait */
 void ticket_lapse(struct step *step, uint32_t at);                                      /* its client gets no answer */

@@ -95,6 +95,8 @@ static void passive_init(struct node *node, uint16_t queue, const struct broker_
         .confirm_after = settings->confirm_after,
         .min_in_sync = (uint8_t)settings->min_in_sync,
         .catch_up = settings->catch_up,
+        .rejoins = settings->rejoins,
+        .ring = settings->ring && settings->forwards,
         .delivers_committed = settings->delivers_committed,
         .unclean = settings->unclean,
         .extended = extended,

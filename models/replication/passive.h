@@ -84,6 +84,7 @@ enum remote_flag {
     REMOTE_HAS_LEADER = 16,
     REMOTE_SUCCESSOR = 32, /* the next JOIN asks it to start an election (passive_hand_over.c) */
     REMOTE_RECENT = 64,    /* it was in sync until it was fenced, and does not lag yet (passive_lag.c) */
+    REMOTE_BEHIND = 128,   /* it gets data when the messages up to the place `target` have left */
 };
 
 /* The messages that wait for a connection, in the order in which they are sent. */
@@ -211,8 +212,7 @@ struct passive_settings {
     uint8_t confirm_after, min_in_sync, catch_up, delivers_committed, unclean;
     uint8_t extended;                /* it has a struct extension, because one of the next three is set */
     uint8_t fences, lags, remembers; /* passive_fencing.c, passive_lag.c, passive_producers.c */
-    uint8_t elects_eligible;
-    uint8_t reserved[2];
+    uint8_t elects_eligible, rejoins, ring;
 };
 
 enum candidacy {

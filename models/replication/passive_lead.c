@@ -52,6 +52,26 @@ static void lead_add(struct step *step, uint16_t queue, struct operation operati
     peers_send(node, queue);
 }
 
+/* A mirror that has joined empty is synchronised when the older messages have left (rabbit_mirror_queue_slave.erl,
+ * update_delta). Here it gets the newer ones only then. */
+static void behind_review(struct node *node, uint16_t queue, uint64_t leaving)
+{
+    const struct omap *index = &queue_at(node, queue)->index;
+    uint64_t oldest = 0;
+    uint32_t at;
+    bool any = omap_ceiling(&node->pool.arena, index, 0, &oldest, &at);
+    if (any && oldest == leaving)
+        any = omap_ceiling(&node->pool.arena, index, leaving + 1, &oldest, &at);
+    for (uint16_t peer = 0; peer < node->nodes; peer++) {
+        struct remote *remote = remote_at(node, queue, peer);
+        if (!(remote->flags & REMOTE_BEHIND) || remote->state != REMOTE_WAITS || (any && oldest <= remote->target))
+            continue;
+        remote->flags &= (uint8_t)~REMOTE_BEHIND;
+        remote->state = REMOTE_COPIES;
+        remote->next = replica_at(node, queue)->history.last.index + 1;
+    }
+}
+
 /* Followers do not know who holds a message, so a delivery and a return without a failure are no operations. If
  * consumers must not see uncommitted messages, the place of a message is the number of its operation. */
 struct safety passive_record(struct step *step, uint16_t queue, const struct queue_effect *effect, uint16_t sender)
@@ -68,6 +88,8 @@ struct safety passive_record(struct step *step, uint16_t queue, const struct que
     effect_observe(step, effect, operation_name(node, queue, index));
     if (!enters && !leaves && effect->change != CHANGE_FAILED)
         return (struct safety){0};
+    if (replica->settings.rejoins && leaves)
+        behind_review(node, queue, entry->place);
     lead_add(step, queue,
              (struct operation){.place = entry->place,
                                 .kind = enters   ? OPERATION_ENTER
@@ -111,9 +133,14 @@ void lead_joined(struct node *node, uint16_t queue, uint16_t peer, const struct 
     *remote = (struct remote){.notices = remote->notices,
                               .flags = remote->flags & (REMOTE_HEARD | REMOTE_HAS_LEADER),
                               .target = replica->history.last.index};
-    if (!(replica->settings.replicas >> peer & 1) ||
-        (!replica->settings.catch_up && !(replica->view.in_sync >> peer & 1)))
+    bool outside = !replica->settings.catch_up && !(replica->view.in_sync >> peer & 1);
+    if (!(replica->settings.replicas >> peer & 1) || (outside && !replica->settings.rejoins))
         return;
+    if (outside && replica_last_place(node, queue) != 0) {
+        remote->flags |= REMOTE_BEHIND;
+        remote->target = replica_last_place(node, queue);
+        return;
+    }
     struct position last = join->sender.last;
     struct position common = join->unplaced ? (struct position){0} : history_common(node, queue, last);
     if (common.term != 0 && (common.term != last.term || common.index != last.index)) {

@@ -341,6 +341,11 @@ bool replication_may_follow(const struct node *node, uint16_t queue)
            replica_at(node, queue)->settings.catch_up;
 }
 
+bool replication_has_ring(const struct node *node, uint16_t queue)
+{
+    return leadership_at(node, queue)->mode == MODE_PASSIVE && replica_at(node, queue)->settings.ring;
+}
+
 /* A broker that shuts down fetches no more (ReplicaManager.scala: applyLocalFollowersDelta). */
 bool replication_is_current(const struct node *node, uint16_t queue)
 {

@@ -71,6 +71,7 @@ struct safety replication_record(struct step *step, uint16_t queue, const struct
  * once the result is safe. `proves`: ... and no later leader was elected before this call. Needs leadership.accepts. */
 struct safety replication_count(struct step *step, uint16_t queue, uint16_t sender, bool proves, uint16_t *ret_count);
 
+bool replication_has_ring(const struct node *node, uint16_t queue); /* see struct queue_config */
 /* The message of an idempotent producer, compared with those that have entered. Only for queue_config.remembered. */
 enum sequence_order { SEQUENCE_NEXT, SEQUENCE_REPEATED, SEQUENCE_EARLY };
 /* `gap`: see FRAME_IDEMPOTENT. */

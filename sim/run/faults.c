@@ -443,6 +443,8 @@ void fault_draw_loss(struct simulator *sim, uint32_t fault, struct action *actio
     uint64_t target = sim->host_slots[action->actor].identity;
     uint32_t unsynced = world_unsynced_records(sim->world, action->actor);
     uint64_t young = pending_young_records(sim, action->actor), lost_max = unsynced < young ? unsynced : young;
+    if (sim->scenario->faults[fault].keeps_written)
+        lost_max = 0;
     action->kept = unsynced - (uint32_t)lost_max;
     action->kept += (uint32_t)draw_below(fault_draw(sim, fault, ASK_KEPT, target), lost_max + 1);
     if (action->kept < unsynced)

@@ -106,6 +106,11 @@ struct work {           /* the CPU of a node, or a consumer */
 
 #define WRITEBACK_S 30 /* Linux writes changed data to disk after this time (vm.dirty_expire_centisecs) */
 
+struct ring_wait { /* ring.h: of a leader, for the next retransmission on a cut link */
+    int64_t until_ns;
+    uint8_t from, to, retries;
+};
+
 struct host_slot { /* the simulator's state of one actor */
     struct work work;
     int64_t disk_until_ns; /* when the disk has completed all writes and fsyncs */
@@ -132,6 +137,7 @@ struct host_slot { /* the simulator's state of one actor */
     bool restarts;                 /* ... and then restart, because its fault is over */
     bool stopped;                  /* ... it ends in good order just now */
     int64_t paused_ns;                 /* the begin of its last pause */
+    struct ring_wait ring;
     bool held_back;                    /* ack_wait.h: a new delivery to this consumer waits */
     uint32_t disk_error;           /* 1 + the active fault that fails its disk; 0: none */
     uint32_t failed_writes;        /* ... since it began */

@@ -7,6 +7,7 @@
 #include "sim/run/consumer_election.h"
 #include "sim/run/leader_call.h"
 #include "sim/run/metadata.h"
+#include "sim/run/ring.h"
 #include "sim/run/sessions.h"
 #include "sim/run/wires.h"
 
@@ -338,7 +339,7 @@ void station_apply(struct simulator *sim, const struct due *due)
             action.value = metadata_choose(sim, due->actor);
         else if (sim->balancer.used && action.argument == TIMER_RECONNECT)
             action.value = balancer_choose(sim, due->actor);
-        if (sim->ack_waits != NULL && !ack_wait_permits(sim, &action))
+        if (!ring_permits(sim, &action) || (sim->ack_waits != NULL && !ack_wait_permits(sim, &action)))
             return;
     } else if (due_of_connection(due) && due->argument != ACTION_DELIVER && !world_is_enabled(sim->world, &action)) {
         station_too_early(sim, due);

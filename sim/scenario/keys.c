@@ -275,6 +275,12 @@ const struct key keys[] = {
      .fallback = "cancel", .range = "5*-|continue",
      .line = "passive: a node that loses the leader cancels its consumers and gives up its publishes, or continues "
              "both with the next leader"},
+    {IN_QUEUE, "ring", KEY_BOOL, FIELD(scenario_queue, ring), .with = "passive", .fallback = "false",
+     .range = "5*-|true",
+     .line = "passive: data passes from follower to follower, so confirms also need the links between them"},
+    {IN_QUEUE, "rejoin", KEY_WORD, FIELD(scenario_queue, rejoins), .words = "never|empty", .with = "passive",
+     .fallback = "never", .range = "2*-|empty",
+     .line = "passive, no catch-up; empty: a returning replica is in sync when the messages that it lacks have left"},
     {IN_QUEUE, "unavailable", KEY_WORD, FIELD(scenario_queue, unavailable), .fallback = "buffer",
      .words = "buffer|reject|drop|no-responders",
      .line = "without a leader, or if the only node is down: publishes wait in the client (buffer), are rejected, or "

@@ -384,6 +384,7 @@ struct scenario_fault {
     bool recurring;     /* `every`; otherwise it strikes once */
     bool one_way;       /* links: only from target to other */
     bool wipe;          /* kill, power-off: the disk is lost */
+    bool keeps_written; /* power-off, in the prediction of a live run: data without an fsync survives */
     uint8_t damage;     /* corrupt: 1 + enum damage_kind; 0: any */
     bool hits_last;     /* ... the last synced record; otherwise any */
     bool fails_writes;  /* disk-error: otherwise it fails fsyncs */

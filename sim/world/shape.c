@@ -173,9 +173,19 @@ static char *name_put(char **names, const char *name, uint32_t number, uint32_t 
 
 /* ---- configurations ---- */
 
+/* Otherwise a ring makes no difference. */
+static bool faults_silence(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        if (fault_effects(&scenario->faults[i]) & (FAULT_SILENCES | FAULT_LOSES_POWER))
+            return true;
+    return false;
+}
+
 struct queue_config shape_queue_config(const struct world_shape *shape, const struct scenario_queue *scenario)
 {
     bool runs = is_run(shape->scenario, shape->purpose);
+    bool ring = runs && scenario->ring && shape->scenario->guest == NULL && faults_silence(shape->scenario);
     const struct variate *disconnect = &scenario->on_disconnect, suspect = shape_suspicion_wait(shape, scenario, runs);
     return (struct queue_config){
         .durable = scenario->durable,
@@ -187,7 +197,9 @@ struct queue_config shape_queue_config(const struct world_shape *shape, const st
         .replicas = scenario->replicas,
         .fsync_interval_ns = scenario->fsync_interval_ns,
         .ship_every_ns = scenario->ship_every_ns,
-        .ship_delay_ns = scenario->ship_delay_ns,
+        .ship_delay_ns = scenario->ship_delay_ns + (ring && scenario->ship_every_ns == 0), /* see sim/run/ring.h */
+        .ring = ring,
+        .rejoins = scenario->rejoins && !scenario->catch_up,
         .first = scenario->first,
         .election_min_ns = variate_at(disconnect, 0),
         .election_max_ns = variate_at(disconnect, UINT64_MAX),

@@ -74,6 +74,8 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_int_equal(a->refuses, b->refuses);
     assert_int_equal(a->call_timeout_ns, b->call_timeout_ns);
     assert_int_equal(a->continues, b->continues);
+    assert_int_equal(a->ring, b->ring);
+    assert_int_equal(a->rejoins, b->rejoins);
     assert_int_equal(a->counts_lost_nodes, b->counts_lost_nodes);
     assert_int_equal(a->spares_timeouts, b->spares_timeouts);
     assert_int_equal(a->syncs_for_confirms, b->syncs_for_confirms);
