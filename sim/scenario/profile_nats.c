@@ -18,6 +18,7 @@ static const struct profile_row rows[] = {
     {FOR_CLUSTER, "client-detector.kind", "heartbeat", .source = "const.go: DEFAULT_PING_MAX_OUT"},
     {FOR_CLUSTER, "client-detector.timeout", "2m", .source = "const.go: DEFAULT_PING_INTERVAL"},
     {FOR_CLUSTER, "tcp-ack-delay", "40ms", DELAYED_ACK, .since = 2},
+    {FOR_CLUSTER, "tcp", "linux", "Linux 7.3, measured with TCP_INFO", .since = 3},
     {FOR_QUEUES, "fsync", "{background: 2m}", "filestore.go: defaultSyncInterval", .only = CURRENT},
     {FOR_QUEUES, "fsync", "{background: 1m}", "filestore.go: defaultSyncInterval", .only = V2_9},
     {FOR_SINGLE, "ack-buffer.interval", "100ms", "filestore.go: flushLoop of a consumer, minTime", .since = 3},
