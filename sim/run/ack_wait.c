@@ -67,8 +67,8 @@ static void consumer_add(const struct simulator *sim, const struct client_config
 void ack_wait_init(struct simulator *sim)
 {
     const struct world_shape *shape = sim->shape;
-    uint64_t fixed_bytes = sizeof(struct ack_waits) +
-                           (uint64_t)sim->scenario->queue_count * shape->node_count * sizeof(struct dispatches);
+    uint64_t fixed_bytes =
+        sizeof(struct ack_waits) + (uint64_t)sim->scenario->queue_count * shape->node_count * sizeof(struct dispatches);
     uint64_t bytes = fixed_bytes + 2 * shape->actors[0].messages_max * DISPATCH_UNITS * UNIT_BYTES;
     for (uint32_t actor = shape->node_count; actor < shape->actor_count; actor++) {
         if (withholder(sim, actor) == NULL)

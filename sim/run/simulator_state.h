@@ -130,8 +130,6 @@ struct host_slot { /* the simulator's state of one actor */
     uint16_t unnoticed;            /* killed, and only their detectors tell the other nodes */
     uint16_t peers;                /* minority.h: bit per node that it is connected to */
     uint16_t in_minority;          /* ... it has stopped, and waits for a majority */
-    int64_t elected_ns;            /* consumer_election.h: a consumer gets no frames before this time */
-    uint32_t elected_term;         /* ... the last term of its queue */
     int64_t wakes_ns[2];           /* sessions.h: after a pause, it hears clients and other nodes from these times on */
     bool granted;                  /* sessions.h: the controller has let it stop */
     bool restarts;                 /* ... and then restart, because its fault is over */

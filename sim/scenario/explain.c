@@ -64,7 +64,8 @@ static char *default_text(const struct scenario *scenario, const struct key *key
     if (queue && queue->quorum && g_str_equal(key->name, "delivery-limit"))
         return g_strdup_printf("%u", queue->delivery_limit);
     if (key->place == IN_ELECTION && !scenario->queues[index].quorum) {
-        if (g_strv_contains((const char *[]){"pre-vote", "votes", "repeat", "consumers", "timeout", NULL}, key->name))
+        const char *const of_quorum[] = {"pre-vote", "votes", "repeat", "consumers", "timeout", "on-refusal", NULL};
+        if (g_strv_contains(of_quorum, key->name))
             return NULL;
         if (g_str_equal(key->name, "kind") || g_str_equal(key->name, "eligible"))
             return g_strdup(key->fallback);

@@ -61,7 +61,8 @@ int64_t consumers_pending_ns(const struct scenario *scenario, uint32_t queue)
         const struct scenario_consumer *it = &scenario->consumers[i];
         if (it->queue != queue)
             continue;
-        if (!it->stays_pending || it->auto_ack || it->ack_every > 1 || it->after_disconnect == AFTER_DISCONNECT_CONTINUE)
+        if (!it->stays_pending || it->auto_ack || it->ack_every > 1 ||
+            it->after_disconnect == AFTER_DISCONNECT_CONTINUE)
             return 0;
         any = true;
     }

@@ -173,19 +173,10 @@ static char *name_put(char **names, const char *name, uint32_t number, uint32_t 
 
 /* ---- configurations ---- */
 
-/* Otherwise a ring makes no difference. */
-static bool faults_silence(const struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->fault_count; i++)
-        if (fault_effects(&scenario->faults[i]) & (FAULT_SILENCES | FAULT_LOSES_POWER))
-            return true;
-    return false;
-}
-
 struct queue_config shape_queue_config(const struct world_shape *shape, const struct scenario_queue *scenario)
 {
     bool runs = is_run(shape->scenario, shape->purpose);
-    bool ring = runs && scenario->ring && shape->scenario->guest == NULL && faults_silence(shape->scenario);
+    bool ring = runs && scenario->ring && shape->scenario->guest == NULL && shape_falls_silent(shape);
     const struct variate *disconnect = &scenario->on_disconnect, suspect = shape_suspicion_wait(shape, scenario, runs);
     return (struct queue_config){
         .durable = scenario->durable,

@@ -90,3 +90,11 @@ void suspicion_step(const struct part_context *context, struct connection *conne
     told->connection = slot;
     told->value = shape_actor_at(shape, number, 1u - in->end);
 }
+
+bool shape_falls_silent(const struct world_shape *shape)
+{
+    for (uint32_t i = 0; i < shape->scenario->fault_count; i++)
+        if (fault_effects(&shape->scenario->faults[i]) & (FAULT_SILENCES | FAULT_LOSES_POWER))
+            return true;
+    return false;
+}

@@ -27,5 +27,7 @@ int64_t suspicion_settled_ns(const struct scenario *scenario);
 /* With fencing: from the last heartbeat of a node to the end of its session. Above 0. */
 int64_t suspicion_session_ns(const struct scenario *scenario);
 int64_t suspicion_check_ns(const struct scenario *scenario); /* between two checks of the sessions; 0: they are exact */
+/* Whether a fault of the scenario can make an actor silent. */
+bool shape_falls_silent(const struct world_shape *shape);
 
 #endif
