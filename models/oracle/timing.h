@@ -113,8 +113,8 @@ void retries_observed(struct judgement *judgement); /* by a producer with circum
 
 void laggards_begins(const struct judgement *judgement);    /* the observer leads in a new term */
 void laggards_performed(const struct judgement *judgement); /* the leader may have made an operation */
-void laggards_heard(const struct judgement *judgement);
-void laggards_copied(const struct judgement *judgement);     /* WIRE_ACKNOWLEDGED and WIRE_JOINED */
+void laggards_heard(const struct judgement *judgement);     /* WIRE_ACKNOWLEDGED and WIRE_JOINED */
+void laggards_copied(const struct judgement *judgement);    /* WIRE_COPY */
 void laggards_reported(struct judgement *judgement);        /* OBSERVE_LAGGING */
 void laggards_review(struct judgement *judgement, uint16_t queue);
 /* Whether a follower of the observing leader may lag for longer than the time-out. */
