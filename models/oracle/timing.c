@@ -50,6 +50,8 @@ static void set_observed(struct judgement *judgement)
     struct set_view *set = set_view(judgement->oracle, seen->queue);
     if (seen->kind == OBSERVE_ROLE)
         set_role(judgement, set);
+    if (seen->kind == OBSERVE_LOSS) /* the next leader may repeat a term */
+        *set = (struct set_view){0};
     if (seen->kind == OBSERVE_WIRE && seen->value == WIRE_COPY)
         laggards_copied(judgement);
     if (set->term == 0 || seen->actor != set->leader)
