@@ -188,9 +188,9 @@ static void later_loss_add(const struct subject *subject, const struct harm_kind
 {
     struct json_object *result = subject->result, *entry;
     const char *list = field(result, "points") != NULL ? "points" : "variants";
-    bool passed =
-        field_is(result, "verdict", "held") && (field(field(result, "summary.harm"), kind->key) != NULL ||
-                                                field_number(field(result, "at_risk.runs_with_harm"), kind->key) > 0);
+    bool passed = field_is(result, "verdict", "held") &&
+                  (field_number(field(field(result, "summary.harm"), kind->key), "hits") > 0 ||
+                   field_number(field(result, "at_risk.runs_with_harm"), kind->key) > 0);
     for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++)
         passed = passed || (field_is(entry, "verdict", "held") && entry_harm(entry, kind).centre > 0);
     if (passed)

@@ -15,6 +15,8 @@ double run_harm(const struct scenario *scenario, const struct run_result *run, s
 {
     if (models[scenario->model].facts.keeps_messages && harm_kinds[kind].severity == SEVERITY_UNFINISHED)
         return 0; /* a journal has no consumers */
+    if (!scenario->has_logs && &harm_kinds[kind] == harm_kind_named("erased"))
+        return 0;
     return harm_amount(&harm_kinds[kind], value_of_run, run);
 }
 
