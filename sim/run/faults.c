@@ -79,6 +79,8 @@ static void fault_record(struct simulator *sim, enum history_kind kind, const st
         clocks_update(sim, target->actor);
     if (clock != FAULT_CLOCK_JUMPS) /* no recovery waits for a wall clock */
         reviews_disturbed(sim);
+    if (sim->shape->keeps_sessions && !(fault_effects(&sim->scenario->faults[target->fault]) & FAULT_DELAYS))
+        sessions_link(sim, target->actor, target->other, kind == HISTORY_FAULT_BEGINS);
     if (sim->shape->keeps_sessions)
         sessions_disturbed(sim, kind == HISTORY_FAULT_ENDS && target->actor != target->other);
     simulator_record(sim, &(struct history_event){

@@ -19,10 +19,13 @@
 #include "sim/run/sessions.h"
 
 #include "sim/run/controller.h"
+#include "sim/run/tcp.h"
 #include "sim/world/suspicion.h"
 
 #define OWN_IDENTITY UINT64_C(0x73657373) /* separates these random numbers from others */
 #define SYN_NS NS_PER_S                   /* TCP_TIMEOUT_INIT */
+#define SETUP_NS (10 * NS_PER_S)          /* socket.connection.setup.timeout.ms */
+#define SETUP_MAX_NS (30 * NS_PER_S)      /* socket.connection.setup.timeout.max.ms */
 
 static uint16_t node_bit(uint32_t node)
 {
@@ -180,6 +183,39 @@ void sessions_disturbed(struct simulator *sim, bool link_heals)
                          &(struct due){.kind = DUE_SESSIONS});
     else
         sessions_check(sim);
+}
+
+/* The first SYN to the controller after now. A broker gives up its fetch of the metadata after one or two request
+ * timeouts of 2 s, and opens a connection. It opens the next one after the setup timeout, which doubles, and varies by a
+ * fifth (ClusterConnectionStates.java). */
+static int64_t next_opening_ns(struct simulator *sim, int64_t cut_ns)
+{
+    int64_t sent_ns = cut_ns + controller_draw_ns(sim, (const int64_t[]){2 * NS_PER_S, 4 * NS_PER_S});
+    for (int64_t setup_ns = SETUP_NS; sent_ns < sim->now_ns;) {
+        int64_t over_ns = sent_ns + controller_draw_ns(sim, (const int64_t[]){setup_ns / 5 * 4, setup_ns / 5 * 6});
+        for (unsigned retries = 0; sent_ns < sim->now_ns && sent_ns < over_ns; retries++)
+            sent_ns = tcp_linux_due_ns(sent_ns, retries, true);
+        sent_ns = sent_ns < over_ns ? sent_ns : over_ns;
+        setup_ns = 2 * setup_ns < SETUP_MAX_NS ? 2 * setup_ns : SETUP_MAX_NS;
+    }
+    return sent_ns;
+}
+
+/* After a long cut, a fenced broker learns of its successors only with its next SYN. Its clients can be back sooner, and
+ * it confirms to `acks: 1` what they send. */
+void sessions_link(struct simulator *sim, uint32_t one, uint32_t other, bool is_cut)
+{
+    const uint32_t ends[] = {one, other};
+    if (one == other || one >= sim->scenario->node_count || other >= sim->scenario->node_count)
+        return;
+    for (unsigned end = 0; end < 2; end++) {
+        uint32_t node = ends[end], peer = ends[1 - end];
+        int64_t *cut_ns = &sim->sessions.of[node].cut_ns[peer];
+        if (!is_cut && *cut_ns != 0 && sim->scenario->linux_tcp && peer == sim->sessions.keeper &&
+            (sim->sessions.fenced >> node & 1))
+            sim->host_slots[node].wakes_ns[1] = next_opening_ns(sim, *cut_ns - 1);
+        *cut_ns = !is_cut ? 0 : *cut_ns != 0 ? *cut_ns : 1 + sim->now_ns;
+    }
 }
 
 void sessions_heard(struct simulator *sim, uint32_t node, uint32_t peer, int64_t deadline_ns)

@@ -6,8 +6,9 @@
 #include "sim/run/simulator_state.h"
 
 void sessions_init(struct simulator *sim);
-void sessions_check(struct simulator *sim);                      /* DUE_SESSIONS */
-void sessions_disturbed(struct simulator *sim, bool link_heals); /* a fault has begun or ended */
+void sessions_check(struct simulator *sim);                                           /* DUE_SESSIONS */
+void sessions_disturbed(struct simulator *sim, bool link_heals);                      /* a fault has begun or ended */
+void sessions_link(struct simulator *sim, uint32_t one, uint32_t other, bool is_cut); /* of two actors */
 /* A heartbeat of another node has arrived, and its detector has a new deadline. */
 void sessions_heard(struct simulator *sim, uint32_t node, uint32_t peer, int64_t deadline_ns);
 void sessions_crashed(struct simulator *sim, uint32_t node);

@@ -130,7 +130,7 @@ struct host_slot { /* the simulator's state of one actor */
     uint16_t unnoticed;            /* killed, and only their detectors tell the other nodes */
     uint16_t peers;                /* minority.h: bit per node that it is connected to */
     uint16_t in_minority;          /* ... it has stopped, and waits for a majority */
-    int64_t wakes_ns[2];           /* sessions.h: after a pause, it hears clients and other nodes from these times on */
+    int64_t wakes_ns[2];           /* sessions.h: it hears clients and other nodes from these times on */
     bool granted;                  /* sessions.h: the controller has let it stop */
     bool restarts;                 /* ... and then restart, because its fault is over */
     bool stopped;                  /* ... it ends in good order just now */
@@ -188,6 +188,8 @@ struct session_slot { /* of a broker */
     int64_t ends_ns;   /* unless a heartbeat comes before */
     int64_t asks_ns;   /* its next attempt to register */
     int64_t booted_ns; /* 0: before the run */
+    /* by node: 1 + the time since which their link is cut; 0: it is not */
+    int64_t cut_ns[NODES_MAX];
 };
 
 struct sessions { /* sessions.h */

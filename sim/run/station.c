@@ -158,7 +158,7 @@ static void cpu_next(struct simulator *sim, struct host_slot *host)
     work_begin(sim, &next, cpu_time_ns(sim, &next));
 }
 
-/* Postpones a token that a broker does not hear yet after its pause. */
+/* Postpones a token that a broker does not hear yet after its pause, or after a cut. */
 static bool station_wakes(struct simulator *sim, const struct due *due)
 {
     const int64_t *wakes_ns = sim->host_slots[due->actor].wakes_ns;
