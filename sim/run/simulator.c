@@ -310,10 +310,11 @@ void simulator_apply(struct simulator *sim, struct action *action)
         minority_watch(sim, action_stepper(sim, action));
     if (action->kind == ACTION_ACCEPT)
         leader_call_begin(sim, action->connection);
-    if (action->kind == ACTION_SERVE) {
-        network_booted(sim, action->actor);
+    struct action serve = {.kind = ACTION_SERVE, .actor = action->actor};
+    if (action->kind == ACTION_SERVE || (action->kind == ACTION_RESTART && !world_is_enabled(sim->world, &serve)))
+        network_booted(sim, action->actor); /* without a boot time, it serves at its restart */
+    if (action->kind == ACTION_SERVE)
         reviews_disturbed(sim);
-    }
     if (sim->options.applied != NULL)
         sim->options.applied(sim->options.applied_context, sim->now_ns, action, sim->world, effects);
 }
