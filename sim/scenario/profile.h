@@ -60,6 +60,7 @@ enum profile_situation {
     WHEN_NODES_FAIL_AGAIN = 1 << 18, /* a node can fail after one has returned */
     WHEN_DISK_WIPED = 1 << 24,
     WHEN_UNCLEAN = 1 << 25,     /* a node fails, and a queue permits unclean elections */
+    WHEN_TTL_STALLS = 1 << 26,  /* a quorum queue with a TTL can lose its majority */
     UNLESS_ONLY_LOGS = 1 << 30, /* no situation: the gap is closed if all consumers read logs */
     WHEN_NODE_FAILS = WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_NODES_SPLIT,
 };

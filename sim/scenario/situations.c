@@ -2,6 +2,7 @@
 
 #include <glib.h>
 
+#include "models/base/bits.h"
 #include "models/base/units.h"
 #include "sim/scenario/profile.h"
 
@@ -76,6 +77,13 @@ static unsigned consumers_situations(const struct scenario *scenario, double mes
     return found;
 }
 
+static bool selects_one_node(const struct scenario_selector *target)
+{
+    if (target->kind == SELECT_NODES)
+        return bits_count((uint32_t)target->nodes) == 1;
+    return target->kind == SELECT_PRIMARY || target->kind == SELECT_PROGRAM_NODE || target->count == 1;
+}
+
 unsigned situations_of(const struct scenario *scenario, const bool *struck)
 {
     double messages = 0, bytes = 0;
@@ -96,12 +104,15 @@ unsigned situations_of(const struct scenario *scenario, const bool *struck)
              (scenario->check.disk_errors > 0 ? WHEN_DISK_FAILS : 0U);
     if (ranked > 0 && ranked < scenario->producer_count)
         found |= WHEN_RANKED;
+    bool several = false; /* nodes can be away at the same time */
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct scenario_fault *fault = &scenario->faults[i];
         unsigned own = !struck || struck[i] ? fault_situations(scenario, fault) : 0;
         bool repeats = fault->recurring || fault->when.times > 1 || fault->kind->in_turn;
         if ((own & WHEN_NODE_FAILS) != 0 && (repeats || (found & WHEN_NODE_FAILS) != 0))
             own |= WHEN_NODES_FAIL_AGAIN;
+        if ((own & (WHEN_NODE_DIES | WHEN_NODE_SILENT)) != 0)
+            several |= (own & WHEN_NODES_FAIL_AGAIN) != 0 || !selects_one_node(&fault->target);
         found |= own;
     }
     if ((found & WHEN_NODE_DIES) != 0 && confirming < scenario->producer_count)
@@ -113,6 +124,10 @@ unsigned situations_of(const struct scenario *scenario, const bool *struck)
             found |= WHEN_QUORUM_SUSPECTS;
         if ((found & WHEN_NODE_FAILS) != 0 && scenario->queues[i].unclean)
             found |= WHEN_UNCLEAN;
+        const struct scenario_queue *queue = &scenario->queues[i];
+        if (queue->quorum && (queue->rules.has_ttl || queue->rules.message_ttls) &&
+            (several || ((found & WHEN_NODE_FAILS) != 0 && bits_count(queue->replicas) == 2)))
+            found |= WHEN_TTL_STALLS;
     }
     return found;
 }
