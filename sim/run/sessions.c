@@ -186,8 +186,8 @@ void sessions_disturbed(struct simulator *sim, bool link_heals)
 }
 
 /* The first SYN to the controller after now. A broker gives up its fetch of the metadata after one or two request
- * timeouts of 2 s, and opens a connection. It opens the next one after the setup timeout, which doubles, and varies by a
- * fifth (ClusterConnectionStates.java). */
+ * timeouts of 2 s, and opens a connection. It opens the next one after the setup timeout, which doubles, and varies
+ * by a fifth (ClusterConnectionStates.java, and the logs of 4.4.0). */
 static int64_t next_opening_ns(struct simulator *sim, int64_t cut_ns)
 {
     int64_t sent_ns = cut_ns + controller_draw_ns(sim, (const int64_t[]){2 * NS_PER_S, 4 * NS_PER_S});
@@ -201,8 +201,8 @@ static int64_t next_opening_ns(struct simulator *sim, int64_t cut_ns)
     return sent_ns;
 }
 
-/* After a long cut, a fenced broker learns of its successors only with its next SYN. Its clients can be back sooner, and
- * it confirms to `acks: 1` what they send. */
+/* After a long cut, a fenced broker learns of its successors only with its next SYN. Its clients can be back sooner,
+ * and it confirms to `acks: 1` what they send. */
 void sessions_link(struct simulator *sim, uint32_t one, uint32_t other, bool is_cut)
 {
     const uint32_t ends[] = {one, other};

@@ -111,7 +111,8 @@ unsigned situations_of(const struct scenario *scenario, const bool *struck)
         bool repeats = fault->recurring || fault->when.times > 1 || fault->kind->in_turn;
         if ((own & WHEN_NODE_FAILS) != 0 && (repeats || (found & WHEN_NODE_FAILS) != 0))
             own |= WHEN_NODES_FAIL_AGAIN;
-        if ((own & (WHEN_NODE_DIES | WHEN_NODE_SILENT)) != 0)
+        if ((own & (WHEN_NODE_DIES | WHEN_NODE_SILENT)) != 0 &&
+            (fault_effects(fault) & (FAULT_CRASHES | FAULT_SILENCES)) != 0 && fault->kind->clock == FAULT_CLOCK_RIGHT)
             several |= (own & WHEN_NODES_FAIL_AGAIN) != 0 || !selects_one_node(&fault->target);
         found |= own;
     }
