@@ -63,6 +63,14 @@ static const char grouped[] =
     "faults:\n"
     "  - {at: 1s, kill: consumer worker 1}\n"
     "  - {at: 10s, stall: consumer worker 2, for: 6s}\n" WAITS;
+static const char uncoordinated[] = "profile: kafka-4\n"
+                                    "duration: 25s\n"
+                                    "cluster: {nodes: 3, controllers: 1}\n"
+                                    "queues: {orders: {}}\n"
+                                    "producers: {web: {queue: orders, rate: 5/s}}\n"
+                                    "consumers: {worker: {queue: orders, client: librdkafka, session-timeout: 6s}}\n"
+                                    "faults:\n"
+                                    "  - {at: 6s, kill: n3}\n" WAITS;
 
 struct seen {
     enum event_kind awaited;
@@ -130,6 +138,8 @@ static void a_fault_is_triggered_when_the_trace_tells_its_event(void **state)
             seen = run_awaiting(suspected, kind);
         if (seen.told_ns == NS_NEVER)
             seen = run_awaiting(damaged, kind);
+        if (seen.told_ns == NS_NEVER)
+            seen = run_awaiting(uncoordinated, kind);
         print_message("%s: %.6f s\n", event_rows[kind].name, (double)seen.told_ns / (double)NS_PER_S);
         assert_int_not_equal(seen.told_ns, NS_NEVER);
         assert_int_equal(seen.triggered_ns, seen.told_ns);

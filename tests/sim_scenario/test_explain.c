@@ -103,8 +103,8 @@ static const char *drawn_value(GRand *rand, const struct key *key)
     case KEY_DURATION:
         if (key->place == IN_SIZES)
             return one_of(rand, "1us|10ms");
-        if (key->place == IN_RETRY && g_str_equal(key->name, "check"))
-            return one_of(rand, "exact|1ms|1.000001s");
+        if (key->max != 0 && key->max <= UINT64_C(60000000000))
+            return key->zero && g_rand_boolean(rand) ? key->zero : one_of(rand, "1ms|1.000001s");
         return key->zero && g_rand_boolean(rand) ? key->zero
                : key->place == IN_MEASURES       ? one_of(rand, "1ms|1.000001s|90s") /* within the load phase */
                                                  : one_of(rand, "1ms|1.000001s|90s|2m|1.5h|1d");
