@@ -68,7 +68,7 @@ static void end_changed(const struct oracle *oracle, const struct observation *s
         audit_queue(oracle, client->queue)->cancelled = 1;
     else if (client->kind == ORACLE_CONSUMER)
         audit_queue(oracle, client->queue)->deserted = audit_next_moment(oracle);
-    end->state = state;
+    end->state = (uint16_t)state;
 }
 
 static void client_opened(const struct judgement *judgement)
