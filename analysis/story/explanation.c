@@ -187,7 +187,7 @@ static bool client_matters(const struct explanation *explanation, uint32_t actor
     const struct world_shape *shape = explanation->shape;
     const struct concern *concern = &explanation->concern;
     if (actor >= shape->actor_count || shape_is_node(shape, actor) ||
-        (is_about(explanation, OF_LOGS | OF_ELECTIONS) && !is_of_skip(explanation)))
+        ((is_about(explanation, OF_LOGS) || is_about(explanation, OF_ELECTIONS)) && !is_of_skip(explanation)))
         return false;
     if (actor == concern->clients[0] || actor == concern->clients[1])
         return true;

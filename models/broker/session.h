@@ -118,14 +118,14 @@ struct session {
     struct omap subscriptions; /* by name */
     uint32_t sent_count;
     uint32_t term;
-    uint16_t leader;    /* 1 + node; 0: there is no session now */
-    uint16_t entered;   /* `resumes`: the publishes of this node before those in `sent`, modulo 2^16 */
-    uint8_t count;      /* enum session_count. Publishes wait until it is known */
-    uint8_t asked;      /* RESUME was sent */
-    uint8_t served : 1; /* this node served the queue at the last review */
+    uint16_t leader;     /* 1 + node; 0: there is no session now */
+    uint16_t entered;    /* `resumes`: the publishes of this node before those in `sent`, modulo 2^16 */
+    uint8_t count;       /* enum session_count. Publishes wait until it is known */
+    uint8_t asked;       /* RESUME was sent */
+    uint8_t served : 1;  /* this node served the queue at the last review */
     uint8_t refusal : 7; /* a setting: enum consumer_refusal */
-    uint8_t full : 1;   /* the leader has said so */
-    uint8_t defers : 1; /* a question may wait */
+    uint8_t full : 1;    /* the leader has said so */
+    uint8_t defers : 1;  /* a question may wait */
     /* settings */
     uint8_t forwards : 1;  /* this node has sessions with other ones */
     uint8_t redirects : 1; /* ... but not for its clients */

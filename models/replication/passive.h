@@ -380,9 +380,9 @@ static inline uint32_t nodes_controlling(const struct node *node)
 }
 
 /* passive.c */
-void replica_boot(struct step *step, uint16_t queue);                 /* has no effect after the first call */
-uint64_t replica_last_place(const struct node *node, uint16_t queue); /* of its messages */
-void replica_changed(struct node *node, uint16_t queue);              /* requests a review */
+void replica_boot(struct step *step, uint16_t queue);                  /* has no effect after the first call */
+uint64_t replica_last_place(const struct node *node, uint16_t queue);  /* of its messages */
+void replica_changed(struct node *node, uint16_t queue);               /* requests a review */
 void replica_synced(struct node *node, uint16_t queue, uint64_t safe); /* all that it needs, up to this position */
 void remote_notify(struct node *node, uint16_t queue, uint16_t peer, enum notice notice);
 void remotes_notify(struct node *node, uint16_t queue, enum notice notice);
@@ -442,9 +442,9 @@ void fencing_follow(struct node *node, uint16_t queue, uint64_t complete); /* wi
 void fencing_stop(struct node *node, uint16_t queue);                      /* the node will stop */
 void fencing_review(struct step *step, uint16_t queue);
 uint32_t fencing_awaiting(const struct node *node, uint16_t queue); /* controllers that wait for the last leader */
-bool fencing_keeps_leader(const struct node *node, uint16_t queue);  /* this controller does, though it misses it */
+bool fencing_keeps_leader(const struct node *node, uint16_t queue); /* this controller does, though it misses it */
 uint32_t fencing_barred(const struct node *node, const struct replica *replica); /* they cannot lead for now */
-bool fencing_admits(const struct node *node, uint16_t queue, uint16_t peer); /* most controllers hear it */
+bool fencing_admits(const struct node *node, uint16_t queue, uint16_t peer);     /* most controllers hear it */
 uint32_t fencing_electable(const struct node *node, const struct replica *replica);
 uint16_t fencing_preferred(const struct replica *replica, uint32_t nodes); /* NODES_MAX: `nodes` is empty */
 uint16_t fencing_next_leader(const struct node *node, const struct replica *replica);
@@ -456,7 +456,7 @@ void lag_review(struct step *step, uint16_t queue, bool in_step); /* `in_step`: 
 void lag_check(struct step *step, uint16_t queue);                /* BROKER_TIMER_LAG */
 void lag_acknowledged(struct node *node, uint16_t queue, uint16_t peer);
 void lag_fenced(struct node *node, uint16_t queue, uint32_t members); /* they are about to leave the in-sync set */
-void lag_removed(struct step *step, uint16_t queue); /* a new in-sync set is proposed */
+void lag_removed(struct step *step, uint16_t queue);                  /* a new in-sync set is proposed */
 
 /* passive_producers.c. All need settings.remembers. */
 void producers_entered(struct node *node, uint16_t queue, const struct message *message);

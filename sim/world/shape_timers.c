@@ -34,8 +34,7 @@ const char *shape_timer_name(const struct world_shape *shape, uint32_t actor, ui
     uint32_t named = is_node ? sizeof node_timers / sizeof *node_timers : sizeof client_timers / sizeof *client_timers;
     if (timer >= named || is_foreign(shape, actor, timer))
         return NULL;
-    if (!is_node && client_is_member(&shape->client[actor - shape->node_count]) &&
-        member_timers[timer] != NULL)
+    if (!is_node && client_is_member(&shape->client[actor - shape->node_count]) && member_timers[timer] != NULL)
         return member_timers[timer];
     if (!is_node && timer == TIMER_RELEASE && shape->client[actor - shape->node_count].withholds)
         return "release";
