@@ -97,6 +97,10 @@ static void election_read(struct loading *loading, const struct tree_node *map, 
         queue->on_disconnect = variate_constant(0);
     if (!wait_read(loading, election, "on-suspect", passive, &queue->on_suspect) && passive)
         queue->on_suspect = queue->on_disconnect;
+    /* Otherwise a candidate that is behind would postpone all others for ever. */
+    if (!problems_any(&loading->problems) &&
+        variate_at(&queue->on_refusal, UINT64_MAX / 2) > variate_at(&queue->on_disconnect, UINT64_MAX / 2))
+        queue->on_refusal = queue->on_disconnect;
 }
 
 /* To the broker, a quorum queue is one whose leader needs a majority for each message. It writes all messages to disk.
