@@ -2,8 +2,8 @@ name: Should my Kafka producers use acks=1 or acks=all?
 description: >
   Use `acks=all` unless you can afford to lose messages. With 2 ms between the machines, a confirm takes 13 ms instead of 9 ms.
   If the leader dies, both wait 9 s, and `acks=1` loses only what no follower had yet. But a leader that is cut off from the
-  other brokers and the controllers does not notice that it was replaced. With `acks=1` it confirms for the whole partition,
-  and 2,000 confirmed messages are lost, while the producer sees no error. With `acks=all`, the producer waits 20 s, and
+  other brokers and the controllers does not notice that it was replaced. With `acks=1` it confirms until it reaches them again,
+  and 2,200 confirmed messages are lost, while the producer sees no error. With `acks=all`, the producer waits 22 s, and
   nothing is lost.
 profile: kafka-4
 duration: 45s
