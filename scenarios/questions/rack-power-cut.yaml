@@ -1,6 +1,6 @@
 name: My broker confirms before fsync. What does a power cut of the whole rack cost?
 description: >
-  The cut loses the waiting messages that are confirmed but not on disk. Here 600 messages wait for a restart of the worker, and
+  You lose confirmed messages that are still in the queue and not yet on disk. Here 600 messages wait for a restart of the worker, and
   530 of them are lost on average. If only one machine loses power, the other replicas still have them, and nothing is lost.
   With an fsync before the confirm, nothing is lost in either case, and a confirm takes 1.8 ms instead of 0.3 ms.
 profile: kafka

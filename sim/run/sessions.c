@@ -1,6 +1,6 @@
-/* The active controller fences a broker a session after its last heartbeat, whatever has become of its connections. It
- * looks for ended sessions periodically, from its activation on, and admits the broker again at its next heartbeat. The
- * controllers of the world get these verdicts as INPUT_SESSIONS. The names are those of Kafka 4.1.0.
+/* The active controller fences a broker that has sent no heartbeat for a session timeout. A closed connection does not
+ * end a session. The controller checks the sessions periodically, and admits a fenced broker at its next heartbeat. The
+ * simulated controllers get these decisions as INPUT_SESSIONS. The source files named below are those of Kafka 4.1.0.
  *
  * A new process asks to register once in each interval of the heartbeats (BrokerLifecycleManager.scala), and is refused
  * while the session of the last one is open (ClusterControlManager.java: registerBroker). Meanwhile it follows and
