@@ -176,7 +176,9 @@ bool shape_may_suspect(const struct world_shape *shape)
 int64_t shape_spared_ns(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
-    int64_t ns = suspicion_tolerance_ns(scenario), way_ns = shape_slowest_ns(shape);
+    int64_t way_ns = shape_slowest_ns(shape);
+    /* A detector is less patient before its first heartbeat. The sessions of the controller are not. */
+    int64_t ns = shape->keeps_sessions ? scenario->detector.alpha_ns : suspicion_tolerance_ns(scenario);
     ns = ns < suspicion_session_ns(scenario) ? ns : suspicion_session_ns(scenario);
     if (scenario->loss_ppm > 0 || shape->silence_ns > 0 || way_ns >= ns / 8 ||
         scenario->connect_ns >= ns / 2 / shape->actor_count)
