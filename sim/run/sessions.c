@@ -142,9 +142,11 @@ static int64_t session_review(struct simulator *sim, uint32_t node)
 {
     struct sessions *sessions = &sim->sessions;
     struct session_slot *session = &sessions->of[node];
+    bool beats = session->beats_ns != 0 && session->beats_ns <= sim->now_ns;
+    session->beats_ns = beats ? 0 : session->beats_ns;
     if (sessions_refuse(sim, node))
         session_register(sim, node);
-    else if (is_heard_directly(sim, node))
+    else if (is_heard_directly(sim, node) || (beats && nodes_talk(sim, node, sessions->keeper)))
         session->ends_ns = session_from(sim, sim->now_ns);
     if (session->ends_ns > sim->now_ns && !((sessions->unregistered | sessions->leaving) >> node & 1))
         sessions->fenced &= (uint16_t)~node_bit(node);
@@ -152,6 +154,7 @@ static int64_t session_review(struct simulator *sim, uint32_t node)
     if (fenced_ns <= sim->now_ns)
         sessions->fenced |= node_bit(node);
     int64_t due_ns = sessions->fenced >> node & 1 ? NS_NEVER : fenced_ns;
+    due_ns = session->beats_ns != 0 && session->beats_ns < due_ns ? session->beats_ns : due_ns;
     bool asks = sessions_refuse(sim, node) && session->asks_ns > sim->now_ns;
     return asks && session->asks_ns < due_ns ? session->asks_ns : due_ns;
 }
@@ -202,7 +205,18 @@ static int64_t next_opening_ns(struct simulator *sim, int64_t cut_ns)
 }
 
 /* After a long cut, a fenced broker learns of its successors only with its next SYN. Its clients can be back sooner,
- * and it confirms to `acks: 1` what they send. */
+ * and it confirms to `acks: 1` what they send. Its heartbeats have a connection of their own, on which one is waiting
+ * (NodeToControllerChannelManager.scala). */
+static void link_healed(struct simulator *sim, uint32_t node, int64_t cut_ns)
+{
+    if (sim->sessions.fenced >> node & 1)
+        sim->host_slots[node].wakes_ns[1] = next_opening_ns(sim, cut_ns);
+    if (node >= scenario_brokers(sim->scenario))
+        return;
+    sim->sessions.of[node].beats_ns = next_opening_ns(sim, cut_ns);
+    review_at(sim, sim->now_ns);
+}
+
 void sessions_link(struct simulator *sim, uint32_t one, uint32_t other, bool is_cut)
 {
     const uint32_t ends[] = {one, other};
@@ -211,9 +225,8 @@ void sessions_link(struct simulator *sim, uint32_t one, uint32_t other, bool is_
     for (unsigned end = 0; end < 2; end++) {
         uint32_t node = ends[end], peer = ends[1 - end];
         int64_t *cut_ns = &sim->sessions.of[node].cut_ns[peer];
-        if (!is_cut && *cut_ns != 0 && sim->scenario->linux_tcp && peer == sim->sessions.keeper &&
-            (sim->sessions.fenced >> node & 1))
-            sim->host_slots[node].wakes_ns[1] = next_opening_ns(sim, *cut_ns - 1);
+        if (!is_cut && *cut_ns != 0 && sim->scenario->linux_tcp && peer == sim->sessions.keeper)
+            link_healed(sim, node, *cut_ns - 1);
         *cut_ns = !is_cut ? 0 : *cut_ns != 0 ? *cut_ns : 1 + sim->now_ns;
     }
 }

@@ -188,6 +188,7 @@ struct session_slot { /* of a broker */
     int64_t ends_ns;   /* unless a heartbeat comes before */
     int64_t asks_ns;   /* its next attempt to register */
     int64_t booted_ns; /* 0: before the run */
+    int64_t beats_ns;  /* its first heartbeat after a cut; 0: it is sent */
     /* by node: 1 + the time since which their link is cut; 0: it is not */
     int64_t cut_ns[NODES_MAX];
 };
