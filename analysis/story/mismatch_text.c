@@ -147,6 +147,7 @@ static const struct {
     ROW(COMMITS_EARLY, "%a0 commits no more of %Q than is processed, up to offset %n1", "it committed offset %n2"),
     ROW(UNREAD, "%q0 reads %Q up to offset %n2", "it stays at offset %n1"),
     ROW(EXPELLED_EARLY, "%Q keeps a silent member for %d0", "%A removed %a2 after %d1"),
+    ROW(ABANDONS_EARLY, "a member waits %d0 for its coordinator", "%a2 ended its session in %Q after %d1"),
     ROW(LEAVES_EARLY, "a member has %d0 for the messages of a poll", "%a2 left %Q after %d1"),
     ROW(STAYS_MEMBER, "a member leaves %Q if a poll takes longer than %d0", "%a2 is still in it after %d1"),
     ROW(SKIPPED, "%q0 processes the confirmed message %M", "it has skipped the message, which was still in %Q"),

@@ -56,6 +56,7 @@ enum client_timer {
     CLIENT_TIMERS,
     /* A member of a group has one TIMER_RECONNECT and one TIMER_CONNECT, and uses further numbers in its own way: */
     TIMER_POLL = TIMER_RETRY, /* OUTPUT_TIMEOUT: the records of a poll may take too long */
+    TIMER_SESSION = TIMER_DEADLINE, /* OUTPUT_TIMEOUT: see member_config.abandons */
     TIMER_HEARTBEAT = TIMER_RECONNECT + 1,
     TIMER_COMMIT,
     TIMER_TICK,
@@ -123,7 +124,10 @@ struct client_config {
     };
     uint32_t prefetch;       /* consumer; 0: unlimited */
     uint32_t dedupe_window;  /* consumer: number of messages remembered; 0: none */
-    uint32_t reject_ppm;     /* consumer: share of messages that it rejects */
+    union {
+        uint32_t reject_ppm;     /* consumer: share of messages that it rejects */
+        uint32_t ack_timeout_ms; /* producer: `epoch` of its PUBLISHes */
+    };
     union {
         uint32_t ack_again_ppm; /* consumer: share of acks that it sends twice by mistake (a broker answers 406) */
         uint32_t check_ms;      /* producer: it notices a retry timeout at multiples of this time; 0: at once */

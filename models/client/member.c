@@ -9,7 +9,7 @@
 #include "models/client/member_survey.h"
 
 #define WORK_OUTPUTS 3
-#define TAIL_OUTPUTS 5 /* timers, and the request to continue */
+#define TAIL_OUTPUTS 6 /* timers, and the request to continue */
 
 uint64_t member_bytes(const struct member_config *config)
 {
@@ -234,11 +234,9 @@ static bool loss_take(struct step *step)
     struct member *member = member_of(client);
     if (member->commits > 0)
         return false;
-    if (member_config(client)->surveys && survey_of(client)->expired != 0) {
-        survey_of(client)->expired = 0;
-        member->id = member_id(client->config.actor, step->in->now_ns);
-    }
-    member->lost = 0;
+    if (member->expired != 0) /* without a clock, two ids take turns */
+        member->id = member_config(client)->timed ? member_id(client->config.actor, step->in->now_ns) : member->id ^ 1;
+    member->expired = member->lost = 0;
     changes_begin(client, true);
     return true;
 }
@@ -321,6 +319,17 @@ void member_arm(struct step *step, uint32_t timer, int64_t ns, bool begins)
     step->outputs[step->count - 1].u.arm.min_ns = begins ? 1 : ns;
 }
 
+static void session_watch(struct step *step)
+{
+    struct client *client = step->client;
+    bool ends = group_has_session(client) && coordinator_of(client)->state != SHARE_SERVED;
+    if (ends && !member_of(client)->session_armed)
+        client_arm(step, TIMER_SESSION, OUTPUT_TIMEOUT, member_config(client)->session_ns);
+    else if (!ends && member_of(client)->session_armed)
+        client_cancel(step, TIMER_SESSION);
+    member_of(client)->session_armed = ends;
+}
+
 /* In a run, the poll timer stays armed across polls, and the commit timer runs all the time. A check arms them only
  * while they can have an effect. */
 static void timers_arm(struct step *step)
@@ -368,6 +377,10 @@ static void timer_fired(struct step *step)
         break;
     case TIMER_TICK:
         survey_tick(step);
+        break;
+    case TIMER_SESSION:
+        member->session_armed = 0;
+        group_abandon(step);
         break;
     case TIMER_HEARTBEAT:
         group_heartbeat(step);
@@ -419,6 +432,8 @@ void member_step(struct step *step)
     group_send(step);
     links_pump(step);
     timers_arm(step);
+    if (member_config(client)->abandons)
+        session_watch(step);
     if (step->work == 0 && !client->continues) {
         client_output(step, OUTPUT_CONTINUE);
         client->continues = 1;

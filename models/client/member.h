@@ -99,9 +99,10 @@ struct member {
     uint8_t flushed;  /* it has committed before it gives partitions up */
     uint8_t revoked;  /* it has given some up since its buffer was cleared of them */
     uint8_t commit_due, heartbeat_due, leave_due;
-    uint8_t backs_off, poll_armed, commit_armed;
-    uint8_t stops; /* enum member_stop */
-    uint8_t reserved[4];
+    uint8_t backs_off, poll_armed;
+    uint8_t commit_armed : 1, session_armed : 7;
+    uint8_t stops;    /* enum member_stop */
+    uint32_t expired; /* the generation whose session it has ended, until its commits are answered */
 };
 static_assert(sizeof(struct share) == 80 && sizeof(struct member) == 96, "no padding in stored structs");
 
@@ -163,7 +164,8 @@ void group_send(struct step *step);
 void group_moved(struct client *client); /* the coordinator will answer no earlier frame */
 void group_heartbeat(struct step *step); /* TIMER_HEARTBEAT */
 void group_leave(struct client *client);
-void group_abandon(struct client *client); /* it ends its session without telling the coordinator */
+bool group_has_session(const struct client *client);
+void group_abandon(struct step *step);     /* it ends its session without telling the coordinator */
 void commits_begin(struct client *client); /* of all partitions that it has polled, up to its unprocessed records */
 void commit_forget(struct client *client, uint32_t partition);
 

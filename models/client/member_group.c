@@ -75,11 +75,19 @@ void group_moved(struct client *client)
         survey_of(client)->beat_ns = 0;
 }
 
-/* A commit that a connection has taken is repeated as it is. A later one would lack the id, and fail. */
-void group_abandon(struct client *client)
+bool group_has_session(const struct client *client)
 {
-    survey_of(client)->expired = member_of(client)->generation;
-    membership_lose(client, !survey_of(client)->unsent);
+    const struct member *member = member_of(client);
+    return member->generation != 0 && member->phase == MEMBER_STABLE && !member->assigned;
+}
+
+/* A commit that a connection has taken is repeated as it is. A later one would lack the id, and fail. */
+void group_abandon(struct step *step)
+{
+    struct client *client = step->client;
+    member_observe(step, (enum observation_kind)OBSERVE_ABANDONS, member_config(client)->partitions);
+    member_of(client)->expired = member_of(client)->generation;
+    membership_lose(client, !member_config(client)->surveys || !survey_of(client)->unsent);
 }
 
 void group_leave(struct client *client)
@@ -174,6 +182,8 @@ void group_receive(struct step *step, const struct frame *frame)
     bool surveys = member_config(client)->surveys;
     if (!surveys || frame->kind != FRAME_STORED)
         member_of(client)->answered_ns = step->in->now_ns;
+    if (surveys && frame->kind != FRAME_STORED)
+        member_observe(step, (enum observation_kind)OBSERVE_RENEWED, member_config(client)->partitions);
     if (surveys && frame->kind == FRAME_GROUP_STATE)
         survey_of(client)->beat_ns = 0;
     if (frame->kind == FRAME_GROUP_STATE)
@@ -189,12 +199,12 @@ void group_receive(struct step *step, const struct frame *frame)
 static void request_send(struct step *step, struct frame frame)
 {
     const struct member *member = member_of(step->client);
-    frame.count = member->generation;
+    bool of_session = frame.kind == FRAME_HEARTBEAT || frame.kind == FRAME_COMMIT;
+    frame.count = member->generation == 0 && of_session ? member->expired : member->generation;
     frame.hint = member->id;
-    if (member_config(step->client)->surveys && (frame.kind == FRAME_HEARTBEAT || frame.kind == FRAME_COMMIT)) {
+    if (member_config(step->client)->surveys && of_session) {
         struct survey *survey = survey_of(step->client);
         frame.flags = GROUP_IN_ORDER;
-        frame.count = member->generation != 0 ? member->generation : survey->expired;
         survey->beat_ns = frame.kind == FRAME_HEARTBEAT ? step->in->now_ns : survey->beat_ns;
     }
     member_send(step, member_config(step->client)->partitions, &frame);

@@ -175,11 +175,9 @@ static void search_continue(struct step *step)
 static void session_review(struct step *step)
 {
     const struct member *member = member_of(step->client);
-    if (member->generation == 0 || member->phase != MEMBER_STABLE || member->assigned ||
-        step->in->now_ns - member->answered_ns < member_config(step->client)->session_ns)
-        return;
-    member_observe(step, (enum observation_kind)OBSERVE_ABANDONS, member_config(step->client)->partitions);
-    group_abandon(step->client);
+    if (group_has_session(step->client) &&
+        step->in->now_ns - member->answered_ns >= member_config(step->client)->session_ns)
+        group_abandon(step);
 }
 
 /* After a pause, the main thread races with the records that wait in a socket. */

@@ -54,7 +54,6 @@ struct survey {
     int64_t rests_ns;  /* the end of the back-off after an error of the coordinator */
     int64_t beat_ns;   /* a heartbeat waits for its answer since then; 0: none does */
     uint64_t dice;
-    uint32_t expired;    /* the generation whose session it has ended, until its commits are answered */
     uint16_t needed;     /* bit per node from which it fetches */
     uint8_t search;      /* enum search_state */
     uint8_t coordinator; /* 1 + its node; 0: unknown */
@@ -63,7 +62,7 @@ struct survey {
     uint8_t scans;       /* the last tick was that of a whole second */
     uint8_t deferred;    /* an automatic commit waits for the coordinator */
     uint8_t unsent;      /* the open commits have reached no connection */
-    uint8_t reserved[3];
+    uint8_t reserved[7];
 };
 static_assert(sizeof(struct handle) == 48 && sizeof(struct survey) == 80, "no padding in stored structs");
 

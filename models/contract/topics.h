@@ -82,7 +82,8 @@ struct member_config {
     uint8_t watches_polls : 1; /* it has a timer for `poll_ns` */
     uint8_t commits_by_timer : 1;
     uint8_t surveys : 1; /* `recovery: librdkafka`, in a run (models/client/member_survey.h) */
-    uint8_t spare[2];
+    uint8_t abandons;    /* ... in a check with time-outs: it may end its session while it lacks a coordinator */
+    uint8_t spare;
 };
 static_assert(sizeof(struct member_config) == 48, "no padding in stored structs");
 
@@ -177,6 +178,7 @@ enum topic_observation {
     /* by a member, about its group */
     OBSERVE_OVERDUE,  /* it leaves, because the records of a poll take too long */
     OBSERVE_ABANDONS, /* it gives up its partitions and its id, because no heartbeat has succeeded for a session */
+    OBSERVE_RENEWED,  /* with `surveys`: its coordinator has answered a heartbeat or a join */
     /* With `surveys`: a packet leaves on `connection`. Credit is none, nor is a fetch that has arrived long ago */
     OBSERVE_REQUESTED,
 };

@@ -4,7 +4,7 @@
  *   redelivery-cause        a member reads on from its position, and a new one from the commit of its group
  *   delivered               no member skips a record or commits an unprocessed one, and no partition stays unread
  *   prefetch                a poll returns at most poll-records
- *   consumer-timeout        a member is removed after its session or poll timeout, and not before */
+ *   consumer-timeout        a member is removed, or gives up, after its session or poll timeout, and not before */
 #include "models/oracle/topics.h"
 
 /* A member and the partition that it reports about. */
@@ -214,11 +214,19 @@ static void member_overdue(const struct reading *reading)
     member_leaves(reading);
 }
 
+static void member_abandons(const struct reading *reading)
+{
+    int64_t silent_ns = reading->judgement->circumstances->now_ns - reading->member->renewed_ns;
+    topic_judge(reading->judgement, reading->queue, reading->actor, PROPERTY_CONSUMER_TIMEOUT,
+                silent_ns >= reading->config->session_ns,
+                MISMATCH(ABANDONS_EARLY, (uint64_t)reading->config->session_ns, (uint64_t)silent_ns, reading->actor));
+}
+
 void members_observed(struct judgement *judgement)
 {
     const struct oracle *oracle = judgement->oracle;
     const struct observation *seen = judgement->seen;
-    if (seen->kind == OBSERVE_REBALANCED || seen->kind == OBSERVE_ABANDONS || seen->kind == OBSERVE_REQUESTED)
+    if (seen->kind == OBSERVE_REBALANCED || seen->kind == OBSERVE_REQUESTED)
         return;
     struct reading reading = {.judgement = judgement, .config = judgement->circumstances->member, .queue = seen->queue};
     reading.actor = seen->actor < oracle->config.nodes ? seen->connection : seen->actor;
@@ -254,6 +262,12 @@ void members_observed(struct judgement *judgement)
         break;
     case OBSERVE_OVERDUE:
         member_overdue(&reading);
+        break;
+    case OBSERVE_RENEWED:
+        reading.member->renewed_ns = judgement->circumstances->now_ns;
+        break;
+    case OBSERVE_ABANDONS:
+        member_abandons(&reading);
         break;
     case OBSERVE_STARTED:
         reading.member->down = 0;

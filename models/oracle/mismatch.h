@@ -129,6 +129,7 @@ enum mismatch_kind {
     MISMATCH_UNREAD,           /* group, its offset, end of the partition */
     MISMATCH_EXPELLED_EARLY,   /* timeout, time, member */
     MISMATCH_LEAVES_EARLY,     /* the same */
+    MISMATCH_ABANDONS_EARLY,   /* the same */
     MISMATCH_STAYS_MEMBER,     /* the same */
     MISMATCH_SKIPPED,          /* group */
     MISMATCH_ERASED,

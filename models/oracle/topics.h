@@ -48,12 +48,13 @@ struct share_view {
 struct member_view {
     uint64_t id;                 /* of which `heard_by` has heard at `heard_ns` */
     int64_t heard_ns, polled_ns; /* only in runs */
+    int64_t renewed_ns;          /* ... it has heard its coordinator */
     uint32_t generation;         /* in which it last took or gave up a partition */
     uint32_t expelled;           /* 1 + the newest generation from which it was removed */
-    uint32_t heard_by;
-    uint32_t batch; /* records that it has polled and not processed */
-    uint32_t busy;  /* only in runs: a poll since the last review was full, so its records may wait for each other */
-    uint32_t down;
+    uint32_t batch;              /* records that it has polled and not processed */
+    uint16_t heard_by;
+    uint8_t busy; /* only in runs: a poll since the last review was full, so its records may wait for each other */
+    uint8_t down;
 };
 static_assert(sizeof(struct topic_view) == 80 && sizeof(struct share_view) == 48 && sizeof(struct member_view) == 48,
               "no padding in stored structs");

@@ -11,8 +11,11 @@ static const char *const client_timers[] = {
     [TIMER_CONNECT + 3] = "connect-4",     [TIMER_CONNECT + 4] = "connect-5",     [TIMER_BATCH] = "batch",
 };
 
-static const char *const member_timers[CLIENT_TIMERS] = {
-    [TIMER_POLL] = "poll", [TIMER_HEARTBEAT] = "heartbeat", [TIMER_COMMIT] = "commit", [TIMER_TICK] = "tick"};
+static const char *const member_timers[CLIENT_TIMERS] = {[TIMER_POLL] = "poll",
+                                                         [TIMER_SESSION] = "session",
+                                                         [TIMER_HEARTBEAT] = "heartbeat",
+                                                         [TIMER_COMMIT] = "commit",
+                                                         [TIMER_TICK] = "tick"};
 
 static const char *const node_timers[] = {
     [BROKER_TIMER_FSYNC] = "fsync",         [BROKER_TIMER_CONNECT] = "connect", [BROKER_TIMER_ELECTION] = "election",

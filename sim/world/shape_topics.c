@@ -93,6 +93,7 @@ struct member_config shape_member_config(const struct world_shape *shape, const 
         .resets_to_latest = member->resets_to_latest,
         .detects_truncation = !member->ignores_truncation,
         .surveys = timed && member->surveys,
+        .abandons = !timed && member->surveys && scenario->check.timeouts > 0,
         .timed = timed,
         .watches_polls = timed ? member->poll_ns <= run_end_ns(scenario) : scenario->check.timeouts > 0,
     };
